@@ -61,11 +61,11 @@ fn a_decoded_snapshot_is_equal_and_still_deduplicates_retries() {
         suffix: None,
         snapshot: Some(Arc::new(snapshot)),
     }]);
-    let copies: [raft::Durable<Command, KeyValue>; 2] = [
+    let decoded: [raft::Durable<Command, KeyValue>; 2] = [
         serde_json::from_slice(&serde_json::to_vec(&durable).unwrap()).unwrap(),
         postcard::from_bytes(&postcard::to_allocvec(&durable).unwrap()).unwrap(),
     ];
-    for copy in copies {
+    for copy in decoded {
         assert_eq!(copy, durable);
         let mut state = copy.snapshot.unwrap().state.clone();
         assert_eq!(

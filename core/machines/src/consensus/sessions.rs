@@ -36,7 +36,7 @@ impl<A> Session<A> {
         }
     }
 
-    fn forget_below(&mut self, unanswered: u64) {
+    fn discard_replies_below(&mut self, unanswered: u64) {
         self.unanswered = self.unanswered.max(unanswered);
         let min_sequence = self.unanswered;
         self.answers.retain(|sequence, _| *sequence >= min_sequence);
@@ -107,7 +107,7 @@ impl<S, A: Clone> Sessions<S, A> {
         let session = self
             .sessions
             .get_or_insert_with(stamp.session, Session::new);
-        session.forget_below(stamp.unanswered);
+        session.discard_replies_below(stamp.unanswered);
         if stamp.sequence < session.unanswered {
             return None;
         }
@@ -131,7 +131,7 @@ mod tests {
     }
 
     /// Applies a compare-and-set with the given deduplication ID, and returns the reply.
-    fn attempt(
+    fn apply_compare_and_set(
         store: &mut Sessions<KeyValue, CommandResult>,
         stamp: Stamp,
         expected: Option<u32>,
@@ -150,10 +150,13 @@ mod tests {
     #[test]
     fn a_retry_gets_the_first_answer() {
         let mut store = Sessions::<KeyValue, CommandResult>::default();
-        let first_reply = attempt(&mut store, stamp(0, 0), None);
+        let first_reply = apply_compare_and_set(&mut store, stamp(0, 0), None);
         assert_eq!(first_reply, Some(CommandResult::Written));
-        assert_eq!(attempt(&mut store, stamp(0, 0), None), first_reply);
-        let other_reply = attempt(&mut store, stamp(1, 0), None);
+        assert_eq!(
+            apply_compare_and_set(&mut store, stamp(0, 0), None),
+            first_reply
+        );
+        let other_reply = apply_compare_and_set(&mut store, stamp(1, 0), None);
         assert_eq!(other_reply, Some(CommandResult::Differs(Some(5))));
     }
 
@@ -169,20 +172,23 @@ mod tests {
     fn commands_of_one_session_may_arrive_in_any_order() {
         let mut store = Sessions::<KeyValue, CommandResult>::default();
         assert_eq!(
-            attempt(&mut store, stamp(1, 0), None),
+            apply_compare_and_set(&mut store, stamp(1, 0), None),
             Some(CommandResult::Written)
         );
-        let late_reply = attempt(&mut store, stamp(0, 0), Some(5));
+        let late_reply = apply_compare_and_set(&mut store, stamp(0, 0), Some(5));
         assert_eq!(late_reply, Some(CommandResult::Written));
     }
 
     #[test]
     fn acknowledged_replies_are_discarded_and_their_commands_never_reapplied() {
         let mut store = Sessions::<KeyValue, CommandResult>::default();
-        attempt(&mut store, stamp(0, 0), None);
-        attempt(&mut store, stamp(1, 1), Some(5));
+        apply_compare_and_set(&mut store, stamp(0, 0), None);
+        apply_compare_and_set(&mut store, stamp(1, 1), Some(5));
         let session = store.sessions.get_or_insert_with(7, Session::new);
         assert_eq!(session.answers.len(), 1);
-        assert_eq!(attempt(&mut store, stamp(0, 0), Some(5)), None);
+        assert_eq!(
+            apply_compare_and_set(&mut store, stamp(0, 0), Some(5)),
+            None
+        );
     }
 }

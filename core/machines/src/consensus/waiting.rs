@@ -20,14 +20,14 @@ use std::collections::VecDeque;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct PendingRead<Q, R> {
     /// The heartbeat round that a quorum must acknowledge before the read is answered.
-    round: u64,
+    required_round: u64,
     request: R,
     query: Q,
 }
 
 /// Pending requests: commands wait for their entry to commit, and reads wait for a confirmation round.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Waiting<Q, R> {
+pub(super) struct PendingRequests<Q, R> {
     /// Number of heartbeat rounds started so far.
     round: u64,
     /// Pending write requests, by log index.
@@ -36,7 +36,7 @@ pub(super) struct Waiting<Q, R> {
     reads: VecDeque<PendingRead<Q, R>>,
 }
 
-impl<Q, R> Default for Waiting<Q, R> {
+impl<Q, R> Default for PendingRequests<Q, R> {
     fn default() -> Self {
         Self {
             round: 0,
@@ -46,7 +46,7 @@ impl<Q, R> Default for Waiting<Q, R> {
     }
 }
 
-impl<Q, R> Waiting<Q, R> {
+impl<Q, R> PendingRequests<Q, R> {
     /// The current heartbeat round, which the leader includes in every message to a follower.
     pub(super) fn round(&self) -> u64 {
         self.round
@@ -66,7 +66,7 @@ impl<Q, R> Waiting<Q, R> {
     pub(super) fn add_read(&mut self, request: R, query: Q) {
         let round = self.round + 1;
         self.reads.push_back(PendingRead {
-            round,
+            required_round: round,
             request,
             query,
         });
@@ -79,7 +79,9 @@ impl<Q, R> Waiting<Q, R> {
 
     /// Removes and returns the reads whose round is at most `confirmed`.
     pub(super) fn take_reads(&mut self, confirmed: u64) -> Vec<(R, Q)> {
-        let count = self.reads.partition_point(|read| read.round <= confirmed);
+        let count = self
+            .reads
+            .partition_point(|read| read.required_round <= confirmed);
         let reads = self.reads.drain(..count);
         reads.map(|read| (read.request, read.query)).collect()
     }
@@ -90,9 +92,9 @@ impl<Q, R> Waiting<Q, R> {
     }
 
     /// Begins another heartbeat round if any read needs a round later than `confirmed_round`. Returns true if a round began.
-    pub(super) fn begin_round(&mut self, confirmed_round: u64) -> bool {
+    pub(super) fn begin_round_if_needed(&mut self, confirmed_round: u64) -> bool {
         let newest_read = self.reads.back();
-        let needs_round = newest_read.is_some_and(|read| read.round > confirmed_round);
+        let needs_round = newest_read.is_some_and(|read| read.required_round > confirmed_round);
         self.round += u64::from(needs_round);
         needs_round
     }

@@ -19,13 +19,16 @@ use super::Silence;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct FixedTimeout {
     timeout: Span,
-    last: Instant,
+    last_heartbeat: Instant,
 }
 
 impl FixedTimeout {
     /// Starts the timeout at `now`.
     pub fn new(timeout: Span, now: Instant) -> Self {
-        Self { timeout, last: now }
+        Self {
+            timeout,
+            last_heartbeat: now,
+        }
     }
 
     /// True if the monitored member is considered alive: less than the timeout has elapsed since its last heartbeat.
@@ -46,10 +49,10 @@ impl Silence for FixedTimeout {
     }
 
     fn heard(&mut self, now: Instant) {
-        self.last = now;
+        self.last_heartbeat = now;
     }
 
     fn suspects_at(&self) -> Instant {
-        self.last + self.timeout
+        self.last_heartbeat + self.timeout
     }
 }

@@ -4,8 +4,8 @@ use netsplit_base::luck::Draw;
 use netsplit_base::time::Instant;
 
 use super::{
-    Detector, Input, Listener, NEXT_INTERVAL, Opinion, Output, Pace, Silence, begin, others,
-    schedule_next_interval,
+    Detector, Input, Listener, NEXT_INTERVAL, Opinion, Output, Pace, Silence, other_members,
+    schedule_first_interval, schedule_next_interval,
 };
 
 /// A heartbeat message, which shows that its sender is alive.
@@ -23,9 +23,9 @@ pub struct Heartbeat;
 /// in total.
 #[derive(Clone, Debug)]
 pub struct Heartbeats<S: Silence> {
-    pace: Pace,
+    timing: Pace,
     me: u32,
-    size: u32,
+    member_count: u32,
     listener: Listener<S>,
 }
 
@@ -33,16 +33,16 @@ impl<S: Silence> Heartbeats<S> {
     /// Creates the failure detector for member index `me` in a group of `size` members.
     pub fn new(pace: Pace, settings: S::Settings, me: u32, size: u32) -> Self {
         Self {
-            pace,
+            timing: pace,
             me,
-            size,
+            member_count: size,
             listener: Listener::new(pace.grace, settings, size),
         }
     }
 
     /// Replaces the settings.
     pub fn configure(&mut self, pace: Pace, settings: S::Settings) {
-        self.pace = pace;
+        self.timing = pace;
         self.listener.configure(pace.grace, settings);
     }
 
@@ -51,8 +51,8 @@ impl<S: Silence> Heartbeats<S> {
             to,
             message: Heartbeat,
         };
-        out.extend(others(self.size, self.me).map(heartbeat_to));
-        schedule_next_interval(self.pace, out);
+        out.extend(other_members(self.member_count, self.me).map(heartbeat_to));
+        schedule_next_interval(self.timing, out);
     }
 }
 
@@ -68,8 +68,8 @@ impl<S: Silence> Detector for Heartbeats<S> {
     ) {
         match input {
             Input::Started => {
-                begin(self.pace, out);
-                let others = others(self.size, self.me);
+                schedule_first_interval(self.timing, out);
+                let others = other_members(self.member_count, self.me);
                 self.listener.listen(now, others, out);
             }
             Input::Received { from, message } => {

@@ -38,18 +38,18 @@ pub trait Silence {
 pub struct Listener<S: Silence> {
     settings: S::Settings,
     members: Vec<MonitoredMember<S>>,
-    size: u32,
+    member_count: u32,
     suspicions: Suspicions,
 }
 
 /// A monitored member.
 #[derive(Clone, Debug)]
 struct MonitoredMember<S> {
-    silence: S,
+    timeout_detector: S,
     /// When the member's timer fires, if it is set.
     expires_at: Option<Instant>,
     /// The timer generation. Timers of earlier generations are ignored.
-    settings: u32,
+    timer_generation: u32,
 }
 
 /// The minimum timer duration, so that the local clock always advances before a timer fires.
@@ -61,7 +61,7 @@ impl<S: Silence> Listener<S> {
         Self {
             settings,
             members: Vec::new(),
-            size,
+            member_count: size,
             suspicions: Suspicions::new(grace, size, size),
         }
     }
@@ -71,7 +71,7 @@ impl<S: Silence> Listener<S> {
         self.settings = settings;
         self.suspicions.configure(grace);
         for member in &mut self.members {
-            member.silence.configure(settings);
+            member.timeout_detector.configure(settings);
         }
     }
 
@@ -96,11 +96,11 @@ impl<S: Silence> Listener<S> {
         out: &mut Vec<Output<M>>,
     ) {
         let new_member = |_| MonitoredMember {
-            silence: S::begin(self.settings, now),
+            timeout_detector: S::begin(self.settings, now),
             expires_at: None,
-            settings: 0,
+            timer_generation: 0,
         };
-        self.members = (0..self.size).map(new_member).collect();
+        self.members = (0..self.member_count).map(new_member).collect();
         for member in to {
             if self.opinion(member) != Opinion::Failed {
                 self.suspicions.change(member, Opinion::Up, out);
@@ -111,7 +111,7 @@ impl<S: Silence> Listener<S> {
 
     /// Records a heartbeat, and marks the member as up.
     pub fn heard<M>(&mut self, now: Instant, member: u32, out: &mut Vec<Output<M>>) {
-        self.members[member as usize].silence.heard(now);
+        self.members[member as usize].timeout_detector.heard(now);
         self.suspicions.change(member, Opinion::Up, out);
         self.arm_timer(now, member, out);
     }
@@ -120,7 +120,7 @@ impl<S: Silence> Listener<S> {
     pub fn left<M>(&mut self, member: u32, out: &mut Vec<Output<M>>) {
         if let Some(monitored) = self.members.get_mut(member as usize) {
             monitored.expires_at = None;
-            monitored.settings += 1;
+            monitored.timer_generation += 1;
         }
         self.suspicions.change(member, Opinion::Failed, out);
     }
@@ -144,7 +144,10 @@ impl<S: Silence> Listener<S> {
     /// Sets the member's timer, unless the existing timer fires early enough. It may not, because an adaptive timeout can shrink.
     fn arm_timer<M>(&mut self, now: Instant, member: u32, out: &mut Vec<Output<M>>) {
         let monitored = &mut self.members[member as usize];
-        let deadline = monitored.silence.suspects_at().max(now + MIN_TIMER_DELAY);
+        let deadline = monitored
+            .timeout_detector
+            .suspects_at()
+            .max(now + MIN_TIMER_DELAY);
         if monitored
             .expires_at
             .is_some_and(|expires_at| expires_at <= deadline)
@@ -152,10 +155,10 @@ impl<S: Silence> Listener<S> {
             return;
         }
         monitored.expires_at = Some(deadline);
-        monitored.settings += 1;
+        monitored.timer_generation += 1;
         let wake = Wake {
             reason: member,
-            setting: monitored.settings,
+            setting: monitored.timer_generation,
         };
         wake_after(deadline - now, wake, out);
     }
@@ -164,11 +167,11 @@ impl<S: Silence> Listener<S> {
     fn check_timeout<M>(&mut self, now: Instant, wake: Wake, out: &mut Vec<Output<M>>) {
         let member = wake.reason;
         let monitored = &mut self.members[member as usize];
-        if wake.setting != monitored.settings {
+        if wake.setting != monitored.timer_generation {
             return;
         }
         monitored.expires_at = None;
-        if monitored.silence.suspects_at() > now {
+        if monitored.timeout_detector.suspects_at() > now {
             self.arm_timer(now, member, out);
         } else {
             self.suspicions.suspect(member, out);

@@ -145,12 +145,12 @@ const NEXT_INTERVAL: Wake = Wake {
 };
 
 /// All members except `me`.
-fn others(size: u32, me: u32) -> impl Iterator<Item = u32> + Clone {
+fn other_members(size: u32, me: u32) -> impl Iterator<Item = u32> + Clone {
     (0..size).filter(move |member| *member != me)
 }
 
 /// Schedules the first interval.
-fn begin<M>(pace: Pace, out: &mut Vec<Output<M>>) {
+fn schedule_first_interval<M>(pace: Pace, out: &mut Vec<Output<M>>) {
     let max_delay = if pace.together {
         Span::ZERO
     } else {

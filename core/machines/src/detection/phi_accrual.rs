@@ -37,11 +37,11 @@ pub struct PhiSettings {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct PhiAccrual {
     settings: PhiSettings,
-    last: Instant,
+    last_heartbeat: Instant,
     /// Recent intervals in microseconds. The sums below are integers, so they do not drift.
     intervals: VecDeque<u64>,
-    sum: u64,
-    squares: u128,
+    interval_sum: u64,
+    sum_of_squares: u128,
 }
 
 impl PhiAccrual {
@@ -49,10 +49,10 @@ impl PhiAccrual {
     pub fn new(settings: PhiSettings, now: Instant) -> Self {
         let mut detector = Self {
             settings,
-            last: now,
+            last_heartbeat: now,
             intervals: VecDeque::new(),
-            sum: 0,
-            squares: 0,
+            interval_sum: 0,
+            sum_of_squares: 0,
         };
         let expected = settings.expected.0 / 1000;
         detector.record_interval(expected - expected / 4);
@@ -61,11 +61,11 @@ impl PhiAccrual {
     }
 
     /// The time without a heartbeat after which phi reaches the threshold.
-    fn bound(&self) -> Span {
+    fn suspicion_timeout(&self) -> Span {
         let count = self.intervals.len() as f64;
-        let mean = self.sum as f64 / count;
+        let mean = self.interval_sum as f64 / count;
         // Rounding can make the variance slightly negative.
-        let variance = (self.squares as f64 / count - mean * mean).max(0.0);
+        let variance = (self.sum_of_squares as f64 / count - mean * mean).max(0.0);
         let min_deviation = self.settings.least_deviation.0 as f64 / 1e3;
         let deviation = variance.sqrt().max(min_deviation);
         let tail_probability = libm::exp10(-f64::from(self.settings.threshold) / 1e3);
@@ -75,14 +75,14 @@ impl PhiAccrual {
 
     fn record_interval(&mut self, interval_micros: u64) {
         self.intervals.push_back(interval_micros);
-        self.sum += interval_micros;
-        self.squares += u128::from(interval_micros) * u128::from(interval_micros);
+        self.interval_sum += interval_micros;
+        self.sum_of_squares += u128::from(interval_micros) * u128::from(interval_micros);
         while self.intervals.len() > self.settings.window.max(1) as usize {
             let Some(oldest) = self.intervals.pop_front() else {
                 return;
             };
-            self.sum -= oldest;
-            self.squares -= u128::from(oldest) * u128::from(oldest);
+            self.interval_sum -= oldest;
+            self.sum_of_squares -= u128::from(oldest) * u128::from(oldest);
         }
     }
 }
@@ -99,12 +99,12 @@ impl Silence for PhiAccrual {
     }
 
     fn heard(&mut self, now: Instant) {
-        self.record_interval((now - self.last).0 / 1000);
-        self.last = now;
+        self.record_interval((now - self.last_heartbeat).0 / 1000);
+        self.last_heartbeat = now;
     }
 
     fn suspects_at(&self) -> Instant {
-        self.last + self.bound()
+        self.last_heartbeat + self.suspicion_timeout()
     }
 }
 
@@ -115,7 +115,7 @@ mod tests {
     const HEARTBEAT_INTERVAL: Span = Span::from_millis(1000);
 
     /// The timeout after heartbeats at intervals of 1 s ± 200 ms.
-    fn bound(threshold: u32, min_deviation_ms: u64) -> f64 {
+    fn timeout_after_heartbeats(threshold: u32, min_deviation_ms: u64) -> f64 {
         let settings = PhiSettings {
             threshold,
             window: 100,
@@ -135,10 +135,10 @@ mod tests {
     #[test]
     fn the_timeout_matches_the_normal_quantile_of_phi() {
         for (phi, millis) in [(1, 1256.3), (3, 1618.0), (8, 2122.4)] {
-            let actual = bound(phi * 1000, 0);
+            let actual = timeout_after_heartbeats(phi * 1000, 0);
             assert!((actual - millis).abs() < 0.1, "{phi}: {actual}");
         }
-        assert!((bound(3000, 400) - 2236.1).abs() < 0.1);
+        assert!((timeout_after_heartbeats(3000, 400) - 2236.1).abs() < 0.1);
     }
 
     #[test]

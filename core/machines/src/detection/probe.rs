@@ -4,8 +4,8 @@ use netsplit_base::luck::Draw;
 use netsplit_base::time::{Instant, Span};
 
 use super::{
-    Detector, Input, NEXT_INTERVAL, Opinion, Output, Pace, Suspicions, Wake, begin, others,
-    schedule_next_interval, wake_after,
+    Detector, Input, NEXT_INTERVAL, Opinion, Output, Pace, Suspicions, Wake, other_members,
+    schedule_first_interval, schedule_next_interval, wake_after,
 };
 
 /// The timeout and the failure and success thresholds of health probes.
@@ -96,13 +96,13 @@ pub enum ProbeMessage {
 /// `successThreshold`; the active health checks of Envoy and `HAProxy` are the same.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Probes {
-    pace: Pace,
+    timing: Pace,
     settings: ProbeSettings,
     me: u32,
     /// The probe state of each member, including this one.
     members: Vec<ProbedMember>,
     /// Number of rounds so far, across restarts.
-    rounds: u32,
+    round_count: u32,
     suspicions: Suspicions,
 }
 
@@ -124,39 +124,44 @@ impl Probes {
             has_ended: false,
         };
         Self {
-            pace,
+            timing: pace,
             settings,
             me,
             members: vec![initial_state; size as usize],
-            rounds: 0,
+            round_count: 0,
             suspicions: Suspicions::new(pace.grace, PROBE_TIMER_ID + 1, size),
         }
     }
 
     /// Replaces the settings.
     pub fn configure(&mut self, pace: Pace, settings: ProbeSettings) {
-        self.pace = pace;
+        self.timing = pace;
         self.settings = settings;
         self.suspicions.configure(pace.grace);
     }
 
     fn send_probes(&mut self, out: &mut Vec<Output<ProbeMessage>>) {
-        self.rounds += 1;
-        for to in others(self.members.len() as u32, self.me) {
+        self.round_count += 1;
+        for to in other_members(self.members.len() as u32, self.me) {
             self.members[to as usize].has_ended = false;
-            let message = ProbeMessage::Ping(self.rounds);
+            let message = ProbeMessage::Ping(self.round_count);
             out.push(Output::Send { to, message });
         }
         let wake = Wake {
             reason: PROBE_TIMER_ID,
-            setting: self.rounds,
+            setting: self.round_count,
         };
         wake_after(self.settings.timeout, wake, out);
-        schedule_next_interval(self.pace, out);
+        schedule_next_interval(self.timing, out);
     }
 
     /// Records the result of a probe.
-    fn ended(&mut self, member: u32, answered: bool, out: &mut Vec<Output<ProbeMessage>>) {
+    fn record_probe_result(
+        &mut self,
+        member: u32,
+        answered: bool,
+        out: &mut Vec<Output<ProbeMessage>>,
+    ) {
         let target = &mut self.members[member as usize];
         target.has_ended = true;
         if !target.probe.ended(self.settings, answered) {
@@ -170,12 +175,12 @@ impl Probes {
     }
 
     fn time_out_probes(&mut self, round: u32, out: &mut Vec<Output<ProbeMessage>>) {
-        if round != self.rounds {
+        if round != self.round_count {
             return;
         }
-        for member in others(self.members.len() as u32, self.me) {
+        for member in other_members(self.members.len() as u32, self.me) {
             if !self.members[member as usize].has_ended {
-                self.ended(member, false, out);
+                self.record_probe_result(member, false, out);
             }
         }
     }
@@ -194,12 +199,15 @@ impl Detector for Probes {
         match input {
             Input::Started => {
                 let Self {
-                    pace, settings, me, ..
+                    timing: pace,
+                    settings,
+                    me,
+                    ..
                 } = *self;
-                let rounds = self.rounds;
+                let rounds = self.round_count;
                 *self = Self::new(pace, settings, me, self.members.len() as u32);
-                self.rounds = rounds;
-                begin(pace, out);
+                self.round_count = rounds;
+                schedule_first_interval(pace, out);
             }
             Input::Received { from, message } => match message {
                 ProbeMessage::Ping(round) => out.push(Output::Send {
@@ -208,8 +216,8 @@ impl Detector for Probes {
                 }),
                 // Late and duplicate acknowledgements are ignored.
                 ProbeMessage::Ack(round) => {
-                    if round == self.rounds && !self.members[from as usize].has_ended {
-                        self.ended(from, true, out);
+                    if round == self.round_count && !self.members[from as usize].has_ended {
+                        self.record_probe_result(from, true, out);
                     }
                 }
             },

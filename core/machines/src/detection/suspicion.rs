@@ -18,32 +18,32 @@ use super::{Opinion, Output, Wake, wake_after};
 /// Source: Das, Gupta and Motivala 2002, "SWIM", section 4.2. Akka's "acceptable heartbeat pause" is the equivalent for heartbeats.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Suspicions {
-    grace: Span,
+    grace_period: Span,
     /// The ID of member 0's grace timer. Member `i` uses the ID `reason + i`.
-    reason: u32,
+    first_timer_id: u32,
     members: Vec<Suspicion>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct Suspicion {
-    opinion: Opinion,
+    status: Opinion,
     /// Number of times the member has been suspected. Only the latest suspicion's timer is valid.
-    times: u32,
+    times_suspected: u32,
 }
 
 impl Suspicions {
     /// Creates a table with all members up. The grace timer of member `i` gets the ID `reason + i` (see [`Wake::reason`]).
     pub fn new(grace: Span, reason: u32, members: u32) -> Self {
         Self {
-            grace,
-            reason,
+            grace_period: grace,
+            first_timer_id: reason,
             members: vec![Suspicion::default(); members as usize],
         }
     }
 
     /// Sets the grace period for future suspicions.
     pub fn configure(&mut self, grace: Span) {
-        self.grace = grace;
+        self.grace_period = grace;
     }
 
     /// Resets all members to up, without reporting the changes.
@@ -53,7 +53,7 @@ impl Suspicions {
 
     /// Whether the given member is considered up, suspected or failed.
     pub fn of(&self, member: u32) -> Opinion {
-        self.members[member as usize].opinion
+        self.members[member as usize].status
     }
 
     /// Suspects a member, and starts its grace period. Has no effect unless the member is up.
@@ -62,35 +62,35 @@ impl Suspicions {
             return;
         }
         self.change(member, Opinion::Suspected, out);
-        if self.grace == Span::ZERO {
+        if self.grace_period == Span::ZERO {
             return self.change(member, Opinion::Failed, out);
         }
         let suspicion = &mut self.members[member as usize];
-        suspicion.times += 1;
+        suspicion.times_suspected += 1;
         let wake = Wake {
-            reason: self.reason + member,
-            setting: suspicion.times,
+            reason: self.first_timer_id + member,
+            setting: suspicion.times_suspected,
         };
-        wake_after(self.grace, wake, out);
+        wake_after(self.grace_period, wake, out);
     }
 
     /// True if the expired timer `wake` marks the end of `member`'s current grace period; false for a stale timer.
     pub fn is_over(&self, member: u32, wake: Wake) -> bool {
         let suspicion = self.members[member as usize];
-        suspicion.opinion == Opinion::Suspected && suspicion.times == wake.setting
+        suspicion.status == Opinion::Suspected && suspicion.times_suspected == wake.setting
     }
 
     /// If `wake` is a grace period timer, returns the index of the suspected member.
     pub fn member(&self, wake: Wake) -> Option<u32> {
-        let member = wake.reason.checked_sub(self.reason)?;
+        let member = wake.reason.checked_sub(self.first_timer_id)?;
         (member < self.members.len() as u32).then_some(member)
     }
 
     /// Sets a member's status, and reports it if it changed.
     pub fn change<M>(&mut self, member: u32, opinion: Opinion, out: &mut Vec<Output<M>>) {
         let suspicion = &mut self.members[member as usize];
-        if suspicion.opinion != opinion {
-            suspicion.opinion = opinion;
+        if suspicion.status != opinion {
+            suspicion.status = opinion;
             out.push(Output::Thinks {
                 of: member,
                 opinion,

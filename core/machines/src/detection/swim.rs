@@ -5,8 +5,8 @@ use netsplit_base::luck::{Draw, mixed};
 use netsplit_base::time::{Instant, Span};
 
 use super::{
-    Detector, Input, NEXT_INTERVAL, Opinion, Output, Pace, Suspicions, Wake, begin, others,
-    schedule_next_interval, wake_after,
+    Detector, Input, NEXT_INTERVAL, Opinion, Output, Pace, Suspicions, Wake, other_members,
+    schedule_first_interval, schedule_next_interval, wake_after,
 };
 
 /// Settings of the [`Swim`] failure detector.
@@ -34,16 +34,16 @@ pub struct Fact {
 }
 
 /// The updates piggybacked on a message.
-type News = Vec<Fact>;
+type GossipUpdates = Vec<Fact>;
 
 /// A SWIM protocol message. Each one carries piggybacked membership updates.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SwimMessage {
     /// A probe, with a sequence number that the `Ack` echoes.
-    Ping(u32, News),
+    Ping(u32, GossipUpdates),
     /// Acknowledges a direct or indirect ping.
-    Ack(u32, News),
+    Ack(u32, GossipUpdates),
     /// Requests an indirect ping (`ping-req` in the paper).
     #[doc(alias = "ping-req")]
     Ask {
@@ -52,7 +52,7 @@ pub enum SwimMessage {
         /// The sequence number to echo in the `Ack`.
         number: u32,
         /// Piggybacked membership updates.
-        news: News,
+        news: GossipUpdates,
     },
 }
 
@@ -79,10 +79,10 @@ pub enum SwimMessage {
 #[doc(alias = "gossip")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Swim {
-    pace: Pace,
+    timing: Pace,
     settings: SwimSettings,
     me: u32,
-    size: u32,
+    member_count: u32,
     suspicions: Suspicions,
     /// The latest known incarnation number of each member.
     incarnations: Vec<u32>,
@@ -93,7 +93,7 @@ pub struct Swim {
     /// The last sequence number used.
     last_sequence: u32,
     /// Indirect pings by local sequence number: the requester and its sequence number.
-    relays: SortedMap<u32, (u32, u32)>,
+    relayed_pings: SortedMap<u32, (u32, u32)>,
     /// The sequence number at the start of this period. Older relays are discarded when the period ends.
     last_period: u32,
     /// Updates still being gossiped, with their transmission counts.
@@ -113,16 +113,16 @@ impl Swim {
     /// Creates the failure detector for member index `me` in a group of `size` members.
     pub fn new(pace: Pace, settings: SwimSettings, me: u32, size: u32) -> Self {
         Self {
-            pace,
+            timing: pace,
             settings,
             me,
-            size,
+            member_count: size,
             suspicions: Suspicions::new(pace.grace, PING_TIMER_ID + 1, size),
             incarnations: vec![0; size as usize],
             pending_probe: None,
             probe_order: Vec::new(),
             last_sequence: 0,
-            relays: SortedMap::new(),
+            relayed_pings: SortedMap::new(),
             last_period: 0,
             gossip_queue: Vec::new(),
         }
@@ -130,42 +130,42 @@ impl Swim {
 
     /// Replaces the settings.
     pub fn configure(&mut self, pace: Pace, settings: SwimSettings) {
-        self.pace = pace;
+        self.timing = pace;
         self.settings = settings;
         self.suspicions.configure(pace.grace);
     }
 
     /// Ends the protocol period and starts the next.
-    fn next_period(&mut self, draw: Draw, out: &mut Vec<Output<SwimMessage>>) {
+    fn start_next_period(&mut self, draw: Draw, out: &mut Vec<Output<SwimMessage>>) {
         if let Some((member, _)) = self.pending_probe.take() {
             self.suspect(member, out);
         }
-        self.relays = self.relays.split_off(&self.last_period);
+        self.relayed_pings = self.relayed_pings.split_off(&self.last_period);
         self.last_period = self.last_sequence;
         let (target_seed, failed_member_seed) = draw.two_below(u32::MAX, u32::MAX);
         self.ping_failed_member(failed_member_seed, out);
         if let Some(member) = self.next_target(target_seed) {
             self.last_sequence += 1;
             self.pending_probe = Some((member, self.last_sequence));
-            self.ping(member, self.last_sequence, out);
+            self.send_ping(member, self.last_sequence, out);
             let wake = Wake {
                 reason: PING_TIMER_ID,
                 setting: self.last_sequence,
             };
             wake_after(self.settings.timeout, wake, out);
         }
-        schedule_next_interval(self.pace, out);
+        schedule_next_interval(self.timing, out);
     }
 
     /// Pings a random member if it is marked as failed. Without this, the two sides of a healed partition would never merge.
     fn ping_failed_member(&mut self, seed: u32, out: &mut Vec<Output<SwimMessage>>) {
-        let peers = others(self.size, self.me).collect();
+        let peers = other_members(self.member_count, self.me).collect();
         let random_peer = pick_random(peers, 1, seed).pop();
         if let Some(failed_member) =
             random_peer.filter(|peer| self.suspicions.of(*peer) == Opinion::Failed)
         {
             self.last_sequence += 1;
-            self.ping(failed_member, self.last_sequence, out);
+            self.send_ping(failed_member, self.last_sequence, out);
         }
     }
 
@@ -188,19 +188,19 @@ impl Swim {
 
     /// The other members that have not failed.
     fn live_members(&self) -> Vec<u32> {
-        let others = others(self.size, self.me);
+        let others = other_members(self.member_count, self.me);
         others
             .filter(|member| self.suspicions.of(*member) != Opinion::Failed)
             .collect()
     }
 
-    fn ping(&mut self, to: u32, sequence: u32, out: &mut Vec<Output<SwimMessage>>) {
-        let message = SwimMessage::Ping(sequence, self.news(to));
+    fn send_ping(&mut self, to: u32, sequence: u32, out: &mut Vec<Output<SwimMessage>>) {
+        let message = SwimMessage::Ping(sequence, self.take_gossip_updates(to));
         out.push(Output::Send { to, message });
     }
 
-    fn ack(&mut self, to: u32, sequence: u32, out: &mut Vec<Output<SwimMessage>>) {
-        let message = SwimMessage::Ack(sequence, self.news(to));
+    fn send_ack(&mut self, to: u32, sequence: u32, out: &mut Vec<Output<SwimMessage>>) {
+        let message = SwimMessage::Ack(sequence, self.take_gossip_updates(to));
         out.push(Output::Send { to, message });
     }
 
@@ -216,7 +216,7 @@ impl Swim {
             let message = SwimMessage::Ask {
                 member,
                 number,
-                news: self.news(to),
+                news: self.take_gossip_updates(to),
             };
             out.push(Output::Send { to, message });
         }
@@ -229,8 +229,8 @@ impl Swim {
             .is_some_and(|(_, probe_sequence)| probe_sequence == sequence)
         {
             self.pending_probe = None;
-        } else if let Some((requester, requester_sequence)) = self.relays.remove(&sequence) {
-            self.ack(requester, requester_sequence, out);
+        } else if let Some((requester, requester_sequence)) = self.relayed_pings.remove(&sequence) {
+            self.send_ack(requester, requester_sequence, out);
         }
     }
 
@@ -245,10 +245,10 @@ impl Swim {
     /// Queues a member's status for gossip, replacing older updates about it.
     fn queue_gossip(&mut self, member: u32) {
         self.gossip_queue.retain(|(fact, _)| fact.of != member);
-        self.gossip_queue.push((self.fact(member), 0));
+        self.gossip_queue.push((self.status_update(member), 0));
     }
 
-    fn fact(&self, of: u32) -> Fact {
+    fn status_update(&self, of: u32) -> Fact {
         Fact {
             of,
             opinion: self.suspicions.of(of),
@@ -257,24 +257,25 @@ impl Swim {
     }
 
     /// The updates to piggyback: first any suspicion or failure of the receiver, then the least transmitted ones.
-    fn news(&mut self, to: u32) -> News {
-        let receiver_update = Some(self.fact(to)).filter(|fact| fact.opinion != Opinion::Up);
-        let mut news: News = receiver_update.into_iter().collect();
+    fn take_gossip_updates(&mut self, to: u32) -> GossipUpdates {
+        let receiver_update =
+            Some(self.status_update(to)).filter(|fact| fact.opinion != Opinion::Up);
+        let mut updates: GossipUpdates = receiver_update.into_iter().collect();
         netsplit_base::sort::by_key(&mut self.gossip_queue, |(_, transmissions)| *transmissions);
-        let free_slots = MAX_UPDATES - news.len();
+        let free_slots = MAX_UPDATES - updates.len();
         for (fact, transmissions) in self.gossip_queue.iter_mut().take(free_slots) {
             *transmissions += 1;
             if fact.of != to {
-                news.push(*fact);
+                updates.push(*fact);
             }
         }
-        let max_transmissions = RETRANSMIT_MULTIPLIER * (self.size.ilog10() + 1);
+        let max_transmissions = RETRANSMIT_MULTIPLIER * (self.member_count.ilog10() + 1);
         self.gossip_queue
             .retain(|(_, transmissions)| *transmissions < max_transmissions);
-        news
+        updates
     }
 
-    fn apply_updates(&mut self, news: &News, out: &mut Vec<Output<SwimMessage>>) {
+    fn apply_updates(&mut self, news: &GossipUpdates, out: &mut Vec<Output<SwimMessage>>) {
         for fact in news {
             if fact.of == self.me {
                 self.refute(*fact);
@@ -300,7 +301,7 @@ impl Swim {
             opinion,
             incarnation,
             ..
-        } = self.fact(fact.of);
+        } = self.status_update(fact.of);
         (fact.incarnation, fact.opinion) > (incarnation, opinion)
     }
 
@@ -317,7 +318,7 @@ impl Swim {
         match message {
             SwimMessage::Ping(number, news) => {
                 self.apply_updates(&news, out);
-                self.ack(from, number, out);
+                self.send_ack(from, number, out);
             }
             SwimMessage::Ack(number, news) => {
                 self.apply_updates(&news, out);
@@ -330,8 +331,9 @@ impl Swim {
             } => {
                 self.apply_updates(&news, out);
                 self.last_sequence += 1;
-                self.relays.insert(self.last_sequence, (from, number));
-                self.ping(member, self.last_sequence, out);
+                self.relayed_pings
+                    .insert(self.last_sequence, (from, number));
+                self.send_ping(member, self.last_sequence, out);
             }
         }
     }
@@ -362,13 +364,13 @@ impl Detector for Swim {
         match input {
             Input::Started => {
                 let last_sequence = self.last_sequence;
-                *self = Self::new(self.pace, self.settings, self.me, self.size);
+                *self = Self::new(self.timing, self.settings, self.me, self.member_count);
                 // Keep the sequence number, so that acknowledgements from before the restart are ignored.
                 (self.last_sequence, self.last_period) = (last_sequence, last_sequence);
-                begin(self.pace, out);
+                schedule_first_interval(self.timing, out);
             }
             Input::Received { from, message } => self.receive(from, message, out),
-            Input::Woken(NEXT_INTERVAL) => self.next_period(draw, out),
+            Input::Woken(NEXT_INTERVAL) => self.start_next_period(draw, out),
             Input::Woken(wake) => match self.suspicions.member(wake) {
                 None if self
                     .pending_probe

@@ -8,7 +8,7 @@ use super::*;
 
 const SECOND: Span = Span::from_millis(1000);
 
-const PACE: Pace = Pace {
+const TIMING: Pace = Pace {
     interval: SECOND,
     grace: Span::ZERO,
     together: false,
@@ -36,8 +36,8 @@ struct Group<D: Detector> {
     queue: Queue<D>,
     now: Instant,
     steps: u64,
-    luck: Luck,
-    down: Vec<u32>,
+    rng: Luck,
+    crashed_members: Vec<u32>,
     is_lost: fn(u32, u32) -> bool,
     /// Every status change: time, observer, observed member and status.
     status_changes: Vec<(Instant, u32, u32, Opinion)>,
@@ -51,8 +51,8 @@ impl<D: Detector> Group<D> {
             queue: (0..size).map(start).collect(),
             now: Instant::ZERO,
             steps: u64::from(size),
-            luck: Luck::new(Seed(1)),
-            down: Vec::new(),
+            rng: Luck::new(Seed(1)),
+            crashed_members: Vec::new(),
             is_lost: |_, _| false,
             status_changes: Vec::new(),
         }
@@ -60,7 +60,7 @@ impl<D: Detector> Group<D> {
 
     fn draw(&self) -> Draw {
         let key = DrawKey::ordinal(self.steps);
-        self.luck.draw(Entity::named("group"), Purpose::Timer, key)
+        self.rng.draw(Entity::named("group"), Purpose::Timer, key)
     }
 
     fn schedule(&mut self, delay: Span, receiver: u32, input: Input<D::Message>) {
@@ -70,7 +70,7 @@ impl<D: Detector> Group<D> {
     }
 
     /// Runs until this time, in seconds.
-    fn until(&mut self, seconds: f64) {
+    fn run_until(&mut self, seconds: f64) {
         let end = Instant::ZERO + Span::from_secs(seconds);
         while let Some(next) = self.queue.first_entry() {
             if next.key().0 > end {
@@ -78,7 +78,7 @@ impl<D: Detector> Group<D> {
             }
             let ((now, _), (me, input)) = next.remove_entry();
             self.now = now;
-            if !self.down.contains(&me) {
+            if !self.crashed_members.contains(&me) {
                 self.step(me, input);
             }
         }
@@ -107,26 +107,26 @@ impl<D: Detector> Group<D> {
     }
 
     fn crash(&mut self, member: u32) {
-        self.down.push(member);
+        self.crashed_members.push(member);
     }
 
     fn restart(&mut self, member: u32) {
-        self.down.retain(|other| *other != member);
+        self.crashed_members.retain(|other| *other != member);
         self.queue.retain(|_, (receiver, _)| *receiver != member);
         self.schedule(Span::ZERO, member, Input::Started);
     }
 
     /// The status of a member according to every other running member.
-    fn opinions(&self, subject: u32) -> Vec<Opinion> {
-        let others = others(self.members.len() as u32, subject);
+    fn statuses_of(&self, subject: u32) -> Vec<Opinion> {
+        let others = other_members(self.members.len() as u32, subject);
         others
-            .filter(|member| !self.down.contains(member))
+            .filter(|member| !self.crashed_members.contains(member))
             .map(|member| self.members[member as usize].opinion(subject))
             .collect()
     }
 
     /// The time at which a member was first declared failed, in seconds.
-    fn noticed(&self, member: u32) -> Option<f64> {
+    fn first_detection_secs(&self, member: u32) -> Option<f64> {
         let mut status_changes = self.status_changes.iter();
         let first_failure =
             status_changes.find(|change| (change.2, change.3) == (member, Opinion::Failed));
@@ -140,22 +140,24 @@ fn check_crash_and_recovery<D: Detector>(
     max_detection_secs: f64,
 ) {
     let mut group = Group::new(8, make_detector);
-    group.until(20.0);
+    group.run_until(20.0);
     assert_eq!(
         group.status_changes,
         [],
         "nobody is doubted without a reason"
     );
     group.crash(3);
-    group.until(20.0 + max_detection_secs);
-    let detected_at = group.noticed(3).expect("somebody has noticed it");
+    group.run_until(20.0 + max_detection_secs);
+    let detected_at = group
+        .first_detection_secs(3)
+        .expect("somebody has noticed it");
     assert!(detected_at > 20.0, "{detected_at}");
-    group.until(40.0);
-    assert_eq!(group.opinions(3), [Opinion::Failed; 7]);
+    group.run_until(40.0);
+    assert_eq!(group.statuses_of(3), [Opinion::Failed; 7]);
     group.restart(3);
-    group.until(60.0);
+    group.run_until(60.0);
     for member in 0..8 {
-        assert_eq!(group.opinions(member), [Opinion::Up; 7], "of {member}");
+        assert_eq!(group.statuses_of(member), [Opinion::Up; 7], "of {member}");
     }
     let is_false_positive = |change: &&(Instant, u32, u32, Opinion)| change.2 != 3;
     assert_eq!(group.status_changes.iter().find(is_false_positive), None);
@@ -165,7 +167,7 @@ fn check_crash_and_recovery<D: Detector>(
 fn every_detector_notices_a_crash_and_a_recovery() {
     let timeout = Span::from_millis(3000);
     check_crash_and_recovery(
-        |me| Heartbeats::<FixedTimeout>::new(PACE, timeout, me, 8),
+        |me| Heartbeats::<FixedTimeout>::new(TIMING, timeout, me, 8),
         3.1,
     );
     let phi = PhiSettings {
@@ -174,27 +176,27 @@ fn every_detector_notices_a_crash_and_a_recovery() {
         least_deviation: Span::from_millis(100),
         expected: SECOND,
     };
-    check_crash_and_recovery(|me| Heartbeats::<PhiAccrual>::new(PACE, phi, me, 8), 2.5);
-    check_crash_and_recovery(|me| Probes::new(PACE, PROBE, me, 8), 3.4);
-    check_crash_and_recovery(|me| Swim::new(PACE, SWIM, me, 8), 15.0);
+    check_crash_and_recovery(|me| Heartbeats::<PhiAccrual>::new(TIMING, phi, me, 8), 2.5);
+    check_crash_and_recovery(|me| Probes::new(TIMING, PROBE, me, 8), 3.4);
+    check_crash_and_recovery(|me| Swim::new(TIMING, SWIM, me, 8), 15.0);
 }
 
 #[test]
 fn silence_within_the_grace_period_is_no_failure() {
     let pace = Pace {
         grace: Span::from_millis(4000),
-        ..PACE
+        ..TIMING
     };
     let timeout = Span::from_millis(2000);
     for (silent_secs, expected_failures) in [(4.0, 0), (8.0, 4)] {
         let mut group = Group::new(5, |me| {
             Heartbeats::<FixedTimeout>::new(pace, timeout, me, 5)
         });
-        group.until(10.0);
+        group.run_until(10.0);
         group.is_lost = |from, _| from == 2;
-        group.until(10.0 + silent_secs);
+        group.run_until(10.0 + silent_secs);
         group.is_lost = |_, _| false;
-        group.until(30.0);
+        group.run_until(30.0);
         let status_changes = group.status_changes.iter();
         let failures = status_changes.filter(|change| change.3 == Opinion::Failed);
         assert_eq!(
@@ -202,7 +204,7 @@ fn silence_within_the_grace_period_is_no_failure() {
             expected_failures,
             "silent for {silent_secs} s"
         );
-        assert_eq!(group.opinions(2), [Opinion::Up; 4]);
+        assert_eq!(group.statuses_of(2), [Opinion::Up; 4]);
     }
 }
 
@@ -220,10 +222,10 @@ fn a_probe_fails_at_its_failure_threshold() {
 fn swim_pings_indirectly_before_it_suspects() {
     let count_status_changes = |helpers| {
         let settings = SwimSettings { helpers, ..SWIM };
-        let mut group = Group::new(6, |me| Swim::new(PACE, settings, me, 6));
+        let mut group = Group::new(6, |me| Swim::new(TIMING, settings, me, 6));
         // Only the link between members 0 and 1 loses messages.
         group.is_lost = |from, to| from + to == 1;
-        group.until(60.0);
+        group.run_until(60.0);
         group.status_changes.len()
     };
     assert!(count_status_changes(0) > 0);
@@ -234,34 +236,34 @@ fn swim_pings_indirectly_before_it_suspects() {
 fn a_suspected_member_refutes_the_suspicion() {
     let pace = Pace {
         grace: Span::from_millis(6000),
-        ..PACE
+        ..TIMING
     };
     let mut group = Group::new(6, |me| Swim::new(pace, SWIM, me, 6));
     group.is_lost = |_, to| to == 4;
-    group.until(8.0);
-    assert!(group.opinions(4).contains(&Opinion::Suspected));
+    group.run_until(8.0);
+    assert!(group.statuses_of(4).contains(&Opinion::Suspected));
     group.is_lost = |_, _| false;
-    group.until(20.0);
-    assert_eq!(group.opinions(4), [Opinion::Up; 5]);
+    group.run_until(20.0);
+    assert_eq!(group.statuses_of(4), [Opinion::Up; 5]);
 }
 
 #[test]
 fn a_group_merges_after_a_partition_heals() {
-    let mut group = Group::new(8, |me| Swim::new(PACE, SWIM, me, 8));
+    let mut group = Group::new(8, |me| Swim::new(TIMING, SWIM, me, 8));
     group.is_lost = |from, to| (from < 4) != (to < 4);
-    group.until(60.0);
-    assert_eq!(group.opinions(0)[3..], [Opinion::Failed; 4]);
+    group.run_until(60.0);
+    assert_eq!(group.statuses_of(0)[3..], [Opinion::Failed; 4]);
     group.is_lost = |_, _| false;
-    group.until(120.0);
+    group.run_until(120.0);
     for member in 0..8 {
-        assert_eq!(group.opinions(member), [Opinion::Up; 7], "of {member}");
+        assert_eq!(group.statuses_of(member), [Opinion::Up; 7], "of {member}");
     }
 }
 
 #[test]
 fn round_robin_probes_each_member_within_two_rounds() {
     for seed in 0..50 {
-        let mut detector = Swim::new(PACE, SWIM, 0, 8);
+        let mut detector = Swim::new(TIMING, SWIM, 0, 8);
         let mut last_probe_period = [0; 8];
         for period in 1..200 {
             let key = DrawKey::ordinal(period);

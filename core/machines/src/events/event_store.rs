@@ -63,19 +63,19 @@ pub struct EventStore {
     /// Durable: the latest snapshot.
     snapshot: Snapshot,
     /// Durable: the event handler version that last replayed the log from the start. Later versions may have extended the snapshot that it built.
-    code: u32,
+    handler_version: u32,
     /// Volatile: the newest event of each entity in the log, durable or not.
-    newest: SortedMap<u32, u32>,
+    newest_event_by_entity: SortedMap<u32, u32>,
     /// Volatile: the IDs of all events in the log.
-    known: SortedSet<u32>,
+    known_event_ids: SortedSet<u32>,
     /// Volatile: the state after applying the durable events.
     entities: SortedMap<u32, Entity>,
     /// Volatile: number of applied events.
-    applied: usize,
+    applied_count: usize,
     /// Volatile: entities that have changed since the last snapshot began.
-    changed: SortedSet<u32>,
+    changed_entities: SortedSet<u32>,
     /// Volatile: the snapshot being written, as a delta from the previous one.
-    next: Option<Snapshot>,
+    pending_snapshot: Option<Snapshot>,
 }
 
 /// The state of the entities after a prefix of the log.
@@ -83,14 +83,14 @@ pub struct EventStore {
 struct Snapshot {
     entities: SortedMap<u32, Entity>,
     /// Number of events covered.
-    events: usize,
+    event_count: usize,
 }
 
 impl EventStore {
     /// Appends an event, unless it is a duplicate or the entity's version differs from `expected` (optimistic concurrency control).
     pub fn append(&mut self, event: EntityEvent, expected: Expected) -> Appended {
-        let newest_id = self.newest.get(&event.entity).copied();
-        if self.known.contains(&event.id) {
+        let newest_id = self.newest_event_by_entity.get(&event.entity).copied();
+        if self.known_event_ids.contains(&event.id) {
             Appended::Known
         } else if expected == Expected::Any || expected == Expected::Newest(newest_id) {
             self.index_event(event);
@@ -101,8 +101,8 @@ impl EventStore {
     }
 
     fn index_event(&mut self, event: EntityEvent) {
-        self.known.insert(event.id);
-        self.newest.insert(event.entity, event.id);
+        self.known_event_ids.insert(event.id);
+        self.newest_event_by_entity.insert(event.entity, event.id);
     }
 
     /// Applies the next durable event to its entity, and returns the entity's new state.
@@ -112,8 +112,8 @@ impl EventStore {
         let state = self.entities.entry(event.entity).or_default();
         state.newest = event.id;
         state.balance += event.amount * times;
-        self.applied += 1;
-        self.changed.insert(event.entity);
+        self.applied_count += 1;
+        self.changed_entities.insert(event.entity);
         *state
     }
 
@@ -132,42 +132,42 @@ impl EventStore {
     /// True if the entity has an event that was appended but not yet applied, and so may not be durable.
     pub fn is_ahead(&self, entity: u32) -> bool {
         let applied_id = self.entities.get(&entity).map(|state| state.newest);
-        self.newest.get(&entity).copied() != applied_id
+        self.newest_event_by_entity.get(&entity).copied() != applied_id
     }
 
     /// Number of events covered by the latest snapshot, which a restart need not replay.
     pub fn saved(&self) -> usize {
-        self.snapshot.events
+        self.snapshot.event_count
     }
 
     /// Starts a snapshot of the current state, and returns the number of entities that it covers.
     pub fn begin_snapshot(&mut self) -> usize {
-        let changed_entities = std::mem::take(&mut self.changed);
+        let changed_entities = std::mem::take(&mut self.changed_entities);
         let with_state = |entity: u32| Some((entity, self.entity(entity)?));
-        self.next = Some(Snapshot {
+        self.pending_snapshot = Some(Snapshot {
             entities: changed_entities
                 .into_iter()
                 .filter_map(with_state)
                 .collect(),
-            events: self.applied,
+            event_count: self.applied_count,
         });
         self.entities.len()
     }
 
     /// Installs the pending snapshot once it is durable. Returns the number of events that it covers.
     pub fn end_snapshot(&mut self) -> usize {
-        if let Some(pending_snapshot) = self.next.take() {
+        if let Some(pending_snapshot) = self.pending_snapshot.take() {
             self.snapshot.entities.extend(pending_snapshot.entities);
-            self.snapshot.events = pending_snapshot.events;
+            self.snapshot.event_count = pending_snapshot.event_count;
         }
-        self.snapshot.events
+        self.snapshot.event_count
     }
 
     /// Simulates a crash: discards all state except the latest snapshot.
     pub fn crash(&mut self) {
         *self = Self {
             snapshot: std::mem::take(&mut self.snapshot),
-            code: self.code,
+            handler_version: self.handler_version,
             ..Self::default()
         };
     }
@@ -175,9 +175,9 @@ impl EventStore {
     /// Discards the snapshot if `code`, the version of the event handler, has changed. Recovery then replays the whole log, so that state
     /// computed by the old version is not reused.
     pub fn distrust(&mut self, code: u32) {
-        if self.code != code {
+        if self.handler_version != code {
             self.snapshot = Snapshot::default();
-            self.code = code;
+            self.handler_version = code;
         }
     }
 
@@ -193,9 +193,9 @@ impl EventStore {
             self.index_event(*event);
         }
         self.entities.clone_from(&self.snapshot.entities);
-        self.applied = self.snapshot.events;
+        self.applied_count = self.snapshot.event_count;
         let loaded_count = self.entities.len();
-        let later_events = log.get(self.snapshot.events..).unwrap_or_default();
+        let later_events = log.get(self.snapshot.event_count..).unwrap_or_default();
         for event in later_events {
             self.apply(*event, times(event));
         }

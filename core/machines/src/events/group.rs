@@ -61,7 +61,7 @@ pub struct Group {
     owners: Vec<Option<u16>>,
     members: Vec<Member>,
     /// Number of members that have yet to rejoin; `None` outside a rebalance.
-    missing: Option<u32>,
+    pending_rejoins: Option<u32>,
 }
 
 #[derive(Clone, Debug)]
@@ -83,7 +83,7 @@ impl Group {
             rebalance,
             owners: vec![None; partitions as usize],
             members: vec![member; members as usize],
-            missing: None,
+            pending_rejoins: None,
         }
     }
 
@@ -117,13 +117,17 @@ impl Group {
         let consumer = &mut self.members[member as usize];
         if !std::mem::replace(&mut consumer.is_up, true) {
             consumer.has_joined = false;
-            match &mut self.missing {
+            match &mut self.pending_rejoins {
                 Some(missing) => *missing += 1,
                 None => self.start_rebalance(changes),
             }
         }
         let consumer = &mut self.members[member as usize];
-        let Some(missing) = self.missing.as_mut().filter(|_| !consumer.has_joined) else {
+        let Some(missing) = self
+            .pending_rejoins
+            .as_mut()
+            .filter(|_| !consumer.has_joined)
+        else {
             return;
         };
         consumer.has_joined = true;
@@ -133,7 +137,7 @@ impl Group {
                 changes.push(GroupChange::GivenUp { partition });
             }
         }
-        self.end_if_complete(changes);
+        self.finish_rebalance_if_ready(changes);
     }
 
     /// Removes a member whose session timed out, and rebalances.
@@ -146,11 +150,11 @@ impl Group {
         for partition in self.revoke_all(member) {
             changes.push(GroupChange::Orphaned { partition });
         }
-        match &mut self.missing {
+        match &mut self.pending_rejoins {
             Some(missing) => *missing -= u32::from(was_missing),
             None => self.start_rebalance(changes),
         }
-        self.end_if_complete(changes);
+        self.finish_rebalance_if_ready(changes);
     }
 
     /// Handles a consumer that restarted with a new member ID. The rebalance waits until the old ID's session expires; the
@@ -164,7 +168,7 @@ impl Group {
         for partition in self.revoke_all(member) {
             changes.push(GroupChange::Orphaned { partition });
         }
-        match &mut self.missing {
+        match &mut self.pending_rejoins {
             Some(missing) => *missing += u32::from(had_joined),
             None => self.start_rebalance(changes),
         }
@@ -177,13 +181,13 @@ impl Group {
             member.has_joined = false;
             live_count += u32::from(member.is_up);
         }
-        self.missing = Some(live_count);
+        self.pending_rejoins = Some(live_count);
         changes.push(GroupChange::Rebalances);
     }
 
-    fn end_if_complete(&mut self, changes: &mut Vec<GroupChange>) {
-        if self.missing == Some(0) {
-            self.missing = None;
+    fn finish_rebalance_if_ready(&mut self, changes: &mut Vec<GroupChange>) {
+        if self.pending_rejoins == Some(0) {
+            self.pending_rejoins = None;
             self.assign_partitions(changes);
         }
     }
@@ -202,28 +206,28 @@ impl Group {
         let live_members = (0..)
             .zip(&self.members)
             .filter(|(_, consumer)| consumer.is_up);
-        let mut counts: SortedSet<(usize, u16)> = live_members
+        let mut members_by_load: SortedSet<(usize, u16)> = live_members
             .map(|(index, consumer)| (consumer.partitions.len(), index))
             .collect();
         for partition in 0..self.owners.len() as u16 {
             if self.owners[partition as usize].is_none() {
-                let Some((count, least_loaded)) = counts.pop_first() else {
+                let Some((count, least_loaded)) = members_by_load.pop_first() else {
                     return;
                 };
                 self.assign(partition, least_loaded, changes);
-                counts.insert((count + 1, least_loaded));
+                members_by_load.insert((count + 1, least_loaded));
             }
         }
         while let (Some(&(min_count, to)), Some(&(max_count, from))) =
-            (counts.first(), counts.last())
+            (members_by_load.first(), members_by_load.last())
             && min_count + 1 < max_count
             && let Some(partition) = self.members[from as usize].partitions.pop_last()
         {
             changes.push(GroupChange::GivenUp { partition });
             self.assign(partition, to, changes);
-            counts.remove(&(min_count, to));
-            counts.remove(&(max_count, from));
-            counts.extend([(min_count + 1, to), (max_count - 1, from)]);
+            members_by_load.remove(&(min_count, to));
+            members_by_load.remove(&(max_count, from));
+            members_by_load.extend([(min_count + 1, to), (max_count - 1, from)]);
         }
     }
 
@@ -250,13 +254,13 @@ mod tests {
         group
     }
 
-    fn heard(group: &mut Group, member: u16) -> Vec<GroupChange> {
+    fn report_heartbeat(group: &mut Group, member: u16) -> Vec<GroupChange> {
         let mut changes = Vec::new();
         group.heard(member, &mut changes);
         changes
     }
 
-    fn failed(group: &mut Group, member: u16) -> Vec<GroupChange> {
+    fn report_failure(group: &mut Group, member: u16) -> Vec<GroupChange> {
         let mut changes = Vec::new();
         group.failed(member, &mut changes);
         changes
@@ -273,7 +277,7 @@ mod tests {
         let mut group = started_group(Rebalance::Eager, 5, 2);
         let expected = [0, 1, 0, 1, 0].map(Some);
         assert_eq!(owners(&group), expected);
-        assert_eq!(heard(&mut group, 1), []);
+        assert_eq!(report_heartbeat(&mut group, 1), []);
         assert!(group.partitions_of(1).eq([1, 3]));
     }
 
@@ -281,22 +285,26 @@ mod tests {
     fn a_cooperative_rebalance_moves_only_the_failed_members_partitions() {
         let mut group = started_group(Rebalance::Cooperative, 6, 3);
         let orphaned = [1, 4].map(|partition| Orphaned { partition });
-        assert_eq!(failed(&mut group, 1)[..2], orphaned);
-        assert_eq!(heard(&mut group, 0), [], "it waits for the other one");
-        assert_eq!(heard(&mut group, 0), [], "it has joined already");
+        assert_eq!(report_failure(&mut group, 1)[..2], orphaned);
+        assert_eq!(
+            report_heartbeat(&mut group, 0),
+            [],
+            "it waits for the other one"
+        );
+        assert_eq!(report_heartbeat(&mut group, 0), [], "it has joined already");
         let assignments = [(1, 0), (4, 2)].map(|(partition, by)| Owned { partition, by });
-        assert_eq!(heard(&mut group, 2), assignments);
+        assert_eq!(report_heartbeat(&mut group, 2), assignments);
     }
 
     #[test]
     fn an_eager_rebalance_revokes_all_partitions_until_every_member_has_joined() {
         let mut group = started_group(Rebalance::Eager, 4, 2);
-        failed(&mut group, 1);
-        heard(&mut group, 0);
+        report_failure(&mut group, 1);
+        report_heartbeat(&mut group, 0);
         assert_eq!(owners(&group), [Some(0); 4], "it is alone");
-        assert_eq!(heard(&mut group, 1), [Rebalances], "it is back");
+        assert_eq!(report_heartbeat(&mut group, 1), [Rebalances], "it is back");
         assert_eq!(owners(&group), [Some(0); 4], "0 has not heard of it");
-        let changes = heard(&mut group, 0);
+        let changes = report_heartbeat(&mut group, 0);
         let given_up = [0, 1, 2, 3].map(|partition| GivenUp { partition });
         assert_eq!(changes[..4], given_up);
         assert_eq!(owners(&group), [0, 1, 0, 1].map(Some));
@@ -305,10 +313,10 @@ mod tests {
     #[test]
     fn a_new_cooperative_member_takes_partitions_from_the_most_loaded() {
         let mut group = started_group(Rebalance::Cooperative, 4, 2);
-        failed(&mut group, 1);
-        heard(&mut group, 0);
-        heard(&mut group, 1);
-        let changes = heard(&mut group, 0);
+        report_failure(&mut group, 1);
+        report_heartbeat(&mut group, 0);
+        report_heartbeat(&mut group, 1);
+        let changes = report_heartbeat(&mut group, 0);
         let reassignment = |partition| [GivenUp { partition }, Owned { partition, by: 1 }];
         assert_eq!(changes, [reassignment(3), reassignment(2)].concat());
     }
@@ -319,18 +327,18 @@ mod tests {
         let mut changes = Vec::new();
         group.restarted(1, &mut changes);
         assert_eq!(changes, [Orphaned { partition: 1 }, Rebalances]);
-        assert_eq!(heard(&mut group, 0), []);
-        heard(&mut group, 1);
+        assert_eq!(report_heartbeat(&mut group, 0), []);
+        report_heartbeat(&mut group, 1);
         assert_eq!(owners(&group), [0, 1].map(Some));
     }
 
     #[test]
     fn partitions_are_unassigned_until_a_member_joins() {
         let mut group = started_group(Rebalance::Eager, 2, 1);
-        failed(&mut group, 0);
+        report_failure(&mut group, 0);
         assert_eq!(owners(&group), [None; 2]);
-        assert_eq!(failed(&mut group, 0), [], "it is known");
-        heard(&mut group, 0);
+        assert_eq!(report_failure(&mut group, 0), [], "it is known");
+        report_heartbeat(&mut group, 0);
         assert_eq!(owners(&group), [Some(0); 2]);
     }
 
@@ -349,14 +357,14 @@ mod tests {
             let mut group = started_group(rebalance, 7, 4);
             for turn in 0..60 {
                 match draw(turn << 1, 3) {
-                    0 => failed(&mut group, draw(turn << 1 | 1, 4)),
-                    _ => heard(&mut group, draw(turn << 1 | 1, 4)),
+                    0 => report_failure(&mut group, draw(turn << 1 | 1, 4)),
+                    _ => report_heartbeat(&mut group, draw(turn << 1 | 1, 4)),
                 };
                 let is_live = |owner: &u16| group.members[*owner as usize].is_up;
                 assert!(owners(&group).iter().flatten().all(is_live), "seed {seed}");
             }
             for member in [0, 1, 2, 3, 0, 1, 2, 3] {
-                heard(&mut group, member);
+                report_heartbeat(&mut group, member);
             }
             let counts = (0..4).map(|member| group.partitions_of(member).count());
             let counts: Vec<_> = counts.collect();

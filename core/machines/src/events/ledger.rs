@@ -82,18 +82,18 @@ pub struct Ledger {
 #[derive(Clone, Debug, Default)]
 struct Order {
     state: u8,
-    taken: u32,
+    reserved_units: u32,
     is_refused: bool,
     /// Received events, by sequence number.
-    received: SortedMap<u32, Meaning>,
+    received_events: SortedMap<u32, Meaning>,
     /// The highest sequence number received without a gap.
-    complete: u32,
+    contiguous_up_to: u32,
     /// Events buffered behind a gap.
-    buffered: SortedSet<u32>,
+    buffered_sequences: SortedSet<u32>,
     /// Events that wait until the order reaches a state in which they are allowed.
-    waiting: Vec<Meaning>,
+    deferred_events: Vec<Meaning>,
     /// Number of events processed by the last replay.
-    replayed: usize,
+    replayed_count: usize,
 }
 
 impl Ledger {
@@ -120,25 +120,25 @@ impl Ledger {
         transitions: &[Transition],
     ) -> Vec<Change> {
         let order_state = self.orders.entry(order).or_default();
-        self.taken -= u64::from(order_state.taken);
-        self.buffered -= order_state.buffered.len() as u64;
-        let mut changes = order_state.hear(event, willing, rule, transitions);
-        changes.extend(order_state.release(willing, transitions));
-        self.taken += u64::from(order_state.taken);
-        self.buffered += order_state.buffered.len() as u64;
+        self.taken -= u64::from(order_state.reserved_units);
+        self.buffered -= order_state.buffered_sequences.len() as u64;
+        let mut changes = order_state.handle_event(event, willing, rule, transitions);
+        changes.extend(order_state.drain_buffered(willing, transitions));
+        self.taken += u64::from(order_state.reserved_units);
+        self.buffered += order_state.buffered_sequences.len() as u64;
         changes
     }
 }
 
 impl Order {
-    fn hear(
+    fn handle_event(
         &mut self,
         (event_type, sequence): (Meaning, u32),
         has_stock: bool,
         rule: Rule,
         transitions: &[Transition],
     ) -> Vec<Change> {
-        let is_duplicate = self.received.insert(sequence, event_type).is_some();
+        let is_duplicate = self.received_events.insert(sequence, event_type).is_some();
         if is_duplicate && rule != Rule::Trust {
             return Vec::new();
         }
@@ -148,7 +148,7 @@ impl Order {
                 .find(|transition| transition.on == event_type),
             Rule::State => self.allowed_transition(event_type, transitions),
             Rule::Sequence => {
-                self.buffered.insert(sequence);
+                self.buffered_sequences.insert(sequence);
                 None
             }
             Rule::Replay => return self.replay(sequence, has_stock, transitions),
@@ -159,11 +159,11 @@ impl Order {
     }
 
     /// Processes buffered events whose predecessors have all arrived.
-    fn release(&mut self, has_stock: bool, transitions: &[Transition]) -> Vec<Change> {
+    fn drain_buffered(&mut self, has_stock: bool, transitions: &[Transition]) -> Vec<Change> {
         let mut changes = Vec::new();
-        while let Some(&event_type) = self.received.get(&(self.complete + 1)) {
-            self.complete += 1;
-            if self.buffered.remove(&self.complete) {
+        while let Some(&event_type) = self.received_events.get(&(self.contiguous_up_to + 1)) {
+            self.contiguous_up_to += 1;
+            if self.buffered_sequences.remove(&self.contiguous_up_to) {
                 changes.extend(self.apply_when_allowed(event_type, has_stock, transitions));
             }
         }
@@ -194,7 +194,7 @@ impl Order {
 
     fn reserve_unit(&mut self, has_stock: bool) -> Change {
         if has_stock {
-            self.taken += 1;
+            self.reserved_units += 1;
             Change::Taken
         } else {
             self.is_refused = true;
@@ -203,7 +203,7 @@ impl Order {
     }
 
     fn release_unit(&mut self) -> Option<Change> {
-        self.taken = self.taken.checked_sub(1)?;
+        self.reserved_units = self.reserved_units.checked_sub(1)?;
         Some(Change::Returned)
     }
 
@@ -214,18 +214,18 @@ impl Order {
         has_stock: bool,
         transitions: &[Transition],
     ) -> Vec<Change> {
-        self.waiting.push(event_type);
+        self.deferred_events.push(event_type);
         let mut changes = Vec::new();
-        while let Some((index, next)) = self.next_enabled(transitions) {
-            self.waiting.remove(index);
+        while let Some((index, next)) = self.next_allowed_event(transitions) {
+            self.deferred_events.remove(index);
             changes.extend(self.apply_transition(next, has_stock));
         }
         changes
     }
 
     /// The index and transition of the first queued event that is allowed in the order's state.
-    fn next_enabled(&self, transitions: &[Transition]) -> Option<(usize, Transition)> {
-        let mut waiting = self.waiting.iter().enumerate();
+    fn next_allowed_event(&self, transitions: &[Transition]) -> Option<(usize, Transition)> {
+        let mut waiting = self.deferred_events.iter().enumerate();
         waiting.find_map(|(index, event_type)| {
             Some((index, *self.allowed_transition(*event_type, transitions)?))
         })
@@ -240,21 +240,21 @@ impl Order {
     ) -> Vec<Change> {
         let old_state = Self {
             state: self.state,
-            taken: self.taken,
+            reserved_units: self.reserved_units,
             is_refused: self.is_refused,
             ..Self::default()
         };
-        let received = std::mem::take(&mut self.received);
+        let received = std::mem::take(&mut self.received_events);
         // An in-order event continues the previous replay.
-        let continues_replay =
-            self.replayed + 1 == received.len() && received.keys().next_back() == Some(&sequence);
+        let continues_replay = self.replayed_count + 1 == received.len()
+            && received.keys().next_back() == Some(&sequence);
         if !continues_replay {
             *self = Self::default();
         }
         for (_, event_type) in received.range(if continues_replay { sequence } else { 0 }..) {
             self.apply_when_allowed(*event_type, has_stock, transitions);
         }
-        (self.replayed, self.received) = (received.len(), received);
+        (self.replayed_count, self.received_events) = (received.len(), received);
         self.changes_since(&old_state)
     }
 
@@ -264,8 +264,14 @@ impl Order {
                 Change::Entered(self.state),
                 u32::from(self.state != old_state.state),
             ),
-            (Change::Taken, self.taken.saturating_sub(old_state.taken)),
-            (Change::Returned, old_state.taken.saturating_sub(self.taken)),
+            (
+                Change::Taken,
+                self.reserved_units.saturating_sub(old_state.reserved_units),
+            ),
+            (
+                Change::Returned,
+                old_state.reserved_units.saturating_sub(self.reserved_units),
+            ),
             (
                 Change::Refused,
                 u32::from(self.is_refused && !old_state.is_refused),
@@ -293,7 +299,7 @@ mod tests {
     const REFUNDED: (Meaning, u32) = (2, 3);
 
     /// Feeds events to an order that is created, paid and refunded. Returns the changes, and the amount still reserved.
-    fn changes(rule: Rule, events: &[(Meaning, u32)], has_stock: bool) -> (Vec<Change>, u64) {
+    fn feed_events(rule: Rule, events: &[(Meaning, u32)], has_stock: bool) -> (Vec<Change>, u64) {
         let effects = [
             (0, Some(Effect::Take)),
             (1, None),
@@ -316,7 +322,7 @@ mod tests {
     fn all_rules_agree_on_in_order_events() {
         for rule in RULES {
             let expected = vec![Entered(1), Taken, Entered(2), Entered(3), Returned];
-            let actual = changes(rule, &[CREATED, PAID, REFUNDED], true);
+            let actual = feed_events(rule, &[CREATED, PAID, REFUNDED], true);
             assert_eq!(actual, (expected, 0), "{rule:?}");
         }
     }
@@ -332,32 +338,32 @@ mod tests {
             (Rule::State, vec![Entered(1), Taken], 1),
             (Rule::Replay, vec![Entered(3)], 0),
         ] {
-            let actual = changes(rule, &[REFUNDED, PAID, CREATED], true);
+            let actual = feed_events(rule, &[REFUNDED, PAID, CREATED], true);
             assert_eq!(actual, (expected, reserved_units), "{rule:?}");
         }
     }
 
     #[test]
     fn only_the_trust_rule_applies_a_redelivered_event_twice() {
-        let reserved_units = RULES.map(|rule| changes(rule, &[CREATED, CREATED, PAID], true).1);
+        let reserved_units = RULES.map(|rule| feed_events(rule, &[CREATED, CREATED, PAID], true).1);
         assert_eq!(reserved_units, [2, 1, 1, 1, 1]);
     }
 
     #[test]
     fn only_a_guard_stops_an_event_that_was_published_twice() {
-        let reserved_units = RULES.map(|rule| changes(rule, &[CREATED, (0, 2)], true).1);
+        let reserved_units = RULES.map(|rule| feed_events(rule, &[CREATED, (0, 2)], true).1);
         assert_eq!(reserved_units, [2, 2, 1, 1, 1]);
     }
 
     #[test]
     fn a_lost_event_stalls_the_resequencer() {
-        let actual = changes(Rule::Sequence, &[CREATED, REFUNDED], true);
+        let actual = feed_events(Rule::Sequence, &[CREATED, REFUNDED], true);
         assert_eq!(actual, (vec![Entered(1), Taken], 1));
     }
 
     #[test]
     fn a_gap_stalls_even_an_event_whose_guard_holds() {
-        let reserved_units = RULES.map(|rule| changes(rule, &[(0, 2)], true).1);
+        let reserved_units = RULES.map(|rule| feed_events(rule, &[(0, 2)], true).1);
         assert_eq!(reserved_units, [1, 1, 0, 1, 1]);
     }
 
@@ -365,7 +371,7 @@ mod tests {
     fn an_unavailable_reservation_is_refused_once() {
         for rule in &RULES[1..] {
             let expected = vec![Entered(1), Refused, Entered(2), Entered(3)];
-            let actual = changes(*rule, &[CREATED, PAID, CREATED, REFUNDED], false);
+            let actual = feed_events(*rule, &[CREATED, PAID, CREATED, REFUNDED], false);
             assert_eq!(actual, (expected, 0), "{rule:?}");
         }
     }

@@ -16,7 +16,7 @@ use std::collections::VecDeque;
 /// Source: Richardson 2018, "Microservices Patterns", section 3.3.7, "Transactional outbox" and "Polling publisher".
 #[derive(Clone, Debug, Default)]
 pub struct Outbox {
-    waiting: VecDeque<u32>,
+    unpublished_events: VecDeque<u32>,
     /// True if a publish is in flight or a poll is scheduled.
     is_awake: bool,
 }
@@ -49,21 +49,21 @@ pub enum OutboxOutput {
 impl Outbox {
     /// Number of unpublished events.
     pub fn waiting(&self) -> usize {
-        self.waiting.len()
+        self.unpublished_events.len()
     }
 
     /// Handles an input, and appends the outputs to `out`.
     pub fn step(&mut self, input: OutboxInput, out: &mut Vec<OutboxOutput>) {
         match input {
             OutboxInput::Committed(event) => {
-                self.waiting.push_back(event);
+                self.unpublished_events.push_back(event);
                 if !std::mem::replace(&mut self.is_awake, true) {
                     out.push(OutboxOutput::LookLater);
                 }
             }
             OutboxInput::Looks => self.publish_next(out),
             OutboxInput::Published { confirmed: true } => {
-                let published_event = self.waiting.pop_front();
+                let published_event = self.unpublished_events.pop_front();
                 out.extend(published_event.map(OutboxOutput::Forget));
                 self.publish_next(out);
             }
@@ -72,7 +72,7 @@ impl Outbox {
     }
 
     fn publish_next(&mut self, out: &mut Vec<OutboxOutput>) {
-        let next_event = self.waiting.front().copied();
+        let next_event = self.unpublished_events.front().copied();
         self.is_awake = next_event.is_some();
         out.extend(next_event.map(OutboxOutput::Publish));
     }

@@ -15,7 +15,7 @@ use netsplit_base::internal::SortedMap;
 #[derive(Clone, Debug, Default)]
 pub struct Sequences {
     /// The subscriptions, as `(reader, topic)` pairs.
-    followed: Vec<(u16, u8)>,
+    subscriptions: Vec<(u16, u8)>,
     /// Sequence numbers by `(reader, entity, event)`. The key without an event holds the entity's latest number.
     numbers: SortedMap<(u16, u32, Option<u32>), u32>,
 }
@@ -23,15 +23,15 @@ pub struct Sequences {
 impl Sequences {
     /// Subscribes a reader to a topic.
     pub fn follow(&mut self, reader: u16, topic: u8) {
-        if !self.followed.contains(&(reader, topic)) {
-            self.followed.push((reader, topic));
+        if !self.subscriptions.contains(&(reader, topic)) {
+            self.subscriptions.push((reader, topic));
         }
     }
 
     /// Assigns a sequence number to an event that a broker has just accepted, separately for each consumer (reader) of `topic`.
     pub fn accept(&mut self, topic: u8, entity: u32, event: u32) {
-        for index in 0..self.followed.len() {
-            let (reader, subscribed_topic) = self.followed[index];
+        for index in 0..self.subscriptions.len() {
+            let (reader, subscribed_topic) = self.subscriptions[index];
             if subscribed_topic == topic {
                 self.number(reader, entity, event);
             }

@@ -133,20 +133,20 @@ pub struct Subscription {
     settings: SubscriptionSettings,
     lanes: Vec<Lane>,
     /// Outstanding events: queued, in flight or awaiting redelivery.
-    open: SortedMap<u32, Open>,
+    outstanding_events: SortedMap<u32, OutstandingEvent>,
 }
 
 /// A partition of a log, or a whole queue.
 #[derive(Clone, Debug, Default)]
 struct Lane {
-    waiting: VecDeque<u32>,
+    queued_events: VecDeque<u32>,
     /// Number of events in flight or awaiting redelivery.
-    busy: u32,
+    unacked_count: u32,
     /// The event that was delivered last.
-    last: u32,
-    gate: FlowControl,
+    last_delivered: u32,
+    flow_control: FlowControl,
     /// The number of waiting events that the consumer has already fetched.
-    fetched: usize,
+    fetched_count: usize,
     /// True if `last` was fetched together with an earlier event.
     was_fetched: bool,
 }
@@ -157,18 +157,18 @@ const MAX_BATCH: usize = 1000;
 impl Lane {
     /// Stops deliveries. The consumer discards the rest of its batch.
     fn close(&mut self) {
-        (self.gate, self.fetched) = (FlowControl::Closed, 0);
+        (self.flow_control, self.fetched_count) = (FlowControl::Closed, 0);
     }
 
     /// Counts an event just removed from `waiting` as part of the current fetch batch, or starts a new batch if none is left.
-    fn fetch(&mut self) {
-        self.was_fetched = self.fetched > 0;
+    fn advance_fetch_batch(&mut self) {
+        self.was_fetched = self.fetched_count > 0;
         let batch_size = if self.was_fetched {
-            self.fetched
+            self.fetched_count
         } else {
             MAX_BATCH
         };
-        self.fetched = self.waiting.len().min(batch_size - 1);
+        self.fetched_count = self.queued_events.len().min(batch_size - 1);
     }
 }
 
@@ -203,9 +203,9 @@ const MAX_DELIVERY_COUNT: u32 = u16::MAX as u32;
 
 /// An outstanding event.
 #[derive(Clone, Copy, Debug)]
-struct Open {
+struct OutstandingEvent {
     lane: usize,
-    deliveries: u32,
+    delivery_count: u32,
     /// True if the event's latest delivery is in flight.
     is_in_flight: bool,
     /// True if the event is past its retention period and must not be redelivered.
@@ -215,14 +215,14 @@ struct Open {
 impl Subscription {
     /// Creates a subscription with an empty backlog.
     pub fn new(settings: SubscriptionSettings) -> Self {
-        let lanes = match settings.order {
+        let lane_count = match settings.order {
             Order::ByKey => settings.parallel,
             Order::Free => 1,
         };
         Self {
             settings,
-            lanes: vec![Lane::default(); lanes as usize],
-            open: SortedMap::new(),
+            lanes: vec![Lane::default(); lane_count as usize],
+            outstanding_events: SortedMap::new(),
         }
     }
 
@@ -240,7 +240,7 @@ impl Subscription {
 
     /// The IDs of the outstanding events (queued, in flight or awaiting redelivery), in ascending order.
     pub fn open(&self) -> impl Iterator<Item = u32> {
-        self.open.keys().copied()
+        self.outstanding_events.keys().copied()
     }
 
     /// Index of the partition (lane) that `key` maps to; always 0 for a queue.
@@ -250,24 +250,24 @@ impl Subscription {
 
     /// True if attempt number `delivery` is the event's latest delivery and is still in flight.
     pub fn awaits(&self, event: u32, delivery: u32) -> bool {
-        let outstanding = self.open.get(&event);
-        outstanding.is_some_and(|state| state.is_in_flight && state.deliveries == delivery)
+        let outstanding = self.outstanding_events.get(&event);
+        outstanding.is_some_and(|state| state.is_in_flight && state.delivery_count == delivery)
     }
 
     /// Returns whether the fetch batch of an in-flight event has an earlier event, and whether it has a later event.
     #[doc(hidden)]
     pub fn batch_neighbours(&self, event: u32, key: u32) -> (bool, bool) {
         let lane = &self.lanes[self.lane(key) as usize];
-        let is_current = lane.last == event;
+        let is_current = lane.last_delivered == event;
         (
             is_current && lane.was_fetched,
-            is_current && lane.fetched > 0,
+            is_current && lane.fetched_count > 0,
         )
     }
 
     /// Number of outstanding events: queued, in flight or awaiting redelivery.
     pub fn backlog(&self) -> usize {
-        self.open.len()
+        self.outstanding_events.len()
     }
 
     /// Handles one input, and appends the resulting outputs to `out`.
@@ -275,16 +275,16 @@ impl Subscription {
         match input {
             Input::Published { event, key } => {
                 let lane = self.lane(key) as usize;
-                self.open.insert(
+                self.outstanding_events.insert(
                     event,
-                    Open {
+                    OutstandingEvent {
                         lane,
-                        deliveries: 0,
+                        delivery_count: 0,
                         is_in_flight: false,
                         is_expired: false,
                     },
                 );
-                self.lanes[lane].waiting.push_back(event);
+                self.lanes[lane].queued_events.push_back(event);
                 self.deliver_next(lane, out);
             }
             Input::Ended {
@@ -296,16 +296,16 @@ impl Subscription {
             Input::Opened(lane) => self.open_lane(lane as usize, FlowControl::Open, out),
             Input::Asked(lane) => {
                 let lane = lane as usize;
-                let queued_count = self.lanes[lane].waiting.len() as u32;
+                let queued_count = self.lanes[lane].queued_events.len() as u32;
                 self.open_lane(lane, FlowControl::Asked(queued_count), out);
             }
             Input::Closed(lane) => self.lanes[lane as usize].close(),
             Input::TakenBack(lane) => {
                 let lane = &mut self.lanes[lane as usize];
                 lane.close();
-                let last_event = lane.last;
+                let last_event = lane.last_delivered;
                 let is_in_flight = self
-                    .open
+                    .outstanding_events
                     .get(&last_event)
                     .is_some_and(|event| event.is_in_flight);
                 let SubscriptionSettings { commits_first, .. } = self.settings;
@@ -313,8 +313,8 @@ impl Subscription {
                     (false, _) => {}
                     (true, false) => self.reclaim(last_event, out),
                     (true, true) => {
-                        lane.busy -= 1;
-                        self.open.remove(&last_event);
+                        lane.unacked_count -= 1;
+                        self.outstanding_events.remove(&last_event);
                         out.push(Output::Lost(last_event));
                     }
                 }
@@ -324,22 +324,22 @@ impl Subscription {
     }
 
     fn open_lane(&mut self, lane: usize, flow_control: FlowControl, out: &mut Vec<Output>) {
-        self.lanes[lane].gate = flow_control;
+        self.lanes[lane].flow_control = flow_control;
         self.deliver_next(lane, out);
     }
 
     /// True if an event has reached the delivery limit.
-    fn is_exhausted(&self, outstanding: Open) -> bool {
+    fn is_at_delivery_limit(&self, outstanding: OutstandingEvent) -> bool {
         let limit = self.settings.deliveries;
-        limit.is_some_and(|limit| outstanding.deliveries >= limit)
+        limit.is_some_and(|limit| outstanding.delivery_count >= limit)
     }
 
     /// Takes an event back from a lost consumer. The event is requeued, or dead-lettered if it has reached the delivery limit.
     fn reclaim(&mut self, event: u32, out: &mut Vec<Output>) {
-        match self.open.get(&event).copied() {
-            Some(outstanding) if self.is_exhausted(outstanding) => {
-                self.open.remove(&event);
-                self.lanes[outstanding.lane].busy -= 1;
+        match self.outstanding_events.get(&event).copied() {
+            Some(outstanding) if self.is_at_delivery_limit(outstanding) => {
+                self.outstanding_events.remove(&event);
+                self.lanes[outstanding.lane].unacked_count -= 1;
                 out.extend([Output::Commit(event), Output::Dead(event)]);
             }
             Some(_) | None => self.requeue(event, out),
@@ -348,13 +348,13 @@ impl Subscription {
 
     /// Returns an event that is in flight or awaiting redelivery to the head of its lane, unless it has expired.
     fn requeue(&mut self, event: u32, out: &mut Vec<Output>) {
-        let Some(outstanding) = self.open.get_mut(&event) else {
+        let Some(outstanding) = self.outstanding_events.get_mut(&event) else {
             return;
         };
         outstanding.is_in_flight = false;
         let (is_expired, lane) = (outstanding.is_expired, &mut self.lanes[outstanding.lane]);
-        lane.waiting.push_front(event);
-        lane.busy -= 1;
+        lane.queued_events.push_front(event);
+        lane.unacked_count -= 1;
         if is_expired {
             self.expire(event, out);
         }
@@ -362,7 +362,7 @@ impl Subscription {
 
     /// Drops an event that is past its retention. A delivery in flight is allowed to finish first.
     fn expire(&mut self, event: u32, out: &mut Vec<Output>) {
-        let Some(outstanding) = self.open.get_mut(&event) else {
+        let Some(outstanding) = self.outstanding_events.get_mut(&event) else {
             return;
         };
         outstanding.is_expired = true;
@@ -371,21 +371,28 @@ impl Subscription {
         }
         let lane_index = outstanding.lane;
         let lane = &mut self.lanes[lane_index];
-        if let Some(queue_position) = lane.waiting.iter().position(|queued| *queued == event) {
-            lane.waiting.remove(queue_position);
-            lane.fetched -= usize::from(queue_position < lane.fetched);
+        if let Some(queue_position) = lane
+            .queued_events
+            .iter()
+            .position(|queued| *queued == event)
+        {
+            lane.queued_events.remove(queue_position);
+            lane.fetched_count -= usize::from(queue_position < lane.fetched_count);
         } else {
             // The event awaits redelivery.
-            lane.busy -= 1;
+            lane.unacked_count -= 1;
         }
-        self.open.remove(&event);
+        self.outstanding_events.remove(&event);
         out.extend([Output::Commit(event), Output::Expired(event)]);
         self.deliver_next(lane_index, out);
     }
 
     fn handle_redelivery_timer(&mut self, event: u32, out: &mut Vec<Output>) {
-        let lane = self.open.get(&event).map(|outstanding| outstanding.lane);
-        if lane.is_some_and(|lane| self.lanes[lane].gate == FlowControl::Closed) {
+        let lane = self
+            .outstanding_events
+            .get(&event)
+            .map(|outstanding| outstanding.lane);
+        if lane.is_some_and(|lane| self.lanes[lane].flow_control == FlowControl::Closed) {
             self.requeue(event, out);
         } else {
             self.deliver(event, out);
@@ -398,28 +405,33 @@ impl Subscription {
             Order::ByKey => 1,
             Order::Free => self.settings.parallel,
         };
-        while self.lanes[lane].busy < max_in_flight && !self.lanes[lane].waiting.is_empty() {
+        while self.lanes[lane].unacked_count < max_in_flight
+            && !self.lanes[lane].queued_events.is_empty()
+        {
             let lane = &mut self.lanes[lane];
-            let next_event = lane.gate.take_credit().then(|| lane.waiting.pop_front());
+            let next_event = lane
+                .flow_control
+                .take_credit()
+                .then(|| lane.queued_events.pop_front());
             let Some(event) = next_event.flatten() else {
                 return;
             };
-            lane.busy += 1;
+            lane.unacked_count += 1;
             if self.settings.order == Order::ByKey {
-                lane.fetch();
+                lane.advance_fetch_batch();
             }
             self.deliver(event, out);
         }
     }
 
     fn deliver(&mut self, event: u32, out: &mut Vec<Output>) {
-        let Some(outstanding) = self.open.get_mut(&event) else {
+        let Some(outstanding) = self.outstanding_events.get_mut(&event) else {
             return;
         };
-        outstanding.deliveries = (outstanding.deliveries + 1).min(MAX_DELIVERY_COUNT);
+        outstanding.delivery_count = (outstanding.delivery_count + 1).min(MAX_DELIVERY_COUNT);
         outstanding.is_in_flight = true;
-        self.lanes[outstanding.lane].last = event;
-        let delivery = outstanding.deliveries;
+        self.lanes[outstanding.lane].last_delivered = event;
+        let delivery = outstanding.delivery_count;
         if self.settings.commits_first {
             out.push(Output::Commit(event));
         }
@@ -430,7 +442,7 @@ impl Subscription {
         if !self.awaits(event, delivery) {
             return;
         }
-        let Some(outstanding) = self.open.get_mut(&event) else {
+        let Some(outstanding) = self.outstanding_events.get_mut(&event) else {
             return;
         };
         outstanding.is_in_flight = false;
@@ -440,7 +452,7 @@ impl Subscription {
             pause,
             ..
         } = self.settings;
-        let is_last_attempt = self.is_exhausted(state);
+        let is_last_attempt = self.is_at_delivery_limit(state);
         match (end, commits_first) {
             (End::Acknowledged, true) => out.push(Output::Done(event)),
             (End::Acknowledged, false) => {
@@ -460,8 +472,8 @@ impl Subscription {
             }
             (End::Failed, false) => return out.push(Output::Pause { event, pause }),
         }
-        self.open.remove(&event);
-        self.lanes[state.lane].busy -= 1;
+        self.outstanding_events.remove(&event);
+        self.lanes[state.lane].unacked_count -= 1;
         self.deliver_next(state.lane, out);
     }
 }

@@ -95,11 +95,11 @@ pub struct Single {
     /// Volatile: the values, as of the last write.
     values: SortedMap<u32, u32>,
     /// Volatile: the number of each key's latest unsynced record.
-    unsynced: SortedMap<u32, u64>,
+    unsynced_records: SortedMap<u32, u64>,
     /// Volatile: the number of records issued since the process started.
-    records: u64,
+    record_count: u64,
     /// Volatile: the number of records that have become durable since the process started.
-    synced: u64,
+    synced_records: u64,
 }
 
 impl Single {
@@ -156,7 +156,7 @@ impl Single {
         answer: SingleReply,
         out: &mut Vec<Output<T>>,
     ) {
-        if durable && self.unsynced.contains_key(&key) {
+        if durable && self.unsynced_records.contains_key(&key) {
             out.push(Output::Sync);
         }
         out.push(Output::Reply { request, answer });
@@ -164,8 +164,8 @@ impl Single {
 
     fn write<T>(&mut self, durable: bool, request: T, record: Record, out: &mut Vec<Output<T>>) {
         self.values.insert(record.key, record.value);
-        self.records += 1;
-        self.unsynced.insert(record.key, self.records);
+        self.record_count += 1;
+        self.unsynced_records.insert(record.key, self.record_count);
         let reply = Output::Reply {
             request,
             answer: SingleReply::Written,
@@ -178,9 +178,9 @@ impl Single {
     }
 
     fn note_synced(&mut self, records: u64) {
-        self.synced = self.synced.max(records);
-        let synced = self.synced;
-        self.unsynced.retain(|_, record| *record > synced);
+        self.synced_records = self.synced_records.max(records);
+        let synced = self.synced_records;
+        self.unsynced_records.retain(|_, record| *record > synced);
     }
 
     /// Number of keys that have a value.
@@ -190,7 +190,7 @@ impl Single {
 
     /// Number of records that are not durable yet.
     pub fn unsynced(&self) -> u64 {
-        self.records - self.synced
+        self.record_count - self.synced_records
     }
 }
 

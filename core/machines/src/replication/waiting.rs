@@ -13,37 +13,37 @@ use netsplit_base::time::{Instant, Span};
 
 /// Reads `R` that wait for a position `P`, such as a log index.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Waiting<P, R> {
+pub(super) struct WaitingReads<P, R> {
     /// Reads by required position and sequence number.
     reads: SortedMap<(P, u64), R>,
     /// Deadlines in order, including those of reads already served.
     deadlines: VecDeque<(Instant, (P, u64))>,
     /// The next sequence number.
-    number: u64,
+    next_sequence: u64,
 }
 
-impl<P, R> Default for Waiting<P, R> {
+impl<P, R> Default for WaitingReads<P, R> {
     fn default() -> Self {
         Self {
             reads: SortedMap::new(),
             deadlines: VecDeque::new(),
-            number: 0,
+            next_sequence: 0,
         }
     }
 }
 
-impl<P: Ord + Copy, R> Waiting<P, R> {
+impl<P: Ord + Copy, R> WaitingReads<P, R> {
     /// Queues a read until `deadline`. Returns true if the caller must start a timer.
     pub(super) fn add(&mut self, deadline: Instant, position: P, read: R) -> bool {
-        let position = (position, self.number);
-        self.number += 1;
+        let position = (position, self.next_sequence);
+        self.next_sequence += 1;
         self.reads.insert(position, read);
         self.deadlines.push_back((deadline, position));
         self.deadlines.len() == 1
     }
 
     /// Removes the read with the lowest position in `positions`.
-    pub(super) fn take(&mut self, positions: RangeInclusive<P>) -> Option<R> {
+    pub(super) fn take_first_in(&mut self, positions: RangeInclusive<P>) -> Option<R> {
         let positions = (*positions.start(), 0)..=(*positions.end(), u64::MAX);
         let position = *self.reads.range(positions).next()?.0;
         self.reads.remove(&position)
@@ -75,13 +75,13 @@ mod tests {
 
     #[test]
     fn a_read_is_released_once_at_its_position_or_its_deadline() {
-        let mut waiting = Waiting::default();
+        let mut waiting = WaitingReads::default();
         assert!(waiting.add(Instant(10), 7, 'a'));
         assert!(!waiting.add(Instant(20), 5, 'b'));
         assert!(!waiting.add(Instant(30), 7, 'c'));
-        assert_eq!(waiting.take(0..=4), None);
-        assert_eq!(waiting.take(0..=6), Some('b'));
-        assert_eq!(waiting.take(0..=6), None);
+        assert_eq!(waiting.take_first_in(0..=4), None);
+        assert_eq!(waiting.take_first_in(0..=6), Some('b'));
+        assert_eq!(waiting.take_first_in(0..=6), None);
         assert_eq!(waiting.take_timed_out(Instant(9)), (vec![], Some(Span(1))));
         assert_eq!(
             waiting.take_timed_out(Instant(10)),

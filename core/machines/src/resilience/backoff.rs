@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn decorrelated_begins_at_the_base_and_ends_at_the_cap() {
+    fn decorrelated_jitter_stays_between_base_and_cap() {
         let backoff = backoff(10, 100, Jitter::Decorrelated);
         for key in 0..100 {
             let first_delay = backoff.wait(1, Span::ZERO, draw(key)).as_millis();

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::{Instant, Span};
 
-use super::recent::RecentTime;
+use super::recent::TimeWindowSum;
 
 /// Number of buckets in the sliding window.
 const WINDOW_BUCKETS: u64 = 10;
@@ -33,11 +33,11 @@ impl Default for BudgetSettings {
 
 impl BudgetSettings {
     /// The credit that one retry costs. With a ratio of zero, requests earn no credit, so only the reserve pays for retries.
-    fn price(&self) -> i64 {
+    fn retry_cost(&self) -> i64 {
         CREDIT_PER_REQUEST * 1000 / i64::from(self.ratio.max(1))
     }
 
-    fn deposit(&self) -> i64 {
+    fn credit_per_request(&self) -> i64 {
         if self.ratio == 0 {
             0
         } else {
@@ -45,11 +45,11 @@ impl BudgetSettings {
         }
     }
 
-    fn reserve(&self) -> i64 {
+    fn reserve_credit(&self) -> i64 {
         let retries = u128::from(self.minimum) * u128::from(self.ttl.0) / 1_000_000_000;
         i64::try_from(retries)
             .unwrap_or(i64::MAX)
-            .saturating_mul(self.price())
+            .saturating_mul(self.retry_cost())
     }
 }
 
@@ -70,34 +70,38 @@ impl BudgetSettings {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct RetryBudget {
     settings: BudgetSettings,
-    recent: RecentTime<i64>,
+    recent_credit: TimeWindowSum<i64>,
 }
 
 impl RetryBudget {
     /// Creates a budget with no request history. Until requests are recorded, it allows only the minimum retry rate.
     pub fn new(settings: BudgetSettings) -> Self {
-        let recent = RecentTime::new(settings.ttl, WINDOW_BUCKETS);
-        Self { settings, recent }
+        let recent = TimeWindowSum::new(settings.ttl, WINDOW_BUCKETS);
+        Self {
+            settings,
+            recent_credit: recent,
+        }
     }
 
     /// Replaces the settings. The recorded requests and retries are kept unless the window length (`ttl`) changes.
     pub fn configure(&mut self, settings: BudgetSettings) {
         if settings.ttl != self.settings.ttl {
-            self.recent = RecentTime::new(settings.ttl, WINDOW_BUCKETS);
+            self.recent_credit = TimeWindowSum::new(settings.ttl, WINDOW_BUCKETS);
         }
         self.settings = settings;
     }
 
     /// Credits the budget for a new request. Call it for first attempts only, not for retries.
     pub fn deposit(&mut self, now: Instant) {
-        self.recent.add(now, self.settings.deposit());
+        self.recent_credit
+            .add(now, self.settings.credit_per_request());
     }
 
     /// Charges one retry to the budget. Returns false, and charges nothing, if the budget is exhausted.
     pub fn try_withdraw(&mut self, now: Instant) -> bool {
         let is_affordable = self.retries_left(now) > 0;
         if is_affordable {
-            self.recent.add(now, -self.settings.price());
+            self.recent_credit.add(now, -self.settings.retry_cost());
         }
         is_affordable
     }
@@ -106,9 +110,9 @@ impl RetryBudget {
     pub fn retries_left(&mut self, now: Instant) -> u32 {
         let balance = self
             .settings
-            .reserve()
-            .saturating_add(self.recent.total(now));
-        (balance.max(0) / self.settings.price()).min(i64::from(u32::MAX)) as u32
+            .reserve_credit()
+            .saturating_add(self.recent_credit.total(now));
+        (balance.max(0) / self.settings.retry_cost()).min(i64::from(u32::MAX)) as u32
     }
 }
 

@@ -46,8 +46,8 @@ pub enum Entry {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Bulkhead<T> {
     settings: BulkheadSettings,
-    out: u32,
-    waiting: VecDeque<T>,
+    permits_in_use: u32,
+    waiters: VecDeque<T>,
 }
 
 impl<T: PartialEq> Bulkhead<T> {
@@ -55,8 +55,8 @@ impl<T: PartialEq> Bulkhead<T> {
     pub fn new(settings: BulkheadSettings) -> Self {
         Self {
             settings,
-            out: 0,
-            waiting: VecDeque::new(),
+            permits_in_use: 0,
+            waiters: VecDeque::new(),
         }
     }
 
@@ -68,11 +68,11 @@ impl<T: PartialEq> Bulkhead<T> {
     /// Requests a permit. Calls are admitted in FIFO order.
     #[doc(alias = "acquire")]
     pub fn enter(&mut self, call: T) -> Entry {
-        if self.waiting.is_empty() && self.out < self.settings.permits {
-            self.out += 1;
+        if self.waiters.is_empty() && self.permits_in_use < self.settings.permits {
+            self.permits_in_use += 1;
             Entry::Entered
-        } else if (self.waiting.len() as u32) < self.settings.queue {
-            self.waiting.push_back(call);
+        } else if (self.waiters.len() as u32) < self.settings.queue {
+            self.waiters.push_back(call);
             Entry::Queued(self.settings.wait)
         } else {
             Entry::Full
@@ -82,35 +82,38 @@ impl<T: PartialEq> Bulkhead<T> {
     /// Releases a permit. Call [`Self::enter_next`] to pass it to a queued call.
     #[doc(alias = "release")]
     pub fn leave(&mut self) {
-        debug_assert!(self.out > 0, "a permit came back that was not out");
-        self.out = self.out.saturating_sub(1);
+        debug_assert!(
+            self.permits_in_use > 0,
+            "a permit came back that was not out"
+        );
+        self.permits_in_use = self.permits_in_use.saturating_sub(1);
     }
 
     /// Gives a free permit to the call that has waited longest, and returns that call; `None` if no permit is free or no call is queued.
     pub fn enter_next(&mut self) -> Option<T> {
-        if self.out >= self.settings.permits {
+        if self.permits_in_use >= self.settings.permits {
             return None;
         }
-        let next_call = self.waiting.pop_front()?;
-        self.out += 1;
+        let next_call = self.waiters.pop_front()?;
+        self.permits_in_use += 1;
         Some(next_call)
     }
 
     /// Removes a call from the queue. Returns false if it was not queued.
     pub fn give_up(&mut self, call: &T) -> bool {
-        let index = self.waiting.iter().position(|waiting| waiting == call);
-        index.and_then(|index| self.waiting.remove(index)).is_some()
+        let index = self.waiters.iter().position(|waiting| waiting == call);
+        index.and_then(|index| self.waiters.remove(index)).is_some()
     }
 
     /// Number of permits in use.
     #[doc(alias = "in_flight")]
     pub fn under_way(&self) -> u32 {
-        self.out
+        self.permits_in_use
     }
 
     /// Number of calls queued for a permit.
     pub fn waiting(&self) -> u32 {
-        self.waiting.len() as u32
+        self.waiters.len() as u32
     }
 }
 
@@ -131,9 +134,9 @@ mod tests {
     #[test]
     fn calls_take_permits_then_queue_then_are_rejected() {
         let mut bulkhead = bulkhead(2, 1);
-        let entries: Vec<_> = (0..4).map(|call| bulkhead.enter(call)).collect();
+        let admissions: Vec<_> = (0..4).map(|call| bulkhead.enter(call)).collect();
         assert_eq!(
-            entries,
+            admissions,
             [
                 Entry::Entered,
                 Entry::Entered,

@@ -55,13 +55,13 @@ pub struct ConnectionPool<T, C> {
     settings: ConnectionSettings,
     /// Idle connections and when each became idle, oldest first.
     idle: VecDeque<(C, Instant)>,
-    busy: u32,
+    busy_count: u32,
     /// The maximum number of calls on one connection.
-    streams: u32,
+    max_streams: u32,
     /// The busy connections of a multiplexed pool, each with its number of calls.
     in_use: Vec<(C, u32)>,
-    opening: u32,
-    waiting: VecDeque<T>,
+    opening_count: u32,
+    waiters: VecDeque<T>,
     /// True until the initial connections have been opened.
     is_starting: bool,
     /// True if a connection attempt has failed and none has succeeded since.
@@ -75,11 +75,11 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         Self {
             settings,
             idle: VecDeque::new(),
-            busy: 0,
-            streams: 1,
+            busy_count: 0,
+            max_streams: 1,
             in_use: Vec::new(),
-            opening: 0,
-            waiting: VecDeque::new(),
+            opening_count: 0,
+            waiters: VecDeque::new(),
             is_starting: true,
             was_refused: false,
             paused_until: Instant::ZERO,
@@ -89,7 +89,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
     /// Lets each connection carry up to `streams` calls at once. Calls on such a pool end with [`Self::release`].
     #[must_use]
     pub fn with_streams(mut self, streams: u32) -> Self {
-        self.streams = streams.max(1);
+        self.max_streams = streams.max(1);
         self
     }
 
@@ -114,25 +114,25 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
     /// Acquires a connection, or queues the call in FIFO order.
     #[doc(alias = "acquire")]
     pub fn lease(&mut self, call: T) -> Lease<C> {
-        if self.waiting.is_empty()
+        if self.waiters.is_empty()
             && let Some(connection) = self.lease_if(|_| true)
         {
             return Lease::Connection(connection);
         }
-        self.waiting.push_back(call);
+        self.waiters.push_back(call);
         Lease::Queued(self.settings.wait)
     }
 
     /// Acquires a free connection for which `accepts` returns true, bypassing the wait queue.
     pub fn lease_if(&mut self, accepts: impl Fn(C) -> bool) -> Option<C> {
-        let (streams, mut idle) = (self.streams, self.idle.iter());
+        let (streams, mut idle) = (self.max_streams, self.idle.iter());
         let index = if streams == 1 {
             idle.rposition(|(connection, _)| accepts(*connection))
         } else {
             idle.position(|(connection, _)| accepts(*connection))
         };
         if let Some((connection, _)) = index.and_then(|index| self.idle.remove(index)) {
-            self.busy += 1;
+            self.busy_count += 1;
             self.in_use.extend((streams > 1).then_some((connection, 1)));
             return Some(connection);
         }
@@ -147,13 +147,13 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
     /// True if a connection attempt may start now. After a failed attempt, this requires that the backoff has ended and no
     /// other attempt is in flight.
     pub fn may_connect(&self, now: Instant) -> bool {
-        !self.was_refused || self.opening == 0 && now >= self.paused_until
+        !self.was_refused || self.opening_count == 0 && now >= self.paused_until
     }
 
     /// Reserves capacity for a connection that the caller opens itself, bypassing the wait queue. Returns false if the pool is full.
     pub fn reserve(&mut self) -> bool {
-        let has_room = self.open() + self.opening < self.settings.size;
-        self.opening += u32::from(has_room);
+        let has_room = self.open() + self.opening_count < self.settings.size;
+        self.opening_count += u32::from(has_room);
         has_room
     }
 
@@ -164,20 +164,20 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
 
     /// Returns how many connections the driver should open now, and counts them as pending.
     pub fn open_more(&mut self, now: Instant) -> u32 {
-        let open_count = match (self.was_refused, self.opening) {
-            (false, _) => self.shortfall(),
-            (true, 0) if now >= self.paused_until => self.shortfall().min(1),
+        let open_count = match (self.was_refused, self.opening_count) {
+            (false, _) => self.connections_needed(),
+            (true, 0) if now >= self.paused_until => self.connections_needed().min(1),
             (true, _) => 0,
         };
-        self.opening += open_count;
+        self.opening_count += open_count;
         open_count
     }
 
     /// Number of further connections needed.
-    fn shortfall(&self) -> u32 {
-        let demand = self.busy + self.waiting().div_ceil(self.streams);
+    fn connections_needed(&self) -> u32 {
+        let demand = self.busy_count + self.waiting().div_ceil(self.max_streams);
         let target_size = demand.max(self.min_open()).min(self.settings.size);
-        target_size.saturating_sub(self.open() + self.opening)
+        target_size.saturating_sub(self.open() + self.opening_count)
     }
 
     /// Number of connections to keep open even when idle.
@@ -192,7 +192,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
 
     /// Adds a newly established connection to the pool.
     pub fn opened(&mut self, connection: C, now: Instant) {
-        self.opening = self.opening.saturating_sub(1);
+        self.opening_count = self.opening_count.saturating_sub(1);
         self.was_refused = false;
         self.idle.push_back((connection, now));
         self.is_starting &= self.open() < self.min_open();
@@ -200,7 +200,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
 
     /// Records a refused or timed-out connection attempt, and starts the backoff.
     pub fn refused(&mut self, now: Instant) {
-        self.opening = self.opening.saturating_sub(1);
+        self.opening_count = self.opening_count.saturating_sub(1);
         self.was_refused = true;
         self.paused_until = now + self.settings.pause;
     }
@@ -208,13 +208,13 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
     /// Records a failed connection attempt without a backoff.
     #[doc(hidden)]
     pub fn abort_opening(&mut self) {
-        self.opening = self.opening.saturating_sub(1);
+        self.opening_count = self.opening_count.saturating_sub(1);
     }
 
     /// Removes the call that has waited longest, unless more connections are being opened than calls wait.
     #[doc(hidden)]
     pub fn take_oldest(&mut self) -> Option<T> {
-        (self.waiting() >= self.opening).then(|| self.waiting.pop_front())?
+        (self.waiting() >= self.opening_count).then(|| self.waiters.pop_front())?
     }
 
     /// Overrides the end of the reconnect backoff, for callers with their own backoff policy.
@@ -224,7 +224,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
 
     /// Releases `connection` at the end of a call. If `reusable` is false, the connection is removed from the pool.
     pub fn release(&mut self, connection: C, reusable: bool, now: Instant) {
-        if self.streams == 1 {
+        if self.max_streams == 1 {
             return self.give_back(reusable.then_some(connection), now);
         }
         if !reusable {
@@ -241,28 +241,31 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
 
     /// Returns a call's connection to the pool. Pass `None` if the connection is no longer usable.
     pub fn give_back(&mut self, connection: Option<C>, now: Instant) {
-        debug_assert!(self.busy > 0, "a connection came back that was not out");
-        self.busy = self.busy.saturating_sub(1);
+        debug_assert!(
+            self.busy_count > 0,
+            "a connection came back that was not out"
+        );
+        self.busy_count = self.busy_count.saturating_sub(1);
         self.idle
             .extend(connection.map(|connection| (connection, now)));
     }
 
     /// Assigns a free connection to the call that has waited longest, and returns both; `None` if no connection is free or no call is queued.
     pub fn lease_next(&mut self) -> Option<(T, C)> {
-        self.waiting.front()?;
+        self.waiters.front()?;
         let connection = self.lease_if(|_| true)?;
-        Some((self.waiting.pop_front()?, connection))
+        Some((self.waiters.pop_front()?, connection))
     }
 
     /// Removes all waiting calls from the queue.
     pub fn take_waiting(&mut self) -> VecDeque<T> {
-        std::mem::take(&mut self.waiting)
+        std::mem::take(&mut self.waiters)
     }
 
     /// Removes a call from the queue. Returns false if it was not queued.
     pub fn give_up(&mut self, call: &T) -> bool {
-        let index = self.waiting.iter().position(|waiting| waiting == call);
-        index.and_then(|index| self.waiting.remove(index)).is_some()
+        let index = self.waiters.iter().position(|waiting| waiting == call);
+        index.and_then(|index| self.waiters.remove(index)).is_some()
     }
 
     /// Removes a connection that the server closed. Has no effect on a busy, non-multiplexed connection; report that one when its call ends.
@@ -272,7 +275,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         index.and_then(|index| self.idle.remove(index));
         if let Some(index) = self.in_use.iter().position(|(busy, _)| *busy == connection) {
             self.in_use.remove(index);
-            self.busy -= 1;
+            self.busy_count -= 1;
         }
     }
 
@@ -298,7 +301,8 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
     /// pending.
     #[doc(alias = "poll_timeout")]
     pub fn next_look(&self) -> Option<Instant> {
-        let needs_retry = self.was_refused && self.opening == 0 && self.shortfall() > 0;
+        let needs_retry =
+            self.was_refused && self.opening_count == 0 && self.connections_needed() > 0;
         let retry_at = needs_retry.then_some(self.paused_until);
         [self.next_idle_expiry(), retry_at]
             .into_iter()
@@ -313,17 +317,17 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
 
     /// Number of open connections.
     pub fn open(&self) -> u32 {
-        self.idle.len() as u32 + self.busy
+        self.idle.len() as u32 + self.busy_count
     }
 
     /// Number of connection attempts in flight.
     pub fn opening(&self) -> u32 {
-        self.opening
+        self.opening_count
     }
 
     /// Number of calls queued for a connection.
     pub fn waiting(&self) -> u32 {
-        self.waiting.len() as u32
+        self.waiters.len() as u32
     }
 }
 

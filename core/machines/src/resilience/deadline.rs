@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn the_shorter_of_timeout_and_deadline_holds() {
+    fn the_shorter_of_timeout_and_deadline_applies() {
         let deadline = Deadline::on_arrival(at(0), Some(ms(100)));
         assert_eq!(deadline.limit(at(40), Some(ms(500))), Some(ms(60)));
         assert_eq!(deadline.limit(at(40), Some(ms(5))), Some(ms(5)));

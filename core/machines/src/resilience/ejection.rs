@@ -67,16 +67,16 @@ impl Default for EjectionRules {
 struct BackendHistory {
     failures: u32,
     /// Number of ejections so far.
-    times: u32,
+    ejection_count: u32,
     back_at: Instant,
     /// The earliest time at which a success resets `failures`.
     resets_at: Instant,
-    trial: Trial,
+    half_open_state: HalfOpenState,
 }
 
 /// The state of a process under [`EjectionRules::half_open`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-enum Trial {
+enum HalfOpenState {
     #[default]
     NotNeeded,
     Due,
@@ -102,12 +102,12 @@ pub struct Ejection {
     settings: EjectionSettings,
     rules: EjectionRules,
     /// The ID of the first backend process.
-    first: u32,
-    records: Vec<BackendHistory>,
+    first_backend: u32,
+    histories: Vec<BackendHistory>,
     /// The ejected processes, in ascending order.
-    out: Vec<u32>,
+    ejected: Vec<u32>,
     /// The number of processes that are in the endpoint list.
-    listed: u32,
+    listed_count: u32,
 }
 
 impl Ejection {
@@ -116,10 +116,10 @@ impl Ejection {
         Self {
             settings,
             rules: EjectionRules::default(),
-            first,
-            records: vec![BackendHistory::default(); processes as usize],
-            out: Vec::new(),
-            listed: processes,
+            first_backend: first,
+            histories: vec![BackendHistory::default(); processes as usize],
+            ejected: Vec::new(),
+            listed_count: processes,
         }
     }
 
@@ -137,26 +137,27 @@ impl Ejection {
     /// listed processes.
     #[doc(hidden)]
     pub fn set_unlisted(&mut self, unlisted: &[u32]) {
-        self.listed = (self.records.len() - unlisted.len()) as u32;
-        self.out
+        self.listed_count = (self.histories.len() - unlisted.len()) as u32;
+        self.ejected
             .retain(|process| unlisted.binary_search(process).is_err());
     }
 
     /// The currently ejected processes, in ascending order.
     pub fn out(&mut self, now: Instant) -> &[u32] {
-        let (first_id, records) = (self.first, &self.records);
-        self.out
+        let (first_id, records) = (self.first_backend, &self.histories);
+        self.ejected
             .retain(|process| now < records[(process - first_id) as usize].back_at);
-        &self.out
+        &self.ejected
     }
 
     /// IDs of the backends that load balancing should skip, which are the ejected ones. Empty in panic mode, when too few backends remain (see
     /// [`EjectionRules::panic`]).
     pub fn avoided(&mut self, now: Instant) -> &[u32] {
-        let listed_count = u64::from(self.listed);
-        let threshold = u64::from(self.rules.panic.unwrap_or(0));
+        let listed_count = u64::from(self.listed_count);
+        let panic_threshold = u64::from(self.rules.panic.unwrap_or(0));
         let ejected = self.out(now);
-        if listed_count.saturating_sub(ejected.len() as u64) * 1000 < listed_count * threshold {
+        if listed_count.saturating_sub(ejected.len() as u64) * 1000 < listed_count * panic_threshold
+        {
             &[]
         } else {
             ejected
@@ -166,9 +167,12 @@ impl Ejection {
     /// Records that a request was sent to `process`. If it is a half-open trial request, the process is ejected again
     /// until the trial succeeds or the base ejection time elapses.
     pub fn sent(&mut self, now: Instant, process: u32) {
-        let record = &mut self.records[(process - self.first) as usize];
-        if self.rules.half_open && record.trial != Trial::NotNeeded && record.back_at <= now {
-            record.trial = Trial::Sent;
+        let history = &mut self.histories[(process - self.first_backend) as usize];
+        if self.rules.half_open
+            && history.half_open_state != HalfOpenState::NotNeeded
+            && history.back_at <= now
+        {
+            history.half_open_state = HalfOpenState::Sent;
             self.eject_until(process, now + self.settings.lasts);
         }
     }
@@ -177,40 +181,41 @@ impl Ejection {
     pub fn ended(&mut self, now: Instant, process: u32, success: bool) -> Option<Span> {
         let can_eject = self.may_eject(now, process);
         let (settings, rules) = (self.settings, self.rules);
-        let record = &mut self.records[(process - self.first) as usize];
+        let history = &mut self.histories[(process - self.first_backend) as usize];
         if success {
-            if record.trial == Trial::Sent {
-                (record.trial, record.back_at, record.failures) = (Trial::NotNeeded, now, 0);
-            } else if record.resets_at <= now {
-                record.failures = 0;
+            if history.half_open_state == HalfOpenState::Sent {
+                (history.half_open_state, history.back_at, history.failures) =
+                    (HalfOpenState::NotNeeded, now, 0);
+            } else if history.resets_at <= now {
+                history.failures = 0;
             }
             return None;
         }
-        record.failures += 1;
-        record.resets_at = now + rules.window;
-        if rules.half_open && record.trial == Trial::Due {
-            let ejection_end = record.back_at.max(now + settings.lasts);
+        history.failures += 1;
+        history.resets_at = now + rules.window;
+        if rules.half_open && history.half_open_state == HalfOpenState::Due {
+            let ejection_end = history.back_at.max(now + settings.lasts);
             self.eject_until(process, ejection_end);
             return None;
         }
-        let failed_trial = rules.half_open && record.trial == Trial::Sent;
-        if !failed_trial && (record.failures < settings.failures || !can_eject) {
+        let failed_trial = rules.half_open && history.half_open_state == HalfOpenState::Sent;
+        if !failed_trial && (history.failures < settings.failures || !can_eject) {
             return None;
         }
-        let ejection_end = record.next_ejection(now, settings, rules);
+        let ejection_end = history.start_ejection(now, settings, rules);
         self.eject_until(process, ejection_end);
         Some(ejection_end - now)
     }
 
     fn eject_until(&mut self, process: u32, until: Instant) {
-        self.records[(process - self.first) as usize].back_at = until;
-        if let Err(index) = self.out.binary_search(&process) {
-            self.out.insert(index, process);
+        self.histories[(process - self.first_backend) as usize].back_at = until;
+        if let Err(index) = self.ejected.binary_search(&process) {
+            self.ejected.insert(index, process);
         }
     }
 
     fn may_eject(&mut self, now: Instant, process: u32) -> bool {
-        let listed_count = u64::from(self.listed);
+        let listed_count = u64::from(self.listed_count);
         let ratio_limit = listed_count * u64::from(self.settings.most) / 1000;
         let min_remaining = u64::from(self.rules.panic.is_none());
         let max_ejected = (ratio_limit.max(u64::from(self.rules.always_one)))
@@ -222,7 +227,7 @@ impl Ejection {
 
 impl BackendHistory {
     /// Counts an ejection that starts now, and returns its end.
-    fn next_ejection(
+    fn start_ejection(
         &mut self,
         now: Instant,
         settings: EjectionSettings,
@@ -233,18 +238,19 @@ impl BackendHistory {
             // The multiplier stops growing at the maximum ejection time.
             let max_multiplier = settings.longest.0.div_ceil(settings.lasts.0.max(1));
             let healthy_intervals = now.0.saturating_sub(self.back_at.0) / interval;
-            self.times = u64::from(self.times)
+            self.ejection_count = u64::from(self.ejection_count)
                 .min(max_multiplier)
                 .saturating_sub(healthy_intervals) as u32;
         }
         self.failures = 0;
-        self.times += 1;
-        self.trial = if rules.half_open {
-            Trial::Due
+        self.ejection_count += 1;
+        self.half_open_state = if rules.half_open {
+            HalfOpenState::Due
         } else {
-            Trial::NotNeeded
+            HalfOpenState::NotNeeded
         };
-        let ejection_end = now + (settings.lasts * u64::from(self.times)).min(settings.longest);
+        let ejection_end =
+            now + (settings.lasts * u64::from(self.ejection_count)).min(settings.longest);
         interval.map_or(ejection_end, |interval| {
             Instant(ejection_end.0.next_multiple_of(interval))
         })
@@ -259,12 +265,17 @@ mod tests {
         Instant(seconds * 1_000_000_000)
     }
 
-    fn fail(detector: &mut Ejection, process: u32, seconds: u64, times: u32) -> Option<u64> {
+    fn record_failures(
+        detector: &mut Ejection,
+        process: u32,
+        seconds: u64,
+        times: u32,
+    ) -> Option<u64> {
         let ejection_times = (0..times).filter_map(|_| detector.ended(at(seconds), process, false));
         ejection_times.last().map(|span| span.0 / 1_000_000_000)
     }
 
-    fn ejection(processes: u32, max_ratio: u32) -> Ejection {
+    fn outlier_detector(processes: u32, max_ratio: u32) -> Ejection {
         let settings = EjectionSettings {
             most: max_ratio,
             ..EjectionSettings::default()
@@ -274,13 +285,13 @@ mod tests {
 
     #[test]
     fn five_consecutive_failures_eject_a_process_for_longer_each_time() {
-        let mut detector = ejection(20, 100);
-        assert_eq!(fail(&mut detector, 12, 0, 4), None);
+        let mut detector = outlier_detector(20, 100);
+        assert_eq!(record_failures(&mut detector, 12, 0, 4), None);
         assert_eq!(detector.ended(at(0), 12, true), None);
-        assert_eq!(fail(&mut detector, 12, 1, 5), Some(30));
+        assert_eq!(record_failures(&mut detector, 12, 1, 5), Some(30));
         assert_eq!(detector.out(at(30)), [12]);
         assert_eq!(detector.out(at(31)), [0; 0]);
-        assert_eq!(fail(&mut detector, 12, 40, 5), Some(60));
+        assert_eq!(record_failures(&mut detector, 12, 40, 5), Some(60));
         assert_eq!(
             (detector.out(at(99)).len(), detector.out(at(100)).len()),
             (1, 0)
@@ -289,20 +300,23 @@ mod tests {
 
     #[test]
     fn ejections_are_capped_by_percentage_but_one_is_allowed() {
-        let mut detector = ejection(20, 100);
+        let mut detector = outlier_detector(20, 100);
         let ejected: Vec<_> = (10..30)
-            .filter(|process| fail(&mut detector, *process, 0, 9).is_some())
+            .filter(|process| record_failures(&mut detector, *process, 0, 9).is_some())
             .collect();
         assert_eq!(ejected, [10, 11]);
-        let mut three_hosts = ejection(3, 100);
-        assert_eq!(fail(&mut three_hosts, 10, 0, 5), Some(30));
-        assert_eq!(fail(&mut three_hosts, 11, 0, 5), None);
-        let mut single_host = ejection(1, 1000);
-        assert_eq!(fail(&mut single_host, 10, 0, 50), None);
+        let mut three_hosts = outlier_detector(3, 100);
+        assert_eq!(record_failures(&mut three_hosts, 10, 0, 5), Some(30));
+        assert_eq!(record_failures(&mut three_hosts, 11, 0, 5), None);
+        let mut single_host = outlier_detector(1, 1000);
+        assert_eq!(record_failures(&mut single_host, 10, 0, 50), None);
     }
 
     fn with_rules(processes: u32, max_ratio: u32, change: fn(&mut EjectionRules)) -> Ejection {
-        let (mut detector, mut rules) = (ejection(processes, max_ratio), EjectionRules::default());
+        let (mut detector, mut rules) = (
+            outlier_detector(processes, max_ratio),
+            EjectionRules::default(),
+        );
         change(&mut rules);
         detector.set_rules(rules);
         detector
@@ -312,7 +326,7 @@ mod tests {
     fn a_percentage_below_one_process_ejects_none_without_always_one() {
         let ejects = |processes| {
             let mut detector = with_rules(processes, 100, |rules| rules.always_one = false);
-            fail(&mut detector, 10, 0, 5).is_some()
+            record_failures(&mut detector, 10, 0, 5).is_some()
         };
         assert_eq!((ejects(9), ejects(10)), (false, true));
     }
@@ -320,9 +334,9 @@ mod tests {
     #[test]
     fn ejections_are_ignored_below_the_panic_threshold() {
         let mut detector = with_rules(2, 1000, |rules| rules.panic = Some(500));
-        fail(&mut detector, 10, 0, 5);
+        record_failures(&mut detector, 10, 0, 5);
         assert_eq!(detector.avoided(at(0)), [10]);
-        fail(&mut detector, 11, 0, 5);
+        record_failures(&mut detector, 11, 0, 5);
         assert_eq!(
             (detector.out(at(0)).len(), detector.avoided(at(0)).len()),
             (2, 0)
@@ -334,20 +348,20 @@ mod tests {
         for (success_at, ejection_secs) in [(9, Some(30)), (10, None)] {
             let mut detector =
                 with_rules(3, 1000, |rules| rules.window = Span::from_millis(10_000));
-            fail(&mut detector, 10, 0, 4);
+            record_failures(&mut detector, 10, 0, 4);
             detector.ended(at(success_at), 10, true);
-            assert_eq!(fail(&mut detector, 10, 11, 1), ejection_secs);
+            assert_eq!(record_failures(&mut detector, 10, 11, 1), ejection_secs);
         }
     }
 
     #[test]
     fn a_half_open_process_gets_one_trial_request() {
         let mut detector = with_rules(3, 1000, |rules| rules.half_open = true);
-        fail(&mut detector, 10, 0, 5);
+        record_failures(&mut detector, 10, 0, 5);
         assert_eq!(detector.out(at(30)), [0; 0]);
         detector.sent(at(30), 10);
         assert_eq!(detector.out(at(30)), [10]);
-        assert_eq!(fail(&mut detector, 10, 31, 1), Some(60));
+        assert_eq!(record_failures(&mut detector, 10, 31, 1), Some(60));
         detector.sent(at(91), 10);
         detector.ended(at(92), 10, true);
         detector.sent(at(92), 10);
@@ -359,8 +373,8 @@ mod tests {
         let mut detector = with_rules(3, 1000, |rules| {
             rules.interval = Some(Span::from_millis(10_000));
         });
-        assert_eq!(fail(&mut detector, 10, 3, 5), Some(37));
-        assert_eq!(fail(&mut detector, 10, 41, 5), Some(69));
-        assert_eq!(fail(&mut detector, 10, 130, 5), Some(30));
+        assert_eq!(record_failures(&mut detector, 10, 3, 5), Some(37));
+        assert_eq!(record_failures(&mut detector, 10, 41, 5), Some(69));
+        assert_eq!(record_failures(&mut detector, 10, 130, 5), Some(30));
     }
 }

@@ -51,12 +51,12 @@ pub struct Hedging {
     settings: HedgingSettings,
     budget: RetryBudget,
     /// Recent latencies, oldest first.
-    last: VecDeque<Span>,
+    recent_latencies: VecDeque<Span>,
     /// The recent latencies in ascending order.
-    sorted: Vec<Span>,
+    sorted_latencies: Vec<Span>,
 }
 
-fn budget(settings: HedgingSettings) -> BudgetSettings {
+fn budget_settings(settings: HedgingSettings) -> BudgetSettings {
     BudgetSettings {
         ratio: settings.budget,
         minimum: 0,
@@ -69,26 +69,26 @@ impl Hedging {
     pub fn new(settings: HedgingSettings) -> Self {
         Self {
             settings,
-            budget: RetryBudget::new(budget(settings)),
-            last: VecDeque::new(),
-            sorted: Vec::new(),
+            budget: RetryBudget::new(budget_settings(settings)),
+            recent_latencies: VecDeque::new(),
+            sorted_latencies: Vec::new(),
         }
     }
 
     /// Replaces the settings, keeping the accumulated state.
     pub fn configure(&mut self, settings: HedgingSettings) {
         self.settings = settings;
-        self.budget.configure(budget(settings));
+        self.budget.configure(budget_settings(settings));
     }
 
     /// Call this when a first attempt is sent. It credits the hedging budget, and returns how long to wait before sending the hedged (second)
     /// attempt.
     pub fn delay(&mut self, now: Instant) -> Span {
         self.budget.deposit(now);
-        let count = self.sorted.len();
+        let count = self.sorted_latencies.len();
         let quantile = self.settings.quantile.filter(|_| count >= MIN_SAMPLES);
         quantile.map_or(self.settings.after, |quantile| {
-            self.sorted[(count * quantile as usize / 1000).min(count - 1)]
+            self.sorted_latencies[(count * quantile as usize / 1000).min(count - 1)]
         })
     }
 
@@ -106,15 +106,19 @@ impl Hedging {
         if self.settings.quantile.is_none() {
             return;
         }
-        if self.last.len() == MAX_SAMPLES
-            && let Some(oldest) = self.last.pop_front()
+        if self.recent_latencies.len() == MAX_SAMPLES
+            && let Some(oldest) = self.recent_latencies.pop_front()
         {
-            let index = self.sorted.partition_point(|sample| *sample < oldest);
-            self.sorted.remove(index);
+            let index = self
+                .sorted_latencies
+                .partition_point(|sample| *sample < oldest);
+            self.sorted_latencies.remove(index);
         }
-        self.last.push_back(after);
-        let index = self.sorted.partition_point(|sample| *sample < after);
-        self.sorted.insert(index, after);
+        self.recent_latencies.push_back(after);
+        let index = self
+            .sorted_latencies
+            .partition_point(|sample| *sample < after);
+        self.sorted_latencies.insert(index, after);
     }
 }
 
@@ -156,7 +160,10 @@ mod tests {
             policy.answered(Span::from_millis(7));
         }
         assert_eq!(policy.delay(Instant::ZERO), Span::from_millis(7));
-        assert_eq!((policy.last.len(), policy.sorted.len()), (200, 200));
+        assert_eq!(
+            (policy.recent_latencies.len(), policy.sorted_latencies.len()),
+            (200, 200)
+        );
     }
 
     #[test]

@@ -64,7 +64,7 @@ pub enum Probed {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct StartupProbe {
     /// Counts the failed probes since the process last started; `None` until a probe fails.
-    failures: Option<Probe>,
+    failure_detector: Option<Probe>,
     /// Number of restarts since the backoff was last reset.
     restarts: u32,
     /// When the process became ready; `None` if it is not ready.
@@ -81,7 +81,7 @@ impl StartupProbe {
         if ready_time.is_some_and(|duration| duration >= BACKOFF_RESET_AFTER) {
             self.restarts = 0;
         }
-        self.failures = None;
+        self.failure_detector = None;
         settings.delay
     }
 
@@ -92,7 +92,7 @@ impl StartupProbe {
             return Probed::Serves;
         }
         let thresholds = detection::ProbeSettings::failing_after(settings.failures);
-        let probe = self.failures.get_or_insert(Probe::new(true));
+        let probe = self.failure_detector.get_or_insert(Probe::new(true));
         probe.ended(thresholds, false);
         if probe.is_ready() {
             return Probed::Again(settings.period);
@@ -154,7 +154,7 @@ mod tests {
     }
 
     /// The backoffs before consecutive restarts.
-    fn crash_loop(probe: &mut StartupProbe, restarts: u32, from: Instant) -> Vec<u64> {
+    fn crash_loop_backoffs(probe: &mut StartupProbe, restarts: u32, from: Instant) -> Vec<u64> {
         let mut wait = |_| {
             probe.started(from, &SETTINGS);
             let actions = [(); 3].map(|()| probe.probed(false, from, &SETTINGS));
@@ -169,15 +169,15 @@ mod tests {
     #[test]
     fn restarts_wait_longer_each_time() {
         let mut probe = StartupProbe::default();
-        let waits = crash_loop(&mut probe, 6, Instant::ZERO);
+        let waits = crash_loop_backoffs(&mut probe, 6, Instant::ZERO);
         assert_eq!(waits, [0, 10, 20, 40, 60, 60]);
-        assert_eq!(crash_loop(&mut probe, 40, Instant::ZERO)[39], 60);
+        assert_eq!(crash_loop_backoffs(&mut probe, 40, Instant::ZERO)[39], 60);
     }
 
     #[test]
     fn kills_and_failed_starts_share_the_backoff() {
         let mut probe = StartupProbe::default();
-        crash_loop(&mut probe, 1, Instant::ZERO);
+        crash_loop_backoffs(&mut probe, 1, Instant::ZERO);
         let waits = [5, 599, 600, 5]
             .map(|uptime| probe.killed(Span(uptime * SECOND), &SETTINGS).0 / SECOND);
         assert_eq!(waits, [10, 20, 0, 10]);
@@ -187,9 +187,9 @@ mod tests {
     fn ten_minutes_of_uptime_reset_the_backoff() {
         for (uptime, expected_backoff) in [(599, 20), (600, 0)] {
             let mut probe = StartupProbe::default();
-            crash_loop(&mut probe, 2, Instant::ZERO);
+            crash_loop_backoffs(&mut probe, 2, Instant::ZERO);
             probe.probed(true, Instant::ZERO, &SETTINGS);
-            let waits = crash_loop(&mut probe, 1, Instant(uptime * SECOND));
+            let waits = crash_loop_backoffs(&mut probe, 1, Instant(uptime * SECOND));
             assert_eq!(waits, [expected_backoff], "served for {uptime} s");
         }
     }

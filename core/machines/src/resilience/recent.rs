@@ -14,12 +14,12 @@ use netsplit_base::time::{Instant, Span};
 
 /// The slots in the window, oldest first, and their sum.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Recent<T> {
+pub(super) struct SlidingSum<T> {
     slots: VecDeque<(u64, T)>,
     total: T,
 }
 
-impl<T: Copy + Default + AddAssign + SubAssign> Recent<T> {
+impl<T: Copy + Default + AddAssign + SubAssign> SlidingSum<T> {
     /// Adds `value` to the slot numbered `slot`, which is created if it is newer than every existing slot.
     pub(super) fn add(&mut self, slot: u64, value: T) {
         self.total += value;
@@ -31,7 +31,7 @@ impl<T: Copy + Default + AddAssign + SubAssign> Recent<T> {
     }
 
     /// Drops every slot numbered below `first_slot`.
-    pub(super) fn forget_before(&mut self, first_slot: u64) {
+    pub(super) fn drop_before(&mut self, first_slot: u64) {
         while let Some((slot, sum)) = self.slots.front().copied()
             && slot < first_slot
         {
@@ -48,31 +48,31 @@ impl<T: Copy + Default + AddAssign + SubAssign> Recent<T> {
 
 /// A sum over a sliding time window, which expires one bucket at a time.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct RecentTime<T> {
-    slice: Span,
-    slices: u64,
-    sums: Recent<T>,
+pub(super) struct TimeWindowSum<T> {
+    bucket_width: Span,
+    bucket_count: u64,
+    sums: SlidingSum<T>,
 }
 
-impl<T: Copy + Default + AddAssign + SubAssign> RecentTime<T> {
+impl<T: Copy + Default + AddAssign + SubAssign> TimeWindowSum<T> {
     /// A window of `length`, divided into `slices` buckets.
     pub(super) fn new(length: Span, slices: u64) -> Self {
         Self {
-            slice: Span((length.0 / slices).max(1)),
-            slices,
-            sums: Recent::default(),
+            bucket_width: Span((length.0 / slices).max(1)),
+            bucket_count: slices,
+            sums: SlidingSum::default(),
         }
     }
 
     pub(super) fn add(&mut self, now: Instant, value: T) {
-        self.sums.add(now.0 / self.slice.0, value);
+        self.sums.add(now.0 / self.bucket_width.0, value);
     }
 
     /// The sum over the window that ends at `now`.
     pub(super) fn total(&mut self, now: Instant) -> T {
-        let current_slot = now.0 / self.slice.0;
+        let current_slot = now.0 / self.bucket_width.0;
         self.sums
-            .forget_before((current_slot + 1).saturating_sub(self.slices));
+            .drop_before((current_slot + 1).saturating_sub(self.bucket_count));
         self.sums.total()
     }
 }
@@ -82,29 +82,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_total_is_that_of_the_remembered_slots() {
-        let mut recent = Recent::default();
+    fn the_total_sums_the_slots_in_the_window() {
+        let mut recent = SlidingSum::default();
         for (slot, value) in [(1, 10), (1, 5), (2, 1), (4, 7)] {
             recent.add(slot, value);
         }
         assert_eq!(recent.total(), 23);
-        recent.forget_before(2);
+        recent.drop_before(2);
         assert_eq!(recent.total(), 8);
-        recent.forget_before(9);
-        assert_eq!(recent, Recent::default());
+        recent.drop_before(9);
+        assert_eq!(recent, SlidingSum::default());
     }
 
     #[test]
     fn a_clock_set_back_loses_nothing() {
-        let mut recent = Recent::default();
+        let mut recent = SlidingSum::default();
         recent.add(5, 1);
         recent.add(3, 1);
-        recent.forget_before(5);
+        recent.drop_before(5);
         assert_eq!(recent.total(), 2);
     }
     #[test]
     fn values_of_one_slot_share_one_entry() {
-        let mut recent = Recent::default();
+        let mut recent = SlidingSum::default();
         for slot in [5, 5, 5, 3, 6, 6] {
             recent.add(slot, 1);
         }

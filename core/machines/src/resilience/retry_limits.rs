@@ -62,9 +62,9 @@ pub struct RetryLimits {
     settings: RetryLimitSettings,
     budget: RetryBudget,
     /// How far the retry token bucket is below full, in thousandths of a token.
-    missing: u32,
-    calls: u32,
-    retries: u32,
+    token_deficit: u32,
+    active_calls: u32,
+    active_retries: u32,
 }
 
 impl RetryLimits {
@@ -73,9 +73,9 @@ impl RetryLimits {
         Self {
             settings,
             budget: RetryBudget::new(settings.budget.unwrap_or_default()),
-            missing: 0,
-            calls: 0,
-            retries: 0,
+            token_deficit: 0,
+            active_calls: 0,
+            active_retries: 0,
         }
     }
 
@@ -87,28 +87,28 @@ impl RetryLimits {
 
     /// Records the start of a call.
     pub fn call_begins(&mut self, now: Instant) {
-        self.calls += 1;
+        self.active_calls += 1;
         self.budget.deposit(now);
     }
 
     /// Records the end of a call, after its last attempt.
     pub fn call_ends(&mut self) {
-        self.calls = self.calls.saturating_sub(1);
+        self.active_calls = self.active_calls.saturating_sub(1);
     }
 
     /// Records that an allowed retry ends without a result, because its call was cancelled or ran out of time.
     pub fn retry_abandoned(&mut self) {
-        self.retries = self.retries.saturating_sub(1);
+        self.active_retries = self.active_retries.saturating_sub(1);
     }
 
     /// Records the result of an attempt.
     pub fn attempt_ended(&mut self, success: bool, was_retry: bool) {
-        self.retries = self.retries.saturating_sub(u32::from(was_retry));
+        self.active_retries = self.active_retries.saturating_sub(u32::from(was_retry));
         if let Some(TokenSettings { most, ratio }) = self.settings.tokens {
-            self.missing = if success {
-                self.missing.saturating_sub(ratio)
+            self.token_deficit = if success {
+                self.token_deficit.saturating_sub(ratio)
             } else {
-                (self.missing + 1000).min(most * 1000)
+                (self.token_deficit + 1000).min(most * 1000)
             };
         }
     }
@@ -116,16 +116,16 @@ impl RetryLimits {
     /// Returns true if every enabled limit allows a retry, and if so counts the retry against them.
     pub fn try_retry(&mut self, now: Instant) -> bool {
         let tokens = self.settings.tokens;
-        let has_tokens = tokens.is_none_or(|bucket| self.missing * 2 < bucket.most * 1000);
+        let has_tokens = tokens.is_none_or(|bucket| self.token_deficit * 2 < bucket.most * 1000);
         let concurrency_limit = self.settings.active;
         let is_below_limit = concurrency_limit.is_none_or(|limit| {
-            let ratio_limit = u64::from(self.calls) * u64::from(limit.share) / 1000;
-            u64::from(self.retries) < ratio_limit.max(u64::from(limit.minimum))
+            let ratio_limit = u64::from(self.active_calls) * u64::from(limit.share) / 1000;
+            u64::from(self.active_retries) < ratio_limit.max(u64::from(limit.minimum))
         });
         let is_allowed = has_tokens
             && is_below_limit
             && (self.settings.budget.is_none() || self.budget.try_withdraw(now));
-        self.retries += u32::from(is_allowed);
+        self.active_retries += u32::from(is_allowed);
         is_allowed
     }
 }

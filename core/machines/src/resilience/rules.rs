@@ -226,14 +226,14 @@ mod tests {
         Luck::new(Seed(seed)).draw(Entity::named("caller"), Purpose::Error, key)
     }
 
-    fn operation(method: Method, keyed: bool) -> CallKind {
+    fn call_kind(method: Method, keyed: bool) -> CallKind {
         CallKind { method, keyed }
     }
 
     #[test]
     fn the_retry_rules_match_the_published_table() {
         let is_retried = |failure: &Failure| {
-            RetryRules::default().allow(*failure, operation(Method::Get, false))
+            RetryRules::default().allow(*failure, call_kind(Method::Get, false))
         };
         let codes: Vec<_> = Failure::ALL
             .into_iter()
@@ -257,11 +257,11 @@ mod tests {
             (Method::Post, true, true),
         ] {
             assert_eq!(
-                rules.allow(Failure::Timeout, operation(method, keyed)),
+                rules.allow(Failure::Timeout, call_kind(method, keyed)),
                 is_retried
             );
         }
-        assert!(rules.allow(Failure::Refused, operation(Method::Post, false)));
+        assert!(rules.allow(Failure::Refused, call_kind(Method::Post, false)));
     }
 
     #[test]
@@ -270,7 +270,7 @@ mod tests {
             transient_only: false,
             idempotent_only: false,
         };
-        let post = operation(Method::Post, false);
+        let post = call_kind(Method::Post, false);
         assert!(
             Failure::ALL
                 .into_iter()
@@ -281,7 +281,7 @@ mod tests {
     #[test]
     fn retries_stop_at_the_attempt_limit() {
         let retry = Retry::default();
-        let get = operation(Method::Get, false);
+        let get = call_kind(Method::Get, false);
         let retry_delay =
             |attempt| retry.next(attempt, Span::ZERO, Failure::Timeout, get, draw(0, 0));
         assert!(retry_delay(1).is_some() && retry_delay(2).is_some());
@@ -290,13 +290,18 @@ mod tests {
 
     /// Simulates a call through `layers` layers that each retry the layer below. Returns the number of attempts at the bottom, and whether the call
     /// failed.
-    fn attempts(layers: u32, max_attempts: u32, fails: &mut impl FnMut() -> bool) -> (u32, bool) {
+    fn simulate_layered_retries(
+        layers: u32,
+        max_attempts: u32,
+        fails: &mut impl FnMut() -> bool,
+    ) -> (u32, bool) {
         if layers == 0 {
             return (1, fails());
         }
         let mut total = 0;
         for _ in 0..max_attempts {
-            let (inner_attempts, failed) = attempts(layers - 1, max_attempts, fails);
+            let (inner_attempts, failed) =
+                simulate_layered_retries(layers - 1, max_attempts, fails);
             total += inner_attempts;
             if !failed {
                 return (total, false);
@@ -307,7 +312,7 @@ mod tests {
 
     #[test]
     fn three_layers_of_four_attempts_are_64_times_the_load() {
-        assert_eq!(attempts(3, 4, &mut || true), (64, true));
+        assert_eq!(simulate_layered_retries(3, 4, &mut || true), (64, true));
     }
 
     #[test]
@@ -318,7 +323,9 @@ mod tests {
                 key += 1;
                 draw(7, key).chance(failure)
             };
-            let total: u32 = (0..20_000).map(|_| attempts(1, 4, &mut fails).0).sum();
+            let total: u32 = (0..20_000)
+                .map(|_| simulate_layered_retries(1, 4, &mut fails).0)
+                .sum();
             let expected = expected_attempts(failure, 4);
             assert!(
                 (f64::from(total) / 20_000.0 / expected - 1.0).abs() < 0.02,

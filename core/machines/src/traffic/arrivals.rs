@@ -24,11 +24,11 @@ pub struct RateCurve {
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Segment {
     /// The segment's start time, in seconds.
-    from: f64,
+    start_secs: f64,
     /// The segment's end time, in seconds.
-    to: f64,
+    end_secs: f64,
     /// Rate at the beginning, per second.
-    start: f64,
+    start_rate: f64,
     /// Slope of the rate, per second squared.
     slope: f64,
 }
@@ -38,9 +38,9 @@ impl RateCurve {
     pub fn steady(rate: f64) -> Self {
         Self {
             segments: vec![Segment {
-                from: 0.0,
-                to: f64::INFINITY,
-                start: rate,
+                start_secs: 0.0,
+                end_secs: f64::INFINITY,
+                start_rate: rate,
                 slope: 0.0,
             }],
         }
@@ -52,15 +52,15 @@ impl RateCurve {
         let (at, end) = (at.as_secs(), (at + over).as_secs());
         let initial_rate = self.rate_at(at);
         let ramp = Segment {
-            from: at,
-            to: end,
-            start: initial_rate,
+            start_secs: at,
+            end_secs: end,
+            start_rate: initial_rate,
             slope: (rate - initial_rate) / (end - at),
         };
         let plateau = Segment {
-            from: end,
-            to: f64::INFINITY,
-            start: rate,
+            start_secs: end,
+            end_secs: f64::INFINITY,
+            start_rate: rate,
             slope: 0.0,
         };
         Self {
@@ -76,9 +76,9 @@ impl RateCurve {
     pub fn spiked(self, rate: f64, at: Span, lasts: Span) -> Self {
         let (at, end) = (at.as_secs(), (at + lasts).as_secs());
         let spike = Segment {
-            from: at,
-            to: end,
-            start: rate,
+            start_secs: at,
+            end_secs: end,
+            start_rate: rate,
             slope: 0.0,
         };
         let segments = self
@@ -92,11 +92,11 @@ impl RateCurve {
     /// The segments within a time range.
     fn segments_between(&self, from: f64, to: f64) -> impl Iterator<Item = Segment> {
         let clip = move |segment: &Segment| {
-            let (start, end) = (segment.from.max(from), segment.to.min(to));
+            let (start, end) = (segment.start_secs.max(from), segment.end_secs.min(to));
             (start < end).then(|| Segment {
-                from: start,
-                to: end,
-                start: segment.rate_at(start),
+                start_secs: start,
+                end_secs: end,
+                start_rate: segment.rate_at(start),
                 slope: segment.slope,
             })
         };
@@ -105,7 +105,7 @@ impl RateCurve {
 
     /// The arrival rate `at` seconds after the start.
     fn rate_at(&self, at: f64) -> f64 {
-        let segment = self.segments.iter().find(|segment| at < segment.to);
+        let segment = self.segments.iter().find(|segment| at < segment.end_secs);
         segment.map_or(0.0, |segment| segment.rate_at(at))
     }
 
@@ -114,10 +114,14 @@ impl RateCurve {
         let mut remaining = count;
         let start = now.as_secs();
         let mut at = start;
-        for segment in self.segments.iter().filter(|segment| start < segment.to) {
-            match segment.until(at, remaining) {
+        for segment in self
+            .segments
+            .iter()
+            .filter(|segment| start < segment.end_secs)
+        {
+            match segment.time_to_reach(at, remaining) {
                 Ok(arrival_time) => return Instant::from_secs(arrival_time).max(now),
-                Err(segment_area) => (remaining, at) = (remaining - segment_area, segment.to),
+                Err(segment_area) => (remaining, at) = (remaining - segment_area, segment.end_secs),
             }
         }
         Instant::NEVER
@@ -126,34 +130,34 @@ impl RateCurve {
     /// Expected number of arrivals between time zero and `end`.
     pub fn expected(&self, end: Instant) -> f64 {
         self.segments_between(0.0, end.as_secs())
-            .map(|segment| segment.area(segment.from, segment.to))
+            .map(|segment| segment.rate_integral(segment.start_secs, segment.end_secs))
             .sum()
     }
 }
 
 impl Segment {
     fn rate_at(&self, at: f64) -> f64 {
-        self.start + self.slope * (at - self.from)
+        self.start_rate + self.slope * (at - self.start_secs)
     }
 
-    fn area(&self, from: f64, to: f64) -> f64 {
+    fn rate_integral(&self, from: f64, to: f64) -> f64 {
         f64::midpoint(self.rate_at(from), self.rate_at(to)) * (to - from)
     }
 
     /// The time at which the integral of the rate from `at` reaches `count`, or else `Err` with the integral over the rest of the segment.
-    fn until(&self, at: f64, count: f64) -> Result<f64, f64> {
+    fn time_to_reach(&self, at: f64, count: f64) -> Result<f64, f64> {
         let rate = self.rate_at(at);
         if self.slope == 0.0 {
             let arrival_time = at + count / rate;
-            return if arrival_time <= self.to {
+            return if arrival_time <= self.end_secs {
                 Ok(arrival_time)
             } else {
-                Err(rate * (self.to - at))
+                Err(rate * (self.end_secs - at))
             };
         }
-        let area = self.area(at, self.to);
-        if count > area {
-            return Err(area);
+        let remaining_arrivals = self.rate_integral(at, self.end_secs);
+        if count > remaining_arrivals {
+            return Err(remaining_arrivals);
         }
         // Solve `slope / 2 * d^2 + rate * d = count` for the delay `d`, in a form that avoids floating-point cancellation.
         Ok(at + 2.0 * count / (rate + (rate * rate + 2.0 * self.slope * count).max(0.0).sqrt()))
@@ -166,9 +170,9 @@ impl Segment {
 #[doc(alias = "interarrival")]
 #[derive(Clone, Debug)]
 pub struct Gaps {
-    luck: Luck,
+    rng: Luck,
     entity: Entity,
-    next: f64,
+    next_gap: f64,
     /// Sequence number of the precomputed gap.
     ordinal: u32,
 }
@@ -177,9 +181,9 @@ impl Gaps {
     /// Creates the inter-arrival sequence of the traffic source `entity`. `luck` is the seeded source of randomness.
     pub fn new(luck: Luck, entity: Entity) -> Self {
         Self {
-            luck,
+            rng: luck,
             entity,
-            next: gap(luck, entity, 0),
+            next_gap: draw_gap(luck, entity, 0),
             ordinal: 0,
         }
     }
@@ -188,19 +192,19 @@ impl Gaps {
     #[inline]
     pub fn take(&mut self) -> f64 {
         self.ordinal += 1;
-        let next_gap = gap(self.luck, self.entity, self.ordinal);
-        std::mem::replace(&mut self.next, next_gap)
+        let next_gap = draw_gap(self.rng, self.entity, self.ordinal);
+        std::mem::replace(&mut self.next_gap, next_gap)
     }
 
     /// Switches to the random source `luck` for all remaining inter-arrival times.
     pub fn go_on_with(&mut self, luck: Luck) {
-        self.luck = luck;
-        self.next = gap(luck, self.entity, self.ordinal);
+        self.rng = luck;
+        self.next_gap = draw_gap(luck, self.entity, self.ordinal);
     }
 }
 
 #[inline]
-fn gap(luck: Luck, entity: Entity, ordinal: u32) -> f64 {
+fn draw_gap(luck: Luck, entity: Entity, ordinal: u32) -> f64 {
     let key = DrawKey::ordinal(u64::from(ordinal));
     -ln(luck.draw(entity, Purpose::Arrival, key).uniform())
 }
@@ -211,7 +215,7 @@ mod tests {
 
     use super::*;
 
-    fn arrivals(curve: &RateCurve, until: f64) -> Vec<f64> {
+    fn arrival_times(curve: &RateCurve, until: f64) -> Vec<f64> {
         let mut times = Vec::new();
         let mut now = Instant::ZERO;
         loop {
@@ -227,7 +231,7 @@ mod tests {
     #[test]
     fn steady_arrivals_are_even() {
         assert_eq!(
-            arrivals(&RateCurve::steady(4.0), 1.0),
+            arrival_times(&RateCurve::steady(4.0), 1.0),
             [0.25, 0.5, 0.75, 1.0]
         );
     }
@@ -247,7 +251,7 @@ mod tests {
     fn a_spike_adds_the_expected_arrivals() {
         let curve =
             RateCurve::steady(10.0).spiked(100.0, Span::from_millis(2000), Span::from_millis(1000));
-        let times = arrivals(&curve, 10.0);
+        let times = arrival_times(&curve, 10.0);
         assert_eq!(times.iter().filter(|at| **at <= 2.0).count(), 20);
         assert_eq!(
             times.iter().filter(|at| **at > 2.0 && **at <= 3.0).count(),
@@ -261,13 +265,13 @@ mod tests {
         let curve =
             RateCurve::steady(10.0).ramped(30.0, Span::from_millis(1000), Span::from_millis(2000));
         assert!((curve.expected(Instant::from_secs(4.0)) - (10.0 + 40.0 + 30.0)).abs() < 1e-9);
-        assert_eq!(arrivals(&curve, 4.0).len(), 80);
+        assert_eq!(arrival_times(&curve, 4.0).len(), 80);
     }
 
     #[test]
-    fn a_falling_ramp_is_inverted_too() {
+    fn arrival_times_follow_a_falling_ramp() {
         let curve = RateCurve::steady(30.0).ramped(10.0, Span::ZERO, Span::from_millis(2000));
-        assert_eq!(arrivals(&curve, 2.000_001).len(), 40);
+        assert_eq!(arrival_times(&curve, 2.000_001).len(), 40);
     }
     #[test]
     fn a_ramp_starts_from_the_current_rate() {

@@ -6,7 +6,7 @@ mod weighted;
 use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::Draw;
 
-use super::minima::Minima;
+use super::minima::MinTree;
 use std::collections::VecDeque;
 use std::ops::Range;
 
@@ -37,18 +37,18 @@ pub enum Policy {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct LoadBalancer {
     /// The ID of the first backend process. The other fields use indices relative to it.
-    first: u32,
+    first_backend: u32,
     outstanding: Vec<u32>,
     /// A minimum tree over `outstanding`, built on first use.
-    fewest: Option<Minima>,
+    min_tree: Option<MinTree>,
     /// The next process in round-robin order.
-    next: u32,
+    round_robin_cursor: u32,
     /// Processes grouped by distance, nearest first; empty if no distances are set.
-    groups: Vec<VecDeque<u32>>,
+    distance_groups: Vec<VecDeque<u32>>,
     /// The process known to be the leader. It is cleared when a request to it fails.
-    preferred: Option<u32>,
+    known_leader: Option<u32>,
     /// The last process that responded as a leader, and whether another process has failed since. Used only while no leader is known.
-    candidate: Option<(u32, bool)>,
+    leader_candidate: Option<(u32, bool)>,
     /// True if the next pick must first choose a random starting position.
     draws_start: bool,
     /// The current weights for smooth weighted round robin; empty until that policy is first used.
@@ -59,13 +59,13 @@ impl LoadBalancer {
     /// Creates a load balancer over the backend processes with IDs in `numbers`, which must not be empty.
     pub fn new(numbers: Range<u32>) -> Self {
         Self {
-            first: numbers.start,
+            first_backend: numbers.start,
             outstanding: vec![0; numbers.len().max(1)],
-            fewest: None,
-            next: 0,
-            groups: Vec::new(),
-            preferred: None,
-            candidate: None,
+            min_tree: None,
+            round_robin_cursor: 0,
+            distance_groups: Vec::new(),
+            known_leader: None,
+            leader_candidate: None,
             draws_start: false,
             current_weights: Vec::new(),
         }
@@ -79,12 +79,12 @@ impl LoadBalancer {
     }
 
     #[cold]
-    fn draw_start(&mut self, draw: Draw, avoid: &[u32]) {
+    fn randomise_cursor(&mut self, draw: Draw, avoid: &[u32]) {
         self.draws_start = false;
-        let avoid = self.avoidable(avoid);
+        let avoid = self.effective_avoid_list(avoid);
         let allowed_count = self.outstanding.len() - avoid.len();
-        self.next = self.nth_allowed(avoid, draw.below(allowed_count as u32));
-        for group in &mut self.groups {
+        self.round_robin_cursor = self.nth_allowed(avoid, draw.below(allowed_count as u32));
+        for group in &mut self.distance_groups {
             group.rotate_left(draw.below(group.len() as u32) as usize);
         }
     }
@@ -95,7 +95,7 @@ impl LoadBalancer {
         for (process, distance) in (0..).zip(distances) {
             groups.entry(*distance).or_default().push_back(process);
         }
-        self.groups = groups.into_values().collect();
+        self.distance_groups = groups.into_values().collect();
     }
 
     /// Picks a backend, records an outstanding request to it, and returns its ID. If the backends are replicas with a known leader, it picks
@@ -111,17 +111,20 @@ impl LoadBalancer {
     /// known or `avoid` excludes it.
     #[inline]
     pub fn choose_leader(&mut self, avoid: &[u32]) -> Option<u32> {
-        let leader = self.preferred?;
-        if self.avoidable(avoid).contains(&(self.first + leader)) {
+        let leader = self.known_leader?;
+        if self
+            .effective_avoid_list(avoid)
+            .contains(&(self.first_backend + leader))
+        {
             return None;
         }
-        self.count(leader, 1);
-        Some(self.first + leader)
+        self.adjust_outstanding(leader, 1);
+        Some(self.first_backend + leader)
     }
 
     /// Returns `avoid`, or an empty list if `avoid` would exclude every process.
     #[inline]
-    fn avoidable<'a>(&self, avoid: &'a [u32]) -> &'a [u32] {
+    fn effective_avoid_list<'a>(&self, avoid: &'a [u32]) -> &'a [u32] {
         if avoid.len() < self.outstanding.len() {
             avoid
         } else {
@@ -133,27 +136,29 @@ impl LoadBalancer {
     /// known leader replica.
     pub fn spread(&mut self, policy: Policy, draw: Draw, avoid: &[u32]) -> u32 {
         if self.draws_start {
-            self.draw_start(draw, avoid);
+            self.randomise_cursor(draw, avoid);
         }
-        let count = self.outstanding.len() as u32;
-        let avoid = self.avoidable(avoid);
+        let backend_count = self.outstanding.len() as u32;
+        let avoid = self.effective_avoid_list(avoid);
         let chosen = match policy {
-            Policy::Random => self.nth_allowed(avoid, draw.below(count - avoid.len() as u32)),
-            Policy::RoundRobin => self.round_robin(avoid),
+            Policy::Random => {
+                self.nth_allowed(avoid, draw.below(backend_count - avoid.len() as u32))
+            }
+            Policy::RoundRobin => self.pick_round_robin(avoid),
             Policy::TwoChoices => self.better_of_two(draw, avoid),
-            Policy::LeastOutstanding => self.least_outstanding(avoid),
-            Policy::Nearest => self.nearest(avoid),
+            Policy::LeastOutstanding => self.pick_least_outstanding(avoid),
+            Policy::Nearest => self.pick_nearest(avoid),
         };
-        self.count(chosen, 1);
-        self.first + chosen
+        self.adjust_outstanding(chosen, 1);
+        self.first_backend + chosen
     }
 
     /// Records an outstanding request to `leader`, and makes [`Self::choose`] pick that backend until a request to it fails.
     pub fn prefer(&mut self, leader: u32) {
-        let leader = leader - self.first;
-        self.preferred = Some(leader);
-        self.candidate = None;
-        self.count(leader, 1);
+        let leader = leader - self.first_backend;
+        self.known_leader = Some(leader);
+        self.leader_candidate = None;
+        self.adjust_outstanding(leader, 1);
     }
 
     /// Records that `process` sent a response that only a leader can send.
@@ -161,14 +166,14 @@ impl LoadBalancer {
     /// A client normally learns the leader from a follower's redirect. In case no follower is reachable, the balancer also
     /// treats a backend as the leader after two such responses with failures of other backends in between.
     pub fn note_leader_response(&mut self, process: u32) {
-        if self.preferred.is_some() {
+        if self.known_leader.is_some() {
             return;
         }
-        let process = process - self.first;
-        if self.candidate.take() == Some((process, true)) {
-            self.preferred = Some(process);
+        let process = process - self.first_backend;
+        if self.leader_candidate.take() == Some((process, true)) {
+            self.known_leader = Some(process);
         } else {
-            self.candidate = Some((process, false));
+            self.leader_candidate = Some((process, false));
         }
     }
 
@@ -176,23 +181,23 @@ impl LoadBalancer {
     #[doc(hidden)]
     #[inline]
     pub fn leader(&self) -> Option<u32> {
-        Some(self.first + self.preferred?)
+        Some(self.first_backend + self.known_leader?)
     }
 
     /// Records that the backend with ID `process` is unreachable or does not lead.
     #[doc(hidden)]
     pub fn distrust(&mut self, process: u32) {
-        let process = process - self.first;
-        self.preferred = self.preferred.filter(|&leader| leader != process);
+        let process = process - self.first_backend;
+        self.known_leader = self.known_leader.filter(|&leader| leader != process);
         let candidate = self
-            .candidate
+            .leader_candidate
             .filter(|&(candidate, _)| candidate != process);
-        self.candidate = candidate.map(|(candidate, _)| (candidate, true));
+        self.leader_candidate = candidate.map(|(candidate, _)| (candidate, true));
     }
 
     /// Records an outstanding request to a backend that was chosen outside the balancer, for example by reusing a connection.
     pub fn bind(&mut self, chosen: u32) {
-        self.count(chosen - self.first, 1);
+        self.adjust_outstanding(chosen - self.first_backend, 1);
     }
 
     /// Records the end of an outstanding request to the backend with ID `chosen`.
@@ -200,19 +205,19 @@ impl LoadBalancer {
         if !success {
             self.distrust(chosen);
         }
-        let chosen = chosen - self.first;
+        let chosen = chosen - self.first_backend;
         debug_assert!(
             self.outstanding[chosen as usize] > 0,
             "answered more often than asked"
         );
-        self.count(chosen, -1);
+        self.adjust_outstanding(chosen, -1);
     }
 
     #[inline]
-    fn count(&mut self, process: u32, change: i32) {
+    fn adjust_outstanding(&mut self, process: u32, change: i32) {
         let count = &mut self.outstanding[process as usize];
         *count = count.saturating_add_signed(change);
-        if let Some(min_tree) = &mut self.fewest {
+        if let Some(min_tree) = &mut self.min_tree {
             min_tree.set(process, *count);
         }
     }
@@ -233,50 +238,52 @@ impl LoadBalancer {
         }
     }
 
-    fn round_robin(&mut self, avoid: &[u32]) -> u32 {
-        let count = self.outstanding.len() as u32;
-        let mut chosen = self.next;
-        while avoid.contains(&(self.first + chosen)) {
-            chosen = next_index(chosen, count);
+    fn pick_round_robin(&mut self, avoid: &[u32]) -> u32 {
+        let backend_count = self.outstanding.len() as u32;
+        let mut chosen = self.round_robin_cursor;
+        while avoid.contains(&(self.first_backend + chosen)) {
+            chosen = next_index(chosen, backend_count);
         }
-        self.next = next_index(chosen, count);
+        self.round_robin_cursor = next_index(chosen, backend_count);
         chosen
     }
 
-    fn nearest(&mut self, avoid: &[u32]) -> u32 {
-        let first_id = self.first;
+    fn pick_nearest(&mut self, avoid: &[u32]) -> u32 {
+        let first_id = self.first_backend;
         let is_allowed = |process: &u32| !avoid.contains(&(first_id + process));
-        let mut groups = self.groups.iter_mut();
+        let mut groups = self.distance_groups.iter_mut();
         let nearest_allowed = groups.find_map(|group| {
             let chosen = group.remove(group.iter().position(is_allowed)?)?;
             group.push_back(chosen);
             Some(chosen)
         });
-        nearest_allowed.unwrap_or_else(|| self.round_robin(avoid))
+        nearest_allowed.unwrap_or_else(|| self.pick_round_robin(avoid))
     }
 
-    fn least_outstanding(&mut self, avoid: &[u32]) -> u32 {
-        let (count, first_id) = (self.outstanding.len() as u32, self.first);
+    fn pick_least_outstanding(&mut self, avoid: &[u32]) -> u32 {
+        let (count, first_id) = (self.outstanding.len() as u32, self.first_backend);
         let outstanding = &self.outstanding;
-        let min_tree = self.fewest.get_or_insert_with(|| Minima::of(outstanding));
+        let min_tree = self
+            .min_tree
+            .get_or_insert_with(|| MinTree::build(outstanding));
         for avoided in avoid {
             min_tree.set(avoided - first_id, u32::MAX);
         }
-        let least_loaded = min_tree.smallest_in_turn(self.next);
+        let least_loaded = min_tree.next_min_index(self.round_robin_cursor);
         for avoided in avoid {
             min_tree.set(
                 avoided - first_id,
                 outstanding[(avoided - first_id) as usize],
             );
         }
-        self.next = next_index(least_loaded, count);
+        self.round_robin_cursor = next_index(least_loaded, count);
         least_loaded
     }
 
     /// The process at index `index` among those not in `avoid`.
     fn nth_allowed(&self, avoid: &[u32], index: u32) -> u32 {
         avoid.iter().fold(index, |index, avoided| {
-            index + u32::from(index >= avoided - self.first)
+            index + u32::from(index >= avoided - self.first_backend)
         })
     }
 }

@@ -58,29 +58,29 @@ pub struct Cache<T> {
     settings: CacheSettings,
     entries: SortedMap<u32, Entry>,
     /// Keys in LRU order.
-    order: SortedMap<u64, u32>,
-    uses: u64,
+    lru_order: SortedMap<u64, u32>,
+    access_count: u64,
     loads: SortedMap<u32, Load<T>>,
     /// The ID that the next load will get.
-    next: u32,
+    next_load_id: u32,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Entry {
     value: u32,
     /// The entry's position in the LRU order.
-    used: u64,
-    expires: Instant,
+    lru_position: u64,
+    expires_at: Instant,
     /// How long it took to load the entry.
-    took: Span,
+    load_time: Span,
 }
 
 /// A load in flight.
 #[derive(Clone, PartialEq, Debug)]
 struct Load<T> {
-    number: u32,
-    since: Instant,
-    waiting: Vec<T>,
+    id: u32,
+    started_at: Instant,
+    waiters: Vec<T>,
 }
 
 impl<T> Cache<T> {
@@ -89,17 +89,17 @@ impl<T> Cache<T> {
         Self {
             settings,
             entries: SortedMap::new(),
-            order: SortedMap::new(),
-            uses: 0,
+            lru_order: SortedMap::new(),
+            access_count: 0,
             loads: SortedMap::new(),
-            next: 0,
+            next_load_id: 0,
         }
     }
 
     /// Looks up `key` for the request `request`. `random` is a uniform random number from 0 to 1, which decides whether to refresh the entry early.
     pub fn look_up(&mut self, now: Instant, key: u32, random: f64, request: T) -> Lookup {
         if let Some(entry) = self.entries.get(&key).copied()
-            && now < entry.expires
+            && now < entry.expires_at
             && !self.refreshes_early(now, key, &entry, random)
         {
             self.touch(key);
@@ -108,7 +108,7 @@ impl<T> Cache<T> {
         if let Some(load) = self.loads.get_mut(&key)
             && self.settings.coalesce
         {
-            load.waiting.push(request);
+            load.waiters.push(request);
             return Lookup::Wait;
         }
         self.begin_load(now, key);
@@ -116,14 +116,14 @@ impl<T> Cache<T> {
     }
 
     fn begin_load(&mut self, now: Instant, key: u32) {
-        let load_id = self.next;
-        self.next += 1;
+        let load_id = self.next_load_id;
+        self.next_load_id += 1;
         // If several loads of a key overlap, the load time is measured from the start of the earliest.
         if !self.is_loading(now, key) {
             let load = Load {
-                number: load_id,
-                since: now,
-                waiting: Vec::new(),
+                id: load_id,
+                started_at: now,
+                waiters: Vec::new(),
             };
             self.loads.insert(key, load);
         }
@@ -132,16 +132,16 @@ impl<T> Cache<T> {
     /// True if a load of the key is in flight and its lease has not expired.
     fn is_loading(&self, now: Instant, key: u32) -> bool {
         let load = self.loads.get(&key);
-        load.is_some_and(|load| now < load.since + self.settings.lease)
+        load.is_some_and(|load| now < load.started_at + self.settings.lease)
     }
 
     /// Decides on an early refresh, which is likelier near expiry and for slow loads.
     fn refreshes_early(&self, now: Instant, key: u32, entry: &Entry, random: f64) -> bool {
         let eagerness = self.settings.eagerness;
-        let lead_time_secs = || entry.took.as_secs() * eagerness * -ln(1.0 - random);
+        let lead_time_secs = || entry.load_time.as_secs() * eagerness * -ln(1.0 - random);
         eagerness > 0.0
             && !self.is_loading(now, key)
-            && lead_time_secs() >= (entry.expires - now).as_secs()
+            && lead_time_secs() >= (entry.expires_at - now).as_secs()
     }
 
     /// Stores a loaded value, and returns the requests that waited for it. `random` is a uniform random number from 0 to 1, used for TTL jitter.
@@ -153,9 +153,11 @@ impl<T> Cache<T> {
         if load.is_none() && self.settings.coalesce {
             return Vec::new();
         }
-        let load_time = load.as_ref().map_or(Span::ZERO, |load| now - load.since);
+        let load_time = load
+            .as_ref()
+            .map_or(Span::ZERO, |load| now - load.started_at);
         self.put(now, key, value, (load_time, random));
-        load.map_or_else(Vec::new, |load| load.waiting)
+        load.map_or_else(Vec::new, |load| load.waiters)
     }
 
     /// Overwrites a key's value, cancels any fetch of it in flight, and returns the requests that waited for that fetch.
@@ -178,16 +180,16 @@ impl<T> Cache<T> {
         let expiry = |ttl: Span| now + ttl.scaled(1.0 - self.settings.jitter * random);
         let entry = Entry {
             value,
-            used: 0,
-            expires: self.settings.ttl.map_or(Instant::NEVER, expiry),
-            took: load_time,
+            lru_position: 0,
+            expires_at: self.settings.ttl.map_or(Instant::NEVER, expiry),
+            load_time,
         };
         if let Some(old) = self.entries.insert(key, entry) {
-            self.order.remove(&old.used);
+            self.lru_order.remove(&old.lru_position);
         }
         self.touch(key);
         while self.entries.len() > self.settings.capacity as usize {
-            if let Some((_, oldest)) = self.order.pop_first() {
+            if let Some((_, oldest)) = self.lru_order.pop_first() {
                 self.entries.remove(&oldest);
             }
         }
@@ -195,11 +197,11 @@ impl<T> Cache<T> {
 
     /// Marks a key as the most recently used.
     fn touch(&mut self, key: u32) {
-        self.uses += 1;
+        self.access_count += 1;
         if let Some(entry) = self.entries.get_mut(&key) {
-            self.order.remove(&entry.used);
-            entry.used = self.uses;
-            self.order.insert(self.uses, key);
+            self.lru_order.remove(&entry.lru_position);
+            entry.lru_position = self.access_count;
+            self.lru_order.insert(self.access_count, key);
         }
     }
 
@@ -207,26 +209,26 @@ impl<T> Cache<T> {
     #[doc(alias = "invalidate")]
     pub fn drop(&mut self, key: u32) -> Vec<T> {
         if let Some(entry) = self.entries.remove(&key) {
-            self.order.remove(&entry.used);
+            self.lru_order.remove(&entry.lru_position);
         }
         self.give_up_load(key)
     }
 
     /// The ID of the in-flight load (fetch from the backing store) of `key`, if any.
     pub fn load(&self, key: u32) -> Option<u32> {
-        self.loads.get(&key).map(|load| load.number)
+        self.loads.get(&key).map(|load| load.id)
     }
 
     /// Abandons the in-flight load (fetch from the backing store) of `key`, and returns the requests that waited for it.
     pub fn give_up_load(&mut self, key: u32) -> Vec<T> {
         let load = self.loads.remove(&key);
-        load.map_or_else(Vec::new, |load| load.waiting)
+        load.map_or_else(Vec::new, |load| load.waiters)
     }
 
     /// Removes all cached entries. Fetches in flight and their waiting requests are unaffected.
     pub fn flush(&mut self) {
         self.entries.clear();
-        self.order.clear();
+        self.lru_order.clear();
     }
 
     /// Replaces the settings.

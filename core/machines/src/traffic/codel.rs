@@ -38,10 +38,10 @@ pub struct CoDel {
     /// The time at which the queue delay will have been above the target for a whole interval.
     standing_from: Option<Instant>,
     /// True in the dropping state.
-    dropping: bool,
-    next: Instant,
+    is_dropping: bool,
+    next_drop_at: Instant,
     /// The drop count, which sets the drop rate. `last_count` is its value when dropping last started.
-    count: u32,
+    drop_count: u32,
     last_count: u32,
 }
 
@@ -59,14 +59,14 @@ impl CoDel {
         settings: CoDelSettings,
     ) -> bool {
         let is_standing = self.has_standing_queue(now, waited, last, settings);
-        let should_drop = is_standing && (!self.dropping || now >= self.next);
-        if should_drop && self.dropping {
-            self.count += 1;
-            self.next = self.next_drop_time(self.next, settings.interval);
+        let should_drop = is_standing && (!self.is_dropping || now >= self.next_drop_at);
+        if should_drop && self.is_dropping {
+            self.drop_count += 1;
+            self.next_drop_at = self.next_drop_time(self.next_drop_at, settings.interval);
         } else if should_drop {
             self.start_dropping(now, settings.interval);
         }
-        self.dropping = is_standing && (self.dropping || should_drop);
+        self.is_dropping = is_standing && (self.is_dropping || should_drop);
         should_drop
     }
 
@@ -88,19 +88,19 @@ impl CoDel {
 
     /// Enters the dropping state. If dropping stopped only recently, it resumes at the previous rate.
     fn start_dropping(&mut self, now: Instant, interval: Span) {
-        let previous_drops = self.count - self.last_count;
-        let dropped_recently = now - self.next < interval * RESUME_INTERVALS;
-        self.count = if dropped_recently && previous_drops > 1 {
+        let previous_drops = self.drop_count - self.last_count;
+        let dropped_recently = now - self.next_drop_at < interval * RESUME_INTERVALS;
+        self.drop_count = if dropped_recently && previous_drops > 1 {
             previous_drops
         } else {
             1
         };
-        self.last_count = self.count;
-        self.next = self.next_drop_time(now, interval);
+        self.last_count = self.drop_count;
+        self.next_drop_at = self.next_drop_time(now, interval);
     }
 
     fn next_drop_time(&self, at: Instant, interval: Span) -> Instant {
-        at + interval.scaled(1.0 / f64::from(self.count).sqrt())
+        at + interval.scaled(1.0 / f64::from(self.drop_count).sqrt())
     }
 }
 

@@ -47,17 +47,17 @@ pub enum Asked {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Directory<T> {
     /// The shard of each key.
-    places: Vec<u16>,
+    shard_by_key: Vec<u16>,
     /// The target shard of each key.
-    wanted: Vec<u16>,
+    target_shards: Vec<u16>,
     /// Keys waiting to migrate.
-    misplaced: VecDeque<u32>,
+    migration_queue: VecDeque<u32>,
     /// Keys with requests in flight or a migration in progress.
-    busy: SortedMap<u32, ActiveKey<T>>,
+    active_keys: SortedMap<u32, ActiveKey<T>>,
     /// Number of keys being migrated.
-    moving: u32,
+    migrating_count: u32,
     /// Number of keys of each shard.
-    counts: Vec<u32>,
+    keys_per_shard: Vec<u32>,
 }
 
 /// The requests and migration state of an active key.
@@ -66,16 +66,16 @@ struct ActiveKey<T> {
     /// Number of requests in flight.
     in_flight: u32,
     /// True if the key is draining or being copied.
-    moves: bool,
-    waiting: Vec<T>,
+    is_migrating: bool,
+    waiters: Vec<T>,
 }
 
 impl<T> Default for ActiveKey<T> {
     fn default() -> Self {
         Self {
             in_flight: 0,
-            moves: false,
-            waiting: Vec::new(),
+            is_migrating: false,
+            waiters: Vec::new(),
         }
     }
 }
@@ -83,40 +83,40 @@ impl<T> Default for ActiveKey<T> {
 impl<T> Directory<T> {
     /// Creates a directory in which key `k` is on shard `places[k]`.
     pub fn new(places: Vec<u16>) -> Self {
-        let shards = places
+        let shard_count = places
             .iter()
             .max()
             .map_or(0, |max_shard| *max_shard as usize + 1);
-        let mut counts = vec![0; shards];
+        let mut keys_per_shard = vec![0; shard_count];
         for shard in &places {
-            counts[*shard as usize] += 1;
+            keys_per_shard[*shard as usize] += 1;
         }
         Self {
-            wanted: places.clone(),
-            places,
-            misplaced: VecDeque::new(),
-            busy: SortedMap::new(),
-            moving: 0,
-            counts,
+            target_shards: places.clone(),
+            shard_by_key: places,
+            migration_queue: VecDeque::new(),
+            active_keys: SortedMap::new(),
+            migrating_count: 0,
+            keys_per_shard,
         }
     }
 
     /// Sets the target shard of each key `k` to `places[k]`, and queues the necessary migrations.
     pub fn want(&mut self, places: Vec<u16>) {
-        self.wanted = places;
-        let all_keys = 0..self.places.len() as u32;
+        self.target_shards = places;
+        let all_keys = 0..self.shard_by_key.len() as u32;
         let misplaced = all_keys.filter(|key| self.is_misplaced(*key) && !self.is_migrating(*key));
-        self.misplaced = misplaced.collect();
+        self.migration_queue = misplaced.collect();
     }
 
     /// Routes a request for a key, or queues it if the key is migrating.
     pub fn ask(&mut self, key: u32, request: T) -> Asked {
-        let Some(shard) = self.places.get(key as usize) else {
+        let Some(shard) = self.shard_by_key.get(key as usize) else {
             return Asked::Unknown;
         };
-        let active_key = self.busy.entry(key).or_default();
-        if active_key.moves {
-            active_key.waiting.push(request);
+        let active_key = self.active_keys.entry(key).or_default();
+        if active_key.is_migrating {
+            active_key.waiters.push(request);
             return Asked::Waits;
         }
         active_key.in_flight += 1;
@@ -126,11 +126,11 @@ impl<T> Directory<T> {
     /// Records the end of a request for `key`. If a migration was waiting for the key's last request in flight, returns that migration, which
     /// can now proceed.
     pub fn done(&mut self, key: u32) -> Option<Move> {
-        let active_key = self.busy.get_mut(&key)?;
+        let active_key = self.active_keys.get_mut(&key)?;
         active_key.in_flight = active_key.in_flight.saturating_sub(1);
-        let (is_drained, is_moving) = (active_key.in_flight == 0, active_key.moves);
+        let (is_drained, is_moving) = (active_key.in_flight == 0, active_key.is_migrating);
         if is_drained && !is_moving {
-            self.busy.remove(&key);
+            self.active_keys.remove(&key);
         }
         (is_drained && is_moving).then(|| self.migration(key))
     }
@@ -140,22 +140,22 @@ impl<T> Directory<T> {
     /// Returns `None` if no migration is queued, or if the key has requests in flight. In the latter case, [`Directory::done`] returns the
     /// migration when the last request ends.
     pub fn choose(&mut self) -> Option<Move> {
-        let key = self.misplaced.pop_front()?;
-        let active_key = self.busy.entry(key).or_default();
-        active_key.moves = true;
-        self.moving += 1;
+        let key = self.migration_queue.pop_front()?;
+        let active_key = self.active_keys.entry(key).or_default();
+        active_key.is_migrating = true;
+        self.migrating_count += 1;
         (active_key.in_flight == 0).then(|| self.migration(key))
     }
 
     /// Completes a migration. Returns the requests that waited for it.
     pub fn arrive(&mut self, arrived: Move) -> Vec<T> {
         let Move { key, from, to } = arrived;
-        self.places[key as usize] = to;
-        self.counts[from as usize] -= 1;
-        if self.counts.len() <= to as usize {
-            self.counts.resize(to as usize + 1, 0);
+        self.shard_by_key[key as usize] = to;
+        self.keys_per_shard[from as usize] -= 1;
+        if self.keys_per_shard.len() <= to as usize {
+            self.keys_per_shard.resize(to as usize + 1, 0);
         }
-        self.counts[to as usize] += 1;
+        self.keys_per_shard[to as usize] += 1;
         self.end_move(key)
     }
 
@@ -167,25 +167,25 @@ impl<T> Directory<T> {
     /// Blocks new requests for a key that another router is migrating. Returns true if the key has no requests in flight;
     /// otherwise [`Directory::done`] returns a [`Move`] when the last one ends.
     pub fn freeze(&mut self, key: u32) -> bool {
-        let active_key = self.busy.entry(key).or_default();
-        self.moving += u32::from(!std::mem::replace(&mut active_key.moves, true));
+        let active_key = self.active_keys.entry(key).or_default();
+        self.migrating_count += u32::from(!std::mem::replace(&mut active_key.is_migrating, true));
         active_key.in_flight == 0
     }
 
     /// Unblocks a key after [`Self::freeze`], and records that it is now on `shard`, which may be its old shard. Returns the queued requests.
     pub fn thaw(&mut self, key: u32, shard: u16) -> Vec<T> {
-        self.wanted[key as usize] = shard;
+        self.target_shards[key as usize] = shard;
         self.arrive(self.migration(key))
     }
 
     /// True if any key is waiting to migrate.
     pub fn is_unsettled(&self) -> bool {
-        !self.misplaced.is_empty()
+        !self.migration_queue.is_empty()
     }
 
     /// The shards that have keys.
     pub fn shards(&self) -> impl Iterator<Item = u16> + '_ {
-        let counts = (0..).zip(&self.counts);
+        let counts = (0..).zip(&self.keys_per_shard);
         counts
             .filter(|(_, count)| **count > 0)
             .map(|(shard, _)| shard)
@@ -193,39 +193,39 @@ impl<T> Directory<T> {
 
     /// Number of keys that are migrating or waiting to migrate.
     pub fn misplaced(&self) -> u32 {
-        self.misplaced.len() as u32 + self.moving
+        self.migration_queue.len() as u32 + self.migrating_count
     }
 
     fn end_move(&mut self, key: u32) -> Vec<T> {
-        self.moving -= 1;
-        let active_key = self.busy.remove(&key);
+        self.migrating_count -= 1;
+        let active_key = self.active_keys.remove(&key);
         if self.is_misplaced(key) {
-            self.misplaced.push_back(key);
+            self.migration_queue.push_back(key);
         }
         let active_key = active_key.unwrap_or_default();
         // A freeze can end before the key has drained.
         if active_key.in_flight > 0 {
-            self.busy.entry(key).or_default().in_flight = active_key.in_flight;
+            self.active_keys.entry(key).or_default().in_flight = active_key.in_flight;
         }
-        active_key.waiting
+        active_key.waiters
     }
 
     fn migration(&self, key: u32) -> Move {
         Move {
             key,
-            from: self.places[key as usize],
-            to: self.wanted[key as usize],
+            from: self.shard_by_key[key as usize],
+            to: self.target_shards[key as usize],
         }
     }
 
     fn is_misplaced(&self, key: u32) -> bool {
-        self.places[key as usize] != self.wanted[key as usize]
+        self.shard_by_key[key as usize] != self.target_shards[key as usize]
     }
 
     fn is_migrating(&self, key: u32) -> bool {
-        self.busy
+        self.active_keys
             .get(&key)
-            .is_some_and(|active_key| active_key.moves)
+            .is_some_and(|active_key| active_key.is_migrating)
     }
 }
 
@@ -295,9 +295,9 @@ mod tests {
         let start = World {
             directory: Directory::new(vec![0]),
             to_come: 3,
-            at: Vec::new(),
-            copied: None,
-            changes: 2,
+            request_shards: Vec::new(),
+            active_move: None,
+            changes_left: 2,
         };
         let (mut seen, mut frontier) = (BTreeSet::new(), vec![start]);
         let mut terminal_states = 0;
@@ -305,11 +305,11 @@ mod tests {
             if !seen.insert(format!("{world:?}")) {
                 continue;
             }
-            let successors = world.next();
+            let successors = world.successors();
             if successors.is_empty() {
                 terminal_states += 1;
-                assert!(world.directory.busy.is_empty(), "{world:?}");
-                assert_eq!(world.directory.places, world.directory.wanted);
+                assert!(world.directory.active_keys.is_empty(), "{world:?}");
+                assert_eq!(world.directory.shard_by_key, world.directory.target_shards);
             }
             frontier.extend(successors);
         }
@@ -326,39 +326,42 @@ mod tests {
         /// Number of requests that have not arrived yet.
         to_come: u32,
         /// The shard of each request in flight.
-        at: Vec<u16>,
-        copied: Option<Move>,
+        request_shards: Vec<u16>,
+        active_move: Option<Move>,
         /// Number of times that the placement may still change.
-        changes: u32,
+        changes_left: u32,
     }
 
     impl World {
-        fn ask(&mut self, request: u32) {
+        fn route_request(&mut self, request: u32) {
             if let Asked::At(shard) = self.directory.ask(0, request) {
-                self.at.push(shard);
+                self.request_shards.push(shard);
             }
-            self.check();
+            self.assert_invariants();
         }
 
-        fn begin(&mut self, ready_move: Option<Move>) {
+        fn begin_move(&mut self, ready_move: Option<Move>) {
             if ready_move.is_some() {
-                assert_eq!(self.copied, None, "one copy at a time");
-                self.copied = ready_move;
+                assert_eq!(self.active_move, None, "one copy at a time");
+                self.active_move = ready_move;
             }
-            self.check();
+            self.assert_invariants();
         }
 
-        fn check(&self) {
-            assert!(self.copied.is_none() || self.at.is_empty(), "{self:?}");
+        fn assert_invariants(&self) {
             assert!(
-                self.at
+                self.active_move.is_none() || self.request_shards.is_empty(),
+                "{self:?}"
+            );
+            assert!(
+                self.request_shards
                     .iter()
-                    .all(|shard| *shard == self.directory.places[0])
+                    .all(|shard| *shard == self.directory.shard_by_key[0])
             );
         }
 
         /// Every state that may follow.
-        fn next(&self) -> Vec<Self> {
+        fn successors(&self) -> Vec<Self> {
             let mut successors = Vec::new();
             let mut add_successor = |is_enabled: bool, act: &dyn Fn(&mut Self)| {
                 if is_enabled {
@@ -369,27 +372,27 @@ mod tests {
             };
             add_successor(self.to_come > 0, &|world| {
                 world.to_come -= 1;
-                world.ask(world.to_come);
+                world.route_request(world.to_come);
             });
-            add_successor(!self.at.is_empty(), &|world| {
-                world.at.pop();
+            add_successor(!self.request_shards.is_empty(), &|world| {
+                world.request_shards.pop();
                 let ready_move = world.directory.done(0);
-                world.begin(ready_move);
+                world.begin_move(ready_move);
             });
-            add_successor(self.changes > 0, &|world| {
-                world.changes -= 1;
-                let other_shard = 1 - world.directory.wanted[0];
+            add_successor(self.changes_left > 0, &|world| {
+                world.changes_left -= 1;
+                let other_shard = 1 - world.directory.target_shards[0];
                 world.directory.want(vec![other_shard]);
             });
             add_successor(self.directory.is_unsettled(), &|world| {
                 let ready_move = world.directory.choose();
-                world.begin(ready_move);
+                world.begin_move(ready_move);
             });
             for copy_succeeds in [true, false] {
                 // Bound the failures, because a copy that always fails never ends.
-                let can_finish = self.copied.is_some() && (copy_succeeds || self.to_come > 0);
+                let can_finish = self.active_move.is_some() && (copy_succeeds || self.to_come > 0);
                 add_successor(can_finish, &|world| {
-                    let Some(current_move) = world.copied.take() else {
+                    let Some(current_move) = world.active_move.take() else {
                         return;
                     };
                     let waiting = if copy_succeeds {
@@ -398,7 +401,7 @@ mod tests {
                         world.directory.stay(0)
                     };
                     for request in waiting {
-                        world.ask(request);
+                        world.route_request(request);
                     }
                 });
             }

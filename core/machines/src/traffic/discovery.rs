@@ -71,12 +71,12 @@ impl FromIterator<u32> for InstanceSet {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Endpoints {
     /// The cached instance list; `None` until the registry has answered.
-    listed: Option<InstanceSet>,
+    cached_instances: Option<InstanceSet>,
     /// When the cached list expires.
     asks_at: Instant,
     is_asking: bool,
     /// Number of registry lookups so far.
-    asked: u32,
+    lookup_count: u32,
 }
 
 impl Endpoints {
@@ -84,10 +84,10 @@ impl Endpoints {
     /// registered.
     pub fn new(now: Instant) -> Self {
         Self {
-            listed: None,
+            cached_instances: None,
             asks_at: now,
             is_asking: false,
-            asked: 0,
+            lookup_count: 0,
         }
     }
 
@@ -100,7 +100,7 @@ impl Endpoints {
 
     /// True if the cached list contains `instance`, or if no list has been received yet.
     pub fn contains(&self, instance: u32) -> bool {
-        self.listed
+        self.cached_instances
             .as_ref()
             .is_none_or(|listed| listed.contains(instance))
     }
@@ -112,8 +112,8 @@ impl Endpoints {
             return None;
         }
         self.is_asking = true;
-        self.asked += 1;
-        Some(self.asked)
+        self.lookup_count += 1;
+        Some(self.lookup_count)
     }
 
     /// Returns the state after a client restart: the cached list is kept, but is due for a refresh.
@@ -143,7 +143,7 @@ impl Endpoints {
         self.is_asking = false;
         self.asks_at = asks_at;
         if let Some(listed) = listed.filter(|listed| !listed.is_empty()) {
-            self.listed = Some(listed);
+            self.cached_instances = Some(listed);
         }
     }
 }

@@ -54,10 +54,10 @@ pub enum HandoverStep {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Handovers {
     /// The handovers in progress by ID, each with its move and the routers that have not drained its key.
-    open: SortedMap<u32, (Move, SortedSet<u32>)>,
+    in_progress: SortedMap<u32, (Move, SortedSet<u32>)>,
     /// The ID of the handover in progress for each key.
-    numbers: SortedMap<u32, u32>,
-    last: u32,
+    id_by_key: SortedMap<u32, u32>,
+    last_id: u32,
     /// True if a handover has timed out and none has drained since. Handovers then run one at a time.
     is_probing: bool,
 }
@@ -65,28 +65,28 @@ pub struct Handovers {
 impl Handovers {
     /// Starts a key migration that waits for each of `routers` to drain its requests for the key. Returns the migration's ID.
     pub fn start(&mut self, next: Move, routers: impl IntoIterator<Item = u32>) -> u32 {
-        self.last += 1;
+        self.last_id += 1;
         let routers = routers.into_iter().collect();
-        self.open.insert(self.last, (next, routers));
-        self.numbers.insert(next.key, self.last);
-        self.last
+        self.in_progress.insert(self.last_id, (next, routers));
+        self.id_by_key.insert(next.key, self.last_id);
+        self.last_id
     }
 
     /// True if another key migration may start. After a router fails to confirm a migration in time, migrations run one at a time, so that an
     /// unreachable router blocks few keys.
     pub fn may_start(&self) -> bool {
-        !self.is_probing || self.open.is_empty()
+        !self.is_probing || self.in_progress.is_empty()
     }
 
     /// True if the key migration with ID `number` is in progress.
     pub fn is_open(&self, number: u32) -> bool {
-        self.open.contains_key(&number)
+        self.in_progress.contains_key(&number)
     }
 
     /// Records that `router` has no more requests in flight for the key of the migration with ID `number`. Returns the move to execute if this
     /// was the last router to report.
     pub fn drained(&mut self, number: u32, router: u32) -> Option<Move> {
-        let (key_move, pending_routers) = self.open.get_mut(&number)?;
+        let (key_move, pending_routers) = self.in_progress.get_mut(&number)?;
         let is_last = pending_routers.remove(&router) && pending_routers.is_empty();
         self.is_probing &= !is_last;
         is_last.then_some(*key_move)
@@ -97,22 +97,22 @@ impl Handovers {
     /// Returns the migrating key if a router has not confirmed that its requests have drained. The caller must then abort the migration with
     /// [`Self::end`].
     pub fn timed_out(&mut self, number: u32) -> Option<u32> {
-        let (key_move, pending_routers) = self.open.get(&number)?;
+        let (key_move, pending_routers) = self.in_progress.get(&number)?;
         self.is_probing |= !pending_routers.is_empty();
         (!pending_routers.is_empty()).then_some(key_move.key)
     }
 
     /// Ends the migration of `key`, and returns its ID; `None` if the key was not migrating.
     pub fn end(&mut self, key: u32) -> Option<u32> {
-        let number = self.numbers.remove(&key)?;
-        self.open.remove(&number);
-        Some(number)
+        let handover_id = self.id_by_key.remove(&key)?;
+        self.in_progress.remove(&handover_id);
+        Some(handover_id)
     }
 
     /// Simulates a crash: drops the migrations in progress, but keeps the ID counter.
     pub fn crash(&mut self) {
         *self = Self {
-            last: self.last,
+            last_id: self.last_id,
             ..Self::default()
         };
     }
@@ -122,7 +122,7 @@ impl Handovers {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct FrozenKeys {
     /// The ID of the latest handover of each key.
-    latest: SortedMap<u32, u32>,
+    latest_handovers: SortedMap<u32, u32>,
     frozen: SortedSet<u32>,
 }
 
@@ -130,10 +130,10 @@ impl FrozenKeys {
     /// Marks `key` as blocked by the migration with ID `number`. Returns false, and changes nothing, if that ID or a later one was already seen
     /// for the key.
     pub fn freeze(&mut self, number: u32, key: u32) -> bool {
-        let latest = self.latest.entry(key).or_default();
-        let is_new = number > *latest;
+        let latest_id = self.latest_handovers.entry(key).or_default();
+        let is_new = number > *latest_id;
         if is_new {
-            *latest = number;
+            *latest_id = number;
             self.frozen.insert(key);
         }
         is_new
@@ -146,8 +146,8 @@ impl FrozenKeys {
 
     /// The ID of the migration that currently blocks `key`, if any.
     pub fn number_of(&self, key: u32) -> Option<u32> {
-        let latest = self.latest.get(&key).copied();
-        latest.filter(|_| self.frozen.contains(&key))
+        let latest_id = self.latest_handovers.get(&key).copied();
+        latest_id.filter(|_| self.frozen.contains(&key))
     }
 
     /// The keys currently blocked by a migration, in ascending order.
@@ -169,12 +169,12 @@ mod tests {
     #[test]
     fn a_key_moves_once_every_router_has_drained_it() {
         let mut handovers = Handovers::default();
-        let number = handovers.start(MOVE, [1, 2]);
-        assert_eq!(handovers.drained(number, 1), None);
-        assert_eq!(handovers.drained(number, 1), None);
-        assert_eq!(handovers.drained(number, 2), Some(MOVE));
-        assert_eq!(handovers.drained(number, 2), None, "it is copied once");
-        assert_eq!(handovers.timed_out(number), None, "the copy has begun");
+        let handover_id = handovers.start(MOVE, [1, 2]);
+        assert_eq!(handovers.drained(handover_id, 1), None);
+        assert_eq!(handovers.drained(handover_id, 1), None);
+        assert_eq!(handovers.drained(handover_id, 2), Some(MOVE));
+        assert_eq!(handovers.drained(handover_id, 2), None, "it is copied once");
+        assert_eq!(handovers.timed_out(handover_id), None, "the copy has begun");
     }
 
     #[test]

@@ -10,15 +10,15 @@
 
 /// An array of numbers, stored as the leaves of a minimum tree.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Minima {
+pub(super) struct MinTree {
     /// The root is node 1, and node n has the children 2n and 2n + 1.
     /// The second half holds the numbers, padded to a power of two with the maximum value.
     nodes: Vec<u32>,
 }
 
-impl Minima {
+impl MinTree {
     /// Builds the tree over `numbers`, which must not be empty.
-    pub(super) fn of(numbers: &[u32]) -> Self {
+    pub(super) fn build(numbers: &[u32]) -> Self {
         let leaf_count = numbers.len().next_power_of_two();
         let mut nodes = vec![u32::MAX; 2 * leaf_count];
         nodes[leaf_count..leaf_count + numbers.len()].copy_from_slice(numbers);
@@ -31,7 +31,7 @@ impl Minima {
     /// Updates the number at index `index`. Not inlined, because the caller is on every request's path and few policies need this.
     #[inline(never)]
     pub(super) fn set(&mut self, index: u32, number: u32) {
-        let mut node = self.leaves() + index as usize;
+        let mut node = self.leaf_count() + index as usize;
         self.nodes[node] = number;
         while node > 1 {
             node /= 2;
@@ -40,20 +40,20 @@ impl Minima {
     }
 
     /// The index of the minimum. Ties go to the first index from `start`, wrapping around.
-    pub(super) fn smallest_in_turn(&self, start: u32) -> u32 {
+    pub(super) fn next_min_index(&self, start: u32) -> u32 {
         let smallest = self.nodes[1];
-        self.first(start, smallest)
-            .or_else(|| self.first(0, smallest))
+        self.first_at_most(start, smallest)
+            .or_else(|| self.first_at_most(0, smallest))
             .unwrap_or(start)
     }
 
-    fn leaves(&self) -> usize {
+    fn leaf_count(&self) -> usize {
         self.nodes.len() / 2
     }
 
     /// The first index at or after `start` whose number is at most `limit`.
-    fn first(&self, start: u32, limit: u32) -> Option<u32> {
-        let mut node = self.leaves() + start as usize;
+    fn first_at_most(&self, start: u32, limit: u32) -> Option<u32> {
+        let mut node = self.leaf_count() + start as usize;
         while self.nodes[node] > limit {
             // Move to the next subtree on the right: climb while the node is a right child (odd), then step to its sibling.
             while node % 2 == 1 {
@@ -64,13 +64,13 @@ impl Minima {
             }
             node += 1;
         }
-        while node < self.leaves() {
+        while node < self.leaf_count() {
             node *= 2;
             if self.nodes[node] > limit {
                 node += 1;
             }
         }
-        Some((node - self.leaves()) as u32)
+        Some((node - self.leaf_count()) as u32)
     }
 }
 
@@ -80,15 +80,15 @@ mod tests {
 
     #[test]
     fn ties_for_the_minimum_are_broken_round_robin() {
-        let mut minima = Minima::of(&[4, 2, 3, 2, 7]);
+        let mut minima = MinTree::build(&[4, 2, 3, 2, 7]);
         assert_eq!(
-            [0, 2, 4].map(|start| minima.smallest_in_turn(start)),
+            [0, 2, 4].map(|start| minima.next_min_index(start)),
             [1, 3, 1]
         );
         minima.set(1, 9);
-        assert_eq!(minima.smallest_in_turn(0), 3);
+        assert_eq!(minima.next_min_index(0), 3);
         minima.set(4, 0);
-        assert_eq!(minima.smallest_in_turn(0), 4);
-        assert_eq!(Minima::of(&[5]).smallest_in_turn(0), 0);
+        assert_eq!(minima.next_min_index(0), 4);
+        assert_eq!(MinTree::build(&[5]).next_min_index(0), 0);
     }
 }

@@ -42,10 +42,10 @@ pub enum Placement {
 impl Placement {
     /// The shard of each key in `0..keys`. `shards` lists the shard IDs, and must not be empty.
     pub fn places(&self, keys: u32, shards: &[u16]) -> Vec<u16> {
-        let count = shards.len() as u64;
+        let shard_count = shards.len() as u64;
         match self {
             Self::Modulo => (0..keys)
-                .map(|key| shards[(u64::from(key) % count) as usize])
+                .map(|key| shards[(u64::from(key) % shard_count) as usize])
                 .collect(),
             Self::Ring {
                 points,
@@ -53,10 +53,10 @@ impl Placement {
                 salt,
             } => {
                 let capacity = bound.map(|bound| shard_capacity(keys, shards, bound));
-                Ring::new(shards, *points, *salt).places(keys, capacity)
+                Ring::new(shards, *points, *salt).assign_keys(keys, capacity)
             }
             Self::Ranges(split_points) if split_points.is_empty() => (0..keys)
-                .map(|key| shards[(u64::from(key) * count / u64::from(keys)) as usize])
+                .map(|key| shards[(u64::from(key) * shard_count / u64::from(keys)) as usize])
                 .collect(),
             Self::Ranges(split_points) => (0..keys)
                 .map(|key| {
@@ -92,14 +92,14 @@ impl Ring {
     }
 
     /// The shard of the next virtual node on the ring.
-    fn next(&self, position: u64) -> u16 {
+    fn shard_at(&self, position: u64) -> u16 {
         let index = self.0.partition_point(|(point, _)| *point < position);
         self.0[index % self.0.len()].1
     }
 
     /// The shard of each key. A full shard leaves the ring, so later keys go to the next shard with capacity.
-    fn places(mut self, keys: u32, capacity: Option<u32>) -> Vec<u16> {
-        let mut counts = vec![
+    fn assign_keys(mut self, keys: u32, capacity: Option<u32>) -> Vec<u16> {
+        let mut keys_per_shard = vec![
             0;
             self.0
                 .iter()
@@ -109,9 +109,9 @@ impl Ring {
         ];
         let mut key_shards = Vec::with_capacity(keys as usize);
         for key in 0..keys {
-            let shard = self.next(ring_position(key));
+            let shard = self.shard_at(ring_position(key));
             key_shards.push(shard);
-            let count = &mut counts[shard as usize];
+            let count = &mut keys_per_shard[shard as usize];
             *count += 1;
             if Some(*count) == capacity && key_shards.len() < keys as usize {
                 self.0.retain(|(_, owner)| *owner != shard);
@@ -156,17 +156,17 @@ mod tests {
 
     /// The key counts of the fullest and the emptiest shard, relative to the mean.
     fn load_extremes(placement: &Placement, count: u16) -> (f64, f64) {
-        let places = placement.places(KEYS, &shards(count));
-        let mut counts = vec![0_u32; count as usize];
-        for shard in places {
-            counts[shard as usize] += 1;
+        let shard_by_key = placement.places(KEYS, &shards(count));
+        let mut keys_per_shard = vec![0_u32; count as usize];
+        for shard in shard_by_key {
+            keys_per_shard[shard as usize] += 1;
         }
         let mean = f64::from(KEYS) / f64::from(count);
         let relative_to_mean =
             |count: Option<&u32>| f64::from(*count.expect("there are shards")) / mean;
         (
-            relative_to_mean(counts.iter().max()),
-            relative_to_mean(counts.iter().min()),
+            relative_to_mean(keys_per_shard.iter().max()),
+            relative_to_mean(keys_per_shard.iter().min()),
         )
     }
 
@@ -174,7 +174,7 @@ mod tests {
     fn a_key_belongs_to_the_first_virtual_node_at_or_after_its_hash() {
         let ring = Ring(vec![(10, 0), (20, 1)]);
         assert_eq!(
-            [9, 10, 11, 20, 21].map(|position| ring.next(position)),
+            [9, 10, 11, 20, 21].map(|position| ring.shard_at(position)),
             [0, 0, 1, 1, 0]
         );
     }

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use netsplit_base::time::{Instant, Span};
 
 use super::codel::{CoDel, CoDelSettings};
-use super::turns::{TURN, Turns};
+use super::turns::{TURN_COST, Turns};
 
 /// A queue discipline: the order in which queued requests are served.
 #[doc(alias = "QueueDiscipline")]
@@ -26,7 +26,7 @@ pub enum Order {
 }
 
 /// The weight of a priority class under [`Order::Shares`].
-fn weight(priority: usize) -> u64 {
+fn priority_weight(priority: usize) -> u64 {
     (priority as u64).clamp(1, 10)
 }
 
@@ -50,7 +50,7 @@ pub struct PoolSettings {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct QueuedRequest<T> {
     request: T,
-    since: Instant,
+    queued_at: Instant,
 }
 
 /// A worker (thread) pool with a request queue. Each running request holds one slot. `T` identifies a request.
@@ -68,12 +68,12 @@ struct QueuedRequest<T> {
 #[doc(alias = "ThreadPool")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Pool<T> {
-    busy: u32,
+    busy_threads: u32,
     /// One queue per priority, or a single queue if the discipline ignores priorities.
-    lanes: Vec<VecDeque<QueuedRequest<T>>>,
-    queued: u32,
+    queues: Vec<VecDeque<QueuedRequest<T>>>,
+    queued_count: u32,
     /// The scheduler for [`Order::Shares`].
-    turns: Turns,
+    fair_scheduler: Turns,
     /// When the queue last became non-empty.
     non_empty_since: Instant,
     codel: CoDel,
@@ -104,10 +104,10 @@ pub enum Next<T> {
 impl<T> Default for Pool<T> {
     fn default() -> Self {
         Self {
-            busy: 0,
-            lanes: vec![VecDeque::new()],
-            queued: 0,
-            turns: Turns::default(),
+            busy_threads: 0,
+            queues: vec![VecDeque::new()],
+            queued_count: 0,
+            fair_scheduler: Turns::default(),
             non_empty_since: Instant::ZERO,
             codel: CoDel::default(),
         }
@@ -123,74 +123,82 @@ impl<T> Pool<T> {
         priority: u8,
         settings: &PoolSettings,
     ) -> Admission<T> {
-        if settings.slots.is_none_or(|slots| self.busy < slots) {
-            self.busy += 1;
+        if settings.slots.is_none_or(|slots| self.busy_threads < slots) {
+            self.busy_threads += 1;
             return Admission::Started;
         }
-        let lane = match settings.order {
+        let queue_index = match settings.order {
             Order::Priority | Order::Shares => usize::from(priority),
             Order::Fifo | Order::Lifo | Order::Adaptive => 0,
         };
-        let is_full = settings.queue.is_some_and(|queue| self.queued >= queue);
+        let is_full = settings
+            .queue
+            .is_some_and(|queue| self.queued_count >= queue);
         let displaced = match settings.order {
             _ if !is_full => None,
-            Order::Shares => self.displace_from_longest(lane),
-            Order::Fifo | Order::Lifo | Order::Adaptive | Order::Priority => self.displace(lane),
+            Order::Shares => self.displace_from_longest(queue_index),
+            Order::Fifo | Order::Lifo | Order::Adaptive | Order::Priority => {
+                self.displace_lower_priority(queue_index)
+            }
         };
         if is_full && displaced.is_none() {
             return Admission::Rejected;
         }
-        self.enqueue(request, now, lane);
+        self.enqueue(request, now, queue_index);
         displaced.map_or(Admission::Queued, Admission::Displaced)
     }
 
     fn enqueue(&mut self, request: T, now: Instant, lane: usize) {
-        if self.queued == 0 {
+        if self.queued_count == 0 {
             self.non_empty_since = now;
         }
-        if lane >= self.lanes.len() {
-            self.lanes.resize_with(lane + 1, VecDeque::new);
+        if lane >= self.queues.len() {
+            self.queues.resize_with(lane + 1, VecDeque::new);
         }
-        if self.lanes[lane].is_empty() {
-            self.turns.join(lane);
+        if self.queues[lane].is_empty() {
+            self.fair_scheduler.join(lane);
         }
-        self.queued += 1;
-        let since = now;
-        self.lanes[lane].push_back(QueuedRequest { request, since });
+        self.queued_count += 1;
+        let queued_at = now;
+        self.queues[lane].push_back(QueuedRequest { request, queued_at });
     }
 
     /// Removes the newest request of the lowest priority below `lane`.
-    fn displace(&mut self, lane: usize) -> Option<T> {
-        let mut lower_lanes = self.lanes.iter_mut().take(lane);
+    fn displace_lower_priority(&mut self, lane: usize) -> Option<T> {
+        let mut lower_lanes = self.queues.iter_mut().take(lane);
         let victim = lower_lanes.find_map(VecDeque::pop_back)?;
-        self.queued -= 1;
+        self.queued_count -= 1;
         Some(victim.request)
     }
 
     /// Removes the newest request of the class with the longest weighted backlog, if that exceeds the backlog of `lane`.
     fn displace_from_longest(&mut self, lane: usize) -> Option<T> {
         let weighted_backlog = |lane: usize| {
-            let queue_length = self.lanes.get(lane).map_or(0, VecDeque::len) as u64;
-            queue_length * TURN / weight(lane)
+            let queue_length = self.queues.get(lane).map_or(0, VecDeque::len) as u64;
+            queue_length * TURN_COST / priority_weight(lane)
         };
-        let longest_lane = (0..self.lanes.len()).max_by_key(|lane| weighted_backlog(*lane))?;
+        let longest_lane = (0..self.queues.len()).max_by_key(|lane| weighted_backlog(*lane))?;
         if weighted_backlog(longest_lane) <= weighted_backlog(lane) {
             return None;
         }
-        let victim = self.lanes[longest_lane].pop_back()?;
-        self.queued -= 1;
+        let victim = self.queues[longest_lane].pop_back()?;
+        self.queued_count -= 1;
         Some(victim.request)
     }
 
     /// Frees a worker when its request finishes. Call [`Self::next`] to start a queued request.
     pub fn leave(&mut self) {
-        debug_assert!(self.busy > 0, "freed a slot that nobody held");
-        self.busy = self.busy.saturating_sub(1);
+        debug_assert!(self.busy_threads > 0, "freed a slot that nobody held");
+        self.busy_threads = self.busy_threads.saturating_sub(1);
     }
 
     /// Dequeues a request if a worker is free. The request either starts or is shed by `CoDel`.
     pub fn next(&mut self, now: Instant, settings: &PoolSettings) -> Option<Next<T>> {
-        if self.queued == 0 || settings.slots.is_some_and(|slots| self.busy >= slots) {
+        if self.queued_count == 0
+            || settings
+                .slots
+                .is_some_and(|slots| self.busy_threads >= slots)
+        {
             return None;
         }
         let newest_first = match settings.order {
@@ -201,39 +209,39 @@ impl<T> Pool<T> {
         let must_shed = settings
             .codel
             .is_some_and(|codel| self.should_shed(now, codel));
-        self.queued -= 1;
+        self.queued_count -= 1;
         if must_shed {
             // Shed the oldest request of the lowest priority.
-            let victim = self.lanes.iter_mut().find_map(VecDeque::pop_front)?;
+            let victim = self.queues.iter_mut().find_map(VecDeque::pop_front)?;
             return Some(Next::Shed(victim.request));
         }
-        let lane = self.next_lane(settings.order)?;
-        let lane = &mut self.lanes[lane];
+        let lane = self.pick_queue(settings.order)?;
+        let lane = &mut self.queues[lane];
         let next = if newest_first {
             lane.pop_back()
         } else {
             lane.pop_front()
         };
-        self.busy += 1;
+        self.busy_threads += 1;
         next.map(|next| Next::Starts(next.request))
     }
 
     /// The non-empty queue to serve next.
-    fn next_lane(&mut self, order: Order) -> Option<usize> {
-        let lanes = self.lanes.iter().enumerate().rev();
-        let mut non_empty_lanes = lanes.filter(|(_, lane)| !lane.is_empty());
+    fn pick_queue(&mut self, order: Order) -> Option<usize> {
+        let queues = self.queues.iter().enumerate().rev();
+        let mut non_empty_lanes = queues.filter(|(_, lane)| !lane.is_empty());
         if order == Order::Shares {
-            let weighted_lanes = non_empty_lanes.map(|(lane, _)| (lane, weight(lane)));
-            return self.turns.take(weighted_lanes);
+            let weighted_lanes = non_empty_lanes.map(|(lane, _)| (lane, priority_weight(lane)));
+            return self.fair_scheduler.take(weighted_lanes);
         }
         non_empty_lanes.next().map(|(lane, _)| lane)
     }
 
     /// True if `CoDel` calls for a drop, given the oldest request's delay.
     fn should_shed(&mut self, now: Instant, settings: CoDelSettings) -> bool {
-        let lane_heads = self.lanes.iter().filter_map(VecDeque::front);
-        let max_delay = lane_heads.map(|oldest| now - oldest.since).max();
-        let is_only_request = self.queued == 1;
+        let lane_heads = self.queues.iter().filter_map(VecDeque::front);
+        let max_delay = lane_heads.map(|oldest| now - oldest.queued_at).max();
+        let is_only_request = self.queued_count == 1;
         self.codel.drops(
             now,
             max_delay.unwrap_or_default(),
@@ -244,12 +252,12 @@ impl<T> Pool<T> {
 
     /// Number of running requests.
     pub fn busy(&self) -> u32 {
-        self.busy
+        self.busy_threads
     }
 
     /// Number of queued requests.
     pub fn queued(&self) -> u32 {
-        self.queued
+        self.queued_count
     }
 }
 
@@ -280,7 +288,7 @@ mod tests {
     }
 
     /// The order in which the requests are dequeued, starting at `now`.
-    fn order(mut pool: Pool<usize>, now: u64, settings: &PoolSettings) -> Vec<usize> {
+    fn dequeue_order(mut pool: Pool<usize>, now: u64, settings: &PoolSettings) -> Vec<usize> {
         let mut order = Vec::new();
         pool.leave();
         while let Some(Next::Starts(next)) = pool.next(at(now), settings) {
@@ -353,7 +361,7 @@ mod tests {
             };
             let pool = pool_with_queue(&[0, 5, 1, 5], &settings);
             assert_eq!(
-                order(pool, now, &settings),
+                dequeue_order(pool, now, &settings),
                 expected,
                 "{discipline:?} at {now}"
             );
@@ -373,7 +381,7 @@ mod tests {
         assert_eq!(arrive(3, 1), Displaced(1));
         assert_eq!(arrive(4, 1), Rejected);
         assert_eq!(arrive(5, 2), Displaced(3));
-        assert_eq!(order(pool, 10, &settings), [5, 0]);
+        assert_eq!(dequeue_order(pool, 10, &settings), [5, 0]);
     }
 
     #[test]

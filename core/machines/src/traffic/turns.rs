@@ -1,7 +1,7 @@
 //! Weighted fair queueing.
 
 /// The virtual time of one turn at weight 1. It is divisible by every weight up to 10.
-pub(super) const TURN: u64 = 2520;
+pub(super) const TURN_COST: u64 = 2520;
 
 /// A weighted fair queueing scheduler, which serves queues in proportion to their weights.
 ///
@@ -19,28 +19,29 @@ pub(super) const TURN: u64 = 2520;
 #[doc(alias = "FairQueue")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Turns {
-    along: Vec<u64>,
+    virtual_times: Vec<u64>,
     /// The virtual start time of the last turn.
-    now: u64,
+    virtual_now: u64,
 }
 
 impl Turns {
     /// Tells the scheduler that the queue with index `queue` has become non-empty. The queue gets no credit for the time it was idle.
     pub fn join(&mut self, queue: usize) {
-        if queue >= self.along.len() {
-            self.along.resize(queue + 1, 0);
+        if queue >= self.virtual_times.len() {
+            self.virtual_times.resize(queue + 1, 0);
         }
-        self.along[queue] = self.along[queue].max(self.now);
+        self.virtual_times[queue] = self.virtual_times[queue].max(self.virtual_now);
     }
 
     /// Returns the index of the queue to serve next; `None` if `waiting` is empty.
     ///
     /// `waiting` has an `(index, weight)` pair for each non-empty queue, with weights from 1 to 10. Ties go to the highest index.
     pub fn take(&mut self, waiting: impl Iterator<Item = (usize, u64)>) -> Option<usize> {
-        let earliest = waiting.min_by_key(|(queue, _)| (self.along[*queue], usize::MAX - queue));
+        let earliest =
+            waiting.min_by_key(|(queue, _)| (self.virtual_times[*queue], usize::MAX - queue));
         let (queue, weight) = earliest?;
-        self.now = self.along[queue];
-        self.along[queue] += TURN / weight;
+        self.virtual_now = self.virtual_times[queue];
+        self.virtual_times[queue] += TURN_COST / weight;
         Some(queue)
     }
 }
@@ -49,7 +50,7 @@ impl Turns {
 mod tests {
     use super::*;
 
-    fn take(turns: &mut Turns, queues: &[(usize, u64)], times: usize) -> Vec<usize> {
+    fn count_turns(turns: &mut Turns, queues: &[(usize, u64)], times: usize) -> Vec<usize> {
         let mut counts = vec![0; 3];
         for _ in 0..times {
             counts[turns.take(queues.iter().copied()).unwrap()] += 1;
@@ -62,15 +63,18 @@ mod tests {
         let mut turns = Turns::default();
         (0..3).for_each(|queue| turns.join(queue));
         let weighted_queues = [(0, 1), (1, 2), (2, 7)];
-        assert_eq!(take(&mut turns, &weighted_queues, 1000), [100, 200, 700]);
+        assert_eq!(
+            count_turns(&mut turns, &weighted_queues, 1000),
+            [100, 200, 700]
+        );
     }
 
     #[test]
     fn an_idle_class_accumulates_no_credit() {
         let mut turns = Turns::default();
         (0..2).for_each(|queue| turns.join(queue));
-        assert_eq!(take(&mut turns, &[(0, 1)], 1000), [1000, 0, 0]);
+        assert_eq!(count_turns(&mut turns, &[(0, 1)], 1000), [1000, 0, 0]);
         turns.join(1);
-        assert_eq!(take(&mut turns, &[(0, 1), (1, 1)], 100), [49, 51, 0]);
+        assert_eq!(count_turns(&mut turns, &[(0, 1), (1, 1)], 100), [49, 51, 0]);
     }
 }

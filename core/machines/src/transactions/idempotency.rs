@@ -46,19 +46,19 @@ pub enum Admission<A> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct IdempotencyKeys<K, T, A> {
     /// Volatile: the keys in progress, with their waiting duplicates.
-    running: SortedMap<K, Vec<T>>,
+    in_progress: SortedMap<K, Vec<T>>,
     /// The cached response of each completed key.
-    done: SortedMap<K, A>,
+    cached_responses: SortedMap<K, A>,
     /// The expiry time of each completed key, earliest first.
-    ends: VecDeque<(Instant, K)>,
+    expiries: VecDeque<(Instant, K)>,
 }
 
 impl<K, T, A> Default for IdempotencyKeys<K, T, A> {
     fn default() -> Self {
         Self {
-            running: SortedMap::new(),
-            done: SortedMap::new(),
-            ends: VecDeque::new(),
+            in_progress: SortedMap::new(),
+            cached_responses: SortedMap::new(),
+            expiries: VecDeque::new(),
         }
     }
 }
@@ -67,17 +67,17 @@ impl<K: Ord + Copy, T, A: Copy> IdempotencyKeys<K, T, A> {
     /// Checks an attempt's key, and decides whether the attempt executes.
     pub fn admit(&mut self, now: Instant, key: K, attempt: T, overlap: Overlap) -> Admission<A> {
         self.expire(now);
-        if let Some(answer) = self.done.get(&key) {
+        if let Some(answer) = self.cached_responses.get(&key) {
             return Admission::Done(*answer);
         }
-        match (self.running.get_mut(&key), overlap) {
+        match (self.in_progress.get_mut(&key), overlap) {
             (Some(duplicates), Overlap::Wait) => {
                 duplicates.push(attempt);
                 Admission::Waits
             }
             (Some(_), Overlap::Refuse) => Admission::Busy,
             (Some(_), Overlap::Ignore) | (None, _) => {
-                self.running.entry(key).or_default();
+                self.in_progress.entry(key).or_default();
                 Admission::Runs
             }
         }
@@ -86,27 +86,27 @@ impl<K: Ord + Copy, T, A: Copy> IdempotencyKeys<K, T, A> {
     /// Completes an attempt, and returns the duplicates that waited for it. The response is cached until `until`, or not at all for `None`.
     pub fn finish(&mut self, key: K, answer: A, until: Option<Instant>) -> Vec<T> {
         if let Some(until) = until {
-            self.done.entry(key).or_insert_with(|| {
-                self.ends.push_back((until, key));
+            self.cached_responses.entry(key).or_insert_with(|| {
+                self.expiries.push_back((until, key));
                 answer
             });
         }
-        self.running.remove(&key).unwrap_or_default()
+        self.in_progress.remove(&key).unwrap_or_default()
     }
 
     /// Simulates a crash: drops the running attempts and every key that is not durable.
     pub fn crash(&mut self, is_durable: impl Fn(&K) -> bool) {
-        self.running.clear();
-        self.done.retain(|key, _| is_durable(key));
-        self.ends.retain(|(_, key)| is_durable(key));
+        self.in_progress.clear();
+        self.cached_responses.retain(|key, _| is_durable(key));
+        self.expiries.retain(|(_, key)| is_durable(key));
     }
 
     fn expire(&mut self, now: Instant) {
-        while let Some((expiry, key)) = self.ends.front()
+        while let Some((expiry, key)) = self.expiries.front()
             && *expiry <= now
         {
-            self.done.remove(key);
-            self.ends.pop_front();
+            self.cached_responses.remove(key);
+            self.expiries.pop_front();
         }
     }
 }

@@ -33,26 +33,26 @@ pub struct Grant<T> {
 /// A lock service that grants leases in FIFO order. The [module documentation](self) explains expiry and fencing.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Leases<T> {
-    held: SortedMap<u32, HeldLock<T>>,
+    held_locks: SortedMap<u32, HeldLock<T>>,
     /// The last fencing token issued.
-    tokens: u32,
+    last_token: u32,
     /// Requests queued during the grace period after a crash; `None` outside that period.
-    early: Option<Vec<(u32, T)>>,
+    grace_queue: Option<Vec<(u32, T)>>,
 }
 
 /// A held lock.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct HeldLock<T> {
     token: u32,
-    waiting: VecDeque<T>,
+    waiters: VecDeque<T>,
 }
 
 impl<T> Default for Leases<T> {
     fn default() -> Self {
         Self {
-            held: SortedMap::new(),
-            tokens: 0,
-            early: None,
+            held_locks: SortedMap::new(),
+            last_token: 0,
+            grace_queue: None,
         }
     }
 }
@@ -61,24 +61,24 @@ impl<T> Leases<T> {
     /// Restores the lock table after a failover, from the last fencing token issued and the `(key, token)` pair of each held lock.
     pub fn restored(last_token: u32, held: impl IntoIterator<Item = (u32, u32)>) -> Self {
         let lock = |(key, token)| {
-            let waiting = VecDeque::new();
-            (key, HeldLock { token, waiting })
+            let waiters = VecDeque::new();
+            (key, HeldLock { token, waiters })
         };
         Self {
-            held: held.into_iter().map(lock).collect(),
-            tokens: last_token,
-            early: None,
+            held_locks: held.into_iter().map(lock).collect(),
+            last_token,
+            grace_queue: None,
         }
     }
 
     /// Grants a lock, or queues the request and returns `None`.
     pub fn acquire(&mut self, key: u32, owner: T) -> Option<Grant<T>> {
-        if let Some(grace_queue) = &mut self.early {
+        if let Some(grace_queue) = &mut self.grace_queue {
             grace_queue.push((key, owner));
             return None;
         }
-        if let Some(lock) = self.held.get_mut(&key) {
-            lock.waiting.push_back(owner);
+        if let Some(lock) = self.held_locks.get_mut(&key) {
+            lock.waiters.push_back(owner);
             return None;
         }
         Some(self.grant(key, owner, VecDeque::new()))
@@ -87,40 +87,48 @@ impl<T> Leases<T> {
     /// Releases or expires the lease with this token, and grants the lock to the next waiter, if any. A stale token has no effect.
     #[doc(alias = "release")]
     pub fn end(&mut self, key: u32, token: u32) -> Option<Grant<T>> {
-        self.held.get(&key).filter(|lock| lock.token == token)?;
-        let mut waiters = self.held.remove(&key)?.waiting;
+        self.held_locks
+            .get(&key)
+            .filter(|lock| lock.token == token)?;
+        let mut waiters = self.held_locks.remove(&key)?.waiters;
         let next_owner = waiters.pop_front()?;
         Some(self.grant(key, next_owner, waiters))
     }
 
     /// Removes the first matching request from the queue of a lock, and returns its owner.
     pub fn cancel(&mut self, key: u32, matches: impl Fn(&T) -> bool) -> Option<T> {
-        if let Some(grace_queue) = &mut self.early {
+        if let Some(grace_queue) = &mut self.grace_queue {
             let index = grace_queue
                 .iter()
                 .position(|(requested_key, owner)| *requested_key == key && matches(owner))?;
             return Some(grace_queue.remove(index).1);
         }
-        let waiters = &mut self.held.get_mut(&key)?.waiting;
+        let waiters = &mut self.held_locks.get_mut(&key)?.waiters;
         waiters.remove(waiters.iter().position(matches)?)
     }
 
     fn grant(&mut self, key: u32, owner: T, waiting: VecDeque<T>) -> Grant<T> {
-        self.tokens += 1;
-        let token = self.tokens;
-        self.held.insert(key, HeldLock { token, waiting });
+        self.last_token += 1;
+        let token = self.last_token;
+        self.held_locks.insert(
+            key,
+            HeldLock {
+                token,
+                waiters: waiting,
+            },
+        );
         Grant { owner, key, token }
     }
 
     /// Simulates a crash: drops all locks and waiters, but keeps the token counter. New requests queue until [`Self::open`].
     pub fn crash(&mut self) {
-        self.held.clear();
-        self.early = Some(Vec::new());
+        self.held_locks.clear();
+        self.grace_queue = Some(Vec::new());
     }
 
     /// Ends the grace period after a crash, once all earlier leases have expired. Returns the grants to queued requests.
     pub fn open(&mut self) -> Vec<Grant<T>> {
-        let grace_queue = self.early.take().unwrap_or_default().into_iter();
+        let grace_queue = self.grace_queue.take().unwrap_or_default().into_iter();
         grace_queue
             .filter_map(|(key, owner)| self.acquire(key, owner))
             .collect()
@@ -128,13 +136,13 @@ impl<T> Leases<T> {
 
     /// Number of held locks.
     pub fn held(&self) -> usize {
-        self.held.len()
+        self.held_locks.len()
     }
 
     /// Number of requests that wait for a lock.
     pub fn waiting(&self) -> usize {
-        let queue_lengths = self.held.values().map(|lock| lock.waiting.len());
-        queue_lengths.sum::<usize>() + self.early.as_ref().map_or(0, Vec::len)
+        let queue_lengths = self.held_locks.values().map(|lock| lock.waiters.len());
+        queue_lengths.sum::<usize>() + self.grace_queue.as_ref().map_or(0, Vec::len)
     }
 }
 

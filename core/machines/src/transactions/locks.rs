@@ -18,7 +18,7 @@ use std::collections::VecDeque;
 
 /// How a lock is held.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Mode {
+pub(super) enum LockMode {
     /// A read lock, compatible with other read locks.
     Shared,
     /// A write lock, compatible with no other lock.
@@ -41,7 +41,7 @@ pub(super) enum LockResult {
 pub(super) struct Locks {
     by_item: SortedMap<u32, Lock>,
     /// Items that each transaction has locked.
-    held: SortedMap<u32, Vec<u32>>,
+    items_by_holder: SortedMap<u32, Vec<u32>>,
     /// The item that each waiting transaction waits for.
     waits_for: SortedMap<u32, u32>,
     /// True if a transaction may wait in a cycle until [`Self::is_deadlocked`] finds it.
@@ -52,36 +52,37 @@ pub(super) struct Locks {
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct Lock {
-    holders: SortedMap<u32, Mode>,
-    queue: VecDeque<(u32, Mode)>,
+    holders: SortedMap<u32, LockMode>,
+    queue: VecDeque<(u32, LockMode)>,
 }
 
 impl Lock {
     /// True if `mode` is compatible with the other holders.
-    fn allows(&self, transaction: u32, mode: Mode) -> bool {
+    fn allows(&self, transaction: u32, mode: LockMode) -> bool {
         let mut holders = self.holders.iter();
         // Multiple holders are all in shared mode, so checking one is enough.
         let other_holder = holders.find(|(holder, _)| **holder != transaction);
-        other_holder.is_none_or(|(_, held_mode)| (*held_mode, mode) == (Mode::Shared, Mode::Shared))
+        other_holder
+            .is_none_or(|(_, held_mode)| (*held_mode, mode) == (LockMode::Shared, LockMode::Shared))
     }
 
-    fn head(&self) -> Option<u32> {
+    fn first_waiter(&self) -> Option<u32> {
         self.queue.front().map(|(waiter, _)| *waiter)
     }
 
-    fn mode_of(&self, transaction: u32) -> Option<Mode> {
+    fn mode_of(&self, transaction: u32) -> Option<LockMode> {
         self.holders.get(&transaction).copied()
     }
 
     /// Grants the lock. Returns true for a new holder, and false for an upgrade.
-    fn grant(&mut self, transaction: u32, mode: Mode) -> bool {
+    fn grant(&mut self, transaction: u32, mode: LockMode) -> bool {
         self.holders.insert(transaction, mode).is_none()
     }
 }
 
 impl Locks {
     /// Requests a lock.
-    pub(super) fn take(&mut self, transaction: u32, item: u32, mode: Mode) -> LockResult {
+    pub(super) fn acquire(&mut self, transaction: u32, item: u32, mode: LockMode) -> LockResult {
         let lock = self.by_item.entry(item).or_default();
         let held_mode = lock.mode_of(transaction);
         if held_mode >= Some(mode) {
@@ -90,12 +91,15 @@ impl Locks {
         let skips_queue = held_mode.is_some() || lock.queue.is_empty();
         if skips_queue && lock.allows(transaction, mode) {
             if lock.grant(transaction, mode) {
-                self.held.entry(transaction).or_default().push(item);
+                self.items_by_holder
+                    .entry(transaction)
+                    .or_default()
+                    .push(item);
             }
             return LockResult::Granted;
         }
         if !self.defers_detection
-            && self.held.contains_key(&transaction)
+            && self.items_by_holder.contains_key(&transaction)
             && self.closes_cycle(transaction, item)
         {
             return LockResult::Deadlock;
@@ -131,7 +135,7 @@ impl Locks {
         let Some(lock) = item.and_then(|item| self.by_item.get(item)) else {
             return Vec::new();
         };
-        match lock.head() {
+        match lock.first_waiter() {
             Some(head) if head != transaction && lock.mode_of(transaction).is_none() => vec![head],
             Some(_) | None => {
                 let holders = lock.holders.keys().copied();
@@ -165,12 +169,16 @@ impl Locks {
     }
 
     /// Releases all of a transaction's locks. Returns the waiters that were granted a lock as a result.
-    pub(super) fn release(&mut self, transaction: u32) -> Vec<u32> {
+    pub(super) fn release_all(&mut self, transaction: u32) -> Vec<u32> {
         let mut woken = Vec::new();
         if let Some(&item) = self.waits_for.get(&transaction) {
             self.release_one(transaction, item, &mut woken);
         }
-        for item in self.held.remove(&transaction).unwrap_or_default() {
+        for item in self
+            .items_by_holder
+            .remove(&transaction)
+            .unwrap_or_default()
+        {
             self.release_one(transaction, item, &mut woken);
         }
         woken
@@ -180,7 +188,7 @@ impl Locks {
         let Some(lock) = self.by_item.get_mut(&item) else {
             return;
         };
-        let old_head = lock.head();
+        let old_head = lock.first_waiter();
         if self.waits_for.remove(&transaction).is_some() {
             lock.queue.retain(|(waiter, _)| *waiter != transaction);
         }
@@ -190,13 +198,16 @@ impl Locks {
         {
             lock.queue.pop_front();
             if lock.grant(next_waiter, mode) {
-                self.held.entry(next_waiter).or_default().push(item);
+                self.items_by_holder
+                    .entry(next_waiter)
+                    .or_default()
+                    .push(item);
             }
             self.waits_for.remove(&next_waiter);
             woken.push(next_waiter);
         }
-        if self.defers_detection && lock.head() != old_head {
-            self.new_heads.extend(lock.head());
+        if self.defers_detection && lock.first_waiter() != old_head {
+            self.new_heads.extend(lock.first_waiter());
         }
         if lock.holders.is_empty() {
             self.by_item.remove(&item);
@@ -204,14 +215,14 @@ impl Locks {
     }
 
     /// Number of transactions that wait.
-    pub(super) fn waiting(&self) -> usize {
+    pub(super) fn waiter_count(&self) -> usize {
         self.waits_for.len()
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::Mode::{Exclusive, Shared};
+    use super::LockMode::{Exclusive, Shared};
     use super::*;
 
     const ITEM_A: u32 = 10;
@@ -220,19 +231,19 @@ mod tests {
     #[test]
     fn read_locks_are_shared_and_write_locks_are_exclusive() {
         let mut locks = Locks::default();
-        assert_eq!(locks.take(1, ITEM_A, Shared), LockResult::Granted);
-        assert_eq!(locks.take(2, ITEM_A, Shared), LockResult::Granted);
-        assert_eq!(locks.take(3, ITEM_A, Exclusive), LockResult::Waits);
+        assert_eq!(locks.acquire(1, ITEM_A, Shared), LockResult::Granted);
+        assert_eq!(locks.acquire(2, ITEM_A, Shared), LockResult::Granted);
+        assert_eq!(locks.acquire(3, ITEM_A, Exclusive), LockResult::Waits);
         assert_eq!(
-            locks.take(4, ITEM_A, Shared),
+            locks.acquire(4, ITEM_A, Shared),
             LockResult::Waits,
             "behind the writer"
         );
-        assert_eq!(locks.waiting(), 2);
-        assert!(locks.release(1).is_empty());
-        assert_eq!(locks.release(2), [3]);
-        assert_eq!(locks.release(3), [4]);
-        assert!(locks.release(4).is_empty());
+        assert_eq!(locks.waiter_count(), 2);
+        assert!(locks.release_all(1).is_empty());
+        assert_eq!(locks.release_all(2), [3]);
+        assert_eq!(locks.release_all(3), [4]);
+        assert!(locks.release_all(4).is_empty());
         assert_eq!(locks, Locks::default(), "nothing is left behind");
     }
 
@@ -240,33 +251,33 @@ mod tests {
     fn a_holder_can_take_its_lock_again() {
         let mut locks = Locks::default();
         for mode in [Shared, Shared, Exclusive, Shared, Exclusive] {
-            assert_eq!(locks.take(1, ITEM_A, mode), LockResult::Granted);
+            assert_eq!(locks.acquire(1, ITEM_A, mode), LockResult::Granted);
         }
-        assert_eq!(locks.take(2, ITEM_A, Shared), LockResult::Waits);
-        assert_eq!(locks.release(1), [2]);
+        assert_eq!(locks.acquire(2, ITEM_A, Shared), LockResult::Waits);
+        assert_eq!(locks.release_all(1), [2]);
     }
 
     #[test]
     fn a_lock_upgrade_goes_before_the_queue() {
         let mut locks = Locks::default();
         for reader in [1, 2] {
-            locks.take(reader, ITEM_A, Shared);
+            locks.acquire(reader, ITEM_A, Shared);
         }
-        locks.take(3, ITEM_A, Exclusive);
-        assert_eq!(locks.take(1, ITEM_A, Exclusive), LockResult::Waits);
-        assert_eq!(locks.release(2), [1]);
-        assert_eq!(locks.release(1), [3]);
+        locks.acquire(3, ITEM_A, Exclusive);
+        assert_eq!(locks.acquire(1, ITEM_A, Exclusive), LockResult::Waits);
+        assert_eq!(locks.release_all(2), [1]);
+        assert_eq!(locks.release_all(1), [3]);
     }
 
     #[test]
     fn two_readers_that_both_want_to_write_are_a_deadlock() {
         let mut locks = Locks::default();
         for reader in [1, 2] {
-            locks.take(reader, ITEM_A, Shared);
+            locks.acquire(reader, ITEM_A, Shared);
         }
-        assert_eq!(locks.take(1, ITEM_A, Exclusive), LockResult::Waits);
-        assert_eq!(locks.take(2, ITEM_A, Exclusive), LockResult::Deadlock);
-        assert_eq!(locks.release(2), [1], "the victim makes room");
+        assert_eq!(locks.acquire(1, ITEM_A, Exclusive), LockResult::Waits);
+        assert_eq!(locks.acquire(2, ITEM_A, Exclusive), LockResult::Deadlock);
+        assert_eq!(locks.release_all(2), [1], "the victim makes room");
     }
 
     #[test]
@@ -275,16 +286,16 @@ mod tests {
             defers_detection: true,
             ..Locks::default()
         };
-        locks.take(1, ITEM_A, Exclusive);
-        locks.take(2, ITEM_B, Exclusive);
-        assert_eq!(locks.take(1, ITEM_B, Exclusive), LockResult::Waits);
+        locks.acquire(1, ITEM_A, Exclusive);
+        locks.acquire(2, ITEM_B, Exclusive);
+        assert_eq!(locks.acquire(1, ITEM_B, Exclusive), LockResult::Waits);
         assert!(!locks.is_deadlocked(1));
-        assert_eq!(locks.take(2, ITEM_A, Exclusive), LockResult::Waits);
-        assert_eq!(locks.take(3, ITEM_A, Exclusive), LockResult::Waits);
+        assert_eq!(locks.acquire(2, ITEM_A, Exclusive), LockResult::Waits);
+        assert_eq!(locks.acquire(3, ITEM_A, Exclusive), LockResult::Waits);
         let deadlocked = [1, 2, 3].map(|transaction| locks.is_deadlocked(transaction));
         assert_eq!(deadlocked, [true, true, false]);
-        assert_eq!(locks.release(1), [2]);
-        assert_eq!(locks.waiting(), 1);
+        assert_eq!(locks.release_all(1), [2]);
+        assert_eq!(locks.waiter_count(), 1);
         assert_eq!(locks.new_heads, [3]);
     }
 
@@ -301,10 +312,10 @@ mod tests {
             (1, ITEM_B),
             (2, ITEM_A),
         ] {
-            locks.take(transaction, item, Exclusive);
+            locks.acquire(transaction, item, Exclusive);
         }
         assert!(locks.is_deadlocked(3));
-        assert!(locks.release(3).is_empty());
+        assert!(locks.release_all(3).is_empty());
         assert_eq!(locks.new_heads, [2]);
         assert!(locks.is_deadlocked(2));
     }
@@ -312,28 +323,28 @@ mod tests {
     #[test]
     fn an_aborted_waiter_leaves_the_queue() {
         let mut locks = Locks::default();
-        locks.take(1, ITEM_A, Shared);
-        assert_eq!(locks.take(2, ITEM_A, Exclusive), LockResult::Waits);
-        assert_eq!(locks.take(3, ITEM_A, Shared), LockResult::Waits);
-        assert_eq!(locks.release(2), [3]);
+        locks.acquire(1, ITEM_A, Shared);
+        assert_eq!(locks.acquire(2, ITEM_A, Exclusive), LockResult::Waits);
+        assert_eq!(locks.acquire(3, ITEM_A, Shared), LockResult::Waits);
+        assert_eq!(locks.release_all(2), [3]);
     }
 
     #[test]
     fn a_cycle_over_several_locks_is_a_deadlock() {
         let mut locks = Locks::default();
         for (transaction, item) in [(1, ITEM_A), (2, ITEM_B), (3, 30)] {
-            locks.take(transaction, item, Exclusive);
+            locks.acquire(transaction, item, Exclusive);
         }
-        assert_eq!(locks.take(1, ITEM_B, Exclusive), LockResult::Waits);
-        assert_eq!(locks.take(2, 30, Shared), LockResult::Waits);
+        assert_eq!(locks.acquire(1, ITEM_B, Exclusive), LockResult::Waits);
+        assert_eq!(locks.acquire(2, 30, Shared), LockResult::Waits);
         assert_eq!(
-            locks.take(4, ITEM_A, Shared),
+            locks.acquire(4, ITEM_A, Shared),
             LockResult::Waits,
             "not in the circle"
         );
-        assert_eq!(locks.take(3, ITEM_A, Shared), LockResult::Deadlock);
-        assert_eq!(locks.release(3), [2]);
-        assert_eq!(locks.release(2), [1]);
-        assert_eq!(locks.release(1), [4]);
+        assert_eq!(locks.acquire(3, ITEM_A, Shared), LockResult::Deadlock);
+        assert_eq!(locks.release_all(3), [2]);
+        assert_eq!(locks.release_all(2), [1]);
+        assert_eq!(locks.release_all(1), [4]);
     }
 }

@@ -20,7 +20,7 @@ use std::collections::VecDeque;
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 
-use super::locks::{LockResult, Locks, Mode};
+use super::locks::{LockMode, LockResult, Locks};
 
 /// A two-key (cross-shard) transaction. A retry with the same request number and keys writes only once.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -87,10 +87,10 @@ pub enum Output<T> {
 pub struct Pairs<T> {
     locks: Locks,
     /// The requests in progress, by ticket (the ID under which a request holds its locks).
-    open: SortedMap<u32, OpenRequest<T>>,
-    tickets: u32,
+    open_requests: SortedMap<u32, OpenRequest<T>>,
+    last_ticket: u32,
     /// The tickets of requests that can try to take their next lock.
-    woken: VecDeque<u32>,
+    runnable_tickets: VecDeque<u32>,
     committed: SortedSet<Pair>,
 }
 
@@ -99,19 +99,19 @@ struct OpenRequest<T> {
     /// The client request to answer; `None` for a transaction that committed before a crash.
     request: Option<T>,
     work: Work,
-    found: [u32; 2],
+    old_values: [u32; 2],
     /// True if one store has answered in this phase.
     is_half_done: bool,
 }
 
 impl Work {
     /// The keys in locking order, and the lock mode.
-    fn locks(self) -> ([u32; 2], Mode) {
+    fn required_locks(self) -> ([u32; 2], LockMode) {
         match self {
-            Self::Single(key) => ([key; 2], Mode::Shared),
+            Self::Single(key) => ([key; 2], LockMode::Shared),
             Self::Read(pair) | Self::Write(pair) => {
                 let [first, second] = pair.keys;
-                ([first.min(second), first.max(second)], Mode::Exclusive)
+                ([first.min(second), first.max(second)], LockMode::Exclusive)
             }
         }
     }
@@ -119,7 +119,7 @@ impl Work {
 
 impl<T> OpenRequest<T> {
     /// Counts a store's response. Returns true once both stores have responded in this phase.
-    fn count_answer(&mut self) -> bool {
+    fn count_response(&mut self) -> bool {
         self.is_half_done = !self.is_half_done;
         !self.is_half_done
     }
@@ -129,9 +129,9 @@ impl<T> Default for Pairs<T> {
     fn default() -> Self {
         Self {
             locks: Locks::default(),
-            open: SortedMap::new(),
-            tickets: 0,
-            woken: VecDeque::new(),
+            open_requests: SortedMap::new(),
+            last_ticket: 0,
+            runnable_tickets: VecDeque::new(),
             committed: SortedSet::new(),
         }
     }
@@ -153,37 +153,37 @@ impl<T: Copy> Pairs<T> {
         for (pair, old_values) in unfinished {
             pairs.enqueue(None, Work::Write(pair), old_values);
         }
-        pairs.wake(out);
+        pairs.acquire_pending_locks(out);
         pairs
     }
 
     /// Starts a request, which proceeds once it holds its locks.
     pub fn begin(&mut self, request: T, work: Work, out: &mut Vec<Output<T>>) {
         self.enqueue(Some(request), work, [0; 2]);
-        self.wake(out);
+        self.acquire_pending_locks(out);
     }
 
     /// Releases the lock of a completed single-key request.
     pub fn leave(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
         self.release(ticket);
-        self.wake(out);
+        self.acquire_pending_locks(out);
     }
 
     /// Reports the result of a read. `None` means that it failed, which aborts the transaction.
     pub fn read(&mut self, part: Part, value: Option<u32>, out: &mut Vec<Output<T>>) {
         match value {
             Some(value) => self.record_read(part, value, out),
-            None => self.end(part.ticket, None, out),
+            None => self.release_and_reply(part.ticket, None, out),
         }
-        self.wake(out);
+        self.acquire_pending_locks(out);
     }
 
     /// Reports that the commit record is durable, which starts both writes.
     pub fn durable(&self, ticket: u32, out: &mut Vec<Output<T>>) {
-        if let Some(state) = self.open.get(&ticket)
+        if let Some(state) = self.open_requests.get(&ticket)
             && let Work::Write(pair) = state.work
         {
-            let parts = pair.keys.into_iter().zip(state.found);
+            let parts = pair.keys.into_iter().zip(state.old_values);
             out.extend(
                 parts.map(|(key, old_value)| Output::Swap(pair, Part { ticket, key }, old_value)),
             );
@@ -192,47 +192,49 @@ impl<T: Copy> Pairs<T> {
 
     /// Reports that one of a transaction's two writes has completed.
     pub fn written(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
-        if let Some(state) = self.open.get_mut(&ticket)
+        if let Some(state) = self.open_requests.get_mut(&ticket)
             && let Work::Write(pair) = state.work
-            && state.count_answer()
+            && state.count_response()
         {
             out.push(Output::Persist(Record::Ended(pair), ticket));
-            self.end(ticket, Some(0), out);
-            self.wake(out);
+            self.release_and_reply(ticket, Some(0), out);
+            self.acquire_pending_locks(out);
         }
     }
 
     fn enqueue(&mut self, request: Option<T>, work: Work, old_values: [u32; 2]) {
-        self.tickets += 1;
+        self.last_ticket += 1;
         let state = OpenRequest {
             request,
             work,
-            found: old_values,
+            old_values,
             is_half_done: false,
         };
-        self.open.insert(self.tickets, state);
-        self.woken.push_back(self.tickets);
+        self.open_requests.insert(self.last_ticket, state);
+        self.runnable_tickets.push_back(self.last_ticket);
     }
 
-    fn wake(&mut self, out: &mut Vec<Output<T>>) {
-        while let Some(ticket) = self.woken.pop_front() {
-            let (keys, mode) = self.open[&ticket].work.locks();
-            let is_granted = |key| self.locks.take(ticket, key, mode) == LockResult::Granted;
+    fn acquire_pending_locks(&mut self, out: &mut Vec<Output<T>>) {
+        while let Some(ticket) = self.runnable_tickets.pop_front() {
+            let (keys, mode) = self.open_requests[&ticket].work.required_locks();
+            let is_granted = |key| self.locks.acquire(ticket, key, mode) == LockResult::Granted;
             if keys.into_iter().all(is_granted) {
-                self.start(ticket, out);
+                self.execute_locked(ticket, out);
             }
         }
     }
 
     /// Executes a request that holds all its locks.
-    fn start(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
-        let state = self.open[&ticket];
+    fn execute_locked(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
+        let state = self.open_requests[&ticket];
         let Some(request) = state.request else {
             return self.durable(ticket, out);
         };
         match state.work {
             Work::Single(_) => out.push(Output::Admit(request, ticket)),
-            Work::Write(pair) if self.committed.contains(&pair) => self.end(ticket, Some(0), out),
+            Work::Write(pair) if self.committed.contains(&pair) => {
+                self.release_and_reply(ticket, Some(0), out)
+            }
             Work::Read(pair) | Work::Write(pair) => {
                 out.extend(
                     pair.keys
@@ -244,34 +246,38 @@ impl<T: Copy> Pairs<T> {
 
     /// Records the value of a read, unless the other read has failed.
     fn record_read(&mut self, Part { ticket, key }: Part, value: u32, out: &mut Vec<Output<T>>) {
-        if let Some(state) = self.open.get_mut(&ticket)
+        if let Some(state) = self.open_requests.get_mut(&ticket)
             && let Work::Read(pair) | Work::Write(pair) = state.work
         {
-            state.found[usize::from(key == pair.keys[1])] = value;
-            if state.count_answer() {
-                out.push(Output::Found(pair, state.found));
+            state.old_values[usize::from(key == pair.keys[1])] = value;
+            if state.count_response() {
+                out.push(Output::Found(pair, state.old_values));
                 self.decide(ticket, out);
             }
         }
     }
 
     fn decide(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
-        let OpenRequest { work, found, .. } = self.open[&ticket];
+        let OpenRequest {
+            work,
+            old_values: found,
+            ..
+        } = self.open_requests[&ticket];
         let Work::Write(pair) = work else {
-            return self.end(ticket, Some(found[0]), out);
+            return self.release_and_reply(ticket, Some(found[0]), out);
         };
         self.committed.insert(pair);
         out.push(Output::Persist(Record::Committed(pair, found), ticket));
     }
 
-    fn end(&mut self, ticket: u32, answer: Option<u32>, out: &mut Vec<Output<T>>) {
+    fn release_and_reply(&mut self, ticket: u32, answer: Option<u32>, out: &mut Vec<Output<T>>) {
         let request = self.release(ticket);
         out.extend(request.map(|request| Output::Reply(request, answer)));
     }
 
     fn release(&mut self, ticket: u32) -> Option<T> {
-        self.woken.extend(self.locks.release(ticket));
-        self.open.remove(&ticket)?.request
+        self.runnable_tickets.extend(self.locks.release_all(ticket));
+        self.open_requests.remove(&ticket)?.request
     }
 }
 

@@ -9,7 +9,7 @@ use super::{Effects, Index, MultiPaxos, MultiPaxosMessage, Record};
 
 impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     /// Phase 1b. The promise is sent once it is durable.
-    pub(super) fn prepare(
+    pub(super) fn handle_prepare(
         &mut self,
         from: u32,
         ballot: Ballot,
@@ -21,7 +21,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
         self.become_follower(ballot, out);
         self.set_election_timer(out);
-        self.save(Record::Promised(ballot), out);
+        self.update_and_persist(Record::Promised(ballot), out);
         let message = MultiPaxosMessage::Promise {
             ballot,
             accepted: self.accepted_after(after),
@@ -36,7 +36,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     }
 
     /// Phase 2b. The reply is sent once the entries are durable.
-    pub(super) fn accept(
+    pub(super) fn handle_accept(
         &mut self,
         from: u32,
         accept: Accept<C>,
@@ -55,34 +55,34 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
         if ballot > self.promised() {
             self.become_follower(ballot, out);
-            self.save(Record::Promised(ballot), out);
+            self.update_and_persist(Record::Promised(ballot), out);
         }
         self.leader = Some(from);
         self.set_election_timer(out);
         // An acknowledgement covers a whole prefix of the leader's log, so entries after a gap cannot be accepted.
-        let gap = after > self.joined;
+        let has_gap = after > self.match_index;
         let last_index = after + entries.len() as Index;
-        if !gap && last_index > self.joined {
+        if !has_gap && last_index > self.match_index {
             let record = Record::Accepted {
                 ballot,
                 after,
                 entries,
                 chosen: self.applied_to,
             };
-            self.joined = last_index;
-            self.save(record, out);
-        } else if self.unsynced > 0 {
+            self.match_index = last_index;
+            self.update_and_persist(record, out);
+        } else if self.unsynced_records > 0 {
             // The reply depends on an earlier record that is not durable yet. Persisting another record delays the reply until it is.
-            self.save(Record::Promised(ballot), out);
+            self.update_and_persist(Record::Promised(ballot), out);
         }
         let message = MultiPaxosMessage::Accepted {
             ballot,
-            joined: self.joined,
-            gap,
+            joined: self.match_index,
+            gap: has_gap,
             round,
         };
         out.push(Output::Send { to: from, message });
         // Slots beyond the matching prefix may hold an earlier leader's values, which were not chosen.
-        self.learn_chosen(chosen.min(self.joined), out);
+        self.learn_chosen(chosen.min(self.match_index), out);
     }
 }

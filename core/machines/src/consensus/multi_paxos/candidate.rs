@@ -18,9 +18,9 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.become_follower(ballot, out);
         self.role = Role::Candidate;
         self.set_election_timer(out);
-        self.save(Record::Promised(ballot), out);
+        self.update_and_persist(Record::Promised(ballot), out);
         let after = self.applied_to;
-        out.extend(self.others().map(|to| Output::Send {
+        out.extend(self.peers().map(|to| Output::Send {
             to,
             message: MultiPaxosMessage::Prepare { ballot, after },
         }));
@@ -58,7 +58,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
         self.promises.insert(from, accepted);
         if self.promises.len() as u32 == self.parameters.election_quorum {
-            let entries = self.inherited_entries();
+            let entries = self.take_inherited_entries();
             self.become_leader(entries, out);
         }
     }
@@ -67,7 +67,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     ///
     /// An entry becomes a no-op if it follows an entry proposed by a later leader. The later leader's election quorum did not have the entry, so it
     /// was never chosen, and applying it would put a deposed leader's command after its successor's.
-    fn inherited_entries(&mut self) -> Arc<[Entry<C>]> {
+    fn take_inherited_entries(&mut self) -> Arc<[Entry<C>]> {
         let mut promises = std::mem::take(&mut self.promises);
         // Include the local log even if the quorum was reached without this replica's promise.
         let local_slots = self.accepted_after(self.applied_to);

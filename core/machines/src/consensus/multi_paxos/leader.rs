@@ -5,7 +5,7 @@ use std::sync::Arc;
 use netsplit_base::machine::Output;
 
 use super::super::paxos::Ballot;
-use super::super::waiting::Waiting;
+use super::super::waiting::PendingRequests;
 use super::super::{ClientCommand, ClientReply, Payload, StateMachine, quorum};
 use super::message::Accept;
 use super::{Effects, Entry, Index, MultiPaxos, MultiPaxosMessage, Record, Role, Timer};
@@ -14,11 +14,11 @@ use super::{Effects, Entry, Index, MultiPaxos, MultiPaxosMessage, Record, Role, 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Progress {
     /// The highest index sent to the replica.
-    sent: Index,
+    sent_index: Index,
     /// The highest index at which the replica's durable log matches the leader's.
-    joined: Index,
+    match_index: Index,
     /// The latest heartbeat round that the replica acknowledged.
-    round: u64,
+    acked_round: u64,
 }
 
 /// Volatile state of a leader.
@@ -27,17 +27,17 @@ pub(super) struct LeaderState<Q, R> {
     /// Progress of each replica, the leader included.
     progress: Vec<Progress>,
     /// The last index inherited from earlier ballots. Reads wait until it is applied.
-    inherited: Index,
+    last_inherited_index: Index,
     /// Requests that are not answered yet.
-    pub(super) waiting: Waiting<Q, R>,
+    pub(super) pending_requests: PendingRequests<Q, R>,
 }
 
 impl<Q, R> Default for LeaderState<Q, R> {
     fn default() -> Self {
         Self {
             progress: Vec::new(),
-            inherited: 0,
-            waiting: Waiting::default(),
+            last_inherited_index: 0,
+            pending_requests: PendingRequests::default(),
         }
     }
 }
@@ -50,16 +50,16 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         out: &mut Effects<C, S::Reply, R>,
     ) {
         let progress = Progress {
-            sent: self.applied_to,
-            joined: 0,
-            round: 0,
+            sent_index: self.applied_to,
+            match_index: 0,
+            acked_round: 0,
         };
         self.role = Role::Leader;
         self.leader = Some(self.me);
-        self.leading = LeaderState {
+        self.leader_state = LeaderState {
             progress: vec![progress; self.parameters.replicas as usize],
-            inherited: self.applied_to + inherited.len() as Index,
-            waiting: Waiting::default(),
+            last_inherited_index: self.applied_to + inherited.len() as Index,
+            pending_requests: PendingRequests::default(),
         };
         out.push(Output::CancelTimer(Timer::Election));
         self.propose(self.applied_to, inherited, out);
@@ -88,9 +88,9 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             chosen: self.applied_to,
         };
         self.durable.write(&record);
-        self.joined = self.last();
-        for to in self.others() {
-            if self.leading.progress[to as usize].sent == after {
+        self.match_index = self.last_index();
+        for to in self.peers() {
+            if self.leader_state.progress[to as usize].sent_index == after {
                 self.send_entries(to, out);
             }
         }
@@ -99,7 +99,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             to: self.me,
             message: MultiPaxosMessage::Accepted {
                 ballot,
-                joined: self.joined,
+                joined: self.match_index,
                 gap: false,
                 round: 0,
             },
@@ -118,12 +118,14 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
                     proposed: self.promised(),
                     payload: Payload::Command { stamp, command },
                 };
-                let after = self.last();
-                self.leading.waiting.add_write(after + 1, request);
+                let after = self.last_index();
+                self.leader_state
+                    .pending_requests
+                    .add_write(after + 1, request);
                 self.propose(after, [entry].into(), out);
             }
             ClientCommand::Read(query) => {
-                self.leading.waiting.add_read(request, query);
+                self.leader_state.pending_requests.add_read(request, query);
                 self.answer_reads(out);
             }
         }
@@ -143,21 +145,23 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         } else if self.role == Role::Leader {
             self.handle_request(request, ClientCommand::Read(query), out);
         } else {
-            self.redirect(request, out);
+            self.redirect_to_leader(request, out);
         }
     }
 
-    pub(super) fn heartbeat_timeout(&mut self, out: &mut Effects<C, S::Reply, R>) {
+    pub(super) fn on_heartbeat_timeout(&mut self, out: &mut Effects<C, S::Reply, R>) {
         if self.role == Role::Leader {
             let confirmed_round = self.confirmed_round();
-            self.leading.waiting.begin_round(confirmed_round);
-            self.broadcast(out);
+            self.leader_state
+                .pending_requests
+                .begin_round_if_needed(confirmed_round);
+            self.broadcast_heartbeat(out);
         }
     }
 
     /// Sends every replica a heartbeat with its next unsent entries.
-    fn broadcast(&mut self, out: &mut Effects<C, S::Reply, R>) {
-        for to in self.others() {
+    fn broadcast_heartbeat(&mut self, out: &mut Effects<C, S::Reply, R>) {
+        for to in self.peers() {
             self.send_entries(to, out);
         }
         self.set_heartbeat_timer(out);
@@ -170,17 +174,17 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     /// Phase 2a: sends replica `to` its next batch of entries.
     fn send_entries(&mut self, to: u32, out: &mut Effects<C, S::Reply, R>) {
-        let after = self.leading.progress[to as usize].sent;
+        let after = self.leader_state.progress[to as usize].sent_index;
         let unsent_slots = self.log().iter().skip(after as usize);
         let batch = unsent_slots.take(self.parameters.batch.max(1) as usize);
         let entries: Arc<[_]> = batch.map(|slot| slot.value.clone()).collect();
-        self.leading.progress[to as usize].sent += entries.len() as Index;
+        self.leader_state.progress[to as usize].sent_index += entries.len() as Index;
         let message = MultiPaxosMessage::Accept(Accept {
             ballot: self.promised(),
             after,
             entries,
             chosen: self.applied_to,
-            round: self.leading.waiting.round(),
+            round: self.leader_state.pending_requests.round(),
         });
         out.push(Output::Send { to, message });
     }
@@ -198,19 +202,23 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         if self.role != Role::Leader || ballot != self.promised() {
             return;
         }
-        let last_index = self.last();
-        let progress = &mut self.leading.progress[from as usize];
-        progress.joined = progress.joined.max(joined);
-        progress.round = progress.round.max(round);
-        progress.sent = if gap {
+        let last_index = self.last_index();
+        let progress = &mut self.leader_state.progress[from as usize];
+        progress.match_index = progress.match_index.max(joined);
+        progress.acked_round = progress.acked_round.max(round);
+        progress.sent_index = if gap {
             joined
         } else {
-            progress.sent.max(joined)
+            progress.sent_index.max(joined)
         };
-        if from != self.me && (gap || progress.sent < last_index) {
+        if from != self.me && (gap || progress.sent_index < last_index) {
             self.send_entries(from, out);
         }
-        let match_indexes = self.leading.progress.iter().map(|progress| progress.joined);
+        let match_indexes = self
+            .leader_state
+            .progress
+            .iter()
+            .map(|progress| progress.match_index);
         let quorum_size = self.parameters.commit_quorum.into();
         self.apply_up_to(quorum::reached_by(quorum_size, &match_indexes), out);
         self.answer_reads(out);
@@ -219,13 +227,13 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     /// The latest round acknowledged by a commit quorum, counting the leader. That quorum intersects every election quorum, so no newer
     /// leader existed when the round began.
     fn confirmed_round(&self) -> u64 {
-        let current_round = self.leading.waiting.round();
-        let replicas = (0..).zip(&self.leading.progress);
+        let current_round = self.leader_state.pending_requests.round();
+        let replicas = (0..).zip(&self.leader_state.progress);
         let rounds = replicas.map(|(replica, progress)| {
             if replica == self.me {
                 current_round
             } else {
-                progress.round
+                progress.acked_round
             }
         });
         quorum::reached_by(self.parameters.commit_quorum.into(), &rounds)
@@ -233,24 +241,33 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     /// Answers the reads whose heartbeat round is confirmed, then begins a new round for reads that arrived in the meantime.
     fn answer_reads(&mut self, out: &mut Effects<C, S::Reply, R>) {
-        if !self.leading.waiting.has_reads() {
+        if !self.leader_state.pending_requests.has_reads() {
             return;
         }
         let confirmed_round = self.confirmed_round();
         self.answer_confirmed_reads(confirmed_round, out);
-        let no_round_in_flight = confirmed_round == self.leading.waiting.round();
-        if no_round_in_flight && self.leading.waiting.begin_round(confirmed_round) {
-            self.broadcast(out);
+        let no_round_in_flight = confirmed_round == self.leader_state.pending_requests.round();
+        if no_round_in_flight
+            && self
+                .leader_state
+                .pending_requests
+                .begin_round_if_needed(confirmed_round)
+        {
+            self.broadcast_heartbeat(out);
             self.answer_confirmed_reads(self.confirmed_round(), out);
         }
     }
 
     fn answer_confirmed_reads(&mut self, confirmed_round: u64, out: &mut Effects<C, S::Reply, R>) {
         // An earlier leader may have acknowledged any inherited entry, so a read must reflect them all.
-        if self.applied_to < self.leading.inherited {
+        if self.applied_to < self.leader_state.last_inherited_index {
             return;
         }
-        for (request, query) in self.leading.waiting.take_reads(confirmed_round) {
+        for (request, query) in self
+            .leader_state
+            .pending_requests
+            .take_reads(confirmed_round)
+        {
             let answer = ClientReply::Done(self.state().query(&query));
             out.push(Output::Reply { request, answer });
         }
@@ -258,11 +275,13 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     /// Fails pending writes with `Deposed`, since their outcome is unknown, and redirects pending reads.
     pub(super) fn abandon_requests(&mut self, out: &mut Effects<C, S::Reply, R>) {
-        let (writes, reads) = std::mem::take(&mut self.leading).waiting.abandon();
+        let (writes, reads) = std::mem::take(&mut self.leader_state)
+            .pending_requests
+            .abandon();
         out.extend(writes.map(|request| Output::Reply {
             request,
             answer: ClientReply::Deposed,
         }));
-        reads.for_each(|request| self.redirect(request, out));
+        reads.for_each(|request| self.redirect_to_leader(request, out));
     }
 }

@@ -61,32 +61,32 @@ pub struct MultiPaxos<C, S: StateMachine<C>, R> {
     parameters: Parameters,
     durable: Durable<C>,
     /// Number of records that are not durable yet. This field and the following ones are volatile.
-    unsynced: u64,
+    unsynced_records: u64,
     role: Role,
     /// The last applied index. All entries up to it are chosen.
     applied_to: Index,
     /// Limits how far a follower applies the log; `None` unless [`MultiPaxos::limit_apply`] was called.
     apply_limit: Option<ApplyLimit>,
     /// The highest index at which the local log matches the leader's.
-    joined: Index,
+    match_index: Index,
     /// Leader of the highest ballot, once known.
     leader: Option<u32>,
     /// The highest ballot seen in any message.
     highest_seen: Ballot,
     /// The promises that this candidate has received, each with the acceptor's accepted entries.
     promises: SortedMap<u32, Arc<[Slot<C>]>>,
-    applied: Sessions<S, S::Reply>,
+    applied_state: Sessions<S, S::Reply>,
     /// Replication progress and pending requests. Empty unless this replica leads.
-    leading: LeaderState<S::Query, R>,
+    leader_state: LeaderState<S::Query, R>,
     /// Cached recovery state; `None` until the replica restarts in place.
-    checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
+    recovery_checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
 }
 
 /// A follower's apply limit, and the index that it could apply without the limit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct ApplyLimit {
     limit: Index,
-    chosen: Index,
+    chosen_index: Index,
 }
 
 impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
@@ -101,17 +101,17 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             me,
             parameters,
             durable: Durable::restored(records),
-            unsynced: 0,
+            unsynced_records: 0,
             role: Role::Follower,
             applied_to: 0,
             apply_limit: None,
-            joined: 0,
+            match_index: 0,
             leader: None,
             highest_seen: Ballot::default(),
             promises: SortedMap::new(),
-            applied: Sessions::default(),
-            leading: LeaderState::default(),
-            checkpoint: None,
+            applied_state: Sessions::default(),
+            leader_state: LeaderState::default(),
+            recovery_checkpoint: None,
         };
         replica.apply_up_to(replica.durable.chosen, out);
         replica.set_election_timer(out);
@@ -123,17 +123,19 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         match input {
             Input::Received { from, message } => self.receive(from, message, out),
             Input::Timer(Timer::Election) => self.start_election(out),
-            Input::Timer(Timer::Heartbeat) => self.heartbeat_timeout(out),
+            Input::Timer(Timer::Heartbeat) => self.on_heartbeat_timeout(out),
             Input::Request { request, command } if self.role == Role::Leader => {
                 self.handle_request(request, command, out);
             }
-            Input::Request { request, .. } => self.redirect(request, out),
+            Input::Request { request, .. } => self.redirect_to_leader(request, out),
             Input::Read {
                 request,
                 query,
                 seen,
             } => self.handle_read(request, (query, seen), out),
-            Input::Persisted { records } => self.unsynced -= records.min(self.unsynced),
+            Input::Persisted { records } => {
+                self.unsynced_records -= records.min(self.unsynced_records)
+            }
         }
     }
 
@@ -144,11 +146,13 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         out: &mut Effects<C, S::Reply, R>,
     ) {
         match message {
-            MultiPaxosMessage::Prepare { ballot, after } => self.prepare(from, ballot, after, out),
+            MultiPaxosMessage::Prepare { ballot, after } => {
+                self.handle_prepare(from, ballot, after, out)
+            }
             MultiPaxosMessage::Promise { ballot, accepted } => {
                 self.count_promise(from, ballot, accepted, out);
             }
-            MultiPaxosMessage::Accept(accept) => self.accept(from, accept, out),
+            MultiPaxosMessage::Accept(accept) => self.handle_accept(from, accept, out),
             MultiPaxosMessage::Accepted {
                 ballot,
                 joined,
@@ -167,7 +171,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
         self.role = Role::Follower;
         self.leader = None;
-        self.joined = self.applied_to;
+        self.match_index = self.applied_to;
         self.highest_seen = self.highest_seen.max(ballot);
         self.promises.clear();
         self.abandon_requests(out);
@@ -187,8 +191,8 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     /// Records on a follower that the entries up to `index` are chosen, and applies them up to the apply limit.
     fn learn_chosen(&mut self, index: Index, out: &mut Effects<C, S::Reply, R>) {
         let apply_through = self.apply_limit.as_mut().map_or(index, |apply_limit| {
-            apply_limit.chosen = apply_limit.chosen.max(index);
-            apply_limit.chosen.min(apply_limit.limit)
+            apply_limit.chosen_index = apply_limit.chosen_index.max(index);
+            apply_limit.chosen_index.min(apply_limit.limit)
         });
         self.apply_up_to(apply_through, out);
     }
@@ -201,31 +205,34 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             }
             self.applied_to += 1;
             if let Payload::Command { stamp, command } = &slot.value.payload {
-                let answer = self.applied.apply(*stamp, command);
+                let answer = self.applied_state.apply(*stamp, command);
                 let answer = answer.map_or(ClientReply::Expired, ClientReply::Done);
-                let request = self.leading.waiting.take_write(self.applied_to);
+                let request = self
+                    .leader_state
+                    .pending_requests
+                    .take_write(self.applied_to);
                 out.extend(request.map(|request| Output::Reply { request, answer }));
             }
         }
         self.durable.chosen = self.applied_to;
-        self.joined = self.joined.max(self.applied_to);
+        self.match_index = self.match_index.max(self.applied_to);
     }
 
     /// The index of the last log entry.
-    fn last(&self) -> Index {
+    fn last_index(&self) -> Index {
         self.durable.log.len() as Index
     }
 
     /// Applies `record` to the in-memory copy of the durable state, and persists the record.
-    fn save(&mut self, record: Record<C>, out: &mut Effects<C, S::Reply, R>) {
+    fn update_and_persist(&mut self, record: Record<C>, out: &mut Effects<C, S::Reply, R>) {
         self.durable.write(&record);
         self.persist(record, out);
     }
 
     fn persist(&mut self, record: Record<C>, out: &mut Effects<C, S::Reply, R>) {
-        self.unsynced += 1;
-        if let Some(checkpoint) = &mut self.checkpoint {
-            checkpoint.note(&record);
+        self.unsynced_records += 1;
+        if let Some(checkpoint) = &mut self.recovery_checkpoint {
+            checkpoint.invalidate_overwritten(&record);
         }
         out.push(Output::Persist(record));
     }
@@ -239,12 +246,12 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     }
 
     /// Replies `NotLeader`, with the leader as a hint if it is known.
-    fn redirect(&self, request: R, out: &mut Effects<C, S::Reply, R>) {
+    fn redirect_to_leader(&self, request: R, out: &mut Effects<C, S::Reply, R>) {
         let answer = ClientReply::NotLeader { hint: self.leader };
         out.push(Output::Reply { request, answer });
     }
 
-    fn others(&self) -> impl Iterator<Item = u32> + Clone + use<C, S, R> {
+    fn peers(&self) -> impl Iterator<Item = u32> + Clone + use<C, S, R> {
         let me = self.me;
         (0..self.parameters.replicas).filter(move |replica| *replica != me)
     }
@@ -272,14 +279,16 @@ impl<C, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.applied_to
     }
 
-    /// The last index known to be chosen. It exceeds [`Self::chosen`] while [`Self::limit_apply`] holds entries back.
+    /// The last index known to be chosen. It exceeds [`Self::chosen_index`] while [`Self::limit_apply`] holds entries back.
     pub fn known_chosen(&self) -> Index {
-        let chosen_index = self.apply_limit.map_or(0, |apply_limit| apply_limit.chosen);
+        let chosen_index = self
+            .apply_limit
+            .map_or(0, |apply_limit| apply_limit.chosen_index);
         chosen_index.max(self.applied_to)
     }
 
-    /// The state machine, with all entries up to log index [`Self::chosen`] applied.
+    /// The state machine, with all entries up to log index [`Self::chosen_index`] applied.
     pub fn state(&self) -> &S {
-        self.applied.machine()
+        self.applied_state.machine()
     }
 }

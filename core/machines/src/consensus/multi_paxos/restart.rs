@@ -8,22 +8,22 @@ use super::{Durable, Effects, Index, MultiPaxos, Record};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Checkpoint<C, S: StateMachine<C>> {
     /// The number of records in `disk`.
-    records: usize,
+    record_count: usize,
     disk: Durable<C>,
     /// No record since the last recovery has changed the log up to this index.
-    unchanged: Index,
+    unchanged_up_to: Index,
     /// The last log index applied to `state`.
-    applied: Index,
+    applied_index: Index,
     state: Sessions<S, S::Reply>,
 }
 
 impl<C, S: StateMachine<C>> Default for Checkpoint<C, S> {
     fn default() -> Self {
         Self {
-            records: 0,
+            record_count: 0,
             disk: Durable::default(),
-            unchanged: 0,
-            applied: 0,
+            unchanged_up_to: 0,
+            applied_index: 0,
             state: Sessions::default(),
         }
     }
@@ -31,16 +31,19 @@ impl<C, S: StateMachine<C>> Default for Checkpoint<C, S> {
 
 impl<C, S: StateMachine<C>> Checkpoint<C, S> {
     /// Invalidates the cached state that `record` overwrites. The record may or may not reach the disk.
-    pub(super) fn note(&mut self, record: &Record<C>) {
+    pub(super) fn invalidate_overwritten(&mut self, record: &Record<C>) {
         let Record::Accepted { after, entries, .. } = record else {
             return;
         };
-        self.unchanged = self.unchanged.min(*after);
+        self.unchanged_up_to = self.unchanged_up_to.min(*after);
         // Quorums that do not intersect can overwrite a chosen entry.
-        let applied_slots = self.disk.log.get(*after as usize..self.applied as usize);
+        let applied_slots = self
+            .disk
+            .log
+            .get(*after as usize..self.applied_index as usize);
         let mut overwrites = applied_slots.unwrap_or_default().iter().zip(entries.iter());
         if overwrites.any(|(old, new)| old.value.proposed != new.proposed) {
-            (self.applied, self.state) = (0, Sessions::default());
+            (self.applied_index, self.state) = (0, Sessions::default());
         }
     }
 }
@@ -49,15 +52,16 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     /// Discards the changes that are not on disk, and returns an index up to which the log is unchanged. The next call must be [`Self::restart`].
     #[doc(hidden)]
     pub fn crash(&mut self, records: &[Record<C>]) -> Index {
-        self.checkpoint
-            .take_if(|checkpoint| records.len() < checkpoint.records);
-        let checkpoint = self.checkpoint.get_or_insert_default();
-        for record in &records[checkpoint.records..] {
+        self.recovery_checkpoint
+            .take_if(|checkpoint| records.len() < checkpoint.record_count);
+        let checkpoint = self.recovery_checkpoint.get_or_insert_default();
+        for record in &records[checkpoint.record_count..] {
             checkpoint.disk.write(record);
         }
-        checkpoint.records = records.len();
+        checkpoint.record_count = records.len();
         let (memory, disk) = (&mut self.durable, &checkpoint.disk);
-        let unchanged_len = std::mem::replace(&mut checkpoint.unchanged, disk.log.len() as Index);
+        let unchanged_len =
+            std::mem::replace(&mut checkpoint.unchanged_up_to, disk.log.len() as Index);
         memory.log.truncate(unchanged_len as usize);
         memory
             .log
@@ -70,15 +74,16 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     #[doc(hidden)]
     pub fn restart(&mut self, records: &[Record<C>], out: &mut Effects<C, S::Reply, R>) {
         self.crash(records);
-        let mut checkpoint = self.checkpoint.take().unwrap_or_default();
+        let mut checkpoint = self.recovery_checkpoint.take().unwrap_or_default();
         *self = Self {
             durable: std::mem::take(&mut self.durable),
-            applied_to: checkpoint.applied,
-            applied: std::mem::take(&mut checkpoint.state),
+            applied_to: checkpoint.applied_index,
+            applied_state: std::mem::take(&mut checkpoint.state),
             ..Self::recover(self.me, self.parameters, &[], out)
         };
         self.apply_up_to(self.durable.chosen, out);
-        (checkpoint.applied, checkpoint.state) = (self.applied_to, self.applied.clone());
-        self.checkpoint = (!records.is_empty()).then_some(checkpoint);
+        (checkpoint.applied_index, checkpoint.state) =
+            (self.applied_to, self.applied_state.clone());
+        self.recovery_checkpoint = (!records.is_empty()).then_some(checkpoint);
     }
 }

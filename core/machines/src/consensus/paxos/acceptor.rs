@@ -9,7 +9,7 @@ use super::{Ballot, Effects, MAX_CATCH_UP, Number, Paxos, PaxosMessage, Proposal
 
 impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     /// Phase 1b. The promise is sent once it is durable.
-    pub(super) fn prepare(
+    pub(super) fn handle_prepare(
         &mut self,
         from: u32,
         decree: Number,
@@ -20,7 +20,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             return self.send_catch_up(from, decree, out);
         }
         // Only undecided decrees get here. A decided one has no acceptor state left, and an empty promise would allow a second value.
-        let message = match self.open.entry(decree).or_default().prepare(ballot) {
+        let message = match self.open_decrees.entry(decree).or_default().prepare(ballot) {
             Ok(accepted) => {
                 self.yield_to_higher_ballot(decree, ballot, out);
                 debug_assert!(
@@ -45,7 +45,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     }
 
     /// Phase 2b. The reply is sent once the value is durable.
-    pub(super) fn accept(
+    pub(super) fn handle_accept(
         &mut self,
         from: u32,
         decree: Number,
@@ -56,7 +56,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         if decree < self.next() {
             return self.send_catch_up(from, decree, out);
         }
-        let instance = self.open.entry(decree).or_default();
+        let instance = self.open_decrees.entry(decree).or_default();
         let message = match instance.accept(ballot, value.clone()) {
             Ok(()) => {
                 self.yield_to_higher_ballot(decree, ballot, out);

@@ -55,9 +55,9 @@ pub struct Paxos<C, S: StateMachine<C>, R> {
     /// Durable: the chosen values, in decree order.
     chosen: Vec<Proposal<C>>,
     /// Durable: the undecided decrees in which this process has taken part.
-    open: SortedMap<Number, Decree<Proposal<C>>>,
+    open_decrees: SortedMap<Number, Decree<Proposal<C>>>,
     /// Volatile: the state after applying all chosen values.
-    applied: Sessions<S, S::Reply>,
+    applied_state: Sessions<S, S::Reply>,
     /// Volatile: pending client requests and the current ballot.
     proposer: Proposer<C, S::Query, R>,
 }
@@ -69,8 +69,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             me,
             parameters,
             chosen: Vec::new(),
-            open: SortedMap::new(),
-            applied: Sessions::default(),
+            open_decrees: SortedMap::new(),
+            applied_state: Sessions::default(),
             proposer: Proposer::default(),
         };
         for record in log {
@@ -82,9 +82,10 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     fn restore(&mut self, record: &Record<C>) {
         match record.clone() {
             Record::Promised { decree, ballot } => {
-                let instance = self.open.remove(&decree);
+                let instance = self.open_decrees.remove(&decree);
                 let accepted = instance.and_then(|decree| decree.accepted().cloned());
-                self.open.insert(decree, Decree::restored(ballot, accepted));
+                self.open_decrees
+                    .insert(decree, Decree::restored(ballot, accepted));
             }
             Record::Accepted {
                 decree,
@@ -92,11 +93,12 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
                 value,
             } => {
                 let accepted = Some(Accepted { ballot, value });
-                self.open.insert(decree, Decree::restored(ballot, accepted));
+                self.open_decrees
+                    .insert(decree, Decree::restored(ballot, accepted));
             }
             Record::Chosen { decree, value } => {
-                self.open.remove(&decree);
-                self.execute(&value, &mut Vec::new());
+                self.open_decrees.remove(&decree);
+                self.execute_proposal(&value, &mut Vec::new());
                 self.chosen.push(value);
             }
         }
@@ -118,12 +120,14 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
 
     fn receive(&mut self, from: u32, message: PaxosMessage<C>, out: &mut Effects<C, S::Reply, R>) {
         match message {
-            PaxosMessage::Prepare { decree, ballot } => self.prepare(from, decree, ballot, out),
+            PaxosMessage::Prepare { decree, ballot } => {
+                self.handle_prepare(from, decree, ballot, out)
+            }
             PaxosMessage::Accept {
                 decree,
                 ballot,
                 value,
-            } => self.accept(from, decree, ballot, value, out),
+            } => self.handle_accept(from, decree, ballot, value, out),
             PaxosMessage::Promise {
                 decree,
                 ballot,
@@ -136,13 +140,13 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
                 decree,
                 ballot,
                 promised,
-            } => self.count_refusal(from, decree, ballot, promised, out),
+            } => self.count_rejection(from, decree, ballot, promised, out),
             PaxosMessage::Decided { first, values } => self.learn(from, first, &values, out),
             PaxosMessage::Ask { first } => self.send_catch_up(from, first, out),
         }
     }
 
-    fn quorum(&self) -> u32 {
+    fn quorum_size(&self) -> u32 {
         quorum::majority(self.parameters.acceptors.into()) as u32
     }
 }
@@ -161,17 +165,17 @@ impl<C, S: StateMachine<C>, R> Paxos<C, S, R> {
 
     /// The highest ballot that this process has promised, accepted or started for the first undecided log index, [`Self::next`].
     pub fn ballot(&self) -> Ballot {
-        let next_decree = self.open.get(&self.next());
+        let next_decree = self.open_decrees.get(&self.next());
         next_decree.map_or_else(Ballot::default, Decree::ballot)
     }
 
     /// Number of pending client requests.
     pub fn waiting(&self) -> u64 {
-        self.proposer.waiting()
+        self.proposer.pending_count()
     }
 
     /// The state machine, with all learned values applied.
     pub fn state(&self) -> &S {
-        self.applied.machine()
+        self.applied_state.machine()
     }
 }

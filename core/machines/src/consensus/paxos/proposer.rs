@@ -17,13 +17,13 @@ use super::{Accepted, Ballot, Effects, Number, Paxos, PaxosMessage, Proposal, Re
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Proposer<C, Q, R> {
     /// Pending requests, oldest first.
-    waiting: VecDeque<(R, ClientCommand<C, Q>)>,
+    pending_requests: VecDeque<(R, ClientCommand<C, Q>)>,
     /// The current ballot; `None` while backing off or idle.
     current_ballot: Option<Ballot>,
     /// The ballots of the next decree in which this process proposed its pending requests.
     proposed_in: Vec<Ballot>,
     /// Acceptors that rejected the current ballot.
-    refusals: SortedSet<u32>,
+    rejected_by: SortedSet<u32>,
     /// The highest ballot reported in a rejection for the next decree.
     highest_seen: Ballot,
 }
@@ -31,24 +31,24 @@ pub(super) struct Proposer<C, Q, R> {
 impl<C, Q, R> Default for Proposer<C, Q, R> {
     fn default() -> Self {
         Self {
-            waiting: VecDeque::new(),
+            pending_requests: VecDeque::new(),
             current_ballot: None,
             proposed_in: Vec::new(),
-            refusals: SortedSet::new(),
+            rejected_by: SortedSet::new(),
             highest_seen: Ballot::default(),
         }
     }
 }
 
 impl<C, Q, R> Proposer<C, Q, R> {
-    pub(super) fn waiting(&self) -> u64 {
-        self.waiting.len() as u64
+    pub(super) fn pending_count(&self) -> u64 {
+        self.pending_requests.len() as u64
     }
 }
 
 impl<C: Clone, Q, R> Proposer<C, Q, R> {
     /// Builds a proposal from at most `limit` pending requests.
-    fn propose(&mut self, ballot: Ballot, limit: u32) -> Proposal<C> {
+    fn build_proposal(&mut self, ballot: Ballot, limit: u32) -> Proposal<C> {
         self.proposed_in.push(ballot);
         let to_payload = |(_, command): &(R, ClientCommand<C, Q>)| match command {
             ClientCommand::Read(_) => Payload::Noop,
@@ -57,7 +57,7 @@ impl<C: Clone, Q, R> Proposer<C, Q, R> {
                 command: command.clone(),
             },
         };
-        let commands = self.waiting.iter().take(limit.max(1) as usize);
+        let commands = self.pending_requests.iter().take(limit.max(1) as usize);
         let commands: Arc<[_]> = commands.map(to_payload).collect();
         Proposal { ballot, commands }
     }
@@ -70,20 +70,20 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         command: ClientCommand<C, S::Query>,
         out: &mut Effects<C, S::Reply, R>,
     ) {
-        self.proposer.waiting.push_back((request, command));
-        if self.proposer.waiting.len() == 1 {
+        self.proposer.pending_requests.push_back((request, command));
+        if self.proposer.pending_requests.len() == 1 {
             self.begin_ballot(out);
         }
     }
 
     /// Phase 1a: persists a new ballot, then requests promises from all acceptors, including the local one.
     pub(super) fn begin_ballot(&mut self, out: &mut Effects<C, S::Reply, R>) {
-        if self.proposer.waiting.is_empty() {
+        if self.proposer.pending_requests.is_empty() {
             return;
         }
         let decree = self.next();
-        self.proposer.refusals.clear();
-        let instance = self.open.entry(decree).or_default();
+        self.proposer.rejected_by.clear();
+        let instance = self.open_decrees.entry(decree).or_default();
         let ballot = instance.stand(self.me, self.proposer.highest_seen);
         let accepted = instance.accepted().cloned();
         self.proposer.current_ballot = Some(ballot);
@@ -138,11 +138,11 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             return;
         }
         debug_assert_eq!(ballot.proposer, self.me, "a ballot has one proposer");
-        let (quorum, batch) = (self.quorum(), self.parameters.batch);
-        let Some(instance) = self.open.get_mut(&decree) else {
+        let (quorum, batch) = (self.quorum_size(), self.parameters.batch);
+        let Some(instance) = self.open_decrees.get_mut(&decree) else {
             return;
         };
-        let new_proposal = || self.proposer.propose(ballot, batch);
+        let new_proposal = || self.proposer.build_proposal(ballot, batch);
         if let Some(value) = instance.count_promise(from, ballot, accepted, quorum, new_proposal) {
             let accept_request = |to| Output::Send {
                 to,
@@ -164,8 +164,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         ballot: Ballot,
         out: &mut Effects<C, S::Reply, R>,
     ) {
-        let quorum = self.quorum();
-        let instance = self.open.get_mut(&decree);
+        let quorum = self.quorum_size();
+        let instance = self.open_decrees.get_mut(&decree);
         let chosen = instance.and_then(|open| open.count_accept(from, ballot, quorum));
         if let Some(value) = chosen {
             let values: Arc<[_]> = [value].into();
@@ -183,7 +183,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     }
 
     /// Counts a rejection, and backs off once a quorum is out of reach.
-    pub(super) fn count_refusal(
+    pub(super) fn count_rejection(
         &mut self,
         from: u32,
         decree: Number,
@@ -194,11 +194,11 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         if decree != self.next() || self.proposer.current_ballot != Some(ballot) {
             return;
         }
-        let quorum_size = self.quorum();
+        let quorum_size = self.quorum_size();
         let proposer = &mut self.proposer;
         proposer.highest_seen = proposer.highest_seen.max(promised);
-        proposer.refusals.insert(from);
-        if self.parameters.acceptors - (proposer.refusals.len() as u32) < quorum_size {
+        proposer.rejected_by.insert(from);
+        if self.parameters.acceptors - (proposer.rejected_by.len() as u32) < quorum_size {
             self.back_off(out);
         }
     }
@@ -214,8 +214,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         for value in values {
             let decree = self.next();
             won_last_decree = self.proposer.proposed_in.contains(&value.ballot);
-            self.execute(value, out);
-            self.open.remove(&decree);
+            self.execute_proposal(value, out);
+            self.open_decrees.remove(&decree);
             self.chosen.push(value.clone());
             self.proposer.proposed_in.clear();
             self.proposer.highest_seen = Ballot::default();
@@ -226,7 +226,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             records.map(|(decree, value)| Output::Persist(Record::Chosen { decree, value })),
         );
         self.proposer.current_ballot = None;
-        if self.proposer.waiting.is_empty() {
+        if self.proposer.pending_requests.is_empty() {
             out.push(Output::CancelTimer(Timer::Ballot));
         } else if won_last_decree {
             self.begin_ballot(out);
@@ -236,19 +236,23 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     }
 
     /// Applies a value's commands, and replies to their clients if this process proposed it.
-    pub(super) fn execute(&mut self, value: &Proposal<C>, out: &mut Effects<C, S::Reply, R>) {
+    pub(super) fn execute_proposal(
+        &mut self,
+        value: &Proposal<C>,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
         let proposed_here = self.proposer.proposed_in.contains(&value.ballot);
         for payload in value.commands.iter() {
             let reply = match payload {
                 Payload::Noop => None,
-                Payload::Command { stamp, command } => self.applied.apply(*stamp, command),
+                Payload::Command { stamp, command } => self.applied_state.apply(*stamp, command),
             };
             let pending_request = proposed_here
-                .then(|| self.proposer.waiting.pop_front())
+                .then(|| self.proposer.pending_requests.pop_front())
                 .flatten();
             if let Some((request, command)) = pending_request {
                 let reply = match command {
-                    ClientCommand::Read(query) => Some(self.applied.machine().query(&query)),
+                    ClientCommand::Read(query) => Some(self.applied_state.machine().query(&query)),
                     ClientCommand::Execute { .. } => reply,
                 };
                 let answer = reply.map_or(ClientReply::Expired, ClientReply::Done);

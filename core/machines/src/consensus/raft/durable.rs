@@ -108,13 +108,13 @@ impl<C: Clone, S: StateMachine<C>> Durable<C, S> {
     pub(super) fn install_snapshot(&mut self, snapshot: &Arc<Snapshot<C, S>>) {
         let old_snapshot = self.snapshot.replace(Arc::clone(snapshot));
         if self.log.position(snapshot.last.index) != Some(snapshot.last) {
-            self.log = Log::after(snapshot.last, snapshot.configuration);
+            self.log = Log::starting_after(snapshot.last, snapshot.configuration);
         } else if let Some(previous) = old_snapshot {
             self.log.compact_through(previous.last);
         }
     }
 
-    fn record(&self, changed_after: Option<Index>, with_snapshot: bool) -> Record<C, S> {
+    fn build_record(&self, changed_after: Option<Index>, with_snapshot: bool) -> Record<C, S> {
         let suffix = changed_after.map(|after| Suffix {
             after,
             entries: self.log.slice(after, u64::MAX),
@@ -130,7 +130,7 @@ impl<C: Clone, S: StateMachine<C>> Durable<C, S> {
 
 /// Tracks which in-memory changes are not durable yet.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Disk {
+pub(super) struct DurabilityTracker {
     /// True if the current step has made a change that no record contains yet. Always false between steps.
     dirty: bool,
     /// The index after which the current step has changed the log. Always `None` between steps.
@@ -138,38 +138,38 @@ pub(super) struct Disk {
     /// True if the current step has installed a snapshot that no record contains yet. Always false between steps.
     new_snapshot: bool,
     /// One item per unsynced record: the index up to which the in-memory log will be durable once that record is synced.
-    unsynced: VecDeque<Index>,
+    unsynced_indices: VecDeque<Index>,
     /// Index up to which the log in memory is durable.
-    durable: Index,
+    durable_index: Index,
 }
 
-impl Disk {
+impl DurabilityTracker {
     pub(super) fn synced_up_to(durable: Index) -> Self {
         Self {
-            durable,
+            durable_index: durable,
             ..Self::default()
         }
     }
 
     /// Notes a change of the term or the vote.
-    pub(super) fn mark(&mut self) {
+    pub(super) fn mark_dirty(&mut self) {
         self.dirty = true;
     }
 
     /// Notes a log change after index `after`. Earlier records no longer make entries beyond that index durable.
-    pub(super) fn mark_log(&mut self, after: Index) {
+    pub(super) fn mark_log_dirty(&mut self, after: Index) {
         self.dirty = true;
         self.changed_after = Some(
             self.changed_after
                 .map_or(after, |earlier_change| earlier_change.min(after)),
         );
-        self.durable = self.durable.min(after);
-        let unsynced_indexes = self.unsynced.iter_mut();
+        self.durable_index = self.durable_index.min(after);
+        let unsynced_indexes = self.unsynced_indices.iter_mut();
         unsynced_indexes.for_each(|index| *index = (*index).min(after));
     }
 
     /// Notes a new snapshot.
-    pub(super) fn mark_snapshot(&mut self) {
+    pub(super) fn mark_snapshot_dirty(&mut self) {
         self.dirty = true;
         self.new_snapshot = true;
     }
@@ -180,7 +180,7 @@ impl Disk {
 
     /// True if everything is durable.
     pub(super) fn is_synced(&self) -> bool {
-        !self.dirty && self.unsynced.is_empty()
+        !self.dirty && self.unsynced_indices.is_empty()
     }
 
     /// Builds the record for this step's changes, and tracks it as unsynced.
@@ -188,22 +188,22 @@ impl Disk {
         &mut self,
         state: &Durable<C, S>,
     ) -> Record<C, S> {
-        self.unsynced.push_back(state.log.last().index);
+        self.unsynced_indices.push_back(state.log.last().index);
         self.dirty = false;
         let with_snapshot = std::mem::take(&mut self.new_snapshot);
-        state.record(self.changed_after.take(), with_snapshot)
+        state.build_record(self.changed_after.take(), with_snapshot)
     }
 
     /// Marks the oldest `records` unsynced records as durable.
-    pub(super) fn sync(&mut self, records: u64) {
-        let count = self.unsynced.len().min(records as usize);
-        if let Some(durable) = self.unsynced.drain(..count).next_back() {
-            self.durable = durable;
+    pub(super) fn mark_synced(&mut self, records: u64) {
+        let count = self.unsynced_indices.len().min(records as usize);
+        if let Some(durable) = self.unsynced_indices.drain(..count).next_back() {
+            self.durable_index = durable;
         }
     }
 
-    pub(super) fn durable(&self) -> Index {
-        self.durable
+    pub(super) fn durable_index(&self) -> Index {
+        self.durable_index
     }
 }
 
@@ -216,10 +216,10 @@ mod tests {
 
     fn append(
         state: &mut Durable<Command, KeyValue>,
-        disk: &mut Disk,
+        disk: &mut DurabilityTracker,
         term: Term,
     ) -> Record<Command, KeyValue> {
-        disk.mark_log(state.log.last().index);
+        disk.mark_log_dirty(state.log.last().index);
         state.log.push(Entry {
             term,
             content: Content::Payload(Payload::Noop),
@@ -229,12 +229,12 @@ mod tests {
 
     #[test]
     fn records_rebuild_the_state() {
-        let (mut state, mut disk) = (Durable::default(), Disk::default());
+        let (mut state, mut disk) = (Durable::default(), DurabilityTracker::default());
         let mut rebuilt_state = Durable::default();
         rebuilt_state.write(&append(&mut state, &mut disk, 1));
         rebuilt_state.write(&append(&mut state, &mut disk, 1));
         state.log.truncate(1);
-        disk.mark_log(1);
+        disk.mark_log_dirty(1);
         state.voted_for = Some(2);
         rebuilt_state.write(&append(&mut state, &mut disk, 3));
         assert_eq!(rebuilt_state, state);
@@ -242,22 +242,22 @@ mod tests {
 
     #[test]
     fn an_entry_overwritten_before_its_sync_never_counts_as_durable() {
-        let (mut state, mut disk) = (Durable::default(), Disk::default());
+        let (mut state, mut disk) = (Durable::default(), DurabilityTracker::default());
         append(&mut state, &mut disk, 1);
         append(&mut state, &mut disk, 1);
         state.log.truncate(1);
-        disk.mark_log(1);
+        disk.mark_log_dirty(1);
         append(&mut state, &mut disk, 2);
-        disk.sync(2);
-        assert_eq!(disk.durable(), 1);
-        disk.sync(1);
-        assert_eq!((disk.durable(), disk.is_synced()), (2, true));
+        disk.mark_synced(2);
+        assert_eq!(disk.durable_index(), 1);
+        disk.mark_synced(1);
+        assert_eq!((disk.durable_index(), disk.is_synced()), (2, true));
     }
     #[test]
     fn recovered_entries_count_as_durable_until_overwritten() {
-        let mut disk = Disk::synced_up_to(3);
-        assert_eq!((disk.durable(), disk.is_synced()), (3, true));
-        disk.mark_log(2);
-        assert_eq!((disk.durable(), disk.is_synced()), (2, false));
+        let mut disk = DurabilityTracker::synced_up_to(3);
+        assert_eq!((disk.durable_index(), disk.is_synced()), (3, true));
+        disk.mark_log_dirty(2);
+        assert_eq!((disk.durable_index(), disk.is_synced()), (2, false));
     }
 }

@@ -8,7 +8,7 @@ use super::super::quorum::Vote;
 use super::{Effects, Position, Raft, RaftMessage, Role, Term, Timer};
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
-    pub(super) fn election_timeout(&mut self, out: &mut Effects<C, S, R>) {
+    pub(super) fn on_election_timeout(&mut self, out: &mut Effects<C, S, R>) {
         if !self.may_campaign() {
             return;
         }
@@ -27,7 +27,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             to,
             message: RaftMessage::PreVote { term, last_log },
         };
-        out.extend(self.others().map(request));
+        out.extend(self.peers().map(request));
         self.count_pre_vote(self.me, term, true, out);
     }
 
@@ -37,26 +37,26 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     pub(super) fn start_election(&mut self, out: &mut Effects<C, S, R>) {
         self.durable.term += 1;
         self.durable.voted_for = Some(self.me);
-        self.disk.mark();
+        self.durability.mark_dirty();
         self.begin_campaign(Role::Candidate, out);
-        self.save(out);
+        self.persist_changes(out);
         let (term, last_log) = (self.term(), self.durable.log.last());
         let request = |to| Output::Send {
             to,
             message: RaftMessage::RequestVote { term, last_log },
         };
-        out.extend(self.others().map(request));
+        out.extend(self.peers().map(request));
     }
 
     fn begin_campaign(&mut self, role: Role, out: &mut Effects<C, S, R>) {
         self.volatile.role = role;
         self.volatile.leader = None;
-        self.volatile.votes = vec![None; self.configuration().voters().bound()];
+        self.volatile.votes = vec![None; self.configuration().voters().index_bound()];
         self.set_election_timer(out);
     }
 
     /// Grants a pre-vote if this replica would vote for the candidate in its next term and has no live leader.
-    pub(super) fn answer_pre_vote(
+    pub(super) fn handle_pre_vote(
         &self,
         now: Instant,
         from: u32,
@@ -84,7 +84,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// Handles `RequestVote`. A replica grants one vote per term, to the first candidate whose log is at least as up-to-date as its own.
-    pub(super) fn answer_request_vote(
+    pub(super) fn handle_request_vote(
         &mut self,
         from: u32,
         request_term: Term,
@@ -114,7 +114,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         );
         if self.durable.voted_for.is_none() {
             self.durable.voted_for = Some(candidate);
-            self.disk.mark();
+            self.durability.mark_dirty();
         }
         self.set_election_timer(out);
         let term = self.term();
@@ -123,7 +123,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             granted: true,
         };
         // A voter that forgot this vote in a crash could elect a second leader in the same term.
-        self.send_durably(candidate, message, out);
+        self.send_once_durable(candidate, message, out);
     }
 
     pub(super) fn count_pre_vote(
@@ -155,7 +155,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Counts the candidate's own vote once it is durable. In a single-replica group, that vote wins the election.
     pub(super) fn count_own_vote(&mut self, out: &mut Effects<C, S, R>) {
-        if self.disk.is_synced() {
+        if self.durability.is_synced() {
             self.count_vote(self.me, self.term(), true, out);
         }
     }

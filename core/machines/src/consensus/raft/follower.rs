@@ -28,7 +28,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             self.accept_entries(from, append, out);
         } else {
             let conflict = self.conflict_at(append.previous.index);
-            out.push(self.reply(from, append.round, conflict));
+            out.push(self.reply_effect(from, append.round, conflict));
         }
     }
 
@@ -48,7 +48,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Rejects a message from the leader of an earlier term.
     pub(super) fn reject_stale_leader(&self, from: u32, round: u64, out: &mut Effects<C, S, R>) {
-        out.push(self.reply(from, round, Appended::Stale));
+        out.push(self.reply_effect(from, round, Appended::Stale));
     }
 
     /// Appends and commits entries (receiver rules 3 to 5). The reply waits for the disk even if an earlier message delivered the same entries,
@@ -61,11 +61,11 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         );
         let previous_index = append.previous.index;
         if let Some(after) = self.durable.log.merge(previous_index, &append.entries) {
-            self.disk.mark_log(after);
+            self.durability.mark_log_dirty(after);
         }
         let match_index = previous_index + append.entries.len() as u64;
         let message = self.reply_message(append.round, Appended::Matched { index: match_index });
-        self.send_durably(from, message, out);
+        self.send_once_durable(from, message, out);
         // Entries beyond `match_index` have not been compared with the leader's log, and may be left over from a deposed leader.
         self.commit_up_to(append.leader_commit.min(match_index), out);
     }
@@ -84,7 +84,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    fn reply(&self, to: u32, round: u64, appended: Appended) -> Effect<C, S, R> {
+    fn reply_effect(&self, to: u32, round: u64, appended: Appended) -> Effect<C, S, R> {
         let message = self.reply_message(round, appended);
         Output::Send { to, message }
     }

@@ -2,7 +2,7 @@
 
 use netsplit_base::machine::Output;
 
-use super::super::waiting::Waiting;
+use super::super::waiting::PendingRequests;
 use super::super::{Payload, StateMachine};
 use super::snapshots::SnapshotRetry;
 use super::{
@@ -16,15 +16,15 @@ use std::sync::Arc;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Progress {
     /// Index of the next entry to send (`nextIndex`).
-    next: Index,
+    next_index: Index,
     /// Last index at which the replica's durable log is known to match the leader's (`matchIndex`).
-    matched: Index,
+    match_index: Index,
     /// True while the leader searches for the match index, one batch at a time. Otherwise entries are pipelined.
-    probing: bool,
+    is_probing: bool,
     /// True if the replica has replied since the last quorum check.
     recently_active: bool,
     /// The latest heartbeat round that the replica acknowledged.
-    round: u64,
+    acked_round: u64,
     /// Retransmission state of the snapshot in flight.
     snapshot_retry: SnapshotRetry,
 }
@@ -37,7 +37,7 @@ pub(super) struct LeaderState<Q, R> {
     /// Joining replicas, which receive the log but do not vote.
     pub(super) learners: Members,
     /// Requests that are not answered yet.
-    pub(super) waiting: Waiting<Q, R>,
+    pub(super) pending_requests: PendingRequests<Q, R>,
     /// During a leadership transfer: the index that the successor must have stored.
     pub(super) transfer_after: Option<Index>,
 }
@@ -47,7 +47,7 @@ impl<Q, R> Default for LeaderState<Q, R> {
         Self {
             progress: Vec::new(),
             learners: Members::default(),
-            waiting: Waiting::default(),
+            pending_requests: PendingRequests::default(),
             transfer_after: None,
         }
     }
@@ -62,41 +62,42 @@ impl<Q, R> LeaderState<Q, R> {
 
     /// Starts tracking `replicas`, in the probing state.
     pub(super) fn track(&mut self, replicas: Members, next_index: Index) {
-        let length = replicas.bound().max(self.progress.len());
-        self.progress.resize(length, Progress::from(next_index));
+        let length = replicas.index_bound().max(self.progress.len());
+        self.progress
+            .resize(length, Progress::probing_at(next_index));
         for replica in replicas.iter() {
-            self.progress[replica as usize] = Progress::from(next_index);
+            self.progress[replica as usize] = Progress::probing_at(next_index);
         }
     }
 }
 
 impl Progress {
-    fn from(next: Index) -> Self {
+    fn probing_at(next: Index) -> Self {
         Self {
-            next,
-            matched: 0,
-            probing: true,
+            next_index: next,
+            match_index: 0,
+            is_probing: true,
             recently_active: false,
-            round: 0,
+            acked_round: 0,
             snapshot_retry: SnapshotRetry::default(),
         }
     }
 
     /// True if the replica's pipeline has room for more entries.
     fn has_pipeline_room(&self, in_flight: u64) -> bool {
-        !self.probing && self.next - 1 - self.matched < in_flight.max(1)
+        !self.is_probing && self.next_index - 1 - self.match_index < in_flight.max(1)
     }
 
     /// Number of entries by which the replica lags `last`; `None` while probing.
     pub(super) fn lag(&self, last: Index) -> Option<u64> {
-        (!self.probing).then(|| last.saturating_sub(self.matched))
+        (!self.is_probing).then(|| last.saturating_sub(self.match_index))
     }
 
     /// Notes that the replica needs the snapshot ending at `index`, and probes from there. Returns true if the snapshot must be sent now.
     pub(super) fn await_snapshot(&mut self, index: Index) -> bool {
-        self.next = index + 1;
-        self.probing = true;
-        self.snapshot_retry.is_due()
+        self.next_index = index + 1;
+        self.is_probing = true;
+        self.snapshot_retry.count_rejection()
     }
 }
 
@@ -109,7 +110,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.volatile.leader = Some(self.me);
         self.volatile.votes.clear();
         // Match indices restart at 0: another leader may have overwritten entries that were acknowledged in an earlier term.
-        self.leading = LeaderState::for_replicas(
+        self.leader_state = LeaderState::for_replicas(
             self.configuration().voters(),
             self.durable.log.last().index + 1,
         );
@@ -118,24 +119,25 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             self.set_quorum_timer(out);
         }
         self.append(Content::Payload(Payload::Noop));
-        self.broadcast(out);
+        self.broadcast_heartbeat(out);
     }
 
     /// Picks the successor for a leadership transfer among the voters that have stored `index` and have been sent all later entries. Prefers the
     /// highest match index, then the most recent reply, then the lowest replica index, which a rollout restarts last.
-    pub(super) fn best_follower(&self, index: Index) -> Option<u32> {
+    pub(super) fn best_successor(&self, index: Index) -> Option<u32> {
         let voters = self.configuration().voters().iter();
         let last_index = self.durable.log.last().index;
         let rank = |voter: u32| {
-            let progress = self.leading.progress.get(voter as usize)?;
+            let progress = self.leader_state.progress.get(voter as usize)?;
             let rank = (
-                progress.matched,
-                progress.round,
+                progress.match_index,
+                progress.acked_round,
                 progress.recently_active,
                 Reverse(voter),
             );
-            let has_caught_up =
-                !progress.probing && progress.matched >= index && progress.next > last_index;
+            let has_caught_up = !progress.is_probing
+                && progress.match_index >= index
+                && progress.next_index > last_index;
             (voter != self.me && has_caught_up).then_some(rank)
         };
         let (.., Reverse(best_voter)) = voters.filter_map(rank).max()?;
@@ -144,22 +146,23 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Appends an entry to the leader's log. The leader's copy counts towards a commit only once it is durable.
     pub(super) fn append(&mut self, content: Content<C>) -> Index {
-        self.disk.mark_log(self.durable.log.last().index);
+        self.durability
+            .mark_log_dirty(self.durable.log.last().index);
         let term = self.term();
         self.durable.log.push(Entry { term, content });
         self.durable.log.last().index
     }
 
-    pub(super) fn heartbeat_timeout(&mut self, out: &mut Effects<C, S, R>) {
+    pub(super) fn on_heartbeat_timeout(&mut self, out: &mut Effects<C, S, R>) {
         // Each heartbeat is a new round, whose confirmation renews the lease.
         if !self.retry_reads() && self.lease.is_some() {
-            self.leading.waiting.force_round();
+            self.leader_state.pending_requests.force_round();
         }
-        self.broadcast(out);
+        self.broadcast_heartbeat(out);
     }
 
     /// Sends `AppendEntries` to every follower, with or without entries, and restarts the heartbeat timer.
-    pub(super) fn broadcast(&mut self, out: &mut Effects<C, S, R>) {
+    pub(super) fn broadcast_heartbeat(&mut self, out: &mut Effects<C, S, R>) {
         self.send_entries_to(|_, _| true, out);
         let heartbeat = self.parameters.heartbeat;
         out.push(Output::timer(Timer::Heartbeat, heartbeat));
@@ -170,7 +173,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let max_in_flight = u64::from(self.parameters.in_flight);
         self.send_entries_to(
             |progress, last_index| {
-                progress.next <= last_index && progress.has_pipeline_room(max_in_flight)
+                progress.next_index <= last_index && progress.has_pipeline_room(max_in_flight)
             },
             out,
         );
@@ -184,9 +187,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     ) {
         let last_index = self.durable.log.last().index;
         let mut cached_batch: Option<(Index, Arc<[Entry<C>]>)> = None;
-        for to in self.others() {
-            let progress = &self.leading.progress[to as usize];
-            let next_index = progress.next;
+        for to in self.peers() {
+            let progress = &self.leader_state.progress[to as usize];
+            let next_index = progress.next_index;
             if !should_send(progress, last_index) {
                 continue;
             }
@@ -195,7 +198,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             } else {
                 let entries = match cached_batch.take() {
                     Some((batch_start, entries)) if batch_start == next_index => entries,
-                    Some(_) | None => self.batch(next_index),
+                    Some(_) | None => self.batch_starting_at(next_index),
                 };
                 cached_batch = Some((next_index, entries.clone()));
                 self.send_entries(to, entries, out);
@@ -208,17 +211,17 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         index <= self.durable.log.start().index
     }
 
-    fn batch(&self, next_index: Index) -> Arc<[Entry<C>]> {
+    fn batch_starting_at(&self, next_index: Index) -> Arc<[Entry<C>]> {
         let limit = u64::from(self.parameters.max_batch.max(1));
         self.durable.log.slice(next_index - 1, limit)
     }
 
     fn send_next_batch(&mut self, to: u32, out: &mut Effects<C, S, R>) {
-        let next_index = self.leading.progress[to as usize].next;
+        let next_index = self.leader_state.progress[to as usize].next_index;
         if self.is_compacted(next_index) {
             self.send_snapshot(to, out);
         } else {
-            self.send_entries(to, self.batch(next_index), out);
+            self.send_entries(to, self.batch_starting_at(next_index), out);
         }
     }
 
@@ -226,24 +229,24 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// 10.2.1).
     fn send_entries(&mut self, to: u32, entries: Arc<[Entry<C>]>, out: &mut Effects<C, S, R>) {
         let term = self.term();
-        let progress = &mut self.leading.progress[to as usize];
+        let progress = &mut self.leader_state.progress[to as usize];
         debug_assert!(
-            progress.matched < progress.next,
+            progress.match_index < progress.next_index,
             "nextIndex stays above matchIndex"
         );
         // `next` is at most one past the end of the log, so the entry is missing only if it was compacted.
-        let Some(previous) = self.durable.log.position(progress.next - 1) else {
+        let Some(previous) = self.durable.log.position(progress.next_index - 1) else {
             return;
         };
-        if !progress.probing {
-            progress.next += entries.len() as u64;
+        if !progress.is_probing {
+            progress.next_index += entries.len() as u64;
         }
         let message = RaftMessage::AppendEntries(AppendEntries {
             term,
             previous,
             entries,
             leader_commit: self.volatile.commit_index,
-            round: self.leading.waiting.round(),
+            round: self.leader_state.pending_requests.round(),
         });
         out.push(Output::Send { to, message });
     }
@@ -257,14 +260,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         out: &mut Effects<C, S, R>,
     ) {
         // Ignore delayed replies from earlier terms and from removed members.
-        if term < self.term() || !self.group().contains(from) {
+        if term < self.term() || !self.voters_and_learners().contains(from) {
             return;
         }
-        let progress = &mut self.leading.progress[from as usize];
+        let progress = &mut self.leader_state.progress[from as usize];
         progress.recently_active = true;
         // A stale reply repeats a round of an earlier term, and rounds restart in each term.
         if appended != Appended::Stale {
-            progress.round = progress.round.max(round);
+            progress.acked_round = progress.acked_round.max(round);
         }
         match appended {
             Appended::Matched { index } => self.handle_match(from, index, out),
@@ -272,7 +275,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 previous,
                 term,
                 first,
-            } => self.back_off(from, previous, term, first, out),
+            } => self.handle_conflict(from, previous, term, first, out),
             // A stale reply has a higher term than its request, so that term has already deposed the sender.
             Appended::Stale => {}
         }
@@ -283,14 +286,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Handles a successful `AppendEntries`: updates `nextIndex` and `matchIndex`, and sends the remaining entries.
     fn handle_match(&mut self, from: u32, index: Index, out: &mut Effects<C, S, R>) {
         let last_index = self.durable.log.last().index;
-        let progress = &mut self.leading.progress[from as usize];
+        let progress = &mut self.leader_state.progress[from as usize];
         // Replies can be reordered, so an older one must not lower the match index.
-        progress.matched = progress.matched.max(index.min(last_index));
-        progress.next = progress.next.max(progress.matched + 1);
-        progress.probing = false;
+        progress.match_index = progress.match_index.max(index.min(last_index));
+        progress.next_index = progress.next_index.max(progress.match_index + 1);
+        progress.is_probing = false;
         progress.snapshot_retry = SnapshotRetry::default();
         // Acknowledging an entry that is already committed cannot advance the commit index.
-        if progress.matched > self.volatile.commit_index {
+        if progress.match_index > self.volatile.commit_index {
             self.advance_commit_index(out);
         }
         // The leader may just have committed its own removal.
@@ -298,19 +301,19 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             return;
         }
         let max_in_flight = u64::from(self.parameters.in_flight);
-        let progress = &self.leading.progress[from as usize];
-        if progress.next <= last_index && progress.has_pipeline_room(max_in_flight) {
+        let progress = &self.leader_state.progress[from as usize];
+        if progress.next_index <= last_index && progress.has_pipeline_room(max_in_flight) {
             self.send_next_batch(from, out);
         }
-        if self.leading.learners.contains(from) {
-            self.change_members(out);
+        if self.leader_state.learners.contains(from) {
+            self.advance_membership_change(out);
         }
     }
 
     /// Handles a failed consistency check: rewinds to an index at which the logs may agree, and retries.
     ///
     /// A rejection is ignored if its entries have matched since, or if it answers a probe other than the latest one.
-    fn back_off(
+    fn handle_conflict(
         &mut self,
         from: u32,
         previous: Index,
@@ -318,9 +321,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         conflict_start: Index,
         out: &mut Effects<C, S, R>,
     ) {
-        let progress = &self.leading.progress[from as usize];
-        let is_outdated =
-            previous <= progress.matched || (progress.probing && progress.next != previous + 1);
+        let progress = &self.leader_state.progress[from as usize];
+        let is_outdated = previous <= progress.match_index
+            || (progress.is_probing && progress.next_index != previous + 1);
         if is_outdated {
             return;
         }
@@ -328,15 +331,17 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let resume_index = last_of_term
             .map_or(conflict_start, |index| index + 1)
             .min(previous);
-        let progress = &mut self.leading.progress[from as usize];
-        progress.next = resume_index.max(progress.matched + 1);
-        progress.probing = true;
+        let progress = &mut self.leader_state.progress[from as usize];
+        progress.next_index = resume_index.max(progress.match_index + 1);
+        progress.is_probing = true;
         self.send_next_batch(from, out);
     }
 
     /// Advances the commit index to the last entry that a majority has stored, if that entry is from the current term (section 5.4.2).
     pub(super) fn advance_commit_index(&mut self, out: &mut Effects<C, S, R>) {
-        let index = self.reached_by_majority(self.disk.durable(), |progress| progress.matched);
+        let index = self.reached_by_majority(self.durability.durable_index(), |progress| {
+            progress.match_index
+        });
         let position = self.durable.log.position(index);
         // An entry of an earlier term can be on a majority and still be overwritten, by a candidate whose last entry has a higher
         // term (figure 8). An entry of this term on a majority makes every such candidate lose.
@@ -346,12 +351,12 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             if self.announces_commits {
                 // The other followers get the commit index with their next entries.
                 self.send_entries_to(
-                    |progress, last_index| !progress.probing && progress.next > last_index,
+                    |progress, last_index| !progress.is_probing && progress.next_index > last_index,
                     out,
                 );
             }
             self.answer_reads(out);
-            self.change_members(out);
+            self.advance_membership_change(out);
         }
     }
 
@@ -361,7 +366,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         local_mark: u64,
         mark: impl Fn(&Progress) -> u64 + Clone,
     ) -> u64 {
-        let progress = &self.leading.progress;
+        let progress = &self.leader_state.progress;
         self.configuration().reached(|member| {
             if member == self.me {
                 local_mark
@@ -373,7 +378,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// The latest heartbeat round that a majority has acknowledged. The leader counts as having acknowledged the current round.
     pub(super) fn confirmed_round(&self) -> u64 {
-        self.reached_by_majority(self.leading.waiting.round(), |progress| progress.round)
+        self.reached_by_majority(self.leader_state.pending_requests.round(), |progress| {
+            progress.acked_round
+        })
     }
 
     /// A leader that has not heard from a majority for an election timeout steps down (dissertation, section 6.2), so that
@@ -385,7 +392,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             self.volatile.leader = None;
             self.become_follower(out);
         } else {
-            let progress = self.leading.progress.iter_mut();
+            let progress = self.leader_state.progress.iter_mut();
             progress.for_each(|progress| progress.recently_active = false);
             self.set_quorum_timer(out);
         }

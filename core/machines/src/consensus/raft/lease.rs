@@ -16,7 +16,7 @@ pub(super) struct Lease {
     /// The latest round that this leader has started. Round 0 counts as confirmed without a reply, so it grants no lease.
     latest_round: u64,
     /// Rounds whose lease has not expired, oldest first, with their expiry by the local clock.
-    rounds: VecDeque<(u64, Instant)>,
+    round_expiries: VecDeque<(u64, Instant)>,
 }
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
@@ -41,7 +41,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             duration,
             has_restarted: self.term() > 0,
             latest_round: 0,
-            rounds: VecDeque::new(),
+            round_expiries: VecDeque::new(),
         });
         self
     }
@@ -55,8 +55,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if std::mem::take(&mut lease.has_restarted) {
             self.volatile.heard_at = Some(now);
         }
-        let expired_count = lease.rounds.partition_point(|(_, expiry)| *expiry <= now);
-        lease.rounds.drain(..expired_count);
+        let expired_count = lease
+            .round_expiries
+            .partition_point(|(_, expiry)| *expiry <= now);
+        lease.round_expiries.drain(..expired_count);
     }
 
     /// Records the heartbeat round that the step has started, if any; called after each step.
@@ -64,18 +66,23 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let Some(lease) = &mut self.lease else {
             return;
         };
-        let round = self.leading.waiting.round();
+        let round = self.leader_state.pending_requests.round();
         if self.volatile.role != Role::Leader {
-            lease.rounds.clear();
+            lease.round_expiries.clear();
         } else if round > lease.latest_round {
-            lease.rounds.push_back((round, now + lease.duration));
+            lease
+                .round_expiries
+                .push_back((round, now + lease.duration));
         }
         lease.latest_round = round;
     }
 
     /// True if a majority has confirmed a round whose lease has not expired, and the leader's state is up to date.
     pub(super) fn holds_lease(&self) -> bool {
-        let oldest_round = self.lease.as_ref().and_then(|lease| lease.rounds.front());
+        let oldest_round = self
+            .lease
+            .as_ref()
+            .and_then(|lease| lease.round_expiries.front());
         oldest_round.is_some_and(|(round, _)| {
             *round <= self.confirmed_round() && self.has_committed_in_term()
         })

@@ -54,7 +54,7 @@ pub struct Log<C> {
 
 impl<C> Default for Log<C> {
     fn default() -> Self {
-        Self::after(Position::default(), None)
+        Self::starting_after(Position::default(), None)
     }
 }
 
@@ -69,7 +69,10 @@ impl<C> Entry<C> {
 
 impl<C> Log<C> {
     /// An empty log that starts after `start`, with the configuration in effect there.
-    pub(super) fn after(start: Position, configuration: Option<(Index, Configuration)>) -> Self {
+    pub(super) fn starting_after(
+        start: Position,
+        configuration: Option<(Index, Configuration)>,
+    ) -> Self {
         Self {
             start,
             entries: Vec::new(),
@@ -109,7 +112,7 @@ impl<C> Log<C> {
     }
 
     /// The configuration before the latest one.
-    pub(super) fn configuration_before(&self) -> Option<Configuration> {
+    pub(super) fn previous_configuration(&self) -> Option<Configuration> {
         let (_, previous) = self.configurations.iter().rev().nth(1)?;
         Some(*previous)
     }
@@ -226,7 +229,7 @@ mod tests {
         Entry { term, content }
     }
 
-    fn log(terms: &[Term]) -> Log<u8> {
+    fn log_with_terms(terms: &[Term]) -> Log<u8> {
         let mut log = Log::default();
         for term in terms {
             log.push(entry(*term));
@@ -236,9 +239,9 @@ mod tests {
 
     #[test]
     fn a_later_term_beats_a_longer_log() {
-        assert!(log(&[1, 2]).last() > log(&[1, 1, 1]).last());
-        assert!(log(&[1, 1, 1]).last() > log(&[1, 1]).last());
-        assert!(log(&[]).last() < log(&[1]).last());
+        assert!(log_with_terms(&[1, 2]).last() > log_with_terms(&[1, 1, 1]).last());
+        assert!(log_with_terms(&[1, 1, 1]).last() > log_with_terms(&[1, 1]).last());
+        assert!(log_with_terms(&[]).last() < log_with_terms(&[1]).last());
     }
 
     #[test]
@@ -250,7 +253,7 @@ mod tests {
             (vec![1, 2, 2, 2], 1, None, 4),
             (vec![1, 2, 1], 1, Some(2), 3),
         ] {
-            let mut merged = log(&local_terms);
+            let mut merged = log_with_terms(&local_terms);
             assert_eq!(
                 merged.merge(previous, &incoming_entries),
                 changed_after,
@@ -262,7 +265,7 @@ mod tests {
 
     #[test]
     fn the_first_and_last_index_of_a_term_are_found() {
-        let log = log(&[1, 1, 4, 4, 4, 6]);
+        let log = log_with_terms(&[1, 1, 4, 4, 4, 6]);
         let position_at = |index| log.position(index).unwrap();
         assert_eq!(
             (
@@ -277,7 +280,7 @@ mod tests {
 
     #[test]
     fn compacted_entries_count_as_matching() {
-        let mut log = log(&[1, 1, 2, 2, 2]);
+        let mut log = log_with_terms(&[1, 1, 2, 2, 2]);
         log.compact_through(log.position(3).unwrap());
         assert_eq!(
             (log.start(), log.last().index),
@@ -307,31 +310,31 @@ mod tests {
             term: 1,
             content: Content::Configuration(config_of(count)),
         };
-        let mut log = log(&[1]);
+        let mut log = log_with_terms(&[1]);
         assert_eq!(log.configuration(), None);
         log.push(config_entry(3));
         log.merge(2, &[entry(1), config_entry(4), config_entry(5)]);
         assert_eq!(log.configuration(), Some((5, config_of(5))));
-        assert_eq!(log.configuration_before(), Some(config_of(4)));
+        assert_eq!(log.previous_configuration(), Some(config_of(4)));
         log.truncate(4);
         assert_eq!(log.configuration(), Some((4, config_of(4))));
         assert_eq!(log.configuration_at(3), Some((2, config_of(3))));
         log.compact_through(log.position(3).unwrap());
         assert_eq!(
-            log.configuration_before(),
+            log.previous_configuration(),
             Some(config_of(3)),
             "it held until then"
         );
         log.compact_through(log.position(4).unwrap());
         assert_eq!(
-            (log.configuration(), log.configuration_before()),
+            (log.configuration(), log.previous_configuration()),
             (Some((4, config_of(4))), None)
         );
     }
 
     #[test]
     fn slices_end_where_the_log_or_the_batch_ends() {
-        let log = log(&[1, 2, 3]);
+        let log = log_with_terms(&[1, 2, 3]);
         let terms = |after, limit| -> Vec<Term> {
             let slice = log.slice(after, limit);
             slice.iter().map(|entry| entry.term).collect()

@@ -58,7 +58,7 @@ impl Members {
     }
 
     /// The highest index plus one, or 0 for an empty set.
-    pub(super) const fn bound(self) -> usize {
+    pub(super) const fn index_bound(self) -> usize {
         (u64::BITS - self.0.leading_zeros()) as usize
     }
 
@@ -191,7 +191,7 @@ mod tests {
     }
 
     /// Parses the comma-separated items of `name=(...)` in `text`.
-    fn list<'a>(text: &'a str, name: &str) -> Vec<&'a str> {
+    fn parse_list<'a>(text: &'a str, name: &str) -> Vec<&'a str> {
         let start = text
             .find(&format!("{name}=("))
             .map(|at| at + name.len() + 2);
@@ -201,9 +201,9 @@ mod tests {
         })
     }
 
-    fn case(command: &str) -> Case<'_> {
+    fn parse_case(command: &str) -> Case<'_> {
         let parse_ids = |name| -> Vec<u32> {
-            let members = list(command, name).into_iter();
+            let members = parse_list(command, name).into_iter();
             members.map(|member| member.parse().unwrap()).collect()
         };
         let mut all_ids = [parse_ids("cfg"), parse_ids("cfgj")].concat();
@@ -216,7 +216,7 @@ mod tests {
             members: parse_members("cfg"),
             outgoing: parse_members("cfgj"),
         };
-        let values = [list(command, "idx"), list(command, "votes")].concat();
+        let values = [parse_list(command, "idx"), parse_list(command, "votes")].concat();
         let voters = configuration.voters();
         assert_eq!(voters.len() as usize, values.len(), "{command}");
         Case {
@@ -234,12 +234,12 @@ mod tests {
     }
 
     fn format_vote_result(case: &Case<'_>) -> String {
-        let answer = |member| match case.values[&member] {
+        let vote_of = |member| match case.values[&member] {
             "y" => Some(true),
             "n" => Some(false),
             other => (other != "_").then(|| panic!("{other} is no vote")),
         };
-        format!("Vote{:?}", case.configuration.vote(answer))
+        format!("Vote{:?}", case.configuration.vote(vote_of))
     }
 
     #[test]
@@ -250,7 +250,7 @@ mod tests {
             let mut fields = line.split('"');
             let command = fields.nth(1).unwrap();
             let expected = fields.next().unwrap().trim_start_matches(',');
-            let case = case(command);
+            let case = parse_case(command);
             let actual = if command.starts_with("vote") {
                 format_vote_result(&case)
             } else {

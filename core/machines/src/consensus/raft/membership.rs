@@ -7,12 +7,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// The configuration in effect on this replica: the latest one in its log, committed or not.
     pub fn configuration(&self) -> Configuration {
         let latest = self.durable.log.configuration();
-        latest.map_or(self.initial, |(_, configuration)| configuration)
+        latest.map_or(self.initial_configuration, |(_, configuration)| {
+            configuration
+        })
     }
 
     /// The non-voting replicas that are catching up with this leader.
     pub fn learners(&self) -> Members {
-        self.leading.learners
+        self.leader_state.learners
     }
 
     /// True if the latest configuration is known to be committed.
@@ -25,9 +27,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// the only one whose log is long enough to win (dissertation, section 4.2.2).
     pub(super) fn may_campaign(&self) -> bool {
         let was_member = || {
-            let previous_config = self.durable.log.configuration_before();
+            let previous_config = self.durable.log.previous_configuration();
             previous_config
-                .unwrap_or(self.initial)
+                .unwrap_or(self.initial_configuration)
                 .voters()
                 .contains(self.me)
         };
@@ -58,12 +60,12 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     pub(super) fn set_target_members(&mut self, members: Members, out: &mut Effects<C, S, R>) {
         self.parameters.members = Some(members);
         if self.volatile.role == Role::Leader {
-            self.change_members(out);
+            self.advance_membership_change(out);
         }
     }
 
     /// Takes the next step of a membership change, once the previous step is committed.
-    pub(super) fn change_members(&mut self, out: &mut Effects<C, S, R>) {
+    pub(super) fn advance_membership_change(&mut self, out: &mut Effects<C, S, R>) {
         let current_config = self.configuration();
         let target = self.parameters.members.unwrap_or(current_config.members);
         let is_done = current_config == Configuration::of(target) && target.contains(self.me);
@@ -106,14 +108,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let joining = new_members
             .without(members)
             .without(Members::from_iter([self.me]));
-        if self.leading.learners != joining {
+        if self.leader_state.learners != joining {
             self.add_learners(joining, out);
         }
         let mut learners = joining.iter();
         if self.parameters.learners && !learners.all(|learner| self.has_caught_up(learner)) {
             return;
         }
-        self.leading.learners = Members::default();
+        self.leader_state.learners = Members::default();
         let outgoing = match self.parameters.transition {
             Transition::Joint => members,
             Transition::OneByOne | Transition::Direct => Members::default(),
@@ -125,23 +127,23 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Begins to send the log to replicas that join.
     fn add_learners(&mut self, joining: Members, out: &mut Effects<C, S, R>) {
         let next_index = self.durable.log.last().index + 1;
-        self.leading.track(joining, next_index);
-        self.leading.learners = joining;
+        self.leader_state.track(joining, next_index);
+        self.leader_state.learners = joining;
         if self.parameters.learners {
-            self.broadcast(out);
+            self.broadcast_heartbeat(out);
         }
     }
 
     /// True if the learner lags by at most one batch.
     fn has_caught_up(&self, learner: u32) -> bool {
         let last_index = self.durable.log.last().index;
-        let lag = self.leading.progress[learner as usize].lag(last_index);
+        let lag = self.leader_state.progress[learner as usize].lag(last_index);
         lag.is_some_and(|entries| entries <= self.parameters.max_batch.max(1).into())
     }
 
     /// Appends and broadcasts a configuration, which takes effect immediately.
     fn append_configuration(&mut self, configuration: Configuration, out: &mut Effects<C, S, R>) {
         self.append(Content::Configuration(configuration));
-        self.broadcast(out);
+        self.broadcast_heartbeat(out);
     }
 }

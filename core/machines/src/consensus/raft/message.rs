@@ -140,7 +140,7 @@ pub enum RaftMessage<C, S: StateMachine<C>> {
 
 impl<C, S: StateMachine<C>> RaftMessage<C, S> {
     /// The message's term, which the receiver must adopt if it is newer than its own. Returns `None` for a `PreVote`.
-    pub(super) fn binding_term(&self) -> Option<Term> {
+    pub(super) fn term_to_adopt(&self) -> Option<Term> {
         match self {
             Self::PreVote { .. } => None,
             Self::AppendEntries(AppendEntries { term, .. })

@@ -65,7 +65,7 @@ use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
 
 use super::{ClientReply, Sessions, StateMachine};
-use durable::Disk;
+use durable::DurabilityTracker;
 use leader::LeaderState;
 use lease::Lease;
 
@@ -76,7 +76,7 @@ pub use crate::deprecated::raft::*;
 
 /// Volatile state on all servers (figure 2), and the state of the current election.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Volatile {
+struct VolatileState {
     role: Role,
     /// Last index known to be committed (`commitIndex`).
     commit_index: Index,
@@ -127,21 +127,21 @@ struct Volatile {
 pub struct Raft<C, S: StateMachine<C>, R> {
     me: u32,
     /// Configuration of the group at its start.
-    initial: Configuration,
+    initial_configuration: Configuration,
     parameters: Parameters,
     durable: Durable<C, S>,
-    disk: Disk,
-    volatile: Volatile,
+    durability: DurabilityTracker,
+    volatile: VolatileState,
     /// Volatile: state after the commands up to `last_applied`.
-    applied: Sessions<S, S::Reply>,
+    applied_state: Sessions<S, S::Reply>,
     /// Volatile state on leaders, reinitialized after election.
-    leading: LeaderState<S::Query, R>,
+    leader_state: LeaderState<S::Query, R>,
     /// The lease state; `None` unless lease reads are enabled.
     lease: Option<Lease>,
     is_sticky: bool,
     announces_commits: bool,
     /// Cached recovery state; `None` until the replica restarts in place.
-    checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
+    recovery_checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
 }
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
@@ -156,11 +156,11 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     ) -> Self {
         let mut raft = Self {
             me,
-            initial: Configuration::of(initial),
+            initial_configuration: Configuration::of(initial),
             parameters,
-            disk: Disk::synced_up_to(durable.log.last().index),
+            durability: DurabilityTracker::synced_up_to(durable.log.last().index),
             durable,
-            volatile: Volatile {
+            volatile: VolatileState {
                 role: Role::Follower,
                 commit_index: 0,
                 last_applied: 0,
@@ -169,15 +169,15 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 heard_at: None,
                 votes: Vec::new(),
             },
-            applied: Sessions::default(),
-            leading: LeaderState::default(),
+            applied_state: Sessions::default(),
+            leader_state: LeaderState::default(),
             lease: None,
             is_sticky: false,
             announces_commits: false,
-            checkpoint: None,
+            recovery_checkpoint: None,
         };
         if let Some(snapshot) = raft.durable.snapshot.clone() {
-            raft.start_from(&snapshot);
+            raft.reset_to_snapshot(&snapshot);
         }
         raft.set_election_timer(out);
         raft
@@ -189,7 +189,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if self.is_blocked_by_lease(now, &input) {
             return;
         }
-        if let Some(refusal) = self.sticky_refusal(&input) {
+        if let Some(refusal) = self.sticky_vote_rejection(&input) {
             return out.push(refusal);
         }
         if let Input::Received { message, .. } = &input {
@@ -201,8 +201,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             Role::Leader => self.step_as_leader(now, input, out),
         }
         self.record_lease_round(now);
-        if self.disk.is_dirty() {
-            self.save(out);
+        if self.durability.is_dirty() {
+            self.persist_changes(out);
         }
     }
 
@@ -215,10 +215,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         match input {
             Input::Received { from, message } => match message {
                 RaftMessage::PreVote { term, last_log } => {
-                    self.answer_pre_vote(now, from, term, last_log, out);
+                    self.handle_pre_vote(now, from, term, last_log, out);
                 }
                 RaftMessage::RequestVote { term, last_log } => {
-                    self.answer_request_vote(from, term, last_log, out);
+                    self.handle_request_vote(from, term, last_log, out);
                 }
                 RaftMessage::AppendEntries(append) => self.receive_entries(now, from, &append, out),
                 RaftMessage::InstallSnapshot {
@@ -236,17 +236,19 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 | RaftMessage::RequestVoteReply { .. }
                 | RaftMessage::AppendEntriesReply { .. } => {}
             },
-            Input::Timer(Timer::Election) if self.keeps_leader(now) => self.set_election_timer(out),
-            Input::Timer(Timer::Election) => self.election_timeout(out),
+            Input::Timer(Timer::Election) if self.retain_live_leader(now) => {
+                self.set_election_timer(out)
+            }
+            Input::Timer(Timer::Election) => self.on_election_timeout(out),
             Input::Timer(Timer::Heartbeat | Timer::Quorum) => {}
-            Input::Request { request, .. } => self.redirect(request, out),
+            Input::Request { request, .. } => self.redirect_to_leader(request, out),
             Input::Read {
                 request,
                 query,
                 seen,
             } => self.handle_read(request, (query, seen), out),
             Input::Members(members) => self.set_target_members(members, out),
-            Input::Persisted { records } => self.disk.sync(records),
+            Input::Persisted { records } => self.durability.mark_synced(records),
         }
     }
 
@@ -259,13 +261,13 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         match input {
             Input::Received { from, message } => match message {
                 RaftMessage::PreVote { term, last_log } => {
-                    self.answer_pre_vote(now, from, term, last_log, out);
+                    self.handle_pre_vote(now, from, term, last_log, out);
                 }
                 RaftMessage::PreVoteReply { asked, granted, .. } => {
                     self.count_pre_vote(from, asked, granted, out);
                 }
                 RaftMessage::RequestVote { term, last_log } => {
-                    self.answer_request_vote(from, term, last_log, out);
+                    self.handle_request_vote(from, term, last_log, out);
                 }
                 RaftMessage::RequestVoteReply { term, granted } => {
                     self.count_vote(from, term, granted, out);
@@ -284,9 +286,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 }
                 RaftMessage::AppendEntriesReply { .. } => {}
             },
-            Input::Timer(Timer::Election) => self.election_timeout(out),
+            Input::Timer(Timer::Election) => self.on_election_timeout(out),
             Input::Timer(Timer::Heartbeat | Timer::Quorum) => {}
-            Input::Request { request, .. } => self.redirect(request, out),
+            Input::Request { request, .. } => self.redirect_to_leader(request, out),
             Input::Read {
                 request,
                 query,
@@ -294,7 +296,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             } => self.handle_read(request, (query, seen), out),
             Input::Members(members) => self.set_target_members(members, out),
             Input::Persisted { records } => {
-                self.disk.sync(records);
+                self.durability.mark_synced(records);
                 self.count_own_vote(out);
             }
         }
@@ -304,10 +306,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         match input {
             Input::Received { from, message } => match message {
                 RaftMessage::PreVote { term, last_log } => {
-                    self.answer_pre_vote(now, from, term, last_log, out);
+                    self.handle_pre_vote(now, from, term, last_log, out);
                 }
                 RaftMessage::RequestVote { term, last_log } => {
-                    self.answer_request_vote(from, term, last_log, out);
+                    self.handle_request_vote(from, term, last_log, out);
                 }
                 RaftMessage::AppendEntriesReply {
                     term,
@@ -320,7 +322,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 }
                 RaftMessage::PreVoteReply { .. } | RaftMessage::RequestVoteReply { .. } => {}
             },
-            Input::Timer(Timer::Heartbeat) => self.heartbeat_timeout(out),
+            Input::Timer(Timer::Heartbeat) => self.on_heartbeat_timeout(out),
             Input::Timer(Timer::Quorum) => self.check_quorum(out),
             Input::Timer(Timer::Election) => {}
             Input::Request { request, command } => self.handle_request(request, command, out),
@@ -331,7 +333,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             } => self.handle_read(request, (query, seen), out),
             Input::Members(members) => self.set_target_members(members, out),
             Input::Persisted { records } => {
-                self.disk.sync(records);
+                self.durability.mark_synced(records);
                 self.advance_commit_index(out);
             }
         }
@@ -339,11 +341,11 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Rules for all servers: a replica that sees a higher term becomes a follower in it (section 5.1).
     fn observe_term(&mut self, message: &RaftMessage<C, S>, out: &mut Effects<C, S, R>) {
-        if let Some(term) = message.binding_term().filter(|term| *term > self.term()) {
+        if let Some(term) = message.term_to_adopt().filter(|term| *term > self.term()) {
             self.durable.term = term;
             // Only a new term resets the vote. A replica that steps down within its term keeps its vote, or it could vote twice.
             self.durable.voted_for = None;
-            self.disk.mark();
+            self.durability.mark_dirty();
             self.volatile.leader = None;
             self.become_follower(out);
         }
@@ -365,7 +367,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if self.volatile.role != Role::Leader {
             apply_through = apply_through.min(self.volatile.apply_limit);
         }
-        if self.checkpoint.is_some() {
+        if self.recovery_checkpoint.is_some() {
             self.replay(apply_through, out);
         }
         self.apply_up_to(apply_through, out);
@@ -384,25 +386,30 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 return;
             };
             if let Content::Payload(Payload::Command { stamp, command }) = &entry.content {
-                let answer = self.applied.apply(*stamp, command);
+                let answer = self.applied_state.apply(*stamp, command);
                 let answer = answer.map_or(ClientReply::Expired, ClientReply::Done);
-                self.leading.answer_write(next_index, answer, out);
+                self.leader_state.answer_write(next_index, answer, out);
             }
             self.volatile.last_applied = next_index;
         }
     }
 
     /// Persists the changes of the step.
-    fn save(&mut self, out: &mut Effects<C, S, R>) {
-        out.push(Output::Persist(self.disk.issue_record(&self.durable)));
+    fn persist_changes(&mut self, out: &mut Effects<C, S, R>) {
+        out.push(Output::Persist(self.durability.issue_record(&self.durable)));
     }
 
     /// Sends a message that relies on the durability of this replica's term, vote and log.
     ///
     /// If a record from an earlier step is not durable yet, this method persists another record so that the message waits for both.
-    fn send_durably(&mut self, to: u32, message: RaftMessage<C, S>, out: &mut Effects<C, S, R>) {
-        if !self.disk.is_synced() {
-            self.save(out);
+    fn send_once_durable(
+        &mut self,
+        to: u32,
+        message: RaftMessage<C, S>,
+        out: &mut Effects<C, S, R>,
+    ) {
+        if !self.durability.is_synced() {
+            self.persist_changes(out);
         }
         out.push(Output::Send { to, message });
     }
@@ -416,14 +423,16 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// All voters, plus the learners if this replica leads.
-    fn group(&self) -> Members {
-        self.configuration().voters().and(self.leading.learners)
+    fn voters_and_learners(&self) -> Members {
+        self.configuration()
+            .voters()
+            .and(self.leader_state.learners)
     }
 
     /// The group without this replica.
-    fn others(&self) -> impl Iterator<Item = u32> + Clone + use<C, S, R> {
+    fn peers(&self) -> impl Iterator<Item = u32> + Clone + use<C, S, R> {
         let me = Members::default().with(self.me);
-        self.group().without(me).iter()
+        self.voters_and_learners().without(me).iter()
     }
 }
 
@@ -471,6 +480,6 @@ impl<C, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// State machine as of `last_applied`.
     pub fn state(&self) -> &S {
-        self.applied.machine()
+        self.applied_state.machine()
     }
 }

@@ -2,16 +2,16 @@
 //! restart.
 
 use super::super::{Sessions, StateMachine};
-use super::{Disk, Durable, Effects, Index, Raft, Record};
+use super::{DurabilityTracker, Durable, Effects, Index, Raft, Record};
 
 /// The state that earlier recoveries rebuilt, cached so that the next one replays only new records.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Checkpoint<C, S: StateMachine<C>> {
     /// The number of records in `disk`.
-    records: usize,
+    record_count: usize,
     disk: Durable<C, S>,
     /// The last log index applied to `state`.
-    applied: Index,
+    applied_index: Index,
     state: Sessions<S, S::Reply>,
     /// True from a restart until the replica has replayed its log.
     is_replaying: bool,
@@ -20,9 +20,9 @@ pub(super) struct Checkpoint<C, S: StateMachine<C>> {
 impl<C, S: StateMachine<C>> Default for Checkpoint<C, S> {
     fn default() -> Self {
         Self {
-            records: 0,
+            record_count: 0,
             disk: Durable::default(),
-            applied: 0,
+            applied_index: 0,
             state: Sessions::default(),
             is_replaying: false,
         }
@@ -33,17 +33,20 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Discards the changes that are not on disk, and returns the last unchanged log index. The next call must be [`Self::restart`].
     #[doc(hidden)]
     pub fn crash(&mut self, records: &[Record<C, S>]) -> Index {
-        self.checkpoint
-            .take_if(|checkpoint| records.len() < checkpoint.records);
-        let checkpoint = self.checkpoint.get_or_insert_default();
-        for record in &records[checkpoint.records..] {
+        self.recovery_checkpoint
+            .take_if(|checkpoint| records.len() < checkpoint.record_count);
+        let checkpoint = self.recovery_checkpoint.get_or_insert_default();
+        for record in &records[checkpoint.record_count..] {
             checkpoint.disk.write(record);
         }
-        (checkpoint.records, checkpoint.is_replaying) = (records.len(), true);
+        (checkpoint.record_count, checkpoint.is_replaying) = (records.len(), true);
         let (memory, disk) = (&mut self.durable, &checkpoint.disk);
         let (mut last_unchanged, last_on_disk) = (disk.log.start().index, disk.log.last().index);
         if memory.log.start() == disk.log.start() {
-            last_unchanged = self.disk.durable().clamp(last_unchanged, last_on_disk);
+            last_unchanged = self
+                .durability
+                .durable_index()
+                .clamp(last_unchanged, last_on_disk);
             while last_unchanged < last_on_disk
                 && memory.log.position(last_unchanged + 1) == disk.log.position(last_unchanged + 1)
             {
@@ -59,7 +62,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
         (memory.term, memory.voted_for) = (disk.term, disk.voted_for);
         memory.snapshot.clone_from(&disk.snapshot);
-        self.disk = Disk::synced_up_to(last_on_disk);
+        self.durability = DurabilityTracker::synced_up_to(last_on_disk);
         last_unchanged
     }
 
@@ -70,8 +73,17 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.crash(records);
         let durable = std::mem::take(&mut self.durable);
         Self {
-            checkpoint: self.checkpoint.take().filter(|_| !records.is_empty()),
-            ..Self::recover(self.me, self.initial.members, self.parameters, durable, out)
+            recovery_checkpoint: self
+                .recovery_checkpoint
+                .take()
+                .filter(|_| !records.is_empty()),
+            ..Self::recover(
+                self.me,
+                self.initial_configuration.members,
+                self.parameters,
+                durable,
+                out,
+            )
         }
     }
 
@@ -80,19 +92,19 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     pub(super) fn replay(&mut self, until: Index, out: &mut Effects<C, S, R>) {
         let last_applied = self.volatile.last_applied;
         let can_replay = |checkpoint: &mut Box<Checkpoint<C, S>>| {
-            checkpoint.is_replaying && last_applied < until && checkpoint.applied <= until
+            checkpoint.is_replaying && last_applied < until && checkpoint.applied_index <= until
         };
-        let Some(mut checkpoint) = self.checkpoint.take_if(can_replay) else {
+        let Some(mut checkpoint) = self.recovery_checkpoint.take_if(can_replay) else {
             return;
         };
-        if checkpoint.applied > last_applied {
-            self.applied = std::mem::take(&mut checkpoint.state);
-            self.volatile.last_applied = checkpoint.applied;
+        if checkpoint.applied_index > last_applied {
+            self.applied_state = std::mem::take(&mut checkpoint.state);
+            self.volatile.last_applied = checkpoint.applied_index;
         }
         self.apply_up_to(until, out);
-        checkpoint.applied = self.volatile.last_applied;
-        checkpoint.state = self.applied.clone();
+        checkpoint.applied_index = self.volatile.last_applied;
+        checkpoint.state = self.applied_state.clone();
         checkpoint.is_replaying = false;
-        self.checkpoint = Some(checkpoint);
+        self.recovery_checkpoint = Some(checkpoint);
     }
 }

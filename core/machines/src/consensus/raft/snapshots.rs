@@ -53,7 +53,7 @@ pub(super) struct SnapshotRetry {
 
 impl SnapshotRetry {
     /// Counts a rejection. Returns true if the snapshot must be sent or resent now.
-    pub(super) fn is_due(&mut self) -> bool {
+    pub(super) fn count_rejection(&mut self) -> bool {
         self.rejections_left = self.rejections_left.saturating_sub(1);
         let is_due = self.rejections_left == 0;
         if is_due {
@@ -91,10 +91,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let snapshot = Snapshot {
             last,
             configuration: log.configuration_at(last.index),
-            state: self.applied.clone(),
+            state: self.applied_state.clone(),
         };
         self.durable.install_snapshot(&Arc::new(snapshot));
-        self.disk.mark_snapshot();
+        self.durability.mark_snapshot_dirty();
     }
 
     /// Sends the latest snapshot to a follower that needs compacted entries.
@@ -102,13 +102,13 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let Some(snapshot) = self.durable.snapshot.clone() else {
             return;
         };
-        if !self.leading.progress[to as usize].await_snapshot(snapshot.last.index) {
+        if !self.leader_state.progress[to as usize].await_snapshot(snapshot.last.index) {
             return;
         }
         let message = RaftMessage::InstallSnapshot {
             term: self.durable.term,
             snapshot,
-            round: self.leading.waiting.round(),
+            round: self.leader_state.pending_requests.round(),
         };
         out.push(Output::Send { to, message });
     }
@@ -129,25 +129,25 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let index = snapshot.last.index;
         // A delayed snapshot must not roll the state machine back.
         if index > self.volatile.commit_index {
-            self.install(snapshot);
+            self.install_snapshot(snapshot);
         }
         let message = self.reply_message(round, Appended::Matched { index });
-        self.send_durably(from, message, out);
+        self.send_once_durable(from, message, out);
     }
 
     /// Installs a snapshot. Later entries are retained if the log contains the snapshot's last entry.
-    fn install(&mut self, snapshot: &Arc<Snapshot<C, S>>) {
+    fn install_snapshot(&mut self, snapshot: &Arc<Snapshot<C, S>>) {
         if self.durable.log.position(snapshot.last.index) != Some(snapshot.last) {
-            self.disk.mark_log(self.volatile.commit_index);
+            self.durability.mark_log_dirty(self.volatile.commit_index);
         }
         self.durable.install_snapshot(snapshot);
-        self.disk.mark_snapshot();
-        self.start_from(snapshot);
+        self.durability.mark_snapshot_dirty();
+        self.reset_to_snapshot(snapshot);
     }
 
     /// Resets the state machine and the commit index to a snapshot.
-    pub(super) fn start_from(&mut self, snapshot: &Snapshot<C, S>) {
-        self.applied = snapshot.state.clone();
+    pub(super) fn reset_to_snapshot(&mut self, snapshot: &Snapshot<C, S>) {
+        self.applied_state = snapshot.state.clone();
         self.volatile.commit_index = snapshot.last.index;
         self.volatile.last_applied = snapshot.last.index;
     }

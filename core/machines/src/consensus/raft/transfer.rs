@@ -27,7 +27,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// These messages are a [`RaftMessage::PreVoteReply`] whose `asked` is `Term::MAX`, so a transport must carry all 64 bits.
     pub fn transfer_leadership(&mut self, out: &mut Effects<C, S, R>) {
         if self.can_transfer_leadership() {
-            self.leading
+            self.leader_state
                 .transfer_after
                 .get_or_insert(self.durable.log.last().index);
             self.continue_transfer(out);
@@ -37,9 +37,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Completes a pending transfer once a follower has caught up. Voters would refuse a successor that lacks their entries.
     pub(super) fn continue_transfer(&mut self, out: &mut Effects<C, S, R>) {
         let Some(successor) = self
-            .leading
+            .leader_state
             .transfer_after
-            .and_then(|index| self.best_follower(index))
+            .and_then(|index| self.best_successor(index))
         else {
             return;
         };
@@ -52,7 +52,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 granted: to == successor,
             },
         };
-        out.extend(self.others().map(announcement));
+        out.extend(self.peers().map(announcement));
         (self.volatile.leader, self.volatile.heard_at) = (Some(successor), None);
         self.become_follower(out);
     }

@@ -26,7 +26,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Builds the rejection of a vote request, if this replica is sticky and knows a leader other than the candidate. The replica does not adopt the
     /// candidate's term.
-    pub(super) fn sticky_refusal(&self, input: &Input<C, S, R>) -> Option<Effect<C, S, R>> {
+    pub(super) fn sticky_vote_rejection(&self, input: &Input<C, S, R>) -> Option<Effect<C, S, R>> {
         let leader = self.volatile.leader.filter(|_| self.is_sticky)?;
         let Input::Received { from, message } = input else {
             return None;
@@ -47,7 +47,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// Returns true if a sticky follower has heard from its leader recently, and otherwise makes it forget the leader. Called on an election timeout.
-    pub(super) fn keeps_leader(&mut self, now: Instant) -> bool {
+    pub(super) fn retain_live_leader(&mut self, now: Instant) -> bool {
         if self.is_sticky && !self.has_live_leader(now) {
             self.volatile.leader = None;
         }

@@ -22,7 +22,7 @@ fn deliver(event: u32, delivery: u32) -> Output {
     Output::Deliver { event, delivery }
 }
 
-fn ended(event: u32, acknowledged: bool) -> Input {
+fn first_delivery_ended(event: u32, acknowledged: bool) -> Input {
     delivery_ended(event, 1, acknowledged)
 }
 
@@ -54,7 +54,7 @@ fn a_log_keeps_the_order_of_a_key_and_a_queue_does_not() {
         publish_outputs,
         [vec![deliver(1, 1)], vec![], vec![deliver(3, 1)]]
     );
-    let outputs = step(&mut log, ended(1, true));
+    let outputs = step(&mut log, first_delivery_ended(1, true));
     assert_eq!(outputs, [Output::Commit(1), Output::Done(1), deliver(2, 1)]);
     let (_, queue_outputs) = publish_three_events(SubscriptionSettings {
         order: Order::Free,
@@ -73,14 +73,14 @@ fn an_unacknowledged_event_is_redelivered_and_blocks_only_a_log() {
         pause: Span(7),
     };
     let (mut log, _) = publish_three_events(SETTINGS);
-    assert_eq!(step(&mut log, ended(1, false)), [pause]);
+    assert_eq!(step(&mut log, first_delivery_ended(1, false)), [pause]);
     assert_eq!(step(&mut log, Input::Waited(1)), [deliver(1, 2)]);
     let (mut queue, _) = publish_three_events(SubscriptionSettings {
         order: Order::Free,
         ..SETTINGS
     });
-    assert_eq!(step(&mut queue, ended(1, false)), [pause]);
-    let outputs = step(&mut queue, ended(2, true));
+    assert_eq!(step(&mut queue, first_delivery_ended(1, false)), [pause]);
+    let outputs = step(&mut queue, first_delivery_ended(2, true));
     assert_eq!(outputs, [Output::Commit(2), Output::Done(2), deliver(3, 1)]);
     assert_eq!(step(&mut queue, Input::Waited(1)), [deliver(1, 2)]);
 }
@@ -91,7 +91,7 @@ fn a_poison_message_is_dead_lettered_at_the_delivery_limit() {
         deliveries: Some(2),
         ..SETTINGS
     });
-    step(&mut log, ended(1, false));
+    step(&mut log, first_delivery_ended(1, false));
     step(&mut log, Input::Waited(1));
     let outputs = step(&mut log, delivery_ended(1, 2, false));
     assert_eq!(outputs, [Output::Commit(1), Output::Dead(1), deliver(2, 1)]);
@@ -101,9 +101,17 @@ fn a_poison_message_is_dead_lettered_at_the_delivery_limit() {
 fn the_in_flight_event_of_a_failed_consumer_is_redelivered_first() {
     let (mut log, _) = publish_three_events(SETTINGS);
     assert_eq!(step(&mut log, Input::TakenBack(0)), []);
-    assert_eq!(step(&mut log, ended(1, true)), [], "it has lost the lane");
+    assert_eq!(
+        step(&mut log, first_delivery_ended(1, true)),
+        [],
+        "it has lost the lane"
+    );
     assert_eq!(step(&mut log, Input::Opened(0)), [deliver(1, 2)]);
-    assert_eq!(step(&mut log, ended(1, true)), [], "it is somebody else's");
+    assert_eq!(
+        step(&mut log, first_delivery_ended(1, true)),
+        [],
+        "it is somebody else's"
+    );
     let outputs = step(&mut log, delivery_ended(1, 2, true));
     assert_eq!(outputs, [Output::Commit(1), Output::Done(1), deliver(2, 1)]);
 }
@@ -113,9 +121,9 @@ fn a_closed_lane_finishes_its_deliveries_and_starts_no_more() {
     let (mut log, _) = publish_three_events(SETTINGS);
     step(&mut log, Input::Closed(0));
     let expected = [Output::Commit(1), Output::Done(1)];
-    assert_eq!(step(&mut log, ended(1, true)), expected);
+    assert_eq!(step(&mut log, first_delivery_ended(1, true)), expected);
     assert_eq!(step(&mut log, Input::Opened(0)), [deliver(2, 1)]);
-    step(&mut log, ended(2, false));
+    step(&mut log, first_delivery_ended(2, false));
     step(&mut log, Input::Closed(0));
     assert_eq!(step(&mut log, Input::Waited(2)), [], "closed meanwhile");
     assert_eq!(step(&mut log, Input::Opened(0)), [deliver(2, 2)]);
@@ -142,8 +150,15 @@ fn a_poll_delivers_only_the_events_already_queued() {
     }
     assert_eq!(step(&mut log, Input::Asked(0)), [deliver(1, 1)]);
     assert_eq!(step(&mut log, Input::Published { event: 3, key: 0 }), []);
-    assert_eq!(step(&mut log, ended(1, true))[2..], [deliver(2, 1)]);
-    assert_eq!(step(&mut log, ended(2, true))[2..], [], "3 came later");
+    assert_eq!(
+        step(&mut log, first_delivery_ended(1, true))[2..],
+        [deliver(2, 1)]
+    );
+    assert_eq!(
+        step(&mut log, first_delivery_ended(2, true))[2..],
+        [],
+        "3 came later"
+    );
     assert_eq!(step(&mut log, Input::Asked(0)), [deliver(3, 1)]);
 }
 
@@ -154,10 +169,17 @@ fn at_most_once_never_redelivers_and_may_lose_events() {
         ..SETTINGS
     });
     assert_eq!(publish_outputs[0], [Output::Commit(1), deliver(1, 1)]);
-    let outputs = step(&mut log, ended(1, false));
+    let outputs = step(&mut log, first_delivery_ended(1, false));
     assert_eq!(outputs, [Output::Lost(1), Output::Commit(2), deliver(2, 1)]);
-    assert_eq!(step(&mut log, ended(2, true)), [Output::Done(2)]);
-    assert_eq!(step(&mut log, ended(2, true)), [], "it is over");
+    assert_eq!(
+        step(&mut log, first_delivery_ended(2, true)),
+        [Output::Done(2)]
+    );
+    assert_eq!(
+        step(&mut log, first_delivery_ended(2, true)),
+        [],
+        "it is over"
+    );
     assert_eq!(step(&mut log, Input::TakenBack(1)), [Output::Lost(3)]);
     assert_eq!(step(&mut log, Input::Opened(1)), [], "nobody gets it twice");
 }
@@ -172,17 +194,20 @@ fn an_expired_event_is_dropped_unless_its_delivery_succeeds() {
         "it waits"
     );
     assert_eq!(step(&mut log, Input::Expired(1)), [], "it is under way");
-    assert_eq!(step(&mut log, ended(1, false)), expiry_outputs(1));
+    assert_eq!(
+        step(&mut log, first_delivery_ended(1, false)),
+        expiry_outputs(1)
+    );
     assert_eq!(step(&mut log, Input::Expired(3)), []);
     let expected = [Output::Commit(3), Output::Done(3)];
-    assert_eq!(step(&mut log, ended(3, true)), expected);
+    assert_eq!(step(&mut log, first_delivery_ended(3, true)), expected);
     assert_eq!(log.backlog(), 0);
 }
 
 #[test]
 fn an_event_that_expires_awaiting_redelivery_frees_its_lane() {
     let (mut log, _) = publish_three_events(SETTINGS);
-    step(&mut log, ended(1, false));
+    step(&mut log, first_delivery_ended(1, false));
     let outputs = step(&mut log, Input::Expired(1));
     assert_eq!(
         outputs,

@@ -14,7 +14,7 @@ pub struct Controller {
     /// The failure detector of each replica.
     detectors: Vec<FixedTimeout>,
     /// The replicas in a controlled shutdown, as a bit mask.
-    leaving: u32,
+    leaving_mask: u32,
 }
 
 impl Controller {
@@ -32,7 +32,7 @@ impl Controller {
             settings,
             election: last_election.unwrap_or_default(),
             detectors: Vec::new(),
-            leaving: 0,
+            leaving_mask: 0,
         }
     }
 
@@ -63,7 +63,7 @@ impl Controller {
         if in_sync != self.election.in_sync && self.is_live(now, self.election.leader) {
             self.set_in_sync(in_sync, out);
         }
-        self.release_leaving(now, out);
+        self.remove_leaving_from_isr(now, out);
         for to in 0..self.settings.replicas {
             let message = Message::Ping(self.election);
             out.push(Output::Send { to, message });
@@ -72,14 +72,14 @@ impl Controller {
     }
 
     /// Removes the replicas that are shutting down from the ISR, unless the ISR would be too small until another live replica catches up.
-    fn release_leaving<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
+    fn remove_leaving_from_isr<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         let Election {
             leader, in_sync, ..
         } = self.election;
-        let staying_mask = self.live_mask(now) & !self.leaving;
+        let staying_mask = self.live_mask(now) & !self.leaving_mask;
         let min_isr_size = self.settings.minimum.min(staying_mask.count_ones()).max(1);
         let remaining_isr = in_sync & staying_mask;
-        if in_sync & self.leaving == 0 || remaining_isr.count_ones() < min_isr_size {
+        if in_sync & self.leaving_mask == 0 || remaining_isr.count_ones() < min_isr_size {
             return;
         }
         if remaining_isr & 1 << leader == 0 {
@@ -146,9 +146,9 @@ impl Controller {
             detector.heard(now);
         }
         if matches!(message, Message::Pong) {
-            self.leaving &= !(1 << from);
+            self.leaving_mask &= !(1 << from);
         } else if matches!(message, Message::Alter(Election { term: 0, .. })) {
-            self.leaving |= 1 << from;
+            self.leaving_mask |= 1 << from;
         } else if let Message::Alter(proposed_isr) = message
             && (proposed_isr.term, proposed_isr.version)
                 == (self.election.term, self.election.version)

@@ -29,11 +29,11 @@ pub struct Position {
 pub(super) struct Log<R> {
     entries: Vec<Entry<R>>,
     /// Volatile: the last index that is on disk.
-    durable: u64,
+    durable_index: u64,
     /// Volatile: the number of records issued since the process started.
-    records: u64,
+    record_count: u64,
     /// Volatile: the sequence number of each unsynced record, and the last log index that it makes durable.
-    writing: VecDeque<(u64, u64)>,
+    unsynced_records: VecDeque<(u64, u64)>,
 }
 
 impl<R: Copy> Log<R> {
@@ -48,16 +48,17 @@ impl<R: Copy> Log<R> {
             }
         }
         Self {
-            durable: entries.len() as u64,
+            durable_index: entries.len() as u64,
             entries,
-            records: 0,
-            writing: VecDeque::new(),
+            record_count: 0,
+            unsynced_records: VecDeque::new(),
         }
     }
 
     fn count_record(&mut self) {
-        self.records += 1;
-        self.writing.push_back((self.records, self.last().index));
+        self.record_count += 1;
+        self.unsynced_records
+            .push_back((self.record_count, self.last_position().index));
     }
 
     /// Appends an entry, and returns the record to persist.
@@ -69,12 +70,12 @@ impl<R: Copy> Log<R> {
 
     /// Drops the entries after index `after`. Returns the record to persist, or `None` if nothing was dropped.
     pub(super) fn truncate(&mut self, after: u64) -> Option<Record<R>> {
-        if after >= self.last().index {
+        if after >= self.last_position().index {
             return None;
         }
         self.entries.truncate(after as usize);
-        self.durable = self.durable.min(after);
-        for (_, end) in &mut self.writing {
+        self.durable_index = self.durable_index.min(after);
+        for (_, end) in &mut self.unsynced_records {
             *end = (*end).min(after);
         }
         self.count_record();
@@ -83,21 +84,21 @@ impl<R: Copy> Log<R> {
 
     /// Notes how many records are on disk.
     pub(super) fn note_synced(&mut self, records: u64) {
-        while let Some((record, end)) = self.writing.front().copied()
+        while let Some((record, end)) = self.unsynced_records.front().copied()
             && record <= records
         {
-            self.writing.pop_front();
-            self.durable = end;
+            self.unsynced_records.pop_front();
+            self.durable_index = end;
         }
     }
 
     /// The position of the last entry.
-    pub(super) fn last(&self) -> Position {
-        self.at(self.entries.len() as u64)
+    pub(super) fn last_position(&self) -> Position {
+        self.position_at(self.entries.len() as u64)
     }
 
     /// The position at `index`, or the zero position if there is no such entry.
-    pub(super) fn at(&self, index: u64) -> Position {
+    pub(super) fn position_at(&self, index: u64) -> Position {
         let entry = self.entries.get((index as usize).wrapping_sub(1));
         entry.map_or_else(Position::default, |entry| Position {
             term: entry.term,
@@ -106,18 +107,18 @@ impl<R: Copy> Log<R> {
     }
 
     /// The entries with an index in `after + 1..=last`.
-    pub(super) fn between(&self, after: u64, last: u64) -> &[Entry<R>] {
+    pub(super) fn entries_between(&self, after: u64, last: u64) -> &[Entry<R>] {
         let last = last.min(self.entries.len() as u64);
         let slice = self.entries.get(after as usize..last as usize);
         slice.unwrap_or_default()
     }
 
     /// Number of entries from `term` or earlier. Binary search works because terms never decrease along the log.
-    pub(super) fn up_to_term(&self, term: u64) -> u64 {
+    pub(super) fn count_through_term(&self, term: u64) -> u64 {
         self.entries.partition_point(|entry| entry.term <= term) as u64
     }
 
-    pub(super) fn durable(&self) -> u64 {
-        self.durable
+    pub(super) fn durable_index(&self) -> u64 {
+        self.durable_index
     }
 }

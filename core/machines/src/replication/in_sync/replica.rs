@@ -10,7 +10,7 @@ use super::{Election, InSyncSettings, Input, Message, Output, Record, Reply, Tim
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Replica<T, R> {
     pub(super) settings: InSyncSettings,
-    pub(super) me: u32,
+    pub(super) replica_id: u32,
     pub(super) log: Log<R>,
     /// The latest known leader and ISR.
     pub(super) election: Election,
@@ -31,7 +31,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     pub(super) fn recover(settings: InSyncSettings, me: u32, log: &[Record<R>]) -> Self {
         Self {
             settings,
-            me,
+            replica_id: me,
             log: Log::recover(log),
             election: Election::default(),
             role: Role::Follower(0),
@@ -92,8 +92,14 @@ impl<T: Clone, R: Copy> Replica<T, R> {
                 self.handle_mismatch(now, from, last, out);
             }
             Message::Differs { term, .. } if term > self.election.term => {
-                let unknown = Election::default();
-                self.become_follower(Election { term, ..unknown }, out);
+                let unknown_election = Election::default();
+                self.become_follower(
+                    Election {
+                        term,
+                        ..unknown_election
+                    },
+                    out,
+                );
             }
             Message::Stored { .. }
             | Message::Differs { .. }
@@ -118,14 +124,17 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         } else {
             Message::Pong
         };
-        let to = self.settings.replicas;
-        out.push(Output::Send { to, message });
+        let controller = self.settings.replicas;
+        out.push(Output::Send {
+            to: controller,
+            message,
+        });
     }
 
     /// True if this replica is in the latest ISR that it knows.
     #[doc(hidden)]
     pub fn is_in_sync(&self) -> bool {
-        self.election.in_sync & 1 << self.me != 0
+        self.election.in_sync & 1 << self.replica_id != 0
     }
 
     /// Handles the leader and ISR announced in a controller ping.
@@ -139,7 +148,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         let is_new = election != self.election;
         self.election = election;
         match self.role {
-            Role::Follower(_) if election.leader == self.me => self.become_leader(now, out),
+            Role::Follower(_) if election.leader == self.replica_id => self.become_leader(now, out),
             Role::Leader(_) if is_new => self.handle_isr_change(out),
             Role::Follower(_) | Role::Leader(_) => {}
         }
@@ -173,23 +182,28 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         }
         if term == self.election.term {
             // Entries of earlier terms beyond `start` are not in the new leader's log.
-            if self.log.at(start + 1).term < term {
+            if self.log.position_at(start + 1).term < term {
                 out.extend(self.log.truncate(start).map(Output::Persist));
             }
-            if self.log.at(after.index) == after {
-                return self.extend(after.index, entries, out);
+            if self.log.position_at(after.index) == after {
+                return self.extend_log(after.index, entries, out);
             }
             let previous_index = after.index.saturating_sub(1);
             out.extend(self.log.truncate(previous_index).map(Output::Persist));
         }
-        let (term, last) = (self.election.term, self.log.last());
+        let (term, last) = (self.election.term, self.log.last_position());
         let message = Message::Differs { term, last };
         out.push(Output::Send { to: from, message });
     }
 
-    fn extend(&mut self, previous_index: u64, entries: &[Entry<R>], out: &mut Vec<Output<T, R>>) {
+    fn extend_log(
+        &mut self,
+        previous_index: u64,
+        entries: &[Entry<R>],
+        out: &mut Vec<Output<T, R>>,
+    ) {
         for (index, entry) in (previous_index + 1..).zip(entries) {
-            if self.log.at(index).term != entry.term {
+            if self.log.position_at(index).term != entry.term {
                 out.extend(self.log.truncate(index - 1).map(Output::Persist));
                 out.push(Output::Persist(self.log.append(*entry)));
             }
@@ -200,7 +214,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         *matched = (*matched).max(previous_index + entries.len() as u64);
         let matched = *matched;
         // Unsynced entries are acknowledged once they are durable.
-        if self.log.durable() >= matched {
+        if self.log.durable_index() >= matched {
             self.acknowledge(matched, out);
         }
     }
@@ -208,7 +222,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     fn acknowledge(&self, match_index: u64, out: &mut Vec<Output<T, R>>) {
         let message = Message::Stored {
             term: self.election.term,
-            index: self.log.durable().min(match_index),
+            index: self.log.durable_index().min(match_index),
         };
         out.push(Output::Send {
             to: self.election.leader,
@@ -220,7 +234,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     fn rejection_reason(&self, awaits_ack: bool) -> Option<Reply> {
         match self.role {
             Role::Follower(_) => Some(Reply::NotLeader {
-                hint: Some(self.election.leader).filter(|leader| *leader != self.me),
+                hint: Some(self.election.leader).filter(|leader| *leader != self.replica_id),
             }),
             Role::Leader(_) => (awaits_ack && self.lacks_copies()).then_some(Reply::TooFew),
         }
@@ -252,11 +266,11 @@ impl<T: Clone, R: Copy> Replica<T, R> {
 
     /// Number of entries in this replica's log.
     pub fn length(&self) -> u64 {
-        self.log.last().index
+        self.log.last_position().index
     }
 
     /// The entries with an index in `after + 1..=last`.
     pub fn entries(&self, after: u64, last: u64) -> &[Entry<R>] {
-        self.log.between(after, last)
+        self.log.entries_between(after, last)
     }
 }

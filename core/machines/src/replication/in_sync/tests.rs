@@ -22,14 +22,14 @@ struct Group {
     processes: Vec<Option<InSync<u32, u32>>>,
     disks: Vec<Vec<Record<u32>>>,
     /// Number of records written since the last restart.
-    written: Vec<u64>,
-    lives: Vec<u32>,
-    timers: BTreeMap<(u32, Timer), u32>,
+    record_counts: Vec<u64>,
+    incarnations: Vec<u32>,
+    timer_generations: BTreeMap<(u32, Timer), u32>,
     /// Pending events by time, each with its process and incarnation.
     events: BTreeMap<(Instant, u32), (u32, u32, Event)>,
-    count: u32,
+    event_count: u32,
     /// Pairs of processes that a network partition separates.
-    cut: BTreeSet<(u32, u32)>,
+    partitioned_pairs: BTreeSet<(u32, u32)>,
     replies: BTreeMap<u32, Reply>,
 }
 
@@ -50,16 +50,16 @@ impl Group {
             now: Instant::ZERO,
             processes: vec![None; 4],
             disks: vec![Vec::new(); 4],
-            written: vec![0; 4],
-            lives: vec![0; 4],
-            timers: BTreeMap::new(),
+            record_counts: vec![0; 4],
+            incarnations: vec![0; 4],
+            timer_generations: BTreeMap::new(),
             events: BTreeMap::new(),
-            count: 0,
-            cut: BTreeSet::new(),
+            event_count: 0,
+            partitioned_pairs: BTreeSet::new(),
             replies: BTreeMap::new(),
         };
         (0..4).for_each(|process| group.start(process));
-        group.run(100);
+        group.run_for_millis(100);
         group
     }
 
@@ -73,16 +73,18 @@ impl Group {
     /// Crashes a process, dropping its unsynced records.
     fn crash(&mut self, process: u32) {
         self.processes[process as usize] = None;
-        self.lives[process as usize] += 1;
-        self.written[process as usize] = 0;
+        self.incarnations[process as usize] += 1;
+        self.record_counts[process as usize] = 0;
     }
 
     fn schedule(&mut self, millis: u64, process: u32, event: Event) {
-        self.count += 1;
+        self.event_count += 1;
         let event_time = self.now + Span::from_millis(millis);
-        let incarnation = self.lives[process as usize];
-        self.events
-            .insert((event_time, self.count), (process, incarnation, event));
+        let incarnation = self.incarnations[process as usize];
+        self.events.insert(
+            (event_time, self.event_count),
+            (process, incarnation, event),
+        );
     }
 
     fn handle_outputs(&mut self, process: u32, outputs: Vec<Output<u32, u32>>) {
@@ -90,8 +92,8 @@ impl Group {
         for output in outputs {
             match output {
                 Output::Persist(record) => {
-                    self.written[process as usize] += 1;
-                    let records = self.written[process as usize];
+                    self.record_counts[process as usize] += 1;
+                    let records = self.record_counts[process as usize];
                     // The record reaches the disk a millisecond later, unless the process crashes first.
                     self.schedule(1, process, Event::Leave(Output::Persist(record)));
                     self.schedule(1, process, Event::Synced(records));
@@ -116,26 +118,26 @@ impl Group {
             }
             Output::Persist(record) => self.disks[process as usize].push(record),
             Output::SetTimer { timer, min, .. } => {
-                let generation = self.timers.entry((process, timer)).or_default();
+                let generation = self.timer_generations.entry((process, timer)).or_default();
                 *generation += 1;
                 let event = Event::Timer(timer, *generation);
                 self.schedule(min.0 / 1_000_000, process, event);
             }
             Output::CancelTimer(timer) => {
-                *self.timers.entry((process, timer)).or_default() += 1;
+                *self.timer_generations.entry((process, timer)).or_default() += 1;
             }
         }
     }
 
     /// Runs for this many milliseconds.
-    fn run(&mut self, millis: u64) {
+    fn run_for_millis(&mut self, millis: u64) {
         let end = self.now + Span::from_millis(millis);
         while let Some(entry) = self.events.first_entry()
             && entry.key().0 <= end
         {
             let ((event_time, _), (process, incarnation, event)) = entry.remove_entry();
             self.now = event_time;
-            if incarnation == self.lives[process as usize] {
+            if incarnation == self.incarnations[process as usize] {
                 self.handle_event(process, event);
             }
         }
@@ -149,7 +151,7 @@ impl Group {
             Event::Arrive { from, message } => Input::Received { from, message },
             Event::Synced(records) => Input::Synced { records },
             Event::Timer(timer, generation) => {
-                if self.timers[&(process, timer)] != generation {
+                if self.timer_generations[&(process, timer)] != generation {
                     return;
                 }
                 Input::Timer(timer)
@@ -159,7 +161,7 @@ impl Group {
     }
 
     fn is_partitioned(&self, from: u32, to: u32) -> bool {
-        self.cut.contains(&(from, to)) || self.cut.contains(&(to, from))
+        self.partitioned_pairs.contains(&(from, to)) || self.partitioned_pairs.contains(&(to, from))
     }
 
     fn step(&mut self, process: u32, input: Input<u32, u32>) {
@@ -180,7 +182,7 @@ impl Group {
                 what: value,
             },
         );
-        self.run(10);
+        self.run_for_millis(10);
         self.replies.get(&value).copied()
     }
 
@@ -201,7 +203,7 @@ impl Group {
         (0..3).filter(is_leader).max_by_key(term)
     }
 
-    fn log(&self, index: u32) -> Vec<u32> {
+    fn log_values(&self, index: u32) -> Vec<u32> {
         let entries = self
             .replica(index)
             .map(|replica| replica.entries(0, u64::MAX));
@@ -209,7 +211,7 @@ impl Group {
         entries.map(|entry| entry.what).collect()
     }
 
-    fn in_sync(&self) -> u32 {
+    fn in_sync_mask(&self) -> u32 {
         match &self.processes[CONTROLLER as usize] {
             Some(InSync::Controller(controller)) => controller.election().in_sync,
             Some(InSync::Replica(_)) | None => 0,
@@ -224,7 +226,10 @@ fn an_entry_is_acknowledged_once_the_whole_isr_has_it() {
     let mut group = Group::new(SETTINGS);
     assert_eq!(group.leader(), Some(0));
     assert_eq!(group.append(0, 7), ACKNOWLEDGED);
-    assert_eq!([0, 1, 2].map(|process| group.log(process)), [[7], [7], [7]]);
+    assert_eq!(
+        [0, 1, 2].map(|process| group.log_values(process)),
+        [[7], [7], [7]]
+    );
     let redirect = Reply::NotLeader { hint: Some(0) };
     assert_eq!(group.append(1, 8), Some(redirect));
 }
@@ -232,28 +237,36 @@ fn an_entry_is_acknowledged_once_the_whole_isr_has_it() {
 #[test]
 fn an_unresponsive_follower_stalls_commits_until_it_leaves_the_isr() {
     let mut group = Group::new(SETTINGS);
-    group.cut = [(0, 2)].into();
+    group.partitioned_pairs = [(0, 2)].into();
     assert_eq!(group.append(0, 7), None, "it waits for 2");
-    group.run(800);
-    assert_eq!(group.in_sync(), 0b111);
-    group.run(800);
-    assert_eq!(group.in_sync(), 0b011, "a second and up to half of one");
+    group.run_for_millis(800);
+    assert_eq!(group.in_sync_mask(), 0b111);
+    group.run_for_millis(800);
+    assert_eq!(
+        group.in_sync_mask(),
+        0b011,
+        "a second and up to half of one"
+    );
     assert_eq!(group.replies.get(&7), ACKNOWLEDGED.as_ref());
     group.crash(1);
     assert_eq!(group.append(0, 8), None);
-    group.run(500);
-    assert_eq!(group.in_sync(), 0b001, "the controller's timeout applies");
+    group.run_for_millis(500);
+    assert_eq!(
+        group.in_sync_mask(),
+        0b001,
+        "the controller's timeout applies"
+    );
     assert_eq!(
         group.replies.get(&8),
         Some(&Reply::TooFew),
         "it has one copy"
     );
     assert_eq!(group.append(0, 9), Some(Reply::TooFew), "two are wanted");
-    group.cut.clear();
-    group.run(200);
-    assert_eq!(group.in_sync(), 0b101, "it has caught up");
+    group.partitioned_pairs.clear();
+    group.run_for_millis(200);
+    assert_eq!(group.in_sync_mask(), 0b101, "it has caught up");
     assert_eq!(group.append(0, 10), ACKNOWLEDGED);
-    assert_eq!(group.log(2), [7, 8, 10]);
+    assert_eq!(group.log_values(2), [7, 8, 10]);
 }
 
 #[test]
@@ -267,17 +280,17 @@ fn only_an_in_sync_replica_may_lead_unless_elections_are_unclean() {
         assert_eq!(group.append(0, 7), ACKNOWLEDGED);
         group.crash(1);
         group.crash(2);
-        group.run(3_000);
+        group.run_for_millis(3_000);
         assert_eq!(group.append(0, 8), ACKNOWLEDGED, "one copy is all copies");
         group.crash(0);
         group.start(1);
         group.start(2);
-        group.run(1_000);
+        group.run_for_millis(1_000);
         assert_eq!(group.leader(), leader, "unclean: {unclean}");
         group.start(0);
-        group.run(1_000);
+        group.run_for_millis(1_000);
         assert_eq!(
-            [0, 1, 2].map(|process| group.log(process)),
+            [0, 1, 2].map(|process| group.log_values(process)),
             [0; 3].map(|_| log.clone())
         );
     }
@@ -293,14 +306,14 @@ fn a_partitioned_leader_acknowledges_nothing_under_acks_all() {
             acknowledge,
             ..SETTINGS
         });
-        group.cut = [(0, 1), (0, 2), (0, 3)].into();
+        group.partitioned_pairs = [(0, 1), (0, 2), (0, 3)].into();
         assert_eq!(group.append(0, 7), reply);
-        group.run(500);
+        group.run_for_millis(500);
         assert_eq!(group.leader(), Some(1));
-        group.cut.clear();
-        group.run(500);
+        group.partitioned_pairs.clear();
+        group.run_for_millis(500);
         assert_eq!(group.append(1, 8), ACKNOWLEDGED);
-        assert_eq!(group.log(0), [8], "what it had taken alone is gone");
+        assert_eq!(group.log_values(0), [8], "what it had taken alone is gone");
     }
 }
 
@@ -309,12 +322,12 @@ fn a_leader_that_restarts_within_the_timeout_keeps_leading() {
     let mut group = Group::new(SETTINGS);
     assert_eq!(group.append(0, 7), ACKNOWLEDGED);
     group.crash(0);
-    group.run(50);
+    group.run_for_millis(50);
     group.start(0);
-    group.run(100);
+    group.run_for_millis(100);
     assert_eq!(group.leader(), Some(0));
     assert_eq!(group.append(0, 8), ACKNOWLEDGED);
-    assert_eq!(group.log(1), [7, 8]);
+    assert_eq!(group.log_values(1), [7, 8]);
 }
 
 /// Appends to the current leader under random crashes, restarts and partitions. Returns the number of acknowledged entries
@@ -328,12 +341,12 @@ fn count_lost_entries(settings: InSyncSettings, seed: u64) -> usize {
     };
     let mut group = Group::new(settings);
     for turn in 0..150 {
-        let index = draw(turn << 2, 3);
+        let replica = draw(turn << 2, 3);
         match draw(turn << 2 | 1, 12) {
-            0 | 1 if group.processes[index as usize].is_some() => group.crash(index),
-            0..=3 if group.processes[index as usize].is_none() => group.start(index),
-            4 => group.cut = [(index, draw(turn << 2 | 2, 4))].into(),
-            5 => group.cut.clear(),
+            0 | 1 if group.processes[replica as usize].is_some() => group.crash(replica),
+            0..=3 if group.processes[replica as usize].is_none() => group.start(replica),
+            4 => group.partitioned_pairs = [(replica, draw(turn << 2 | 2, 4))].into(),
+            5 => group.partitioned_pairs.clear(),
             0..=3 | 6.. => {
                 let is_leader = |process: &u32| group.replica(*process).is_some_and(Replica::leads);
                 if let Some(leader) = (0..3).find(is_leader) {
@@ -341,19 +354,21 @@ fn count_lost_entries(settings: InSyncSettings, seed: u64) -> usize {
                 }
             }
         }
-        group.run(u64::from(draw(turn << 2 | 3, 400)));
+        group.run_for_millis(u64::from(draw(turn << 2 | 3, 400)));
     }
-    group.cut.clear();
+    group.partitioned_pairs.clear();
     for process in 0..3 {
         if group.processes[process as usize].is_none() {
             group.start(process);
         }
     }
-    group.run(5_000);
+    group.run_for_millis(5_000);
     let leader = group.leader().expect("all are there");
-    let log = group.log(leader);
+    let log = group.log_values(leader);
     assert!(
-        [0, 1, 2].iter().all(|process| group.log(*process) == log),
+        [0, 1, 2]
+            .iter()
+            .all(|process| group.log_values(*process) == log),
         "{seed}"
     );
     let acks = group

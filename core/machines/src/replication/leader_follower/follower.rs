@@ -15,23 +15,23 @@ use super::{
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Replica<T> {
     pub(super) settings: LeaderFollowerSettings,
-    pub(super) me: u32,
+    pub(super) replica_id: u32,
     pub(super) log: Log,
     /// Durable: the latest term in which this replica was appointed leader.
-    appointed: u64,
+    appointed_term: u64,
     /// The highest term seen.
     pub(super) term: u64,
     /// The leader of `term`, if known.
     pub(super) leader: Option<u32>,
     pub(super) role: Role<T>,
     /// Bit mask of the replicas that the monitor can reach.
-    pub(super) present: u32,
+    pub(super) reachable_mask: u32,
     /// When this replica's leader lease expires. It matters only if fencing is enabled.
-    lease: Instant,
+    lease_expiry: Instant,
     /// The last index known to match the leader's log.
-    pub(super) matched: u64,
+    pub(super) match_index: u64,
     /// Volatile: state for follower reads.
-    pub(super) follows: FollowerReads<T>,
+    pub(super) follower_reads: FollowerReads<T>,
     /// The last log index that this replica may apply as a follower.
     pub(super) apply_limit: u64,
     /// The minimum number of replicas that store a write before it is acknowledged.
@@ -53,68 +53,78 @@ impl<T: Clone> Replica<T> {
     pub(super) fn recover(settings: LeaderFollowerSettings, me: u32, log: &[Record]) -> Self {
         let mut recovered_log = Log::default();
         recovered_log.recover(log);
-        Self::start(settings, me, recovered_log)
+        Self::with_log(settings, me, recovered_log)
     }
 
     /// Recovers in place from a disk that has only grown, and reads only its new records. Returns the last unchanged index of the log.
     #[doc(hidden)]
     pub fn restart(&mut self, records: &[Record]) -> u64 {
         let last_unchanged = self.log.recover(records);
-        *self = Self::start(self.settings, self.me, std::mem::take(&mut self.log));
+        *self = Self::with_log(
+            self.settings,
+            self.replica_id,
+            std::mem::take(&mut self.log),
+        );
         last_unchanged
     }
 
-    fn start(settings: LeaderFollowerSettings, me: u32, log: Log) -> Self {
-        let appointed = log.recovered_term();
+    fn with_log(settings: LeaderFollowerSettings, me: u32, log: Log) -> Self {
+        let appointed_term = log.recovered_term();
         Self {
             settings,
-            me,
+            replica_id: me,
             log,
-            appointed,
-            term: appointed,
+            appointed_term,
+            term: appointed_term,
             leader: None,
             role: Role::Follower,
-            present: 0,
-            lease: Instant::ZERO,
-            matched: 0,
-            follows: FollowerReads::default(),
+            reachable_mask: 0,
+            lease_expiry: Instant::ZERO,
+            match_index: 0,
+            follower_reads: FollowerReads::default(),
             apply_limit: u64::MAX,
             min_in_sync: 1,
         }
     }
 
     pub(super) fn configure(&mut self, settings: LeaderFollowerSettings) {
-        if std::mem::replace(&mut self.settings, settings).shows_only_confirmed() {
+        if std::mem::replace(&mut self.settings, settings).exposes_only_committed() {
             self.apply_entries();
         }
     }
 
     pub(super) fn step(&mut self, now: Instant, input: Input<T>, out: &mut Vec<Output<T>>) {
-        if self.settings.fencing && self.leads() && now >= self.lease {
+        if self.settings.fencing && self.leads() && now >= self.lease_expiry {
             self.become_follower(self.term, None, out);
         }
         match input {
-            Input::Request { request, what } => self.request(now, request, what, out),
+            Input::Request { request, what } => self.handle_request(now, request, what, out),
             Input::Received { from, message } => self.receive(now, from, message, out),
             Input::Timer(Timer::Repeat) => {
                 self.expire_read_leases(now, out);
                 self.retransmit(out);
             }
-            Input::Timer(Timer::Release) => self.release(now, out),
+            Input::Timer(Timer::Release) => self.send_delayed_entries(now, out),
             Input::Timer(Timer::Refer) => self.redirect_timed_out(now, out),
             Input::Timer(Timer::Ask) => {}
             Input::Synced { records } => self.handle_synced(now, records, out),
         }
     }
 
-    fn request(&mut self, now: Instant, request: T, operation: Request, out: &mut Vec<Output<T>>) {
+    fn handle_request(
+        &mut self,
+        now: Instant,
+        request: T,
+        operation: Request,
+        out: &mut Vec<Output<T>>,
+    ) {
         if self.leads() {
             return self.handle_as_leader(now, request, operation, out);
         }
         if let Request::Read { key, seen } = operation {
             return self.handle_follower_read(now, request, (key, seen), out);
         }
-        let answer = self.redirect();
+        let answer = self.redirect_reply();
         out.push(Output::Reply { request, answer });
     }
 
@@ -127,14 +137,14 @@ impl<T: Clone> Replica<T> {
                 heard,
             } => {
                 if term >= self.term {
-                    self.set_present(present);
-                    self.lease = heard.unwrap_or(now) + self.settings.timeout;
+                    self.set_reachable_mask(present);
+                    self.lease_expiry = heard.unwrap_or(now) + self.settings.timeout;
                     self.observe_leader(term, leader, out);
                     // A follower that held up acknowledgements may have become unreachable.
-                    self.confirm(out);
+                    self.advance_commit_index(out);
                 }
-                self.answer_monitor(now, from, out);
-                self.inquire(now, out);
+                self.send_pong(now, from, out);
+                self.request_leader_position(now, out);
             }
             Message::Entries {
                 term,
@@ -154,12 +164,12 @@ impl<T: Clone> Replica<T> {
             Message::Inquiry { at } if from == self.settings.replicas => {
                 self.report_in_sync(at, out);
             }
-            Message::Inquiry { at } => self.answer_inquiry(now, from, at, out),
+            Message::Inquiry { at } => self.send_leader_position(now, from, at, out),
             Message::Latest { term, at, last } if term == self.term => {
-                self.learn_latest(at, last, out);
+                self.handle_leader_position(at, last, out);
             }
             Message::Confirmed { term, last } if term == self.term => {
-                self.learn_confirmed(last, out);
+                self.handle_commit_index(last, out);
             }
             Message::Stored { .. }
             | Message::Confirmed { .. }
@@ -169,11 +179,11 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    fn answer_monitor(&self, now: Instant, monitor: u32, out: &mut Vec<Output<T>>) {
+    fn send_pong(&self, now: Instant, monitor: u32, out: &mut Vec<Output<T>>) {
         let message = Message::Pong {
             term: self.term,
             leads: !matches!(self.role, Role::Follower),
-            last: self.log.at(self.log.durable()),
+            last: self.log.position_at(self.log.durable_index()),
             at: now,
         };
         out.push(Output::Send {
@@ -186,8 +196,8 @@ impl<T: Clone> Replica<T> {
         if term > self.term || matches!(self.role, Role::Follower) {
             self.become_follower(term, Some(leader), out);
         }
-        if leader == self.me && term > self.appointed {
-            self.appointed = term;
+        if leader == self.replica_id && term > self.appointed_term {
+            self.appointed_term = term;
             self.role = Role::Appointed(self.log.count_record());
             out.push(Output::Persist(Record::Appointed { term, leader }));
         }
@@ -205,10 +215,10 @@ impl<T: Clone> Replica<T> {
             out.extend([Timer::Repeat, Timer::Release].map(Output::CancelTimer));
         }
         if term > self.term {
-            (self.term, self.matched) = (term, 0);
-            self.follows.forget_leader();
+            (self.term, self.match_index) = (term, 0);
+            self.follower_reads.forget_leader();
         }
-        self.leader = leader.filter(|leader| *leader != self.me);
+        self.leader = leader.filter(|leader| *leader != self.replica_id);
     }
 
     /// Appends the leader's entries if the logs match at `after`.
@@ -226,34 +236,34 @@ impl<T: Clone> Replica<T> {
         if term == self.term {
             self.leader = Some(from);
             // Entries of earlier terms beyond `start` are not in the new leader's log.
-            if self.log.at(start + 1).term < term {
-                self.drop_after(start, out);
+            if self.log.position_at(start + 1).term < term {
+                self.truncate_log(start, out);
             }
-            if self.log.at(after.index) == after {
-                return self.extend(after.index, entries, out);
+            if self.log.position_at(after.index) == after {
+                return self.extend_log(after.index, entries, out);
             }
-            self.drop_after(after.index.saturating_sub(1), out);
+            self.truncate_log(after.index.saturating_sub(1), out);
         }
-        let (term, last) = (self.term, self.log.last());
+        let (term, last) = (self.term, self.log.last_position());
         let message = Message::Differs { term, last };
         out.push(Output::Send { to: from, message });
     }
 
-    fn drop_after(&mut self, index: u64, out: &mut Vec<Output<T>>) {
+    fn truncate_log(&mut self, index: u64, out: &mut Vec<Output<T>>) {
         out.extend(self.log.truncate(index).map(Output::Persist));
     }
 
-    fn extend(&mut self, previous_index: u64, entries: &[Entry], out: &mut Vec<Output<T>>) {
+    fn extend_log(&mut self, previous_index: u64, entries: &[Entry], out: &mut Vec<Output<T>>) {
         for (index, entry) in (previous_index + 1..).zip(entries) {
-            if self.log.at(index).term == entry.term {
+            if self.log.position_at(index).term == entry.term {
                 continue;
             }
-            self.drop_after(index - 1, out);
+            self.truncate_log(index - 1, out);
             out.push(Output::Persist(self.log.append(*entry)));
         }
-        self.matched = self.matched.max(previous_index + entries.len() as u64);
+        self.match_index = self.match_index.max(previous_index + entries.len() as u64);
         // Unsynced entries are acknowledged once they are durable.
-        if self.log.durable() >= self.matched {
+        if self.log.durable_index() >= self.match_index {
             self.acknowledge(out);
         }
     }
@@ -261,25 +271,25 @@ impl<T: Clone> Replica<T> {
     fn handle_synced(&mut self, now: Instant, records: u64, out: &mut Vec<Output<T>>) {
         self.log.note_synced(records);
         match self.role {
-            Role::Follower if self.matched > 0 => self.acknowledge(out),
+            Role::Follower if self.match_index > 0 => self.acknowledge(out),
             Role::Appointed(record) if record <= records => {
                 self.become_leader(now, out);
-                self.answer_waiting(now, out);
+                self.serve_waiting_reads(now, out);
             }
-            Role::Leader(_) => self.confirm(out),
+            Role::Leader(_) => self.advance_commit_index(out),
             Role::Follower | Role::Appointed(_) => {}
         }
     }
 
     /// Applies the durable entries and acknowledges them to the leader.
     fn acknowledge(&mut self, out: &mut Vec<Output<T>>) {
-        let mut index = self.log.durable().min(self.matched);
+        let mut index = self.log.durable_index().min(self.match_index);
         self.apply_entries();
         // With a staleness bound in versions, acknowledge only entries that reads can see, so that the leader can enforce the bound.
         if self.settings.versions.is_some() {
-            index = index.min(self.apply_limit.max(self.log.applied()));
+            index = index.min(self.apply_limit.max(self.log.applied_index()));
         }
-        self.catch_up(out);
+        self.handle_applied_entries(out);
         if let Some(to) = self.leader {
             let term = self.term;
             let message = Message::Stored { term, index };
@@ -292,11 +302,11 @@ impl<T: Clone> Replica<T> {
     /// The follower still stores and acknowledges later entries. A leader ignores the limit. There is no limit until the first call.
     pub fn limit_apply(&mut self, index: u64, out: &mut Vec<Output<T>>) {
         self.apply_limit = index;
-        if !matches!(self.role, Role::Follower) || self.matched == 0 {
+        if !matches!(self.role, Role::Follower) || self.match_index == 0 {
             return;
         }
         self.apply_entries();
-        self.catch_up(out);
+        self.handle_applied_entries(out);
         if self.settings.versions.is_some() {
             self.acknowledge(out);
         }
@@ -305,7 +315,9 @@ impl<T: Clone> Replica<T> {
     /// The zero-based range of [`Self::entries`] that this follower has persisted but not yet applied. Empty on a leader.
     pub fn unapplied(&self) -> Range<u64> {
         match self.role {
-            Role::Follower => self.log.applied()..self.log.durable().min(self.matched),
+            Role::Follower => {
+                self.log.applied_index()..self.log.durable_index().min(self.match_index)
+            }
             Role::Appointed(_) | Role::Leader(_) => 0..0,
         }
     }
@@ -327,16 +339,16 @@ impl<T: Clone> Replica<T> {
 
     /// Log index of the last entry applied to this replica's key-value state.
     pub fn applied(&self) -> u64 {
-        self.log.applied()
+        self.log.applied_index()
     }
 
     /// Number of keys that have a value.
     pub fn keys(&self) -> u64 {
-        self.log.keys()
+        self.log.key_count()
     }
 
     /// The value of a key as of the last applied entry.
     pub fn value(&self, key: u32) -> Option<u32> {
-        self.log.value(key)
+        self.log.applied_value(key)
     }
 }

@@ -18,26 +18,26 @@ const MAX_IN_FLIGHT: u64 = 1024;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Leader<T> {
     /// The last log index when this replica was promoted.
-    start: u64,
+    term_start_index: u64,
     /// The last index that may be sent.
-    released: u64,
+    sendable_index: u64,
     /// Entries delayed by `lag`, as `(release time, log index)` pairs.
-    held: VecDeque<(Instant, u64)>,
+    delayed_entries: VecDeque<(Instant, u64)>,
     /// Progress by replica index. The leader's own slot is unused.
     followers: Vec<Progress>,
     /// The commit index: the last index stored by enough replicas to be acknowledged.
-    confirmed: u64,
+    commit_index: u64,
     /// Replies that wait until an index is confirmed, in order.
-    waiting: VecDeque<(u64, T, Answer)>,
+    pending_replies: VecDeque<(u64, T, Answer)>,
 }
 
 /// Replication progress of a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Progress {
     /// The last index sent to the follower.
-    sent: u64,
+    sent_index: u64,
     /// The last index that the follower has persisted; `None` before its first reply.
-    stored: Option<u64>,
+    match_index: Option<u64>,
     /// True if the follower has advanced since the last retransmission timer.
     has_advanced: bool,
     /// True once the follower has been sent every entry that it missed. Synchronous writes wait for it from then on, or it would never catch up under
@@ -50,7 +50,7 @@ struct Progress {
 impl<T> Leader<T> {
     /// Fails all pending requests with `Deposed`, since their outcome is unknown.
     pub(super) fn depose(self, out: &mut Vec<Output<T>>) {
-        let replies = self.waiting.into_iter().map(|(_, request, _)| {
+        let replies = self.pending_replies.into_iter().map(|(_, request, _)| {
             let answer = Answer::new(Reply::Deposed);
             Output::Reply { request, answer }
         });
@@ -59,7 +59,7 @@ impl<T> Leader<T> {
 
     /// The last index visible to reads, including entries inherited from earlier leaders.
     pub(super) fn visible_index(&self) -> u64 {
-        self.confirmed.max(self.start)
+        self.commit_index.max(self.term_start_index)
     }
 
     /// Extends a follower's permission to serve reads to `until`.
@@ -69,11 +69,11 @@ impl<T> Leader<T> {
     }
 
     /// The last index that this many followers have stored.
-    fn stored_by(&self, followers: u32) -> u64 {
+    fn index_stored_by(&self, followers: u32) -> u64 {
         let stored_indexes = self
             .followers
             .iter()
-            .map(|progress| progress.stored.unwrap_or(0));
+            .map(|progress| progress.match_index.unwrap_or(0));
         let copy_count = |index: u64| {
             stored_indexes
                 .clone()
@@ -93,7 +93,7 @@ impl<T> Leader<T> {
             .iter()
             .filter(|progress| progress.reads_until.is_some());
         let min_stored_index = readable_followers
-            .map(|progress| progress.stored.unwrap_or(0))
+            .map(|progress| progress.match_index.unwrap_or(0))
             .min()?;
         Some(min_stored_index + u64::from(max_lag))
     }
@@ -102,45 +102,48 @@ impl<T> Leader<T> {
 impl<T: Clone> Replica<T> {
     /// Becomes leader, and probes each follower for its match index.
     pub(super) fn become_leader(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
-        let start = self.log.last().index;
-        if self.settings.shows_only_confirmed() {
+        let term_start_index = self.log.last_position().index;
+        if self.settings.exposes_only_committed() {
             // The old leader may have confirmed more than it announced. Reads wait until the whole log is confirmed again.
-            self.log.apply(start);
+            self.log.apply_through(term_start_index);
         }
-        let progress = |replica| Progress {
-            sent: start,
-            stored: None,
+        let initial_progress = |replica| Progress {
+            sent_index: term_start_index,
+            match_index: None,
             has_advanced: false,
             is_streaming: false,
             // The previous leader may have granted read permissions that are still valid.
-            reads_until: (replica != self.me).then_some(now + self.settings.bound),
+            reads_until: (replica != self.replica_id).then_some(now + self.settings.bound),
         };
         self.role = Role::Leader(Leader {
-            start,
-            released: start,
-            held: VecDeque::new(),
-            followers: (0..self.settings.replicas).map(progress).collect(),
-            confirmed: 0,
-            waiting: VecDeque::new(),
+            term_start_index,
+            sendable_index: term_start_index,
+            delayed_entries: VecDeque::new(),
+            followers: (0..self.settings.replicas).map(initial_progress).collect(),
+            commit_index: 0,
+            pending_replies: VecDeque::new(),
         });
         self.retransmit(out);
-        self.confirm(out);
+        self.advance_commit_index(out);
     }
 
     /// The reply that acknowledges the last entry.
-    fn write_reply(&self) -> Answer {
+    fn last_write_ack(&self) -> Answer {
         let has_session_token = matches!(self.settings.reads, Reads::OwnWrites | Reads::Causal);
-        let seen = if has_session_token {
-            self.log.last().index
+        let session_token = if has_session_token {
+            self.log.last_position().index
         } else {
             0
         };
         let reply = Reply::Written;
-        Answer { reply, seen }
+        Answer {
+            reply,
+            seen: session_token,
+        }
     }
 
-    fn others(&self) -> impl Iterator<Item = u32> + use<T> {
-        let me = self.me;
+    fn peers(&self) -> impl Iterator<Item = u32> + use<T> {
+        let me = self.replica_id;
         (0..self.settings.replicas).filter(move |replica| *replica != me)
     }
 
@@ -154,12 +157,12 @@ impl<T: Clone> Replica<T> {
         let (key, expected, value) = match operation {
             // The client may have read an entry on a faster follower before the leader's own disk has it.
             Request::Read { key, seen } if self.is_pending(seen) => {
-                let answer = self.pending_value(key);
-                return self.reply_when_confirmed(request, answer, out);
+                let answer = self.newest_value_reply(key);
+                return self.reply_when_committed(request, answer, out);
             }
             Request::Read { key, .. } => {
-                let answer = self.value_of(key);
-                return self.answer_read(request, answer, out);
+                let answer = self.applied_value_reply(key);
+                return self.reply_to_read(request, answer, out);
             }
             Request::Write { key, value } => (key, None, value),
             Request::CompareAndSet {
@@ -168,8 +171,8 @@ impl<T: Clone> Replica<T> {
                 value,
             } => (key, Some(expected), value),
         };
-        if expected.is_some_and(|expected| self.log.newest(key).0 != expected) {
-            return self.reply_when_confirmed(request, Answer::new(Reply::Other), out);
+        if expected.is_some_and(|expected| self.log.newest_version(key).0 != expected) {
+            return self.reply_when_committed(request, Answer::new(Reply::Other), out);
         }
         let term = self.term;
         let entry = Entry { term, key, value };
@@ -177,67 +180,69 @@ impl<T: Clone> Replica<T> {
         let record = self.log.append(entry);
         self.delay_replication(now, out);
         out.push(Output::Persist(record));
-        let answer = self.write_reply();
-        self.reply_when_confirmed(request, answer, out);
+        let answer = self.last_write_ack();
+        self.reply_when_committed(request, answer, out);
     }
 
     fn is_pending(&self, index: u64) -> bool {
-        self.log.applied() < index && index <= self.log.last().index
+        self.log.applied_index() < index && index <= self.log.last_position().index
     }
 
     /// Delays replication of the last entry by `lag`.
     fn delay_replication(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
-        let (lag, last_index) = (self.settings.lag, self.log.last().index);
+        let (lag, last_index) = (self.settings.lag, self.log.last_position().index);
         let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        leader_state.held.push_back((now + lag, last_index));
+        leader_state
+            .delayed_entries
+            .push_back((now + lag, last_index));
         if lag == Span::ZERO {
-            self.release(now, out);
-        } else if leader_state.held.len() == 1 {
+            self.send_delayed_entries(now, out);
+        } else if leader_state.delayed_entries.len() == 1 {
             out.push(Output::timer(Timer::Release, lag));
         }
     }
 
     /// Sends the entries whose delay has elapsed.
-    pub(super) fn release(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
+    pub(super) fn send_delayed_entries(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        while let Some((release_time, index)) = leader_state.held.front().copied()
+        while let Some((release_time, index)) = leader_state.delayed_entries.front().copied()
             && release_time <= now
         {
-            leader_state.released = index;
-            leader_state.held.pop_front();
+            leader_state.sendable_index = index;
+            leader_state.delayed_entries.pop_front();
         }
-        if let Some((release_time, _)) = leader_state.held.front() {
+        if let Some((release_time, _)) = leader_state.delayed_entries.front() {
             out.push(Output::timer(Timer::Release, *release_time - now));
         }
-        for follower in self.others() {
+        for follower in self.peers() {
             self.send_batches(follower, out);
         }
     }
 
     /// Replies to a read. Entries of earlier leaders become visible only once a failover cannot lose them.
-    fn answer_read(&mut self, request: T, answer: Answer, out: &mut Vec<Output<T>>) {
+    fn reply_to_read(&mut self, request: T, answer: Answer, out: &mut Vec<Output<T>>) {
         if let Role::Leader(leader_state) = &self.role
-            && leader_state.confirmed < leader_state.start
+            && leader_state.commit_index < leader_state.term_start_index
         {
-            self.reply_when_confirmed(request, answer, out);
+            self.reply_when_committed(request, answer, out);
         } else {
             out.push(Output::Reply { request, answer });
         }
     }
 
     /// Replies once every entry currently in the log is confirmed.
-    fn reply_when_confirmed(&mut self, request: T, answer: Answer, out: &mut Vec<Output<T>>) {
-        let last_index = self.log.last().index;
+    fn reply_when_committed(&mut self, request: T, answer: Answer, out: &mut Vec<Output<T>>) {
+        let last_index = self.log.last_position().index;
         if let Role::Leader(leader_state) = &mut self.role {
             leader_state
-                .waiting
+                .pending_replies
                 .push_back((last_index, request, answer));
         }
-        self.confirm(out);
+        self.advance_commit_index(out);
     }
 
     /// Sends a follower its unsent entries, in batches.
@@ -246,33 +251,37 @@ impl<T: Clone> Replica<T> {
             return;
         };
         let follower = &mut leader_state.followers[to as usize];
-        let in_flight = follower.sent - follower.stored.unwrap_or(follower.sent);
-        let unsent_count = leader_state.released.saturating_sub(follower.sent) as usize;
-        let entries = self.log.after(follower.sent, MAX_BATCH.min(unsent_count));
+        let in_flight = follower.sent_index - follower.match_index.unwrap_or(follower.sent_index);
+        let unsent_count = leader_state
+            .sendable_index
+            .saturating_sub(follower.sent_index) as usize;
+        let entries = self
+            .log
+            .entries_after(follower.sent_index, MAX_BATCH.min(unsent_count));
         if entries.is_empty() || in_flight >= MAX_IN_FLIGHT {
             return;
         }
         let message = Message::Entries {
             term: self.term,
-            start: leader_state.start,
-            after: self.log.at(follower.sent),
+            start: leader_state.term_start_index,
+            after: self.log.position_at(follower.sent_index),
             entries: entries.to_vec(),
         };
-        follower.sent += entries.len() as u64;
+        follower.sent_index += entries.len() as u64;
         out.push(Output::Send { to, message });
     }
 
     /// Retransmits unacknowledged entries, and probes followers whose match index is unknown.
     pub(super) fn retransmit(&mut self, out: &mut Vec<Output<T>>) {
-        for to in self.others() {
+        for to in self.peers() {
             let Role::Leader(leader_state) = &mut self.role else {
                 return;
             };
             let follower = &mut leader_state.followers[to as usize];
-            match follower.stored {
-                None => self.probe(to, out),
+            match follower.match_index {
+                None => self.probe_match_index(to, out),
                 Some(stored) if !follower.has_advanced => {
-                    follower.sent = stored;
+                    follower.sent_index = stored;
                     self.send_batches(to, out);
                 }
                 Some(_) => follower.has_advanced = false,
@@ -285,10 +294,10 @@ impl<T: Clone> Replica<T> {
     /// Announces the commit index to the followers, if their reads depend on it.
     fn announce_commit_index(&self, out: &mut Vec<Output<T>>) {
         if let Role::Leader(leader_state) = &self.role
-            && self.settings.shows_only_confirmed()
+            && self.settings.exposes_only_committed()
         {
-            let (term, last) = (self.term, self.log.at(leader_state.confirmed));
-            for to in self.others() {
+            let (term, last) = (self.term, self.log.position_at(leader_state.commit_index));
+            for to in self.peers() {
                 let message = Message::Confirmed { term, last };
                 out.push(Output::Send { to, message });
             }
@@ -303,17 +312,19 @@ impl<T: Clone> Replica<T> {
             for follower in &mut leader_state.followers {
                 follower.reads_until.take_if(|until| *until < now);
             }
-            self.confirm(out);
+            self.advance_commit_index(out);
         }
     }
 
     /// Probes whether a follower's log matches at the last index sent.
-    fn probe(&self, to: u32, out: &mut Vec<Output<T>>) {
+    fn probe_match_index(&self, to: u32, out: &mut Vec<Output<T>>) {
         if let Role::Leader(leader_state) = &self.role {
             let message = Message::Entries {
                 term: self.term,
-                start: leader_state.start,
-                after: self.log.at(leader_state.followers[to as usize].sent),
+                start: leader_state.term_start_index,
+                after: self
+                    .log
+                    .position_at(leader_state.followers[to as usize].sent_index),
                 entries: Vec::new(),
             };
             out.push(Output::Send { to, message });
@@ -327,29 +338,29 @@ impl<T: Clone> Replica<T> {
         };
         let follower = &mut leader_state.followers[from as usize];
         let previous_index = follower
-            .stored
-            .replace(index.max(follower.stored.unwrap_or(0)));
-        follower.has_advanced = previous_index != follower.stored;
-        follower.sent = follower.sent.max(index);
-        follower.is_streaming |=
-            follower.sent >= leader_state.released && self.present & 1 << from != 0;
-        self.confirm(out);
+            .match_index
+            .replace(index.max(follower.match_index.unwrap_or(0)));
+        follower.has_advanced = previous_index != follower.match_index;
+        follower.sent_index = follower.sent_index.max(index);
+        follower.is_streaming |= follower.sent_index >= leader_state.sendable_index
+            && self.reachable_mask & 1 << from != 0;
+        self.advance_commit_index(out);
         self.send_batches(from, out);
     }
 
     /// Handles a log mismatch by rewinding to the last entry that may match.
     pub(super) fn handle_mismatch(&mut self, from: u32, last: Position, out: &mut Vec<Output<T>>) {
-        let common_index = last.index.min(self.log.up_to_term(last.term));
+        let common_index = last.index.min(self.log.count_through_term(last.term));
         if let Role::Leader(leader_state) = &mut self.role {
             let follower = &mut leader_state.followers[from as usize];
-            follower.sent = common_index.max(follower.stored.unwrap_or(0));
-            self.probe(from, out);
+            follower.sent_index = common_index.max(follower.match_index.unwrap_or(0));
+            self.probe_match_index(from, out);
         }
     }
 
     /// Sets the replicas that writes wait for, as announced by the monitor.
-    pub(super) fn set_present(&mut self, present: u32) {
-        if std::mem::replace(&mut self.present, present) != present
+    pub(super) fn set_reachable_mask(&mut self, present: u32) {
+        if std::mem::replace(&mut self.reachable_mask, present) != present
             && let Role::Leader(leader_state) = &mut self.role
         {
             for (replica, follower) in leader_state.followers.iter_mut().enumerate() {
@@ -364,22 +375,26 @@ impl<T: Clone> Replica<T> {
             return;
         };
         let has_caught_up = |replica: &u32| {
-            leader_state.followers[*replica as usize].stored >= Some(leader_state.visible_index())
+            leader_state.followers[*replica as usize].match_index
+                >= Some(leader_state.visible_index())
         };
-        let caught_up = self.others().filter(has_caught_up);
+        let caught_up = self.peers().filter(has_caught_up);
         let message = Message::Ping {
             term: self.term,
-            leader: self.me,
-            present: self.present & caught_up.fold(0, |bits, replica| bits | 1 << replica),
+            leader: self.replica_id,
+            present: self.reachable_mask & caught_up.fold(0, |bits, replica| bits | 1 << replica),
             heard: Some(inquiry_time),
         };
-        let to = self.settings.replicas;
-        out.push(Output::Send { to, message });
+        let monitor = self.settings.replicas;
+        out.push(Output::Send {
+            to: monitor,
+            message,
+        });
     }
 
     /// Confirms the entries that enough replicas have persisted.
-    pub(super) fn confirm(&mut self, out: &mut Vec<Output<T>>) {
-        let mut local_index = self.log.durable();
+    pub(super) fn advance_commit_index(&mut self, out: &mut Vec<Output<T>>) {
+        let mut local_index = self.log.durable_index();
         let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
@@ -388,13 +403,14 @@ impl<T: Clone> Replica<T> {
             .iter()
             .enumerate()
             .filter(|(replica, _)| {
-                *replica != self.me as usize && self.present & 1 << replica != 0
+                *replica != self.replica_id as usize && self.reachable_mask & 1 << replica != 0
             });
         // A returning follower must catch up before writes wait for it again.
         let is_sync = self.settings.acknowledge == Acknowledge::Sync;
         let stored_indexes = live_followers.filter_map(|(_, follower)| {
-            let stored = follower.stored.unwrap_or(0);
-            (stored >= leader_state.confirmed || is_sync && follower.is_streaming).then_some(stored)
+            let stored = follower.match_index.unwrap_or(0);
+            (stored >= leader_state.commit_index || is_sync && follower.is_streaming)
+                .then_some(stored)
         });
         let replicated_index = match self.settings.acknowledge {
             Acknowledge::Async => None,
@@ -405,20 +421,20 @@ impl<T: Clone> Replica<T> {
             .settings
             .versions
             .and_then(|max_lag| leader_state.version_bound_index(max_lag));
-        let limits = replicated_index.into_iter().chain(version_bound);
+        let commit_limits = replicated_index.into_iter().chain(version_bound);
         if self.min_in_sync > 1 {
-            local_index = local_index.min(leader_state.stored_by(self.min_in_sync - 1));
+            local_index = local_index.min(leader_state.index_stored_by(self.min_in_sync - 1));
         }
-        let old_confirmed = leader_state.confirmed;
-        leader_state.confirmed = old_confirmed.max(limits.fold(local_index, u64::min));
-        self.log.apply(leader_state.confirmed);
-        while let Some((index, ..)) = leader_state.waiting.front()
-            && *index <= leader_state.confirmed
-            && let Some((_, request, answer)) = leader_state.waiting.pop_front()
+        let old_confirmed = leader_state.commit_index;
+        leader_state.commit_index = old_confirmed.max(commit_limits.fold(local_index, u64::min));
+        self.log.apply_through(leader_state.commit_index);
+        while let Some((index, ..)) = leader_state.pending_replies.front()
+            && *index <= leader_state.commit_index
+            && let Some((_, request, answer)) = leader_state.pending_replies.pop_front()
         {
             out.push(Output::Reply { request, answer });
         }
-        if leader_state.confirmed > old_confirmed {
+        if leader_state.commit_index > old_confirmed {
             self.announce_commit_index(out);
         }
     }

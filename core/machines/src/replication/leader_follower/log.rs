@@ -33,49 +33,51 @@ pub struct Position {
 pub(super) struct Log {
     entries: Vec<Entry>,
     /// Volatile: the last index that is on disk.
-    durable: u64,
+    durable_index: u64,
     /// Volatile: the number of records issued since the process started.
-    records: u64,
+    record_count: u64,
     /// Volatile: the sequence number of each unsynced record, and the last log index that it makes durable.
-    writing: VecDeque<(u64, u64)>,
+    unsynced_records: VecDeque<(u64, u64)>,
     /// Volatile: each key's value as of index `applied`, with the index of the entry that wrote the value.
-    table: SortedMap<u32, (u32, u64)>,
+    applied_values: SortedMap<u32, (u32, u64)>,
     /// Volatile: the last applied index.
-    applied: u64,
+    applied_index: u64,
     /// Volatile: the index of each key's last unapplied entry.
-    ahead: SortedMap<u32, u64>,
+    unapplied_index_by_key: SortedMap<u32, u64>,
     /// Volatile: for each applied entry, the index of the entry that it overwrote; 0 if none.
-    undo: Vec<u64>,
+    overwritten_indices: Vec<u64>,
     checkpoint: Checkpoint,
 }
 
 /// The contents of the disk at the last recovery.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Checkpoint {
-    records: usize,
+    record_count: usize,
     entries: Vec<Entry>,
-    appointed: u64,
+    appointed_term: u64,
 }
 
 impl Log {
     /// Restores the log from disk and applies all of it. Returns the last unchanged index.
     pub(super) fn recover(&mut self, records: &[Record]) -> u64 {
-        if records.len() < self.checkpoint.records {
+        if records.len() < self.checkpoint.record_count {
             *self = Self::default();
         }
-        let disk = &mut self.checkpoint;
-        for record in &records[disk.records..] {
+        let checkpoint = &mut self.checkpoint;
+        for record in &records[checkpoint.record_count..] {
             match record {
-                Record::Appointed { term, .. } => disk.appointed = disk.appointed.max(*term),
-                Record::Appended(entry) => disk.entries.push(*entry),
-                Record::Truncated(after) => disk.entries.truncate(*after as usize),
+                Record::Appointed { term, .. } => {
+                    checkpoint.appointed_term = checkpoint.appointed_term.max(*term)
+                }
+                Record::Appended(entry) => checkpoint.entries.push(*entry),
+                Record::Truncated(after) => checkpoint.entries.truncate(*after as usize),
             }
         }
-        disk.records = records.len();
-        let synced_len = disk.entries.len().min(self.durable as usize);
+        checkpoint.record_count = records.len();
+        let synced_len = checkpoint.entries.len().min(self.durable_index as usize);
         let unsynced_pairs = self.entries[synced_len..]
             .iter()
-            .zip(&disk.entries[synced_len..]);
+            .zip(&checkpoint.entries[synced_len..]);
         let unchanged_len = synced_len
             + unsynced_pairs
                 .take_while(|(in_memory, stored)| in_memory == stored)
@@ -83,115 +85,124 @@ impl Log {
         self.truncate(unchanged_len as u64);
         self.entries
             .extend_from_slice(&self.checkpoint.entries[unchanged_len..]);
-        self.writing.clear();
-        (self.records, self.durable) = (0, self.last().index);
-        self.apply(self.durable);
+        self.unsynced_records.clear();
+        (self.record_count, self.durable_index) = (0, self.last_position().index);
+        self.apply_through(self.durable_index);
         unchanged_len as u64
     }
 
     /// The latest term for which the replica was appointed before its last recovery.
     pub(super) fn recovered_term(&self) -> u64 {
-        self.checkpoint.appointed
+        self.checkpoint.appointed_term
     }
 
     /// Counts a record that is handed to the disk.
     pub(super) fn count_record(&mut self) -> u64 {
-        self.records += 1;
-        self.writing.push_back((self.records, self.last().index));
-        self.records
+        self.record_count += 1;
+        self.unsynced_records
+            .push_back((self.record_count, self.last_position().index));
+        self.record_count
     }
 
     /// Appends an entry, and returns the record to persist.
     pub(super) fn append(&mut self, entry: Entry) -> Record {
         self.entries.push(entry);
-        self.ahead.insert(entry.key, self.last().index);
+        self.unapplied_index_by_key
+            .insert(entry.key, self.last_position().index);
         self.count_record();
         Record::Appended(entry)
     }
 
     /// Drops the entries after index `after`. Returns the record to persist, or `None` if nothing was dropped.
     pub(super) fn truncate(&mut self, after: u64) -> Option<Record> {
-        if after >= self.last().index {
+        if after >= self.last_position().index {
             return None;
         }
-        self.unapply(after);
+        self.revert_after(after);
         self.entries.truncate(after as usize);
-        self.durable = self.durable.min(after);
-        for (_, end) in &mut self.writing {
+        self.durable_index = self.durable_index.min(after);
+        for (_, end) in &mut self.unsynced_records {
             *end = (*end).min(after);
         }
-        self.ahead.clear();
-        for (index, entry) in (self.applied + 1..).zip(&self.entries[self.applied as usize..]) {
-            self.ahead.insert(entry.key, index);
+        self.unapplied_index_by_key.clear();
+        for (index, entry) in
+            (self.applied_index + 1..).zip(&self.entries[self.applied_index as usize..])
+        {
+            self.unapplied_index_by_key.insert(entry.key, index);
         }
         self.count_record();
         Some(Record::Truncated(after))
     }
 
     /// Reverts the applied entries after an index.
-    fn unapply(&mut self, after: u64) {
-        while self.applied > after
-            && let Some(previous_index) = self.undo.pop()
+    fn revert_after(&mut self, after: u64) {
+        while self.applied_index > after
+            && let Some(previous_index) = self.overwritten_indices.pop()
         {
-            self.applied -= 1;
-            let key = self.entries[self.applied as usize].key;
+            self.applied_index -= 1;
+            let key = self.entries[self.applied_index as usize].key;
             match self.entries.get((previous_index as usize).wrapping_sub(1)) {
-                Some(entry) => self.table.insert(key, (entry.value, previous_index)),
-                None => self.table.remove(&key),
+                Some(entry) => self
+                    .applied_values
+                    .insert(key, (entry.value, previous_index)),
+                None => self.applied_values.remove(&key),
             };
         }
     }
 
     /// Notes how many records are on disk.
     pub(super) fn note_synced(&mut self, records: u64) {
-        while let Some((record, end)) = self.writing.front().copied()
+        while let Some((record, end)) = self.unsynced_records.front().copied()
             && record <= records
         {
-            self.writing.pop_front();
-            self.durable = end;
+            self.unsynced_records.pop_front();
+            self.durable_index = end;
         }
     }
 
     /// Applies the entries up to index `to`.
-    pub(super) fn apply(&mut self, to: u64) {
-        let to = to.min(self.last().index);
-        while self.applied < to {
-            let entry = self.entries[self.applied as usize];
-            self.applied += 1;
-            let previous = self.table.insert(entry.key, (entry.value, self.applied));
-            self.undo.push(previous.map_or(0, |(_, index)| index));
-            if self.ahead.get(&entry.key) == Some(&self.applied) {
-                self.ahead.remove(&entry.key);
+    pub(super) fn apply_through(&mut self, to: u64) {
+        let to = to.min(self.last_position().index);
+        while self.applied_index < to {
+            let entry = self.entries[self.applied_index as usize];
+            self.applied_index += 1;
+            let previous = self
+                .applied_values
+                .insert(entry.key, (entry.value, self.applied_index));
+            self.overwritten_indices
+                .push(previous.map_or(0, |(_, index)| index));
+            if self.unapplied_index_by_key.get(&entry.key) == Some(&self.applied_index) {
+                self.unapplied_index_by_key.remove(&entry.key);
             }
         }
     }
 
     /// The value of a key as of the last applied entry.
-    pub(super) fn value(&self, key: u32) -> Option<u32> {
-        self.version(key).0
+    pub(super) fn applied_value(&self, key: u32) -> Option<u32> {
+        self.applied_version(key).0
     }
 
     /// The applied value of a key, and the index that wrote it, or 0.
-    pub(super) fn version(&self, key: u32) -> (Option<u32>, u64) {
-        let entry = self.table.get(&key);
+    pub(super) fn applied_version(&self, key: u32) -> (Option<u32>, u64) {
+        let entry = self.applied_values.get(&key);
         entry.map_or((None, 0), |(value, index)| (Some(*value), *index))
     }
 
     /// The value of a key including unapplied entries, and the index of the unapplied entry that wrote it, or 0.
-    pub(super) fn newest(&self, key: u32) -> (Option<u32>, u64) {
-        match self.ahead.get(&key) {
+    pub(super) fn newest_version(&self, key: u32) -> (Option<u32>, u64) {
+        match self.unapplied_index_by_key.get(&key) {
             Some(index) => (Some(self.entries[*index as usize - 1].value), *index),
-            None => (self.value(key), 0),
+            None => (self.applied_value(key), 0),
         }
     }
 
     /// The position of the last entry.
-    pub(super) fn last(&self) -> Position {
-        self.at(self.entries.len() as u64)
+    pub(super) fn last_position(&self) -> Position {
+        self.position_at(self.entries.len() as u64)
     }
 
     /// The position at `index`, or the zero position if there is no such entry.
-    pub(super) fn at(&self, index: u64) -> Position {
+    pub(super) fn position_at(&self, index: u64) -> Position {
         let entry = self.entries.get((index as usize).wrapping_sub(1));
         entry.map_or_else(Position::default, |entry| Position {
             term: entry.term,
@@ -200,13 +211,13 @@ impl Log {
     }
 
     /// Returns up to `limit` entries after `index`.
-    pub(super) fn after(&self, index: u64, limit: usize) -> &[Entry] {
+    pub(super) fn entries_after(&self, index: u64, limit: usize) -> &[Entry] {
         let suffix = &self.entries[index as usize..];
         &suffix[..suffix.len().min(limit)]
     }
 
     /// Number of entries from `term` or earlier. Binary search works because terms never decrease along the log.
-    pub(super) fn up_to_term(&self, term: u64) -> u64 {
+    pub(super) fn count_through_term(&self, term: u64) -> u64 {
         self.entries.partition_point(|entry| entry.term <= term) as u64
     }
 
@@ -214,15 +225,15 @@ impl Log {
         &self.entries
     }
 
-    pub(super) fn durable(&self) -> u64 {
-        self.durable
+    pub(super) fn durable_index(&self) -> u64 {
+        self.durable_index
     }
 
-    pub(super) fn applied(&self) -> u64 {
-        self.applied
+    pub(super) fn applied_index(&self) -> u64 {
+        self.applied_index
     }
 
-    pub(super) fn keys(&self) -> u64 {
-        self.table.len() as u64
+    pub(super) fn key_count(&self) -> u64 {
+        self.applied_values.len() as u64
     }
 }

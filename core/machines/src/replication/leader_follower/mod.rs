@@ -122,7 +122,7 @@ impl Default for LeaderFollowerSettings {
 impl LeaderFollowerSettings {
     /// True if followers expose only confirmed writes, since a failover may drop the others.
     /// With [`Acknowledge::Async`] a failover may drop confirmed writes too, so waiting would gain nothing.
-    fn shows_only_confirmed(&self) -> bool {
+    fn exposes_only_committed(&self) -> bool {
         self.reads == Reads::Causal && self.acknowledge != Acknowledge::Async
     }
 }

@@ -24,7 +24,7 @@ pub struct Monitor {
     /// The minimum size of the in-sync set.
     pub(super) min_in_sync: u32,
     /// The last response of each replica.
-    replicas: Vec<LastResponse>,
+    last_responses: Vec<LastResponse>,
 }
 
 /// The last response of a replica.
@@ -33,23 +33,23 @@ struct LastResponse {
     /// The replica's failure detector, which uses the monitor's clock.
     detector: FixedTimeout,
     /// The time of the response, by the replica's clock.
-    stamp: Option<Instant>,
+    replica_time: Option<Instant>,
     /// Position of the replica's last durable log entry.
-    last: Position,
+    durable_position: Position,
     /// False if the replica has reported that it does not lead the term for which it was appointed.
-    leads: bool,
+    may_be_leading: bool,
     /// The last time at which the leader may have been told not to wait for this replica.
     excluded_at: Instant,
 }
 
 impl LastResponse {
     /// The state before a replica's first response. Its timeout starts at `at`.
-    fn at(at: Instant, timeout: Span) -> Self {
+    fn initial(at: Instant, timeout: Span) -> Self {
         Self {
             detector: FixedTimeout::new(timeout, at),
-            stamp: None,
-            last: Position::default(),
-            leads: true,
+            replica_time: None,
+            durable_position: Position::default(),
+            may_be_leading: true,
             excluded_at: at,
         }
     }
@@ -76,21 +76,21 @@ impl Monitor {
                 Some(Record::Appointed { .. } | Record::Truncated(_)) | None => 0,
             },
             min_in_sync: 1,
-            replicas: Vec::new(),
+            last_responses: Vec::new(),
         }
     }
 
     /// Replaces a failed leader, then pings every replica.
     pub(super) fn ping_replicas<T>(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         // After a start, give every replica a full timeout to respond.
-        let initial_response = || LastResponse::at(now, self.settings.timeout);
-        self.replicas
+        let initial_response = || LastResponse::initial(now, self.settings.timeout);
+        self.last_responses
             .resize_with(self.settings.replicas as usize, initial_response);
         let previous_term = self.term;
         if !self.has_live_leader(now)
             && let Some(new_leader) = self.best_candidate(now)
         {
-            self.appoint(new_leader, out);
+            self.appoint_leader(new_leader, out);
         }
         let replica_ids = 0..self.settings.replicas;
         let live_replicas = replica_ids
@@ -101,20 +101,20 @@ impl Monitor {
         if in_sync != self.in_sync || in_sync != 0 && previous_term != self.term {
             self.set_in_sync(in_sync, out);
         }
-        let present = live_mask | in_sync;
+        let reachable_mask = live_mask | in_sync;
         for to in replica_ids {
-            if present & 1 << to == 0 {
-                self.replicas[to as usize].excluded_at = now;
+            if reachable_mask & 1 << to == 0 {
+                self.last_responses[to as usize].excluded_at = now;
             }
             let message = Message::Ping {
                 term: self.term,
                 leader: self.leader,
-                present,
-                heard: self.replicas[to as usize].stamp,
+                present: reachable_mask,
+                heard: self.last_responses[to as usize].replica_time,
             };
             out.push(Output::Send { to, message });
         }
-        if in_sync != 0 && in_sync != present {
+        if in_sync != 0 && in_sync != reachable_mask {
             let (to, message) = (self.leader, Message::Inquiry { at: now });
             out.push(Output::Send { to, message });
         }
@@ -148,8 +148,13 @@ impl Monitor {
     }
 
     /// Adds the followers that the leader reports as caught up, unless they were excluded since the inquiry.
-    fn readmit<T>(&mut self, caught_up: u32, inquiry_time: Instant, out: &mut Vec<Output<T>>) {
-        let replicas = self.replicas.iter().enumerate();
+    fn readmit_caught_up<T>(
+        &mut self,
+        caught_up: u32,
+        inquiry_time: Instant,
+        out: &mut Vec<Output<T>>,
+    ) {
+        let replicas = self.last_responses.iter().enumerate();
         let not_excluded = replicas.filter(|(_, response)| response.excluded_at < inquiry_time);
         let rejoined_mask =
             caught_up & not_excluded.fold(0, |bits, (replica, _)| bits | 1 << replica);
@@ -173,7 +178,7 @@ impl Monitor {
         } = *message
             && term == self.term
         {
-            return self.readmit(present, inquiry_time, out);
+            return self.readmit_caught_up(present, inquiry_time, out);
         }
         let Message::Pong {
             term,
@@ -185,19 +190,19 @@ impl Monitor {
             return;
         };
         let is_appointed = (from, term) == (self.leader, self.term);
-        let Some(response) = self.replicas.get_mut(from as usize) else {
+        let Some(response) = self.last_responses.get_mut(from as usize) else {
             return;
         };
         response.detector.heard(now);
-        (response.stamp, response.last) = (Some(at), last);
+        (response.replica_time, response.durable_position) = (Some(at), last);
         if is_appointed {
-            response.leads = leads;
+            response.may_be_leading = leads;
         }
     }
 
     pub(super) fn configure(&mut self, settings: LeaderFollowerSettings) {
         self.settings = settings;
-        for response in &mut self.replicas {
+        for response in &mut self.last_responses {
             response.detector.configure(settings.timeout);
         }
     }
@@ -208,12 +213,12 @@ impl Monitor {
     }
 
     fn has_live_leader(&self, now: Instant) -> bool {
-        let is_leading = self.replicas[self.leader as usize].leads;
+        let is_leading = self.last_responses[self.leader as usize].may_be_leading;
         self.term > 0 && is_leading && self.is_live(now, self.leader)
     }
 
     fn is_live(&self, now: Instant, replica: u32) -> bool {
-        self.replicas[replica as usize].detector.is_up(now)
+        self.last_responses[replica as usize].detector.is_up(now)
     }
 
     fn may_lead(&self, replica: u32) -> bool {
@@ -228,14 +233,19 @@ impl Monitor {
             (0..self.settings.replicas).filter(|replica| self.is_live(now, *replica));
         live_replicas
             .filter(|replica| self.may_lead(*replica))
-            .max_by_key(|replica| (self.replicas[*replica as usize].last, Reverse(*replica)))
+            .max_by_key(|replica| {
+                (
+                    self.last_responses[*replica as usize].durable_position,
+                    Reverse(*replica),
+                )
+            })
     }
 
     /// Starts a new term. It is persisted before it is announced, so that it cannot be reused after a crash.
-    fn appoint<T>(&mut self, leader: u32, out: &mut Vec<Output<T>>) {
+    fn appoint_leader<T>(&mut self, leader: u32, out: &mut Vec<Output<T>>) {
         self.term += 1;
         self.leader = leader;
-        self.replicas[leader as usize].leads = true;
+        self.last_responses[leader as usize].may_be_leading = true;
         out.push(Output::Persist(Record::Appointed {
             term: self.term,
             leader,

@@ -20,17 +20,17 @@ struct Group {
     processes: Vec<Option<LeaderFollower<u32>>>,
     disks: Vec<Vec<Record>>,
     /// Number of records written since the last restart.
-    written: Vec<u64>,
-    lives: Vec<u32>,
-    timers: BTreeMap<(u32, Timer), u32>,
+    record_counts: Vec<u64>,
+    incarnations: Vec<u32>,
+    timer_generations: BTreeMap<(u32, Timer), u32>,
     /// Pending events by time, each with its process and incarnation.
     events: BTreeMap<(Instant, u32), (u32, u32, Event)>,
-    count: u32,
+    event_count: u32,
     /// Pairs of processes that a network partition separates.
-    cut: BTreeSet<(u32, u32)>,
+    partitioned_pairs: BTreeSet<(u32, u32)>,
     replies: BTreeMap<u32, Answer>,
     /// The ID of the last request sent.
-    asked: u32,
+    last_request_id: u32,
 }
 
 impl Group {
@@ -45,17 +45,17 @@ impl Group {
             now: Instant::ZERO,
             processes: vec![None; 4],
             disks: vec![Vec::new(); 4],
-            written: vec![0; 4],
-            lives: vec![0; 4],
-            timers: BTreeMap::new(),
+            record_counts: vec![0; 4],
+            incarnations: vec![0; 4],
+            timer_generations: BTreeMap::new(),
             events: BTreeMap::new(),
-            count: 0,
-            cut: BTreeSet::new(),
+            event_count: 0,
+            partitioned_pairs: BTreeSet::new(),
             replies: BTreeMap::new(),
-            asked: 0,
+            last_request_id: 0,
         };
         (0..4).for_each(|process| group.start(process));
-        group.run(100);
+        group.run_for_millis(100);
         group
     }
 
@@ -69,16 +69,18 @@ impl Group {
     /// Crashes a process, dropping its unsynced records.
     fn crash(&mut self, process: u32) {
         self.processes[process as usize] = None;
-        self.lives[process as usize] += 1;
-        self.written[process as usize] = 0;
+        self.incarnations[process as usize] += 1;
+        self.record_counts[process as usize] = 0;
     }
 
     fn schedule(&mut self, millis: u64, process: u32, event: Event) {
-        self.count += 1;
+        self.event_count += 1;
         let event_time = self.now + Span::from_millis(millis);
-        let incarnation = self.lives[process as usize];
-        self.events
-            .insert((event_time, self.count), (process, incarnation, event));
+        let incarnation = self.incarnations[process as usize];
+        self.events.insert(
+            (event_time, self.event_count),
+            (process, incarnation, event),
+        );
     }
 
     fn handle_outputs(&mut self, process: u32, outputs: Vec<Output<u32>>) {
@@ -86,8 +88,8 @@ impl Group {
         for output in outputs {
             match output {
                 Output::Persist(record) => {
-                    self.written[process as usize] += 1;
-                    let records = self.written[process as usize];
+                    self.record_counts[process as usize] += 1;
+                    let records = self.record_counts[process as usize];
                     // The record is durable a millisecond later, unless the process crashes first.
                     self.schedule(1, process, Event::Leave(Output::Persist(record)));
                     self.schedule(1, process, Event::Synced(records));
@@ -112,26 +114,26 @@ impl Group {
             }
             Output::Persist(record) => self.disks[process as usize].push(record),
             Output::SetTimer { timer, min, .. } => {
-                let generation = self.timers.entry((process, timer)).or_default();
+                let generation = self.timer_generations.entry((process, timer)).or_default();
                 *generation += 1;
                 let event = Event::Timer(timer, *generation);
                 self.schedule(min.0 / 1_000_000, process, event);
             }
             Output::CancelTimer(timer) => {
-                *self.timers.entry((process, timer)).or_default() += 1;
+                *self.timer_generations.entry((process, timer)).or_default() += 1;
             }
         }
     }
 
     /// Runs for this many milliseconds.
-    fn run(&mut self, millis: u64) {
+    fn run_for_millis(&mut self, millis: u64) {
         let end = self.now + Span::from_millis(millis);
         while let Some(entry) = self.events.first_entry()
             && entry.key().0 <= end
         {
             let ((event_time, _), (process, incarnation, event)) = entry.remove_entry();
             self.now = event_time;
-            if incarnation == self.lives[process as usize] {
+            if incarnation == self.incarnations[process as usize] {
                 self.handle_event(process, event);
             }
         }
@@ -145,7 +147,7 @@ impl Group {
             Event::Arrive { from, message } => Input::Received { from, message },
             Event::Synced(records) => Input::Synced { records },
             Event::Timer(timer, generation) => {
-                if self.timers[&(process, timer)] != generation {
+                if self.timer_generations[&(process, timer)] != generation {
                     return;
                 }
                 Input::Timer(timer)
@@ -155,7 +157,7 @@ impl Group {
     }
 
     fn is_partitioned(&self, from: u32, to: u32) -> bool {
-        self.cut.contains(&(from, to)) || self.cut.contains(&(to, from))
+        self.partitioned_pairs.contains(&(from, to)) || self.partitioned_pairs.contains(&(to, from))
     }
 
     fn step(&mut self, process: u32, input: Input<u32>) {
@@ -167,23 +169,23 @@ impl Group {
     }
 
     /// Sends a request to a replica, and runs for ten milliseconds.
-    fn ask(&mut self, replica: u32, what: Request) -> Option<Reply> {
-        self.count += 1;
-        let request = self.count;
-        self.asked = request;
+    fn send_request(&mut self, replica: u32, what: Request) -> Option<Reply> {
+        self.event_count += 1;
+        let request = self.event_count;
+        self.last_request_id = request;
         self.step(replica, Input::Request { request, what });
-        self.run(10);
-        self.answer().map(|answer| answer.reply)
+        self.run_for_millis(10);
+        self.last_reply().map(|answer| answer.reply)
     }
 
     /// The reply to the last request, if it has arrived.
-    fn answer(&self) -> Option<Answer> {
-        self.replies.get(&self.asked).copied()
+    fn last_reply(&self) -> Option<Answer> {
+        self.replies.get(&self.last_request_id).copied()
     }
 
     /// A read in a session that has seen the log up to `seen`.
-    fn read_after(&mut self, replica: u32, seen: u64) -> Option<Reply> {
-        self.ask(replica, Request::Read { key: 1, seen })
+    fn session_read(&mut self, replica: u32, seen: u64) -> Option<Reply> {
+        self.send_request(replica, Request::Read { key: 1, seen })
     }
 
     /// Applies new settings to all processes.
@@ -195,11 +197,11 @@ impl Group {
     }
 
     fn write(&mut self, replica: u32, value: u32) -> Option<Reply> {
-        self.ask(replica, Request::Write { key: 1, value })
+        self.send_request(replica, Request::Write { key: 1, value })
     }
 
     fn read(&mut self, replica: u32) -> Option<Reply> {
-        self.ask(replica, Request::Read { key: 1, seen: 0 })
+        self.send_request(replica, Request::Read { key: 1, seen: 0 })
     }
 
     fn replica(&self, index: u32) -> &Replica<u32> {
@@ -216,7 +218,7 @@ impl Group {
             .collect()
     }
 
-    fn values(&self, index: u32) -> Vec<u32> {
+    fn log_values(&self, index: u32) -> Vec<u32> {
         let entries = self.replica(index).entries();
         entries.iter().map(|entry| entry.value).collect()
     }
@@ -234,7 +236,7 @@ fn the_first_replica_leads_and_the_others_copy_it() {
     let redirect = Some(Reply::NotLeader { hint: Some(0) });
     assert_eq!((group.write(1, 9), group.read(2)), (redirect, redirect));
     for replica in 0..3 {
-        assert_eq!(group.values(replica), [7, 8]);
+        assert_eq!(group.log_values(replica), [7, 8]);
         assert_eq!(group.replica(replica).value(1), Some(8));
     }
 }
@@ -247,7 +249,7 @@ fn followers_serve_reads_if_enabled() {
         reads,
         ..group.settings
     });
-    group.cut.insert((0, 2));
+    group.partitioned_pairs.insert((0, 2));
     assert_eq!(group.write(0, 7), WRITTEN);
     assert_eq!(group.read(1), Some(Reply::Value(Some(7))));
     assert_eq!(group.read(2), Some(Reply::Value(None)), "behind");
@@ -269,13 +271,13 @@ const REDIRECTED: Option<Reply> = Some(Reply::NotLeader { hint: Some(0) });
 #[test]
 fn a_session_never_reads_behind_its_position() {
     let mut group = with_read_mode(Reads::OwnWrites, 0);
-    group.cut.insert((0, 2));
+    group.partitioned_pairs.insert((0, 2));
     assert_eq!(group.write(0, 7), WRITTEN);
-    assert_eq!(group.answer().map(|answer| answer.seen), Some(1));
-    assert_eq!(group.read_after(1, 1), Some(Reply::Value(Some(7))));
-    assert_eq!(group.read_after(2, 1), REDIRECTED);
+    assert_eq!(group.last_reply().map(|answer| answer.seen), Some(1));
+    assert_eq!(group.session_read(1, 1), Some(Reply::Value(Some(7))));
+    assert_eq!(group.session_read(2, 1), REDIRECTED);
     assert_eq!(
-        group.read_after(2, 0),
+        group.session_read(2, 0),
         Some(Reply::Value(None)),
         "a stranger"
     );
@@ -288,8 +290,8 @@ fn only_causal_reads_advance_the_session_token() {
         group.write(0, 7);
         group.write(0, 8);
         for replica in 0..3 {
-            group.read_after(replica, 0);
-            assert_eq!(group.answer().map(|answer| answer.seen), Some(seen));
+            group.session_read(replica, 0);
+            assert_eq!(group.last_reply().map(|answer| answer.seen), Some(seen));
         }
     }
 }
@@ -297,18 +299,18 @@ fn only_causal_reads_advance_the_session_token() {
 #[test]
 fn a_follower_waits_for_the_session_position_until_a_timeout() {
     let mut group = with_read_mode(Reads::Causal, 500);
-    group.cut.insert((0, 2));
+    group.partitioned_pairs.insert((0, 2));
     group.write(0, 7);
-    assert_eq!(group.read_after(2, 1), None);
-    group.cut.clear();
-    group.run(400);
-    let answer = group.answer().map(|answer| answer.reply);
+    assert_eq!(group.session_read(2, 1), None);
+    group.partitioned_pairs.clear();
+    group.run_for_millis(400);
+    let answer = group.last_reply().map(|answer| answer.reply);
     assert_eq!(answer, Some(Reply::Value(Some(7))), "the leader repeats it");
-    assert_eq!(group.read_after(2, 2), None);
-    group.run(480);
-    assert_eq!(group.answer(), None);
-    group.run(20);
-    assert_eq!(group.answer().map(|answer| answer.reply), REDIRECTED);
+    assert_eq!(group.session_read(2, 2), None);
+    group.run_for_millis(480);
+    assert_eq!(group.last_reply(), None);
+    group.run_for_millis(20);
+    assert_eq!(group.last_reply().map(|answer| answer.reply), REDIRECTED);
 }
 
 #[test]
@@ -316,11 +318,11 @@ fn a_promoted_follower_serves_its_waiting_reads() {
     let mut group = with_read_mode(Reads::Causal, 60_000);
     group.write(0, 7);
     group.crash(0);
-    assert_eq!(group.read_after(1, 9), None);
-    group.run(3_000);
+    assert_eq!(group.session_read(1, 9), None);
+    group.run_for_millis(3_000);
     assert_eq!(group.leaders(), [1]);
-    group.run(500);
-    let answer = group.answer().map(|answer| answer.reply);
+    group.run_for_millis(500);
+    let answer = group.last_reply().map(|answer| answer.reply);
     assert_eq!(answer, Some(Reply::Value(Some(7))));
 }
 
@@ -329,16 +331,16 @@ fn a_follower_tracks_its_maximum_staleness() {
     let mut group = with_read_mode(Reads::Bounded, 0);
     assert_eq!(group.read(2), REDIRECTED, "it has not asked yet");
     group.write(0, 7);
-    group.run(400);
+    group.run_for_millis(400);
     assert_eq!(group.read(2), Some(Reply::Value(Some(7))));
-    group.cut.insert((0, 2));
+    group.partitioned_pairs.insert((0, 2));
     group.write(0, 8);
-    group.run(200);
+    group.run_for_millis(200);
     assert_eq!(group.read(2), Some(Reply::Value(Some(7))), "not for long");
-    group.run(400);
+    group.run_for_millis(400);
     assert_eq!(group.read(2), REDIRECTED);
-    group.cut.clear();
-    group.run(600);
+    group.partitioned_pairs.clear();
+    group.run_for_millis(600);
     assert_eq!(group.read(2), Some(Reply::Value(Some(8))));
 }
 
@@ -350,33 +352,33 @@ fn a_follower_behind_the_announced_position_is_stale() {
         lag: Span::from_millis(900),
         ..group.settings
     });
-    group.run(400);
+    group.run_for_millis(400);
     assert_eq!(group.read(2), Some(Reply::Value(None)));
     group.write(0, 7);
-    group.run(600);
+    group.run_for_millis(600);
     assert_eq!(group.read(2), REDIRECTED);
-    group.run(1_000);
+    group.run_for_millis(1_000);
     assert_eq!(group.read(2), Some(Reply::Value(Some(7))));
 }
 
 #[test]
 fn writes_wait_while_a_readable_follower_would_exceed_the_version_bound() {
     let mut group = with_read_mode(Reads::Bounded, 0);
-    let versions = Some(2);
+    let version_bound = Some(2);
     group.configure(LeaderFollowerSettings {
-        versions,
+        versions: version_bound,
         ..group.settings
     });
-    group.run(400);
-    group.cut.insert((0, 2));
+    group.run_for_millis(400);
+    group.partitioned_pairs.insert((0, 2));
     let written = Some(Reply::Written);
     assert_eq!(
         [7, 8, 9].map(|value| group.write(0, value)),
         [written, written, None]
     );
-    let third_write = group.asked;
+    let third_write = group.last_request_id;
     assert_eq!(group.read(2), Some(Reply::Value(None)), "two behind");
-    group.run(700);
+    group.run_for_millis(700);
     assert_eq!(group.replies[&third_write].reply, Reply::Written);
     assert_eq!(group.read(2), REDIRECTED);
 }
@@ -389,40 +391,48 @@ fn compare_and_set_sees_unapplied_writes() {
         expected,
         value,
     };
-    assert_eq!(group.ask(0, cas(None, 7)), WRITTEN);
-    assert_eq!(group.ask(0, cas(Some(6), 8)), Some(Reply::Other));
-    assert_eq!(group.ask(0, cas(Some(7), 8)), WRITTEN);
-    group.cut.extend([(0, 1), (0, 2)]);
-    assert_eq!(group.ask(0, cas(Some(8), 9)), None, "nobody else has it");
-    assert_eq!(group.ask(0, cas(Some(8), 10)), None, "9 comes first");
-    group.cut.clear();
-    group.run(300);
-    assert_eq!(group.values(1), [7, 8, 9]);
+    assert_eq!(group.send_request(0, cas(None, 7)), WRITTEN);
+    assert_eq!(group.send_request(0, cas(Some(6), 8)), Some(Reply::Other));
+    assert_eq!(group.send_request(0, cas(Some(7), 8)), WRITTEN);
+    group.partitioned_pairs.extend([(0, 1), (0, 2)]);
+    assert_eq!(
+        group.send_request(0, cas(Some(8), 9)),
+        None,
+        "nobody else has it"
+    );
+    assert_eq!(
+        group.send_request(0, cas(Some(8), 10)),
+        None,
+        "9 comes first"
+    );
+    group.partitioned_pairs.clear();
+    group.run_for_millis(300);
+    assert_eq!(group.log_values(1), [7, 8, 9]);
 }
 
 /// Crashes a leader that has not replicated its last write. Returns the reply to the write and the result after failover.
-fn lose_the_leader(acknowledge: Acknowledge) -> (Option<Reply>, Vec<u32>, Group) {
+fn crash_unreplicated_leader(acknowledge: Acknowledge) -> (Option<Reply>, Vec<u32>, Group) {
     let mut group = Group::new(acknowledge, false);
     assert_eq!(group.write(0, 7), WRITTEN);
-    group.cut.extend([(0, 1), (0, 2)]);
+    group.partitioned_pairs.extend([(0, 1), (0, 2)]);
     let reply = group.write(0, 8);
     group.crash(0);
-    group.cut.clear();
-    group.run(2_500);
+    group.partitioned_pairs.clear();
+    group.run_for_millis(2_500);
     assert_eq!(group.leaders(), [1]);
     assert_eq!(group.write(1, 9), WRITTEN);
-    let values = group.values(2);
+    let values = group.log_values(2);
     (reply, values, group)
 }
 
 #[test]
 fn a_failover_loses_unreplicated_writes() {
-    let (reply, values, mut group) = lose_the_leader(Acknowledge::Async);
+    let (reply, values, mut group) = crash_unreplicated_leader(Acknowledge::Async);
     assert_eq!((reply, values), (WRITTEN, vec![7, 9]));
     group.start(0);
-    assert_eq!(group.values(0), [7, 8]);
-    group.run(500);
-    assert_eq!(group.values(0), [7, 9], "it rewinds");
+    assert_eq!(group.log_values(0), [7, 8]);
+    group.run_for_millis(500);
+    assert_eq!(group.log_values(0), [7, 9], "it rewinds");
     assert_eq!(group.replica(0).value(1), Some(9));
     assert_eq!(group.leaders(), [1]);
 }
@@ -430,7 +440,7 @@ fn a_failover_loses_unreplicated_writes() {
 #[test]
 fn a_failover_keeps_replicated_writes() {
     for acknowledge in [Acknowledge::SemiSync, Acknowledge::Sync] {
-        let (reply, values, _) = lose_the_leader(acknowledge);
+        let (reply, values, _) = crash_unreplicated_leader(acknowledge);
         assert_eq!((reply, values), (None, vec![7, 9]), "{acknowledge:?}");
     }
 }
@@ -439,31 +449,31 @@ fn a_failover_keeps_replicated_writes() {
 fn the_acknowledgement_mode_decides_how_many_followers_a_write_needs() {
     for (acknowledge, expected) in [(Acknowledge::SemiSync, WRITTEN), (Acknowledge::Sync, None)] {
         let mut group = Group::new(acknowledge, false);
-        group.cut.insert((0, 2));
+        group.partitioned_pairs.insert((0, 2));
         assert_eq!(group.write(0, 7), expected, "{acknowledge:?}");
         // Once the monitor declares the follower failed, writes stop waiting for it.
         group.crash(2);
-        group.run(2_500);
+        group.run_for_millis(2_500);
         assert_eq!(group.write(0, 8), WRITTEN, "{acknowledge:?}");
-        group.cut.clear();
+        group.partitioned_pairs.clear();
         group.start(2);
-        group.run(500);
-        assert_eq!(group.values(2), [7, 8], "it catches up");
+        group.run_for_millis(500);
+        assert_eq!(group.log_values(2), [7, 8], "it catches up");
     }
 }
 
 #[test]
 fn the_follower_with_the_longest_log_is_appointed() {
     let mut group = Group::new(Acknowledge::SemiSync, false);
-    group.cut.insert((0, 1));
+    group.partitioned_pairs.insert((0, 1));
     assert_eq!(group.write(0, 7), WRITTEN);
-    group.run(300);
+    group.run_for_millis(300);
     group.crash(0);
-    group.run(2_500);
+    group.run_for_millis(2_500);
     assert_eq!(group.leaders(), [2]);
-    group.cut.clear();
+    group.partitioned_pairs.clear();
     assert_eq!(group.read(2), Some(Reply::Value(Some(7))));
-    assert_eq!(group.values(1), [7]);
+    assert_eq!(group.log_values(1), [7]);
 }
 
 #[test]
@@ -473,19 +483,21 @@ fn a_restarted_leader_needs_a_new_promotion() {
     group.crash(0);
     group.start(0);
     assert!(group.leaders().is_empty());
-    group.run(500);
+    group.run_for_millis(500);
     assert_eq!(group.leaders(), [0]);
     assert_eq!(group.replica(0).term(), 2);
     assert_eq!(group.write(0, 8), WRITTEN);
-    assert_eq!(group.values(2), [7, 8]);
+    assert_eq!(group.log_values(2), [7, 8]);
 }
 
 /// Partitions the leader from the other replicas and the monitor, but not from its clients.
 fn isolate_leader(fencing: bool) -> Group {
     let mut group = Group::new(Acknowledge::Async, fencing);
     assert_eq!(group.write(0, 7), WRITTEN);
-    group.cut.extend([(0, 1), (0, 2), (0, MONITOR)]);
-    group.run(2_500);
+    group
+        .partitioned_pairs
+        .extend([(0, 1), (0, 2), (0, MONITOR)]);
+    group.run_for_millis(2_500);
     group
 }
 
@@ -494,16 +506,18 @@ fn a_failover_without_fencing_causes_split_brain() {
     let mut group = isolate_leader(false);
     assert_eq!(group.leaders(), [0, 1]);
     assert_eq!((group.write(0, 8), group.write(1, 9)), (WRITTEN, WRITTEN));
-    group.cut.clear();
-    group.run(500);
+    group.partitioned_pairs.clear();
+    group.run_for_millis(500);
     assert_eq!(group.leaders(), [1]);
-    assert_eq!(group.values(0), [7, 9], "8 was confirmed, and is gone");
+    assert_eq!(group.log_values(0), [7, 9], "8 was confirmed, and is gone");
 }
 
 #[test]
 fn a_fenced_leader_stops_before_another_begins() {
     let mut group = Group::new(Acknowledge::Async, true);
-    group.cut.extend([(0, 1), (0, 2), (0, MONITOR)]);
+    group
+        .partitioned_pairs
+        .extend([(0, 1), (0, 2), (0, MONITOR)]);
     for _ in 0..250 {
         assert!(group.leaders().len() <= 1);
         // The next request makes the leader notice that its lease has expired.
@@ -517,12 +531,12 @@ fn a_fenced_leader_stops_before_another_begins() {
 fn the_monitor_keeps_its_term_across_a_restart() {
     let mut group = Group::new(Acknowledge::Async, false);
     group.crash(0);
-    group.run(2_500);
+    group.run_for_millis(2_500);
     assert_eq!(group.leaders(), [1]);
     group.crash(MONITOR);
     group.start(MONITOR);
     group.start(0);
-    group.run(2_500);
+    group.run_for_millis(2_500);
     assert_eq!((group.leaders(), group.replica(1).term()), (vec![1], 2));
 }
 
@@ -534,8 +548,8 @@ fn a_lagging_follower_gets_the_log_in_batches() {
         assert_eq!(group.write(0, value + 1), WRITTEN);
     }
     group.start(2);
-    group.run(800);
-    assert_eq!(group.values(2).len(), 300);
+    group.run_for_millis(800);
+    assert_eq!(group.log_values(2).len(), 300);
 }
 
 #[test]
@@ -544,17 +558,17 @@ fn logs_that_diverged_twice_converge() {
     assert_eq!(group.write(0, 8), WRITTEN);
     assert_eq!(group.write(1, 9), WRITTEN);
     // The second leader also fails with an unreplicated entry.
-    group.cut.insert((1, 2));
+    group.partitioned_pairs.insert((1, 2));
     assert_eq!(group.write(1, 10), WRITTEN);
     group.crash(1);
-    group.run(2_500);
+    group.run_for_millis(2_500);
     assert_eq!(group.leaders(), [0, 2]);
     assert_eq!(group.write(2, 11), WRITTEN);
-    group.cut.clear();
+    group.partitioned_pairs.clear();
     group.start(1);
-    group.run(1_000);
+    group.run_for_millis(1_000);
     for replica in 0..3 {
-        assert_eq!(group.values(replica), [7, 9, 11], "{replica}");
+        assert_eq!(group.log_values(replica), [7, 9, 11], "{replica}");
     }
 }
 
@@ -564,15 +578,15 @@ fn a_causal_read_shows_nothing_that_a_failover_may_drop() {
     group.settings.reads = Reads::Causal;
     group.configure(group.settings);
     assert_eq!(group.write(0, 7), WRITTEN);
-    group.cut.insert((0, 2));
+    group.partitioned_pairs.insert((0, 2));
     assert_eq!(group.write(0, 8), None);
-    assert_eq!(group.values(1), [7, 8]);
+    assert_eq!(group.log_values(1), [7, 8]);
     assert_eq!(group.read(1), Some(Reply::Value(Some(7))));
     group.crash(1);
     group.start(1);
-    group.run(500);
+    group.run_for_millis(500);
     assert_eq!(group.read(1), REDIRECTED, "a restart carries out all");
-    group.cut.clear();
-    group.run(500);
+    group.partitioned_pairs.clear();
+    group.run_for_millis(500);
     assert_eq!(group.read(1), Some(Reply::Value(Some(8))));
 }

@@ -44,7 +44,7 @@ pub enum Update {
 
 impl Data {
     /// The update that a write makes to `content`; `None` for a register.
-    pub(super) fn update(self, content: u32, value: u32) -> Option<Update> {
+    pub(super) fn update_for_write(self, content: u32, value: u32) -> Option<Update> {
         let item = (value % u32::from(ITEMS)) as u8;
         match self {
             Self::Register => None,
@@ -85,9 +85,9 @@ pub(super) struct Crdt {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Item {
     /// The last addition by each replica.
-    added: Vector,
+    last_additions: Vector,
     /// The writes observed by any removal.
-    removed: Vector,
+    observed_by_removals: Vector,
 }
 
 impl Crdt {
@@ -95,13 +95,15 @@ impl Crdt {
         self.content
     }
 
-    pub(super) fn take(&mut self, write: &Write) {
+    pub(super) fn apply_write(&mut self, write: &Write) {
         let effect = match write.update {
             None => return,
             Some(Update::Increment) => Update::Increment,
-            Some(Update::Add(item)) => self.update_item(item, |tags| tags.added.add(write.dot)),
+            Some(Update::Add(item)) => {
+                self.update_item(item, |tags| tags.last_additions.add(write.dot))
+            }
             Some(Update::Remove(item)) => {
-                self.update_item(item, |tags| tags.removed.join(&write.after))
+                self.update_item(item, |tags| tags.observed_by_removals.join(&write.after))
             }
         };
         self.content = effect.apply(self.content);
@@ -111,7 +113,7 @@ impl Crdt {
     fn update_item(&mut self, item: u8, change: impl FnOnce(&mut Item)) -> Update {
         let tags = self.items.entry(item).or_default();
         change(tags);
-        if tags.removed.includes(&tags.added) {
+        if tags.observed_by_removals.includes(&tags.last_additions) {
             Update::Remove(item)
         } else {
             Update::Add(item)

@@ -49,7 +49,7 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::machine;
 use netsplit_base::time::{Instant, Span};
 
-use crate::replication::waiting::Waiting;
+use crate::replication::waiting::WaitingReads;
 pub use content::{Data, ITEMS, Update};
 pub use vector::{Dot, Vector};
 use versions::Versions;
@@ -239,29 +239,29 @@ pub enum Change {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct MultiLeader<T> {
     settings: MultiLeaderSettings,
-    me: u32,
+    replica_id: u32,
     /// All known writes, by origin replica.
     logs: Vec<Vec<Write>>,
     /// The durable writes.
-    durable: Vector,
+    durable_writes: Vector,
     /// The writes visible to reads. All of them are durable.
-    shown: Vector,
+    visible_writes: Vector,
     /// Writes received out of order, buffered until their predecessors arrive.
     out_of_order: SortedMap<Dot, Write>,
     /// The IDs of the writes whose records are not durable yet, oldest first.
-    syncing: VecDeque<Dot>,
+    unsynced_dots: VecDeque<Dot>,
     /// Number of records that have become durable since the process started.
-    synced: u64,
+    synced_records: u64,
     /// Number of local writes whose replication delay has elapsed.
-    released: u32,
+    sendable_count: u32,
     /// Number of local writes sent.
-    sent: u32,
+    sent_count: u32,
     /// The latest timestamp of any write.
-    latest: u64,
+    latest_timestamp: u64,
     /// The visible versions of each key.
-    keys: SortedMap<u32, Versions>,
+    versions_by_key: SortedMap<u32, Versions>,
     /// Volatile: waiting reads, by key and required timestamp.
-    waiting: Waiting<(u32, u64), T>,
+    waiting_reads: WaitingReads<(u32, u64), T>,
     /// Changes not yet drained by the driver.
     changes: Vec<Change>,
 }
@@ -276,28 +276,28 @@ impl<T> MultiLeader<T> {
     ) -> Self {
         let mut replica = Self {
             settings,
-            me,
+            replica_id: me,
             logs: vec![Vec::new(); settings.replicas as usize],
-            durable: Vector::default(),
-            shown: Vector::default(),
+            durable_writes: Vector::default(),
+            visible_writes: Vector::default(),
             out_of_order: SortedMap::new(),
-            syncing: VecDeque::new(),
-            synced: 0,
-            released: 0,
-            sent: 0,
-            latest: 0,
-            keys: SortedMap::new(),
-            waiting: Waiting::default(),
+            unsynced_dots: VecDeque::new(),
+            synced_records: 0,
+            sendable_count: 0,
+            sent_count: 0,
+            latest_timestamp: 0,
+            versions_by_key: SortedMap::new(),
+            waiting_reads: WaitingReads::default(),
             changes: Vec::new(),
         };
         for write in log {
-            replica.keep(*write);
-            replica.durable.add(write.dot);
+            replica.append_to_log(*write);
+            replica.durable_writes.add(write.dot);
         }
         replica.make_visible(out);
         // Anti-entropy delivers any local writes that were never sent.
-        replica.released = replica.durable.of(me);
-        replica.sent = replica.released;
+        replica.sendable_count = replica.durable_writes.of(me);
+        replica.sent_count = replica.sendable_count;
         out.push(Output::SetTimer {
             timer: Timer::Exchange,
             min: Span::ZERO,
@@ -325,11 +325,11 @@ impl<T> MultiLeader<T> {
                 Message::Digest(digest) => self.send_missing(from, &digest, out),
             },
             Input::Timer(Timer::Release(number)) => {
-                self.released = self.released.max(number);
-                self.send(out);
+                self.sendable_count = self.sendable_count.max(number);
+                self.replicate_local_writes(out);
             }
             Input::Timer(Timer::Refuse) => self.reject_timed_out(now, out),
-            Input::Timer(Timer::Exchange) => self.exchange(out),
+            Input::Timer(Timer::Exchange) => self.run_anti_entropy(out),
             Input::Synced { records } => self.note_synced(records, out),
         }
     }
@@ -342,27 +342,27 @@ impl<T> MultiLeader<T> {
         (key, seen): (u32, u64),
         out: &mut Vec<Output<T>>,
     ) {
-        if self.timestamp(key) >= seen {
-            out.push(self.answer(request, key));
+        if self.newest_timestamp(key) >= seen {
+            out.push(self.value_reply(request, key));
         } else if self
-            .waiting
+            .waiting_reads
             .add(now + self.settings.wait, (key, seen), request)
         {
             out.push(Output::timer(Timer::Refuse, self.settings.wait));
         }
     }
 
-    fn answer(&self, request: T, key: u32) -> Output<T> {
+    fn value_reply(&self, request: T, key: u32) -> Output<T> {
         let answer = Reply::Value {
             value: self.value(key),
-            timestamp: self.timestamp(key),
+            timestamp: self.newest_timestamp(key),
         };
         Output::Reply { request, answer }
     }
 
     /// Rejects timed-out reads.
     fn reject_timed_out(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
-        let (timed_out, next_timeout) = self.waiting.take_timed_out(now);
+        let (timed_out, next_timeout) = self.waiting_reads.take_timed_out(now);
         let answer = Reply::Behind;
         out.extend(
             timed_out
@@ -380,18 +380,18 @@ impl<T> MultiLeader<T> {
         value: u32,
         out: &mut Vec<Output<T>>,
     ) -> u64 {
-        let last_dot = self.last(self.me);
+        let last_dot = self.last_dot(self.replica_id);
         let number = last_dot.number + 1;
         let clock_floor = if self.settings.hybrid_clock || self.settings.sessions {
-            self.latest.max(seen)
+            self.latest_timestamp.max(seen)
         } else {
             0
         };
         // A local write depends on the previous one, even if that is not durable yet.
-        let mut after = self.shown;
-        after.add(last_dot);
+        let mut dependencies = self.visible_writes;
+        dependencies.add(last_dot);
         let old_content = self.pending_content(key);
-        let update = self.settings.data.update(old_content, value);
+        let update = self.settings.data.update_for_write(old_content, value);
         let write = Write {
             dot: Dot { number, ..last_dot },
             key,
@@ -399,13 +399,13 @@ impl<T> MultiLeader<T> {
             update,
             content: update.map_or(0, |update| update.apply(old_content)),
             timestamp: now.0.max(clock_floor + 1),
-            after,
-            replaces: self.replaced_by(key, last_dot),
+            after: dependencies,
+            replaces: self.superseded_versions(key, last_dot),
         };
-        self.keep(write);
+        self.append_to_log(write);
         self.persist(write, out);
         if self.settings.lag == Span::ZERO {
-            self.released = number;
+            self.sendable_count = number;
         } else {
             out.push(Output::timer(Timer::Release(number), self.settings.lag));
         }
@@ -417,55 +417,56 @@ impl<T> MultiLeader<T> {
         let Some(visible_content) = self.content(key) else {
             return 0;
         };
-        let unsynced = &self.logs[self.me as usize][self.shown.of(self.me) as usize..];
+        let unsynced = &self.logs[self.replica_id as usize]
+            [self.visible_writes.of(self.replica_id) as usize..];
         let unsynced = unsynced.iter().filter(|write| write.key == key);
         let updates = unsynced.filter_map(|write| write.update);
         updates.fold(visible_content, |content, update| update.apply(content))
     }
 
     /// The versions that the next write of a key supersedes: all visible ones, and local writes up to `last`.
-    fn replaced_by(&self, key: u32, last: Dot) -> Vector {
+    fn superseded_versions(&self, key: u32, last: Dot) -> Vector {
         if self.settings.conflicts == Conflicts::Union {
             return Vector::default();
         }
         let mut history = self
-            .keys
+            .versions_by_key
             .get(&key)
-            .map_or_else(Vector::default, Versions::history);
+            .map_or_else(Vector::default, Versions::causal_history);
         history.add(last);
         history
     }
 
-    fn keep(&mut self, write: Write) {
-        self.latest = self.latest.max(write.timestamp);
+    fn append_to_log(&mut self, write: Write) {
+        self.latest_timestamp = self.latest_timestamp.max(write.timestamp);
         self.logs[write.dot.replica as usize].push(write);
     }
 
     fn persist(&mut self, write: Write, out: &mut Vec<Output<T>>) {
-        self.syncing.push_back(write.dot);
+        self.unsynced_dots.push_back(write.dot);
         out.push(Output::Persist(write));
     }
 
     /// Stores replicated writes in sequence order for each origin, and buffers those after a gap.
     fn receive_writes(&mut self, writes: &[Write], out: &mut Vec<Output<T>>) {
         for write in writes {
-            let last = self.last(write.dot.replica);
-            if write.dot > last {
+            let last_dot = self.last_dot(write.dot.replica);
+            if write.dot > last_dot {
                 self.out_of_order.insert(write.dot, *write);
             }
-            let next_numbers = last.number + 1..;
+            let next_numbers = last_dot.number + 1..;
             for number in next_numbers {
-                let Some(next) = self.out_of_order.remove(&Dot { number, ..last }) else {
+                let Some(next) = self.out_of_order.remove(&Dot { number, ..last_dot }) else {
                     break;
                 };
-                self.keep(next);
+                self.append_to_log(next);
                 self.persist(next, out);
             }
         }
     }
 
     /// The last contiguous write received from `replica`; number 0 if there is none.
-    fn last(&self, replica: u32) -> Dot {
+    fn last_dot(&self, replica: u32) -> Dot {
         let number = self.logs[replica as usize].len() as u32;
         Dot { replica, number }
     }
@@ -473,10 +474,10 @@ impl<T> MultiLeader<T> {
     /// Sends a peer the durable writes that it is missing, except local ones still delayed by `lag`.
     fn send_missing(&self, to: u32, digest: &Vector, out: &mut Vec<Output<T>>) {
         let missing = (0..self.settings.replicas).flat_map(|replica| {
-            let end = if replica == self.me {
-                self.released.min(self.durable.of(replica))
+            let end = if replica == self.replica_id {
+                self.sendable_count.min(self.durable_writes.of(replica))
             } else {
-                self.durable.of(replica)
+                self.durable_writes.of(replica)
             };
             let start = digest.of(replica).min(end);
             &self.logs[replica as usize][start as usize..end as usize]
@@ -489,35 +490,41 @@ impl<T> MultiLeader<T> {
     }
 
     /// Broadcasts the version vector, and schedules the next anti-entropy round.
-    fn exchange(&self, out: &mut Vec<Output<T>>) {
+    fn run_anti_entropy(&self, out: &mut Vec<Output<T>>) {
         let mut digest = Vector::default();
-        (0..self.settings.replicas).for_each(|replica| digest.add(self.last(replica)));
-        self.send_all(&Message::Digest(digest), out);
+        (0..self.settings.replicas).for_each(|replica| digest.add(self.last_dot(replica)));
+        self.broadcast(&Message::Digest(digest), out);
         out.push(Output::timer(Timer::Exchange, self.settings.exchange));
     }
 
     fn note_synced(&mut self, records: u64, out: &mut Vec<Output<T>>) {
-        let newly_synced = records.saturating_sub(self.synced) as usize;
-        self.synced = records;
-        for dot in self.syncing.drain(..newly_synced.min(self.syncing.len())) {
-            self.durable.add(dot);
+        let newly_synced = records.saturating_sub(self.synced_records) as usize;
+        self.synced_records = records;
+        for dot in self
+            .unsynced_dots
+            .drain(..newly_synced.min(self.unsynced_dots.len()))
+        {
+            self.durable_writes.add(dot);
         }
         self.make_visible(out);
-        self.send(out);
+        self.replicate_local_writes(out);
     }
 
     /// Sends the local writes that are durable and whose replication delay has elapsed.
-    fn send(&mut self, out: &mut Vec<Output<T>>) {
-        let end = self.released.min(self.durable.of(self.me)).max(self.sent);
-        let writes = &self.logs[self.me as usize][self.sent as usize..end as usize];
+    fn replicate_local_writes(&mut self, out: &mut Vec<Output<T>>) {
+        let end = self
+            .sendable_count
+            .min(self.durable_writes.of(self.replica_id))
+            .max(self.sent_count);
+        let writes = &self.logs[self.replica_id as usize][self.sent_count as usize..end as usize];
         for writes in writes.chunks(MAX_BATCH) {
-            self.send_all(&Message::Writes(writes.into()), out);
+            self.broadcast(&Message::Writes(writes.into()), out);
         }
-        self.sent = end;
+        self.sent_count = end;
     }
 
-    fn send_all(&self, message: &Message, out: &mut Vec<Output<T>>) {
-        let others = (0..self.settings.replicas).filter(|replica| *replica != self.me);
+    fn broadcast(&self, message: &Message, out: &mut Vec<Output<T>>) {
+        let others = (0..self.settings.replicas).filter(|replica| *replica != self.replica_id);
         out.extend(others.map(|to| Output::Send {
             to,
             message: message.clone(),
@@ -527,8 +534,8 @@ impl<T> MultiLeader<T> {
     /// Makes durable writes visible, in causal order if configured, and serves the reads that waited for them.
     fn make_visible(&mut self, out: &mut Vec<Output<T>>) {
         while let Some(write) = self.next_visible() {
-            self.shown.add(write.dot);
-            let versions = self.keys.entry(write.key).or_default();
+            self.visible_writes.add(write.dot);
+            let versions = self.versions_by_key.entry(write.key).or_default();
             let replaced = versions.merge(write, self.settings.conflicts);
             let survives = replaced.iter().all(|other| other.dot != write.dot);
             let others = replaced.iter().filter(|other| other.dot != write.dot);
@@ -538,20 +545,20 @@ impl<T> MultiLeader<T> {
             if let Some((update, content)) = write.update.zip(self.content(key)) {
                 self.changes.push(Change::Updated(key, update, content));
             }
-            let servable_range = (key, 0)..=(key, self.timestamp(key));
-            while let Some(request) = self.waiting.take(servable_range.clone()) {
-                out.push(self.answer(request, key));
+            let servable_range = (key, 0)..=(key, self.newest_timestamp(key));
+            while let Some(request) = self.waiting_reads.take_first_in(servable_range.clone()) {
+                out.push(self.value_reply(request, key));
             }
         }
     }
 
     fn next_visible(&self) -> Option<Write> {
         let mut candidates = (0..self.settings.replicas).filter_map(|replica| {
-            let visible_count = self.shown.of(replica);
+            let visible_count = self.visible_writes.of(replica);
             let write = self.logs[replica as usize].get(visible_count as usize)?;
-            self.durable.covers(write.dot).then_some(*write)
+            self.durable_writes.covers(write.dot).then_some(*write)
         });
-        candidates.find(|write| !self.settings.causal || self.shown.includes(&write.after))
+        candidates.find(|write| !self.settings.causal || self.visible_writes.includes(&write.after))
     }
 
     /// Replaces the settings. The new values apply to subsequent inputs.
@@ -559,30 +566,30 @@ impl<T> MultiLeader<T> {
         self.settings = settings;
     }
 
-    fn newest(&self, key: u32) -> Option<&Write> {
-        self.keys.get(&key)?.newest()
+    fn newest_write(&self, key: u32) -> Option<&Write> {
+        self.versions_by_key.get(&key)?.newest()
     }
 
     /// Newest value of a key.
     pub fn value(&self, key: u32) -> Option<u32> {
-        self.newest(key).map(|write| write.value)
+        self.newest_write(key).map(|write| write.value)
     }
 
     /// Timestamp of a key's newest value; 0 if there is none.
-    fn timestamp(&self, key: u32) -> u64 {
-        self.newest(key).map_or(0, |write| write.timestamp)
+    fn newest_timestamp(&self, key: u32) -> u64 {
+        self.newest_write(key).map_or(0, |write| write.timestamp)
     }
 
     /// The state of `key`: the count if it is a counter, or the items as a bit mask if it is a set (0 if never written). `None` for a register.
     pub fn content(&self, key: u32) -> Option<u32> {
         let (data, conflicts) = (self.settings.data, self.settings.conflicts);
         let content = |versions: &Versions| versions.content(data, conflicts);
-        (data != Data::Register).then(|| self.keys.get(&key).map_or(0, content))
+        (data != Data::Register).then(|| self.versions_by_key.get(&key).map_or(0, content))
     }
 
     /// Number of keys that have a value.
     pub fn keys(&self) -> u64 {
-        self.keys.len() as u64
+        self.versions_by_key.len() as u64
     }
 
     /// Number of stored writes, from all origins.

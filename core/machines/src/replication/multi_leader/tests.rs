@@ -9,12 +9,12 @@ struct Group {
     replicas: Vec<MultiLeader<()>>,
     disks: Vec<Vec<Write>>,
     /// Number of records written since the last restart.
-    written: Vec<u64>,
+    record_counts: Vec<u64>,
     /// Messages in flight, as `(receiver, sender, message)`.
     in_flight: Vec<(u32, u32, Message)>,
     now: u64,
     /// How far each replica's clock is ahead of `now`.
-    ahead: [u64; 3],
+    clock_offsets: [u64; 3],
 }
 
 impl Group {
@@ -24,30 +24,30 @@ impl Group {
             settings,
             replicas: (0..3).map(start).collect(),
             disks: vec![Vec::new(); 3],
-            written: vec![0; 3],
+            record_counts: vec![0; 3],
             in_flight: Vec::new(),
             now: 100,
-            ahead: [0; 3],
+            clock_offsets: [0; 3],
         }
     }
 
-    fn of(conflicts: Conflicts) -> Self {
+    fn with_conflicts(conflicts: Conflicts) -> Self {
         Self::new(MultiLeaderSettings {
             conflicts,
             ..MultiLeaderSettings::default()
         })
     }
 
-    fn input(&mut self, me: u32, input: Input<()>) -> Vec<Output<()>> {
+    fn step(&mut self, me: u32, input: Input<()>) -> Vec<Output<()>> {
         let mut out = Vec::new();
         let index = me as usize;
-        let now = Instant(self.now + self.ahead[index]);
+        let now = Instant(self.now + self.clock_offsets[index]);
         self.replicas[index].step(now, input, &mut out);
         for output in &out {
             match output {
                 Output::Persist(write) => {
                     self.disks[index].push(*write);
-                    self.written[index] += 1;
+                    self.record_counts[index] += 1;
                 }
                 Output::Send { to, message } => self.in_flight.push((*to, me, message.clone())),
                 Output::SetTimer { .. } | Output::CancelTimer(_) | Output::Reply { .. } => {}
@@ -57,8 +57,8 @@ impl Group {
             .iter()
             .any(|output| matches!(output, Output::Persist(_)))
         {
-            let records = self.written[index];
-            out.extend(self.input(me, Input::Synced { records }));
+            let records = self.record_counts[index];
+            out.extend(self.step(me, Input::Synced { records }));
         }
         out
     }
@@ -66,7 +66,7 @@ impl Group {
     fn write(&mut self, me: u32, key: u32, value: u32) {
         self.now += 1;
         let request = ();
-        self.input(
+        self.step(
             me,
             Input::Write {
                 request,
@@ -80,7 +80,7 @@ impl Group {
     /// Delivers the message at this index.
     fn deliver(&mut self, index: usize) {
         let (to, from, message) = self.in_flight.remove(index);
-        self.input(to, Input::Received { from, message });
+        self.step(to, Input::Received { from, message });
     }
 
     fn deliver_all(&mut self) {
@@ -90,8 +90,8 @@ impl Group {
     }
 
     /// Runs an anti-entropy round on every replica.
-    fn exchange(&mut self) {
-        (0..3).for_each(|me| drop(self.input(me, Input::Timer(Timer::Exchange))));
+    fn run_anti_entropy(&mut self) {
+        (0..3).for_each(|me| drop(self.step(me, Input::Timer(Timer::Exchange))));
         self.deliver_all();
     }
 
@@ -99,16 +99,16 @@ impl Group {
         let disk = &self.disks[me as usize];
         let recovered_replica = MultiLeader::recover(self.settings, me, disk, &mut Vec::new());
         self.replicas[me as usize] = recovered_replica;
-        self.written[me as usize] = 0;
+        self.record_counts[me as usize] = 0;
     }
 
-    fn values(&self, key: u32) -> [Option<u32>; 3] {
+    fn values_by_replica(&self, key: u32) -> [Option<u32>; 3] {
         [0, 1, 2].map(|me: usize| self.replicas[me].value(key))
     }
 
     /// The surviving values of a key at a replica.
-    fn all(&self, me: usize, key: u32) -> Vec<u32> {
-        let versions = self.replicas[me].keys.get(&key);
+    fn surviving_values(&self, me: usize, key: u32) -> Vec<u32> {
+        let versions = self.replicas[me].versions_by_key.get(&key);
         versions.map_or_else(Vec::new, Versions::values)
     }
 }
@@ -122,11 +122,11 @@ const STRATEGIES: [Conflicts; 3] = [
 #[test]
 fn a_write_is_confirmed_by_one_replica_and_reaches_the_others_later() {
     for conflicts in STRATEGIES {
-        let mut group = Group::of(conflicts);
+        let mut group = Group::with_conflicts(conflicts);
         group.write(0, 7, 5);
-        assert_eq!(group.values(7), [Some(5), None, None]);
+        assert_eq!(group.values_by_replica(7), [Some(5), None, None]);
         group.deliver_all();
-        assert_eq!(group.values(7), [Some(5); 3]);
+        assert_eq!(group.values_by_replica(7), [Some(5); 3]);
     }
 }
 
@@ -136,11 +136,11 @@ fn concurrent_writes_resolve_to_the_last_writer_or_to_siblings() {
         .into_iter()
         .zip([vec![6], vec![5, 6], vec![5, 6]])
     {
-        let mut group = Group::of(conflicts);
+        let mut group = Group::with_conflicts(conflicts);
         group.write(0, 7, 5);
         group.write(1, 7, 6);
         group.deliver_all();
-        (0..3).for_each(|me| assert_eq!(group.all(me, 7), survivors, "{conflicts:?}"));
+        (0..3).for_each(|me| assert_eq!(group.surviving_values(me, 7), survivors, "{conflicts:?}"));
     }
 }
 
@@ -150,13 +150,13 @@ fn a_write_supersedes_visible_versions_unless_the_key_is_a_set() {
         .into_iter()
         .zip([vec![8], vec![8], vec![5, 6, 8]])
     {
-        let mut group = Group::of(conflicts);
+        let mut group = Group::with_conflicts(conflicts);
         group.write(0, 7, 5);
         group.write(1, 7, 6);
         group.deliver_all();
         group.write(2, 7, 8);
         group.deliver_all();
-        (0..3).for_each(|me| assert_eq!(group.all(me, 7), survivors, "{conflicts:?}"));
+        (0..3).for_each(|me| assert_eq!(group.surviving_values(me, 7), survivors, "{conflicts:?}"));
     }
 }
 
@@ -167,12 +167,12 @@ fn clock_skew_loses_even_a_causally_later_write() {
             hybrid_clock,
             ..MultiLeaderSettings::default()
         });
-        group.ahead[0] = 50;
+        group.clock_offsets[0] = 50;
         group.write(0, 7, 5);
         group.deliver_all();
         group.write(1, 7, 6);
         group.deliver_all();
-        assert_eq!(group.values(7), [Some(winner); 3]);
+        assert_eq!(group.values_by_replica(7), [Some(winner); 3]);
     }
 }
 
@@ -202,11 +202,11 @@ fn a_delayed_write_is_not_sent_by_anti_entropy_either() {
         ..MultiLeaderSettings::default()
     });
     group.write(0, 7, 5);
-    group.exchange();
-    assert_eq!(group.values(7), [Some(5), None, None]);
-    group.input(0, Input::Timer(Timer::Release(1)));
+    group.run_anti_entropy();
+    assert_eq!(group.values_by_replica(7), [Some(5), None, None]);
+    group.step(0, Input::Timer(Timer::Release(1)));
     group.deliver_all();
-    assert_eq!(group.values(7), [Some(5); 3]);
+    assert_eq!(group.values_by_replica(7), [Some(5); 3]);
 }
 
 #[test]
@@ -235,14 +235,14 @@ fn an_unsynced_write_is_neither_visible_nor_replicated() {
 
 #[test]
 fn anti_entropy_recovers_lost_writes_from_any_replica() {
-    let mut group = Group::of(Conflicts::LastWriteWins);
+    let mut group = Group::with_conflicts(Conflicts::LastWriteWins);
     for value in 1..=200 {
         group.write(0, value, value);
     }
     group.in_flight.retain(|(to, ..)| *to == 1);
     group.deliver_all();
     // Replica 0 stays unreachable, but replica 1 has all its acknowledged writes.
-    group.input(2, Input::Timer(Timer::Exchange));
+    group.step(2, Input::Timer(Timer::Exchange));
     group.in_flight.retain(|(to, ..)| *to == 1);
     group.deliver(0);
     assert_eq!(group.in_flight.len(), 4, "in batches of 64");
@@ -252,25 +252,25 @@ fn anti_entropy_recovers_lost_writes_from_any_replica() {
     group.deliver(0);
     assert_eq!(group.replicas[2].writes(), 128);
     group.in_flight.clear();
-    group.exchange();
+    group.run_anti_entropy();
     assert_eq!(group.replicas[2].writes(), 200);
     assert_eq!(group.replicas[2].keys(), 200);
 }
 
 #[test]
 fn a_restarted_replica_recovers_from_disk_and_catches_up() {
-    let mut group = Group::of(Conflicts::Siblings);
+    let mut group = Group::with_conflicts(Conflicts::Siblings);
     group.write(0, 7, 5);
     group.write(1, 7, 6);
     group.deliver_all();
     group.restart(0);
-    assert_eq!(group.all(0, 7), [5, 6]);
+    assert_eq!(group.surviving_values(0, 7), [5, 6]);
     group.write(1, 7, 8);
     group.in_flight.clear();
     group.write(0, 9, 1);
-    group.exchange();
+    group.run_anti_entropy();
     assert_eq!(
-        (group.values(7), group.values(9)),
+        (group.values_by_replica(7), group.values_by_replica(9)),
         ([Some(8); 3], [Some(1); 3])
     );
 }
@@ -291,7 +291,7 @@ fn replicas_converge_despite_clock_skew_loss_and_reordering() {
             hybrid_clock: index % 5 == 0,
             ..MultiLeaderSettings::default()
         });
-        group.ahead = [0, 5, 20];
+        group.clock_offsets = [0, 5, 20];
         for value in 1..=40 {
             group.write(random_below(3), random_below(3), value);
             for _ in 0..random_below(4) {
@@ -305,10 +305,10 @@ fn replicas_converge_despite_clock_skew_loss_and_reordering() {
                 group.in_flight.clear();
             }
         }
-        group.exchange();
-        group.exchange();
+        group.run_anti_entropy();
+        group.run_anti_entropy();
         for key in 0..3 {
-            let survivors = [0, 1, 2].map(|me| group.all(me, key));
+            let survivors = [0, 1, 2].map(|me| group.surviving_values(me, key));
             assert!(
                 survivors[0] == survivors[1] && survivors[1] == survivors[2],
                 "{conflicts:?} {survivors:?}"
@@ -318,15 +318,15 @@ fn replicas_converge_despite_clock_skew_loss_and_reordering() {
 }
 
 /// The answers among the outputs.
-fn answers(out: &[Output<()>]) -> Vec<Reply> {
-    let answer = |output: &Output<()>| match output {
+fn replies(out: &[Output<()>]) -> Vec<Reply> {
+    let extract_reply = |output: &Output<()>| match output {
         Output::Reply { answer, .. } => Some(*answer),
         Output::Persist(_)
         | Output::Send { .. }
         | Output::SetTimer { .. }
         | Output::CancelTimer(_) => None,
     };
-    out.iter().filter_map(answer).collect()
+    out.iter().filter_map(extract_reply).collect()
 }
 
 #[test]
@@ -337,7 +337,7 @@ fn a_read_waits_for_the_session_version_until_a_timeout() {
         ..MultiLeaderSettings::default()
     });
     group.write(0, 7, 5);
-    let timestamp = group.replicas[0].timestamp(7);
+    let timestamp = group.replicas[0].newest_timestamp(7);
     let read = |seen| Input::Read {
         request: (),
         key: 7,
@@ -349,14 +349,14 @@ fn a_read_waits_for_the_session_version_until_a_timeout() {
     };
     let value = Some(5);
     let value_reply = Reply::Value { value, timestamp };
-    assert_eq!(answers(&group.input(0, read(timestamp))), [value_reply]);
-    assert_eq!(answers(&group.input(1, read(0))), [empty_reply]);
-    assert_eq!(answers(&group.input(1, read(timestamp))), []);
-    assert_eq!(answers(&group.input(1, read(timestamp + 1))), []);
+    assert_eq!(replies(&group.step(0, read(timestamp))), [value_reply]);
+    assert_eq!(replies(&group.step(1, read(0))), [empty_reply]);
+    assert_eq!(replies(&group.step(1, read(timestamp))), []);
+    assert_eq!(replies(&group.step(1, read(timestamp + 1))), []);
     let (_, from, message) = group.in_flight.remove(0);
     let delivery = Input::Received { from, message };
-    assert_eq!(answers(&group.input(1, delivery)), [value_reply]);
-    let fire_timeout = |group: &mut Group| answers(&group.input(1, Input::Timer(Timer::Refuse)));
+    assert_eq!(replies(&group.step(1, delivery)), [value_reply]);
+    let fire_timeout = |group: &mut Group| replies(&group.step(1, Input::Timer(Timer::Refuse)));
     group.now += 49;
     assert_eq!(fire_timeout(&mut group), []);
     group.now += 1;
@@ -376,7 +376,7 @@ fn a_write_is_newer_than_the_session_version() {
         seen: 1_000,
     };
     let expected = Reply::Written { timestamp: 1_001 };
-    assert_eq!(answers(&group.input(0, write)), [expected]);
+    assert_eq!(replies(&group.step(0, write)), [expected]);
 }
 
 fn group_with_data(data: Data, conflicts: Conflicts) -> Group {
@@ -411,7 +411,7 @@ fn only_a_crdt_keeps_the_updates_of_both_sides() {
 }
 
 /// The reference observed-remove set: the items with an addition that no removal has observed.
-fn observed_remove(writes: &[Write]) -> u32 {
+fn reference_or_set(writes: &[Write]) -> u32 {
     let is_in_set = |item: &u8| {
         let writes_with = |update| {
             writes
@@ -444,7 +444,7 @@ fn a_set_matches_the_reference_in_any_delivery_order() {
             for (replica, disk) in group.replicas.iter().zip(&group.disks) {
                 assert_eq!(
                     replica.content(7),
-                    Some(observed_remove(disk)),
+                    Some(reference_or_set(disk)),
                     "seed {seed}"
                 );
             }

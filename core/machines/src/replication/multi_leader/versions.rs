@@ -35,7 +35,7 @@ impl Versions {
     }
 
     /// A version vector that covers the surviving writes and every write that they superseded.
-    pub(super) fn history(&self) -> Vector {
+    pub(super) fn causal_history(&self) -> Vector {
         let mut history = Vector::default();
         for write in self.writes.values() {
             history.join(&write.replaces);
@@ -56,7 +56,7 @@ impl Versions {
             }
             Conflicts::Siblings => self.add_sibling(write),
             Conflicts::Crdt => {
-                self.crdt.take(&write);
+                self.crdt.apply_write(&write);
                 self.add_sibling(write)
             }
             Conflicts::Union => {

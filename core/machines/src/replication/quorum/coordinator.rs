@@ -40,7 +40,7 @@ enum Phase {
 
 impl Phase {
     /// The version being written, or `None` in a phase that reads.
-    fn written(self) -> Option<Versioned> {
+    fn version_to_write(self) -> Option<Versioned> {
         match self {
             Self::Reading | Self::Repairing | Self::Asking { .. } => None,
             Self::WritingBack(copy) | Self::Writing(copy) | Self::Spreading(copy) => Some(copy),
@@ -55,36 +55,37 @@ struct PendingOperation<T> {
     coordinator: u32,
     key: u32,
     /// Timestamp of the newest version that the user has seen; 0 if none.
-    seen: u64,
+    session_timestamp: u64,
     phase: Phase,
     settings: QuorumSettings,
     ring: Ring,
     /// The replicas to which a routed read has not been sent yet, nearest first.
-    reserve: Vec<u32>,
+    uncontacted_replicas: Vec<u32>,
     /// The version that each replica has reported.
-    copies: SortedMap<u32, Option<Versioned>>,
+    reported_versions: SortedMap<u32, Option<Versioned>>,
     /// Replicas that have the version being written.
-    holders: SortedSet<u32>,
+    up_to_date_replicas: SortedSet<u32>,
     /// Spares that stand in for replicas in this phase.
     spare_assignments: SpareAssignments,
 }
 
 impl<T> PendingOperation<T> {
-    fn newest(&self) -> Option<Versioned> {
-        self.copies.values().copied().max().flatten()
+    fn newest_version(&self) -> Option<Versioned> {
+        self.reported_versions.values().copied().max().flatten()
     }
 
     /// Timestamp of the newest version that replicas have reported.
-    fn found(&self) -> u64 {
-        self.newest().map_or(0, |copy| copy.version.timestamp)
+    fn newest_timestamp(&self) -> u64 {
+        self.newest_version()
+            .map_or(0, |copy| copy.version.timestamp)
     }
 
     fn has_read_quorum(&self) -> bool {
-        self.count_towards_quorum(self.copies.keys()) >= self.settings.read
+        self.count_towards_quorum(self.reported_versions.keys()) >= self.settings.read
     }
 
     fn has_write_quorum(&self) -> bool {
-        self.count_towards_quorum(self.holders.iter()) >= self.settings.write
+        self.count_towards_quorum(self.up_to_date_replicas.iter()) >= self.settings.write
     }
 
     /// How many of `replicas` count towards the quorum, which may be local to a region.
@@ -96,7 +97,7 @@ impl<T> PendingOperation<T> {
     }
 
     /// If the store uses hints, the version that must still reach all N replicas or be stored as a hint.
-    fn to_spread(&self, keeps_hints: bool) -> Option<Versioned> {
+    fn version_to_hand_off(&self, keeps_hints: bool) -> Option<Versioned> {
         match self.phase {
             Phase::Writing(copy) => Some(copy).filter(|_| keeps_hints || self.settings.spares > 0),
             Phase::Reading
@@ -108,13 +109,13 @@ impl<T> PendingOperation<T> {
     }
 
     /// The replicas that have not responded in this phase, either directly or through a spare.
-    fn unanswered(&self) -> Vec<u32> {
-        let is_writing = self.phase.written().is_some();
+    fn pending_replicas(&self) -> Vec<u32> {
+        let is_writing = self.phase.version_to_write().is_some();
         let has_responded = |replica: &u32| {
             if is_writing {
-                self.holders.contains(replica)
+                self.up_to_date_replicas.contains(replica)
             } else {
-                self.copies.contains_key(replica)
+                self.reported_versions.contains_key(replica)
             }
         };
         let key_replicas = self.ring.replicas_of(self.key);
@@ -128,7 +129,7 @@ impl<T: Clone> PendingOperation<T> {
     fn start_writing(&mut self, round: Round, copy: Versioned, out: &mut Vec<Output<T>>) {
         // Replicas acknowledge an older version without storing it, so such a write would be lost silently.
         debug_assert!(
-            copy.version.timestamp > self.found().max(self.seen),
+            copy.version.timestamp > self.newest_timestamp().max(self.session_timestamp),
             "a write supersedes every version that it has observed"
         );
         self.phase = Phase::Writing(copy);
@@ -136,16 +137,19 @@ impl<T: Clone> PendingOperation<T> {
     }
 
     /// Completes a read that has R responses. Returns true if a write-back or read repair follows.
-    fn answer_read(&mut self, round: Round, out: &mut Vec<Output<T>>) -> bool {
-        let newest = self.newest();
+    fn complete_read(&mut self, round: Round, out: &mut Vec<Output<T>>) -> bool {
+        let newest = self.newest_version();
         debug_assert_eq!(self.phase, Phase::Reading, "a read completes once");
         debug_assert!(self.has_read_quorum());
         // The newest version may belong to an unfinished write. Unless W replicas have it, a later read could return an older one.
         if self.settings.write_back
             && let Some(copy) = newest
         {
-            let up_to_date = self.copies.iter().filter(|(_, held)| **held == newest);
-            self.holders = up_to_date.map(|(replica, _)| *replica).collect();
+            let up_to_date = self
+                .reported_versions
+                .iter()
+                .filter(|(_, held)| **held == newest);
+            self.up_to_date_replicas = up_to_date.map(|(replica, _)| *replica).collect();
             if !self.has_write_quorum() {
                 self.phase = Phase::WritingBack(copy);
                 self.write_all(round, copy, out);
@@ -154,16 +158,16 @@ impl<T: Clone> PendingOperation<T> {
         }
         self.reply(QuorumReply::Value(newest), out);
         self.phase = Phase::Repairing;
-        self.settings.read_repair && self.repair(round, out)
+        self.settings.read_repair && self.read_repair(round, out)
     }
 
     /// Sends the newest version to replicas that are behind. Returns true if a contacted replica has not responded yet.
-    fn repair(&mut self, round: Round, out: &mut Vec<Output<T>>) -> bool {
-        let newest = self.newest();
+    fn read_repair(&mut self, round: Round, out: &mut Vec<Output<T>>) -> bool {
+        let newest = self.newest_version();
         let key = self.key;
         if let Some(copy) = newest {
             let stale_replicas = self
-                .copies
+                .reported_versions
                 .iter_mut()
                 .filter(|(_, version)| **version < newest);
             for (to, version) in stale_replicas {
@@ -172,23 +176,26 @@ impl<T: Clone> PendingOperation<T> {
                 out.push(Output::Send { to: *to, message });
             }
         }
-        ((self.copies.len() + self.reserve.len()) as u32) < self.settings.replicas
+        ((self.reported_versions.len() + self.uncontacted_replicas.len()) as u32)
+            < self.settings.replicas
     }
 
     /// The replicas that the read is sent to.
-    fn contacted(&self) -> impl Iterator<Item = u32> {
+    fn contacted_replicas(&self) -> impl Iterator<Item = u32> {
         self.ring
             .replicas_of(self.key)
-            .filter(|replica| !self.reserve.contains(replica))
+            .filter(|replica| !self.uncontacted_replicas.contains(replica))
     }
 
     /// Requests the versions of up to `count` more replicas.
-    fn ask_reserve(&mut self, count: usize, round: Round, out: &mut Vec<Output<T>>) {
+    fn read_more_replicas(&mut self, count: usize, round: Round, out: &mut Vec<Output<T>>) {
         let message = QuorumMessage::Read {
             round,
             key: self.key,
         };
-        let next_replicas = self.reserve.drain(..count.min(self.reserve.len()));
+        let next_replicas = self
+            .uncontacted_replicas
+            .drain(..count.min(self.uncontacted_replicas.len()));
         out.extend(next_replicas.map(|to| Output::Send { to, message }));
     }
 
@@ -199,22 +206,27 @@ impl<T: Clone> PendingOperation<T> {
         let recipients = self
             .ring
             .replicas_of(key)
-            .filter(|to| !self.holders.contains(to));
+            .filter(|to| !self.up_to_date_replicas.contains(to));
         out.extend(recipients.map(|to| Output::Send { to, message }));
     }
 
     /// Sends the request to a spare for each unreachable replica.
-    fn ask_spares(&mut self, round: Round, reachability: &Reachability, out: &mut Vec<Output<T>>) {
-        let unanswered = self.unanswered().into_iter();
+    fn send_to_spares(
+        &mut self,
+        round: Round,
+        reachability: &Reachability,
+        out: &mut Vec<Output<T>>,
+    ) {
+        let unanswered = self.pending_replicas().into_iter();
         for home in unanswered.filter(|home| reachability.is_unreachable(*home)) {
             let Some(to) = self
                 .spare_assignments
-                .next(home, reachability, &self.settings)
+                .assign_spare(home, reachability, &self.settings)
             else {
                 continue;
             };
             let key = self.key;
-            let message = match self.phase.written() {
+            let message = match self.phase.version_to_write() {
                 None => QuorumMessage::Read { round, key },
                 Some(copy) => QuorumMessage::Hint {
                     round,
@@ -236,7 +248,7 @@ impl<T: Clone> PendingOperation<T> {
 /// A write that some replicas have not acknowledged in time.
 pub(super) struct MissedWrite {
     pub(super) key: u32,
-    pub(super) copy: Versioned,
+    pub(super) versioned_value: Versioned,
     pub(super) replicas: Vec<u32>,
 }
 
@@ -245,28 +257,28 @@ pub(super) struct MissedWrite {
 pub(super) struct Coordinator<T> {
     settings: QuorumSettings,
     pub(super) variants: QuorumVariants,
-    versions: VersionGenerator,
+    version_generator: VersionGenerator,
     reachability: Reachability,
     /// The operation ID (round) that the next operation will get.
-    round: Round,
+    next_round: Round,
     operations: SortedMap<Round, PendingOperation<T>>,
 }
 
 /// Generates increasing versions for this coordinator's writes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct VersionGenerator {
-    me: u32,
+    coordinator_id: u32,
     /// The latest timestamp, so that simultaneous writes get different versions.
-    last: u64,
+    last_timestamp: u64,
 }
 
 impl VersionGenerator {
     /// A version newer than both `latest` and every version generated before.
     fn next(&mut self, now: Instant, round: Round, latest: u64) -> Version {
-        self.last = now.0.max(self.last + 1).max(latest + 1);
+        self.last_timestamp = now.0.max(self.last_timestamp + 1).max(latest + 1);
         Version {
-            timestamp: self.last,
-            coordinator: self.me,
+            timestamp: self.last_timestamp,
+            coordinator: self.coordinator_id,
             round,
         }
     }
@@ -278,9 +290,12 @@ impl<T: Clone> Coordinator<T> {
         Self {
             settings,
             variants: QuorumVariants::default(),
-            versions: VersionGenerator { me, last: 0 },
+            version_generator: VersionGenerator {
+                coordinator_id: me,
+                last_timestamp: 0,
+            },
             reachability: Reachability::default(),
-            round: Round {
+            next_round: Round {
                 incarnation,
                 number,
             },
@@ -292,7 +307,7 @@ impl<T: Clone> Coordinator<T> {
         self.settings = settings;
     }
 
-    pub(super) fn under_way(&self) -> u64 {
+    pub(super) fn in_flight_count(&self) -> u64 {
         self.operations.len() as u64
     }
 
@@ -315,7 +330,7 @@ impl<T: Clone> Coordinator<T> {
         let mut operation = self.new_operation(request, key_and_seen, Phase::Reading);
         self.request_versions(now, round, &mut operation, out);
         self.operations.insert(round, operation);
-        self.ask_spares(round, out);
+        self.fall_back_to_spares(round, out);
     }
 
     /// Starts a write. `key_and_seen` is the key and the session's last seen timestamp.
@@ -332,11 +347,13 @@ impl<T: Clone> Coordinator<T> {
         if self.settings.read_before_write {
             self.request_versions(now, round, &mut operation, out);
         } else {
-            let version = self.versions.next(now, round, operation.seen);
+            let version = self
+                .version_generator
+                .next(now, round, operation.session_timestamp);
             operation.start_writing(round, Versioned { version, value }, out);
         }
         self.operations.insert(round, operation);
-        self.ask_spares(round, out);
+        self.fall_back_to_spares(round, out);
     }
 
     /// Requests the key's version from all of its replicas, or from the R nearest live replicas if read routing is enabled.
@@ -355,25 +372,35 @@ impl<T: Clone> Coordinator<T> {
                     .is_overdue(now, *replica, routing.down_after)
             };
             let mut live_replicas: Vec<_> = operation.ring.replicas_of(key).filter(is_up).collect();
-            routing.rank(&mut live_replicas, me, round, &self.settings.regions);
-            operation.reserve =
+            routing.sort_nearest_first(&mut live_replicas, me, round, &self.settings.regions);
+            operation.uncontacted_replicas =
                 live_replicas.split_off(live_replicas.len().min(self.settings.read as usize));
             for replica in live_replicas {
                 self.reachability.await_response(now, replica);
             }
             if let Some(delay) = routing.speculate_after
-                && !operation.reserve.is_empty()
+                && !operation.uncontacted_replicas.is_empty()
             {
-                let writes = false;
-                out.push(Output::timer(Timer::Silence { round, writes }, delay));
+                let is_write_phase = false;
+                out.push(Output::timer(
+                    Timer::Silence {
+                        round,
+                        writes: is_write_phase,
+                    },
+                    delay,
+                ));
             }
         }
         let message = QuorumMessage::Read { round, key };
-        out.extend(operation.contacted().map(|to| Output::Send { to, message }));
+        out.extend(
+            operation
+                .contacted_replicas()
+                .map(|to| Output::Send { to, message }),
+        );
     }
 
     /// Handles a replica's read response.
-    pub(super) fn value(
+    pub(super) fn handle_read_response(
         &mut self,
         now: Instant,
         from: u32,
@@ -394,24 +421,27 @@ impl<T: Clone> Coordinator<T> {
         let phase = operation.phase;
         let stays_open = match phase {
             Phase::Reading => {
-                operation.copies.insert(from, copy);
+                operation.reported_versions.insert(from, copy);
                 // A session must not read an older version than before.
-                let can_answer = operation.has_read_quorum() && operation.found() >= operation.seen;
+                let can_answer = operation.has_read_quorum()
+                    && operation.newest_timestamp() >= operation.session_timestamp;
                 if !can_answer && operation.has_read_quorum() {
-                    operation.ask_reserve(usize::MAX, round, out);
+                    operation.read_more_replicas(usize::MAX, round, out);
                 }
-                !can_answer || operation.answer_read(round, out)
+                !can_answer || operation.complete_read(round, out)
             }
             Phase::Repairing => {
                 // A replica that answers twice was repaired the first time.
-                operation.copies.entry(from).or_insert(copy);
-                operation.repair(round, out)
+                operation.reported_versions.entry(from).or_insert(copy);
+                operation.read_repair(round, out)
             }
             Phase::Asking { value } => {
-                operation.copies.insert(from, copy);
+                operation.reported_versions.insert(from, copy);
                 if operation.has_read_quorum() {
-                    let latest = operation.found().max(operation.seen);
-                    let version = self.versions.next(now, round, latest);
+                    let latest_timestamp = operation
+                        .newest_timestamp()
+                        .max(operation.session_timestamp);
+                    let version = self.version_generator.next(now, round, latest_timestamp);
                     operation.start_writing(round, Versioned { version, value }, out);
                 }
                 true
@@ -423,12 +453,12 @@ impl<T: Clone> Coordinator<T> {
             self.finish_operation(round, out);
         } else if phase_changed {
             operation.spare_assignments = SpareAssignments::default();
-            self.ask_spares(round, out);
+            self.fall_back_to_spares(round, out);
         }
     }
 
     /// Handles a replica's write acknowledgement.
-    pub(super) fn written(&mut self, from: u32, round: Round, out: &mut Vec<Output<T>>) {
+    pub(super) fn handle_write_ack(&mut self, from: u32, round: Round, out: &mut Vec<Output<T>>) {
         let Some(operation) = self.operations.get_mut(&round) else {
             return;
         };
@@ -443,24 +473,25 @@ impl<T: Clone> Coordinator<T> {
             .spare_assignments
             .replica_for(from, operation.ring)
         {
-            operation.holders.insert(index);
+            operation.up_to_date_replicas.insert(index);
         }
         let answer = answer.filter(|_| operation.has_write_quorum());
         if let Some(answer) = answer {
             operation.reply(answer, out);
-            let Some(copy) = operation.to_spread(self.variants.coordinator_hints) else {
+            let Some(copy) = operation.version_to_hand_off(self.variants.coordinator_hints) else {
                 return self.finish_operation(round, out);
             };
             operation.phase = Phase::Spreading(copy);
         }
-        let is_fully_replicated = operation.holders.len() as u32 == operation.settings.replicas;
+        let is_fully_replicated =
+            operation.up_to_date_replicas.len() as u32 == operation.settings.replicas;
         if matches!(operation.phase, Phase::Spreading(_)) && is_fully_replicated {
             self.finish_operation(round, out);
         }
     }
 
     /// Ends an operation that has timed out. Returns the operation's write if this coordinator must store hints for it.
-    pub(super) fn give_up(
+    pub(super) fn handle_timeout(
         &mut self,
         round: Round,
         out: &mut Vec<Output<T>>,
@@ -473,10 +504,10 @@ impl<T: Clone> Coordinator<T> {
         };
         match operation.phase {
             Phase::Reading | Phase::Asking { .. } => {
-                operation.reply(unavailable(operation.copies.len(), read), out);
+                operation.reply(unavailable(operation.reported_versions.len(), read), out);
             }
             Phase::WritingBack(_) | Phase::Writing(_) => {
-                operation.reply(unavailable(operation.holders.len(), write), out);
+                operation.reply(unavailable(operation.up_to_date_replicas.len(), write), out);
             }
             Phase::Repairing | Phase::Spreading(_) => {}
         }
@@ -485,13 +516,13 @@ impl<T: Clone> Coordinator<T> {
         };
         self.variants.coordinator_hints.then(|| MissedWrite {
             key: operation.key,
-            copy,
-            replicas: operation.unanswered(),
+            versioned_value: copy,
+            replicas: operation.pending_replicas(),
         })
     }
 
     /// Falls back to spares for unreachable replicas, and schedules the next check.
-    fn ask_spares(&mut self, round: Round, out: &mut Vec<Output<T>>) {
+    fn fall_back_to_spares(&mut self, round: Round, out: &mut Vec<Output<T>>) {
         if self.settings.spares == 0 {
             return;
         }
@@ -500,9 +531,12 @@ impl<T: Clone> Coordinator<T> {
         let Some(operation) = operation.filter(|pending| pending.phase != Phase::Repairing) else {
             return;
         };
-        operation.ask_spares(round, &self.reachability, out);
-        let writes = operation.phase.written().is_some();
-        let timer = Timer::Silence { round, writes };
+        operation.send_to_spares(round, &self.reachability, out);
+        let is_write_phase = operation.phase.version_to_write().is_some();
+        let timer = Timer::Silence {
+            round,
+            writes: is_write_phase,
+        };
         out.push(Output::timer(timer, operation.settings.patience));
     }
 
@@ -516,30 +550,30 @@ impl<T: Clone> Coordinator<T> {
         let Some(operation) = self.operations.get_mut(&round) else {
             return;
         };
-        if operation.phase.written().is_some() != is_write_phase {
+        if operation.phase.version_to_write().is_some() != is_write_phase {
             return;
         }
         if self.variants.read_routing.is_some() {
             if operation.phase != Phase::Repairing {
-                operation.ask_reserve(1, round, out);
+                operation.read_more_replicas(1, round, out);
             }
             return;
         }
-        let unanswered = operation.unanswered();
+        let unanswered = operation.pending_replicas();
         let silent_processes = unanswered
             .iter()
             .copied()
-            .chain(operation.spare_assignments.of(&unanswered));
+            .chain(operation.spare_assignments.spares_for(&unanswered));
         for process in silent_processes {
             self.reachability
-                .miss(now, process, operation.settings.patience);
+                .mark_unreachable_if_silent(now, process, operation.settings.patience);
         }
-        self.ask_spares(round, out);
+        self.fall_back_to_spares(round, out);
     }
 
     fn start_round(&mut self, out: &mut Vec<Output<T>>) -> Round {
-        let round = self.round;
-        self.round.number += 1;
+        let round = self.next_round;
+        self.next_round.number += 1;
         out.push(Output::timer(Timer::GiveUp(round), self.settings.timeout));
         round
     }
@@ -552,15 +586,15 @@ impl<T: Clone> Coordinator<T> {
     ) -> PendingOperation<T> {
         PendingOperation {
             request,
-            coordinator: self.versions.me,
+            coordinator: self.version_generator.coordinator_id,
             key,
-            seen,
+            session_timestamp: seen,
             phase,
             settings: self.settings,
             ring: self.variants.ring(&self.settings),
-            reserve: Vec::new(),
-            copies: SortedMap::new(),
-            holders: SortedSet::new(),
+            uncontacted_replicas: Vec::new(),
+            reported_versions: SortedMap::new(),
+            up_to_date_replicas: SortedSet::new(),
             spare_assignments: SpareAssignments::default(),
         }
     }

@@ -8,26 +8,26 @@ use super::Versioned;
 
 /// The newest version for each key `K`.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Copies<K> {
+pub(super) struct VersionStore<K> {
     /// Durable: the newest version of each key, rebuilt from the log on recovery.
     newest: SortedMap<K, Versioned>,
     /// Volatile: the record number of each version that may not be durable yet.
-    unsynced: SortedMap<K, u64>,
+    unsynced_records: SortedMap<K, u64>,
     /// Volatile: the number of records issued since the process started.
-    records: u64,
+    record_count: u64,
 }
 
-impl<K> Default for Copies<K> {
+impl<K> Default for VersionStore<K> {
     fn default() -> Self {
         Self {
             newest: SortedMap::new(),
-            unsynced: SortedMap::new(),
-            records: 0,
+            unsynced_records: SortedMap::new(),
+            record_count: 0,
         }
     }
 }
 
-impl<K: Ord + Copy> Copies<K> {
+impl<K: Ord + Copy> VersionStore<K> {
     pub(super) fn get(&self, key: K) -> Option<Versioned> {
         self.newest.get(&key).copied()
     }
@@ -50,7 +50,7 @@ impl<K: Ord + Copy> Copies<K> {
     }
 
     /// Stores a version if it is newer than the current one.
-    pub(super) fn keep(&mut self, key: K, copy: Versioned) -> bool {
+    pub(super) fn store_if_newer(&mut self, key: K, copy: Versioned) -> bool {
         let is_newer = self.get(key) < Some(copy);
         if is_newer {
             self.newest.insert(key, copy);
@@ -59,28 +59,28 @@ impl<K: Ord + Copy> Copies<K> {
     }
 
     /// Removes a key.
-    pub(super) fn forget(&mut self, key: K) {
+    pub(super) fn remove(&mut self, key: K) {
         self.newest.remove(&key);
-        self.unsynced.remove(&key);
+        self.unsynced_records.remove(&key);
     }
 
     /// Counts a record that the caller persists.
     pub(super) fn count_record(&mut self) {
-        self.records += 1;
+        self.record_count += 1;
     }
 
     /// Counts a record that holds a key's newest version, and marks the key as unsynced.
-    pub(super) fn note_record(&mut self, key: K) {
+    pub(super) fn mark_unsynced(&mut self, key: K) {
         self.count_record();
-        self.unsynced.insert(key, self.records);
+        self.unsynced_records.insert(key, self.record_count);
     }
 
     pub(super) fn note_synced(&mut self, records: u64) {
-        self.unsynced.retain(|_, record| *record > records);
+        self.unsynced_records.retain(|_, record| *record > records);
     }
 
     /// True if the key's newest version is durable.
     pub(super) fn is_durable(&self, key: K) -> bool {
-        !self.unsynced.contains_key(&key)
+        !self.unsynced_records.contains_key(&key)
     }
 }

@@ -31,7 +31,7 @@ pub type Sums = [u64; FAN_OUT as usize];
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct MerkleTree {
     /// Hashes by node number. A missing node has hash 0.
-    sums: SortedMap<u32, u64>,
+    hashes: SortedMap<u32, u64>,
     /// The keys of all leaves, as `(leaf, key)` pairs.
     keys: SortedSet<(u32, u32)>,
 }
@@ -45,32 +45,41 @@ impl MerkleTree {
     }
 
     /// Updates the hashes after a key's version changes.
-    pub(super) fn replace(&mut self, key: u32, old_version: Option<Version>, new_version: Version) {
+    pub(super) fn update_version(
+        &mut self,
+        key: u32,
+        old_version: Option<Version>,
+        new_version: Version,
+    ) {
         let leaf = FIRST_LEAF + (mixed(u64::from(key)) % u64::from(LEAF_COUNT)) as u32;
         self.keys.insert((leaf, key));
         let hash_delta =
             old_version.map_or(0, |version| hash(key, version)) ^ hash(key, new_version);
         let mut node = leaf;
         while node != Self::ROOT {
-            *self.sums.entry(node).or_default() ^= hash_delta;
+            *self.hashes.entry(node).or_default() ^= hash_delta;
             node = (node - 1) / FAN_OUT;
         }
     }
 
     /// The hashes of an inner node's children.
-    pub(super) fn sums_below(&self, node: u32) -> Sums {
+    pub(super) fn child_hashes(&self, node: u32) -> Sums {
         let first_child = node * FAN_OUT + 1;
         std::array::from_fn(|child| {
-            let sum = self.sums.get(&(first_child + child as u32));
-            sum.copied().unwrap_or_default()
+            let child_hash = self.hashes.get(&(first_child + child as u32));
+            child_hash.copied().unwrap_or_default()
         })
     }
 
     /// The children of `node` whose hashes differ from `sums`.
-    pub(super) fn differing(&self, node: u32, sums: Sums) -> impl Iterator<Item = u32> + use<> {
-        let (local_sums, first_child) = (self.sums_below(node), node * FAN_OUT + 1);
-        let pairs = (first_child..).zip(local_sums.into_iter().zip(sums));
-        pairs.filter_map(|(child, (local, remote))| (local != remote).then_some(child))
+    pub(super) fn differing_children(
+        &self,
+        node: u32,
+        sums: Sums,
+    ) -> impl Iterator<Item = u32> + use<> {
+        let (local_sums, first_child) = (self.child_hashes(node), node * FAN_OUT + 1);
+        let hash_pairs = (first_child..).zip(local_sums.into_iter().zip(sums));
+        hash_pairs.filter_map(|(child, (local, remote))| (local != remote).then_some(child))
     }
 
     /// The keys of a leaf.
@@ -111,19 +120,19 @@ mod tests {
     fn tree(versions: &[(u32, u64)]) -> MerkleTree {
         let mut tree = MerkleTree::default();
         for (key, timestamp) in versions {
-            tree.replace(*key, None, version(*timestamp));
+            tree.update_version(*key, None, version(*timestamp));
         }
         tree
     }
 
     /// The leaves in which two trees differ.
-    fn leaves(local: &MerkleTree, remote: &MerkleTree) -> Vec<u32> {
+    fn find_differing_leaves(local: &MerkleTree, remote: &MerkleTree) -> Vec<u32> {
         let (mut nodes, mut leaves) = (vec![MerkleTree::ROOT], Vec::new());
         while let Some(node) = nodes.pop() {
             if MerkleTree::is_leaf(node) {
                 leaves.push(node);
             } else {
-                nodes.extend(local.differing(node, remote.sums_below(node)));
+                nodes.extend(local.differing_children(node, remote.child_hashes(node)));
             }
         }
         leaves
@@ -133,9 +142,9 @@ mod tests {
     fn trees_differ_in_the_leaves_of_keys_that_differ() {
         let versions: Vec<_> = (0..2000).map(|key| (key, 5)).collect();
         let (local, mut remote) = (tree(&versions), tree(&versions));
-        assert!(leaves(&local, &remote).is_empty());
-        remote.replace(7, Some(version(5)), version(6));
-        let differing_leaves = leaves(&local, &remote);
+        assert!(find_differing_leaves(&local, &remote).is_empty());
+        remote.update_version(7, Some(version(5)), version(6));
+        let differing_leaves = find_differing_leaves(&local, &remote);
         assert_eq!(differing_leaves.len(), 1);
         assert!(local.keys_of(differing_leaves[0]).any(|key| key == 7));
         assert!(local.keys_of(differing_leaves[0]).count() < 20);
@@ -144,7 +153,7 @@ mod tests {
     #[test]
     fn the_order_of_changes_does_not_matter() {
         let mut updated = tree(&[(1, 5), (2, 5)]);
-        updated.replace(1, Some(version(5)), version(6));
+        updated.update_version(1, Some(version(5)), version(6));
         assert_eq!(updated, tree(&[(2, 5), (1, 6)]));
     }
 

@@ -223,7 +223,7 @@ pub struct Versioned {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Quorum<T> {
     settings: QuorumSettings,
-    me: u32,
+    process_id: u32,
     coordinator: Coordinator<T>,
     replica: Replica,
     hints: Hints,
@@ -234,7 +234,7 @@ impl<T: Clone> Quorum<T> {
     pub fn recover(settings: QuorumSettings, me: u32, incarnation: u32, log: &[Record]) -> Self {
         Self {
             settings,
-            me,
+            process_id: me,
             coordinator: Coordinator::new(settings, me, incarnation),
             replica: Replica::recover(&settings, log),
             hints: Hints::recover(incarnation, log),
@@ -253,7 +253,7 @@ impl<T: Clone> Quorum<T> {
             "quorum variants need a strict quorum"
         );
         self.coordinator.variants = variants;
-        self.replica.join(variants.ring(&self.settings));
+        self.replica.join_ring(variants.ring(&self.settings));
         if variants.coordinator_hints {
             self.hints.use_separate_rounds();
         }
@@ -263,7 +263,7 @@ impl<T: Clone> Quorum<T> {
     /// Starts the anti-entropy and hinted handoff timers, if enabled.
     pub fn start(&self, out: &mut Vec<Output<T>>) {
         for timer in [Timer::Compare, Timer::HandOver] {
-            if let Some(max) = self.interval(timer) {
+            if let Some(max) = self.task_interval(timer) {
                 // A random first delay keeps the processes from running the task at the same time.
                 let min = Span::ZERO;
                 out.push(Output::SetTimer { timer, min, max });
@@ -272,13 +272,13 @@ impl<T: Clone> Quorum<T> {
     }
 
     /// The number of processes that store data.
-    fn nodes(&self) -> u32 {
+    fn node_count(&self) -> u32 {
         self.coordinator.variants.ring(&self.settings).nodes()
     }
 
     /// The interval of a background task, if this process runs it.
-    fn interval(&self, timer: Timer) -> Option<Span> {
-        let is_replica = self.me < self.nodes();
+    fn task_interval(&self, timer: Timer) -> Option<Span> {
+        let is_replica = self.process_id < self.node_count();
         let has_hints =
             self.coordinator.variants.coordinator_hints || !is_replica && self.settings.spares > 0;
         match timer {
@@ -314,25 +314,25 @@ impl<T: Clone> Quorum<T> {
             }
         }
         if self.coordinator.variants.coordinator_hints {
-            self.replica.count_records(&out[first_new_output..]);
+            self.replica.count_hint_records(&out[first_new_output..]);
         }
     }
 
     fn handle_timer(&mut self, now: Instant, timer: Timer, out: &mut Vec<Output<T>>) {
         match timer {
             Timer::GiveUp(round) => {
-                if let Some(write) = self.coordinator.give_up(round, out) {
-                    self.hints.keep(&write, out);
+                if let Some(write) = self.coordinator.handle_timeout(round, out) {
+                    self.hints.store_missed_write(&write, out);
                 }
             }
             Timer::Silence { round, writes } => {
                 self.coordinator
                     .handle_slow_replicas(now, (round, writes), out);
             }
-            Timer::HandOver => self.hints.hand_over(self.nodes(), out),
-            Timer::Compare => self.replica.compare_with_next(self.me, out),
+            Timer::HandOver => self.hints.start_handoff(self.node_count(), out),
+            Timer::Compare => self.replica.start_anti_entropy(self.process_id, out),
         }
-        if let Some(interval) = self.interval(timer) {
+        if let Some(interval) = self.task_interval(timer) {
             out.push(Output::timer(timer, interval));
         }
     }
@@ -345,7 +345,7 @@ impl<T: Clone> Quorum<T> {
         out: &mut Vec<Output<T>>,
     ) {
         match message {
-            QuorumMessage::Read { round, key } if self.me < self.nodes() => {
+            QuorumMessage::Read { round, key } if self.process_id < self.node_count() => {
                 self.replica.read(from, round, key, out);
             }
             QuorumMessage::Read { round, key } => {
@@ -361,15 +361,18 @@ impl<T: Clone> Quorum<T> {
                 key,
                 copy,
             } => self.hints.write(from, round, (home, key), copy, out),
-            QuorumMessage::Compare { node, sums } => self.replica.compare(from, node, sums, out),
+            QuorumMessage::Compare { node, sums } => {
+                self.replica.compare_subtrees(from, node, sums, out)
+            }
             QuorumMessage::Value { round, copy } => {
-                self.coordinator.value(now, from, round, copy, out);
+                self.coordinator
+                    .handle_read_response(now, from, round, copy, out);
             }
             // Either the coordinator or the hint store recognises the round, never both: a spare does not coordinate, and a coordinator's handoffs use
             // separate rounds.
             QuorumMessage::Written { round } => {
-                self.coordinator.written(from, round, out);
-                self.hints.confirmed(round, out);
+                self.coordinator.handle_write_ack(from, round, out);
+                self.hints.handle_handoff_ack(round, out);
             }
         }
     }
@@ -381,17 +384,17 @@ impl<T: Clone> Quorum<T> {
 
     /// The locally stored value and version of a key.
     pub fn copy(&self, key: u32) -> Option<Versioned> {
-        self.replica.copy(key)
+        self.replica.version_of(key)
     }
 
     /// All locally stored values and versions, in key order.
     pub fn copies(&self) -> impl Iterator<Item = (u32, Versioned)> + '_ {
-        self.replica.copies()
+        self.replica.versions()
     }
 
     /// Number of keys stored on this replica.
     pub fn keys(&self) -> u64 {
-        self.replica.keys()
+        self.replica.key_count()
     }
 
     /// Number of hints stored for unreachable replicas.
@@ -402,6 +405,6 @@ impl<T: Clone> Quorum<T> {
     /// Number of operations in flight.
     #[doc(alias = "in_flight")]
     pub fn under_way(&self) -> u64 {
-        self.coordinator.under_way()
+        self.coordinator.in_flight_count()
     }
 }

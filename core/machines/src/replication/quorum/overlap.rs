@@ -28,10 +28,10 @@ mod tests {
     fn disjoint_fraction(replicas: u32, write: u32, read: u32) -> f64 {
         let quorums =
             |size: u32| (0..1_u32 << replicas).filter(move |set| set.count_ones() == size);
-        let pairs = quorums(write)
+        let intersections = quorums(write)
             .flat_map(|write_set| quorums(read).map(move |read_set| write_set & read_set));
         let (mut total_pairs, mut disjoint_pairs) = (0_u32, 0_u32);
-        for intersection in pairs {
+        for intersection in intersections {
             total_pairs += 1;
             disjoint_pairs += u32::from(intersection == 0);
         }
@@ -42,9 +42,9 @@ mod tests {
     fn the_closed_form_matches_enumeration() {
         for replicas in 1..=7 {
             for (write, read) in (1..=replicas).flat_map(|w| (1..=replicas).map(move |r| (w, r))) {
-                let miss = miss_probability(replicas, write, read);
-                assert!((miss - disjoint_fraction(replicas, write, read)).abs() < 1e-12);
-                assert_eq!(miss == 0.0, write + read > replicas);
+                let closed_form = miss_probability(replicas, write, read);
+                assert!((closed_form - disjoint_fraction(replicas, write, read)).abs() < 1e-12);
+                assert_eq!(closed_form == 0.0, write + read > replicas);
             }
         }
     }

@@ -1,56 +1,56 @@
 //! Replica: stores the newest version of each key, and reports only durable versions.
 
-use super::copies::Copies;
+use super::copies::VersionStore;
 use super::merkle::{MerkleTree, Sums};
 use super::{Output, QuorumMessage, QuorumSettings, Record, Ring, Round, Versioned};
 
 /// State of a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Replica {
-    copies: Copies<u32>,
+    versions: VersionStore<u32>,
     ring: Ring,
     /// The Merkle trees for anti-entropy; empty if it is disabled. A sharded ring needs one tree per node, over the keys shared with that node.
     /// Otherwise there is a single tree.
     trees: Vec<MerkleTree>,
     /// Volatile: number of anti-entropy rounds started.
-    comparisons: u32,
+    anti_entropy_rounds: u32,
 }
 
 impl Replica {
     pub(super) fn recover(settings: &QuorumSettings, log: &[Record]) -> Self {
         let mut replica = Self {
-            copies: Copies::default(),
+            versions: VersionStore::default(),
             ring: Ring::new(settings.replicas, settings.replicas),
             trees: Vec::from_iter(settings.anti_entropy.map(|_| MerkleTree::default())),
-            comparisons: 0,
+            anti_entropy_rounds: 0,
         };
         for record in log {
             if let Record::Copy { key, copy } = record {
-                replica.keep(*key, *copy);
+                replica.store_if_newer(*key, *copy);
             }
         }
         replica
     }
 
     /// Places a recovered replica on a ring.
-    pub(super) fn join(&mut self, ring: Ring) {
+    pub(super) fn join_ring(&mut self, ring: Ring) {
         self.ring = ring;
         if ring.is_sharded() && !self.trees.is_empty() {
             self.trees = vec![MerkleTree::default(); ring.nodes() as usize];
-            for (key, copy) in std::mem::take(&mut self.copies).iter() {
-                self.keep(key, copy);
+            for (key, copy) in std::mem::take(&mut self.versions).iter() {
+                self.store_if_newer(key, copy);
             }
         }
     }
 
     /// Counts the hint records in `outputs`, because hints share this replica's write-ahead log and so advance its record numbers.
-    pub(super) fn count_records<T>(&mut self, outputs: &[Output<T>]) {
+    pub(super) fn count_hint_records<T>(&mut self, outputs: &[Output<T>]) {
         for output in outputs {
             if matches!(
                 output,
                 Output::Persist(Record::Hint { .. } | Record::HandedOver { .. })
             ) {
-                self.copies.count_record();
+                self.versions.count_record();
             }
         }
     }
@@ -63,7 +63,7 @@ impl Replica {
     pub(super) fn read<T>(&mut self, from: u32, round: Round, key: u32, out: &mut Vec<Output<T>>) {
         self.await_durability(key, out);
         // The coordinator treats this response as proof that the version is stored here, so the version must survive a crash.
-        let copy = self.copy(key);
+        let copy = self.version_of(key);
         let message = QuorumMessage::Value { round, copy };
         out.push(Output::Send { to: from, message });
     }
@@ -77,7 +77,7 @@ impl Replica {
         out: &mut Vec<Output<T>>,
     ) {
         // A superseded write is acknowledged too: it is ordered before the stored version, which must then be durable in its place.
-        if self.keep(key, copy) {
+        if self.store_if_newer(key, copy) {
             self.persist(key, copy, out);
         } else {
             self.await_durability(key, out);
@@ -87,32 +87,38 @@ impl Replica {
     }
 
     /// Starts anti-entropy with the next peer, in round-robin order.
-    pub(super) fn compare_with_next<T>(&mut self, me: u32, out: &mut Vec<Output<T>>) {
-        let peer_index = self.comparisons as usize % self.ring.peers_of(me).count().max(1);
+    pub(super) fn start_anti_entropy<T>(&mut self, me: u32, out: &mut Vec<Output<T>>) {
+        let peer_index = self.anti_entropy_rounds as usize % self.ring.peers_of(me).count().max(1);
         if let Some(to) = self.ring.peers_of(me).nth(peer_index)
             && let Some(tree) = self.tree_for(to)
         {
-            let (node, sums) = (MerkleTree::ROOT, tree.sums_below(MerkleTree::ROOT));
+            let (node, sums) = (MerkleTree::ROOT, tree.child_hashes(MerkleTree::ROOT));
             let message = QuorumMessage::Compare { node, sums };
             out.push(Output::Send { to, message });
         }
-        self.comparisons = self.comparisons.wrapping_add(1);
+        self.anti_entropy_rounds = self.anti_entropy_rounds.wrapping_add(1);
     }
 
     /// Descends into the subtrees that differ, and sends the local versions of differing leaves.
-    pub(super) fn compare<T>(&self, from: u32, node: u32, sums: Sums, out: &mut Vec<Output<T>>) {
+    pub(super) fn compare_subtrees<T>(
+        &self,
+        from: u32,
+        node: u32,
+        sums: Sums,
+        out: &mut Vec<Output<T>>,
+    ) {
         let Some(tree) = self.tree_for(from) else {
             return;
         };
         let mut send = |message| out.push(Output::Send { to: from, message });
-        for node in tree.differing(node, sums) {
+        for node in tree.differing_children(node, sums) {
             if !MerkleTree::is_leaf(node) {
-                let sums = tree.sums_below(node);
+                let sums = tree.child_hashes(node);
                 send(QuorumMessage::Compare { node, sums });
                 continue;
             }
             for key in tree.keys_of(node) {
-                if let Some(copy) = self.copy(key) {
+                if let Some(copy) = self.version_of(key) {
                     let round = Round::UNTRACKED;
                     send(QuorumMessage::Write { round, key, copy });
                 }
@@ -121,43 +127,43 @@ impl Replica {
     }
 
     pub(super) fn note_synced(&mut self, records: u64) {
-        self.copies.note_synced(records);
+        self.versions.note_synced(records);
     }
 
-    pub(super) fn copy(&self, key: u32) -> Option<Versioned> {
-        self.copies.get(key)
+    pub(super) fn version_of(&self, key: u32) -> Option<Versioned> {
+        self.versions.get(key)
     }
 
-    pub(super) fn copies(&self) -> impl Iterator<Item = (u32, Versioned)> + '_ {
-        self.copies.iter()
+    pub(super) fn versions(&self) -> impl Iterator<Item = (u32, Versioned)> + '_ {
+        self.versions.iter()
     }
 
-    pub(super) fn keys(&self) -> u64 {
-        self.copies.len()
+    pub(super) fn key_count(&self) -> u64 {
+        self.versions.len()
     }
 
     /// Stores a version if it is newer than the current one.
-    fn keep(&mut self, key: u32, copy: Versioned) -> bool {
-        let old_copy = self.copy(key);
-        let is_newer = self.copies.keep(key, copy);
+    fn store_if_newer(&mut self, key: u32, copy: Versioned) -> bool {
+        let old_copy = self.version_of(key);
+        let is_newer = self.versions.store_if_newer(key, copy);
         for (node, tree) in (0..).zip(&mut self.trees) {
             if is_newer && self.ring.stores(node, key) {
-                tree.replace(key, old_copy.map(|copy| copy.version), copy.version);
+                tree.update_version(key, old_copy.map(|copy| copy.version), copy.version);
             }
         }
         is_newer
     }
 
     fn persist<T>(&mut self, key: u32, copy: Versioned, out: &mut Vec<Output<T>>) {
-        self.copies.note_record(key);
+        self.versions.mark_unsynced(key);
         out.push(Output::Persist(Record::Copy { key, copy }));
     }
 
     /// Makes the next message wait until the key's newest version is durable. Only outputs after a `Persist` in the same step
     /// wait, so a version that may not be durable yet is persisted once more.
     fn await_durability<T>(&mut self, key: u32, out: &mut Vec<Output<T>>) {
-        if !self.copies.is_durable(key)
-            && let Some(copy) = self.copy(key)
+        if !self.versions.is_durable(key)
+            && let Some(copy) = self.version_of(key)
         {
             self.persist(key, copy, out);
         }

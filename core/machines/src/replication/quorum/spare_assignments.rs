@@ -12,33 +12,33 @@ use super::{QuorumSettings, Ring};
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Reachability {
     /// The time of the last message from each process.
-    heard: SortedMap<u32, Instant>,
+    last_heard_at: SortedMap<u32, Instant>,
     unreachable: SortedSet<u32>,
     /// The time of the first read that was routed to each process since its last message.
-    awaited: SortedMap<u32, Instant>,
+    awaited_since: SortedMap<u32, Instant>,
 }
 
 impl Reachability {
     pub(super) fn mark_reachable(&mut self, now: Instant, process: u32) {
-        self.heard.insert(process, now);
+        self.last_heard_at.insert(process, now);
         self.unreachable.remove(&process);
-        self.awaited.remove(&process);
+        self.awaited_since.remove(&process);
     }
 
     pub(super) fn await_response(&mut self, now: Instant, from: u32) {
-        self.awaited.entry(from).or_insert(now);
+        self.awaited_since.entry(from).or_insert(now);
     }
 
     /// True if a read sent to `process` has gone unanswered for at least `timeout`.
     pub(super) fn is_overdue(&self, now: Instant, process: u32, timeout: Span) -> bool {
-        self.awaited
+        self.awaited_since
             .get(&process)
             .is_some_and(|sent_at| *sent_at + timeout <= now)
     }
 
     /// Marks an unresponsive process as unreachable, unless it sent any message within `timeout`.
-    pub(super) fn miss(&mut self, now: Instant, process: u32, timeout: Span) {
-        let last_heard = self.heard.get(&process);
+    pub(super) fn mark_unreachable_if_silent(&mut self, now: Instant, process: u32, timeout: Span) {
+        let last_heard = self.last_heard_at.get(&process);
         if last_heard.is_none_or(|heard_at| *heard_at + timeout <= now) {
             self.unreachable.insert(process);
         }
@@ -64,7 +64,7 @@ impl SpareAssignments {
     }
 
     /// Assigns the next unused spare to an unreachable replica. Unreachable spares are a last resort, which lets their recovery be noticed.
-    pub(super) fn next(
+    pub(super) fn assign_spare(
         &mut self,
         home: u32,
         reachability: &Reachability,
@@ -83,7 +83,7 @@ impl SpareAssignments {
     }
 
     /// The spares assigned to the replicas in `homes`.
-    pub(super) fn of(&self, homes: &[u32]) -> impl Iterator<Item = u32> {
+    pub(super) fn spares_for(&self, homes: &[u32]) -> impl Iterator<Item = u32> {
         homes.iter().filter_map(|home| self.0.get(home).copied())
     }
 }

@@ -50,7 +50,7 @@ impl ReadRouting {
     }
 
     /// Sorts replicas nearest first. Ties are broken pseudo-randomly per operation, which spreads the load.
-    pub(super) fn rank(
+    pub(super) fn sort_nearest_first(
         &self,
         replicas: &mut [u32],
         me: u32,

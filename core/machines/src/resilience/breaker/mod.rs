@@ -8,7 +8,7 @@ pub use settings::{BreakerSettings, Slow, Tally, Trial, Trip, Window};
 
 use netsplit_base::time::{Instant, Span};
 
-use super::recent::Recent;
+use super::recent::SlidingSum;
 
 /// Number of buckets in a time-based window. Old calls expire one bucket at a time, so each call costs amortised constant time, however many calls the
 /// window holds.
@@ -52,7 +52,7 @@ impl Counts {
         self.requests.saturating_sub(self.successes + self.failures)
     }
 
-    fn add(&mut self, failed: bool) {
+    fn record_outcome(&mut self, failed: bool) {
         if failed {
             self.failures += 1;
             self.consecutive_failures = self.consecutive_failures.saturating_add(1);
@@ -71,7 +71,7 @@ impl Counts {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Permit {
     generation: u64,
-    began: Instant,
+    issued_at: Instant,
 }
 
 /// The error returned when a circuit breaker rejects a call.
@@ -139,15 +139,15 @@ pub struct CircuitBreaker {
     settings: BreakerSettings,
     state: State,
     /// The start of the current state or interval.
-    since: Instant,
+    generation_start: Instant,
     /// A counter incremented on each state change or new interval. Results from earlier generations are ignored.
     generation: u64,
     counts: Counts,
     /// Calls in the window; while open, the calls that opened the breaker.
-    window: Recent<Tally>,
+    window: SlidingSum<Tally>,
     /// Number of calls completed while closed. A count-based window uses it as the current bucket number.
-    ended: u64,
-    rejected: u64,
+    completed_calls: u64,
+    rejected_calls: u64,
     /// Number of failed half-open trials since the breaker last closed.
     failed_trials: u32,
     probe_timeout: Option<Span>,
@@ -162,12 +162,12 @@ impl CircuitBreaker {
         Self {
             settings,
             state: State::Closed,
-            since: now,
+            generation_start: now,
             generation: 0,
             counts: Counts::default(),
-            window: Recent::default(),
-            ended: 0,
-            rejected: 0,
+            window: SlidingSum::default(),
+            completed_calls: 0,
+            rejected_calls: 0,
             failed_trials: 0,
             probe_timeout: None,
             last_admitted: now,
@@ -194,9 +194,9 @@ impl CircuitBreaker {
     /// Returns [`Rejected`] if the breaker is open or has no probe slot free. Fail fast or use a fallback.
     #[inline]
     pub fn allow(&mut self, now: Instant) -> Result<Permit, Rejected> {
-        self.advance(now);
+        self.apply_due_transitions(now);
         if !self.admits_call() {
-            self.rejected += 1;
+            self.rejected_calls += 1;
             return Err(Rejected { state: self.state });
         }
         if self.counts.requests >= MAX_COUNT {
@@ -206,7 +206,7 @@ impl CircuitBreaker {
         self.last_admitted = now;
         Ok(Permit {
             generation: self.generation,
-            began: now,
+            issued_at: now,
         })
     }
 
@@ -223,7 +223,7 @@ impl CircuitBreaker {
 
     /// Returns a permit without recording a result, for example after a cancelled call or an invalid request.
     pub fn release(&mut self, now: Instant, permit: Permit) {
-        self.advance(now);
+        self.apply_due_transitions(now);
         // An older permit is not in these counts, and would free a probe slot that it never took.
         if permit.generation == self.generation {
             self.counts.requests = self.counts.requests.saturating_sub(1);
@@ -233,7 +233,7 @@ impl CircuitBreaker {
     /// Opens the breaker manually, for example after a failed health check.
     pub fn force_open(&mut self, now: Instant) {
         match self.state {
-            State::Closed | State::HalfOpen => self.enter(State::Open, now),
+            State::Closed | State::HalfOpen => self.transition_to(State::Open, now),
             State::Open => {}
         }
     }
@@ -241,7 +241,7 @@ impl CircuitBreaker {
     /// Moves an open breaker to half-open before its open duration has elapsed. Has no effect in other states.
     pub fn force_half_open(&mut self, now: Instant) {
         match self.state {
-            State::Open => self.enter(State::HalfOpen, now),
+            State::Open => self.transition_to(State::HalfOpen, now),
             State::Closed | State::HalfOpen => {}
         }
     }
@@ -257,7 +257,7 @@ impl CircuitBreaker {
             (old, new) => old == new,
         };
         if self.state == State::Closed && !keeps_buckets {
-            self.window = Recent::default();
+            self.window = SlidingSum::default();
         }
         self.settings = settings;
     }
@@ -265,7 +265,7 @@ impl CircuitBreaker {
     /// The breaker's state at `now`, after applying any time-based transition that is due.
     #[inline]
     pub fn state(&mut self, now: Instant) -> State {
-        self.advance(now);
+        self.apply_due_transitions(now);
         self.state
     }
 
@@ -281,17 +281,17 @@ impl CircuitBreaker {
 
     /// The failure ratio in the window, from 0 to 1; `None` below the minimum number of calls.
     pub fn failure_rate(&self) -> Option<f64> {
-        self.ratio(self.window().failures)
+        self.window_ratio(self.window().failures)
     }
 
     /// The slow-call ratio in the window, from 0 to 1; `None` below the minimum number of calls.
     pub fn slow_rate(&self) -> Option<f64> {
-        self.ratio(self.window().slow)
+        self.window_ratio(self.window().slow)
     }
 
     /// Total number of calls that the breaker has rejected.
     pub fn rejected(&self) -> u64 {
-        self.rejected
+        self.rejected_calls
     }
 
     /// Changes of state since the last call of this method, oldest first. They accumulate until they are taken.
@@ -299,26 +299,26 @@ impl CircuitBreaker {
         std::mem::take(&mut self.transitions)
     }
 
-    fn ratio(&self, count: u32) -> Option<f64> {
+    fn window_ratio(&self, count: u32) -> Option<f64> {
         let calls = self.window().calls;
         (calls >= self.settings.trip.minimum_calls()).then(|| f64::from(count) / f64::from(calls))
     }
 
     /// Applies the time-based transitions that are due at `now`.
     #[inline]
-    fn advance(&mut self, now: Instant) {
+    fn apply_due_transitions(&mut self, now: Instant) {
         match self.state {
             State::Closed => {
                 if let Window::Interval(length) = self.settings.trip.window()
                     && length > Span::ZERO
-                    && now >= self.since + length
+                    && now >= self.generation_start + length
                 {
                     self.start_generation(now);
                 }
             }
             State::Open => {
-                if now >= self.since + self.settings.open_after(self.failed_trials) {
-                    self.enter(State::HalfOpen, now);
+                if now >= self.generation_start + self.settings.open_after(self.failed_trials) {
+                    self.transition_to(State::HalfOpen, now);
                 }
             }
             State::HalfOpen => self.expire_probes(now),
@@ -332,7 +332,7 @@ impl CircuitBreaker {
         self.counts.requests = self.counts.under_way().min(MAX_COUNT / 2);
         (self.counts.successes, self.counts.failures) = (0, 0);
         if self.window().calls >= MAX_COUNT / 2 {
-            self.window = Recent::default();
+            self.window = SlidingSum::default();
         }
     }
 
@@ -342,9 +342,9 @@ impl CircuitBreaker {
             && self.counts.under_way() > 0
             && now >= self.last_admitted + timeout
         {
-            self.enter(State::Open, self.last_admitted + timeout);
+            self.transition_to(State::Open, self.last_admitted + timeout);
             // The open period may have ended too.
-            self.advance(now);
+            self.apply_due_transitions(now);
         }
     }
 
@@ -360,13 +360,13 @@ impl CircuitBreaker {
                 // If a threshold was lowered, the probe limit may already be exceeded. Admit one more probe then, because only a result ends the
                 // half-open state.
                 in_flight < trial.probes
-                    && (self.counts.requests < trial.longest() || in_flight == 0)
+                    && (self.counts.requests < trial.max_deciding_probes() || in_flight == 0)
             }
         }
     }
 
     fn record_result(&mut self, now: Instant, permit: Permit, failed: bool) {
-        self.advance(now);
+        self.apply_due_transitions(now);
         // A call admitted before the breaker opened is not a probe, so its late result must neither close nor reopen the breaker.
         if permit.generation != self.generation {
             return;
@@ -374,7 +374,7 @@ impl CircuitBreaker {
         let exceeded_threshold = self
             .settings
             .slow
-            .filter(|slow| now - permit.began > slow.longer_than);
+            .filter(|slow| now - permit.issued_at > slow.longer_than);
         match self.state {
             State::Closed => {
                 let failed = failed || exceeded_threshold.is_some_and(|slow| slow.fails);
@@ -387,8 +387,8 @@ impl CircuitBreaker {
     }
 
     fn record_closed_call(&mut self, now: Instant, failed: bool, slow: bool) {
-        self.counts.add(failed);
-        self.ended += 1;
+        self.counts.record_outcome(failed);
+        self.completed_calls += 1;
         let (bucket, bucket_count) = self.current_bucket(now);
         let tally = Tally {
             calls: 1,
@@ -397,33 +397,33 @@ impl CircuitBreaker {
         };
         self.window.add(bucket, tally);
         self.window
-            .forget_before((bucket + 1).saturating_sub(bucket_count));
+            .drop_before((bucket + 1).saturating_sub(bucket_count));
         if self.settings.trip.is_met(self.window()) {
-            self.enter(State::Open, now);
+            self.transition_to(State::Open, now);
         }
     }
 
     fn record_probe(&mut self, now: Instant, failed: bool) {
-        self.counts.add(failed);
+        self.counts.record_outcome(failed);
         let trial = self.settings.trial;
         if self.counts.failures >= trial.failures {
-            self.enter(State::Open, now);
+            self.transition_to(State::Open, now);
         } else if self.counts.successes >= trial.successes {
-            self.enter(State::Closed, now);
+            self.transition_to(State::Closed, now);
         }
     }
 
     /// The bucket number of a call that ends now, and the number of buckets in the window.
     fn current_bucket(&self, now: Instant) -> (u64, u64) {
         match self.settings.trip.window() {
-            Window::Calls(calls) => (self.ended, u64::from(calls)),
+            Window::Calls(calls) => (self.completed_calls, u64::from(calls)),
             Window::Time(length) => (now.0 / (length.0 / WINDOW_BUCKETS).max(1), WINDOW_BUCKETS),
             Window::Interval(_) => (self.generation, 1),
         }
     }
 
     #[cold]
-    fn enter(&mut self, to: State, now: Instant) {
+    fn transition_to(&mut self, to: State, now: Instant) {
         debug_assert!(
             match self.state {
                 State::Closed => to == State::Open,
@@ -448,12 +448,12 @@ impl CircuitBreaker {
 
     #[cold]
     fn start_generation(&mut self, now: Instant) {
-        self.since = now;
+        self.generation_start = now;
         self.generation += 1;
         self.counts = Counts::default();
         match self.state {
             // The failures that opened the breaker must not trip it again after the callee has recovered.
-            State::Closed | State::HalfOpen => self.window = Recent::default(),
+            State::Closed | State::HalfOpen => self.window = SlidingSum::default(),
             State::Open => {}
         }
     }

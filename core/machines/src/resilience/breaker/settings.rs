@@ -132,7 +132,7 @@ impl BreakerSettings {
 
 impl Trial {
     /// The maximum number of probes needed to close or reopen a half-open breaker.
-    pub(super) fn longest(self) -> u32 {
+    pub(super) fn max_deciding_probes(self) -> u32 {
         self.successes
             .saturating_add(self.failures)
             .saturating_sub(1)

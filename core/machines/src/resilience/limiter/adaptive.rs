@@ -45,7 +45,7 @@ const DECREASE_FACTOR: u64 = 900;
 /// The ratio of current to baseline latency above which the limit falls, in thousandths.
 const LATENCY_TOLERANCE: u64 = 1500;
 /// Smoothing: the weight of the old limit, in fifths.
-const SMOOTHING: u64 = 4;
+const OLD_LIMIT_FIFTHS: u64 = 4;
 /// Window of the long-term latency average, in calls.
 const BASELINE_WINDOW: u64 = 600;
 
@@ -65,7 +65,7 @@ const BASELINE_WINDOW: u64 = 600;
 pub struct AdaptiveLimit {
     settings: AdaptiveSettings,
     /// The limit, in thousandths.
-    limit: u64,
+    limit_thousandths: u64,
     under_way: u32,
     /// The long-term moving average of latency; zero before the first call.
     baseline_latency: Span,
@@ -76,7 +76,7 @@ impl AdaptiveLimit {
     pub fn new(settings: AdaptiveSettings) -> Self {
         Self {
             settings,
-            limit: u64::from(settings.initial) * 1000,
+            limit_thousandths: u64::from(settings.initial) * 1000,
             under_way: 0,
             baseline_latency: Span::ZERO,
         }
@@ -85,10 +85,10 @@ impl AdaptiveLimit {
     /// Replaces the settings. The current limit is clamped to the new range, or reset if `initial` changes.
     pub fn configure(&mut self, settings: AdaptiveSettings) {
         if settings.initial != self.settings.initial {
-            self.limit = u64::from(settings.initial) * 1000;
+            self.limit_thousandths = u64::from(settings.initial) * 1000;
         }
         self.settings = settings;
-        self.set_clamped(self.limit);
+        self.set_clamped(self.limit_thousandths);
     }
 
     /// Returns true if a call is admitted. An admitted call must end with [`leave`](Self::leave).
@@ -105,10 +105,12 @@ impl AdaptiveLimit {
         self.under_way = in_flight.saturating_sub(1);
         let is_fast_success = answered && latency <= self.settings.slow;
         // Successes say nothing about the limit while less than half of it is in use.
-        let is_half_used = u64::from(in_flight) * 2000 >= self.limit;
+        let is_half_used = u64::from(in_flight) * 2000 >= self.limit_thousandths;
         match self.settings.search {
-            _ if !is_fast_success => self.set_clamped(self.limit * DECREASE_FACTOR / 1000),
-            Search::Aimd if is_half_used => self.set_clamped(self.limit + 1000),
+            _ if !is_fast_success => {
+                self.set_clamped(self.limit_thousandths * DECREASE_FACTOR / 1000)
+            }
+            Search::Aimd if is_half_used => self.set_clamped(self.limit_thousandths + 1000),
             Search::Gradient if is_half_used => self.apply_gradient(latency),
             Search::Aimd | Search::Gradient => {}
         }
@@ -116,7 +118,7 @@ impl AdaptiveLimit {
 
     /// The current concurrency limit.
     pub fn limit(&self) -> u32 {
-        (self.limit / 1000) as u32
+        (self.limit_thousandths / 1000) as u32
     }
 
     /// Number of calls in flight.
@@ -137,15 +139,17 @@ impl AdaptiveLimit {
         let gradient = (u128::from(self.baseline_latency.0) * u128::from(LATENCY_TOLERANCE)
             / u128::from(latency))
         .clamp(500, 1000) as u64;
-        let headroom = (self.limit * 1000).isqrt();
-        let target_limit = self.limit * gradient / 1000 + headroom;
-        self.set_clamped((self.limit * SMOOTHING + target_limit) / (SMOOTHING + 1));
+        let headroom = (self.limit_thousandths * 1000).isqrt();
+        let target_limit = self.limit_thousandths * gradient / 1000 + headroom;
+        self.set_clamped(
+            (self.limit_thousandths * OLD_LIMIT_FIFTHS + target_limit) / (OLD_LIMIT_FIFTHS + 1),
+        );
     }
 
     fn set_clamped(&mut self, limit: u64) {
         let AdaptiveSettings { min, max, .. } = self.settings;
         let min_limit = u64::from(min.max(1)) * 1000;
-        self.limit = limit.clamp(min_limit, min_limit.max(u64::from(max) * 1000));
+        self.limit_thousandths = limit.clamp(min_limit, min_limit.max(u64::from(max) * 1000));
     }
 }
 
@@ -153,7 +157,7 @@ impl AdaptiveLimit {
 mod tests {
     use super::*;
 
-    fn limit(search: Search) -> AdaptiveLimit {
+    fn adaptive_limiter(search: Search) -> AdaptiveLimit {
         AdaptiveLimit::new(AdaptiveSettings {
             search,
             ..AdaptiveSettings::default()
@@ -161,7 +165,7 @@ mod tests {
     }
 
     /// Repeatedly sends as many calls as the limit allows to a callee that runs `capacity` calls at once and queues the rest.
-    fn settle(limiter: &mut AdaptiveLimit, capacity: u32, rounds: u32) -> u32 {
+    fn run_saturated_rounds(limiter: &mut AdaptiveLimit, capacity: u32, rounds: u32) -> u32 {
         for _ in 0..rounds {
             let mut admitted = 0;
             while limiter.enter() {
@@ -177,7 +181,7 @@ mod tests {
 
     #[test]
     fn a_new_initial_limit_resets_the_limiter() {
-        let mut limiter = limit(Search::Aimd);
+        let mut limiter = adaptive_limiter(Search::Aimd);
         limiter.configure(AdaptiveSettings {
             initial: 30,
             ..AdaptiveSettings::default()
@@ -187,7 +191,7 @@ mod tests {
 
     #[test]
     fn aimd_adds_one_on_success_and_removes_a_tenth_on_failure() {
-        let mut limiter = limit(Search::Aimd);
+        let mut limiter = adaptive_limiter(Search::Aimd);
         while limiter.enter() {}
         assert_eq!((limiter.limit(), limiter.under_way()), (20, 20));
         limiter.leave(Span::from_millis(10), true);
@@ -201,7 +205,7 @@ mod tests {
     #[test]
     fn an_underused_limit_does_not_change() {
         for search in [Search::Aimd, Search::Gradient] {
-            let mut limiter = limit(search);
+            let mut limiter = adaptive_limiter(search);
             for _ in 0..100 {
                 assert!(limiter.enter());
                 limiter.leave(Span::from_millis(10), true);
@@ -212,19 +216,19 @@ mod tests {
 
     #[test]
     fn the_gradient_converges_to_the_callee_capacity() {
-        let mut limiter = limit(Search::Gradient);
-        let high_limit = settle(&mut limiter, 100, 200);
+        let mut limiter = adaptive_limiter(Search::Gradient);
+        let high_limit = run_saturated_rounds(&mut limiter, 100, 200);
         assert!(
             (90..=200).contains(&high_limit),
             "{high_limit} for 100 at once"
         );
-        let low_limit = settle(&mut limiter, 10, 50);
+        let low_limit = run_saturated_rounds(&mut limiter, 10, 50);
         assert!(low_limit < high_limit / 2, "{low_limit} for 10 at once");
     }
 
     #[test]
     fn the_limit_stays_within_its_bounds() {
-        let mut limiter = limit(Search::Aimd);
+        let mut limiter = adaptive_limiter(Search::Aimd);
         for _ in 0..1000 {
             limiter.enter();
             limiter.leave(Span::ZERO, false);
@@ -234,6 +238,6 @@ mod tests {
             max: 5,
             ..AdaptiveSettings::default()
         });
-        assert_eq!(settle(&mut limiter, 1000, 100), 5);
+        assert_eq!(run_saturated_rounds(&mut limiter, 1000, 100), 5);
     }
 }

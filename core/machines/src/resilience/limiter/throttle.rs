@@ -3,7 +3,7 @@
 use netsplit_base::luck::Draw;
 use netsplit_base::time::{Instant, Span};
 
-use crate::resilience::recent::RecentTime;
+use crate::resilience::recent::TimeWindowSum;
 
 /// Number of buckets in the window.
 const WINDOW_BUCKETS: u64 = 100;
@@ -42,8 +42,8 @@ impl Default for ThrottleSettings {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct AdaptiveThrottle {
     settings: ThrottleSettings,
-    requests: RecentTime<i64>,
-    accepts: RecentTime<i64>,
+    requests: TimeWindowSum<i64>,
+    accepts: TimeWindowSum<i64>,
 }
 
 impl AdaptiveThrottle {
@@ -51,8 +51,8 @@ impl AdaptiveThrottle {
     pub fn new(settings: ThrottleSettings) -> Self {
         Self {
             settings,
-            requests: RecentTime::new(settings.window, WINDOW_BUCKETS),
-            accepts: RecentTime::new(settings.window, WINDOW_BUCKETS),
+            requests: TimeWindowSum::new(settings.window, WINDOW_BUCKETS),
+            accepts: TimeWindowSum::new(settings.window, WINDOW_BUCKETS),
         }
     }
 

@@ -124,12 +124,21 @@ mod tests {
     fn waiting_requests_are_admitted_at_even_intervals() {
         let mut limiter = bucket(10, 1, 250);
         let grants = [0; 5].map(|millis| limiter.take(at(millis), UNLIMITED_WAIT));
-        let after = |millis| Grant::After(Span::from_millis(millis));
+        let grant_after = |millis| Grant::After(Span::from_millis(millis));
         let denied = Grant::Denied(Span::from_millis(300));
-        assert_eq!(grants, [Grant::Now, after(100), after(200), denied, denied]);
+        assert_eq!(
+            grants,
+            [
+                Grant::Now,
+                grant_after(100),
+                grant_after(200),
+                denied,
+                denied
+            ]
+        );
         // A denied request reserves no token.
         assert_eq!(limiter.take(at(0), Span::from_millis(50)), denied);
-        assert_eq!(limiter.take(at(100), UNLIMITED_WAIT), after(200));
+        assert_eq!(limiter.take(at(100), UNLIMITED_WAIT), grant_after(200));
     }
 
     /// The expected admission ratios come from an independent simulation of Poisson arrivals, with a steady refill rate of 1.

@@ -50,11 +50,11 @@ pub struct WindowSettings {
 pub struct WindowLimiter {
     settings: WindowSettings,
     /// The index of the current window, counted from time zero.
-    number: u64,
+    window_index: u64,
     /// Admitted calls in the current and the previous window.
-    passed: (u32, u32),
+    admitted_counts: (u32, u32),
     /// The sliding log: the times of admitted calls.
-    log: VecDeque<Instant>,
+    admission_times: VecDeque<Instant>,
 }
 
 impl WindowLimiter {
@@ -62,9 +62,9 @@ impl WindowLimiter {
     pub fn new(settings: WindowSettings) -> Self {
         Self {
             settings,
-            number: 0,
-            passed: (0, 0),
-            log: VecDeque::new(),
+            window_index: 0,
+            admitted_counts: (0, 0),
+            admission_times: VecDeque::new(),
         }
     }
 
@@ -87,14 +87,18 @@ impl WindowLimiter {
 
     fn take_by_log(&mut self, now: Instant) -> Grant {
         let WindowSettings { limit, window, .. } = self.settings;
-        while self.log.front().is_some_and(|at| *at + window <= now) {
-            self.log.pop_front();
+        while self
+            .admission_times
+            .front()
+            .is_some_and(|at| *at + window <= now)
+        {
+            self.admission_times.pop_front();
         }
-        if self.log.len() < limit as usize {
-            self.log.push_back(now);
+        if self.admission_times.len() < limit as usize {
+            self.admission_times.push_back(now);
             return Grant::Now;
         }
-        let oldest_expiry = self.log.front().map_or(now, |at| *at + window);
+        let oldest_expiry = self.admission_times.front().map_or(now, |at| *at + window);
         Grant::Denied(oldest_expiry - now)
     }
 
@@ -103,35 +107,35 @@ impl WindowLimiter {
         self.advance_to(now.0 / window.0.max(1));
         let time_left = Span(window.0 - now.0 % window.0.max(1));
         let call_weight = u128::from(window.0);
-        let used_weight =
-            u128::from(self.passed.0) * call_weight + self.previous_window_weight(time_left);
+        let used_weight = u128::from(self.admitted_counts.0) * call_weight
+            + self.previous_window_weight(time_left);
         if used_weight + call_weight > u128::from(limit) * call_weight {
             return Grant::Denied(time_left);
         }
-        self.passed.0 += 1;
+        self.admitted_counts.0 += 1;
         Grant::Now
     }
 
     /// The previous window's weighted count, in call-nanoseconds. `left` is the time remaining in the current window.
     fn previous_window_weight(&self, left: Span) -> u128 {
         match self.settings.counting {
-            Counting::Sliding => u128::from(self.passed.1) * u128::from(left.0),
+            Counting::Sliding => u128::from(self.admitted_counts.1) * u128::from(left.0),
             Counting::Fixed | Counting::Log => 0,
         }
     }
 
     /// Advances to the window with the given index. If the clock was set back, the current window continues.
     fn advance_to(&mut self, window_index: u64) {
-        if window_index <= self.number {
+        if window_index <= self.window_index {
             return;
         }
-        let previous_count = if window_index == self.number + 1 {
-            self.passed.0
+        let previous_count = if window_index == self.window_index + 1 {
+            self.admitted_counts.0
         } else {
             0
         };
-        self.passed = (0, previous_count);
-        self.number = window_index;
+        self.admitted_counts = (0, previous_count);
+        self.window_index = window_index;
     }
 }
 
@@ -152,7 +156,7 @@ mod tests {
     }
 
     /// Makes `calls` calls at each of the given times, and returns how many were admitted each time.
-    fn passed(limiter: &mut WindowLimiter, calls: u32, times_ms: &[u64]) -> Vec<u32> {
+    fn count_admitted(limiter: &mut WindowLimiter, calls: u32, times_ms: &[u64]) -> Vec<u32> {
         let admit_burst = |millis: &u64| {
             let admissions = (0..calls).map(|_| u32::from(limiter.take(at(*millis)) == Grant::Now));
             admissions.sum()
@@ -171,7 +175,7 @@ mod tests {
         ] {
             let mut limiter = limiter(counting);
             assert_eq!(
-                passed(&mut limiter, 20, &times_ms),
+                count_admitted(&mut limiter, 20, &times_ms),
                 expected,
                 "{counting:?}"
             );
@@ -186,7 +190,7 @@ mod tests {
             (Counting::Sliding, 700),
         ] {
             let mut limiter = limiter(counting);
-            assert_eq!(passed(&mut limiter, 10, &[200]), [10]);
+            assert_eq!(count_admitted(&mut limiter, 10, &[200]), [10]);
             let denial = Grant::Denied(Span::from_millis(wait));
             assert_eq!(limiter.take(at(300)), denial, "{counting:?}");
         }
@@ -195,12 +199,15 @@ mod tests {
     #[test]
     fn a_new_window_length_resets_the_count_and_a_clock_set_back_does_not() {
         let mut limiter = limiter(Counting::Fixed);
-        assert_eq!(passed(&mut limiter, 20, &[5000, 4000, 6000]), [10, 0, 10]);
+        assert_eq!(
+            count_admitted(&mut limiter, 20, &[5000, 4000, 6000]),
+            [10, 0, 10]
+        );
         let settings = WindowSettings {
             window: Span::from_millis(100),
             ..limiter.settings
         };
         limiter.configure(settings);
-        assert_eq!(passed(&mut limiter, 20, &[6050]), [10]);
+        assert_eq!(count_admitted(&mut limiter, 20, &[6050]), [10]);
     }
 }

@@ -82,12 +82,12 @@ impl ScalingRules {
     };
 
     /// The largest change from `start` replicas within one period; `None` if scaling is disabled.
-    fn allowance(&self, start: u32) -> Option<u32> {
+    fn max_change(&self, start: u32) -> Option<u32> {
         let by_ratio = self.ratio.map(|ratio| round_up(f64::from(start) * ratio));
-        let policies = self.pods.into_iter().chain(by_ratio);
+        let policy_limits = self.pods.into_iter().chain(by_ratio);
         match self.select {
-            SelectPolicy::Max => policies.max(),
-            SelectPolicy::Min => policies.min(),
+            SelectPolicy::Max => policy_limits.max(),
+            SelectPolicy::Min => policy_limits.min(),
             SelectPolicy::Disabled => None,
         }
     }
@@ -168,7 +168,7 @@ pub struct Autoscaler {
     /// Recommendations before stabilisation, oldest first.
     recommendations: VecDeque<(Instant, u32)>,
     /// Past changes of the replica count, oldest first.
-    changes: VecDeque<(Instant, i64)>,
+    scaling_history: VecDeque<(Instant, i64)>,
 }
 
 impl Autoscaler {
@@ -177,7 +177,7 @@ impl Autoscaler {
         Self {
             settings,
             recommendations: VecDeque::new(),
-            changes: VecDeque::new(),
+            scaling_history: VecDeque::new(),
         }
     }
 
@@ -196,7 +196,11 @@ impl Autoscaler {
         } else {
             round_up(demand)
         };
-        self.decide(now, current, Some((desired, percent(demand, current))))
+        self.decide(
+            now,
+            current,
+            Some((desired, mean_usage_percent(demand, current))),
+        )
     }
 
     fn decide(
@@ -215,13 +219,13 @@ impl Autoscaler {
                 && let Some((recommended, percent)) = recommendation
             {
                 self.record_recommendation(now, recommended);
-                (replicas, utilisation) = (self.limit(now, current), Some(percent));
+                (replicas, utilisation) = (self.stabilised_replicas(now, current), Some(percent));
             }
             replicas = replicas.min(max).max(min);
         }
         if replicas != current {
             let change = i64::from(replicas) - i64::from(current);
-            self.changes.push_back((now, change));
+            self.scaling_history.push_back((now, change));
         }
         ScalingDecision {
             replicas,
@@ -245,8 +249,11 @@ impl Autoscaler {
         if ready_pods == 0 {
             return None;
         }
-        let ratio_of = |usage, count| f64::from(percent(usage, count)) / 100.0 / target;
-        let (ratio, utilisation) = (ratio_of(usage, ready_pods), percent(usage, ready_pods));
+        let ratio_of = |usage, count| f64::from(mean_usage_percent(usage, count)) / 100.0 / target;
+        let (ratio, utilisation) = (
+            ratio_of(usage, ready_pods),
+            mean_usage_percent(usage, ready_pods),
+        );
         let is_scale_up = ratio > 1.0 + EPSILON;
         let (adjusted_ratio, counted_pods) = if is_scale_up {
             let all_pods = ready_pods + unsampled_pods + unready_pods;
@@ -281,7 +288,7 @@ impl Autoscaler {
             None => (DOWNSCALE_WINDOW, Span::ZERO),
         };
         self.recommendations.retain(|(at, _)| now - *at < window);
-        self.changes.retain(|(at, _)| now - *at < period);
+        self.scaling_history.retain(|(at, _)| now - *at < period);
         self.recommendations.push_back((now, recommended));
     }
 
@@ -294,7 +301,7 @@ impl Autoscaler {
     }
 
     /// Applies stabilisation and rate limits to the recommendations.
-    fn limit(&self, now: Instant, current: u32) -> u32 {
+    fn stabilised_replicas(&self, now: Instant, current: u32) -> u32 {
         let Some((up, down)) = self.settings.behavior else {
             let highest = self
                 .recent_recommendations(now, DOWNSCALE_WINDOW)
@@ -312,8 +319,8 @@ impl Autoscaler {
             .unwrap_or(current);
         let stabilised = current.max(lowest).min(highest);
         let rules = if stabilised > current { up } else { down };
-        let start_count = self.count_before(now, rules.period, current);
-        match rules.allowance(start_count) {
+        let start_count = self.replicas_at_period_start(now, rules.period, current);
+        match rules.max_change(start_count) {
             None => current,
             Some(max_increase) if stabilised > current => {
                 stabilised.min(start_count.saturating_add(max_increase).max(current))
@@ -325,8 +332,11 @@ impl Autoscaler {
     }
 
     /// The replica count at the start of the period that ends now.
-    fn count_before(&self, now: Instant, period: Span, current: u32) -> u32 {
-        let recent_changes = self.changes.iter().filter(|(at, _)| now - *at < period);
+    fn replicas_at_period_start(&self, now: Instant, period: Span, current: u32) -> u32 {
+        let recent_changes = self
+            .scaling_history
+            .iter()
+            .filter(|(at, _)| now - *at < period);
         let change: i64 = recent_changes.map(|(_, change)| change).sum();
         (i64::from(current) - change).max(0) as u32
     }
@@ -341,6 +351,6 @@ fn round_up(value: f64) -> u32 {
 }
 
 /// Mean usage in whole percent, rounded down.
-fn percent(usage: f64, pods: u32) -> u32 {
+fn mean_usage_percent(usage: f64, pods: u32) -> u32 {
     (100.0 * usage / f64::from(pods) + EPSILON) as u32
 }

@@ -42,11 +42,11 @@ fn raw_decision(pods: &[Pod]) -> u32 {
     autoscaler.step(Instant::ZERO, current, pods).replicas
 }
 
-fn ready(usage: f64) -> Pod {
+fn ready_pod(usage: f64) -> Pod {
     Pod::ready(Some(usage))
 }
 
-fn pending() -> Pod {
+fn pending_pod() -> Pod {
     Pod {
         age: None,
         is_ready: false,
@@ -67,26 +67,29 @@ fn the_scale_up_limit_depends_on_the_presence_of_behavior() {
 #[test]
 fn the_tolerance_includes_its_bounds_and_percentages_round_down() {
     for (usage, expected) in [(0.55, 20), (0.559, 20), (0.56, 23), (0.45, 20), (0.44, 18)] {
-        assert_eq!(raw_decision(&[ready(usage); 20]), expected, "{usage}");
+        assert_eq!(raw_decision(&[ready_pod(usage); 20]), expected, "{usage}");
     }
 }
 
 #[test]
 fn unready_pods_dampen_scaling_up_and_are_ignored_for_scaling_down() {
     assert_eq!(
-        raw_decision(&[ready(1.0), ready(1.0), pending(), pending()]),
+        raw_decision(&[ready_pod(1.0), ready_pod(1.0), pending_pod(), pending_pod()]),
         4
     );
-    assert_eq!(raw_decision(&[ready(0.6), pending(), pending()]), 3);
     assert_eq!(
-        raw_decision(&[ready(1.5), ready(1.5), pending(), pending()]),
+        raw_decision(&[ready_pod(0.6), pending_pod(), pending_pod()]),
+        3
+    );
+    assert_eq!(
+        raw_decision(&[ready_pod(1.5), ready_pod(1.5), pending_pod(), pending_pod()]),
         6
     );
     assert_eq!(
-        raw_decision(&[ready(0.2), ready(0.2), pending(), pending()]),
+        raw_decision(&[ready_pod(0.2), ready_pod(0.2), pending_pod(), pending_pod()]),
         1
     );
-    assert_eq!(raw_decision(&[pending(), pending()]), 2);
+    assert_eq!(raw_decision(&[pending_pod(), pending_pod()]), 2);
 }
 
 #[test]
@@ -94,11 +97,11 @@ fn missing_pods_count_against_the_change() {
     let unsampled = Pod::ready(None);
     // (0.3 + 1) / 4 = 32 %, and 4 x 32 / 50 rounds up to 3.
     assert_eq!(
-        raw_decision(&[ready(0.1), ready(0.1), ready(0.1), unsampled]),
+        raw_decision(&[ready_pod(0.1), ready_pod(0.1), ready_pod(0.1), unsampled]),
         3
     );
-    assert_eq!(raw_decision(&[ready(0.4), unsampled]), 2);
-    assert_eq!(raw_decision(&[ready(2.0), unsampled]), 4);
+    assert_eq!(raw_decision(&[ready_pod(0.4), unsampled]), 2);
+    assert_eq!(raw_decision(&[ready_pod(2.0), unsampled]), 4);
 }
 
 #[test]
@@ -109,11 +112,11 @@ fn the_sample_of_a_new_pod_counts_after_one_window() {
         unchanged_for: seconds(unchanged_secs),
         usage: Some(2.0),
     };
-    assert_eq!(raw_decision(&[ready(0.5), pod(20, true, 14)]), 2);
-    assert_eq!(raw_decision(&[ready(0.5), pod(20, true, 15)]), 5);
-    assert_eq!(raw_decision(&[ready(0.5), pod(200, false, 100)]), 2);
-    assert_eq!(raw_decision(&[ready(0.5), pod(400, false, 100)]), 5);
-    assert_eq!(raw_decision(&[ready(0.5), pod(400, false, 390)]), 2);
+    assert_eq!(raw_decision(&[ready_pod(0.5), pod(20, true, 14)]), 2);
+    assert_eq!(raw_decision(&[ready_pod(0.5), pod(20, true, 15)]), 5);
+    assert_eq!(raw_decision(&[ready_pod(0.5), pod(200, false, 100)]), 2);
+    assert_eq!(raw_decision(&[ready_pod(0.5), pod(400, false, 100)]), 5);
+    assert_eq!(raw_decision(&[ready_pod(0.5), pod(400, false, 390)]), 2);
 }
 
 #[test]

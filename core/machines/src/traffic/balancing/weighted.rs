@@ -13,13 +13,16 @@ impl LoadBalancer {
     /// Weights 5, 1 and 1 give `a a b a c a a`.
     pub fn spread_by_weight(&mut self, weights: &[u32], draw: Draw, avoid: &[u32]) -> u32 {
         if self.draws_start {
-            self.draw_start(draw, avoid);
+            self.randomise_cursor(draw, avoid);
         }
-        let (count, avoid) = (self.outstanding.len() as u32, self.avoidable(avoid));
+        let (count, avoid) = (
+            self.outstanding.len() as u32,
+            self.effective_avoid_list(avoid),
+        );
         self.current_weights.resize(count as usize, 0);
         let (mut total_weight, mut max_weight, mut chosen) = (0, i64::MIN, 0);
-        for process in (self.next..count).chain(0..self.next) {
-            if avoid.contains(&(self.first + process)) {
+        for process in (self.round_robin_cursor..count).chain(0..self.round_robin_cursor) {
+            if avoid.contains(&(self.first_backend + process)) {
                 continue;
             }
             let weight = i64::from(weights.get(process as usize).copied().unwrap_or(1));
@@ -31,8 +34,8 @@ impl LoadBalancer {
             }
         }
         self.current_weights[chosen as usize] -= total_weight;
-        self.count(chosen, 1);
-        self.first + chosen
+        self.adjust_outstanding(chosen, 1);
+        self.first_backend + chosen
     }
 }
 
@@ -42,7 +45,7 @@ mod tests {
     use super::*;
 
     /// Returns the first `picks` choices as a string, with one letter per backend.
-    fn sequence(weights: &[u32], avoid: &[u32], picks: usize) -> String {
+    fn pick_sequence(weights: &[u32], avoid: &[u32], picks: usize) -> String {
         let first_id = u32::from('a');
         let mut balancer = LoadBalancer::new(first_id..first_id + weights.len() as u32);
         let picks = (0..picks).map(|_| balancer.spread_by_weight(weights, draw(0), avoid));
@@ -52,13 +55,13 @@ mod tests {
     /// Current weights before each pick: (3, 2), (1, 4), (4, 1), (2, 3), (5, 0).
     #[test]
     fn picks_are_interleaved_in_proportion_to_the_weights() {
-        assert_eq!(sequence(&[3, 2], &[], 10), "ababaababa");
+        assert_eq!(pick_sequence(&[3, 2], &[], 10), "ababaababa");
     }
 
     #[test]
     fn an_avoided_process_leaves_the_ratio_of_the_others() {
-        assert_eq!(sequence(&[3, 9, 2], &[u32::from('b')], 5), "acaca");
-        assert_eq!(sequence(&[3], &[u32::from('a')], 2), "aa");
+        assert_eq!(pick_sequence(&[3, 9, 2], &[u32::from('b')], 5), "acaca");
+        assert_eq!(pick_sequence(&[3], &[u32::from('a')], 2), "aa");
     }
 
     #[test]
@@ -73,7 +76,10 @@ mod tests {
                 .split(' ')
                 .map(|weight| weight.parse().unwrap())
                 .collect();
-            assert_eq!(sequence(&weights, &[], row[1].parse().unwrap()), row[2]);
+            assert_eq!(
+                pick_sequence(&weights, &[], row[1].parse().unwrap()),
+                row[2]
+            );
         }
     }
 }

@@ -175,10 +175,10 @@ pub struct Check {
 
 /// A rollout in progress.
 #[derive(Clone, Copy, PartialEq, Debug)]
-struct Progress {
+struct ActiveRollout {
     settings: RolloutSettings,
     /// Number of error rate checks that must still pass.
-    checks: u32,
+    checks_left: u32,
     /// True once the new version has enough ready replicas for the analysis to start. A blue-green deployment switches traffic at that point.
     is_exposed: bool,
     requests: u32,
@@ -200,54 +200,54 @@ struct Progress {
 /// `BlueGreen` and "Analysis".
 #[derive(Clone, PartialEq, Debug)]
 pub struct Deployment {
-    desired: u32,
-    stable: u32,
-    target: u32,
-    progress: Option<Progress>,
+    desired_replicas: u32,
+    stable_version: u32,
+    target_version: u32,
+    rollout: Option<ActiveRollout>,
 }
 
 impl Deployment {
     /// A deployment of `desired` replicas.
     pub fn new(desired: u32) -> Self {
         Self {
-            desired,
-            stable: 0,
-            target: 0,
-            progress: None,
+            desired_replicas: desired,
+            stable_version: 0,
+            target_version: 0,
+            rollout: None,
         }
     }
 
     /// The desired number of replicas.
     pub fn desired(&self) -> u32 {
-        self.desired
+        self.desired_replicas
     }
 
     /// Sets the desired number of replicas.
     pub fn scale(&mut self, desired: u32) {
-        self.desired = desired;
+        self.desired_replicas = desired;
     }
 
     /// The version that the deployment is converging to.
     pub fn target(&self) -> u32 {
-        self.target
+        self.target_version
     }
 
     /// The last version whose rollout completed.
     pub fn stable(&self) -> u32 {
-        self.stable
+        self.stable_version
     }
 
     /// True during a rollout or a rollback.
     pub fn is_rolling(&self) -> bool {
-        self.progress.is_some()
+        self.rollout.is_some()
     }
 
     /// Starts a rollout. It supersedes a rollout in progress.
     pub fn release(&mut self, version: u32, settings: RolloutSettings) {
-        self.target = version;
-        self.progress = Some(Progress {
+        self.target_version = version;
+        self.rollout = Some(ActiveRollout {
             settings,
-            checks: settings.analysis.map_or(0, |analysis| analysis.checks),
+            checks_left: settings.analysis.map_or(0, |analysis| analysis.checks),
             is_exposed: false,
             requests: 0,
             failures: 0,
@@ -256,25 +256,25 @@ impl Deployment {
 
     /// True if replicas of `version` may receive traffic. False only for the idle environment of a blue-green rollout.
     pub fn is_active(&self, version: u32) -> bool {
-        self.progress.is_none_or(|progress| {
+        self.rollout.is_none_or(|progress| {
             progress.settings.strategy != Strategy::BlueGreen
-                || progress.is_exposed == (version == self.target)
+                || progress.is_exposed == (version == self.target_version)
         })
     }
 
     /// The settings of the running error rate analysis; `None` if none is running.
     pub fn analysis(&self) -> Option<Analysis> {
         let active_rollout = self
-            .progress
-            .filter(|progress| progress.is_exposed && progress.checks > 0);
+            .rollout
+            .filter(|progress| progress.is_exposed && progress.checks_left > 0);
         active_rollout?.settings.analysis
     }
 
     /// Records a request's result for the error rate analysis. Only requests served by the target version count.
     pub fn record(&mut self, version: u32, failed: bool) {
-        if let Some(progress) = &mut self.progress
+        if let Some(progress) = &mut self.rollout
             && progress.is_exposed
-            && version == self.target
+            && version == self.target_version
         {
             progress.requests = progress.requests.saturating_add(1);
             progress.failures = progress.failures.saturating_add(u32::from(failed));
@@ -285,7 +285,7 @@ impl Deployment {
     /// Returns `None` if no analysis is running or there were too few requests.
     pub fn check(&mut self) -> Option<Check> {
         let analysis = self.analysis()?;
-        let progress = self.progress.as_mut()?;
+        let progress = self.rollout.as_mut()?;
         if progress.requests < analysis.min_requests.max(1) {
             return None;
         }
@@ -293,10 +293,10 @@ impl Deployment {
         let failures = std::mem::take(&mut progress.failures);
         let passed = f64::from(failures) / f64::from(requests) <= analysis.max_error_rate;
         if passed {
-            progress.checks -= 1;
+            progress.checks_left -= 1;
         } else {
-            progress.checks = 0;
-            self.target = self.stable;
+            progress.checks_left = 0;
+            self.target_version = self.stable_version;
         }
         Some(Check {
             requests,
@@ -307,15 +307,15 @@ impl Deployment {
 
     /// Compares the replica counts in `census` with the desired state, and returns the changes to make. Call it whenever the counts change.
     pub fn reconcile(&mut self, census: Census) -> Adjustment {
-        let desired = self.desired;
-        let Some(progress) = &mut self.progress else {
+        let desired = self.desired_replicas;
+        let Some(progress) = &mut self.rollout else {
             return Adjustment {
                 new: i64::from(desired) - i64::from(census.new),
                 ..Adjustment::default()
             };
         };
         let target_new = match progress.settings.strategy {
-            Strategy::Canary(replicas) if progress.checks > 0 => replicas
+            Strategy::Canary(replicas) if progress.checks_left > 0 => replicas
                 .max(rounded_up(progress.settings.canary_ratio, desired))
                 .min(desired),
             Strategy::Canary(_) | Strategy::Rolling | Strategy::Recreate | Strategy::BlueGreen => {
@@ -328,11 +328,12 @@ impl Deployment {
         };
         let is_exposed_now = !progress.is_exposed && census.new_ready >= min_ready;
         progress.is_exposed |= is_exposed_now;
-        let (new, old) = progress.changes(census, desired, target_new);
-        let starts_analysis = is_exposed_now && progress.checks > 0;
-        let is_complete = progress.checks == 0 && census.old == 0 && census.new_ready >= desired;
+        let (new, old) = progress.replica_deltas(census, desired, target_new);
+        let starts_analysis = is_exposed_now && progress.checks_left > 0;
+        let is_complete =
+            progress.checks_left == 0 && census.old == 0 && census.new_ready >= desired;
         if is_complete {
-            (self.stable, self.progress) = (self.target, None);
+            (self.stable_version, self.rollout) = (self.target_version, None);
         }
         Adjustment {
             new,
@@ -343,9 +344,9 @@ impl Deployment {
     }
 }
 
-impl Progress {
+impl ActiveRollout {
     /// The changes in the numbers of new and old replicas, if `target_new` of the `desired` replicas should be new.
-    fn changes(&self, census: Census, desired: u32, target_new: u32) -> (i64, i64) {
+    fn replica_deltas(&self, census: Census, desired: u32, target_new: u32) -> (i64, i64) {
         let (new, old) = (i64::from(census.new), i64::from(census.old));
         let existing = new + old + i64::from(census.terminating);
         let counted_replicas = if self.settings.waits_for_exit {
@@ -359,7 +360,9 @@ impl Progress {
         match self.settings.strategy {
             Strategy::Recreate if existing > new => (new_shortfall.min(0), -old),
             Strategy::Recreate => (new_shortfall, 0),
-            Strategy::BlueGreen if self.is_exposed && self.checks == 0 => (new_shortfall, -old),
+            Strategy::BlueGreen if self.is_exposed && self.checks_left == 0 => {
+                (new_shortfall, -old)
+            }
             Strategy::BlueGreen => (new_shortfall, i64::from(desired) - old),
             Strategy::Rolling | Strategy::Canary(_) => {
                 let new_change = new_shortfall.min(surge_room);

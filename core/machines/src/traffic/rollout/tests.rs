@@ -22,7 +22,7 @@ fn with_analysis(strategy: Strategy) -> RolloutSettings {
     }
 }
 
-fn changes(deployment: &mut Deployment, census: Census) -> (i64, i64) {
+fn reconcile_deltas(deployment: &mut Deployment, census: Census) -> (i64, i64) {
     let adjustment = deployment.reconcile(census);
     (adjustment.new, adjustment.old)
 }
@@ -33,7 +33,7 @@ fn a_rolling_update_reaches_its_limits_and_never_exceeds_them() {
     let mut deployment = start_rollout(10, RolloutSettings::new(Strategy::Rolling));
     let (mut counts, mut max_total, mut min_available) = (census(0, 0, 10), 0, 10);
     for _ in 0..100 {
-        let (new, old) = changes(&mut deployment, counts);
+        let (new, old) = reconcile_deltas(&mut deployment, counts);
         counts.new += new as u32;
         counts.old -= (-old) as u32;
         max_total = max_total.max(counts.new + counts.old);
@@ -52,39 +52,39 @@ fn a_rolling_update_reaches_its_limits_and_never_exceeds_them() {
 #[test]
 fn recreate_waits_until_the_old_replicas_have_exited() {
     let mut deployment = start_rollout(3, RolloutSettings::new(Strategy::Recreate));
-    assert_eq!(changes(&mut deployment, census(0, 0, 3)), (0, -3));
+    assert_eq!(reconcile_deltas(&mut deployment, census(0, 0, 3)), (0, -3));
     let draining = Census {
         terminating: 1,
         ..Census::default()
     };
-    assert_eq!(changes(&mut deployment, draining), (0, 0));
-    assert_eq!(changes(&mut deployment, census(0, 0, 0)), (3, 0));
+    assert_eq!(reconcile_deltas(&mut deployment, draining), (0, 0));
+    assert_eq!(reconcile_deltas(&mut deployment, census(0, 0, 0)), (3, 0));
 }
 
 #[test]
 fn a_canary_is_promoted_only_after_conclusive_checks() {
     let mut deployment = start_rollout(3, with_analysis(Strategy::Canary(1)));
-    assert_eq!(changes(&mut deployment, census(0, 0, 3)), (1, 0));
+    assert_eq!(reconcile_deltas(&mut deployment, census(0, 0, 3)), (1, 0));
     assert!(deployment.reconcile(census(1, 1, 3)).starts_analysis);
     deployment.record(0, true);
     assert_eq!(deployment.check(), None);
-    assert_eq!(changes(&mut deployment, census(1, 1, 2)), (0, 0));
+    assert_eq!(reconcile_deltas(&mut deployment, census(1, 1, 2)), (0, 0));
     deployment.record(1, false);
     assert!(deployment.check().unwrap().passed);
-    assert_eq!(changes(&mut deployment, census(1, 1, 2)), (1, 0));
+    assert_eq!(reconcile_deltas(&mut deployment, census(1, 1, 2)), (1, 0));
 }
 
 #[test]
 fn blue_green_switches_back_to_the_old_set_at_once() {
     let mut deployment = start_rollout(2, with_analysis(Strategy::BlueGreen));
     let active = |deployment: &Deployment| [0, 1].map(|version| deployment.is_active(version));
-    assert_eq!(changes(&mut deployment, census(2, 1, 2)), (0, 0));
+    assert_eq!(reconcile_deltas(&mut deployment, census(2, 1, 2)), (0, 0));
     assert_eq!(active(&deployment), [true, false]);
-    assert_eq!(changes(&mut deployment, census(2, 2, 2)), (0, 0));
+    assert_eq!(reconcile_deltas(&mut deployment, census(2, 2, 2)), (0, 0));
     assert_eq!(active(&deployment), [false, true]);
     deployment.record(1, true);
     assert!(!deployment.check().unwrap().passed);
-    assert_eq!(changes(&mut deployment, census(2, 2, 2)), (0, -2));
+    assert_eq!(reconcile_deltas(&mut deployment, census(2, 2, 2)), (0, -2));
     assert_eq!(
         (active(&deployment), deployment.target()),
         ([true, false], 0)

@@ -39,14 +39,14 @@ impl Formula {
     /// # Errors
     /// Returns the first name that is not a column.
     pub fn new(expression: Expression, columns: &[&str]) -> Result<Self, String> {
-        let index = |name: &String| {
+        let column_index = |name: &String| {
             let index = columns.iter().position(|column| column == name);
             index.map(|index| index as u32).ok_or_else(|| name.clone())
         };
         let columns = expression
             .names()
             .iter()
-            .map(index)
+            .map(column_index)
             .collect::<Result<_, _>>()?;
         Ok(Self {
             expression,
@@ -71,9 +71,9 @@ impl Formula {
 pub struct Execution {
     transaction: u32,
     /// The item index of the row's first column.
-    first: u32,
+    first_item: u32,
     /// The last value read or written for each column.
-    known: Vec<Option<i64>>,
+    column_values: Vec<Option<i64>>,
 }
 
 impl Execution {
@@ -81,8 +81,8 @@ impl Execution {
     pub fn new(transaction: u32, row: u32, columns: u32) -> Self {
         Self {
             transaction,
-            first: row * columns,
-            known: vec![None; columns as usize],
+            first_item: row * columns,
+            column_values: vec![None; columns as usize],
         }
     }
 
@@ -103,7 +103,7 @@ impl Execution {
                 }
             }
             Statement::Require(formula) => {
-                if self.value(formula, database)? == 0 {
+                if self.evaluate_formula(formula, database)? == 0 {
                     return Err(Stop::Aborted(Abort::Declined));
                 }
             }
@@ -114,8 +114,8 @@ impl Execution {
     }
 
     fn read(&mut self, column: u32, database: &mut Database) -> Result<(), Stop> {
-        let value = database.read(self.transaction, self.first + column)?;
-        self.known[column as usize] = Some(value);
+        let value = database.read(self.transaction, self.first_item + column)?;
+        self.column_values[column as usize] = Some(value);
         Ok(())
     }
 
@@ -125,26 +125,30 @@ impl Execution {
         database: &mut Database,
     ) -> Result<(), Stop> {
         for (column, _) in assignments {
-            database.prepare(self.transaction, self.first + column)?;
+            database.prepare(self.transaction, self.first_item + column)?;
         }
         let values = assignments
             .iter()
-            .map(|(_, formula)| self.value(formula, database));
+            .map(|(_, formula)| self.evaluate_formula(formula, database));
         let values = values.collect::<Result<Vec<_>, _>>()?;
         for ((column, _), value) in assignments.iter().zip(values) {
-            database.write(self.transaction, self.first + column, value);
-            self.known[*column as usize] = Some(value);
+            database.write(self.transaction, self.first_item + column, value);
+            self.column_values[*column as usize] = Some(value);
         }
         Ok(())
     }
 
-    fn value(&mut self, formula: &Formula, database: &mut Database) -> Result<i64, Stop> {
+    fn evaluate_formula(
+        &mut self,
+        formula: &Formula,
+        database: &mut Database,
+    ) -> Result<i64, Stop> {
         for column in &formula.columns {
-            if self.known[*column as usize].is_none() {
+            if self.column_values[*column as usize].is_none() {
                 self.read(*column, database)?;
             }
         }
-        let column_value = |column: u32| self.known[column as usize].unwrap_or_default();
+        let column_value = |column: u32| self.column_values[column as usize].unwrap_or_default();
         let value = formula.evaluate(column_value);
         value.ok_or(Stop::Aborted(Abort::Overflow))
     }

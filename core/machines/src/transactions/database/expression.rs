@@ -16,8 +16,8 @@ const MAX_LENGTH: usize = 200;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Expression {
     text: String,
-    names: Vec<String>,
-    code: Vec<Op>,
+    variable_names: Vec<String>,
+    postfix_ops: Vec<Op>,
 }
 
 /// One instruction of the postfix code.
@@ -72,15 +72,15 @@ impl Expression {
     /// # Errors
     /// Returns a message that says what was expected, what was found, and where.
     pub fn sum(text: &str) -> Result<Self, String> {
-        Parser::read(text, Parser::sum)
+        Parser::parse(text, Parser::parse_sum)
     }
 
     /// Parses a comparison, such as `a + b >= 100`. It evaluates to 1 if true and 0 if false.
     ///
     /// # Errors
-    /// The same as for [`Self::sum`].
+    /// The same as for [`Self::parse_sum`].
     pub fn condition(text: &str) -> Result<Self, String> {
-        Parser::read(text, Parser::condition)
+        Parser::parse(text, Parser::parse_condition)
     }
 
     /// The source text of the expression.
@@ -90,13 +90,13 @@ impl Expression {
 
     /// The distinct variable names, in order of first use.
     pub fn names(&self) -> &[String] {
-        &self.names
+        &self.variable_names
     }
 
-    /// Evaluates the expression. `value_of` takes an index into [`Self::names`]. Returns `None` on overflow.
+    /// Evaluates the expression. `value_of` takes an index into [`Self::variable_names`]. Returns `None` on overflow.
     pub fn evaluate(&self, value_of: impl Fn(usize) -> i64) -> Option<i64> {
-        let mut stack: Vec<i64> = Vec::with_capacity(self.code.len());
-        for op in &self.code {
+        let mut stack: Vec<i64> = Vec::with_capacity(self.postfix_ops.len());
+        for op in &self.postfix_ops {
             let value = match op {
                 Op::Number(number) => *number,
                 Op::Name(index) => value_of(*index),
@@ -124,13 +124,13 @@ fn apply_binary(stack: &mut Vec<i64>, operator: impl Fn(i64, i64) -> Option<i64>
 struct Parser<'a> {
     text: &'a str,
     /// The current byte offset.
-    at: usize,
-    names: Vec<String>,
-    code: Vec<Op>,
+    offset: usize,
+    variable_names: Vec<String>,
+    postfix_ops: Vec<Op>,
 }
 
 impl<'a> Parser<'a> {
-    fn read(
+    fn parse(
         text: &'a str,
         rule: impl FnOnce(&mut Self) -> Result<(), String>,
     ) -> Result<Expression, String> {
@@ -142,34 +142,34 @@ impl<'a> Parser<'a> {
         }
         let mut parser = Self {
             text,
-            at: 0,
-            names: Vec::new(),
-            code: Vec::new(),
+            offset: 0,
+            variable_names: Vec::new(),
+            postfix_ops: Vec::new(),
         };
         rule(&mut parser)?;
-        if !parser.rest().is_empty() {
-            return Err(parser.expected("+, -, * or the end"));
+        if !parser.skip_whitespace().is_empty() {
+            return Err(parser.syntax_error("+, -, * or the end"));
         }
         Ok(Expression {
             text: text.to_owned(),
-            names: parser.names,
-            code: parser.code,
+            variable_names: parser.variable_names,
+            postfix_ops: parser.postfix_ops,
         })
     }
 
-    fn condition(&mut self) -> Result<(), String> {
-        self.sum()?;
+    fn parse_condition(&mut self) -> Result<(), String> {
+        self.parse_sum()?;
         let mut relations = RELATIONS.iter();
         let Some((_, relation)) = relations.find(|(token, _)| self.consume(token)) else {
-            return Err(self.expected("+, -, * or one of >=, <=, >, <, ==, !="));
+            return Err(self.syntax_error("+, -, * or one of >=, <=, >, <, ==, !="));
         };
-        self.sum()?;
-        self.code.push(Op::Compare(*relation));
+        self.parse_sum()?;
+        self.postfix_ops.push(Op::Compare(*relation));
         Ok(())
     }
 
-    fn sum(&mut self) -> Result<(), String> {
-        self.product()?;
+    fn parse_sum(&mut self) -> Result<(), String> {
+        self.parse_product()?;
         loop {
             let op = if self.consume("+") {
                 Op::Add
@@ -178,68 +178,68 @@ impl<'a> Parser<'a> {
             } else {
                 return Ok(());
             };
-            self.product()?;
-            self.code.push(op);
+            self.parse_product()?;
+            self.postfix_ops.push(op);
         }
     }
 
-    fn product(&mut self) -> Result<(), String> {
-        self.factor()?;
+    fn parse_product(&mut self) -> Result<(), String> {
+        self.parse_factor()?;
         while self.consume("*") {
-            self.factor()?;
-            self.code.push(Op::Multiply);
+            self.parse_factor()?;
+            self.postfix_ops.push(Op::Multiply);
         }
         Ok(())
     }
 
-    fn factor(&mut self) -> Result<(), String> {
+    fn parse_factor(&mut self) -> Result<(), String> {
         if self.consume("-") {
-            self.factor()?;
-            self.code.push(Op::Negate);
+            self.parse_factor()?;
+            self.postfix_ops.push(Op::Negate);
             return Ok(());
         }
         if self.consume("(") {
-            self.sum()?;
+            self.parse_sum()?;
             if !self.consume(")") {
-                return Err(self.expected("+, -, * or )"));
+                return Err(self.syntax_error("+, -, * or )"));
             }
             return Ok(());
         }
-        let word = self.word();
+        let word = self.peek_word();
         let op = match word.as_bytes().first() {
-            None => return Err(self.expected("a number, a name, - or (")),
-            Some(b'0'..=b'9') => Op::Number(self.number(word)?),
-            Some(_) => Op::Name(self.name(word)),
+            None => return Err(self.syntax_error("a number, a name, - or (")),
+            Some(b'0'..=b'9') => Op::Number(self.parse_number(word)?),
+            Some(_) => Op::Name(self.intern_name(word)),
         };
-        self.at += word.len();
-        self.code.push(op);
+        self.offset += word.len();
+        self.postfix_ops.push(op);
         Ok(())
     }
 
     /// Skips whitespace, and returns the text that has not been parsed yet.
-    fn rest(&mut self) -> &'a str {
-        let rest = self.text[self.at..].trim_start();
-        self.at = self.text.len() - rest.len();
+    fn skip_whitespace(&mut self) -> &'a str {
+        let rest = self.text[self.offset..].trim_start();
+        self.offset = self.text.len() - rest.len();
         rest
     }
 
     /// Consumes `token` if it comes next, and returns true if it did.
     fn consume(&mut self, token: &str) -> bool {
-        let is_next = self.rest().starts_with(token);
+        let is_next = self.skip_whitespace().starts_with(token);
         if is_next {
-            self.at += token.len();
+            self.offset += token.len();
         }
         is_next
     }
 
     /// Peeks at the next identifier or number.
-    fn word(&mut self) -> &'a str {
-        let rest = self.rest();
+    fn peek_word(&mut self) -> &'a str {
+        let rest = self.skip_whitespace();
         let end = rest.find(|c: char| !c.is_ascii_alphanumeric() && c != '_');
         &rest[..end.unwrap_or(rest.len())]
     }
 
-    fn number(&self, word: &str) -> Result<i64, String> {
+    fn parse_number(&self, word: &str) -> Result<i64, String> {
         word.parse().map_err(|_| {
             format!(
                 "expected a whole number up to {1}, found {word} at character {0}",
@@ -249,21 +249,21 @@ impl<'a> Parser<'a> {
         })
     }
 
-    fn name(&mut self, word: &str) -> usize {
-        let existing_index = self.names.iter().position(|name| name == word);
+    fn intern_name(&mut self, word: &str) -> usize {
+        let existing_index = self.variable_names.iter().position(|name| name == word);
         existing_index.unwrap_or_else(|| {
-            self.names.push(word.to_owned());
-            self.names.len() - 1
+            self.variable_names.push(word.to_owned());
+            self.variable_names.len() - 1
         })
     }
 
     /// The one-based position of the next character.
     fn char_position(&self) -> usize {
-        self.text[..self.at].chars().count() + 1
+        self.text[..self.offset].chars().count() + 1
     }
 
-    fn expected(&mut self, allowed: &str) -> String {
-        let found = match self.rest().chars().next() {
+    fn syntax_error(&mut self, allowed: &str) -> String {
+        let found = match self.skip_whitespace().chars().next() {
             Some(next) if next.is_control() => {
                 format!(
                     "U+{:04X} at character {}",
@@ -283,7 +283,7 @@ mod tests {
     use super::*;
 
     /// Evaluates an expression with `a` set to 7 and every other variable set to 100.
-    fn value(text: &str) -> Option<i64> {
+    fn evaluate_text(text: &str) -> Option<i64> {
         let parse_result = Expression::sum(text).or_else(|_| Expression::condition(text));
         let expression = parse_result.unwrap_or_else(|error| panic!("{text}: {error}"));
         expression.evaluate(|index| {
@@ -304,7 +304,7 @@ mod tests {
             ("-a * -2 - -1", 15),
             ("b_2-a", 93),
         ] {
-            assert_eq!(value(text), Some(expected), "{text}");
+            assert_eq!(evaluate_text(text), Some(expected), "{text}");
         }
     }
 
@@ -319,7 +319,7 @@ mod tests {
             ("a == 3 + 4", true),
             ("a != b", true),
         ] {
-            assert_eq!(value(text), Some(i64::from(is_true)), "{text}");
+            assert_eq!(evaluate_text(text), Some(i64::from(is_true)), "{text}");
         }
     }
 
@@ -331,7 +331,7 @@ mod tests {
             "9223372036854775807 * a",
             "-(-9223372036854775807 - 1)",
         ] {
-            assert_eq!(value(text), None, "{text}");
+            assert_eq!(evaluate_text(text), None, "{text}");
         }
     }
 

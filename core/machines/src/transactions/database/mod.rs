@@ -31,8 +31,8 @@ pub use versions::Version;
 
 use netsplit_base::internal::SortedMap;
 
-use super::locks::{LockResult, Locks, Mode};
-use certifier::{Candidate, Certifier, PENDING};
+use super::locks::{LockMode, LockResult, Locks};
+use certifier::{Certifier, CommitCandidate, PENDING};
 use versions::Versions;
 
 /// A transaction isolation level.
@@ -97,7 +97,7 @@ struct OpenTransaction {
 
 impl OpenTransaction {
     /// The transaction's read set and write set, as item IDs.
-    fn items(&self) -> (Vec<u32>, Vec<u32>) {
+    fn read_write_sets(&self) -> (Vec<u32>, Vec<u32>) {
         let reads = self.reads.iter().map(|(item, _)| *item);
         (reads.collect(), self.writes.keys().copied().collect())
     }
@@ -110,18 +110,18 @@ pub struct Database {
     isolation: Isolation,
     versions: Versions,
     /// Number of commits with writes.
-    commits: u32,
+    commit_count: u32,
     /// The last commit that other transactions can see.
-    visible: u32,
+    visible_commit: u32,
     /// Transactions whose commit is not durable yet, oldest first.
     committing: VecDeque<(u32, OpenTransaction)>,
     locks: Locks,
     certifier: Certifier,
-    open: SortedMap<u32, OpenTransaction>,
+    open_transactions: SortedMap<u32, OpenTransaction>,
     /// The ID of the latest transaction to begin.
-    begun: u32,
+    latest_transaction: u32,
     /// Blocked transactions that have been granted their lock.
-    woken: VecDeque<u32>,
+    unblocked_transactions: VecDeque<u32>,
 }
 
 impl Database {
@@ -134,26 +134,26 @@ impl Database {
         let mut database = Self {
             isolation,
             versions: Versions::new(start),
-            commits: 0,
-            visible: 0,
+            commit_count: 0,
+            visible_commit: 0,
             committing: VecDeque::new(),
             locks: Locks::default(),
             certifier: Certifier::default(),
-            open: SortedMap::new(),
-            begun: 0,
-            woken: VecDeque::new(),
+            open_transactions: SortedMap::new(),
+            latest_transaction: 0,
+            unblocked_transactions: VecDeque::new(),
         };
         for writes in log {
-            database.visible = database.install(writes);
+            database.visible_commit = database.install_writes(writes);
         }
         database
     }
 
     /// Begins a transaction. The ID `transaction` must be greater than all earlier IDs.
     pub fn begin(&mut self, transaction: u32) {
-        let snapshot = self.visible;
-        self.begun = transaction;
-        self.open.insert(
+        let snapshot = self.visible_commit;
+        self.latest_transaction = transaction;
+        self.open_transactions.insert(
             transaction,
             OpenTransaction {
                 snapshot,
@@ -168,18 +168,18 @@ impl Database {
     /// Returns [`Stop::Waits`] if the transaction is blocked on a lock, or [`Stop::Aborted`] if it must roll back.
     pub fn read(&mut self, transaction: u32, item: u32) -> Result<i64, Stop> {
         if self.isolation == Isolation::Serializable {
-            self.lock(transaction, item, Mode::Shared)?;
+            self.lock(transaction, item, LockMode::Shared)?;
         }
-        let state = self.open.entry(transaction).or_default();
+        let state = self.open_transactions.entry(transaction).or_default();
         if let Some(buffered) = state.writes.get(&item) {
             return Ok(*buffered);
         }
         let version = match self.isolation {
             Isolation::Snapshot | Isolation::SerializableSnapshot => {
-                self.versions.at(item, state.snapshot)
+                self.versions.visible_at(item, state.snapshot)
             }
             Isolation::ReadCommitted | Isolation::Serializable => {
-                self.versions.at(item, self.visible)
+                self.versions.visible_at(item, self.visible_commit)
             }
         };
         let read_entry = (item, version.commit);
@@ -196,19 +196,19 @@ impl Database {
     /// Returns [`Stop::Waits`] if the transaction is blocked on a lock, or [`Stop::Aborted`] if it must roll back.
     pub fn prepare(&mut self, transaction: u32, item: u32) -> Result<(), Stop> {
         let snapshot = self
-            .open
+            .open_transactions
             .get(&transaction)
             .map_or(0, |state| state.snapshot);
         let has_newer_version = match self.isolation {
             Isolation::ReadCommitted | Isolation::Serializable => false,
             Isolation::Snapshot | Isolation::SerializableSnapshot => {
-                self.versions.last(item).commit > snapshot
+                self.versions.latest_version(item).commit > snapshot
             }
         };
         if has_newer_version {
             return Err(Stop::Aborted(Abort::Conflict));
         }
-        self.lock(transaction, item, Mode::Exclusive)
+        self.lock(transaction, item, LockMode::Exclusive)
     }
 
     /// Sets whether deadlock detection is deferred. If so, the caller checks [`Self::is_deadlocked`] after a timeout. By
@@ -230,12 +230,12 @@ impl Database {
 
     /// Buffers a write to an item (one column of one row) until commit. The transaction must first lock the item with [`Self::prepare`].
     pub fn write(&mut self, transaction: u32, item: u32, value: i64) {
-        let state = self.open.entry(transaction).or_default();
+        let state = self.open_transactions.entry(transaction).or_default();
         state.writes.insert(item, value);
     }
 
-    fn lock(&mut self, transaction: u32, item: u32, mode: Mode) -> Result<(), Stop> {
-        match self.locks.take(transaction, item, mode) {
+    fn lock(&mut self, transaction: u32, item: u32, mode: LockMode) -> Result<(), Stop> {
+        match self.locks.acquire(transaction, item, mode) {
             LockResult::Granted => Ok(()),
             LockResult::Waits => Err(Stop::Waits),
             LockResult::Deadlock => Err(Stop::Aborted(Abort::Deadlock)),
@@ -260,9 +260,12 @@ impl Database {
     /// # Errors
     /// Returns [`Abort::Conflict`] on a serialization failure, and rolls the transaction back.
     pub fn begin_commit(&mut self, transaction: u32) -> Result<Commit, Abort> {
-        let state = self.open.remove(&transaction).unwrap_or_default();
+        let state = self
+            .open_transactions
+            .remove(&transaction)
+            .unwrap_or_default();
         let last_concurrent = if state.writes.is_empty() {
-            self.begun
+            self.latest_transaction
         } else {
             PENDING
         };
@@ -280,9 +283,9 @@ impl Database {
                 .collect(),
         };
         if commit.writes.is_empty() {
-            self.release(transaction, &state);
+            self.finish_transaction(transaction, &state);
         } else {
-            commit.number = self.install(&commit.writes);
+            commit.number = self.install_writes(&commit.writes);
             self.committing.push_back((transaction, state));
         }
         Ok(commit)
@@ -291,30 +294,31 @@ impl Database {
     /// Completes the oldest pending commit: makes its writes visible and releases its locks. Call it once that commit is durable.
     pub fn finish_commit(&mut self) {
         if let Some((transaction, state)) = self.committing.pop_front() {
-            self.visible = self
-                .visible
-                .max(self.commits - self.committing.len() as u32);
-            self.release(transaction, &state);
+            self.visible_commit = self
+                .visible_commit
+                .max(self.commit_count - self.committing.len() as u32);
+            self.finish_transaction(transaction, &state);
         }
     }
 
     /// Loads an item from storage as its version 0, unless it was loaded or written before.
     #[doc(hidden)]
     pub fn load(&mut self, item: u32, value: i64) {
-        self.versions.load(item, value);
+        self.versions.set_initial_value(item, value);
     }
 
     /// Makes the unfinished commits visible. They keep their locks.
     #[doc(hidden)]
     pub fn expose_commits(&mut self) {
-        self.visible = self.commits;
+        self.visible_commit = self.commit_count;
     }
 
-    fn release(&mut self, transaction: u32, state: &OpenTransaction) {
+    fn finish_transaction(&mut self, transaction: u32, state: &OpenTransaction) {
         if self.isolation == Isolation::SerializableSnapshot {
-            self.decide(transaction, state);
+            self.record_decided(transaction, state);
         }
-        self.woken.extend(self.locks.release(transaction));
+        self.unblocked_transactions
+            .extend(self.locks.release_all(transaction));
     }
 
     /// True if no concurrent transaction conflicts with this one. Transactions with IDs up to `last_concurrent` count as concurrent.
@@ -324,23 +328,24 @@ impl Database {
         state: &OpenTransaction,
         last_concurrent: u32,
     ) -> bool {
-        let has_newer_version = |item: &u32| self.versions.last(*item).commit > state.snapshot;
+        let has_newer_version =
+            |item: &u32| self.versions.latest_version(*item).commit > state.snapshot;
         match self.isolation {
             Isolation::ReadCommitted | Isolation::Serializable => true,
             Isolation::Snapshot => !state.writes.keys().any(has_newer_version),
             Isolation::SerializableSnapshot => {
-                let (reads, writes) = state.items();
-                let oldest_open = self.open.keys().next().copied();
-                let candidate = Candidate {
+                let (reads, writes) = state.read_write_sets();
+                let oldest_open = self.open_transactions.keys().next().copied();
+                let candidate = CommitCandidate {
                     transaction,
                     reads: &reads,
                     writes: &writes,
                 };
                 !writes.iter().any(has_newer_version)
-                    && self.certifier.passes(
+                    && self.certifier.certify(
                         candidate,
                         last_concurrent,
-                        oldest_open.unwrap_or(self.begun),
+                        oldest_open.unwrap_or(self.latest_transaction),
                     )
             }
         }
@@ -348,31 +353,32 @@ impl Database {
 
     /// Rolls a transaction back, and releases its locks.
     pub fn abort(&mut self, transaction: u32) {
-        let open = self.open.remove(&transaction);
+        let open = self.open_transactions.remove(&transaction);
         if let Some(open) = open.filter(|open| open.is_prepared) {
-            self.decide(transaction, &open);
+            self.record_decided(transaction, &open);
         }
-        self.woken.extend(self.locks.release(transaction));
+        self.unblocked_transactions
+            .extend(self.locks.release_all(transaction));
     }
 
     /// Dequeues the ID of a transaction that was blocked and has now been granted its lock. The caller should retry the blocked statement.
     pub fn next_woken(&mut self) -> Option<u32> {
-        self.woken.pop_front()
+        self.unblocked_transactions.pop_front()
     }
 
     /// Number of transactions blocked on locks.
     pub fn waiting(&self) -> usize {
-        self.locks.waiting()
+        self.locks.waiter_count()
     }
 
-    fn install(&mut self, writes: &[(u32, i64)]) -> u32 {
-        self.commits += 1;
-        let commit = self.commits;
+    fn install_writes(&mut self, writes: &[(u32, i64)]) -> u32 {
+        self.commit_count += 1;
+        let commit = self.commit_count;
         let oldest_snapshot = self
-            .open
+            .open_transactions
             .values()
             .next()
-            .map_or(self.visible, |state| state.snapshot);
+            .map_or(self.visible_commit, |state| state.snapshot);
         for (item, value) in writes {
             let value = *value;
             self.versions

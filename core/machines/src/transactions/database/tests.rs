@@ -69,7 +69,7 @@ fn interleave(database: &mut Database, first: &[Statement], second: &[Statement]
 
 /// Balances of both accounts at the end.
 fn balances(database: &Database) -> [i64; 2] {
-    [0, 1].map(|item| database.versions.last(item).value)
+    [0, 1].map(|item| database.versions.latest_version(item).value)
 }
 
 #[test]
@@ -166,7 +166,10 @@ fn a_declined_or_overflowing_transaction_rolls_back() {
             [aborted(Abort::Declined), aborted(Abort::Overflow)]
         );
         assert_eq!(balances(&database), [100, 100], "{isolation:?}");
-        assert_eq!((database.waiting(), database.open.len()), (0, 0));
+        assert_eq!(
+            (database.waiting(), database.open_transactions.len()),
+            (0, 0)
+        );
     }
 }
 
@@ -250,7 +253,7 @@ fn recovery_replays_the_log() {
     }
     let recovered = Database::recover(Isolation::Snapshot, vec![100, 100], &log);
     assert_eq!(balances(&recovered), [70, 100]);
-    assert_eq!(recovered.commits, 3);
+    assert_eq!(recovered.commit_count, 3);
 }
 
 #[test]

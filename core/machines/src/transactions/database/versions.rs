@@ -23,7 +23,7 @@ pub struct Version {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Versions {
     /// The initial column values of every row.
-    start: Vec<i64>,
+    initial_values: Vec<i64>,
     /// Versions of the items that were written, oldest first.
     items: SortedMap<u32, Vec<Version>>,
 }
@@ -31,31 +31,31 @@ pub(super) struct Versions {
 impl Versions {
     pub(super) fn new(start: Vec<i64>) -> Self {
         Self {
-            start,
+            initial_values: start,
             items: SortedMap::new(),
         }
     }
 
     /// The version of `item` that a snapshot taken after `commit` sees.
-    pub(super) fn at(&self, item: u32, commit: u32) -> Version {
+    pub(super) fn visible_at(&self, item: u32, commit: u32) -> Version {
         let history = self.items.get(&item).map_or(&[][..], Vec::as_slice);
         let visible_count = history.partition_point(|version| version.commit <= commit);
         let newest_visible = visible_count.checked_sub(1).map(|index| history[index]);
         newest_visible.unwrap_or_else(|| Version {
             commit: 0,
-            value: self.start[item as usize % self.start.len()],
+            value: self.initial_values[item as usize % self.initial_values.len()],
         })
     }
 
     /// Sets the initial value of an item that has no version yet.
-    pub(super) fn load(&mut self, item: u32, value: i64) {
+    pub(super) fn set_initial_value(&mut self, item: u32, value: i64) {
         let initial = || vec![Version { commit: 0, value }];
         self.items.entry(item).or_insert_with(initial);
     }
 
     /// The last version of an item.
-    pub(super) fn last(&self, item: u32) -> Version {
-        self.at(item, u32::MAX)
+    pub(super) fn latest_version(&self, item: u32) -> Version {
+        self.visible_at(item, u32::MAX)
     }
 
     /// Adds a version, and discards the versions that no snapshot at or after commit `oldest_snapshot` can see.
@@ -78,10 +78,10 @@ mod tests {
             let value = i64::from(commit) * 10;
             versions.write(4, Version { commit, value }, 0);
         }
-        let values = [0, 1, 2, 3].map(|commit| versions.at(4, commit).value);
+        let values = [0, 1, 2, 3].map(|commit| versions.visible_at(4, commit).value);
         assert_eq!(values, [7, 10, 10, 30]);
         assert_eq!(
-            versions.last(5),
+            versions.latest_version(5),
             Version {
                 commit: 0,
                 value: 8

@@ -68,7 +68,7 @@ pub enum Record<C> {
 }
 
 impl<C> Record<C> {
-    fn saga(&self) -> u64 {
+    fn saga_id(&self) -> u64 {
         match self {
             Self::Begun { saga, .. }
             | Self::Done { saga, .. }
@@ -139,9 +139,9 @@ struct Saga<C, T> {
     /// Volatile: attempts of the current command; 0 if the saga was abandoned.
     attempt: u32,
     /// Volatile: the parallel steps that have already replied.
-    answered: SortedSet<u32>,
+    replied_steps: SortedSet<u32>,
     /// Volatile: requests that wait for the outcome.
-    requests: Vec<T>,
+    waiting_requests: Vec<T>,
 }
 
 /// A saga orchestrator. It logs each saga's progress, and sends its actions and compensations to the participants.
@@ -197,7 +197,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
         for (id, saga) in &mut orchestrator.sagas {
             match saga.phase {
                 Phase::Acting { .. } | Phase::Compensating { .. } => {
-                    saga.proceed(*id, settings, out);
+                    saga.run_phase(*id, settings, out);
                 }
                 Phase::Ended(_) => {}
             }
@@ -214,7 +214,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
                 steps,
             } => self.begin(request, saga, steps, out),
             Input::Received(report) => self.handle_report(report, out),
-            Input::TimedOut(saga) => self.time_out(saga, out),
+            Input::TimedOut(saga) => self.handle_timeout(saga, out),
             Input::Overdue(saga) => self.start_compensation(saga, out),
         }
     }
@@ -266,7 +266,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
             let new_saga = || Saga::new(Arc::clone(steps));
             self.sagas.entry(*saga).or_insert_with(new_saga);
         }
-        if let Some(saga) = self.sagas.get_mut(&record.saga()) {
+        if let Some(saga) = self.sagas.get_mut(&record.saga_id()) {
             saga.apply(record);
         }
     }
@@ -274,12 +274,12 @@ impl<C: Clone, T> Orchestrator<C, T> {
     fn begin(&mut self, request: T, id: u64, steps: Arc<[Step<C>]>, out: &mut Vec<Output<C, T>>) {
         let settings = self.settings;
         if let Some(saga) = self.sagas.get_mut(&id) {
-            saga.join(id, request, settings, out);
+            saga.attach_request(id, request, settings, out);
             return;
         }
         let mut saga = Saga::new(steps);
-        saga.requests.push(request);
-        saga.log_and_proceed(saga.last_record(id), settings, out);
+        saga.waiting_requests.push(request);
+        saga.log_and_proceed(saga.phase_record(id), settings, out);
         self.sagas.insert(id, saga);
     }
 
@@ -289,13 +289,13 @@ impl<C: Clone, T> Orchestrator<C, T> {
         let Some(saga) = self.sagas.get_mut(&id).filter(|saga| saga.awaits(report)) else {
             return;
         };
-        let steps = saga.in_progress();
-        saga.answered.insert(step);
+        let steps = saga.active_steps();
+        saga.replied_steps.insert(step);
         debug_assert!(
-            saga.answered.len() <= steps.len(),
+            saga.replied_steps.len() <= steps.len(),
             "only the steps in progress are counted"
         );
-        let is_last_reply = saga.answered.len() == steps.len();
+        let is_last_reply = saga.replied_steps.len() == steps.len();
         let record = match report {
             Report::Acted(_) if is_last_reply => Record::Done {
                 saga: id,
@@ -320,12 +320,19 @@ impl<C: Clone, T> Orchestrator<C, T> {
         if let Some(saga) = self.sagas.get_mut(&id)
             && let Phase::Acting { .. } = saga.phase
         {
-            let left = saga.in_progress().end;
-            saga.log_and_proceed(Record::Aborted { saga: id, left }, self.settings, out);
+            let steps_to_compensate = saga.active_steps().end;
+            saga.log_and_proceed(
+                Record::Aborted {
+                    saga: id,
+                    left: steps_to_compensate,
+                },
+                self.settings,
+                out,
+            );
         }
     }
 
-    fn time_out(&mut self, id: u64, out: &mut Vec<Output<C, T>>) {
+    fn handle_timeout(&mut self, id: u64, out: &mut Vec<Output<C, T>>) {
         let Some(saga) = self.sagas.get_mut(&id) else {
             return;
         };
@@ -334,7 +341,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
                 self.start_compensation(id, out);
             }
             Phase::Compensating { .. } if self.settings.gives_up_after(saga.attempt) => {
-                saga.give_up(id, out);
+                saga.abandon(id, out);
             }
             Phase::Acting { .. } | Phase::Compensating { .. } => {
                 saga.resend(id, self.settings, out);
@@ -361,8 +368,8 @@ impl<C: Clone, T> Saga<C, T> {
             steps,
             phase,
             attempt: 1,
-            answered: SortedSet::new(),
-            requests: Vec::new(),
+            replied_steps: SortedSet::new(),
+            waiting_requests: Vec::new(),
         }
     }
 
@@ -380,7 +387,7 @@ impl<C: Clone, T> Saga<C, T> {
     }
 
     /// The steps in progress.
-    fn in_progress(&self) -> Range<u32> {
+    fn active_steps(&self) -> Range<u32> {
         match self.phase {
             Phase::Acting { step } => self.parallel_group(step),
             Phase::Compensating { left } => self.parallel_group(left - 1).start..left,
@@ -398,7 +405,7 @@ impl<C: Clone, T> Saga<C, T> {
             | (Phase::Ended(_), _) => false,
         };
         let step = report.key().step;
-        matches_phase && self.in_progress().contains(&step) && !self.answered.contains(&step)
+        matches_phase && self.active_steps().contains(&step) && !self.replied_steps.contains(&step)
     }
 
     /// Applies and persists a record, then sends the commands or replies of the resulting phase.
@@ -417,13 +424,13 @@ impl<C: Clone, T> Saga<C, T> {
             },
             "an aborted saga never resumes its actions, and an outcome is final"
         );
-        let id = record.saga();
+        let id = record.saga_id();
         self.apply(&record);
         self.attempt = 1;
-        self.answered.clear();
+        self.replied_steps.clear();
         // Log before sending. Otherwise recovery could miss a step that needs compensation, or resume a saga that is partly undone.
         out.push(Output::Persist(record));
-        self.proceed(id, settings, out);
+        self.run_phase(id, settings, out);
     }
 
     /// Applies a record to the phase of its saga, both live and on recovery.
@@ -444,17 +451,17 @@ impl<C: Clone, T> Saga<C, T> {
     }
 
     /// Sends the outstanding commands of the current phase, or replies to the clients if the saga has ended.
-    fn proceed(&mut self, id: u64, settings: SagaSettings, out: &mut Vec<Output<C, T>>) {
+    fn run_phase(&mut self, id: u64, settings: SagaSettings, out: &mut Vec<Output<C, T>>) {
         match self.phase {
             Phase::Acting { .. } | Phase::Compensating { .. } => {
-                let steps = self.in_progress();
-                let steps = steps.filter(|step| !self.answered.contains(step));
+                let steps = self.active_steps();
+                let steps = steps.filter(|step| !self.replied_steps.contains(step));
                 out.extend(steps.map(|step| self.command_for(Key { saga: id, step })));
-                out.push(self.timer(id, settings));
+                out.push(self.retry_timer(id, settings));
             }
             Phase::Ended(outcome) => {
                 out.push(Output::CancelTimer(id));
-                self.answer(SagaReply::Ended(outcome), out);
+                self.reply_to_clients(SagaReply::Ended(outcome), out);
             }
         }
     }
@@ -473,41 +480,47 @@ impl<C: Clone, T> Saga<C, T> {
         Output::Send { to, message }
     }
 
-    fn answer(&mut self, answer: SagaReply, out: &mut Vec<Output<C, T>>) {
-        let requests = self.requests.drain(..);
+    fn reply_to_clients(&mut self, answer: SagaReply, out: &mut Vec<Output<C, T>>) {
+        let requests = self.waiting_requests.drain(..);
         out.extend(requests.map(|request| Output::Reply { request, answer }));
     }
 
     /// Abandons the saga.
-    fn give_up(&mut self, id: u64, out: &mut Vec<Output<C, T>>) {
+    fn abandon(&mut self, id: u64, out: &mut Vec<Output<C, T>>) {
         self.attempt = 0;
         out.push(Output::CancelTimer(id));
-        self.answer(SagaReply::GivenUp, out);
+        self.reply_to_clients(SagaReply::GivenUp, out);
     }
 
     /// Resends outstanding commands. Their record may not be durable yet, and only outputs after a `Persist` in the same step wait for the
     /// disk, so the record is persisted again.
     fn resend(&mut self, id: u64, settings: SagaSettings, out: &mut Vec<Output<C, T>>) {
         self.attempt += 1;
-        out.push(Output::Persist(self.last_record(id)));
-        self.proceed(id, settings, out);
+        out.push(Output::Persist(self.phase_record(id)));
+        self.run_phase(id, settings, out);
     }
 
     /// Attaches a retried request to the saga, and resumes the saga if it was abandoned.
-    fn join(&mut self, id: u64, request: T, settings: SagaSettings, out: &mut Vec<Output<C, T>>) {
-        self.requests.push(request);
+    fn attach_request(
+        &mut self,
+        id: u64,
+        request: T,
+        settings: SagaSettings,
+        out: &mut Vec<Output<C, T>>,
+    ) {
+        self.waiting_requests.push(request);
         match self.phase {
             Phase::Compensating { .. } if self.attempt == 0 => self.resend(id, settings, out),
             Phase::Acting { .. } | Phase::Compensating { .. } => {}
             Phase::Ended(_) => {
-                out.push(Output::Persist(self.last_record(id)));
-                self.proceed(id, settings, out);
+                out.push(Output::Persist(self.phase_record(id)));
+                self.run_phase(id, settings, out);
             }
         }
     }
 
     /// Builds a log record whose replay restores the saga's current phase.
-    fn last_record(&self, saga: u64) -> Record<C> {
+    fn phase_record(&self, saga: u64) -> Record<C> {
         let completed_steps = match self.phase {
             Phase::Acting { step } => step,
             Phase::Ended(SagaOutcome::Completed) => self.steps.len() as u32,
@@ -524,7 +537,7 @@ impl<C: Clone, T> Saga<C, T> {
     }
 
     /// The retry timer: exponential backoff with up to 50% jitter.
-    fn timer(&self, id: u64, settings: SagaSettings) -> Output<C, T> {
+    fn retry_timer(&self, id: u64, settings: SagaSettings) -> Output<C, T> {
         let doublings = (self.attempt - 1).min(32);
         let min = (settings.timeout * (1 << doublings)).min(settings.longest);
         let max = min.scaled(1.5);

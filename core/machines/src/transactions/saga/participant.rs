@@ -139,8 +139,8 @@ impl Participant {
         out: &mut Vec<ParticipantOutput>,
     ) {
         let (key, entry) = match order {
-            Order::Act { key, command } => (key, self.act(key, command, willing)),
-            Order::Compensate { key, command } => (key, self.compensate(key, command)),
+            Order::Act { key, command } => (key, self.action_entry(key, command, willing)),
+            Order::Compensate { key, command } => (key, self.compensation_entry(key, command)),
         };
         debug_assert!(
             self.effect(key).is_none_or(
@@ -174,7 +174,7 @@ impl Participant {
         self.effects.get(&key).copied()
     }
 
-    fn act(&self, key: Key, command: Command, accepts_action: bool) -> Entry {
+    fn action_entry(&self, key: Key, command: Command, accepts_action: bool) -> Entry {
         let (account, change) = command.change();
         let entry = |effect, change| Entry {
             key,
@@ -192,7 +192,7 @@ impl Participant {
         }
     }
 
-    fn compensate(&self, key: Key, command: Command) -> Entry {
+    fn compensation_entry(&self, key: Key, command: Command) -> Entry {
         let (account, change) = command.change();
         let change = match self.effect(key) {
             Some(Effect::Acted) => change,

@@ -79,8 +79,8 @@ pub type CoordinatorOutput<C, T> =
 /// restarted coordinator cannot presume abort. It queries them instead (ASKING).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Coordinator<C, T> {
-    patience: Patience,
-    life: u32,
+    timeouts: Patience,
+    incarnation: u32,
     /// The known transactions by ID. Committed and 3PC transactions are durable; all others are volatile.
     transactions: SortedMap<u64, Transaction<C, T>>,
 }
@@ -118,7 +118,7 @@ impl<C: Clone, T> Coordinator<C, T> {
                 }
                 CoordinatorRecord::Ended { transaction } => {
                     if let Some(state) = transactions.get_mut(transaction) {
-                        state.end();
+                        state.replay_ended();
                     }
                 }
             }
@@ -132,8 +132,8 @@ impl<C: Clone, T> Coordinator<C, T> {
             }
         }
         Self {
-            patience,
-            life,
+            timeouts: patience,
+            incarnation: life,
             transactions,
         }
     }
@@ -147,8 +147,8 @@ impl<C: Clone, T> Coordinator<C, T> {
                 parts,
                 phases,
             } => self.begin(request, transaction, (parts, phases), out),
-            CoordinatorInput::Received { from, answer } => self.handle_answer(from, answer, out),
-            CoordinatorInput::TimedOut(transaction) => self.time_out(transaction, out),
+            CoordinatorInput::Received { from, answer } => self.handle_response(from, answer, out),
+            CoordinatorInput::TimedOut(transaction) => self.handle_timeout(transaction, out),
         }
     }
 
@@ -156,18 +156,18 @@ impl<C: Clone, T> Coordinator<C, T> {
     /// that started the transaction.
     pub fn phase(&self, transaction: u64) -> Option<(u32, Phase)> {
         let state = self.transactions.get(&transaction)?;
-        Some((state.life, state.phase))
+        Some((state.incarnation, state.phase))
     }
 
     /// The ID, coordinator incarnation and phase of every known transaction.
     pub fn phases(&self) -> impl Iterator<Item = (u64, u32, Phase)> + '_ {
         let entries = self.transactions.iter();
-        entries.map(|(id, state)| (*id, state.life, state.phase))
+        entries.map(|(id, state)| (*id, state.incarnation, state.phase))
     }
 
     /// Sets the timeouts; running timers are unaffected.
     pub fn configure(&mut self, patience: Patience) {
-        self.patience = patience;
+        self.timeouts = patience;
     }
 
     fn begin(
@@ -178,55 +178,61 @@ impl<C: Clone, T> Coordinator<C, T> {
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         if let Some(transaction) = self.transactions.get_mut(&id) {
-            transaction.requests.push(request);
-            transaction.answer_again(id, out);
+            transaction.waiting_requests.push(request);
+            transaction.reply_if_decided(id, out);
             return;
         }
-        let mut transaction = Transaction::new(self.life, parts, phases, Phase::Voting);
-        transaction.requests.push(request);
+        let mut transaction = Transaction::new(self.incarnation, parts, phases, Phase::Voting);
+        transaction.waiting_requests.push(request);
         // 3PC participants can commit without the coordinator, so recovery must know not to presume abort.
         if phases == Phases::Three {
             out.push(machine::Output::Persist(transaction.begin_record(id)));
         }
-        transaction.send_phase_requests(id, self.patience, out);
+        transaction.send_phase_requests(id, self.timeouts, out);
         self.transactions.insert(id, transaction);
     }
 
-    fn handle_answer(&mut self, from: u32, answer: Answer, out: &mut Vec<CoordinatorOutput<C, T>>) {
+    fn handle_response(
+        &mut self,
+        from: u32,
+        answer: Answer,
+        out: &mut Vec<CoordinatorOutput<C, T>>,
+    ) {
         let key = answer.key();
-        if key.life > self.life {
+        if key.life > self.incarnation {
             // The transaction belongs to a newer incarnation of the coordinator.
             return;
         }
         // A vote counts only in its own incarnation: an attempt from before a crash may already have been presumed aborted.
         let entry = self.transactions.get_mut(&key.transaction);
-        let Some(transaction) = entry.filter(|transaction| transaction.life == key.life) else {
+        let Some(transaction) = entry.filter(|transaction| transaction.incarnation == key.life)
+        else {
             // Presumed abort: a transaction that is not in the log was aborted.
             return presume_abort(from, answer, out);
         };
         match transaction.phase {
             Phase::Voting => match answer {
-                Answer::Yes(_) => transaction.count_vote(key, self.patience, out),
+                Answer::Yes(_) => transaction.count_vote(key, self.timeouts, out),
                 Answer::No(_) => transaction.abort(key.transaction, out),
                 // The participant receives the decision once it is made.
                 Answer::Ask(_) | Answer::Done(_) | Answer::Ready(_) => {}
             },
             Phase::PreCommitting => match answer {
-                Answer::Ready(_) => transaction.count_ready(key, self.patience, out),
+                Answer::Ready(_) => transaction.count_pre_commit_ack(key, self.timeouts, out),
                 // The participants timed out and decided without the coordinator.
-                Answer::Done(_) => transaction.commit(key.transaction, self.patience, out),
+                Answer::Done(_) => transaction.commit(key.transaction, self.timeouts, out),
                 Answer::No(_) => transaction.abort(key.transaction, out),
                 Answer::Ask(_) | Answer::Yes(_) => {}
             },
             Phase::Asking => match answer {
-                Answer::Done(_) => transaction.commit(key.transaction, self.patience, out),
+                Answer::Done(_) => transaction.commit(key.transaction, self.timeouts, out),
                 Answer::No(_) => transaction.abort(key.transaction, out),
                 Answer::Ask(_) => transaction.count_in_doubt(key, out),
                 Answer::Yes(_) | Answer::Ready(_) => {}
             },
             Phase::Committing => match answer {
                 // A partitioned 3PC participant may have aborted, and resending cannot change that.
-                Answer::Done(_) | Answer::No(_) => transaction.count_done(key, out),
+                Answer::Done(_) | Answer::No(_) => transaction.count_commit_ack(key, out),
                 Answer::Ask(_) | Answer::Yes(_) => transaction.repeat_commit(from, key, out),
                 Answer::Ready(_) => {}
             },
@@ -238,24 +244,24 @@ impl<C: Clone, T> Coordinator<C, T> {
         }
     }
 
-    fn time_out(&mut self, id: u64, out: &mut Vec<CoordinatorOutput<C, T>>) {
+    fn handle_timeout(&mut self, id: u64, out: &mut Vec<CoordinatorOutput<C, T>>) {
         let Some(transaction) = self.transactions.get_mut(&id) else {
             return;
         };
         match transaction.phase {
-            Phase::Voting if transaction.attempt >= self.patience.attempts => {
+            Phase::Voting if transaction.attempt >= self.timeouts.attempts => {
                 transaction.abort(id, out);
             }
             Phase::Committing => {
                 // Persist again, because only outputs after a `Persist` in the same step wait for the disk.
                 out.push(machine::Output::Persist(transaction.commit_record(id)));
-                transaction.send_phase_requests(id, self.patience, out);
+                transaction.send_phase_requests(id, self.timeouts, out);
             }
             Phase::Voting | Phase::Asking => {
-                transaction.send_phase_requests(id, self.patience, out);
+                transaction.send_phase_requests(id, self.timeouts, out);
             }
             // 3PC assumes that an unresponsive participant has crashed, and will inquire after it restarts.
-            Phase::PreCommitting => transaction.commit(id, self.patience, out),
+            Phase::PreCommitting => transaction.commit(id, self.timeouts, out),
             Phase::Ended(_) => {}
         }
     }

@@ -25,28 +25,28 @@ pub enum Phase {
 /// A transaction's branches, its phase and the responses still outstanding.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Transaction<C, T> {
-    pub(super) life: u32,
-    parts: Arc<[(u32, C)]>,
-    phases: Phases,
+    pub(super) incarnation: u32,
+    branches: Arc<[(u32, C)]>,
+    protocol: Phases,
     pub(super) phase: Phase,
     /// The branches that have not responded in this phase.
-    missing: SortedSet<u32>,
+    pending_branches: SortedSet<u32>,
     /// Number of attempts in this phase.
     pub(super) attempt: u32,
     /// Requests that wait for the outcome.
-    pub(super) requests: Vec<T>,
+    pub(super) waiting_requests: Vec<T>,
 }
 
 impl<C: Clone, T> Transaction<C, T> {
     pub(super) fn new(life: u32, parts: Arc<[(u32, C)]>, phases: Phases, phase: Phase) -> Self {
         Self {
-            life,
-            missing: (0..parts.len() as u32).collect(),
-            parts,
-            phases,
+            incarnation: life,
+            pending_branches: (0..parts.len() as u32).collect(),
+            branches: parts,
+            protocol: phases,
             phase,
             attempt: 0,
-            requests: Vec::new(),
+            waiting_requests: Vec::new(),
         }
     }
 
@@ -54,10 +54,10 @@ impl<C: Clone, T> Transaction<C, T> {
         matches!(self.phase, Phase::Committing | Phase::Ended(_))
     }
 
-    fn key(&self, transaction: u64, part: u32) -> Key {
+    fn branch_key(&self, transaction: u64, part: u32) -> Key {
         Key {
             transaction,
-            life: self.life,
+            life: self.incarnation,
             part,
         }
     }
@@ -70,16 +70,16 @@ impl<C: Clone, T> Transaction<C, T> {
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         self.attempt += 1;
-        for part in &self.missing {
-            let key = self.key(id, *part);
-            let (to, command) = self.parts[*part as usize].clone();
+        for part in &self.pending_branches {
+            let key = self.branch_key(id, *part);
+            let (to, command) = self.branches[*part as usize].clone();
             let message = match self.phase {
                 Phase::Voting => Order::Prepare {
                     key,
                     command,
-                    peers: (self.phases != Phases::Two).then_some(Peers {
-                        parts: self.parts.len() as u32,
-                        decide: self.phases == Phases::Three,
+                    peers: (self.protocol != Phases::Two).then_some(Peers {
+                        parts: self.branches.len() as u32,
+                        decide: self.protocol == Phases::Three,
                     }),
                 },
                 Phase::PreCommitting => Order::PreCommit(key),
@@ -106,15 +106,15 @@ impl<C: Clone, T> Transaction<C, T> {
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         self.phase = phase;
-        self.missing = (0..self.parts.len() as u32).collect();
+        self.pending_branches = (0..self.branches.len() as u32).collect();
         self.attempt = 0;
         self.send_phase_requests(id, timeouts, out);
     }
 
     /// Counts a branch's response. Returns true if it is the last in this phase.
     fn record_response(&mut self, key: Key) -> bool {
-        self.missing.remove(&key.part);
-        self.missing.is_empty()
+        self.pending_branches.remove(&key.part);
+        self.pending_branches.is_empty()
     }
 
     /// Counts a yes vote. The last one starts the commit or pre-commit phase.
@@ -127,13 +127,13 @@ impl<C: Clone, T> Transaction<C, T> {
         if !self.record_response(key) {
             return;
         }
-        match self.phases {
+        match self.protocol {
             Phases::Two | Phases::Cooperative => self.commit(key.transaction, timeouts, out),
             Phases::Three => self.enter_phase(Phase::PreCommitting, key.transaction, timeouts, out),
         }
     }
 
-    pub(super) fn count_ready(
+    pub(super) fn count_pre_commit_ack(
         &mut self,
         key: Key,
         timeouts: Patience,
@@ -161,7 +161,7 @@ impl<C: Clone, T> Transaction<C, T> {
         // Persisting this record is the commit point. The reply and the `Commit` messages wait for it, because 2PC recovery presumes abort if the
         // record is missing.
         out.push(machine::Output::Persist(self.commit_record(id)));
-        self.answer(Decision::Committed, out);
+        self.reply_to_clients(Decision::Committed, out);
         self.enter_phase(Phase::Committing, id, timeouts, out);
     }
 
@@ -170,19 +170,19 @@ impl<C: Clone, T> Transaction<C, T> {
         debug_assert!(!self.is_decided(), "a decision is final");
         self.phase = Phase::Ended(Decision::Aborted);
         out.push(machine::Output::CancelTimer(id));
-        for (part, (to, _)) in (0..).zip(self.parts.iter()) {
-            let message = Order::Abort(self.key(id, part));
+        for (part, (to, _)) in (0..).zip(self.branches.iter()) {
+            let message = Order::Abort(self.branch_key(id, part));
             out.push(machine::Output::Send { to: *to, message });
         }
-        self.answer(Decision::Aborted, out);
-        if self.phases == Phases::Three {
+        self.reply_to_clients(Decision::Aborted, out);
+        if self.protocol == Phases::Three {
             let record = CoordinatorRecord::Ended { transaction: id };
             out.push(machine::Output::Persist(record));
         }
     }
 
     /// Replays an `Ended` record.
-    pub(super) fn end(&mut self) {
+    pub(super) fn replay_ended(&mut self) {
         let decision = match self.phase {
             Phase::Asking => Decision::Aborted,
             Phase::Voting | Phase::PreCommitting | Phase::Committing | Phase::Ended(_) => {
@@ -192,7 +192,7 @@ impl<C: Clone, T> Transaction<C, T> {
         self.phase = Phase::Ended(decision);
     }
 
-    pub(super) fn count_done(&mut self, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
+    pub(super) fn count_commit_ack(&mut self, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
         if self.record_response(key) {
             debug_assert_eq!(self.phase, Phase::Committing);
             let transaction = key.transaction;
@@ -215,35 +215,35 @@ impl<C: Clone, T> Transaction<C, T> {
     }
 
     /// Replies to requests that arrive after the decision.
-    pub(super) fn answer_again(&mut self, id: u64, out: &mut Vec<CoordinatorOutput<C, T>>) {
+    pub(super) fn reply_if_decided(&mut self, id: u64, out: &mut Vec<CoordinatorOutput<C, T>>) {
         match self.phase {
             Phase::Voting | Phase::PreCommitting | Phase::Asking => {}
             Phase::Committing => {
                 out.push(machine::Output::Persist(self.commit_record(id)));
-                self.answer(Decision::Committed, out);
+                self.reply_to_clients(Decision::Committed, out);
             }
-            Phase::Ended(decision) => self.answer(decision, out),
+            Phase::Ended(decision) => self.reply_to_clients(decision, out),
         }
     }
 
-    fn answer(&mut self, answer: Decision, out: &mut Vec<CoordinatorOutput<C, T>>) {
-        let requests = self.requests.drain(..);
+    fn reply_to_clients(&mut self, answer: Decision, out: &mut Vec<CoordinatorOutput<C, T>>) {
+        let requests = self.waiting_requests.drain(..);
         out.extend(requests.map(|request| machine::Output::Reply { request, answer }));
     }
 
     pub(super) fn commit_record(&self, transaction: u64) -> CoordinatorRecord<C> {
         CoordinatorRecord::Committed {
             transaction,
-            life: self.life,
-            parts: Arc::clone(&self.parts),
+            life: self.incarnation,
+            parts: Arc::clone(&self.branches),
         }
     }
 
     pub(super) fn begin_record(&self, transaction: u64) -> CoordinatorRecord<C> {
         CoordinatorRecord::Begun {
             transaction,
-            life: self.life,
-            parts: Arc::clone(&self.parts),
+            life: self.incarnation,
+            parts: Arc::clone(&self.branches),
         }
     }
 }

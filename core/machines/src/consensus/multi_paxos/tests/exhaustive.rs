@@ -4,7 +4,7 @@
 
 use netsplit_base::machine::Output;
 
-use super::{Host, Outputs, TestInput, execute, parameters};
+use super::{Host, Outputs, TestInput, parameters, write_request};
 use crate::consensus::multi_paxos::{Input, MultiPaxosMessage, Parameters, Role, Timer};
 use std::collections::{BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -25,16 +25,16 @@ struct Bounds {
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct World {
+struct ModelState {
     hosts: Vec<Host>,
     /// Sent messages as `(hash, sender, receiver, message)`, sorted by hash.
-    sent: Vec<(u64, u32, u32, MultiPaxosMessage<u32>)>,
+    sent_messages: Vec<(u64, u32, u32, MultiPaxosMessage<u32>)>,
     /// The first command applied at each index.
     applied_commands: Vec<u32>,
-    elections: u32,
-    heartbeats: u32,
-    requests: u32,
-    crashes: u32,
+    election_count: u32,
+    heartbeat_count: u32,
+    request_count: u32,
+    crash_count: u32,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -53,39 +53,39 @@ fn hash(value: &impl Hash) -> u64 {
     hasher.finish()
 }
 
-impl World {
+impl ModelState {
     fn new(bounds: Bounds) -> Self {
         let host = |me| Host::new(me, bounds.parameters);
         Self {
             hosts: (0..bounds.parameters.replicas).map(host).collect(),
-            sent: Vec::new(),
+            sent_messages: Vec::new(),
             applied_commands: Vec::new(),
-            elections: 0,
-            heartbeats: 0,
-            requests: 0,
-            crashes: 0,
+            election_count: 0,
+            heartbeat_count: 0,
+            request_count: 0,
+            crash_count: 0,
         }
     }
 
-    fn actions(&self, bounds: Bounds) -> Vec<Action> {
-        let mut actions: Vec<_> = (0..self.sent.len()).map(Action::Deliver).collect();
+    fn enabled_actions(&self, bounds: Bounds) -> Vec<Action> {
+        let mut actions: Vec<_> = (0..self.sent_messages.len()).map(Action::Deliver).collect();
         for (me, host) in (0..).zip(&self.hosts) {
             let is_leader = host.replica.role() == Role::Leader;
             let candidates = [
                 (
-                    !is_leader && self.elections < bounds.elections,
+                    !is_leader && self.election_count < bounds.elections,
                     Action::Stand(me),
                 ),
                 (
-                    is_leader && self.heartbeats < bounds.heartbeats,
+                    is_leader && self.heartbeat_count < bounds.heartbeats,
                     Action::Heartbeat(me),
                 ),
                 (
-                    is_leader && self.requests < bounds.requests,
+                    is_leader && self.request_count < bounds.requests,
                     Action::Ask(me),
                 ),
-                (!host.writes.is_empty(), Action::Sync(me)),
-                (self.crashes < bounds.crashes, Action::Crash(me)),
+                (!host.unsynced_writes.is_empty(), Action::Sync(me)),
+                (self.crash_count < bounds.crashes, Action::Crash(me)),
             ];
             let enabled_actions = candidates.into_iter().filter(|(is_enabled, _)| *is_enabled);
             actions.extend(enabled_actions.map(|(_, action)| action));
@@ -93,34 +93,39 @@ impl World {
         actions
     }
 
-    fn act(&mut self, action: Action, bounds: Bounds) -> Result<(), String> {
+    fn apply_action(&mut self, action: Action, bounds: Bounds) -> Result<(), String> {
         match action {
             Action::Deliver(index) => {
-                let (_, from, to, message) = self.sent[index].clone();
+                let (_, from, to, message) = self.sent_messages[index].clone();
                 self.feed_input(to, Input::Received { from, message });
             }
             Action::Stand(me) => {
-                self.elections += 1;
+                self.election_count += 1;
                 self.feed_input(me, Input::Timer(Timer::Election));
             }
             Action::Heartbeat(me) => {
-                self.heartbeats += 1;
+                self.heartbeat_count += 1;
                 self.feed_input(me, Input::Timer(Timer::Heartbeat));
             }
             Action::Ask(me) => {
-                self.requests += 1;
-                self.feed_input(me, execute(self.requests));
+                self.request_count += 1;
+                self.feed_input(me, write_request(self.request_count));
             }
             Action::Sync(me) => self.sync(me),
             Action::Crash(me) => {
-                self.crashes += 1;
-                self.hosts[me as usize].crash(me, bounds.parameters);
+                self.crash_count += 1;
+                self.hosts[me as usize].crash_and_recover(me, bounds.parameters);
             }
         }
-        while bounds.fast_disks && self.hosts.iter().any(|host| !host.writes.is_empty()) {
+        while bounds.fast_disks
+            && self
+                .hosts
+                .iter()
+                .any(|host| !host.unsynced_writes.is_empty())
+        {
             (0..bounds.parameters.replicas).for_each(|me| self.sync(me));
         }
-        self.check()
+        self.check_common_prefix()
     }
 
     fn sync(&mut self, me: u32) {
@@ -137,15 +142,18 @@ impl World {
         for effect in out {
             if let Output::Send { to, message } = effect {
                 let envelope = (hash(&(me, to, &message)), me, to, message);
-                if let Err(index) = self.sent.binary_search_by_key(&envelope.0, |sent| sent.0) {
-                    self.sent.insert(index, envelope);
+                if let Err(index) = self
+                    .sent_messages
+                    .binary_search_by_key(&envelope.0, |sent| sent.0)
+                {
+                    self.sent_messages.insert(index, envelope);
                 }
             }
         }
     }
 
     /// Checks that the commands applied by each replica are a prefix of one sequence.
-    fn check(&mut self) -> Result<(), String> {
+    fn check_common_prefix(&mut self) -> Result<(), String> {
         for host in &self.hosts {
             let journal = &host.replica.state().0;
             let common_len = self.applied_commands.len().min(journal.len());
@@ -162,16 +170,16 @@ impl World {
 }
 
 /// Breadth-first search of the states within the bounds, up to the limit.
-fn search(bounds: Bounds) -> usize {
-    let initial_world = World::new(bounds);
+fn explore_states(bounds: Bounds) -> usize {
+    let initial_world = ModelState::new(bounds);
     let mut seen = BTreeSet::from([hash(&initial_world)]);
     let mut frontier = VecDeque::from([initial_world]);
     let mut max_applied = 0;
     while let Some(world) = frontier.pop_front() {
         max_applied = max_applied.max(world.applied_commands.len());
-        for action in world.actions(bounds) {
+        for action in world.enabled_actions(bounds) {
             let mut successor = world.clone();
-            let result = successor.act(action, bounds);
+            let result = successor.apply_action(action, bounds);
             result.unwrap_or_else(|violation| panic!("{violation}, after {action:?}"));
             if seen.len() < MAX_STATES && seen.insert(hash(&successor)) {
                 frontier.push_back(successor);
@@ -183,18 +191,18 @@ fn search(bounds: Bounds) -> usize {
 }
 
 /// A long random run, driven by `SplitMix64`. Returns the number of commands applied.
-fn long_run(bounds: Bounds, seed: u64) -> Result<usize, String> {
-    let mut state = seed;
+fn random_run(bounds: Bounds, seed: u64) -> Result<usize, String> {
+    let mut rng_state = seed;
     let mut random_below = |bound: usize| {
-        state = state.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let mixed = (state ^ (state >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
+        rng_state = rng_state.wrapping_add(0x9E37_79B9_7F4A_7C15);
+        let mixed = (rng_state ^ (rng_state >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
         let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
         (mixed ^ (mixed >> 31)) as usize % bound
     };
-    let mut world = World::new(bounds);
+    let mut world = ModelState::new(bounds);
     for _ in 0..1_500 {
-        let actions = world.actions(bounds);
-        let message_count = world.sent.len();
+        let actions = world.enabled_actions(bounds);
+        let message_count = world.sent_messages.len();
         // Half of the steps deliver a message, which may be an old one.
         let index = if message_count > 0 && random_below(2) == 0 {
             random_below(message_count)
@@ -202,10 +210,12 @@ fn long_run(bounds: Bounds, seed: u64) -> Result<usize, String> {
             message_count + random_below(actions.len() - message_count + 1)
         };
         if let Some(action) = actions.get(index) {
-            world.act(*action, bounds)?;
+            world.apply_action(*action, bounds)?;
         }
-        while world.sent.len() > 12 {
-            world.sent.remove(random_below(world.sent.len()));
+        while world.sent_messages.len() > 12 {
+            world
+                .sent_messages
+                .remove(random_below(world.sent_messages.len()));
         }
     }
     Ok(world.applied_commands.len())
@@ -227,7 +237,7 @@ fn replicas_apply_the_same_commands_in_the_shortest_runs() {
             crashes: 1,
             fast_disks,
         };
-        assert!(search(bounds) > 0);
+        assert!(explore_states(bounds) > 0);
     }
 }
 
@@ -242,7 +252,7 @@ fn replicas_apply_the_same_commands_in_long_random_runs() {
             crashes: 10,
             fast_disks: false,
         };
-        let runs = (0..100).map(|seed| long_run(bounds, seed));
+        let runs = (0..100).map(|seed| random_run(bounds, seed));
         let commands: usize = runs.map(|run| run.unwrap()).sum();
         println!(
             "{replicas} replicas, quorums of {election_quorum} and {commit_quorum}: {commands} commands"

@@ -50,7 +50,7 @@ fn parameters(replicas: u32, election_quorum: u32, commit_quorum: u32) -> Parame
     }
 }
 
-fn execute(command: u32) -> TestInput {
+fn write_request(command: u32) -> TestInput {
     Input::Request {
         request: command,
         command: ClientCommand::Execute {
@@ -66,7 +66,7 @@ struct Host {
     replica: Replica,
     records: Vec<Record<u32>>,
     /// Unsynced records, each with the outputs that wait for it.
-    writes: VecDeque<(Record<u32>, Outputs)>,
+    unsynced_writes: VecDeque<(Record<u32>, Outputs)>,
 }
 
 impl Host {
@@ -74,7 +74,7 @@ impl Host {
         Self {
             replica: Replica::recover(me, parameters, &[], &mut Vec::new()),
             records: Vec::new(),
-            writes: VecDeque::new(),
+            unsynced_writes: VecDeque::new(),
         }
     }
 
@@ -82,20 +82,20 @@ impl Host {
     fn feed_input(&mut self, input: TestInput) -> Outputs {
         let mut out = Vec::new();
         self.replica.step(input, &mut out);
-        self.take(out)
+        self.defer_until_synced(out)
     }
 
-    fn take(&mut self, out: Outputs) -> Outputs {
+    fn defer_until_synced(&mut self, out: Outputs) -> Outputs {
         let (mut ready_outputs, mut awaits_sync) = (Vec::new(), false);
         for effect in out {
             match effect {
                 Output::Persist(record) => {
-                    self.writes.push_back((record, Vec::new()));
+                    self.unsynced_writes.push_back((record, Vec::new()));
                     awaits_sync = true;
                 }
                 Output::SetTimer { .. } | Output::CancelTimer(_) => {}
                 Output::Send { .. } | Output::Reply { .. } if awaits_sync => {
-                    self.writes.back_mut().unwrap().1.push(effect);
+                    self.unsynced_writes.back_mut().unwrap().1.push(effect);
                 }
                 Output::Send { .. } | Output::Reply { .. } => ready_outputs.push(effect),
             }
@@ -105,18 +105,18 @@ impl Host {
 
     /// Syncs the oldest record. Returns the outputs that waited for it.
     fn sync(&mut self) -> Outputs {
-        let Some((record, deferred_outputs)) = self.writes.pop_front() else {
+        let Some((record, deferred_outputs)) = self.unsynced_writes.pop_front() else {
             return Vec::new();
         };
         self.records.push(record);
-        let mut out = self.take(deferred_outputs);
+        let mut out = self.defer_until_synced(deferred_outputs);
         out.extend(self.feed_input(Input::Persisted { records: 1 }));
         out
     }
 
     /// Crashes the replica and recovers it from its disk.
-    fn crash(&mut self, me: u32, parameters: Parameters) {
-        self.writes.clear();
+    fn crash_and_recover(&mut self, me: u32, parameters: Parameters) {
+        self.unsynced_writes.clear();
         self.replica = Replica::recover(me, parameters, &self.records, &mut Vec::new());
     }
 }

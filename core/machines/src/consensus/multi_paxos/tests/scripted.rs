@@ -2,7 +2,7 @@
 
 use netsplit_base::machine::Output;
 
-use super::{Host, execute, parameters};
+use super::{Host, parameters, write_request};
 use crate::consensus::multi_paxos::{Input, MultiPaxosMessage, Parameters, Role, Timer};
 use crate::consensus::{ClientCommand, ClientReply};
 
@@ -12,7 +12,7 @@ struct Cluster {
     unreachable: Vec<u32>,
     replies: Vec<(u32, ClientReply<u64>)>,
     /// Number of messages between replicas so far.
-    messages: u32,
+    message_count: u32,
 }
 
 impl Cluster {
@@ -22,7 +22,7 @@ impl Cluster {
             hosts: (0..replicas).map(host).collect(),
             unreachable: Vec::new(),
             replies: Vec::new(),
-            messages: 0,
+            message_count: 0,
         }
     }
 
@@ -32,14 +32,14 @@ impl Cluster {
         while !inputs.is_empty() {
             let (me, input) = inputs.remove(0);
             let mut out = self.hosts[me as usize].feed_input(input);
-            while !self.hosts[me as usize].writes.is_empty() {
+            while !self.hosts[me as usize].unsynced_writes.is_empty() {
                 out.extend(self.hosts[me as usize].sync());
             }
             for effect in out {
                 match effect {
                     Output::Reply { request, answer } => self.replies.push((request, answer)),
                     Output::Send { to, message } if !self.is_partitioned(me, to) => {
-                        self.messages += u32::from(me != to);
+                        self.message_count += u32::from(me != to);
                         inputs.push((to, Input::Received { from: me, message }));
                     }
                     Output::Send { .. }
@@ -65,7 +65,7 @@ impl Cluster {
     }
 }
 
-fn read(request: u32) -> Input<u32, (), u32> {
+fn read_request(request: u32) -> Input<u32, (), u32> {
     let command = ClientCommand::Read(());
     Input::Request { request, command }
 }
@@ -74,11 +74,15 @@ fn read(request: u32) -> Input<u32, (), u32> {
 fn a_leader_skips_phase_one_for_each_command() {
     let mut cluster = Cluster::new(3, 2, 2);
     assert!(cluster.start_election(0));
-    cluster.messages = 0;
+    cluster.message_count = 0;
     for command in 1..=10 {
-        cluster.feed_input(0, execute(command));
+        cluster.feed_input(0, write_request(command));
     }
-    assert_eq!(cluster.messages, 10 * 4, "two are asked, and both answer");
+    assert_eq!(
+        cluster.message_count,
+        10 * 4,
+        "two are asked, and both answer"
+    );
     assert_eq!(cluster.replies.last(), Some(&(10, ClientReply::Done(10))));
     cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
     assert_eq!(cluster.journal(2).len(), 10, "others hear of it next");
@@ -88,14 +92,14 @@ fn a_leader_skips_phase_one_for_each_command() {
 fn phase_one_adopts_possibly_chosen_entries() {
     let mut cluster = Cluster::new(3, 2, 2);
     assert!(cluster.start_election(0));
-    cluster.feed_input(0, execute(7));
+    cluster.feed_input(0, write_request(7));
     // Neither follower has learned that the command was chosen.
     cluster.unreachable = vec![0];
     assert!(cluster.start_election(2));
-    cluster.feed_input(2, execute(8));
+    cluster.feed_input(2, write_request(8));
     assert_eq!(cluster.journal(2), [7, 8]);
     cluster.unreachable.clear();
-    cluster.feed_input(0, execute(9));
+    cluster.feed_input(0, write_request(9));
     let old_leader_reply = cluster.replies.iter().find(|(request, _)| *request == 9);
     assert_eq!(old_leader_reply, Some(&(9, ClientReply::Deposed)));
     cluster.feed_input(2, Input::Timer(Timer::Heartbeat));
@@ -106,13 +110,13 @@ fn phase_one_adopts_possibly_chosen_entries() {
 fn a_read_waits_until_a_quorum_confirms_the_leader() {
     let mut cluster = Cluster::new(3, 2, 2);
     assert!(cluster.start_election(0));
-    cluster.feed_input(0, execute(7));
-    cluster.feed_input(0, read(50));
+    cluster.feed_input(0, write_request(7));
+    cluster.feed_input(0, read_request(50));
     assert_eq!(cluster.replies.last(), Some(&(50, ClientReply::Done(1))));
     cluster.unreachable = vec![0];
     assert!(cluster.start_election(1));
-    cluster.feed_input(1, execute(8));
-    cluster.feed_input(0, read(51));
+    cluster.feed_input(1, write_request(8));
+    cluster.feed_input(0, read_request(51));
     assert_eq!(cluster.replies.last(), Some(&(8, ClientReply::Done(2))));
     cluster.unreachable.clear();
     cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
@@ -126,7 +130,7 @@ fn small_commit_quorums_need_large_elections() {
     let mut cluster = Cluster::new(5, 4, 2);
     assert!(cluster.start_election(0));
     cluster.unreachable = vec![2, 3, 4];
-    cluster.feed_input(0, execute(7));
+    cluster.feed_input(0, write_request(7));
     assert_eq!(
         cluster.replies,
         [(7, ClientReply::Done(1))],
@@ -136,7 +140,7 @@ fn small_commit_quorums_need_large_elections() {
     assert!(!cluster.start_election(2), "three are not");
     cluster.unreachable = vec![0];
     assert!(cluster.start_election(2));
-    cluster.feed_input(2, execute(8));
+    cluster.feed_input(2, write_request(8));
     assert_eq!(cluster.journal(2), [7, 8]);
 }
 
@@ -146,9 +150,9 @@ fn disjoint_quorums_apply_conflicting_commands() {
     let mut cluster = Cluster::new(3, 2, 1);
     assert!(cluster.start_election(0));
     cluster.unreachable = vec![0];
-    cluster.feed_input(0, execute(7));
+    cluster.feed_input(0, write_request(7));
     assert!(cluster.start_election(1));
-    cluster.feed_input(1, execute(8));
+    cluster.feed_input(1, write_request(8));
     assert_eq!(
         (cluster.journal(0), cluster.journal(1)),
         (&[7][..], &[8][..])
@@ -160,7 +164,7 @@ fn a_ballot_from_before_a_restart_elects_no_leader() {
     let mut cluster = Cluster::new(3, 2, 2);
     assert!(cluster.start_election(0));
     let ballot = cluster.hosts[0].replica.promised();
-    cluster.hosts[0].crash(0, parameters(3, 2, 2));
+    cluster.hosts[0].crash_and_recover(0, parameters(3, 2, 2));
     for from in [1, 2] {
         let accepted = [].into();
         let message = MultiPaxosMessage::Promise { ballot, accepted };
@@ -179,7 +183,7 @@ fn a_follower_serves_reads_once_it_has_the_session_position() {
     };
     cluster.hosts = (0..3).map(|me| Host::new(me, parameters)).collect();
     assert!(cluster.start_election(0));
-    cluster.feed_input(0, execute(7));
+    cluster.feed_input(0, write_request(7));
     // The next message tells the followers what was chosen.
     cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
     cluster.replies.clear();

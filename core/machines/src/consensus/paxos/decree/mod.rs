@@ -57,7 +57,7 @@ pub struct Decree<V> {
     /// The value proposed in this replica's ballot, once a quorum has promised.
     proposal: Option<V>,
     /// Acceptors that have accepted `proposal`.
-    accepts: SortedSet<u32>,
+    accepted_by: SortedSet<u32>,
 }
 
 impl<V> Default for Decree<V> {
@@ -74,7 +74,7 @@ impl<V> Decree<V> {
             accepted,
             promises: SortedMap::new(),
             proposal: None,
-            accepts: SortedSet::new(),
+            accepted_by: SortedSet::new(),
         }
     }
 
@@ -100,7 +100,7 @@ impl<V: Clone> Decree<V> {
         // Promises and acceptances hold for one ballot only, and must not count towards the new ballot's quorums.
         self.promises.clear();
         self.proposal = None;
-        self.accepts.clear();
+        self.accepted_by.clear();
         self.ballot
     }
 
@@ -157,8 +157,8 @@ impl<V: Clone> Decree<V> {
 
     /// Counts an acceptance of this replica's proposal. If it completes the quorum, returns the chosen value.
     pub fn count_accept(&mut self, from: u32, ballot: Ballot, quorum: u32) -> Option<V> {
-        let is_new_acceptance = ballot == self.ballot && self.accepts.insert(from);
-        let is_chosen = is_new_acceptance && self.accepts.len() as u32 == quorum;
+        let is_new_acceptance = ballot == self.ballot && self.accepted_by.insert(from);
+        let is_chosen = is_new_acceptance && self.accepted_by.len() as u32 == quorum;
         self.proposal.clone().filter(|_| is_chosen)
     }
 }

@@ -33,19 +33,19 @@ struct Host {
     process: Process,
     log: Vec<Record<u32>>,
     /// Unsynced records, each with the outputs that wait for it.
-    writes: VecDeque<(Record<u32>, Outputs)>,
+    unsynced_writes: VecDeque<(Record<u32>, Outputs)>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct World {
+struct ModelState {
     hosts: Vec<Host>,
     /// Sent messages as `(hash, sender, receiver, message)`, sorted by hash.
-    sent: Vec<(u64, u32, u32, PaxosMessage<u32>)>,
+    sent_messages: Vec<(u64, u32, u32, PaxosMessage<u32>)>,
     /// Values that a quorum has accepted in one ballot, by decree.
-    chosen: Vec<Option<Proposal<u32>>>,
-    requests: u32,
-    ballots: u32,
-    crashes: u32,
+    chosen_values: Vec<Option<Proposal<u32>>>,
+    request_count: u32,
+    ballot_count: u32,
+    crash_count: u32,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -68,31 +68,31 @@ fn recover(me: u32, bounds: Bounds, log: &[Record<u32>]) -> Process {
     Process::recover(me, parameters, log)
 }
 
-impl World {
+impl ModelState {
     fn new(bounds: Bounds) -> Self {
         let host = |me| Host {
             process: recover(me, bounds, &[]),
             log: Vec::new(),
-            writes: VecDeque::new(),
+            unsynced_writes: VecDeque::new(),
         };
         Self {
             hosts: (0..bounds.acceptors + bounds.proposers).map(host).collect(),
-            sent: Vec::new(),
-            chosen: Vec::new(),
-            requests: 0,
-            ballots: 0,
-            crashes: 0,
+            sent_messages: Vec::new(),
+            chosen_values: Vec::new(),
+            request_count: 0,
+            ballot_count: 0,
+            crash_count: 0,
         }
     }
 
-    fn actions(&self, bounds: Bounds) -> Vec<Action> {
-        let mut actions: Vec<_> = (0..self.sent.len()).map(Action::Deliver).collect();
+    fn enabled_actions(&self, bounds: Bounds) -> Vec<Action> {
+        let mut actions: Vec<_> = (0..self.sent_messages.len()).map(Action::Deliver).collect();
         for (me, host) in (0..).zip(&self.hosts) {
             let candidates = [
-                (self.requests < bounds.requests, Action::Ask(me)),
-                (self.ballots < bounds.ballots, Action::Timeout(me)),
-                (!host.writes.is_empty(), Action::Sync(me)),
-                (self.crashes < bounds.crashes, Action::Crash(me)),
+                (self.request_count < bounds.requests, Action::Ask(me)),
+                (self.ballot_count < bounds.ballots, Action::Timeout(me)),
+                (!host.unsynced_writes.is_empty(), Action::Sync(me)),
+                (self.crash_count < bounds.crashes, Action::Crash(me)),
             ];
             let enabled_actions = candidates.into_iter().filter(|(is_enabled, _)| *is_enabled);
             actions.extend(enabled_actions.map(|(_, action)| action));
@@ -100,30 +100,30 @@ impl World {
         actions
     }
 
-    fn act(&mut self, action: Action, bounds: Bounds) {
+    fn apply_action(&mut self, action: Action, bounds: Bounds) {
         match action {
             Action::Deliver(index) => {
-                let (_, from, to, message) = self.sent[index].clone();
+                let (_, from, to, message) = self.sent_messages[index].clone();
                 self.feed_input(to, Input::Received { from, message });
             }
             Action::Ask(me) => {
-                self.requests += 1;
+                self.request_count += 1;
                 let command = ClientCommand::Execute {
                     stamp: None,
-                    command: self.requests,
+                    command: self.request_count,
                 };
-                let request = self.requests;
+                let request = self.request_count;
                 self.feed_input(me, Input::Request { request, command });
             }
             Action::Timeout(me) => {
-                self.ballots += 1;
+                self.ballot_count += 1;
                 self.feed_input(me, Input::Timer(Timer::Ballot));
             }
             Action::Sync(me) => self.sync(me),
             Action::Crash(me) => {
-                self.crashes += 1;
+                self.crash_count += 1;
                 let host = &mut self.hosts[me as usize];
-                host.writes.clear();
+                host.unsynced_writes.clear();
                 host.process = recover(me, bounds, &host.log);
             }
         }
@@ -133,19 +133,21 @@ impl World {
     }
 
     fn has_unsynced_writes(&self) -> bool {
-        self.hosts.iter().any(|host| !host.writes.is_empty())
+        self.hosts
+            .iter()
+            .any(|host| !host.unsynced_writes.is_empty())
     }
 
     fn feed_input(&mut self, me: u32, input: Input<u32, (), u32>) {
         let mut out = Vec::new();
         self.hosts[me as usize].process.step(input, &mut out);
-        self.execute(me, out);
+        self.execute_outputs(me, out);
     }
 
-    fn execute(&mut self, me: u32, out: Outputs) {
+    fn execute_outputs(&mut self, me: u32, out: Outputs) {
         let mut awaits_sync = false;
         for effect in out {
-            let writes = &mut self.hosts[me as usize].writes;
+            let writes = &mut self.hosts[me as usize].unsynced_writes;
             match effect {
                 Output::Persist(record) => {
                     writes.push_back((record, Vec::new()));
@@ -154,8 +156,11 @@ impl World {
                 Output::Send { .. } if awaits_sync => writes.back_mut().unwrap().1.push(effect),
                 Output::Send { to, message } => {
                     let envelope = (hash(&(me, to, &message)), me, to, message);
-                    if let Err(index) = self.sent.binary_search_by_key(&envelope.0, |sent| sent.0) {
-                        self.sent.insert(index, envelope);
+                    if let Err(index) = self
+                        .sent_messages
+                        .binary_search_by_key(&envelope.0, |sent| sent.0)
+                    {
+                        self.sent_messages.insert(index, envelope);
                     }
                 }
                 Output::Reply { .. } | Output::SetTimer { .. } | Output::CancelTimer(_) => {}
@@ -165,17 +170,17 @@ impl World {
 
     fn sync(&mut self, me: u32) {
         let host = &mut self.hosts[me as usize];
-        if let Some((record, deferred_outputs)) = host.writes.pop_front() {
+        if let Some((record, deferred_outputs)) = host.unsynced_writes.pop_front() {
             // Skip a duplicate of the last record, to keep the state space finite.
             if host.log.last() != Some(&record) {
                 host.log.push(record);
             }
-            self.execute(me, deferred_outputs);
+            self.execute_outputs(me, deferred_outputs);
         }
     }
 
     /// Checks the values that processes have learned against those accepted on disk.
-    fn check(&mut self, bounds: Bounds) {
+    fn check_learned_values(&mut self, bounds: Bounds) {
         let quorum = bounds.acceptors as usize / 2 + 1;
         let acceptors = &self.hosts[..bounds.acceptors as usize];
         let records = || acceptors.iter().flat_map(|host| &host.log);
@@ -186,8 +191,9 @@ impl World {
             let has_record = |host: &&Host| host.log.contains(record);
             if acceptors.iter().filter(has_record).count() >= quorum {
                 let index = *decree as usize - 1;
-                self.chosen.resize(self.chosen.len().max(index + 1), None);
-                let first_chosen = self.chosen[index].get_or_insert_with(|| value.clone());
+                self.chosen_values
+                    .resize(self.chosen_values.len().max(index + 1), None);
+                let first_chosen = self.chosen_values[index].get_or_insert_with(|| value.clone());
                 assert_eq!(
                     first_chosen, value,
                     "two values were chosen for decree {decree}"
@@ -195,31 +201,31 @@ impl World {
             }
         }
         for host in &self.hosts {
-            for (learned_value, chosen) in host.process.chosen().iter().zip(&self.chosen) {
+            for (learned_value, chosen) in host.process.chosen().iter().zip(&self.chosen_values) {
                 assert_eq!(
                     Some(learned_value),
                     chosen.as_ref(),
                     "what is believed was not chosen"
                 );
             }
-            assert!(host.process.chosen().len() <= self.chosen.len());
+            assert!(host.process.chosen().len() <= self.chosen_values.len());
         }
     }
 }
 
 /// Breadth-first search of the states within the bounds, up to the limit.
 /// Returns the number of states, and the largest number of values chosen in any of them.
-fn search(bounds: Bounds) -> (usize, usize) {
-    let initial_world = World::new(bounds);
+fn explore_states(bounds: Bounds) -> (usize, usize) {
+    let initial_world = ModelState::new(bounds);
     let mut seen = BTreeSet::from([hash(&initial_world)]);
     let mut frontier = VecDeque::from([initial_world]);
     let mut max_chosen = 0;
     while let Some(world) = frontier.pop_front() {
-        for action in world.actions(bounds) {
+        for action in world.enabled_actions(bounds) {
             let mut successor = world.clone();
-            successor.act(action, bounds);
-            successor.check(bounds);
-            max_chosen = max_chosen.max(successor.chosen.iter().flatten().count());
+            successor.apply_action(action, bounds);
+            successor.check_learned_values(bounds);
+            max_chosen = max_chosen.max(successor.chosen_values.iter().flatten().count());
             if seen.len() < MAX_STATES && seen.insert(hash(&successor)) {
                 frontier.push_back(successor);
             }
@@ -249,7 +255,7 @@ fn bounds(
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_run_of_one_request_chooses_one_value() {
-    let (state_count, max_chosen) = search(bounds([3, 0, 1, 0, 0], true));
+    let (state_count, max_chosen) = explore_states(bounds([3, 0, 1, 0, 0], true));
     assert!(
         state_count < MAX_STATES && max_chosen == 1,
         "{state_count} worlds"
@@ -265,7 +271,7 @@ fn competing_proposers_crashes_and_slow_disks_change_no_chosen_value() {
         ([2, 1, 2, 1, 1], true),
         ([1, 1, 2, 1, 1], false),
     ] {
-        let (state_count, max_chosen) = search(bounds(limits, fast_disks));
+        let (state_count, max_chosen) = explore_states(bounds(limits, fast_disks));
         assert!(max_chosen > 0, "{state_count} worlds, none with a value");
     }
 }
@@ -273,7 +279,7 @@ fn competing_proposers_crashes_and_slow_disks_change_no_chosen_value() {
 #[test]
 fn a_read_takes_a_decree_and_changes_no_state() {
     let mut process = Process::recover(0, parameters(1, 0), &[]);
-    let mut world = World::new(bounds([1, 0, 0, 0, 0], true));
+    let mut world = ModelState::new(bounds([1, 0, 0, 0, 0], true));
     let mut out = Vec::new();
     let command = ClientCommand::Read(());
     process.step(
@@ -284,10 +290,10 @@ fn a_read_takes_a_decree_and_changes_no_state() {
         &mut out,
     );
     world.hosts[0].process = process;
-    world.execute(0, out);
+    world.execute_outputs(0, out);
     for _ in 0..4 {
         world.sync(0);
-        for (_, from, _, message) in std::mem::take(&mut world.sent) {
+        for (_, from, _, message) in std::mem::take(&mut world.sent_messages) {
             world.feed_input(0, Input::Received { from, message });
         }
     }

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 pub(super) struct Rng(pub(super) u64);
 
 impl Rng {
-    pub(super) fn below(&mut self, bound: u64) -> u64 {
+    pub(super) fn next_below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
         let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
@@ -28,48 +28,53 @@ pub(super) struct Node {
     /// The running replica; `None` while the node is down.
     pub(super) replica: Option<Replica>,
     disk: Durable<u32, Journal>,
-    writes: VecDeque<PendingWrite>,
+    unsynced_writes: VecDeque<PendingWrite>,
     timers: BTreeMap<Timer, Instant>,
 }
 
 pub(super) struct Cluster {
     pub(super) now: Instant,
     pub(super) nodes: Vec<Node>,
-    pub(super) network: Vec<(u32, u32, RaftMessage<u32, Journal>)>,
+    pub(super) in_flight: Vec<(u32, u32, RaftMessage<u32, Journal>)>,
     /// Partitioned links, by sender and receiver.
-    pub(super) cut: BTreeSet<(u32, u32)>,
+    pub(super) partitioned_links: BTreeSet<(u32, u32)>,
     pub(super) rng: Rng,
     /// Replies that the test has not consumed yet.
     pub(super) replies: Vec<(u64, ClientReply<u64>)>,
     pub(super) checker: InvariantChecker,
     /// The members at the start.
-    initial: Members,
+    initial_members: Members,
     parameters: Parameters,
     variant: Variant,
 }
 
 impl Cluster {
     pub(super) fn new(replicas: u32, parameters: Parameters, seed: u64) -> Self {
-        Self::of(Members::first(replicas), replicas, parameters, seed)
+        Self::with_members(Members::first(replicas), replicas, parameters, seed)
     }
 
     /// A cluster of `nodes` nodes, of which `initial` are members.
-    pub(super) fn of(initial: Members, nodes: u32, parameters: Parameters, seed: u64) -> Self {
+    pub(super) fn with_members(
+        initial: Members,
+        nodes: u32,
+        parameters: Parameters,
+        seed: u64,
+    ) -> Self {
         let node = |_| Node {
             replica: None,
             disk: Durable::default(),
-            writes: VecDeque::new(),
+            unsynced_writes: VecDeque::new(),
             timers: BTreeMap::new(),
         };
         let mut cluster = Self {
             now: Instant::ZERO,
             nodes: (0..nodes).map(node).collect(),
-            network: Vec::new(),
-            cut: BTreeSet::new(),
+            in_flight: Vec::new(),
+            partitioned_links: BTreeSet::new(),
             rng: Rng(seed),
             replies: Vec::new(),
             checker: InvariantChecker::default(),
-            initial,
+            initial_members: initial,
             parameters,
             variant: |replica| replica,
         };
@@ -77,7 +82,7 @@ impl Cluster {
         cluster
     }
 
-    pub(super) fn with(mut self, variant: Variant) -> Self {
+    pub(super) fn with_variant(mut self, variant: Variant) -> Self {
         self.variant = variant;
         for node in &mut self.nodes {
             node.replica = node.replica.take().map(variant);
@@ -89,23 +94,23 @@ impl Cluster {
         self.nodes.len() as u32
     }
 
-    pub(super) fn any_node(&mut self) -> u32 {
+    pub(super) fn random_node(&mut self) -> u32 {
         let size = self.nodes.len() as u64;
-        self.rng.below(size) as u32
+        self.rng.next_below(size) as u32
     }
 
-    pub(super) fn up(&self) -> impl Iterator<Item = &Replica> {
+    pub(super) fn running_replicas(&self) -> impl Iterator<Item = &Replica> {
         self.nodes.iter().filter_map(|node| node.replica.as_ref())
     }
 
     /// Passes an input to a running process, executes its outputs, and checks the invariants.
     pub(super) fn feed_input(&mut self, node: u32, input: TestInput) {
         let now = self.now;
-        self.act(node, |replica, out| replica.step(now, input, out));
+        self.run_on_replica(node, |replica, out| replica.step(now, input, out));
     }
 
     /// Like [`Self::feed_input`], but runs an arbitrary `action` on the replica.
-    pub(super) fn act(
+    pub(super) fn run_on_replica(
         &mut self,
         node: u32,
         action: impl FnOnce(&mut Replica, &mut Vec<TestEffect>),
@@ -115,29 +120,31 @@ impl Cluster {
             return;
         };
         action(replica, &mut out);
-        self.execute(node, out);
+        self.execute_outputs(node, out);
         let replicas = self.nodes.iter().filter_map(|node| node.replica.as_ref());
         let replica = self.nodes[node as usize].replica.as_ref().unwrap();
         let result = self.checker.check(replica, replicas);
         result.unwrap_or_else(|violation| panic!("{violation}"));
     }
 
-    fn execute(&mut self, node: u32, out: Effects<u32, Journal, u64>) {
+    fn execute_outputs(&mut self, node: u32, out: Effects<u32, Journal, u64>) {
         let mut awaits_sync = false;
         for effect in out {
             match effect {
                 Output::Persist(record) => {
-                    self.nodes[node as usize].writes.push_back((record, vec![]));
+                    self.nodes[node as usize]
+                        .unsynced_writes
+                        .push_back((record, vec![]));
                     awaits_sync = true;
                 }
                 Output::Send { .. } | Output::Reply { .. } if awaits_sync => {
-                    let write = self.nodes[node as usize].writes.back_mut();
+                    let write = self.nodes[node as usize].unsynced_writes.back_mut();
                     write.unwrap().1.push(effect);
                 }
-                Output::Send { to, message } => self.network.push((node, to, message)),
+                Output::Send { to, message } => self.in_flight.push((node, to, message)),
                 Output::Reply { request, answer } => self.replies.push((request, answer)),
                 Output::SetTimer { timer, min, max } => {
-                    let deadline = self.now + min + Span(self.rng.below(max.0 - min.0 + 1));
+                    let deadline = self.now + min + Span(self.rng.next_below(max.0 - min.0 + 1));
                     self.nodes[node as usize].timers.insert(timer, deadline);
                 }
                 Output::CancelTimer(timer) => {
@@ -150,17 +157,17 @@ impl Cluster {
     /// Syncs the oldest record of a node.
     pub(super) fn sync(&mut self, node: u32) {
         let host = &mut self.nodes[node as usize];
-        if let Some((record, deferred_outputs)) = host.writes.pop_front() {
+        if let Some((record, deferred_outputs)) = host.unsynced_writes.pop_front() {
             host.disk.write(&record);
-            self.execute(node, deferred_outputs);
+            self.execute_outputs(node, deferred_outputs);
             self.feed_input(node, Input::Persisted { records: 1 });
         }
     }
 
     /// Delivers the message at this index, or drops it if its link is partitioned.
     pub(super) fn deliver(&mut self, index: usize) {
-        let (from, to, message) = self.network.swap_remove(index);
-        if !self.cut.contains(&(from, to)) {
+        let (from, to, message) = self.in_flight.swap_remove(index);
+        if !self.partitioned_links.contains(&(from, to)) {
             self.feed_input(to, Input::Received { from, message });
         }
     }
@@ -171,9 +178,9 @@ impl Cluster {
         mut should_deliver: impl FnMut(&RaftMessage<u32, Journal>) -> bool,
     ) {
         self.sync_all();
-        while !self.network.is_empty() {
-            let (from, to, message) = self.network.remove(0);
-            if !self.cut.contains(&(from, to)) && should_deliver(&message) {
+        while !self.in_flight.is_empty() {
+            let (from, to, message) = self.in_flight.remove(0);
+            if !self.partitioned_links.contains(&(from, to)) && should_deliver(&message) {
                 self.feed_input(to, Input::Received { from, message });
                 self.sync_all();
             }
@@ -182,7 +189,7 @@ impl Cluster {
 
     fn sync_all(&mut self) {
         for node in 0..self.size() {
-            while !self.nodes[node as usize].writes.is_empty() {
+            while !self.nodes[node as usize].unsynced_writes.is_empty() {
                 self.sync(node);
             }
         }
@@ -192,7 +199,7 @@ impl Cluster {
     pub(super) fn crash(&mut self, node: u32) {
         let host = &mut self.nodes[node as usize];
         host.replica = None;
-        host.writes.clear();
+        host.unsynced_writes.clear();
         host.timers.clear();
     }
 
@@ -201,9 +208,9 @@ impl Cluster {
         let host = &mut self.nodes[node as usize];
         if host.replica.is_none() {
             let (parameters, disk) = (self.parameters, host.disk.clone());
-            let replica = Replica::recover(node, self.initial, parameters, disk, &mut out);
+            let replica = Replica::recover(node, self.initial_members, parameters, disk, &mut out);
             self.nodes[node as usize].replica = Some((self.variant)(replica));
-            self.execute(node, out);
+            self.execute_outputs(node, out);
         }
     }
 
@@ -212,13 +219,13 @@ impl Cluster {
         let is_on_side = |node: u32| side >> node & 1 == 1;
         let size = self.size();
         let links = (0..size).flat_map(|from| (0..size).map(move |to| (from, to)));
-        self.cut = links
+        self.partitioned_links = links
             .filter(|(from, to)| is_on_side(*from) != is_on_side(*to))
             .collect();
     }
 
     pub(super) fn heal(&mut self) {
-        self.cut.clear();
+        self.partitioned_links.clear();
     }
 
     /// Advances the clock and fires the expired timers.
@@ -238,9 +245,9 @@ impl Cluster {
     }
 
     /// Runs one millisecond without message loss or disk lag.
-    pub(super) fn fault_free_millisecond(&mut self) {
-        for _ in 0..self.network.len() {
-            let index = self.rng.below(self.network.len() as u64) as usize;
+    pub(super) fn run_fault_free_millisecond(&mut self) {
+        for _ in 0..self.in_flight.len() {
+            let index = self.rng.next_below(self.in_flight.len() as u64) as usize;
             self.deliver(index);
         }
         self.sync_all();
@@ -250,23 +257,25 @@ impl Cluster {
     /// The leader of the highest term.
     pub(super) fn leader(&self) -> Option<&Replica> {
         let leaders = self
-            .up()
+            .running_replicas()
             .filter(|replica| replica.role() == super::super::Role::Leader);
         leaders.max_by_key(|replica| replica.term())
     }
 
     /// Runs without faults until all members follow one leader.
-    pub(super) fn elect(&mut self) -> u32 {
+    pub(super) fn run_until_elected(&mut self) -> u32 {
         for _ in 0..5_000 {
             let is_followed_by_all = |leader: &&Replica| {
                 let members = leader.configuration().voters();
-                let mut others = self.up().filter(|other| members.contains(other.me()));
+                let mut others = self
+                    .running_replicas()
+                    .filter(|other| members.contains(other.me()));
                 others.all(|other| other.leader() == Some(leader.me()))
             };
             if let Some(leader) = self.leader().filter(is_followed_by_all) {
                 return leader.me();
             }
-            self.fault_free_millisecond();
+            self.run_fault_free_millisecond();
         }
         panic!("no leader emerges in five calm seconds");
     }

@@ -25,21 +25,21 @@ const MAX_UNSYNCED: usize = 2;
 struct Bounds {
     replicas: u32,
     /// Highest term of an election.
-    term: Term,
+    max_term: Term,
     /// Maximum log length at which a command is still accepted.
-    log: u64,
+    max_log_length: u64,
     /// Number of crashes in one run.
-    crashes: u32,
+    max_crashes: u32,
     /// Number of heartbeats in one run.
-    heartbeats: u32,
+    max_heartbeats: u32,
     /// True if every record is durable at once; otherwise disks lag arbitrarily.
     fast_disks: bool,
     /// The members at the start.
-    initial: Members,
+    initial_members: Members,
     parameters: Parameters,
     variant: Variant,
     /// True if a leader may transfer leadership at any time.
-    transfers: bool,
+    allows_transfers: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -47,19 +47,19 @@ struct Process {
     replica: Replica,
     disk: Durable<u32, Journal>,
     /// Unsynced records, each with the outputs that wait for it.
-    writes: VecDeque<(Record<u32, Journal>, Vec<TestEffect>)>,
+    unsynced_writes: VecDeque<(Record<u32, Journal>, Vec<TestEffect>)>,
 }
 
 /// A sent message with its hash, which gives the messages of a state a canonical order.
 type SentMessage = (u64, u32, u32, RaftMessage<u32, Journal>);
 
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct World {
+struct ModelState {
     processes: Vec<Process>,
-    sent: Vec<SentMessage>,
+    sent_messages: Vec<SentMessage>,
     checker: InvariantChecker,
-    crashes: u32,
-    heartbeats: u32,
+    crash_count: u32,
+    heartbeat_count: u32,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -78,26 +78,27 @@ fn hash(value: &impl Hash) -> u64 {
     hasher.finish()
 }
 
-impl World {
+impl ModelState {
     fn new(bounds: Bounds) -> Self {
         let process = |me| Process {
             replica: recover(me, bounds, Durable::default()),
             disk: Durable::default(),
-            writes: VecDeque::new(),
+            unsynced_writes: VecDeque::new(),
         };
         Self {
             processes: (0..bounds.replicas).map(process).collect(),
-            sent: Vec::new(),
+            sent_messages: Vec::new(),
             checker: InvariantChecker::default(),
-            crashes: 0,
-            heartbeats: 0,
+            crash_count: 0,
+            heartbeat_count: 0,
         }
     }
 
     /// Possible next actions.
-    fn actions(&self, bounds: Bounds) -> Vec<Action> {
-        let accepts_input = |me: u32| self.processes[me as usize].writes.len() < MAX_UNSYNCED;
-        let sent = self.sent.iter().enumerate();
+    fn enabled_actions(&self, bounds: Bounds) -> Vec<Action> {
+        let accepts_input =
+            |me: u32| self.processes[me as usize].unsynced_writes.len() < MAX_UNSYNCED;
+        let sent = self.sent_messages.iter().enumerate();
         let delivery_action = |(index, (_, _, to, _)): (usize, &SentMessage)| {
             accepts_input(*to).then_some(Action::Deliver(index))
         };
@@ -105,17 +106,21 @@ impl World {
         for (me, process) in (0..).zip(&self.processes) {
             let replica = &process.replica;
             let (is_ready, is_leader) = (accepts_input(me), replica.role() == Role::Leader);
-            let can_request = is_ready && is_leader && replica.log().last().index < bounds.log;
-            let can_campaign = is_ready && !is_leader && replica.term() < bounds.term;
-            let can_heartbeat = is_ready && is_leader && self.heartbeats < bounds.heartbeats;
-            let can_crash = self.crashes < bounds.crashes;
-            let can_transfer =
-                bounds.transfers && is_ready && is_leader && replica.term() < bounds.term;
+            let can_request =
+                is_ready && is_leader && replica.log().last().index < bounds.max_log_length;
+            let can_campaign = is_ready && !is_leader && replica.term() < bounds.max_term;
+            let can_heartbeat =
+                is_ready && is_leader && self.heartbeat_count < bounds.max_heartbeats;
+            let can_crash = self.crash_count < bounds.max_crashes;
+            let can_transfer = bounds.allows_transfers
+                && is_ready
+                && is_leader
+                && replica.term() < bounds.max_term;
             let candidates = [
                 (can_campaign, Action::Timeout(me, Timer::Election)),
                 (can_heartbeat, Action::Timeout(me, Timer::Heartbeat)),
                 (can_request, Action::Ask(me)),
-                (!process.writes.is_empty(), Action::Sync(me)),
+                (!process.unsynced_writes.is_empty(), Action::Sync(me)),
                 (can_crash, Action::Crash(me)),
                 (can_transfer, Action::Transfer(me)),
             ];
@@ -128,14 +133,14 @@ impl World {
         actions
     }
 
-    fn act(&mut self, action: Action, bounds: Bounds) -> Result<(), String> {
+    fn apply_action(&mut self, action: Action, bounds: Bounds) -> Result<(), String> {
         match action {
             Action::Deliver(index) => {
-                let (_, from, to, message) = self.sent[index].clone();
+                let (_, from, to, message) = self.sent_messages[index].clone();
                 self.feed_input(to, Input::Received { from, message }, bounds)
             }
             Action::Timeout(me, timer) => {
-                self.heartbeats += u32::from(timer == Timer::Heartbeat);
+                self.heartbeat_count += u32::from(timer == Timer::Heartbeat);
                 self.feed_input(me, Input::Timer(timer), bounds)
             }
             Action::Ask(me) => {
@@ -151,14 +156,14 @@ impl World {
                 self.processes[me as usize]
                     .replica
                     .transfer_leadership(&mut out);
-                self.execute(me, out);
+                self.execute_outputs(me, out);
                 Ok(())
             }
             Action::Sync(me) => self.sync(me, bounds),
             Action::Crash(me) => {
-                self.crashes += 1;
+                self.crash_count += 1;
                 let process = &mut self.processes[me as usize];
-                process.writes.clear();
+                process.unsynced_writes.clear();
                 process.replica = recover(me, bounds, process.disk.clone());
                 Ok(())
             }
@@ -167,20 +172,20 @@ impl World {
 
     fn feed_input(&mut self, me: u32, input: TestInput, bounds: Bounds) -> Result<(), String> {
         let out = step(&mut self.processes[me as usize].replica, input);
-        self.execute(me, out);
+        self.execute_outputs(me, out);
         let replicas = self.processes.iter().map(|process| &process.replica);
         self.checker
             .check(&self.processes[me as usize].replica, replicas)?;
-        while bounds.fast_disks && !self.processes[me as usize].writes.is_empty() {
+        while bounds.fast_disks && !self.processes[me as usize].unsynced_writes.is_empty() {
             self.sync(me, bounds)?;
         }
         Ok(())
     }
 
-    fn execute(&mut self, me: u32, out: Effects<u32, Journal, u64>) {
+    fn execute_outputs(&mut self, me: u32, out: Effects<u32, Journal, u64>) {
         let mut awaits_sync = false;
         for effect in out {
-            let writes = &mut self.processes[me as usize].writes;
+            let writes = &mut self.processes[me as usize].unsynced_writes;
             match effect {
                 Output::Persist(record) => {
                     writes.push_back((record, Vec::new()));
@@ -189,8 +194,11 @@ impl World {
                 Output::Send { .. } if awaits_sync => writes.back_mut().unwrap().1.push(effect),
                 Output::Send { to, message } => {
                     let envelope = (hash(&(me, to, &message)), me, to, message);
-                    if let Err(index) = self.sent.binary_search_by_key(&envelope.0, |sent| sent.0) {
-                        self.sent.insert(index, envelope);
+                    if let Err(index) = self
+                        .sent_messages
+                        .binary_search_by_key(&envelope.0, |sent| sent.0)
+                    {
+                        self.sent_messages.insert(index, envelope);
                     }
                 }
                 Output::Reply { .. } | Output::SetTimer { .. } | Output::CancelTimer(_) => {}
@@ -200,35 +208,41 @@ impl World {
 
     fn sync(&mut self, me: u32, bounds: Bounds) -> Result<(), String> {
         let process = &mut self.processes[me as usize];
-        let Some((record, deferred_outputs)) = process.writes.pop_front() else {
+        let Some((record, deferred_outputs)) = process.unsynced_writes.pop_front() else {
             return Ok(());
         };
         process.disk.write(&record);
-        self.execute(me, deferred_outputs);
+        self.execute_outputs(me, deferred_outputs);
         self.feed_input(me, Input::Persisted { records: 1 }, bounds)
     }
 }
 
 fn recover(me: u32, bounds: Bounds, disk: Durable<u32, Journal>) -> Replica {
-    let replica = Replica::recover(me, bounds.initial, bounds.parameters, disk, &mut Vec::new());
+    let replica = Replica::recover(
+        me,
+        bounds.initial_members,
+        bounds.parameters,
+        disk,
+        &mut Vec::new(),
+    );
     (bounds.variant)(replica)
 }
 
 /// Result of a search.
 #[derive(Debug)]
 struct SearchResult {
-    worlds: usize,
+    state_count: usize,
     /// Number of states with a leader.
-    led: usize,
+    states_with_leader: usize,
     /// Length of the longest committed log.
-    committed: usize,
+    max_committed: usize,
     /// True if the search visited every state within the bounds.
-    complete: bool,
+    is_exhaustive: bool,
 }
 
 /// Breadth-first search of at most `limit` states within the bounds.
-fn search(bounds: Bounds, limit: usize) -> SearchResult {
-    let initial_world = World::new(bounds);
+fn explore_states(bounds: Bounds, limit: usize) -> SearchResult {
+    let initial_world = ModelState::new(bounds);
     let mut seen = BTreeSet::from([hash(&initial_world)]);
     let mut frontier = VecDeque::from([initial_world]);
     let (mut states_with_leader, mut max_committed) = (0, 0);
@@ -237,9 +251,9 @@ fn search(bounds: Bounds, limit: usize) -> SearchResult {
         states_with_leader +=
             usize::from(processes.any(|process| process.replica.role() == Role::Leader));
         max_committed = max_committed.max(world.checker.committed().count());
-        for action in world.actions(bounds) {
+        for action in world.enabled_actions(bounds) {
             let mut successor = world.clone();
-            let check_result = successor.act(action, bounds);
+            let check_result = successor.apply_action(action, bounds);
             check_result.unwrap_or_else(|violation| panic!("{violation}, after {action:?}"));
             if seen.len() < limit && seen.insert(hash(&successor)) {
                 frontier.push_back(successor);
@@ -247,10 +261,10 @@ fn search(bounds: Bounds, limit: usize) -> SearchResult {
         }
     }
     let result = SearchResult {
-        worlds: seen.len(),
-        led: states_with_leader,
-        committed: max_committed,
-        complete: seen.len() < limit,
+        state_count: seen.len(),
+        states_with_leader,
+        max_committed,
+        is_exhaustive: seen.len() < limit,
     };
     println!("{bounds:?}: {result:?}");
     result
@@ -259,24 +273,24 @@ fn search(bounds: Bounds, limit: usize) -> SearchResult {
 /// Builds search bounds from the limits on replicas, term, log length, crashes and heartbeats.
 fn bounds([replicas, term, log, crashes, heartbeats]: [u32; 5], fast_disks: bool) -> Bounds {
     Bounds {
-        initial: Members::first(replicas),
+        initial_members: Members::first(replicas),
         parameters: Parameters::default(),
         variant: |replica| replica,
-        transfers: false,
+        allows_transfers: false,
         replicas,
-        term: term.into(),
-        log: log.into(),
-        crashes,
-        heartbeats,
+        max_term: term.into(),
+        max_log_length: log.into(),
+        max_crashes: crashes,
+        max_heartbeats: heartbeats,
         fast_disks,
     }
 }
 
 /// Checks the invariants in every run, and that the longest committed log has `max_committed` entries.
 fn check_every_run(limits: [u32; 5], fast_disks: bool, max_committed: usize) {
-    let result = search(bounds(limits, fast_disks), 100_000);
-    assert!(result.complete && result.worlds > 1_000 && result.led > 0);
-    assert_eq!(result.committed, max_committed);
+    let result = explore_states(bounds(limits, fast_disks), 100_000);
+    assert!(result.is_exhaustive && result.state_count > 1_000 && result.states_with_leader > 0);
+    assert_eq!(result.max_committed, max_committed);
 }
 
 #[test]
@@ -304,8 +318,8 @@ fn invariants_hold_in_every_run_with_slow_disks() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_the_shortest_runs_of_two_terms_and_three_replicas() {
-    let result = search(bounds([3, 2, 1, 0, 0], true), 50_000);
-    assert!(result.led > 0 && result.committed > 0);
+    let result = explore_states(bounds([3, 2, 1, 0, 0], true), 50_000);
+    assert!(result.states_with_leader > 0 && result.max_committed > 0);
 }
 
 #[test]
@@ -320,8 +334,8 @@ fn invariants_hold_in_every_run_with_snapshots() {
             parameters,
             ..bounds(limits, true)
         };
-        let result = search(bounds, 200_000);
-        assert!(result.complete && result.committed > 0);
+        let result = explore_states(bounds, 200_000);
+        assert!(result.is_exhaustive && result.max_committed > 0);
     }
 }
 
@@ -334,7 +348,7 @@ fn membership_change_bounds(
 ) -> Bounds {
     let members = |replicas: &[u32]| replicas.iter().copied().collect();
     Bounds {
-        initial: members(from),
+        initial_members: members(from),
         parameters: Parameters {
             members: Some(members(to)),
             transition,
@@ -347,19 +361,22 @@ fn membership_change_bounds(
 /// Searches the shortest runs that shrink three replicas to one. They suffice to show that a direct change is unsafe.
 fn search_shrink_to_one(transition: Transition) -> SearchResult {
     let bounds = membership_change_bounds(&[0, 1, 2], &[0], transition, [3, 2, 0, 0, 0]);
-    search(bounds, 30_000)
+    explore_states(bounds, 30_000)
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_while_one_replica_replaces_another() {
     for transition in [Transition::Joint, Transition::OneByOne] {
-        let result = search(
+        let result = explore_states(
             membership_change_bounds(&[0], &[1], transition, [2, 3, 0, 1, 0]),
             100_000,
         );
-        assert!(result.complete && result.led > 0, "{transition:?}");
-        assert!(result.committed >= 3, "{transition:?}");
+        assert!(
+            result.is_exhaustive && result.states_with_leader > 0,
+            "{transition:?}"
+        );
+        assert!(result.max_committed >= 3, "{transition:?}");
     }
 }
 
@@ -376,7 +393,10 @@ fn a_direct_membership_change_violates_leader_completeness() {
 fn invariants_hold_in_the_shortest_runs_of_a_safe_membership_change() {
     for transition in [Transition::Joint, Transition::OneByOne] {
         let result = search_shrink_to_one(transition);
-        assert!(result.led > 0 && result.committed >= 2, "{transition:?}");
+        assert!(
+            result.states_with_leader > 0 && result.max_committed >= 2,
+            "{transition:?}"
+        );
     }
 }
 
@@ -392,10 +412,13 @@ fn invariants_hold_in_every_run_with_leadership_transfers() {
         let bounds = Bounds {
             parameters,
             variant,
-            transfers: true,
+            allows_transfers: true,
             ..bounds([2, 2, 2, 0, 0], true)
         };
-        let result = search(bounds, 200_000);
-        assert!(result.complete && result.committed == 3, "{result:?}");
+        let result = explore_states(bounds, 200_000);
+        assert!(
+            result.is_exhaustive && result.max_committed == 3,
+            "{result:?}"
+        );
     }
 }

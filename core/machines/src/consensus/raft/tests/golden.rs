@@ -16,11 +16,11 @@ struct ScriptedCluster {
     replicas: Vec<Replica>,
     /// Messages in flight.
     in_transit: Vec<(u32, u32, RaftMessage<u32, Journal>)>,
-    text: String,
+    trace: String,
 }
 
 /// Formats log entries as `term:content`, separated by spaces.
-fn entries<'a>(entries: impl Iterator<Item = &'a Entry<u32>>) -> String {
+fn format_entries<'a>(entries: impl Iterator<Item = &'a Entry<u32>>) -> String {
     let format_entry = |entry: &Entry<u32>| match &entry.content {
         Content::Payload(Payload::Noop) => format!("{}:noop", entry.term),
         Content::Payload(Payload::Command { command, .. }) => format!("{}:{command}", entry.term),
@@ -68,7 +68,7 @@ fn describe(message: &RaftMessage<u32, Journal>) -> String {
         }) => format!(
             "AppendEntries term {term}, after {}, [{}], commit {leader_commit}",
             format_position(*previous),
-            entries(new.iter())
+            format_entries(new.iter())
         ),
         RaftMessage::AppendEntriesReply { term, appended, .. } => {
             let appended = match appended {
@@ -94,7 +94,7 @@ impl ScriptedCluster {
         Self {
             replicas: (0..).zip(disks).map(replica).collect(),
             in_transit: Vec::new(),
-            text: String::new(),
+            trace: String::new(),
         }
     }
 
@@ -110,7 +110,7 @@ impl ScriptedCluster {
                     message,
                 } => self.in_transit.push((to, receiver, message)),
                 Output::Reply { request, answer } => {
-                    writeln!(self.text, "{to} -> client {request}: {answer:?}").unwrap();
+                    writeln!(self.trace, "{to} -> client {request}: {answer:?}").unwrap();
                 }
                 Output::Persist(_) | Output::SetTimer { .. } | Output::CancelTimer(_) => {}
             }
@@ -121,30 +121,30 @@ impl ScriptedCluster {
     }
 
     /// Adds `heading` to the trace, passes an input to a replica, and delivers the resulting messages to the `reachable` replicas.
-    fn play(&mut self, heading: &str, to: u32, input: TestInput, reachable: &[u32]) {
-        writeln!(self.text, "{heading}").unwrap();
+    fn run_step(&mut self, heading: &str, to: u32, input: TestInput, reachable: &[u32]) {
+        writeln!(self.trace, "{heading}").unwrap();
         self.feed_input(to, input);
         while !self.in_transit.is_empty() {
             let (from, to, message) = self.in_transit.remove(0);
             if reachable.contains(&to) {
-                writeln!(self.text, "{from} -> {to}: {}", describe(&message)).unwrap();
+                writeln!(self.trace, "{from} -> {to}: {}", describe(&message)).unwrap();
                 self.feed_input(to, Input::Received { from, message });
             }
         }
     }
 
-    fn expect(&self, expected_trace: &str) {
+    fn assert_trace(&self, expected_trace: &str) {
         let lines = expected_trace
             .lines()
             .map(str::trim)
             .filter(|line| !line.is_empty());
         let expected: Vec<&str> = lines.collect();
-        let actual: Vec<&str> = self.text.lines().collect();
-        assert_eq!(actual, expected, "\n{}", self.text);
+        let actual: Vec<&str> = self.trace.lines().collect();
+        assert_eq!(actual, expected, "\n{}", self.trace);
     }
 }
 
-fn command(value: u32) -> TestInput {
+fn write_request(value: u32) -> TestInput {
     let command = ClientCommand::Execute {
         stamp: None,
         command: value,
@@ -153,7 +153,7 @@ fn command(value: u32) -> TestInput {
     Input::Request { request, command }
 }
 
-fn disk(term: u64, terms: &[u64]) -> Durable<u32, Journal> {
+fn disk_with_log(term: u64, terms: &[u64]) -> Durable<u32, Journal> {
     let mut disk = Durable {
         term,
         ..Durable::default()
@@ -173,15 +173,15 @@ fn disk(term: u64, terms: &[u64]) -> Durable<u32, Journal> {
 #[test]
 fn election_and_replication_match_the_golden_trace() {
     let mut cluster = ScriptedCluster::new(Parameters::default(), Default::default());
-    cluster.play("0 times out", 0, Input::Timer(Timer::Election), &[0, 1, 2]);
-    cluster.play(
+    cluster.run_step("0 times out", 0, Input::Timer(Timer::Election), &[0, 1, 2]);
+    cluster.run_step(
         "a client asks, and 2 hears nothing",
         0,
-        command(42),
+        write_request(42),
         &[0, 1],
     );
-    cluster.play("a heartbeat", 0, Input::Timer(Timer::Heartbeat), &[0, 1, 2]);
-    cluster.expect(
+    cluster.run_step("a heartbeat", 0, Input::Timer(Timer::Heartbeat), &[0, 1, 2]);
+    cluster.assert_trace(
         "
         0 times out
         0 -> 1: RequestVote term 1, log ends at 0 (term 0)
@@ -214,8 +214,8 @@ fn pre_vote_matches_the_golden_trace() {
         ..Parameters::default()
     };
     let mut cluster = ScriptedCluster::new(parameters, Default::default());
-    cluster.play("0 times out", 0, Input::Timer(Timer::Election), &[0, 1]);
-    cluster.expect(
+    cluster.run_step("0 times out", 0, Input::Timer(Timer::Election), &[0, 1]);
+    cluster.assert_trace(
         "
         0 times out
         0 -> 1: PreVote after term 0, log ends at 0 (term 0)
@@ -231,18 +231,18 @@ fn pre_vote_matches_the_golden_trace() {
 #[test]
 fn log_repair_matches_the_golden_trace() {
     // As in figure 7 of the Raft paper, the follower's log ends with entries that the leader of term 2 never committed.
-    let divergent_disk = disk(2, &[1, 1, 2, 2, 2]);
+    let divergent_disk = disk_with_log(2, &[1, 1, 2, 2, 2]);
     let mut cluster = ScriptedCluster::new(
         Parameters::default(),
         [
-            disk(3, &[1, 1, 3, 3]),
+            disk_with_log(3, &[1, 1, 3, 3]),
             divergent_disk,
-            disk(3, &[1, 1, 3, 3]),
+            disk_with_log(3, &[1, 1, 3, 3]),
         ],
     );
-    cluster.play("0 times out", 0, Input::Timer(Timer::Election), &[0, 1, 2]);
+    cluster.run_step("0 times out", 0, Input::Timer(Timer::Election), &[0, 1, 2]);
     assert_eq!(cluster.replicas[0].log(), cluster.replicas[1].log());
-    cluster.expect(
+    cluster.assert_trace(
         "
         0 times out
         0 -> 1: RequestVote term 4, log ends at 4 (term 3)

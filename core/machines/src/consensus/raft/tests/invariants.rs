@@ -34,7 +34,7 @@ impl InvariantChecker {
     }
 
     /// Number of terms with a leader.
-    pub(super) fn terms_led(&self) -> u64 {
+    pub(super) fn terms_with_leader(&self) -> u64 {
         self.leaders.len() as u64
     }
 

@@ -3,7 +3,9 @@
 use netsplit_base::time::{Instant, Span};
 
 use super::super::{Appended, Effects, Input, RaftMessage, Timer};
-use super::transitions::{answers, append, at, follower, from, leader};
+use super::transitions::{
+    append_entries, client_replies, follower, leader, log_position, received_from,
+};
 use super::{Journal, Replica, TestInput};
 
 const LEASE: Span = Span::from_millis(100);
@@ -14,20 +16,24 @@ fn step_at(replica: &mut Replica, millis: u64, input: TestInput) -> Effects<u32,
     out
 }
 
-fn reply(appended: Appended, round: u64) -> TestInput {
+fn append_reply(appended: Appended, round: u64) -> TestInput {
     let message = RaftMessage::AppendEntriesReply {
         term: 1,
         appended,
         round,
     };
-    from(1, message)
+    received_from(1, message)
 }
 
 /// The leader of term 1, which has committed its no-op and starts round 1 at 50 ms.
 fn leader_after_heartbeat() -> Replica {
     let mut replica = leader(0, &[]).with_lease(LEASE);
     step_at(&mut replica, 0, Input::Persisted { records: 1 });
-    step_at(&mut replica, 0, reply(Appended::Matched { index: 1 }, 0));
+    step_at(
+        &mut replica,
+        0,
+        append_reply(Appended::Matched { index: 1 }, 0),
+    );
     assert_eq!(replica.commit_index(), 1);
     step_at(&mut replica, 50, Input::Timer(Timer::Heartbeat));
     replica
@@ -39,15 +45,15 @@ fn reads_locally(replica: &Replica, millis: u64) -> bool {
         query: (),
         seen: 0,
     };
-    !answers(&step_at(&mut replica.clone(), millis, read)).is_empty()
+    !client_replies(&step_at(&mut replica.clone(), millis, read)).is_empty()
 }
 
 fn grants_vote(replica: &mut Replica, millis: u64) -> bool {
     let request = RaftMessage::RequestVote {
         term: 9,
-        last_log: at(8, 8),
+        last_log: log_position(8, 8),
     };
-    step_at(replica, millis, from(2, request));
+    step_at(replica, millis, received_from(2, request));
     assert_eq!(replica.term() == 9, replica.voted_for() == Some(2));
     replica.term() == 9
 }
@@ -56,12 +62,20 @@ fn grants_vote(replica: &mut Replica, millis: u64) -> bool {
 fn a_lease_needs_a_majority_and_counts_from_the_heartbeat() {
     let mut replica = leader_after_heartbeat();
     assert!(!reads_locally(&replica, 60));
-    step_at(&mut replica, 90, reply(Appended::Matched { index: 1 }, 1));
+    step_at(
+        &mut replica,
+        90,
+        append_reply(Appended::Matched { index: 1 }, 1),
+    );
     // An unconfirmed heartbeat does not extend the lease, which ends at 50 + 100 ms.
     step_at(&mut replica, 100, Input::Timer(Timer::Heartbeat));
     assert!(reads_locally(&replica, 149));
     assert!(!reads_locally(&replica, 150));
-    step_at(&mut replica, 160, reply(Appended::Matched { index: 1 }, 2));
+    step_at(
+        &mut replica,
+        160,
+        append_reply(Appended::Matched { index: 1 }, 2),
+    );
     assert!(reads_locally(&replica, 199));
     assert!(!reads_locally(&replica, 200));
 }
@@ -70,21 +84,29 @@ fn a_lease_needs_a_majority_and_counts_from_the_heartbeat() {
 fn a_lease_needs_a_committed_entry_of_the_term() {
     let mut replica = leader(0, &[]).with_lease(LEASE);
     step_at(&mut replica, 50, Input::Timer(Timer::Heartbeat));
-    step_at(&mut replica, 60, reply(Appended::Matched { index: 0 }, 1));
+    step_at(
+        &mut replica,
+        60,
+        append_reply(Appended::Matched { index: 0 }, 1),
+    );
     assert!(!reads_locally(&replica, 70));
 }
 
 #[test]
 fn a_reply_to_an_earlier_term_confirms_no_round() {
     let mut replica = leader_after_heartbeat();
-    step_at(&mut replica, 60, reply(Appended::Stale, 7));
+    step_at(&mut replica, 60, append_reply(Appended::Stale, 7));
     assert!(!reads_locally(&replica, 70));
 }
 
 #[test]
 fn a_follower_ignores_candidates_for_an_election_timeout() {
     let mut replica = follower(0, &[]).with_lease(LEASE);
-    step_at(&mut replica, 10, from(1, append(1, at(0, 0), &[], 0)));
+    step_at(
+        &mut replica,
+        10,
+        received_from(1, append_entries(1, log_position(0, 0), &[], 0)),
+    );
     assert!(!grants_vote(&mut replica, 159));
     assert!(grants_vote(&mut replica, 160));
 }

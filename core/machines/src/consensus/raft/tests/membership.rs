@@ -58,7 +58,7 @@ fn grow_during_partition(transition: Transition) -> Cluster {
         transition,
         ..Parameters::default()
     };
-    let mut cluster = Cluster::of(members(&[0, 1, 2]), 5, parameters, 0);
+    let mut cluster = Cluster::with_members(members(&[0, 1, 2]), 5, parameters, 0);
     elect(&mut cluster, 0);
     cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
     deliver_all(&mut cluster);
@@ -93,7 +93,7 @@ fn joint_and_single_server_changes_let_only_one_side_commit() {
         assert_eq!(cluster.leader().unwrap().commit_index(), 2);
         cluster.heal();
         cluster.feed_input(1, Input::Members(Members::first(5)));
-        (0..1_000).for_each(|_| cluster.fault_free_millisecond());
+        (0..1_000).for_each(|_| cluster.run_fault_free_millisecond());
         for node in 0..5 {
             let expected = Configuration::of(Members::first(5));
             assert_eq!(configuration(&cluster, node), expected, "{transition:?}");
@@ -109,7 +109,7 @@ fn join_and_leave(own_entry_first: bool) {
         learners: false,
         ..Parameters::default()
     };
-    let mut cluster = Cluster::of(Members::first(4), 5, parameters, 0);
+    let mut cluster = Cluster::with_members(Members::first(4), 5, parameters, 0);
     elect(&mut cluster, 0);
     cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
     deliver_all(&mut cluster);
@@ -150,8 +150,8 @@ fn a_learner_gets_the_log_before_it_has_a_vote() {
             max_batch: 1,
             ..Parameters::default()
         };
-        let mut cluster = Cluster::of(members(&[0]), 2, parameters, 0);
-        let leader = cluster.elect();
+        let mut cluster = Cluster::with_members(members(&[0]), 2, parameters, 0);
+        let leader = cluster.run_until_elected();
         for request in 0..20 {
             let command = ClientCommand::Execute {
                 stamp: None,
@@ -159,13 +159,16 @@ fn a_learner_gets_the_log_before_it_has_a_vote() {
             };
             cluster.feed_input(leader, Input::Request { request, command });
         }
-        (0..5).for_each(|_| cluster.fault_free_millisecond());
+        (0..5).for_each(|_| cluster.run_fault_free_millisecond());
         cluster.feed_input(leader, Input::Members(Members::first(2)));
         assert_eq!(configuration(&cluster, leader).is_joint(), !learners);
-        (0..200).for_each(|_| cluster.fault_free_millisecond());
+        (0..200).for_each(|_| cluster.run_fault_free_millisecond());
         let expected = Configuration::of(Members::first(2));
         assert_eq!(configuration(&cluster, 1), expected);
-        assert_eq!(cluster.up().last().unwrap().state().0.len(), 20);
+        assert_eq!(
+            cluster.running_replicas().last().unwrap().state().0.len(),
+            20
+        );
     }
 }
 
@@ -178,12 +181,12 @@ fn a_leader_may_remove_itself() {
             ..Parameters::default()
         };
         let mut cluster = Cluster::new(3, parameters, 0);
-        let leader = cluster.elect();
+        let leader = cluster.run_until_elected();
         let remaining_members = Members::first(3).without(members(&[leader]));
         for node in 0..3 {
             cluster.feed_input(node, Input::Members(remaining_members));
         }
-        (0..1_000).for_each(|_| cluster.fault_free_millisecond());
+        (0..1_000).for_each(|_| cluster.run_fault_free_millisecond());
         assert_eq!(role(&cluster, leader), Role::Follower);
         let new_leader = cluster.leader().unwrap();
         assert!(remaining_members.contains(new_leader.me()));
@@ -201,14 +204,14 @@ fn terms_after_a_removal(pre_vote: bool) -> u64 {
         ..Parameters::default()
     };
     let mut cluster = Cluster::new(4, parameters, 2);
-    let leader = cluster.elect();
+    let leader = cluster.run_until_elected();
     let term = cluster.leader().unwrap().term();
     let removed_replica = (leader + 1) % 4;
     let remaining_members = Members::first(4).without(members(&[removed_replica]));
     for node in 0..4 {
         cluster.feed_input(node, Input::Members(remaining_members));
     }
-    (0..10_000).for_each(|_| cluster.fault_free_millisecond());
+    (0..10_000).for_each(|_| cluster.run_fault_free_millisecond());
     cluster.leader().unwrap().term() - term
 }
 

@@ -57,7 +57,7 @@ const VARIANTS: &[Variant] = &[
 ];
 
 /// A write request.
-fn write(command: u32) -> TestInput {
+fn write_request(command: u32) -> TestInput {
     let request = command.into();
     let command = ClientCommand::Execute {
         stamp: None,

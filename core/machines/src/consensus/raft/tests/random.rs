@@ -14,44 +14,44 @@ const FIRST_READ_ID: u64 = 1 << 32;
 /// A client that sends each command repeatedly, to any replica. The value of a command is its sequence number.
 struct Client {
     /// Next sequence number.
-    next: u64,
+    next_sequence: u64,
     /// The journal position of each acknowledged command.
-    confirmed: BTreeMap<u64, u64>,
+    acked_positions: BTreeMap<u64, u64>,
     /// Minimum length of the journal that each read must show.
-    floors: BTreeMap<u64, u64>,
+    min_length_by_read: BTreeMap<u64, u64>,
     /// Number of answered reads.
-    reads: u64,
+    completed_reads: u64,
 }
 
 impl Client {
     fn new() -> Self {
         Self {
-            next: 0,
-            confirmed: BTreeMap::new(),
-            floors: BTreeMap::new(),
-            reads: 0,
+            next_sequence: 0,
+            acked_positions: BTreeMap::new(),
+            min_length_by_read: BTreeMap::new(),
+            completed_reads: 0,
         }
     }
 
-    fn unanswered(&self) -> u64 {
+    fn first_unacked_sequence(&self) -> u64 {
         let first_unconfirmed =
-            (0..self.next).find(|sequence| !self.confirmed.contains_key(sequence));
-        first_unconfirmed.unwrap_or(self.next)
+            (0..self.next_sequence).find(|sequence| !self.acked_positions.contains_key(sequence));
+        first_unconfirmed.unwrap_or(self.next_sequence)
     }
 
     /// Retries an unacknowledged command, or sends a new one.
     fn write(&mut self, cluster: &mut Cluster, node: u32) {
-        let unanswered = self.unanswered();
-        let sequence = unanswered + cluster.rng.below(self.next - unanswered + 1);
+        let unanswered = self.first_unacked_sequence();
+        let sequence = unanswered + cluster.rng.next_below(self.next_sequence - unanswered + 1);
         self.send_command(cluster, node, sequence);
     }
 
     fn send_command(&mut self, cluster: &mut Cluster, node: u32, sequence: u64) {
-        self.next = self.next.max(sequence + 1);
+        self.next_sequence = self.next_sequence.max(sequence + 1);
         let stamp = Some(Stamp {
             session: 7,
             sequence,
-            unanswered: self.unanswered(),
+            unanswered: self.first_unacked_sequence(),
         });
         let command = ClientCommand::Execute {
             stamp,
@@ -62,9 +62,9 @@ impl Client {
     }
 
     fn read(&mut self, cluster: &mut Cluster, node: u32) {
-        let request = FIRST_READ_ID + self.floors.len() as u64;
-        let min_length = self.confirmed.values().max().copied().unwrap_or(0);
-        self.floors.insert(request, min_length);
+        let request = FIRST_READ_ID + self.min_length_by_read.len() as u64;
+        let min_length = self.acked_positions.values().max().copied().unwrap_or(0);
+        self.min_length_by_read.insert(request, min_length);
         let command = ClientCommand::Read(());
         cluster.feed_input(node, Input::Request { request, command });
     }
@@ -75,14 +75,14 @@ impl Client {
             let ClientReply::Done(length) = answer else {
                 continue;
             };
-            if let Some(min_length) = self.floors.get(&request) {
-                self.reads += 1;
+            if let Some(min_length) = self.min_length_by_read.get(&request) {
+                self.completed_reads += 1;
                 assert!(
                     length >= *min_length,
                     "a read shows {length}, {min_length} were confirmed"
                 );
             } else {
-                let index = *self.confirmed.entry(request).or_insert(length);
+                let index = *self.acked_positions.entry(request).or_insert(length);
                 assert_eq!(index, length, "{request} was carried out twice");
             }
         }
@@ -90,17 +90,17 @@ impl Client {
 
     /// Checks that acknowledged commands are committed, and that replicas apply them exactly once, at their position.
     fn check_exactly_once(&self, cluster: &Cluster) {
-        for (sequence, index) in &self.confirmed {
-            let mut committed = cluster.checker.committed().map(value);
+        for (sequence, index) in &self.acked_positions {
+            let mut committed = cluster.checker.committed().map(command_value);
             let is_lost = !committed.any(|value| value == Some(*sequence));
             assert!(!is_lost, "{sequence} was confirmed and is not committed");
-            for replica in cluster.up() {
+            for replica in cluster.running_replicas() {
                 let journal = &replica.state().0;
                 let applied_command = journal.get(*index as usize - 1);
                 assert!(applied_command.is_none_or(|command| u64::from(*command) == *sequence));
             }
         }
-        for replica in cluster.up() {
+        for replica in cluster.running_replicas() {
             let mut journal = replica.state().0.clone();
             journal.sort_unstable();
             journal.dedup();
@@ -114,7 +114,7 @@ impl Client {
 }
 
 /// The value of the command in `entry`; `None` for a no-op or a configuration entry.
-fn value(entry: &Entry<u32>) -> Option<u64> {
+fn command_value(entry: &Entry<u32>) -> Option<u64> {
     match entry.content {
         Content::Payload(Payload::Command { command, .. }) => Some(command.into()),
         Content::Payload(Payload::Noop) | Content::Configuration(_) => None,
@@ -122,13 +122,13 @@ fn value(entry: &Entry<u32>) -> Option<u64> {
 }
 
 /// Executes one random event, such as a message delivery, a client request or a fault.
-fn random_event(cluster: &mut Cluster, client: &mut Client) {
-    let node = cluster.any_node();
-    match cluster.rng.below(1_000) {
+fn run_random_event(cluster: &mut Cluster, client: &mut Client) {
+    let node = cluster.random_node();
+    match cluster.rng.next_below(1_000) {
         0..550 => deliver_random_message(cluster),
         550..770 => cluster.sync(node),
         770..930 => {
-            let span = Span::from_millis(cluster.rng.below(12));
+            let span = Span::from_millis(cluster.rng.next_below(12));
             cluster.advance_clock(span);
         }
         930..965 => client.write(cluster, node),
@@ -136,7 +136,7 @@ fn random_event(cluster: &mut Cluster, client: &mut Client) {
         975..980 => cluster.crash(node),
         980..994 => cluster.restart(node),
         994..997 => {
-            let side = cluster.rng.below(1 << cluster.size());
+            let side = cluster.rng.next_below(1 << cluster.size());
             cluster.partition(side);
         }
         997.. => cluster.heal(),
@@ -146,16 +146,16 @@ fn random_event(cluster: &mut Cluster, client: &mut Client) {
 
 /// Delivers, drops or duplicates a message in flight.
 fn deliver_random_message(cluster: &mut Cluster) {
-    let count = cluster.network.len() as u64;
+    let count = cluster.in_flight.len() as u64;
     if count == 0 {
         return;
     }
-    let index = cluster.rng.below(count) as usize;
-    match cluster.rng.below(20) {
-        0 => drop(cluster.network.swap_remove(index)),
+    let index = cluster.rng.next_below(count) as usize;
+    match cluster.rng.next_below(20) {
+        0 => drop(cluster.in_flight.swap_remove(index)),
         1 => {
-            let duplicate = cluster.network[index].clone();
-            cluster.network.push(duplicate);
+            let duplicate = cluster.in_flight[index].clone();
+            cluster.in_flight.push(duplicate);
             cluster.deliver(index);
         }
         2.. => cluster.deliver(index),
@@ -164,19 +164,19 @@ fn deliver_random_message(cluster: &mut Cluster) {
 
 /// Requests a random membership change at a replica.
 fn request_membership_change(cluster: &mut Cluster) {
-    let bits = 1 + cluster.rng.below((1 << cluster.size()) - 1);
+    let bits = 1 + cluster.rng.next_below((1 << cluster.size()) - 1);
     let members = (0..cluster.size()).filter(|node| bits >> node & 1 == 1);
-    let (members, node) = (members.collect(), cluster.any_node());
+    let (members, node) = (members.collect(), cluster.random_node());
     cluster.feed_input(node, Input::Members(members));
 }
 
 fn request_transfer(cluster: &mut Cluster) {
-    let node = cluster.any_node();
-    cluster.act(node, Replica::transfer_leadership);
+    let node = cluster.random_node();
+    cluster.run_on_replica(node, Replica::transfer_leadership);
 }
 
 /// Ends all faults and restores full membership, then checks that a leader is elected and commits a new command.
-fn recover(cluster: &mut Cluster, client: &mut Client) {
+fn heal_and_check_progress(cluster: &mut Cluster, client: &mut Client) {
     cluster.heal();
     let all_members = Members::first(cluster.size());
     for node in 0..cluster.size() {
@@ -184,22 +184,22 @@ fn recover(cluster: &mut Cluster, client: &mut Client) {
         cluster.feed_input(node, Input::Members(all_members));
     }
     let has_full_membership = |cluster: &Cluster| {
-        let mut replicas = cluster.up().map(Replica::configuration);
+        let mut replicas = cluster.running_replicas().map(Replica::configuration);
         replicas.all(|configuration| configuration == Configuration::of(all_members))
     };
-    let sequence = client.next;
-    while !client.confirmed.contains_key(&sequence) || !has_full_membership(cluster) {
+    let sequence = client.next_sequence;
+    while !client.acked_positions.contains_key(&sequence) || !has_full_membership(cluster) {
         assert!(cluster.now < DEADLINE, "nothing commits after healing");
-        let leader = cluster.elect();
+        let leader = cluster.run_until_elected();
         client.send_command(cluster, leader, sequence);
-        (0..100).for_each(|_| cluster.fault_free_millisecond());
+        (0..100).for_each(|_| cluster.run_fault_free_millisecond());
         client.check_replies(cluster);
     }
-    (0..100).for_each(|_| cluster.fault_free_millisecond());
+    (0..100).for_each(|_| cluster.run_fault_free_millisecond());
     let commit_index = cluster.leader().unwrap().commit_index();
     assert!(
         cluster
-            .up()
+            .running_replicas()
             .all(|replica| replica.last_applied() == commit_index)
     );
 }
@@ -211,22 +211,26 @@ const DEADLINE: netsplit_base::time::Instant =
 fn random_run(mut cluster: Cluster, requests: &[fn(&mut Cluster)]) -> (u64, u64, u64) {
     let mut client = Client::new();
     for _ in 0..8_000 {
-        random_event(&mut cluster, &mut client);
+        run_random_event(&mut cluster, &mut client);
         for request in requests {
-            if cluster.rng.below(200) == 0 {
+            if cluster.rng.next_below(200) == 0 {
                 request(&mut cluster);
             }
         }
     }
-    let terms = cluster.checker.terms_led();
+    let terms = cluster.checker.terms_with_leader();
     client.check_exactly_once(&cluster);
-    recover(&mut cluster, &mut client);
+    heal_and_check_progress(&mut cluster, &mut client);
     client.check_exactly_once(&cluster);
-    (terms, client.confirmed.len() as u64, client.reads)
+    (
+        terms,
+        client.acked_positions.len() as u64,
+        client.completed_reads,
+    )
 }
 
 /// Executes one run with random faults per seed, and checks that the average run includes elections, acknowledged commands and reads.
-fn random_runs(replicas: u32, parameters: Parameters, change_membership: bool, seeds: u64) {
+fn check_random_runs(replicas: u32, parameters: Parameters, change_membership: bool, seeds: u64) {
     let requests: &[fn(&mut Cluster)] = if change_membership {
         &[request_membership_change]
     } else {
@@ -244,10 +248,10 @@ fn random_runs(replicas: u32, parameters: Parameters, change_membership: bool, s
 
 #[test]
 fn invariants_hold_under_random_faults() {
-    random_runs(3, Parameters::default(), false, 60);
-    random_runs(5, Parameters::default(), false, 20);
-    random_runs(1, Parameters::default(), false, 10);
-    random_runs(2, Parameters::default(), false, 10);
+    check_random_runs(3, Parameters::default(), false, 60);
+    check_random_runs(5, Parameters::default(), false, 20);
+    check_random_runs(1, Parameters::default(), false, 10);
+    check_random_runs(2, Parameters::default(), false, 10);
 }
 
 #[test]
@@ -259,8 +263,8 @@ fn invariants_hold_with_every_parameter() {
         in_flight: 1,
         ..Parameters::default()
     };
-    random_runs(3, parameters, false, 40);
-    random_runs(5, parameters, false, 20);
+    check_random_runs(3, parameters, false, 40);
+    check_random_runs(5, parameters, false, 20);
 }
 
 #[test]
@@ -273,8 +277,8 @@ fn invariants_hold_while_members_change_and_logs_are_compacted() {
                 snapshot_after: Some(1),
                 ..Parameters::default()
             };
-            random_runs(3, parameters, true, 15);
-            random_runs(5, parameters, true, 10);
+            check_random_runs(3, parameters, true, 15);
+            check_random_runs(5, parameters, true, 10);
         }
     }
 }
@@ -288,7 +292,8 @@ fn invariants_hold_with_leadership_transfers_in_every_variant() {
                 pre_vote: seed % 4 < 2,
                 ..Parameters::default()
             };
-            let cluster = Cluster::new(3 + seed as u32 % 3, parameters, seed).with(*variant);
+            let cluster =
+                Cluster::new(3 + seed as u32 % 3, parameters, seed).with_variant(*variant);
             let (_, commands, _) = random_run(cluster, &requests[..=seed as usize % 2]);
             commands
         };

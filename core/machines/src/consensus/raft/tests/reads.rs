@@ -2,7 +2,9 @@
 
 use super::super::super::{ClientReply, StateMachine};
 use super::super::{Input, ReadMode};
-use super::transitions::{answers, append, at, follower, from, leader};
+use super::transitions::{
+    append_entries, client_replies, follower, leader, log_position, received_from,
+};
 use super::{Replica, step};
 
 #[test]
@@ -14,11 +16,14 @@ fn a_replica_serves_the_reads_that_its_read_mode_allows() {
             seen,
         };
         replica.parameters.read_mode = read_mode;
-        answers(&step(&mut replica, read))
+        client_replies(&step(&mut replica, read))
     };
     let new_follower = || {
         let mut replica = follower(2, &[1, 2]);
-        step(&mut replica, from(1, append(2, at(2, 2), &[], 1)));
+        step(
+            &mut replica,
+            received_from(1, append_entries(2, log_position(2, 2), &[], 1)),
+        );
         assert_eq!(replica.last_applied(), 1);
         replica
     };

@@ -71,9 +71,9 @@ fn read_behind_a_partition(read_mode: ReadMode) -> Vec<(u64, ClientReply<u64>)> 
         ..Parameters::default()
     };
     let mut cluster = Cluster::new(5, parameters, 1);
-    let old_leader = cluster.elect();
+    let old_leader = cluster.run_until_elected();
     cluster.partition(1 << old_leader | 1 << ((old_leader + 1) % 5));
-    (0..1_000).for_each(|_| cluster.fault_free_millisecond());
+    (0..1_000).for_each(|_| cluster.run_fault_free_millisecond());
     let new_leader = cluster.leader().unwrap().me();
     assert_ne!(new_leader, old_leader);
     let command = ClientCommand::Execute {
@@ -82,15 +82,15 @@ fn read_behind_a_partition(read_mode: ReadMode) -> Vec<(u64, ClientReply<u64>)> 
     };
     let request = WRITE_REQUEST;
     cluster.feed_input(new_leader, Input::Request { request, command });
-    (0..100).for_each(|_| cluster.fault_free_millisecond());
+    (0..100).for_each(|_| cluster.run_fault_free_millisecond());
     assert_eq!(cluster.replies, [(WRITE_REQUEST, ClientReply::Done(1))]);
     cluster.replies.clear();
     let command = ClientCommand::Read(());
     let request = READ_REQUEST;
     cluster.feed_input(old_leader, Input::Request { request, command });
-    (0..300).for_each(|_| cluster.fault_free_millisecond());
+    (0..300).for_each(|_| cluster.run_fault_free_millisecond());
     cluster.heal();
-    (0..300).for_each(|_| cluster.fault_free_millisecond());
+    (0..300).for_each(|_| cluster.run_fault_free_millisecond());
     cluster.replies
 }
 
@@ -112,12 +112,12 @@ fn a_read_index_is_never_stale() {
 /// Partitions a follower for a second. Returns the increase in the term, and whether the leader remains.
 fn isolate_and_rejoin_follower(parameters: Parameters) -> (u64, bool) {
     let mut cluster = Cluster::new(3, parameters, 3);
-    let leader = cluster.elect();
+    let leader = cluster.run_until_elected();
     let term = cluster.leader().unwrap().term();
     cluster.partition(1 << ((leader + 1) % 3));
-    (0..1_000).for_each(|_| cluster.fault_free_millisecond());
+    (0..1_000).for_each(|_| cluster.run_fault_free_millisecond());
     cluster.heal();
-    (0..1_000).for_each(|_| cluster.fault_free_millisecond());
+    (0..1_000).for_each(|_| cluster.run_fault_free_millisecond());
     let current_leader = cluster.leader().unwrap();
     (current_leader.term() - term, current_leader.me() == leader)
 }
@@ -140,9 +140,9 @@ fn check_quorum_deposes_a_leader_without_a_majority() {
             ..Parameters::default()
         };
         let mut cluster = Cluster::new(3, parameters, 4);
-        let leader = cluster.elect();
+        let leader = cluster.run_until_elected();
         cluster.partition(1 << leader);
-        (0..700).for_each(|_| cluster.fault_free_millisecond());
+        (0..700).for_each(|_| cluster.run_fault_free_millisecond());
         let role = cluster.nodes[leader as usize]
             .replica
             .as_ref()

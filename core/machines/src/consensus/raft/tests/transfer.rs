@@ -2,7 +2,7 @@
 
 use super::super::Parameters;
 use super::cluster::Cluster;
-use super::{Replica, VARIANTS, write};
+use super::{Replica, VARIANTS, write_request};
 
 /// The clock does not advance during the transfer, so it must succeed without an election timeout.
 #[test]
@@ -14,14 +14,14 @@ fn a_lagging_successor_catches_up_and_leads_the_next_term() {
         ..Parameters::default()
     };
     for variant in VARIANTS {
-        let mut cluster = Cluster::new(5, parameters, 1).with(*variant);
-        let old_leader = cluster.elect();
+        let mut cluster = Cluster::new(5, parameters, 1).with_variant(*variant);
+        let old_leader = cluster.run_until_elected();
         cluster.deliver_matching(|_| true);
         let term = cluster.leader().unwrap().term();
-        (0..10).for_each(|command| cluster.feed_input(old_leader, write(command)));
-        cluster.act(old_leader, Replica::transfer_leadership);
+        (0..10).for_each(|command| cluster.feed_input(old_leader, write_request(command)));
+        cluster.run_on_replica(old_leader, Replica::transfer_leadership);
         assert_eq!(cluster.leader().map(Replica::me), Some(old_leader));
-        cluster.feed_input(old_leader, write(10));
+        cluster.feed_input(old_leader, write_request(10));
         cluster.deliver_matching(|_| true);
         let new_leader = cluster.leader().unwrap();
         assert_ne!(new_leader.me(), old_leader);
@@ -33,7 +33,7 @@ fn a_lagging_successor_catches_up_and_leads_the_next_term() {
 #[test]
 fn a_sole_voter_keeps_leading() {
     let mut cluster = Cluster::new(1, Parameters::default(), 1);
-    let leader = cluster.elect();
-    cluster.act(leader, Replica::transfer_leadership);
+    let leader = cluster.run_until_elected();
+    cluster.run_on_replica(leader, Replica::transfer_leadership);
     assert_eq!(cluster.leader().map(Replica::me), Some(leader));
 }

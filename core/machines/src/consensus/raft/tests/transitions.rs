@@ -10,7 +10,7 @@ use super::super::{
 };
 use super::{Journal, Replica, TestEffect, TestInput, step};
 
-fn log(terms: &[Term]) -> Log<u32> {
+fn log_with_terms(terms: &[Term]) -> Log<u32> {
     let mut log = Log::default();
     let content = Content::Payload(Payload::Noop);
     let entries = terms.iter().map(|term| Entry {
@@ -21,23 +21,23 @@ fn log(terms: &[Term]) -> Log<u32> {
     log
 }
 
-pub(super) fn at(term: Term, index: u64) -> Position {
+pub(super) fn log_position(term: Term, index: u64) -> Position {
     Position { term, index }
 }
 
-fn with_parameters(term: Term, terms: &[Term], parameters: Parameters) -> Replica {
+fn follower_with_parameters(term: Term, terms: &[Term], parameters: Parameters) -> Replica {
     let durable = Durable {
         term,
         voted_for: None,
         snapshot: None,
-        log: log(terms),
+        log: log_with_terms(terms),
     };
     Replica::recover(0, Members::first(3), parameters, durable, &mut Vec::new())
 }
 
 /// Creates follower 0 of three in `term`, with one log entry for each item of `terms`.
 pub(super) fn follower(term: Term, terms: &[Term]) -> Replica {
-    with_parameters(term, terms, Parameters::default())
+    follower_with_parameters(term, terms, Parameters::default())
 }
 
 /// Like [`follower`], but the replica has timed out and is a candidate in the next term.
@@ -62,11 +62,11 @@ fn into_leader(replica: Replica) -> Replica {
         term: replica.term(),
         granted: true,
     };
-    step(&mut replica, from(1, vote));
+    step(&mut replica, received_from(1, vote));
     replica
 }
 
-pub(super) fn from(from: u32, message: RaftMessage<u32, Journal>) -> TestInput {
+pub(super) fn received_from(from: u32, message: RaftMessage<u32, Journal>) -> TestInput {
     Input::Received { from, message }
 }
 
@@ -74,7 +74,7 @@ fn request_vote(term: Term, last_log: Position) -> RaftMessage<u32, Journal> {
     RaftMessage::RequestVote { term, last_log }
 }
 
-pub(super) fn append(
+pub(super) fn append_entries(
     term: Term,
     previous: Position,
     terms: &[Term],
@@ -83,13 +83,13 @@ pub(super) fn append(
     RaftMessage::AppendEntries(AppendEntries {
         term,
         previous,
-        entries: log(terms).slice(0, 9),
+        entries: log_with_terms(terms).slice(0, 9),
         leader_commit,
         round: 0,
     })
 }
 
-fn reply(term: Term, appended: Appended) -> RaftMessage<u32, Journal> {
+fn append_reply(term: Term, appended: Appended) -> RaftMessage<u32, Journal> {
     let round = 0;
     RaftMessage::AppendEntriesReply {
         term,
@@ -98,7 +98,7 @@ fn reply(term: Term, appended: Appended) -> RaftMessage<u32, Journal> {
     }
 }
 
-fn command(request: u64) -> TestInput {
+fn write_request(request: u64) -> TestInput {
     let command = ClientCommand::Execute {
         stamp: None,
         command: 7,
@@ -106,13 +106,13 @@ fn command(request: u64) -> TestInput {
     Input::Request { request, command }
 }
 
-fn read(request: u64) -> TestInput {
+fn read_request(request: u64) -> TestInput {
     let command = ClientCommand::Read(());
     Input::Request { request, command }
 }
 
 /// The messages among the outputs.
-fn sends(out: &[TestEffect]) -> Vec<RaftMessage<u32, Journal>> {
+fn sent_messages(out: &[TestEffect]) -> Vec<RaftMessage<u32, Journal>> {
     let message = |effect: &TestEffect| match effect {
         Output::Send { message, .. } => Some(message.clone()),
         Output::Persist(_)
@@ -123,7 +123,7 @@ fn sends(out: &[TestEffect]) -> Vec<RaftMessage<u32, Journal>> {
     out.iter().filter_map(message).collect()
 }
 
-pub(super) fn answers(out: &[TestEffect]) -> Vec<ClientReply<u64>> {
+pub(super) fn client_replies(out: &[TestEffect]) -> Vec<ClientReply<u64>> {
     let answer = |effect: &TestEffect| match effect {
         Output::Reply { answer, .. } => Some(answer.clone()),
         Output::Persist(_)
@@ -139,7 +139,7 @@ fn roles_change_as_figure_4_says() {
     use Role::{Candidate, Follower, Leader};
     let timeout = || Input::Timer(Timer::Election);
     let vote = |term| {
-        from(
+        received_from(
             1,
             RaftMessage::RequestVoteReply {
                 term,
@@ -155,38 +155,43 @@ fn roles_change_as_figure_4_says() {
         (candidate(1, &[]), vote(1), Candidate, 2),
         (
             candidate(1, &[]),
-            from(1, append(2, start, &[], 0)),
+            received_from(1, append_entries(2, start, &[], 0)),
             Follower,
             2,
         ),
         (
             candidate(1, &[]),
-            from(1, append(1, start, &[], 0)),
+            received_from(1, append_entries(1, start, &[], 0)),
             Candidate,
             2,
         ),
         (
             candidate(1, &[]),
-            from(1, request_vote(2, start)),
+            received_from(1, request_vote(2, start)),
             Candidate,
             2,
         ),
         (
             candidate(1, &[]),
-            from(1, request_vote(3, start)),
+            received_from(1, request_vote(3, start)),
             Follower,
             3,
         ),
         (
             leader(1, &[]),
-            from(1, append(3, start, &[], 0)),
+            received_from(1, append_entries(3, start, &[], 0)),
             Follower,
             3,
         ),
-        (leader(1, &[]), from(1, request_vote(3, start)), Follower, 3),
         (
             leader(1, &[]),
-            from(1, reply(3, Appended::Stale)),
+            received_from(1, request_vote(3, start)),
+            Follower,
+            3,
+        ),
+        (
+            leader(1, &[]),
+            received_from(1, append_reply(3, Appended::Stale)),
             Follower,
             3,
         ),
@@ -201,52 +206,61 @@ fn roles_change_as_figure_4_says() {
 #[test]
 fn a_vote_goes_to_one_candidate_whose_log_is_up_to_date() {
     let mut voted_replica = follower(2, &[1, 2]);
-    step(&mut voted_replica, from(1, request_vote(3, at(2, 2))));
+    step(
+        &mut voted_replica,
+        received_from(1, request_vote(3, log_position(2, 2))),
+    );
     let new_follower = || follower(2, &[1, 2]);
     for (row, (mut replica, sender, term, last_log, granted)) in (0..).zip([
-        (new_follower(), 1, 3, at(2, 2), true),
-        (new_follower(), 1, 2, at(2, 2), true),
-        (new_follower(), 1, 3, at(3, 1), true),
-        (new_follower(), 1, 3, at(2, 1), false),
-        (new_follower(), 1, 3, at(1, 9), false),
-        (new_follower(), 1, 1, at(2, 2), false),
-        (voted_replica.clone(), 1, 3, at(2, 2), true),
-        (voted_replica.clone(), 2, 3, at(2, 2), false),
-        (voted_replica.clone(), 2, 4, at(2, 2), true),
+        (new_follower(), 1, 3, log_position(2, 2), true),
+        (new_follower(), 1, 2, log_position(2, 2), true),
+        (new_follower(), 1, 3, log_position(3, 1), true),
+        (new_follower(), 1, 3, log_position(2, 1), false),
+        (new_follower(), 1, 3, log_position(1, 9), false),
+        (new_follower(), 1, 1, log_position(2, 2), false),
+        (voted_replica.clone(), 1, 3, log_position(2, 2), true),
+        (voted_replica.clone(), 2, 3, log_position(2, 2), false),
+        (voted_replica.clone(), 2, 4, log_position(2, 2), true),
     ]) {
-        let out = step(&mut replica, from(sender, request_vote(term, last_log)));
+        let out = step(
+            &mut replica,
+            received_from(sender, request_vote(term, last_log)),
+        );
         let term = replica.term();
         let reply = RaftMessage::RequestVoteReply { term, granted };
-        assert_eq!(sends(&out), [reply], "row {row}");
+        assert_eq!(sent_messages(&out), [reply], "row {row}");
     }
 }
 
 /// Dissertation, section 9.6: a replica that hears a leader grants no pre-vote.
 #[test]
 fn a_replica_with_a_live_leader_grants_no_pre_vote() {
-    let grants = |replica: &mut Replica, now| {
-        let (term, last_log) = (replica.term(), at(9, 9));
+    let grants_pre_vote = |replica: &mut Replica, now| {
+        let (term, last_log) = (replica.term(), log_position(9, 9));
         let mut out = Vec::new();
         replica.step(
             now,
-            from(2, RaftMessage::PreVote { term, last_log }),
+            received_from(2, RaftMessage::PreVote { term, last_log }),
             &mut out,
         );
-        let [RaftMessage::PreVoteReply { granted, .. }] = sends(&out)[..] else {
+        let [RaftMessage::PreVoteReply { granted, .. }] = sent_messages(&out)[..] else {
             panic!("one answer");
         };
         granted
     };
     let timeout = Parameters::default().election_min.0;
     let mut replica = follower(1, &[]);
-    assert!(grants(&mut replica, Instant(0)), "it has heard of none");
-    let heartbeat = from(1, append(1, Position::default(), &[], 0));
+    assert!(
+        grants_pre_vote(&mut replica, Instant(0)),
+        "it has heard of none"
+    );
+    let heartbeat = received_from(1, append_entries(1, Position::default(), &[], 0));
     replica.step(Instant(5), heartbeat, &mut Vec::new());
-    assert!(!grants(&mut replica, Instant(5)));
-    assert!(!grants(&mut replica, Instant(5 + timeout - 1)));
-    assert!(grants(&mut replica, Instant(5 + timeout)));
+    assert!(!grants_pre_vote(&mut replica, Instant(5)));
+    assert!(!grants_pre_vote(&mut replica, Instant(5 + timeout - 1)));
+    assert!(grants_pre_vote(&mut replica, Instant(5 + timeout)));
     let mut incumbent = leader(1, &[]);
-    assert!(!grants(&mut incumbent, Instant(9 * timeout)));
+    assert!(!grants_pre_vote(&mut incumbent, Instant(9 * timeout)));
 }
 
 #[test]
@@ -255,7 +269,7 @@ fn a_pre_vote_counts_for_the_term_in_which_it_was_asked() {
         pre_vote: true,
         ..Parameters::default()
     };
-    let mut replica = with_parameters(3, &[], parameters);
+    let mut replica = follower_with_parameters(3, &[], parameters);
     step(&mut replica, Input::Timer(Timer::Election));
     let pre_vote_grant = |asked| {
         let (term, granted) = (asked, true);
@@ -264,7 +278,7 @@ fn a_pre_vote_counts_for_the_term_in_which_it_was_asked() {
             asked,
             granted,
         };
-        from(1, reply)
+        received_from(1, reply)
     };
     step(&mut replica, pre_vote_grant(2));
     assert_eq!((replica.role(), replica.term()), (Role::PreCandidate, 3));
@@ -276,7 +290,10 @@ fn a_pre_vote_counts_for_the_term_in_which_it_was_asked() {
 fn a_repeated_vote_waits_for_the_disk_as_the_first_does() {
     let mut replica = follower(0, &[]);
     for _ in 0..2 {
-        let out = step(&mut replica, from(1, request_vote(1, Position::default())));
+        let out = step(
+            &mut replica,
+            received_from(1, request_vote(1, Position::default())),
+        );
         let first_persist = out
             .iter()
             .position(|effect| matches!(effect, Output::Persist(_)));
@@ -286,7 +303,10 @@ fn a_repeated_vote_waits_for_the_disk_as_the_first_does() {
         assert!(first_persist.is_some() && first_persist < first_send);
     }
     step(&mut replica, Input::Persisted { records: 2 });
-    let out = step(&mut replica, from(1, request_vote(1, Position::default())));
+    let out = step(
+        &mut replica,
+        received_from(1, request_vote(1, Position::default())),
+    );
     assert!(
         !out.iter()
             .any(|effect| matches!(effect, Output::Persist(_)))
@@ -302,53 +322,76 @@ fn a_follower_appends_only_after_a_matching_entry() {
     };
     let matched = |index| Appended::Matched { index };
     for (row, (terms, message, appended, terms_after)) in (0..).zip([
-        (&[][..], append(4, at(0, 0), &[4], 0), matched(1), &[4][..]),
+        (
+            &[][..],
+            append_entries(4, log_position(0, 0), &[4], 0),
+            matched(1),
+            &[4][..],
+        ),
         (
             &[1, 1],
-            append(4, at(1, 2), &[4], 0),
+            append_entries(4, log_position(1, 2), &[4], 0),
             matched(3),
             &[1, 1, 4],
         ),
         (
             &[1, 2, 2],
-            append(4, at(1, 1), &[4], 0),
+            append_entries(4, log_position(1, 1), &[4], 0),
             matched(2),
             &[1, 4],
         ),
         (
             &[1, 4, 4],
-            append(4, at(1, 1), &[4], 0),
+            append_entries(4, log_position(1, 1), &[4], 0),
             matched(2),
             &[1, 4, 4],
         ),
         (
             &[1],
-            append(4, at(4, 5), &[4], 0),
+            append_entries(4, log_position(4, 5), &[4], 0),
             conflict(5, None, 2),
             &[1],
         ),
         (
             &[1, 2, 2, 2],
-            append(4, at(4, 4), &[], 0),
+            append_entries(4, log_position(4, 4), &[], 0),
             conflict(4, Some(2), 2),
             &[1, 2, 2, 2],
         ),
-        (&[1], append(3, at(1, 1), &[3], 0), Appended::Stale, &[1]),
+        (
+            &[1],
+            append_entries(3, log_position(1, 1), &[3], 0),
+            Appended::Stale,
+            &[1],
+        ),
     ]) {
         let mut replica = follower(4, terms);
-        let out = step(&mut replica, from(1, message));
-        assert_eq!(sends(&out), [reply(4, appended)], "row {row}");
-        assert_eq!(*replica.log(), log(terms_after), "row {row}");
+        let out = step(&mut replica, received_from(1, message));
+        assert_eq!(
+            sent_messages(&out),
+            [append_reply(4, appended)],
+            "row {row}"
+        );
+        assert_eq!(*replica.log(), log_with_terms(terms_after), "row {row}");
     }
 }
 
 #[test]
 fn a_follower_commits_only_up_to_its_match_index() {
     let mut replica = follower(2, &[1, 1, 1]);
-    step(&mut replica, from(1, append(2, at(1, 1), &[], 3)));
+    step(
+        &mut replica,
+        received_from(1, append_entries(2, log_position(1, 1), &[], 3)),
+    );
     assert_eq!(replica.commit_index(), 1);
-    step(&mut replica, from(1, append(2, at(1, 1), &[2], 1)));
-    step(&mut replica, from(1, append(2, at(2, 2), &[], 2)));
+    step(
+        &mut replica,
+        received_from(1, append_entries(2, log_position(1, 1), &[2], 1)),
+    );
+    step(
+        &mut replica,
+        received_from(1, append_entries(2, log_position(2, 2), &[], 2)),
+    );
     assert_eq!((replica.commit_index(), replica.last_applied()), (2, 2));
 }
 
@@ -359,25 +402,25 @@ fn an_entry_of_an_earlier_term_is_not_committed_by_counting_replicas() {
     step(&mut replica, Input::Persisted { records: 1 });
     step(
         &mut replica,
-        from(1, reply(4, Appended::Matched { index: 2 })),
+        received_from(1, append_reply(4, Appended::Matched { index: 2 })),
     );
     assert_eq!(replica.commit_index(), 0);
     step(
         &mut replica,
-        from(1, reply(4, Appended::Matched { index: 3 })),
+        received_from(1, append_reply(4, Appended::Matched { index: 3 })),
     );
     assert_eq!(replica.commit_index(), 3);
 }
 
 /// A follower may have dropped entries that it confirmed in a past term.
 #[test]
-fn answers_of_an_earlier_term_do_not_count() {
+fn replies_from_an_earlier_term_are_ignored() {
     let mut replica = leader(3, &[1, 2]);
     step(&mut replica, Input::Persisted { records: 1 });
     let matched = Appended::Matched { index: 3 };
-    step(&mut replica, from(1, reply(3, matched)));
+    step(&mut replica, received_from(1, append_reply(3, matched)));
     assert_eq!(replica.commit_index(), 0);
-    step(&mut replica, from(1, reply(4, matched)));
+    step(&mut replica, received_from(1, append_reply(4, matched)));
     assert_eq!(replica.commit_index(), 3);
 }
 
@@ -386,7 +429,7 @@ fn a_leaders_own_copy_counts_once_it_is_durable() {
     let mut replica = leader(0, &[]);
     step(
         &mut replica,
-        from(1, reply(1, Appended::Matched { index: 1 })),
+        received_from(1, append_reply(1, Appended::Matched { index: 1 })),
     );
     assert_eq!(replica.commit_index(), 0);
     step(&mut replica, Input::Persisted { records: 1 });
@@ -395,7 +438,7 @@ fn a_leaders_own_copy_counts_once_it_is_durable() {
     for follower in [1, 2] {
         step(
             &mut replica,
-            from(follower, reply(1, Appended::Matched { index: 1 })),
+            received_from(follower, append_reply(1, Appended::Matched { index: 1 })),
         );
     }
     assert_eq!(replica.commit_index(), 1, "two others are a majority too");
@@ -409,13 +452,13 @@ fn a_leader_skips_a_whole_conflicting_term() {
         first,
     };
     for (appended, previous) in [
-        (conflict(None, 4), at(4, 3)),
-        (conflict(Some(2), 3), at(1, 2)),
-        (conflict(Some(4), 4), at(4, 4)),
+        (conflict(None, 4), log_position(4, 3)),
+        (conflict(Some(2), 3), log_position(1, 2)),
+        (conflict(Some(4), 4), log_position(4, 4)),
     ] {
         let mut replica = leader(6, &[1, 1, 4, 4, 6, 6]);
-        let out = step(&mut replica, from(1, reply(7, appended)));
-        let [RaftMessage::AppendEntries(append)] = &sends(&out)[..] else {
+        let out = step(&mut replica, received_from(1, append_reply(7, appended)));
+        let [RaftMessage::AppendEntries(append)] = &sent_messages(&out)[..] else {
             panic!("one message to the follower that refused");
         };
         assert_eq!(append.previous, previous);
@@ -431,35 +474,38 @@ fn a_stale_rejection_causes_no_retransmission() {
             term,
             first,
         };
-        from(1, reply(2, conflict))
+        received_from(1, append_reply(2, conflict))
     };
     let batch_starts = |out: &[TestEffect]| -> Vec<u64> {
         let start = |message: &RaftMessage<u32, Journal>| match message {
             RaftMessage::AppendEntries(append) => append.previous.index,
             other => panic!("a leader says {other:?}"),
         };
-        sends(out).iter().map(start).collect()
+        sent_messages(out).iter().map(start).collect()
     };
-    let mut probing = leader(1, &[1; 5]);
-    assert_eq!(batch_starts(&step(&mut probing, rejection(5, 3))), [2]);
-    let duplicate_resends = batch_starts(&step(&mut probing, rejection(5, 3)));
+    let mut probing_leader = leader(1, &[1; 5]);
+    assert_eq!(
+        batch_starts(&step(&mut probing_leader, rejection(5, 3))),
+        [2]
+    );
+    let duplicate_resends = batch_starts(&step(&mut probing_leader, rejection(5, 3)));
     assert!(duplicate_resends.is_empty());
-    let mut matched = leader(1, &[1; 5]);
-    let match_reply = from(1, reply(2, Appended::Matched { index: 3 }));
-    step(&mut matched, match_reply);
-    let stale_resends = batch_starts(&step(&mut matched, rejection(3, 1)));
+    let mut matched_leader = leader(1, &[1; 5]);
+    let match_reply = received_from(1, append_reply(2, Appended::Matched { index: 3 }));
+    step(&mut matched_leader, match_reply);
+    let stale_resends = batch_starts(&step(&mut matched_leader, rejection(3, 1)));
     assert!(stale_resends.is_empty(), "it has them");
-    let resends = batch_starts(&step(&mut matched, rejection(5, 1)));
+    let resends = batch_starts(&step(&mut matched_leader, rejection(5, 1)));
     assert_eq!(resends, [3], "never what it is known to have");
 }
 
 #[test]
-fn batches_have_a_limit_and_follow_each_other() {
+fn entries_are_sent_in_consecutive_bounded_batches() {
     let parameters = Parameters {
         max_batch: 2,
         ..Parameters::default()
     };
-    let mut replica = into_leader(with_parameters(1, &[1; 5], parameters));
+    let mut replica = into_leader(follower_with_parameters(1, &[1; 5], parameters));
     let conflict = Appended::Conflict {
         previous: 5,
         term: None,
@@ -467,8 +513,10 @@ fn batches_have_a_limit_and_follow_each_other() {
     };
     let mut sizes = Vec::new();
     let mut answer = conflict;
-    while let [RaftMessage::AppendEntries(append)] =
-        &sends(&step(&mut replica, from(1, reply(2, answer))))[..]
+    while let [RaftMessage::AppendEntries(append)] = &sent_messages(&step(
+        &mut replica,
+        received_from(1, append_reply(2, answer)),
+    ))[..]
     {
         sizes.push(append.entries.len());
         let index = append.previous.index + append.entries.len() as u64;
@@ -483,17 +531,17 @@ fn entries_are_batched_while_the_pipeline_is_full() {
         in_flight: 1,
         ..Parameters::default()
     };
-    let mut replica = into_leader(with_parameters(0, &[], parameters));
+    let mut replica = into_leader(follower_with_parameters(0, &[], parameters));
     let sizes = |out: &[TestEffect]| -> Vec<usize> {
         let size = |message: &RaftMessage<u32, Journal>| match message {
             RaftMessage::AppendEntries(append) => append.entries.len(),
             other => panic!("a leader says {other:?}"),
         };
-        sends(out).iter().map(size).collect()
+        sent_messages(out).iter().map(size).collect()
     };
-    let matched = |index| from(1, reply(1, Appended::Matched { index }));
+    let matched = |index| received_from(1, append_reply(1, Appended::Matched { index }));
     assert!(sizes(&step(&mut replica, matched(1))).is_empty());
-    let batches = (2..=5).map(|request| sizes(&step(&mut replica, command(request))));
+    let batches = (2..=5).map(|request| sizes(&step(&mut replica, write_request(request))));
     assert_eq!(
         batches.collect::<Vec<_>>(),
         [vec![1], vec![], vec![], vec![]]
@@ -509,24 +557,36 @@ fn entries_are_batched_while_the_pipeline_is_full() {
 fn only_a_leader_takes_requests() {
     let mut replica = follower(1, &[]);
     let no_hint = [ClientReply::NotLeader { hint: None }];
-    assert_eq!(answers(&step(&mut replica, command(1))), no_hint);
+    assert_eq!(
+        client_replies(&step(&mut replica, write_request(1))),
+        no_hint
+    );
     step(
         &mut replica,
-        from(2, append(1, Position::default(), &[], 0)),
+        received_from(2, append_entries(1, Position::default(), &[], 0)),
     );
     let redirect = ClientReply::NotLeader { hint: Some(2) };
-    assert_eq!(answers(&step(&mut replica, read(1))), [redirect]);
-    assert_eq!(answers(&step(&mut candidate(1, &[]), command(1))), no_hint);
+    assert_eq!(
+        client_replies(&step(&mut replica, read_request(1))),
+        [redirect]
+    );
+    assert_eq!(
+        client_replies(&step(&mut candidate(1, &[]), write_request(1))),
+        no_hint
+    );
 }
 
 #[test]
 fn a_deposed_leader_fails_its_pending_requests() {
     let mut replica = leader(0, &[]);
-    assert_eq!(answers(&step(&mut replica, command(1))), []);
-    assert_eq!(answers(&step(&mut replica, read(2))), []);
-    let out = step(&mut replica, from(1, request_vote(2, at(9, 9))));
+    assert_eq!(client_replies(&step(&mut replica, write_request(1))), []);
+    assert_eq!(client_replies(&step(&mut replica, read_request(2))), []);
+    let out = step(
+        &mut replica,
+        received_from(1, request_vote(2, log_position(9, 9))),
+    );
     let no_hint = ClientReply::NotLeader { hint: None };
-    assert_eq!(answers(&out), [ClientReply::Deposed, no_hint]);
+    assert_eq!(client_replies(&out), [ClientReply::Deposed, no_hint]);
 }
 
 #[test]
@@ -538,27 +598,30 @@ fn a_single_replica_commits_after_its_disk_sync() {
     assert_eq!(replica.role(), Role::Candidate);
     step(&mut replica, Input::Persisted { records: 1 });
     assert_eq!((replica.role(), replica.commit_index()), (Role::Leader, 0));
-    step(&mut replica, command(1));
-    assert_eq!(answers(&step(&mut replica, read(2))), []);
+    step(&mut replica, write_request(1));
+    assert_eq!(client_replies(&step(&mut replica, read_request(2))), []);
     let out = step(&mut replica, Input::Persisted { records: 2 });
-    assert_eq!(answers(&out), [ClientReply::Done(1), ClientReply::Done(1)]);
     assert_eq!(
-        answers(&step(&mut replica, read(3))),
+        client_replies(&out),
+        [ClientReply::Done(1), ClientReply::Done(1)]
+    );
+    assert_eq!(
+        client_replies(&step(&mut replica, read_request(3))),
         [ClientReply::Done(1)]
     );
 }
 
 #[test]
-fn reads_that_come_during_a_round_share_the_next() {
+fn reads_arriving_mid_round_share_the_next_round() {
     let mut replica = leader(0, &[]);
     step(&mut replica, Input::Persisted { records: 1 });
     step(
         &mut replica,
-        from(1, reply(1, Appended::Matched { index: 1 })),
+        received_from(1, append_reply(1, Appended::Matched { index: 1 })),
     );
     let confirm = |round| {
         let appended = Appended::Matched { index: 1 };
-        from(
+        received_from(
             2,
             RaftMessage::AppendEntriesReply {
                 term: 1,
@@ -567,32 +630,39 @@ fn reads_that_come_during_a_round_share_the_next() {
             },
         )
     };
-    assert_eq!(sends(&step(&mut replica, read(1))).len(), 2);
-    assert_eq!(sends(&step(&mut replica, read(2))).len(), 0);
-    assert_eq!(sends(&step(&mut replica, read(3))).len(), 0);
-    assert_eq!(answers(&step(&mut replica, confirm(0))), []);
+    assert_eq!(sent_messages(&step(&mut replica, read_request(1))).len(), 2);
+    assert_eq!(sent_messages(&step(&mut replica, read_request(2))).len(), 0);
+    assert_eq!(sent_messages(&step(&mut replica, read_request(3))).len(), 0);
+    assert_eq!(client_replies(&step(&mut replica, confirm(0))), []);
     let out = step(&mut replica, confirm(1));
-    assert_eq!((answers(&out).len(), sends(&out).len()), (1, 2));
-    assert_eq!(answers(&step(&mut replica, confirm(2))).len(), 2);
+    assert_eq!(
+        (client_replies(&out).len(), sent_messages(&out).len()),
+        (1, 2)
+    );
+    assert_eq!(client_replies(&step(&mut replica, confirm(2))).len(), 2);
 }
 
 #[test]
 fn a_read_that_waits_only_for_a_commit_starts_no_new_round() {
     let mut replica = leader(0, &[]);
     step(&mut replica, Input::Persisted { records: 1 });
-    step(&mut replica, read(1));
+    step(&mut replica, read_request(1));
     let confirmation = RaftMessage::AppendEntriesReply {
         term: 1,
         appended: Appended::Matched { index: 0 },
         round: 1,
     };
-    let out = step(&mut replica, from(2, confirmation));
-    assert_eq!(answers(&out), [], "nothing of this term is committed");
+    let out = step(&mut replica, received_from(2, confirmation));
+    assert_eq!(
+        client_replies(&out),
+        [],
+        "nothing of this term is committed"
+    );
     let starts_new_round = |message: &RaftMessage<u32, Journal>| matches!(message, RaftMessage::AppendEntries(append) if append.round > 1);
-    assert!(!sends(&out).iter().any(starts_new_round));
+    assert!(!sent_messages(&out).iter().any(starts_new_round));
     let out = step(
         &mut replica,
-        from(2, reply(1, Appended::Matched { index: 1 })),
+        received_from(2, append_reply(1, Appended::Matched { index: 1 })),
     );
-    assert_eq!(answers(&out), [ClientReply::Done(0)]);
+    assert_eq!(client_replies(&out), [ClientReply::Done(0)]);
 }

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use super::variants::cassandra;
+use super::variants::cassandra_variants;
 use super::*;
 
 /// A key whose replicas are the first nodes, so the last node only coordinates.
@@ -16,7 +16,7 @@ const KEY: u32 = 0;
 struct World {
     processes: Vec<(Quorum<()>, Vec<Record>)>,
     /// Messages, timers and requests. Each may happen next, or never.
-    pending: Vec<(u32, Input<()>)>,
+    pending_inputs: Vec<(u32, Input<()>)>,
     may_crash: bool,
 }
 
@@ -24,7 +24,7 @@ struct Search {
     settings: QuorumSettings,
     reader: u32,
     /// The read outcomes seen so far: true if a read returned the write, and false if a read missed it.
-    reads: BTreeSet<bool>,
+    read_outcomes: BTreeSet<bool>,
     has_handed_over: bool,
 }
 
@@ -37,13 +37,13 @@ fn hash(value: &impl Hash) -> u64 {
 impl Search {
     fn recover(&self, me: u32, incarnation: u32, log: &[Record]) -> Quorum<()> {
         Quorum::recover(self.settings, me, incarnation, log)
-            .with_variants(cassandra(self.settings.replicas + 1))
+            .with_variants(cassandra_variants(self.settings.replicas + 1))
     }
 
     fn deliver(&mut self, world: &mut World, me: u32, input: Input<()>) {
         let ((process, log), mut outputs) = (&mut world.processes[me as usize], Vec::new());
         process.step(Instant::ZERO, input, &mut outputs);
-        let pending = &mut world.pending;
+        let pending = &mut world.pending_inputs;
         for output in outputs {
             match output {
                 Output::Send { to, message } => {
@@ -71,7 +71,7 @@ impl Search {
                     answer: QuorumReply::Value(read_value),
                     ..
                 } => {
-                    self.reads.insert(read_value.is_some());
+                    self.read_outcomes.insert(read_value.is_some());
                     return pending.clear();
                 }
                 Output::Persist(_) | Output::SetTimer { .. } | Output::Reply { .. } => {}
@@ -99,17 +99,17 @@ impl Search {
                 .clone()
                 .map(|me| (self.recover(me, 0, &[]), Vec::new()))
                 .collect(),
-            pending: vec![(writer, write), (writer, Input::Timer(Timer::HandOver))],
+            pending_inputs: vec![(writer, write), (writer, Input::Timer(Timer::HandOver))],
             may_crash: self.settings.replicas == 2,
         }];
         let mut visited = BTreeSet::new();
         while let Some(world) = frontier.pop() {
-            if world.pending.is_empty() || !visited.insert(hash(&world)) {
+            if world.pending_inputs.is_empty() || !visited.insert(hash(&world)) {
                 continue;
             }
-            for index in 0..world.pending.len() {
+            for index in 0..world.pending_inputs.len() {
                 let mut successor = world.clone();
-                let (me, input) = successor.pending.remove(index);
+                let (me, input) = successor.pending_inputs.remove(index);
                 self.deliver(&mut successor, me, input);
                 frontier.push(successor);
             }
@@ -144,13 +144,13 @@ fn a_read_can_miss_an_acknowledged_write_only_without_overlap() {
         let mut search = Search {
             settings,
             reader,
-            reads: BTreeSet::new(),
+            read_outcomes: BTreeSet::new(),
             has_handed_over: false,
         };
         search.run(writer);
-        assert!(search.reads.contains(&true) && search.has_handed_over);
+        assert!(search.read_outcomes.contains(&true) && search.has_handed_over);
         assert_eq!(
-            search.reads.contains(&false),
+            search.read_outcomes.contains(&false),
             write + read <= replicas,
             "{settings:?}"
         );

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BinaryHeap};
 /// An operation that was answered. A version of `None` means that the key has no value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct CompletedOperation {
-    pub(super) wrote: bool,
+    pub(super) is_write: bool,
     pub(super) start: Instant,
     pub(super) end: Instant,
     pub(super) version: Option<Version>,
@@ -25,7 +25,7 @@ pub(super) fn first_inversion(
         .flat_map(|earlier| operations.iter().map(move |later| (*earlier, *later)));
     pairs.into_iter().find(|(earlier, later)| {
         let is_inverted =
-            later.version < earlier.version || (later.wrote && later.version == earlier.version);
+            later.version < earlier.version || (later.is_write && later.version == earlier.version);
         earlier.end < later.start && is_inverted
     })
 }
@@ -44,7 +44,7 @@ enum Event {
 
 /// The nodes of a ring, all of which coordinate.
 pub(super) struct Cluster {
-    luck: Luck,
+    rng: Luck,
     draws: u64,
     now: Instant,
     settings: QuorumSettings,
@@ -54,14 +54,14 @@ pub(super) struct Cluster {
     incarnations: Vec<u32>,
     logs: Vec<Vec<Record>>,
     /// For each process, the number of records synced since it last started.
-    synced: Vec<u64>,
-    skews: Vec<Span>,
+    synced_records: Vec<u64>,
+    clock_skews: Vec<Span>,
     /// Pending events as `(time, event ID)`, earliest first.
-    events: BinaryHeap<Reverse<(Instant, u64)>>,
+    event_queue: BinaryHeap<Reverse<(Instant, u64)>>,
     /// By event ID: the target process, its incarnation if a crash should cancel the event, and the event itself.
-    what: BTreeMap<u64, (u32, Option<u32>, Event)>,
-    begun: BTreeMap<u32, (Instant, bool)>,
-    done: Vec<CompletedOperation>,
+    events_by_id: BTreeMap<u64, (u32, Option<u32>, Event)>,
+    started_requests: BTreeMap<u32, (Instant, bool)>,
+    completed_operations: Vec<CompletedOperation>,
 }
 
 impl Cluster {
@@ -78,7 +78,7 @@ impl Cluster {
         let node_count = variants.ring(&settings).nodes();
         let process = |me| Some(Quorum::recover(settings, me, 0, &[]).with_variants(variants));
         Self {
-            luck: Luck::new(Seed(seed)),
+            rng: Luck::new(Seed(seed)),
             draws: 0,
             now: Instant::ZERO,
             settings,
@@ -87,20 +87,20 @@ impl Cluster {
             processes: (0..node_count).map(process).collect(),
             incarnations: vec![0; node_count as usize],
             logs: vec![Vec::new(); node_count as usize],
-            synced: vec![0; node_count as usize],
-            skews: (0..node_count).map(|me| skew * u64::from(me)).collect(),
-            events: BinaryHeap::new(),
-            what: BTreeMap::new(),
-            begun: BTreeMap::new(),
-            done: Vec::new(),
+            synced_records: vec![0; node_count as usize],
+            clock_skews: (0..node_count).map(|me| skew * u64::from(me)).collect(),
+            event_queue: BinaryHeap::new(),
+            events_by_id: BTreeMap::new(),
+            started_requests: BTreeMap::new(),
+            completed_operations: Vec::new(),
         }
     }
 
     /// Makes requests while processes crash, and returns the operations that were answered.
-    pub(super) fn play(mut self, requests: u32) -> Vec<CompletedOperation> {
-        let nodes = self.processes.len() as u32;
+    pub(super) fn run_with_crashes(mut self, requests: u32) -> Vec<CompletedOperation> {
+        let node_count = self.processes.len() as u32;
         let has_hints = self.variants.coordinator_hints;
-        for process in (0..nodes).filter(|_| has_hints) {
+        for process in (0..node_count).filter(|_| has_hints) {
             for tick in 0..15 {
                 self.schedule(
                     Span::from_millis(200 * tick),
@@ -112,12 +112,12 @@ impl Cluster {
         }
         for request in 0..requests {
             let start_delay = Span::from_millis(u64::from(self.draw().below(2_000)));
-            let process = self.draw().below(nodes);
+            let process = self.draw().below(node_count);
             self.schedule(start_delay, process, None, Event::Begin(request));
         }
         for _ in 0..4 {
             let crash_delay = Span::from_millis(u64::from(self.draw().below(2_000)));
-            let process = self.draw().below(nodes);
+            let process = self.draw().below(node_count);
             self.schedule(crash_delay, process, None, Event::Crash);
             self.schedule(
                 crash_delay + Span::from_millis(150),
@@ -126,9 +126,9 @@ impl Cluster {
                 Event::Restart,
             );
         }
-        while let Some(Reverse((event_time, event_id))) = self.events.pop() {
+        while let Some(Reverse((event_time, event_id))) = self.event_queue.pop() {
             self.now = event_time;
-            if let Some((process, incarnation, event)) = self.what.remove(&event_id) {
+            if let Some((process, incarnation, event)) = self.events_by_id.remove(&event_id) {
                 let is_current = incarnation
                     .is_none_or(|scheduled_in| scheduled_in == self.incarnations[process as usize]);
                 if is_current {
@@ -136,20 +136,22 @@ impl Cluster {
                 }
             }
         }
-        self.done
+        self.completed_operations
     }
 
     fn draw(&mut self) -> Draw {
         self.draws += 1;
         let key = DrawKey::ordinal(self.draws);
-        self.luck
+        self.rng
             .draw(Entity::named("cluster"), Purpose::Latency, key)
     }
 
     fn schedule(&mut self, delay: Span, process: u32, incarnation: Option<u32>, event: Event) {
         self.draws += 1;
-        self.events.push(Reverse((self.now + delay, self.draws)));
-        self.what.insert(self.draws, (process, incarnation, event));
+        self.event_queue
+            .push(Reverse((self.now + delay, self.draws)));
+        self.events_by_id
+            .insert(self.draws, (process, incarnation, event));
     }
 
     fn handle_event(&mut self, me: u32, event: Event) {
@@ -163,7 +165,7 @@ impl Cluster {
             Event::Crash => {
                 self.processes[me as usize] = None;
                 self.incarnations[me as usize] += 1;
-                self.synced[me as usize] = 0;
+                self.synced_records[me as usize] = 0;
             }
             Event::Restart => self.restart(me),
         }
@@ -174,8 +176,8 @@ impl Cluster {
             assert!(self.variants.ring(&self.settings).stores(me, key));
         }
         self.logs[me as usize].push(record);
-        self.synced[me as usize] += 1;
-        let records = self.synced[me as usize];
+        self.synced_records[me as usize] += 1;
+        let records = self.synced_records[me as usize];
         self.step(me, Input::Synced { records });
     }
 
@@ -190,7 +192,7 @@ impl Cluster {
 
     fn start_request(&mut self, me: u32, request: u32) {
         let is_write = self.draw().chance(0.4);
-        self.begun.insert(request, (self.now, is_write));
+        self.started_requests.insert(request, (self.now, is_write));
         let (key, value) = (self.key, request);
         self.step(
             me,
@@ -214,12 +216,12 @@ impl Cluster {
     /// Sends a message over a faulty network: 5% are lost, 5% are duplicated, and 20% take about ten times as long.
     fn transmit(&mut self, from: u32, to: u32, message: QuorumMessage) {
         let fault_draw = self.draw();
-        let copies = match fault_draw.below(20) {
+        let delivery_count = match fault_draw.below(20) {
             0 => 0,
             1 => 2,
             2.. => 1,
         };
-        for _ in 0..copies {
+        for _ in 0..delivery_count {
             let draw = self.draw();
             let max_delay_ms = if draw.second() < 0.2 { 100.0 } else { 10.0 };
             let delay = Span::from_millis(1).scaled(1.0 + max_delay_ms * draw.uniform());
@@ -228,15 +230,15 @@ impl Cluster {
     }
 
     fn record_reply(&mut self, request: u32, answer: QuorumReply) {
-        let (start, wrote) = self.begun[&request];
+        let (start, wrote) = self.started_requests[&request];
         let version = match answer {
             QuorumReply::Value(copy) => copy.map(|copy| copy.version),
             QuorumReply::Written(version) => Some(version),
             QuorumReply::Unavailable { .. } => return,
         };
         let end = self.now;
-        self.done.push(CompletedOperation {
-            wrote,
+        self.completed_operations.push(CompletedOperation {
+            is_write: wrote,
             start,
             end,
             version,
@@ -244,14 +246,14 @@ impl Cluster {
     }
 
     fn step(&mut self, me: u32, input: Input<u32>) {
-        let local_time = self.now + self.skews[me as usize];
+        let local_time = self.now + self.clock_skews[me as usize];
         let Some(process) = &mut self.processes[me as usize] else {
             return;
         };
         let mut out = Vec::new();
         process.step(local_time, input, &mut out);
         let incarnation = Some(self.incarnations[me as usize]);
-        let fsync = Span::from_millis(2);
+        let fsync_time = Span::from_millis(2);
         let mut wait = Span::ZERO;
         for output in out {
             match output {
@@ -259,7 +261,7 @@ impl Cluster {
                     self.schedule(wait, me, incarnation, Event::Leave { to, message });
                 }
                 Output::Persist(record) => {
-                    wait = fsync;
+                    wait = fsync_time;
                     self.schedule(wait, me, incarnation, Event::Durable(record));
                 }
                 // Handoff timers are ignored because `play` schedules a fixed number, so that the run ends. Cancellations are ignored because a

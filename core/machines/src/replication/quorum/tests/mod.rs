@@ -25,11 +25,11 @@ fn step(process: &mut Quorum<char>, millis: u64, input: Input<char>) -> Vec<Outp
     out
 }
 
-fn from(from: u32, message: QuorumMessage) -> Input<char> {
+fn received_from(from: u32, message: QuorumMessage) -> Input<char> {
     Input::Received { from, message }
 }
 
-fn copy(timestamp: u64, value: u32) -> Versioned {
+fn versioned(timestamp: u64, value: u32) -> Versioned {
     let version = Version {
         timestamp,
         coordinator: 0,
@@ -42,7 +42,7 @@ fn send(to: u32, message: QuorumMessage) -> Output<char> {
     Output::Send { to, message }
 }
 
-fn timer(settings: QuorumSettings) -> Output<char> {
+fn timeout_timer(settings: QuorumSettings) -> Output<char> {
     let (min, max) = (settings.timeout, settings.timeout);
     Output::SetTimer {
         timer: Timer::GiveUp(ROUND),
@@ -70,23 +70,23 @@ fn a_write_is_confirmed_by_w_replicas() {
             seen: 0,
         },
     );
-    let copy = copy(5_000_000, 42);
+    let copy = versioned(5_000_000, 42);
     let write = QuorumMessage::Write {
         round: ROUND,
         key: 7,
         copy,
     };
     let expected = [
-        timer(settings),
+        timeout_timer(settings),
         send(0, write),
         send(1, write),
         send(2, write),
     ];
     assert_eq!(out, expected);
     let ack = QuorumMessage::Written { round: ROUND };
-    assert_eq!(step(&mut process, 6, from(1, ack)), []);
+    assert_eq!(step(&mut process, 6, received_from(1, ack)), []);
     assert_eq!(
-        step(&mut process, 7, from(1, ack)),
+        step(&mut process, 7, received_from(1, ack)),
         [],
         "twice the same replica"
     );
@@ -94,8 +94,8 @@ fn a_write_is_confirmed_by_w_replicas() {
         reply(QuorumReply::Written(copy.version)),
         Output::CancelTimer(Timer::GiveUp(ROUND)),
     ];
-    assert_eq!(step(&mut process, 8, from(2, ack)), completion);
-    assert_eq!(step(&mut process, 9, from(0, ack)), [], "late");
+    assert_eq!(step(&mut process, 8, received_from(2, ack)), completion);
+    assert_eq!(step(&mut process, 9, received_from(0, ack)), [], "late");
     assert_eq!(process.under_way(), 0);
 }
 
@@ -118,11 +118,19 @@ fn a_read_answers_with_the_newest_and_repairs_the_others() {
     };
     assert_eq!(
         out,
-        [timer(settings), send(0, read), send(1, read), send(2, read)]
+        [
+            timeout_timer(settings),
+            send(0, read),
+            send(1, read),
+            send(2, read)
+        ]
     );
-    let value = |copy| QuorumMessage::Value { round: ROUND, copy };
-    assert_eq!(step(&mut process, 6, from(0, value(None))), []);
-    let (old, new) = (copy(1, 41), copy(2, 42));
+    let read_response = |copy| QuorumMessage::Value { round: ROUND, copy };
+    assert_eq!(
+        step(&mut process, 6, received_from(0, read_response(None))),
+        []
+    );
+    let (old, new) = (versioned(1, 41), versioned(2, 42));
     let repair = |to, copy| {
         send(
             to,
@@ -135,7 +143,7 @@ fn a_read_answers_with_the_newest_and_repairs_the_others() {
     };
     let reply_and_repair = [reply(QuorumReply::Value(Some(old))), repair(0, old)];
     assert_eq!(
-        step(&mut process, 7, from(1, value(Some(old)))),
+        step(&mut process, 7, received_from(1, read_response(Some(old)))),
         reply_and_repair
     );
     let repairs = [
@@ -143,7 +151,10 @@ fn a_read_answers_with_the_newest_and_repairs_the_others() {
         repair(1, new),
         Output::CancelTimer(Timer::GiveUp(ROUND)),
     ];
-    assert_eq!(step(&mut process, 8, from(2, value(Some(new)))), repairs);
+    assert_eq!(
+        step(&mut process, 8, received_from(2, read_response(Some(new)))),
+        repairs
+    );
 }
 
 #[test]
@@ -158,21 +169,30 @@ fn a_replica_is_repaired_only_once() {
             seen: 0,
         },
     );
-    let value = |copy| QuorumMessage::Value { round: ROUND, copy };
-    let new = Some(copy(2, 42));
-    step(&mut process, 6, from(0, value(None)));
+    let read_response = |copy| QuorumMessage::Value { round: ROUND, copy };
+    let new_version = Some(versioned(2, 42));
+    step(&mut process, 6, received_from(0, read_response(None)));
     assert_eq!(
-        step(&mut process, 7, from(1, value(new))).len(),
+        step(
+            &mut process,
+            7,
+            received_from(1, read_response(new_version))
+        )
+        .len(),
         2,
         "the answer and a repair"
     );
     assert_eq!(
-        step(&mut process, 8, from(0, value(None))),
+        step(&mut process, 8, received_from(0, read_response(None))),
         [],
         "twice the same replica"
     );
     assert_eq!(
-        step(&mut process, 9, from(2, value(new))),
+        step(
+            &mut process,
+            9,
+            received_from(2, read_response(new_version))
+        ),
         [Output::CancelTimer(Timer::GiveUp(ROUND))]
     );
 }
@@ -193,32 +213,36 @@ fn a_read_that_writes_back_waits_for_w_replicas() {
             seen: 0,
         },
     );
-    let value = |copy| QuorumMessage::Value { round: ROUND, copy };
-    let new = copy(2, 42);
-    step(&mut process, 6, from(1, value(Some(new))));
+    let read_response = |copy| QuorumMessage::Value { round: ROUND, copy };
+    let new_version = versioned(2, 42);
+    step(
+        &mut process,
+        6,
+        received_from(1, read_response(Some(new_version))),
+    );
     let write_back_to = |to| {
         send(
             to,
             QuorumMessage::Write {
                 round: ROUND,
                 key: 7,
-                copy: new,
+                copy: new_version,
             },
         )
     };
     assert_eq!(
-        step(&mut process, 7, from(2, value(None))),
+        step(&mut process, 7, received_from(2, read_response(None))),
         [write_back_to(0), write_back_to(2)]
     );
     let out = step(
         &mut process,
         8,
-        from(2, QuorumMessage::Written { round: ROUND }),
+        received_from(2, QuorumMessage::Written { round: ROUND }),
     );
     assert_eq!(
         out,
         [
-            reply(QuorumReply::Value(Some(new))),
+            reply(QuorumReply::Value(Some(new_version))),
             Output::CancelTimer(Timer::GiveUp(ROUND))
         ]
     );
@@ -241,17 +265,17 @@ fn a_read_skips_write_back_if_w_replicas_have_the_version() {
             seen: 0,
         },
     );
-    let new = Some(copy(2, 42));
-    let value = QuorumMessage::Value {
+    let new_version = Some(versioned(2, 42));
+    let read_response = QuorumMessage::Value {
         round: ROUND,
-        copy: new,
+        copy: new_version,
     };
-    step(&mut process, 6, from(1, value));
-    let out = step(&mut process, 7, from(2, value));
+    step(&mut process, 6, received_from(1, read_response));
+    let out = step(&mut process, 7, received_from(2, read_response));
     assert_eq!(
         out,
         [
-            reply(QuorumReply::Value(new)),
+            reply(QuorumReply::Value(new_version)),
             Output::CancelTimer(Timer::GiveUp(ROUND))
         ]
     );
@@ -284,13 +308,17 @@ fn read_before_write_orders_versions_despite_clock_skew() {
             }
         )
     );
-    let value = |copy| QuorumMessage::Value { round: ROUND, copy };
-    step(&mut process, 0, from(1, value(Some(copy(900, 41)))));
-    let out = step(&mut process, 0, from(2, value(None)));
+    let read_response = |copy| QuorumMessage::Value { round: ROUND, copy };
+    step(
+        &mut process,
+        0,
+        received_from(1, read_response(Some(versioned(900, 41)))),
+    );
+    let out = step(&mut process, 0, received_from(2, read_response(None)));
     let write = QuorumMessage::Write {
         round: ROUND,
         key: 7,
-        copy: copy(901, 42),
+        copy: versioned(901, 42),
     };
     assert_eq!(out, [send(0, write), send(1, write), send(2, write)]);
 }
@@ -311,7 +339,7 @@ fn a_missed_quorum_reports_the_number_of_responses() {
     step(
         &mut process,
         1,
-        from(1, QuorumMessage::Written { round: ROUND }),
+        received_from(1, QuorumMessage::Written { round: ROUND }),
     );
     let unavailable = QuorumReply::Unavailable {
         answered: 1,
@@ -330,9 +358,9 @@ fn a_missed_quorum_reports_the_number_of_responses() {
 #[test]
 fn a_replica_responds_only_with_durable_versions() {
     let mut process = process(QuorumSettings::default());
-    let (old, new) = (copy(1, 41), copy(2, 42));
+    let (old, new) = (versioned(1, 41), versioned(2, 42));
     let write = |copy| {
-        from(
+        received_from(
             1,
             QuorumMessage::Write {
                 round: ROUND,
@@ -353,23 +381,26 @@ fn a_replica_responds_only_with_durable_versions() {
         persist_and_ack,
         "the newer one is not on disk yet"
     );
-    let read = from(
+    let read = received_from(
         2,
         QuorumMessage::Read {
             round: ROUND,
             key: 7,
         },
     );
-    let value = send(
+    let read_response = send(
         2,
         QuorumMessage::Value {
             round: ROUND,
             copy: Some(new),
         },
     );
-    assert_eq!(step(&mut process, 0, read), [persist, value.clone()]);
+    assert_eq!(
+        step(&mut process, 0, read),
+        [persist, read_response.clone()]
+    );
     step(&mut process, 1, Input::Synced { records: 3 });
-    assert_eq!(step(&mut process, 1, read), [value]);
+    assert_eq!(step(&mut process, 1, read), [read_response]);
     assert_eq!(step(&mut process, 1, write(old)), [ack]);
     let log = [
         Record::Copy { key: 7, copy: new },
@@ -382,19 +413,19 @@ fn a_replica_responds_only_with_durable_versions() {
 }
 
 /// A write of a key, as a replica receives it.
-fn write(key: u32, copy: Versioned) -> Input<char> {
+fn replica_write(key: u32, copy: Versioned) -> Input<char> {
     let round = ROUND;
-    from(1, QuorumMessage::Write { round, key, copy })
+    received_from(1, QuorumMessage::Write { round, key, copy })
 }
 
 #[test]
 fn records_become_durable_in_write_order() {
     let mut process = process(QuorumSettings::default());
-    let (first, second) = (copy(1, 41), copy(2, 42));
-    step(&mut process, 0, write(7, first));
-    step(&mut process, 0, write(8, second));
+    let (first, second) = (versioned(1, 41), versioned(2, 42));
+    step(&mut process, 0, replica_write(7, first));
+    step(&mut process, 0, replica_write(8, second));
     step(&mut process, 1, Input::Synced { records: 1 });
-    let read = |key| from(2, QuorumMessage::Read { round: ROUND, key });
+    let read = |key| received_from(2, QuorumMessage::Read { round: ROUND, key });
     let value = |copy| {
         let (round, copy) = (ROUND, Some(copy));
         send(2, QuorumMessage::Value { round, copy })
@@ -410,26 +441,33 @@ fn records_become_durable_in_write_order() {
 #[test]
 fn a_duplicate_version_is_not_persisted_again() {
     let mut process = process(QuorumSettings::default());
-    step(&mut process, 0, write(7, copy(1, 41)));
+    step(&mut process, 0, replica_write(7, versioned(1, 41)));
     step(&mut process, 1, Input::Synced { records: 1 });
     let ack = send(1, QuorumMessage::Written { round: ROUND });
-    assert_eq!(step(&mut process, 1, write(7, copy(1, 41))), [ack]);
+    assert_eq!(
+        step(&mut process, 1, replica_write(7, versioned(1, 41))),
+        [ack]
+    );
 }
 
 #[test]
 fn a_replica_has_the_newest_copy_of_each_key() {
     let mut process = process(QuorumSettings::default());
     assert_eq!(process.keys(), 0);
-    for (key, copy) in [(7, copy(1, 41)), (8, copy(1, 43)), (7, copy(2, 42))] {
-        step(&mut process, 0, write(key, copy));
+    for (key, copy) in [
+        (7, versioned(1, 41)),
+        (8, versioned(1, 43)),
+        (7, versioned(2, 42)),
+    ] {
+        step(&mut process, 0, replica_write(key, copy));
     }
     let copies: Vec<_> = process.copies().collect();
-    assert_eq!(copies, [(7, copy(2, 42)), (8, copy(1, 43))]);
+    assert_eq!(copies, [(7, versioned(2, 42)), (8, versioned(1, 43))]);
     assert_eq!(process.keys(), 2);
 }
 
 /// Timestamps that a process gives to writes requested at these moments.
-fn timestamps(process: &mut Quorum<char>, millis: &[u64]) -> Vec<u64> {
+fn assign_write_timestamps(process: &mut Quorum<char>, millis: &[u64]) -> Vec<u64> {
     let mut assigned = Vec::new();
     for time_ms in millis {
         let (request, key, value) = ('a', 7, 42);
@@ -460,7 +498,8 @@ fn timestamps(process: &mut Quorum<char>, millis: &[u64]) -> Vec<u64> {
 
 #[test]
 fn write_timestamps_increase_even_if_the_clock_stalls_or_goes_back() {
-    let timestamps = timestamps(&mut process(QuorumSettings::default()), &[5, 5, 3, 6]);
+    let timestamps =
+        assign_write_timestamps(&mut process(QuorumSettings::default()), &[5, 5, 3, 6]);
     assert_eq!(timestamps, [5_000_000, 5_000_001, 5_000_002, 6_000_000]);
 }
 
@@ -468,16 +507,16 @@ fn write_timestamps_increase_even_if_the_clock_stalls_or_goes_back() {
 fn new_settings_apply_from_the_next_operation() {
     let mut process = process(QuorumSettings::default());
     assert_eq!(process.under_way(), 0);
-    timestamps(&mut process, &[0]);
+    assign_write_timestamps(&mut process, &[0]);
     process.configure(QuorumSettings {
         write: 1,
         ..QuorumSettings::default()
     });
-    timestamps(&mut process, &[0]);
+    assign_write_timestamps(&mut process, &[0]);
     assert_eq!(process.under_way(), 2);
     let ack = |number| {
         let round = Round { number, ..ROUND };
-        from(1, QuorumMessage::Written { round })
+        received_from(1, QuorumMessage::Written { round })
     };
     assert_eq!(step(&mut process, 1, ack(0)), [], "W is 2");
     assert_eq!(step(&mut process, 1, ack(1)).len(), 2, "W is 1");
@@ -486,13 +525,13 @@ fn new_settings_apply_from_the_next_operation() {
 
 const SEEDS: u64 = 150;
 
-fn operations(settings: QuorumSettings, seed: u64, skew: Span) -> Vec<CompletedOperation> {
-    Cluster::new(settings, seed, skew).play(60)
+fn run_history(settings: QuorumSettings, seed: u64, skew: Span) -> Vec<CompletedOperation> {
+    Cluster::new(settings, seed, skew).run_with_crashes(60)
 }
 
 /// Number of seeds with operations whose versions contradict their real-time order.
 fn count_inverted_runs(settings: QuorumSettings, skew: Span) -> u64 {
-    let has_inversion = |seed: &u64| first_inversion(&operations(settings, *seed, skew)).is_some();
+    let has_inversion = |seed: &u64| first_inversion(&run_history(settings, *seed, skew)).is_some();
     (0..SEEDS).filter(has_inversion).count() as u64
 }
 
@@ -511,7 +550,7 @@ fn write_back_with_read_before_write_is_linearizable() {
         };
         let mut completed_count = 0;
         for seed in 0..SEEDS {
-            let operations = operations(settings, seed, skew);
+            let operations = run_history(settings, seed, skew);
             completed_count += operations.len();
             assert_eq!(
                 first_inversion(&operations),
@@ -534,11 +573,11 @@ fn overlapping_quorums_see_acknowledged_writes_without_clock_skew() {
         ..QuorumSettings::default()
     };
     for seed in 0..SEEDS {
-        let history = operations(settings, seed, Span::ZERO);
-        let writes = history.iter().filter(|operation| operation.wrote);
+        let history = run_history(settings, seed, Span::ZERO);
+        let writes = history.iter().filter(|operation| operation.is_write);
         for (write, read) in writes.flat_map(|write| history.iter().map(move |read| (write, read)))
         {
-            let is_later_read = !read.wrote && write.end < read.start;
+            let is_later_read = !read.is_write && write.end < read.start;
             assert!(
                 !is_later_read || read.version >= write.version,
                 "seed {seed}"

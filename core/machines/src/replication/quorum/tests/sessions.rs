@@ -16,16 +16,30 @@ fn a_read_waits_for_the_session_version() {
         seen: 2,
     };
     step(&mut process, 5, read);
-    let value = |copy| QuorumMessage::Value { round: ROUND, copy };
-    assert_eq!(step(&mut process, 6, from(1, value(None))), []);
-    assert_eq!(step(&mut process, 7, from(2, value(Some(copy(1, 41))))), []);
-    let session_copy = Some(copy(2, 42));
+    let read_response = |copy| QuorumMessage::Value { round: ROUND, copy };
+    assert_eq!(
+        step(&mut process, 6, received_from(1, read_response(None))),
+        []
+    );
+    assert_eq!(
+        step(
+            &mut process,
+            7,
+            received_from(2, read_response(Some(versioned(1, 41))))
+        ),
+        []
+    );
+    let session_copy = Some(versioned(2, 42));
     let expected = [
         reply(QuorumReply::Value(session_copy)),
         Output::CancelTimer(Timer::GiveUp(ROUND)),
     ];
     assert_eq!(
-        step(&mut process, 8, from(0, value(session_copy))),
+        step(
+            &mut process,
+            8,
+            received_from(0, read_response(session_copy))
+        ),
         expected
     );
 }
@@ -47,17 +61,17 @@ fn a_write_is_newer_than_the_session_version_despite_clock_skew() {
         };
         let mut out = step(&mut process, 5, write);
         if read_before_write {
-            let (round, copy) = (ROUND, Some(copy(1, 41)));
+            let (round, copy) = (ROUND, Some(versioned(1, 41)));
             out = step(
                 &mut process,
                 6,
-                from(1, QuorumMessage::Value { round, copy }),
+                received_from(1, QuorumMessage::Value { round, copy }),
             );
         }
         let write = QuorumMessage::Write {
             round: ROUND,
             key: 7,
-            copy: copy(9_000_001, 42),
+            copy: versioned(9_000_001, 42),
         };
         assert!(out.contains(&send(0, write)), "{out:?}");
     }

@@ -4,30 +4,30 @@ use super::*;
 use std::collections::VecDeque;
 
 /// Processes with instant messages and syncs. Unreachable processes receive nothing.
-struct Ring {
+struct InstantCluster {
     settings: QuorumSettings,
     processes: Vec<Quorum<char>>,
     logs: Vec<Vec<Record>>,
     unreachable: Vec<u32>,
     now: u64,
     /// Number of messages delivered.
-    messages: u32,
+    delivered_count: u32,
     replies: Vec<QuorumReply>,
     /// Timers that were set, with their processes.
     timers: Vec<(u32, Timer)>,
 }
 
-impl Ring {
+impl InstantCluster {
     fn new(settings: QuorumSettings) -> Self {
-        let count = settings.replicas + settings.spares;
+        let process_count = settings.replicas + settings.spares;
         let process = |me| Quorum::recover(settings, me, 0, &[]);
         Self {
             settings,
-            processes: (0..count).map(process).collect(),
-            logs: vec![Vec::new(); count as usize],
+            processes: (0..process_count).map(process).collect(),
+            logs: vec![Vec::new(); process_count as usize],
             unreachable: Vec::new(),
             now: 0,
-            messages: 0,
+            delivered_count: 0,
             replies: Vec::new(),
             timers: Vec::new(),
         }
@@ -41,8 +41,8 @@ impl Ring {
                 match output {
                     Output::Send { to, message } => {
                         if !self.unreachable.contains(&to) {
-                            self.messages += 1;
-                            inputs.push_back((to, from(me, message)));
+                            self.delivered_count += 1;
+                            inputs.push_back((to, received_from(me, message)));
                         }
                     }
                     Output::Persist(record) => self.logs[me as usize].push(record),
@@ -112,62 +112,75 @@ fn sloppy_settings(write: u32, read: u32, spares: u32) -> QuorumSettings {
 
 #[test]
 fn a_spare_stores_a_hint_for_an_unreachable_replica_and_hands_it_off() {
-    let mut ring = Ring::new(sloppy_settings(3, 1, 1));
-    ring.unreachable = vec![2];
-    assert!(matches!(ring.write(7, 42), Some(QuorumReply::Written(_))));
-    assert_eq!((ring.processes[3].hints(), ring.value(2, 7)), (1, None));
-    ring.feed_input(3, Input::Timer(Timer::HandOver));
-    assert_eq!(ring.processes[3].hints(), 1, "it is still away");
-    ring.unreachable.clear();
-    ring.restart(3);
-    assert_eq!(ring.processes[3].hints(), 1, "a crash takes no hint away");
-    ring.feed_input(3, Input::Timer(Timer::HandOver));
-    assert_eq!((ring.processes[3].hints(), ring.value(2, 7)), (0, Some(42)));
-    ring.restart(3);
-    assert_eq!(ring.processes[3].hints(), 0, "nor brings one back");
+    let mut cluster = InstantCluster::new(sloppy_settings(3, 1, 1));
+    cluster.unreachable = vec![2];
+    assert!(matches!(
+        cluster.write(7, 42),
+        Some(QuorumReply::Written(_))
+    ));
+    assert_eq!(
+        (cluster.processes[3].hints(), cluster.value(2, 7)),
+        (1, None)
+    );
+    cluster.feed_input(3, Input::Timer(Timer::HandOver));
+    assert_eq!(cluster.processes[3].hints(), 1, "it is still away");
+    cluster.unreachable.clear();
+    cluster.restart(3);
+    assert_eq!(
+        cluster.processes[3].hints(),
+        1,
+        "a crash takes no hint away"
+    );
+    cluster.feed_input(3, Input::Timer(Timer::HandOver));
+    assert_eq!(
+        (cluster.processes[3].hints(), cluster.value(2, 7)),
+        (0, Some(42))
+    );
+    cluster.restart(3);
+    assert_eq!(cluster.processes[3].hints(), 0, "nor brings one back");
 }
 
 #[test]
 fn an_acknowledged_write_still_reaches_all_replicas() {
-    let mut ring = Ring::new(sloppy_settings(1, 1, 1));
-    ring.unreachable = vec![2];
-    assert!(ring.write(7, 42).is_some());
-    assert_eq!(ring.replies.len(), 1, "it is confirmed once");
-    assert_eq!(ring.processes[3].hints(), 1);
-    assert_eq!(ring.processes[0].under_way(), 0);
+    let mut cluster = InstantCluster::new(sloppy_settings(1, 1, 1));
+    cluster.unreachable = vec![2];
+    assert!(cluster.write(7, 42).is_some());
+    assert_eq!(cluster.replies.len(), 1, "it is confirmed once");
+    assert_eq!(cluster.processes[3].hints(), 1);
+    assert_eq!(cluster.processes[0].under_way(), 0);
 }
 
 #[test]
 fn a_sloppy_quorum_fails_with_too_few_spares() {
     for spares in [0, 1] {
-        let mut ring = Ring::new(sloppy_settings(3, 1, spares));
-        ring.unreachable = vec![1, 2];
-        assert_eq!(ring.write(7, 42), None);
+        let mut cluster = InstantCluster::new(sloppy_settings(3, 1, spares));
+        cluster.unreachable = vec![1, 2];
+        assert_eq!(cluster.write(7, 42), None);
     }
-    let mut ring = Ring::new(sloppy_settings(3, 1, 2));
-    ring.unreachable = vec![1, 2];
-    assert!(ring.write(7, 42).is_some());
-    let hint_counts = [3, 4].map(|spare: usize| ring.processes[spare].hints());
+    let mut cluster = InstantCluster::new(sloppy_settings(3, 1, 2));
+    cluster.unreachable = vec![1, 2];
+    assert!(cluster.write(7, 42).is_some());
+    let hint_counts = [3, 4].map(|spare: usize| cluster.processes[spare].hints());
     assert_eq!(hint_counts, [1, 1], "one for each replica");
 }
 
 #[test]
 fn an_unreachable_spare_is_skipped_until_it_recovers() {
-    let mut ring = Ring::new(sloppy_settings(3, 1, 2));
-    ring.unreachable = vec![2, 3];
-    assert!(ring.write(7, 42).is_some());
-    assert_eq!(ring.processes[4].hints(), 1);
-    ring.unreachable = vec![2, 4];
-    assert!(ring.write(8, 43).is_some());
-    assert_eq!(ring.processes[3].hints(), 1);
+    let mut cluster = InstantCluster::new(sloppy_settings(3, 1, 2));
+    cluster.unreachable = vec![2, 3];
+    assert!(cluster.write(7, 42).is_some());
+    assert_eq!(cluster.processes[4].hints(), 1);
+    cluster.unreachable = vec![2, 4];
+    assert!(cluster.write(8, 43).is_some());
+    assert_eq!(cluster.processes[3].hints(), 1);
 }
 
 #[test]
 fn a_replica_counts_as_unreachable_until_it_sends_a_message() {
-    let mut ring = Ring::new(sloppy_settings(3, 1, 1));
-    ring.unreachable = vec![2];
-    ring.write(7, 42);
-    let hints_added_by_write = |ring: &mut Ring| {
+    let mut cluster = InstantCluster::new(sloppy_settings(3, 1, 1));
+    cluster.unreachable = vec![2];
+    cluster.write(7, 42);
+    let hints_added_by_write = |ring: &mut InstantCluster| {
         let hints_before = ring.processes[3].hints();
         ring.timers.clear();
         let (request, value) = ('a', 1);
@@ -184,25 +197,25 @@ fn a_replica_counts_as_unreachable_until_it_sends_a_message() {
         ring.processes[3].hints() - hints_before
     };
     assert_eq!(
-        hints_added_by_write(&mut ring),
+        hints_added_by_write(&mut cluster),
         1,
         "at once, without a timer"
     );
-    ring.unreachable.clear();
-    ring.read(7);
-    assert_eq!(hints_added_by_write(&mut ring), 0);
+    cluster.unreachable.clear();
+    cluster.read(7);
+    assert_eq!(hints_added_by_write(&mut cluster), 0);
 }
 
 #[test]
 fn quorums_that_overlap_may_miss_a_write_that_spares_took() {
-    let mut ring = Ring::new(sloppy_settings(2, 2, 2));
+    let mut cluster = InstantCluster::new(sloppy_settings(2, 2, 2));
     // Only the first replica and the spares are reachable.
-    ring.unreachable = vec![1, 2];
-    assert!(ring.write(7, 42).is_some());
+    cluster.unreachable = vec![1, 2];
+    assert!(cluster.write(7, 42).is_some());
     // Now only the processes without the write are reachable.
-    ring.unreachable = vec![0, 3, 4];
-    ring.replies.clear();
-    ring.feed_input(
+    cluster.unreachable = vec![0, 3, 4];
+    cluster.replies.clear();
+    cluster.feed_input(
         1,
         Input::Read {
             request: 'a',
@@ -210,26 +223,26 @@ fn quorums_that_overlap_may_miss_a_write_that_spares_took() {
             seen: 0,
         },
     );
-    assert_eq!(ring.replies, [QuorumReply::Value(None)]);
+    assert_eq!(cluster.replies, [QuorumReply::Value(None)]);
 }
 
 #[test]
 fn a_spare_serves_reads_from_its_hints() {
-    let mut ring = Ring::new(sloppy_settings(3, 3, 1));
-    ring.unreachable = vec![2];
-    ring.write(7, 42);
-    let Some(QuorumReply::Value(Some(read_copy))) = ring.read(7) else {
+    let mut cluster = InstantCluster::new(sloppy_settings(3, 3, 1));
+    cluster.unreachable = vec![2];
+    cluster.write(7, 42);
+    let Some(QuorumReply::Value(Some(read_copy))) = cluster.read(7) else {
         panic!("the spare stands in for the third replica");
     };
     assert_eq!(read_copy.value, 42);
-    let read_request = from(
+    let read_request = received_from(
         0,
         QuorumMessage::Read {
             round: ROUND,
             key: 7,
         },
     );
-    let out = step(&mut ring.processes[3], 0, read_request);
+    let out = step(&mut cluster.processes[3], 0, read_request);
     assert!(
         matches!(
             out[..],
@@ -241,16 +254,16 @@ fn a_spare_serves_reads_from_its_hints() {
 
 #[test]
 fn the_first_acknowledged_hint_triggers_handoff_of_the_rest() {
-    let mut ring = Ring::new(sloppy_settings(3, 1, 1));
-    ring.unreachable = vec![2];
+    let mut cluster = InstantCluster::new(sloppy_settings(3, 1, 1));
+    cluster.unreachable = vec![2];
     (0..100).for_each(|key| {
-        ring.write(key, key + 1);
+        cluster.write(key, key + 1);
     });
-    assert_eq!(ring.processes[3].hints(), 100);
-    ring.unreachable.clear();
-    ring.feed_input(3, Input::Timer(Timer::HandOver));
-    assert_eq!(ring.processes[3].hints(), 0);
-    assert!((0..100).all(|key| ring.value(2, key) == Some(key + 1)));
+    assert_eq!(cluster.processes[3].hints(), 100);
+    cluster.unreachable.clear();
+    cluster.feed_input(3, Input::Timer(Timer::HandOver));
+    assert_eq!(cluster.processes[3].hints(), 0);
+    assert!((0..100).all(|key| cluster.value(2, key) == Some(key + 1)));
 }
 
 #[test]
@@ -258,7 +271,7 @@ fn a_newer_hint_is_not_dropped_with_the_older_one() {
     let settings = sloppy_settings(3, 1, 1);
     let mut spare: Quorum<char> = Quorum::recover(settings, 3, 0, &[]);
     let hint = |copy| {
-        from(
+        received_from(
             0,
             QuorumMessage::Hint {
                 round: ROUND,
@@ -268,9 +281,9 @@ fn a_newer_hint_is_not_dropped_with_the_older_one() {
             },
         )
     };
-    step(&mut spare, 0, hint(copy(1, 41)));
+    step(&mut spare, 0, hint(versioned(1, 41)));
     let out = step(&mut spare, 1, Input::Timer(Timer::HandOver));
-    step(&mut spare, 2, hint(copy(2, 42)));
+    step(&mut spare, 2, hint(versioned(2, 42)));
     let Output::Send {
         to: 2,
         message: QuorumMessage::Write { round, .. },
@@ -278,7 +291,11 @@ fn a_newer_hint_is_not_dropped_with_the_older_one() {
     else {
         panic!("it hands over: {out:?}");
     };
-    step(&mut spare, 3, from(2, QuorumMessage::Written { round }));
+    step(
+        &mut spare,
+        3,
+        received_from(2, QuorumMessage::Written { round }),
+    );
     assert_eq!(spare.hints(), 1);
 }
 
@@ -294,35 +311,35 @@ fn anti_entropy_settings(replicas: u32) -> QuorumSettings {
 
 #[test]
 fn anti_entropy_makes_replicas_converge() {
-    let mut ring = Ring::new(anti_entropy_settings(3));
+    let mut cluster = InstantCluster::new(anti_entropy_settings(3));
     (0..500).for_each(|key| {
-        ring.write(key, key + 1);
+        cluster.write(key, key + 1);
     });
-    ring.unreachable = vec![2];
+    cluster.unreachable = vec![2];
     (0..5).for_each(|key| {
-        ring.write(key, 1000 + key);
+        cluster.write(key, 1000 + key);
     });
-    ring.unreachable.clear();
-    ring.messages = 0;
+    cluster.unreachable.clear();
+    cluster.delivered_count = 0;
     let compare = Input::Timer(Timer::Compare);
-    ring.feed_input(2, compare);
-    assert!((0..5).all(|key| ring.value(2, key) == Some(1000 + key)));
+    cluster.feed_input(2, compare);
+    assert!((0..5).all(|key| cluster.value(2, key) == Some(1000 + key)));
     assert!(
-        ring.messages < 60,
+        cluster.delivered_count < 60,
         "{} messages for 5 of 500 keys",
-        ring.messages
+        cluster.delivered_count
     );
-    ring.messages = 0;
-    ring.feed_input(2, compare);
-    assert_eq!(ring.messages, 1, "nothing is left to say");
+    cluster.delivered_count = 0;
+    cluster.feed_input(2, compare);
+    assert_eq!(cluster.delivered_count, 1, "nothing is left to say");
 }
 
 #[test]
 fn anti_entropy_picks_peers_round_robin() {
-    let mut ring = Ring::new(anti_entropy_settings(4));
+    let mut cluster = InstantCluster::new(anti_entropy_settings(4));
     let mut peers = Vec::new();
     for _ in 0..4 {
-        let out = step(&mut ring.processes[1], 0, Input::Timer(Timer::Compare));
+        let out = step(&mut cluster.processes[1], 0, Input::Timer(Timer::Compare));
         peers.extend(out.iter().filter_map(|output| match output {
             Output::Send { to, .. } => Some(*to),
             Output::Persist(_)

@@ -5,7 +5,7 @@ use netsplit_base::luck::{Distribution, Draw, DrawKey, Entity, Luck, Purpose, Sa
 use super::*;
 
 struct Rng {
-    luck: Luck,
+    source: Luck,
     draws: u64,
 }
 
@@ -13,12 +13,12 @@ impl Rng {
     fn draw(&mut self) -> Draw {
         self.draws += 1;
         let key = DrawKey::ordinal(self.draws);
-        self.luck
+        self.source
             .draw(Entity::named("staleness"), Purpose::Latency, key)
     }
 
     /// Picks `count` distinct numbers below `bound`, in random order.
-    fn some(&mut self, count: u32, bound: u32) -> Vec<u32> {
+    fn sample_distinct(&mut self, count: u32, bound: u32) -> Vec<u32> {
         let mut candidates: Vec<u32> = (0..bound).collect();
         let pick = |_| candidates.swap_remove(self.draw().below(candidates.len() as u32) as usize);
         (0..count).map(pick).collect()
@@ -27,7 +27,7 @@ impl Rng {
 
 fn rng() -> Rng {
     Rng {
-        luck: Luck::new(Seed(3)),
+        source: Luck::new(Seed(3)),
         draws: 0,
     }
 }
@@ -50,19 +50,23 @@ impl PartialQuorumStore {
     }
 
     /// Runs an operation whose messages reach only the `reachable` replicas.
-    fn operate(&mut self, input: Input<char>, reachable: &[u32]) -> QuorumReply {
+    fn run_operation(&mut self, input: Input<char>, reachable: &[u32]) -> QuorumReply {
         let mut out = step(&mut self.coordinator, 0, input);
         let mut answers = Vec::new();
         for replica in reachable {
             let request = first_message_to(&out, *replica).expect("all are asked");
-            let delivery = from(self.settings.replicas, request);
+            let delivery = received_from(self.settings.replicas, request);
             let replica_outputs = step(&mut self.replicas[*replica as usize], 0, delivery);
             let response =
                 first_message_to(&replica_outputs, self.settings.replicas).expect("an answer");
             answers.push((*replica, response));
         }
         for (replica, answer) in answers {
-            out.extend(step(&mut self.coordinator, 0, from(replica, answer)));
+            out.extend(step(
+                &mut self.coordinator,
+                0,
+                received_from(replica, answer),
+            ));
         }
         let mut replies = out.into_iter().filter_map(|output| match output {
             Output::Reply { answer, .. } => Some(answer),
@@ -101,8 +105,8 @@ fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
         let (mut store, mut rng) = (PartialQuorumStore::new(settings), rng());
         let mut miss_counts = [0_u32; 4];
         for value in 1..=ROUNDS {
-            let write_set = rng.some(write, replicas);
-            store.operate(
+            let write_set = rng.sample_distinct(write, replicas);
+            store.run_operation(
                 Input::Write {
                     request: 'a',
                     key: 0,
@@ -111,8 +115,8 @@ fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
                 },
                 &write_set,
             );
-            let read_set = rng.some(read, replicas);
-            let read_value = match store.operate(
+            let read_set = rng.sample_distinct(read, replicas);
+            let read_value = match store.run_operation(
                 Input::Read {
                     request: 'a',
                     key: 0,
@@ -129,10 +133,10 @@ fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
                 *miss_count += u32::from(value - read_value >= k);
             }
         }
-        let miss = miss_probability(replicas, write, read);
+        let miss_chance = miss_probability(replicas, write, read);
         for (k, miss_count) in (0..).zip(miss_counts) {
             let measured = 1.0 - f64::from(miss_count) / f64::from(ROUNDS);
-            let expected = within_versions(miss, k);
+            let expected = within_versions(miss_chance, k);
             assert!(
                 (measured - expected).abs() < 0.012,
                 "{settings:?}: {k} versions, {measured}"
@@ -144,7 +148,7 @@ fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
 /// The latencies of the WARS model, as measured by Bailis et al. 2012: one distribution for writes, and one for the other three messages.
 struct Latencies {
     write: Sampler,
-    other: Sampler,
+    non_write: Sampler,
 }
 
 impl Latencies {
@@ -156,7 +160,7 @@ impl Latencies {
         };
         Self {
             write: sampler(write),
-            other: sampler(other),
+            non_write: sampler(other),
         }
     }
 }
@@ -176,14 +180,14 @@ fn fresh_read_fraction(latencies: &Latencies, read_delay: Span, trials: u32) -> 
             (0..3).map(|_| latencies.write.sample(rng.draw())).collect();
         let ack_time = write_arrivals
             .iter()
-            .map(|at| *at + latencies.other.sample(rng.draw()))
+            .map(|at| *at + latencies.non_write.sample(rng.draw()))
             .min();
         let read_start = ack_time.expect("three replicas") + read_delay;
         let read_arrivals: Vec<Span> = (0..3)
-            .map(|_| read_start + latencies.other.sample(rng.draw()))
+            .map(|_| read_start + latencies.non_write.sample(rng.draw()))
             .collect();
         let fastest_replica = (0..3_u32).min_by_key(|replica| {
-            read_arrivals[*replica as usize] + latencies.other.sample(rng.draw())
+            read_arrivals[*replica as usize] + latencies.non_write.sample(rng.draw())
         });
         let fastest_replica = fastest_replica.expect("three replicas");
         // The read sees the write if the write reached the first responding replica before the read did.
@@ -193,7 +197,7 @@ fn fresh_read_fraction(latencies: &Latencies, read_delay: Span, trials: u32) -> 
                 write_arrivals[*replica as usize] <= read_arrivals[fastest_replica as usize]
             })
             .collect();
-        store.operate(
+        store.run_operation(
             Input::Write {
                 request: 'a',
                 key: 0,
@@ -202,7 +206,7 @@ fn fresh_read_fraction(latencies: &Latencies, read_delay: Span, trials: u32) -> 
             },
             &write_set,
         );
-        let answer = store.operate(
+        let answer = store.run_operation(
             Input::Read {
                 request: 'a',
                 key: 0,

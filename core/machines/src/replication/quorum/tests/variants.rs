@@ -3,7 +3,7 @@
 use super::*;
 
 /// Enables all quorum variants together, as Cassandra does.
-pub(super) fn cassandra(nodes: u32) -> QuorumVariants {
+pub(super) fn cassandra_variants(nodes: u32) -> QuorumVariants {
     let mut routing = ReadRouting::new(Span::from_millis(100));
     routing.speculate_after = Some(Span::from_millis(20));
     QuorumVariants {
@@ -14,7 +14,7 @@ pub(super) fn cassandra(nodes: u32) -> QuorumVariants {
 }
 
 fn coordinator() -> Quorum<char> {
-    process(QuorumSettings::default()).with_variants(cassandra(3))
+    process(QuorumSettings::default()).with_variants(cassandra_variants(3))
 }
 
 fn sent_messages(outputs: &[Output<char>]) -> Vec<(u32, QuorumMessage)> {
@@ -28,7 +28,7 @@ fn sent_messages(outputs: &[Output<char>]) -> Vec<(u32, QuorumMessage)> {
     outputs.iter().filter_map(message).collect()
 }
 
-fn receivers(process: &mut Quorum<char>, millis: u64, input: Input<char>) -> Vec<u32> {
+fn step_recipients(process: &mut Quorum<char>, millis: u64, input: Input<char>) -> Vec<u32> {
     sent_messages(&step(process, millis, input))
         .iter()
         .map(|(to, _)| *to)
@@ -71,25 +71,32 @@ fn a_ring_spreads_keys_evenly_and_knows_its_peers() {
 #[test]
 fn a_read_speculates_and_later_avoids_a_silent_replica() {
     let mut process = coordinator();
-    let [0, silent_replica] = receivers(&mut process, 0, READ)[..] else {
+    let [0, silent_replica] = step_recipients(&mut process, 0, READ)[..] else {
         panic!("a read goes to its coordinator and another replica");
     };
-    step(&mut process, 1, from(0, EMPTY_RESPONSE));
+    step(&mut process, 1, received_from(0, EMPTY_RESPONSE));
     let timer = Input::Timer(Timer::Silence {
         round: ROUND,
         writes: false,
     });
-    assert_eq!(receivers(&mut process, 20, timer), [3 - silent_replica]);
-    assert_eq!(receivers(&mut process, 99, READ).len(), 2);
-    assert_eq!(receivers(&mut process, 100, READ), [0, 1, 2]);
-    step(&mut process, 101, from(silent_replica, EMPTY_RESPONSE));
-    assert_eq!(receivers(&mut process, 102, READ).len(), 2);
+    assert_eq!(
+        step_recipients(&mut process, 20, timer),
+        [3 - silent_replica]
+    );
+    assert_eq!(step_recipients(&mut process, 99, READ).len(), 2);
+    assert_eq!(step_recipients(&mut process, 100, READ), [0, 1, 2]);
+    step(
+        &mut process,
+        101,
+        received_from(silent_replica, EMPTY_RESPONSE),
+    );
+    assert_eq!(step_recipients(&mut process, 102, READ).len(), 2);
 }
 
 #[test]
 fn a_session_reads_further_replicas_if_its_quorum_is_behind() {
     let mut process = coordinator();
-    let contacted_replicas = receivers(
+    let contacted_replicas = step_recipients(
         &mut process,
         0,
         Input::Read {
@@ -98,9 +105,13 @@ fn a_session_reads_further_replicas_if_its_quorum_is_behind() {
             seen: 5,
         },
     );
-    step(&mut process, 1, from(0, EMPTY_RESPONSE));
+    step(&mut process, 1, received_from(0, EMPTY_RESPONSE));
     assert_eq!(
-        receivers(&mut process, 1, from(contacted_replicas[1], EMPTY_RESPONSE)),
+        step_recipients(
+            &mut process,
+            1,
+            received_from(contacted_replicas[1], EMPTY_RESPONSE)
+        ),
         [3 - contacted_replicas[1]]
     );
 }
@@ -113,7 +124,7 @@ fn coordinator_with_hint() -> Quorum<char> {
         step(
             &mut process,
             1,
-            from(replica, QuorumMessage::Written { round: ROUND }),
+            received_from(replica, QuorumMessage::Written { round: ROUND }),
         );
     }
     let outputs = step(&mut process, 1000, Input::Timer(Timer::GiveUp(ROUND)));
@@ -135,7 +146,7 @@ fn a_handoff_is_not_mistaken_for_an_operation() {
         step(
             &mut process,
             1002,
-            from(2, QuorumMessage::Written { round }),
+            received_from(2, QuorumMessage::Written { round }),
         );
         assert_eq!(process.hints(), hints);
     }
@@ -144,10 +155,10 @@ fn a_handoff_is_not_mistaken_for_an_operation() {
 #[test]
 fn a_synced_hint_does_not_make_a_later_write_durable() {
     let mut process = coordinator_with_hint();
-    let first_outputs = step(&mut process, 1001, write(8, copy(1, 41)));
+    let first_outputs = step(&mut process, 1001, replica_write(8, versioned(1, 41)));
     step(&mut process, 1002, Input::Synced { records: 1 });
     assert_eq!(
-        step(&mut process, 1002, write(8, copy(1, 41))),
+        step(&mut process, 1002, replica_write(8, versioned(1, 41))),
         first_outputs
     );
 }
@@ -162,11 +173,11 @@ fn every_combination_of_variants_stays_linearizable_under_faults() {
     };
     let mut completed_count = 0;
     for seed in 0..SEEDS {
-        let mut variants = cassandra(3 + seed as u32 % 3);
+        let mut variants = cassandra_variants(3 + seed as u32 % 3);
         variants.coordinator_hints = seed & 1 == 0;
         variants.read_routing.take_if(|_| seed & 2 == 0);
-        let operations =
-            Cluster::with_variants(settings, variants, seed, Span::from_millis(500)).play(60);
+        let operations = Cluster::with_variants(settings, variants, seed, Span::from_millis(500))
+            .run_with_crashes(60);
         completed_count += operations.len();
         assert_eq!(first_inversion(&operations), None, "seed {seed}");
     }

@@ -19,7 +19,7 @@ fn breaker(settings: BreakerSettings) -> CircuitBreaker {
 }
 
 /// Records one call that starts and ends at `now`.
-fn call(breaker: &mut CircuitBreaker, now: Instant, failed: bool) {
+fn record_call(breaker: &mut CircuitBreaker, now: Instant, failed: bool) {
     let permit = breaker.allow(now).expect("refused");
     if failed {
         breaker.failure(now, permit);
@@ -42,7 +42,7 @@ fn five_failures_open_the_breaker_for_thirty_seconds_until_a_probe() {
     let mut breaker = breaker(BreakerSettings::default());
     for millis in 0..5 {
         assert_eq!(breaker.state(at(millis)), State::Closed);
-        call(&mut breaker, at(millis), true);
+        record_call(&mut breaker, at(millis), true);
     }
     let rejection = |state| Err(Rejected { state });
     assert_eq!(breaker.allow(at(30_003)), rejection(State::Open));
@@ -70,11 +70,11 @@ fn five_failures_open_the_breaker_for_thirty_seconds_until_a_probe() {
 fn a_success_resets_the_failure_count() {
     let mut breaker = breaker(BreakerSettings::default());
     for failed in [true, true, true, true, false, true, true, true, true] {
-        call(&mut breaker, START, failed);
+        record_call(&mut breaker, START, failed);
     }
     assert_eq!(breaker.state(START), State::Closed);
     assert_eq!(breaker.counts().consecutive_failures, 4);
-    call(&mut breaker, START, true);
+    record_call(&mut breaker, START, true);
     assert_eq!(breaker.state(START), State::Open);
 }
 
@@ -108,7 +108,7 @@ fn failures_outside_the_time_window_do_not_open_the_breaker() {
     for (third_failure_ms, state) in [(9_000, State::Open), (10_000, State::Closed)] {
         let mut breaker = breaker(settings);
         for millis in [0, 5_000, third_failure_ms] {
-            call(&mut breaker, at(millis), true);
+            record_call(&mut breaker, at(millis), true);
         }
         assert_eq!(
             breaker.state(at(third_failure_ms)),
@@ -122,9 +122,9 @@ fn failures_outside_the_time_window_do_not_open_the_breaker() {
 fn slow_successes_open_the_breaker_if_they_count_as_failures() {
     for (fails, state) in [(true, State::Open), (false, State::Closed)] {
         let longer_than = Span::from_millis(1_000);
-        let slow = Some(Slow { longer_than, fails });
+        let slow_call_rule = Some(Slow { longer_than, fails });
         let mut breaker = breaker(BreakerSettings {
-            slow,
+            slow: slow_call_rule,
             ..BreakerSettings::default()
         });
         for _ in 0..5 {
@@ -139,12 +139,12 @@ fn slow_successes_open_the_breaker_if_they_count_as_failures() {
 #[test]
 fn a_slow_probe_counts_as_a_failure() {
     let longer_than = Span::from_millis(1_000);
-    let slow = Some(Slow {
+    let slow_call_rule = Some(Slow {
         longer_than,
         fails: false,
     });
     let mut breaker = breaker(BreakerSettings {
-        slow,
+        slow: slow_call_rule,
         ..BreakerSettings::default()
     });
     breaker.force_open(START);
@@ -158,20 +158,20 @@ fn probes_are_limited_to_the_maximum_and_to_those_that_can_decide() {
     for (probes, successes, failures, expected_admitted) in
         [(1, 3, 1, 1), (5, 1, 1, 1), (5, 2, 2, 3), (2, 3, 2, 2)]
     {
-        let trial = Trial {
+        let half_open_rule = Trial {
             probes,
             successes,
             failures,
         };
         let mut breaker = breaker(BreakerSettings {
-            trial,
+            trial: half_open_rule,
             ..BreakerSettings::default()
         });
         breaker.force_open(START);
         let admitted = (0..10)
             .filter(|_| breaker.allow(at(30_000)).is_ok())
             .count();
-        assert_eq!(admitted, expected_admitted, "{trial:?}");
+        assert_eq!(admitted, expected_admitted, "{half_open_rule:?}");
     }
 }
 
@@ -183,13 +183,13 @@ fn rate_based_settings(window: Window) -> BreakerSettings {
         minimum_calls: 4,
         window,
     };
-    let slow = Some(Slow {
+    let slow_call_rule = Some(Slow {
         longer_than: Span::from_millis(100),
         fails: false,
     });
     BreakerSettings {
         trip,
-        slow,
+        slow: slow_call_rule,
         ..BreakerSettings::default()
     }
 }
@@ -198,11 +198,11 @@ fn rate_based_settings(window: Window) -> BreakerSettings {
 fn the_failure_rate_needs_the_minimum_number_of_calls() {
     let mut breaker = breaker(rate_based_settings(Window::Calls(10)));
     for failed in [true, true, false] {
-        call(&mut breaker, START, failed);
+        record_call(&mut breaker, START, failed);
         assert_eq!((breaker.failure_rate(), breaker.slow_rate()), (None, None));
     }
     assert_eq!(breaker.state(START), Closed, "two thirds of too few");
-    call(&mut breaker, START, false);
+    record_call(&mut breaker, START, false);
     assert_eq!(breaker.state(START), Open, "half of four");
     assert_eq!(breaker.failure_rate(), Some(0.5));
     assert_eq!(breaker.slow_rate(), Some(0.0));
@@ -212,7 +212,7 @@ fn the_failure_rate_needs_the_minimum_number_of_calls() {
 fn a_failure_rate_below_the_threshold_keeps_the_breaker_closed() {
     let mut breaker = breaker(rate_based_settings(Window::Calls(10)));
     for failed in [true, false, false, false, true] {
-        call(&mut breaker, START, failed);
+        record_call(&mut breaker, START, failed);
         assert_eq!(breaker.state(START), Closed, "at most two fifths");
     }
 }
@@ -234,9 +234,9 @@ fn a_count_based_window_holds_the_latest_calls() {
         slow,
     };
     assert_eq!(breaker.window(), tally(4, 1, 2));
-    call(&mut breaker, START, false);
+    record_call(&mut breaker, START, false);
     assert_eq!(breaker.window(), tally(4, 1, 1));
-    call(&mut breaker, START, false);
+    record_call(&mut breaker, START, false);
     assert_eq!(breaker.window(), tally(4, 1, 0));
 }
 
@@ -262,7 +262,7 @@ fn a_new_interval_resets_the_failure_count() {
             ..BreakerSettings::default()
         });
         for millis in [0, 5_000, third_failure_ms] {
-            call(&mut breaker, at(millis), true);
+            record_call(&mut breaker, at(millis), true);
         }
         assert_eq!(
             breaker.state(at(third_failure_ms)),
@@ -281,7 +281,7 @@ fn a_zero_interval_never_resets_the_counts() {
         ..BreakerSettings::default()
     });
     for hour in 0..3 {
-        call(&mut breaker, at(hour * 3_600_000), true);
+        record_call(&mut breaker, at(hour * 3_600_000), true);
     }
     assert_eq!(breaker.state(at(7_200_000)), Open);
 }
@@ -334,13 +334,13 @@ fn calls_are_counted_as_they_end() {
         ..BreakerSettings::default()
     });
     for failed in [true, false, false] {
-        call(&mut breaker, START, failed);
+        record_call(&mut breaker, START, failed);
     }
     let counts = breaker.counts();
     let consecutive = (counts.consecutive_successes, counts.consecutive_failures);
     assert_eq!(consecutive, (2, 0));
     for failed in [true, true] {
-        call(&mut breaker, START, failed);
+        record_call(&mut breaker, START, failed);
     }
     breaker.allow(START).expect("closed");
     let counts = Counts {
@@ -358,13 +358,13 @@ fn calls_are_counted_as_they_end() {
 fn closing_resets_the_counts() {
     let mut breaker = breaker(BreakerSettings::default());
     for failed in [true, true, true, true, true] {
-        call(&mut breaker, START, failed);
+        record_call(&mut breaker, START, failed);
     }
     assert_eq!(breaker.window().failures, 5);
-    call(&mut breaker, at(30_000), false);
+    record_call(&mut breaker, at(30_000), false);
     assert_eq!(breaker.window(), Tally::default());
     for failed in [true, true, true, true] {
-        call(&mut breaker, at(30_000), failed);
+        record_call(&mut breaker, at(30_000), failed);
     }
     assert_eq!(breaker.state(at(30_000)), Closed);
 }
@@ -437,21 +437,21 @@ fn random_calls_cause_only_legal_transitions_and_never_block_for_ever() {
             minimum_calls: 3,
             window,
         };
-        let trial = Trial {
+        let half_open_rule = Trial {
             probes: 1 + draw(seed, 2).below(3),
             successes: 1 + draw(seed, 3).below(4),
             failures: 1 + draw(seed, 4).below(3),
         };
-        let slow = Some(Slow {
+        let slow_call_rule = Some(Slow {
             longer_than: Span::from_millis(30),
             fails: false,
         });
         let open_for = Span::from_millis(100);
         let mut breaker = breaker(BreakerSettings {
             trip,
-            slow,
+            slow: slow_call_rule,
             open_for,
-            trial,
+            trial: half_open_rule,
             ..BreakerSettings::default()
         });
         let mut in_flight = Vec::new();
@@ -506,7 +506,7 @@ fn counters_restart_instead_of_overflowing() {
         },
     );
     let in_flight = breaker.allow(START).unwrap();
-    call(&mut breaker, START, false);
+    record_call(&mut breaker, START, false);
     let counts = breaker.counts();
     assert_eq!(
         (
@@ -518,6 +518,6 @@ fn counters_restart_instead_of_overflowing() {
     );
     assert_eq!(breaker.window().calls, 1);
     breaker.failure(START, in_flight);
-    call(&mut breaker, START, true);
+    record_call(&mut breaker, START, true);
     assert_eq!(breaker.state(START), Open);
 }

@@ -12,27 +12,27 @@ fn shared_data_transitions_match_three_libraries() {
     .unwrap();
     for line in text.lines().filter(|line| !line.is_empty()) {
         let case: Value = serde_json::from_str(line).expect("a case");
-        let mut script = Script::new(&case);
+        let mut script = CaseReplay::new(&case);
         for step in case["steps"].as_array().expect("steps") {
             for (verb, value) in step.as_object().expect("a step") {
-                script.play(verb, value);
+                script.run_step(verb, value);
             }
         }
     }
 }
 
 /// Replay of one recorded case.
-struct Script {
+struct CaseReplay {
     name: String,
     breaker: CircuitBreaker,
     now: Instant,
-    held: Vec<Permit>,
+    held_permits: Vec<Permit>,
 }
 
-impl Script {
+impl CaseReplay {
     fn new(case: &Value) -> Self {
         let config = &case["config"];
-        let mut breaker = breaker(settings(config));
+        let mut breaker = breaker(parse_settings(config));
         match config["start"].as_str() {
             None | Some("closed") => {}
             Some(state) => {
@@ -46,21 +46,21 @@ impl Script {
             name,
             breaker,
             now: START,
-            held: Vec::new(),
+            held_permits: Vec::new(),
         }
     }
 
-    fn play(&mut self, verb: &str, value: &Value) {
+    fn run_step(&mut self, verb: &str, value: &Value) {
         let amount = value.as_u64().unwrap_or(0);
         match verb {
-            "fail" => (0..amount).for_each(|_| self.call(true, 0)),
-            "succeed" => (0..amount).for_each(|_| self.call(false, 0)),
+            "fail" => (0..amount).for_each(|_| self.record_call(true, 0)),
+            "succeed" => (0..amount).for_each(|_| self.record_call(false, 0)),
             "alternate_succeed_fail" => (0..amount).for_each(|_| {
-                self.call(false, 0);
-                self.call(true, 0);
+                self.record_call(false, 0);
+                self.record_call(true, 0);
             }),
-            "fail_taking_ms" => self.call(true, amount),
-            "succeed_taking_ms" => self.call(false, amount),
+            "fail_taking_ms" => self.record_call(true, amount),
+            "succeed_taking_ms" => self.record_call(false, amount),
             "advance_ms" => self.now += Span::from_millis(amount),
             "call_rejected" | "acquire_rejected" => {
                 (0..amount)
@@ -68,23 +68,23 @@ impl Script {
             }
             "acquire_ok" => (0..amount).for_each(|_| {
                 let permit = self.breaker.allow(self.now).expect(&self.name);
-                self.held.push(permit);
+                self.held_permits.push(permit);
             }),
             "release" => (0..amount).for_each(|_| {
-                let permit = self.held.pop().expect("held");
+                let permit = self.held_permits.pop().expect("held");
                 self.breaker.release(self.now, permit);
             }),
             "force" if value == "open" => self.breaker.force_open(self.now),
             "force" if value == "half-open" => self.breaker.force_half_open(self.now),
-            "expect" => self.expect(value),
+            "expect" => self.assert_state(value),
             other => panic!("{}: no such step as {other}", self.name),
         }
     }
 
     /// Records a call that starts now and takes `millis`. The script's clock does not advance.
-    fn call(&mut self, failed: bool, millis: u64) {
+    fn record_call(&mut self, failed: bool, millis: u64) {
         let mut permit = self.breaker.allow(self.now).expect(&self.name);
-        permit.began = self.now;
+        permit.issued_at = self.now;
         let end_time = self.now + Span::from_millis(millis);
         if failed {
             self.breaker.failure(end_time, permit);
@@ -93,7 +93,7 @@ impl Script {
         }
     }
 
-    fn expect(&mut self, expected: &Value) {
+    fn assert_state(&mut self, expected: &Value) {
         let state = match self.breaker.state(self.now) {
             State::Closed => "closed",
             State::Open => "open",
@@ -139,7 +139,7 @@ fn parse_counts(value: &Value) -> Counts {
 }
 
 /// Converts a recorded configuration, which uses its library's option names, to breaker settings.
-fn settings(config: &Value) -> BreakerSettings {
+fn parse_settings(config: &Value) -> BreakerSettings {
     if let Some(trip) = config["trip"].as_str() {
         return gobreaker_settings(config, trip);
     }

@@ -18,7 +18,7 @@ fn credit(account: u32, amount: u32) -> Command {
     Command::Credit { account, amount }
 }
 
-fn act(to: u32, step: u32, command: Command) -> Output<Command, char> {
+fn action_output(to: u32, step: u32, command: Command) -> Output<Command, char> {
     let message = Order::Act {
         key: key(step),
         command,
@@ -26,7 +26,7 @@ fn act(to: u32, step: u32, command: Command) -> Output<Command, char> {
     Output::Send { to, message }
 }
 
-fn compensate(to: u32, step: u32, command: Command) -> Output<Command, char> {
+fn compensation_output(to: u32, step: u32, command: Command) -> Output<Command, char> {
     let message = Order::Compensate {
         key: key(step),
         command,
@@ -34,17 +34,17 @@ fn compensate(to: u32, step: u32, command: Command) -> Output<Command, char> {
     Output::Send { to, message }
 }
 
-fn reply(outcome: SagaOutcome) -> Output<Command, char> {
-    answer(SagaReply::Ended(outcome))
+fn outcome_reply(outcome: SagaOutcome) -> Output<Command, char> {
+    reply_output(SagaReply::Ended(outcome))
 }
 
-fn answer(answer: SagaReply) -> Output<Command, char> {
+fn reply_output(answer: SagaReply) -> Output<Command, char> {
     let request = 'a';
     Output::Reply { request, answer }
 }
 
 /// The timer of the n-th attempt.
-fn timer(attempt: u32) -> Output<Command, char> {
+fn retry_timer(attempt: u32) -> Output<Command, char> {
     let min = SagaSettings::default().timeout * (1 << (attempt - 1));
     Output::SetTimer {
         timer: 7,
@@ -66,7 +66,7 @@ fn step_orchestrator(
     out
 }
 
-fn begin() -> Input<Command, char> {
+fn begin_input() -> Input<Command, char> {
     let steps = transfer((0, 0), (1, 1), 100);
     Input::Begin {
         request: 'a',
@@ -84,30 +84,39 @@ const FIRST_STEP_DONE: Record<Command> = Record::Done { saga: 7, step: 0 };
 
 #[test]
 fn a_transfer_debits_one_account_and_credits_the_other() {
-    let mut saga = orchestrator();
+    let mut orchestrator = orchestrator();
     let debit_outputs = [
         Output::Persist(begin_record()),
-        act(0, 0, debit(0, 100)),
-        timer(1),
+        action_output(0, 0, debit(0, 100)),
+        retry_timer(1),
     ];
-    assert_eq!(step_orchestrator(&mut saga, begin()), debit_outputs);
+    assert_eq!(
+        step_orchestrator(&mut orchestrator, begin_input()),
+        debit_outputs
+    );
     let credit_outputs = [
         Output::Persist(FIRST_STEP_DONE),
-        act(1, 1, credit(1, 100)),
-        timer(1),
+        action_output(1, 1, credit(1, 100)),
+        retry_timer(1),
     ];
     let acted = |step| Input::Received(Report::Acted(key(step)));
-    assert_eq!(step_orchestrator(&mut saga, acted(0)), credit_outputs);
-    assert_eq!(step_orchestrator(&mut saga, acted(0)), [], "twice");
+    assert_eq!(
+        step_orchestrator(&mut orchestrator, acted(0)),
+        credit_outputs
+    );
+    assert_eq!(step_orchestrator(&mut orchestrator, acted(0)), [], "twice");
     let last_record = Output::Persist(Record::Done { saga: 7, step: 1 });
     let final_outputs = [
         last_record.clone(),
         Output::CancelTimer(7),
-        reply(SagaOutcome::Completed),
+        outcome_reply(SagaOutcome::Completed),
     ];
-    assert_eq!(step_orchestrator(&mut saga, acted(1)), final_outputs);
     assert_eq!(
-        step_orchestrator(&mut saga, begin()),
+        step_orchestrator(&mut orchestrator, acted(1)),
+        final_outputs
+    );
+    assert_eq!(
+        step_orchestrator(&mut orchestrator, begin_input()),
         final_outputs,
         "the client asks again"
     );
@@ -115,36 +124,43 @@ fn a_transfer_debits_one_account_and_credits_the_other() {
 
 #[test]
 fn a_rejected_credit_refunds_the_debit() {
-    let mut saga = orchestrator();
-    step_orchestrator(&mut saga, begin());
-    step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
+    let mut orchestrator = orchestrator();
+    step_orchestrator(&mut orchestrator, begin_input());
+    step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
     let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 1 });
     let rollback_outputs = [
         abort_record.clone(),
-        compensate(0, 0, credit(0, 100)),
-        timer(1),
+        compensation_output(0, 0, credit(0, 100)),
+        retry_timer(1),
     ];
     assert_eq!(
-        step_orchestrator(&mut saga, Input::Received(Report::Refused(key(1)))),
+        step_orchestrator(&mut orchestrator, Input::Received(Report::Refused(key(1)))),
         rollback_outputs
     );
-    let retry_outputs = [abort_record, compensate(0, 0, credit(0, 100)), timer(2)];
+    let retry_outputs = [
+        abort_record,
+        compensation_output(0, 0, credit(0, 100)),
+        retry_timer(2),
+    ];
     assert_eq!(
-        step_orchestrator(&mut saga, Input::TimedOut(7)),
+        step_orchestrator(&mut orchestrator, Input::TimedOut(7)),
         retry_outputs
     );
     let end_record = Output::Persist(Record::Compensated { saga: 7, step: 0 });
     let final_outputs = [
         end_record,
         Output::CancelTimer(7),
-        reply(SagaOutcome::Compensated),
+        outcome_reply(SagaOutcome::Compensated),
     ];
     assert_eq!(
-        step_orchestrator(&mut saga, Input::Received(Report::Compensated(key(0)))),
+        step_orchestrator(
+            &mut orchestrator,
+            Input::Received(Report::Compensated(key(0)))
+        ),
         final_outputs
     );
     assert_eq!(
-        step_orchestrator(&mut saga, Input::Received(Report::Acted(key(1)))),
+        step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(1)))),
         [],
         "late"
     );
@@ -152,44 +168,52 @@ fn a_rejected_credit_refunds_the_debit() {
 
 #[test]
 fn a_step_that_stays_unanswered_is_compensated_too() {
-    let mut saga = orchestrator();
-    step_orchestrator(&mut saga, begin());
-    step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
+    let mut orchestrator = orchestrator();
+    step_orchestrator(&mut orchestrator, begin_input());
+    step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
     for attempt in 2..=5 {
         let retry_outputs = [
             Output::Persist(FIRST_STEP_DONE),
-            act(1, 1, credit(1, 100)),
-            timer(attempt),
+            action_output(1, 1, credit(1, 100)),
+            retry_timer(attempt),
         ];
         assert_eq!(
-            step_orchestrator(&mut saga, Input::TimedOut(7)),
+            step_orchestrator(&mut orchestrator, Input::TimedOut(7)),
             retry_outputs
         );
     }
     let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 2 });
-    let rollback_outputs = [abort_record, compensate(1, 1, debit(1, 100)), timer(1)];
+    let rollback_outputs = [
+        abort_record,
+        compensation_output(1, 1, debit(1, 100)),
+        retry_timer(1),
+    ];
     assert_eq!(
-        step_orchestrator(&mut saga, Input::TimedOut(7)),
+        step_orchestrator(&mut orchestrator, Input::TimedOut(7)),
         rollback_outputs
     );
 }
 
 #[test]
 fn a_saga_that_times_out_aborts_once() {
-    let mut saga = orchestrator();
-    step_orchestrator(&mut saga, begin());
+    let mut orchestrator = orchestrator();
+    step_orchestrator(&mut orchestrator, begin_input());
     let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 1 });
-    let rollback_outputs = [abort_record, compensate(0, 0, credit(0, 100)), timer(1)];
+    let rollback_outputs = [
+        abort_record,
+        compensation_output(0, 0, credit(0, 100)),
+        retry_timer(1),
+    ];
     assert_eq!(
-        step_orchestrator(&mut saga, Input::Overdue(7)),
+        step_orchestrator(&mut orchestrator, Input::Overdue(7)),
         rollback_outputs
     );
-    assert_eq!(step_orchestrator(&mut saga, Input::Overdue(7)), []);
+    assert_eq!(step_orchestrator(&mut orchestrator, Input::Overdue(7)), []);
 }
 
 #[test]
 fn parallel_steps_are_started_and_compensated_together() {
-    let mut saga = orchestrator();
+    let mut orchestrator = orchestrator();
     let steps = transfer((0, 0), (1, 1), 100);
     let make_parallel = |(index, step): (usize, &Step<Command>)| Step {
         joined: index == 1,
@@ -201,35 +225,40 @@ fn parallel_steps_are_started_and_compensated_together() {
         saga: 7,
         steps,
     };
-    let (send_debit, send_credit) = (act(0, 0, debit(0, 100)), act(1, 1, credit(1, 100)));
-    assert_eq!(
-        step_orchestrator(&mut saga, input)[1..],
-        [send_debit, send_credit.clone(), timer(1)]
+    let (send_debit, send_credit) = (
+        action_output(0, 0, debit(0, 100)),
+        action_output(1, 1, credit(1, 100)),
     );
     assert_eq!(
-        step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0)))),
+        step_orchestrator(&mut orchestrator, input)[1..],
+        [send_debit, send_credit.clone(), retry_timer(1)]
+    );
+    assert_eq!(
+        step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0)))),
         []
     );
-    assert!(!saga.awaits(Report::Acted(key(0))) && saga.awaits(Report::Acted(key(1))));
+    assert!(
+        !orchestrator.awaits(Report::Acted(key(0))) && orchestrator.awaits(Report::Acted(key(1)))
+    );
     assert_eq!(
-        step_orchestrator(&mut saga, Input::TimedOut(7))[1..],
-        [send_credit, timer(2)]
+        step_orchestrator(&mut orchestrator, Input::TimedOut(7))[1..],
+        [send_credit, retry_timer(2)]
     );
     let rollback_outputs = [
         Output::Persist(Record::Aborted { saga: 7, left: 2 }),
-        compensate(0, 0, credit(0, 100)),
-        compensate(1, 1, debit(1, 100)),
-        timer(1),
+        compensation_output(0, 0, credit(0, 100)),
+        compensation_output(1, 1, debit(1, 100)),
+        retry_timer(1),
     ];
     assert_eq!(
-        step_orchestrator(&mut saga, Input::Received(Report::Refused(key(1)))),
+        step_orchestrator(&mut orchestrator, Input::Received(Report::Refused(key(1)))),
         rollback_outputs
     );
     let compensated = |step| Input::Received(Report::Compensated(key(step)));
-    assert_eq!(step_orchestrator(&mut saga, compensated(1)), []);
+    assert_eq!(step_orchestrator(&mut orchestrator, compensated(1)), []);
     let record = Record::Compensated { saga: 7, step: 0 };
     assert_eq!(
-        step_orchestrator(&mut saga, compensated(0))[0],
+        step_orchestrator(&mut orchestrator, compensated(0))[0],
         Output::Persist(record)
     );
 }
@@ -240,23 +269,33 @@ fn an_abandoned_compensation_resumes_when_the_client_retries() {
         compensations: Some(2),
         ..SagaSettings::default()
     };
-    let mut saga = Orchestrator::recover(settings, &[], &mut Vec::new());
-    step_orchestrator(&mut saga, begin());
-    step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
-    step_orchestrator(&mut saga, Input::Received(Report::Refused(key(1))));
-    step_orchestrator(&mut saga, Input::TimedOut(7));
-    let give_up_outputs = [Output::CancelTimer(7), answer(SagaReply::GivenUp)];
+    let mut orchestrator = Orchestrator::recover(settings, &[], &mut Vec::new());
+    step_orchestrator(&mut orchestrator, begin_input());
+    step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
+    step_orchestrator(&mut orchestrator, Input::Received(Report::Refused(key(1))));
+    step_orchestrator(&mut orchestrator, Input::TimedOut(7));
+    let give_up_outputs = [Output::CancelTimer(7), reply_output(SagaReply::GivenUp)];
     assert_eq!(
-        step_orchestrator(&mut saga, Input::TimedOut(7)),
+        step_orchestrator(&mut orchestrator, Input::TimedOut(7)),
         give_up_outputs
     );
-    assert!(saga.state(7).given_up);
+    assert!(orchestrator.state(7).given_up);
     let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 1 });
-    let retry_outputs = [abort_record, compensate(0, 0, credit(0, 100)), timer(1)];
-    assert_eq!(step_orchestrator(&mut saga, begin()), retry_outputs);
-    step_orchestrator(&mut saga, Input::Received(Report::Compensated(key(0))));
+    let retry_outputs = [
+        abort_record,
+        compensation_output(0, 0, credit(0, 100)),
+        retry_timer(1),
+    ];
     assert_eq!(
-        saga.state(7).phase,
+        step_orchestrator(&mut orchestrator, begin_input()),
+        retry_outputs
+    );
+    step_orchestrator(
+        &mut orchestrator,
+        Input::Received(Report::Compensated(key(0))),
+    );
+    assert_eq!(
+        orchestrator.state(7).phase,
         Some(Phase::Ended(SagaOutcome::Compensated)),
         "it was delivered after all"
     );
@@ -264,57 +303,68 @@ fn an_abandoned_compensation_resumes_when_the_client_retries() {
 
 #[test]
 fn a_client_retry_sends_no_second_command() {
-    let mut saga = orchestrator();
-    step_orchestrator(&mut saga, begin());
-    assert_eq!(step_orchestrator(&mut saga, begin()), [], "acting");
-    step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
-    step_orchestrator(&mut saga, Input::Received(Report::Refused(key(1))));
-    assert_eq!(step_orchestrator(&mut saga, begin()), [], "compensating");
-    assert!(!saga.state(7).given_up);
+    let mut orchestrator = orchestrator();
+    step_orchestrator(&mut orchestrator, begin_input());
+    assert_eq!(
+        step_orchestrator(&mut orchestrator, begin_input()),
+        [],
+        "acting"
+    );
+    step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
+    step_orchestrator(&mut orchestrator, Input::Received(Report::Refused(key(1))));
+    assert_eq!(
+        step_orchestrator(&mut orchestrator, begin_input()),
+        [],
+        "compensating"
+    );
+    assert!(!orchestrator.state(7).given_up);
 }
 
 #[test]
 fn a_report_for_another_step_is_ignored() {
-    let mut saga = orchestrator();
-    step_orchestrator(&mut saga, begin());
-    step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
+    let mut orchestrator = orchestrator();
+    step_orchestrator(&mut orchestrator, begin_input());
+    step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
     let acting = Some(Phase::Acting { step: 1 });
     for report in [Report::Acted(key(0)), Report::Refused(key(0))] {
         assert_eq!(
-            step_orchestrator(&mut saga, Input::Received(report)),
+            step_orchestrator(&mut orchestrator, Input::Received(report)),
             [],
             "{report:?}"
         );
-        assert_eq!(saga.state(7).phase, acting);
+        assert_eq!(orchestrator.state(7).phase, acting);
     }
-    (1..=5).for_each(|_| drop(step_orchestrator(&mut saga, Input::TimedOut(7))));
+    (1..=5).for_each(|_| drop(step_orchestrator(&mut orchestrator, Input::TimedOut(7))));
     let compensating = Some(Phase::Compensating { left: 2 });
-    assert_eq!(saga.state(7).phase, compensating);
+    assert_eq!(orchestrator.state(7).phase, compensating);
     let premature_report = Input::Received(Report::Compensated(key(0)));
-    assert_eq!(step_orchestrator(&mut saga, premature_report), []);
-    assert_eq!(saga.state(7).phase, compensating);
+    assert_eq!(step_orchestrator(&mut orchestrator, premature_report), []);
+    assert_eq!(orchestrator.state(7).phase, compensating);
 }
 
 #[test]
 fn a_started_saga_exposes_its_steps() {
-    let mut saga = orchestrator();
-    assert_eq!(saga.steps(7), None);
-    step_orchestrator(&mut saga, begin());
-    assert_eq!(saga.steps(7), Some(&*transfer((0, 0), (1, 1), 100)));
-    let phases: Vec<_> = saga.phases().collect();
+    let mut orchestrator = orchestrator();
+    assert_eq!(orchestrator.steps(7), None);
+    step_orchestrator(&mut orchestrator, begin_input());
+    assert_eq!(orchestrator.steps(7), Some(&*transfer((0, 0), (1, 1), 100)));
+    let phases: Vec<_> = orchestrator.phases().collect();
     assert_eq!(phases, [(7, Phase::Acting { step: 0 })]);
 }
 
 #[test]
 fn new_settings_apply_from_the_next_command() {
-    let mut saga = orchestrator();
-    step_orchestrator(&mut saga, begin());
-    saga.configure(SagaSettings {
+    let mut orchestrator = orchestrator();
+    step_orchestrator(&mut orchestrator, begin_input());
+    orchestrator.configure(SagaSettings {
         attempts: 1,
         ..SagaSettings::default()
     });
-    step_orchestrator(&mut saga, Input::TimedOut(7));
-    assert_eq!(saga.state(7).phase, Some(Phase::Compensating { left: 1 }));
+    step_orchestrator(&mut orchestrator, Input::TimedOut(7));
+    assert_eq!(
+        orchestrator.state(7).phase,
+        Some(Phase::Compensating { left: 1 })
+    );
 }
 
 #[test]
@@ -334,14 +384,14 @@ fn an_outcome_must_agree_with_every_step() {
 
 #[test]
 fn a_rejection_by_a_participant_is_final() {
-    let order = Order::Act {
+    let debit_command = Order::Act {
         key: key(0),
         command: debit(0, 100),
     };
     let mut participant = Participant::recover(&[(0, 1_000)], &[]);
     let mut out = Vec::new();
-    participant.step(3, order, false, &mut out);
-    participant.step(3, order, true, &mut out);
+    participant.step(3, debit_command, false, &mut out);
+    participant.step(3, debit_command, true, &mut out);
     let is_rejection = |output: &ParticipantOutput| matches!(output, ParticipantOutput::Send { message, .. } if *message == Report::Refused(key(0)));
     assert_eq!(out.iter().filter(|output| is_rejection(output)).count(), 2);
     assert_eq!(participant.balance(0), Some(1_000));
@@ -351,24 +401,33 @@ fn a_rejection_by_a_participant_is_final() {
 fn recovery_resumes_from_the_log() {
     let aborted = Record::Aborted { saga: 7, left: 2 };
     let compensated = Record::Compensated { saga: 7, step: 1 };
-    let ended = Record::Compensated { saga: 7, step: 0 };
+    let compensated_record = Record::Compensated { saga: 7, step: 0 };
     for (log, next_command) in [
         (vec![], None),
-        (vec![begin_record()], Some(act(0, 0, debit(0, 100)))),
+        (
+            vec![begin_record()],
+            Some(action_output(0, 0, debit(0, 100))),
+        ),
         (
             vec![begin_record(), begin_record()],
-            Some(act(0, 0, debit(0, 100))),
+            Some(action_output(0, 0, debit(0, 100))),
         ),
         (
             vec![begin_record(), FIRST_STEP_DONE],
-            Some(act(1, 1, credit(1, 100))),
+            Some(action_output(1, 1, credit(1, 100))),
         ),
         (
             vec![begin_record(), FIRST_STEP_DONE, aborted.clone()],
-            Some(compensate(1, 1, debit(1, 100))),
+            Some(compensation_output(1, 1, debit(1, 100))),
         ),
         (
-            vec![begin_record(), FIRST_STEP_DONE, aborted, compensated, ended],
+            vec![
+                begin_record(),
+                FIRST_STEP_DONE,
+                aborted,
+                compensated,
+                compensated_record,
+            ],
             None,
         ),
     ] {
@@ -481,10 +540,10 @@ fn sagas_stay_atomic_at_every_crash_point() {
             SagaOutcome::Compensated
         };
         assert_eq!(fault_free.outcome(0), expected);
-        assert!(fault_free.happened > 10);
-        for first_crash in 1..=fault_free.happened {
+        assert!(fault_free.event_count > 10);
+        for first_crash in 1..=fault_free.event_count {
             for process in 0..=ORCHESTRATOR {
-                for second_crash in first_crash..=fault_free.happened + 4 {
+                for second_crash in first_crash..=fault_free.event_count + 4 {
                     let mut world = world();
                     world.run(&[(first_crash, process), (second_crash, ORCHESTRATOR)]);
                     assert_eq!(
@@ -500,7 +559,7 @@ fn sagas_stay_atomic_at_every_crash_point() {
 
 #[test]
 fn sagas_stay_atomic_under_loss_duplication_and_crashes() {
-    let mut outcomes = [0, 0];
+    let mut outcome_counts = [0, 0];
     for seed in 0..150 {
         let rejected_step = |number: usize| [None, Some(2), None, Some(1)][number % 4];
         let sagas = (0..8).map(|number| three_steps(rejected_step(number), number > 3));
@@ -509,14 +568,17 @@ fn sagas_stay_atomic_under_loss_duplication_and_crashes() {
             ..SagaSettings::default()
         };
         let fault_rates = FaultRates {
-            loss: 0.2,
+            loss_and_duplication: 0.2,
             crashes: 0.02,
         };
         let mut world = World::new(sagas.collect(), settings, fault_rates, seed);
         world.run(&[]);
-        (0..8).for_each(|saga| outcomes[world.outcome(saga) as usize] += 1);
+        (0..8).for_each(|saga| outcome_counts[world.outcome(saga) as usize] += 1);
     }
-    assert!(outcomes.iter().all(|count| *count > 100), "{outcomes:?}");
+    assert!(
+        outcome_counts.iter().all(|count| *count > 100),
+        "{outcome_counts:?}"
+    );
 }
 
 #[test]

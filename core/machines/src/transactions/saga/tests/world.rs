@@ -31,29 +31,29 @@ type ScheduledEvent = (Option<(u32, u32)>, Event);
 #[derive(Clone, Copy, Default)]
 pub(super) struct FaultRates {
     /// The probability that a message is lost, and also that it is duplicated.
-    pub(super) loss: f64,
+    pub(super) loss_and_duplication: f64,
     /// The probability that a process crashes and restarts after an event.
     pub(super) crashes: f64,
 }
 
 pub(super) struct World {
-    luck: Luck,
+    rng: Luck,
     draws: u64,
     now: Instant,
-    trouble: FaultRates,
+    fault_rates: FaultRates,
     settings: SagaSettings,
     sagas: Vec<Arc<[Step<Command>]>>,
     orchestrator: Orchestrator<Command, u32>,
-    log: Vec<Record<Command>>,
+    orchestrator_log: Vec<Record<Command>>,
     participants: Vec<Participant>,
-    entries: Vec<Vec<Entry>>,
+    participant_logs: Vec<Vec<Entry>>,
     incarnations: [u32; 4],
     /// For each saga, the ID of the event that represents its current timer.
-    timers: BTreeMap<u64, u64>,
+    timer_event_ids: BTreeMap<u64, u64>,
     /// Pending events, ordered by time and then by event ID.
     events: BTreeMap<(Instant, u64), ScheduledEvent>,
-    answers: BTreeMap<u32, SagaOutcome>,
-    pub(super) happened: u64,
+    outcomes: BTreeMap<u32, SagaOutcome>,
+    pub(super) event_count: u64,
 }
 
 impl World {
@@ -64,26 +64,26 @@ impl World {
         seed: u64,
     ) -> Self {
         let mut world = Self {
-            luck: Luck::new(Seed(seed)),
+            rng: Luck::new(Seed(seed)),
             draws: 0,
             now: Instant::ZERO,
-            trouble: fault_rates,
+            fault_rates,
             settings,
             orchestrator: Orchestrator::recover(settings, &[], &mut Vec::new()),
-            log: Vec::new(),
+            orchestrator_log: Vec::new(),
             participants: (0..ORCHESTRATOR)
                 .map(|account| Participant::recover(&[(account, OPENING_BALANCE)], &[]))
                 .collect(),
-            entries: vec![Vec::new(); ORCHESTRATOR as usize],
+            participant_logs: vec![Vec::new(); ORCHESTRATOR as usize],
             incarnations: [0; 4],
-            timers: BTreeMap::new(),
+            timer_event_ids: BTreeMap::new(),
             events: BTreeMap::new(),
-            answers: BTreeMap::new(),
-            happened: 0,
+            outcomes: BTreeMap::new(),
+            event_count: 0,
             sagas,
         };
         (0..world.sagas.len() as u32)
-            .for_each(|saga| world.after(Span::from_millis(1), None, Event::Ask(saga)));
+            .for_each(|saga| world.schedule(Span::from_millis(1), None, Event::Ask(saga)));
         world
     }
 
@@ -96,16 +96,16 @@ impl World {
             }) {
                 continue;
             }
-            self.happened += 1;
-            assert!(self.happened < 100_000, "it never ends");
+            self.event_count += 1;
+            assert!(self.event_count < 100_000, "it never ends");
             self.handle_event(event_id, event);
             for (event_count, process) in crashes {
-                if *event_count == self.happened {
+                if *event_count == self.event_count {
                     self.crash(*process);
                 }
             }
             let crash_draw = self.draw();
-            if self.happened < 2_000 && crash_draw.chance(self.trouble.crashes) {
+            if self.event_count < 2_000 && crash_draw.chance(self.fault_rates.crashes) {
                 self.crash((crash_draw.second() * 4.0) as u32);
             }
         }
@@ -115,11 +115,10 @@ impl World {
     fn draw(&mut self) -> Draw {
         self.draws += 1;
         let key = DrawKey::ordinal(self.draws);
-        self.luck
-            .draw(Entity::named("world"), Purpose::Latency, key)
+        self.rng.draw(Entity::named("world"), Purpose::Latency, key)
     }
 
-    fn after(&mut self, delay: Span, owner: Option<u32>, event: Event) {
+    fn schedule(&mut self, delay: Span, owner: Option<u32>, event: Event) {
         self.draws += 1;
         let owner = owner.map(|process| (process, self.incarnations[process as usize]));
         self.events
@@ -128,16 +127,17 @@ impl World {
 
     fn transmit(&mut self, event: &Event) {
         let fault_draw = self.draw();
-        let copies = 1 + u32::from(fault_draw.second() < self.trouble.loss)
-            - u32::from(fault_draw.chance(self.trouble.loss));
-        for _ in 0..copies {
-            let delay_ms = if self.trouble.loss > 0.0 {
+        let delivery_count =
+            1 + u32::from(fault_draw.second() < self.fault_rates.loss_and_duplication)
+                - u32::from(fault_draw.chance(self.fault_rates.loss_and_duplication));
+        for _ in 0..delivery_count {
+            let delay_ms = if self.fault_rates.loss_and_duplication > 0.0 {
                 let draw = self.draw();
                 draw.uniform() * draw.uniform() * draw.second() * 9_000.0
             } else {
                 1.0
             };
-            self.after(Span::from_millis(1).scaled(delay_ms), None, event.clone());
+            self.schedule(Span::from_millis(1).scaled(delay_ms), None, event.clone());
         }
     }
 
@@ -149,16 +149,16 @@ impl World {
             Event::Report(report) => self.transmit(&Event::Hear(report)),
             Event::Hear(report) => self.step_orchestrator(Input::Received(report)),
             Event::Written(entry) => {
-                let owner = entry.account as usize % self.entries.len();
-                self.entries[owner].push(entry);
+                let owner = entry.account as usize % self.participant_logs.len();
+                self.participant_logs[owner].push(entry);
             }
-            Event::Logged(record) => self.log.push(record),
-            Event::Timer(saga) if self.timers.get(&saga) == Some(&event_id) => {
+            Event::Logged(record) => self.orchestrator_log.push(record),
+            Event::Timer(saga) if self.timer_event_ids.get(&saga) == Some(&event_id) => {
                 self.step_orchestrator(Input::TimedOut(saga));
             }
             Event::Timer(_) => {}
             Event::SagaReply(saga, outcome) => {
-                let previous_outcome = self.answers.insert(saga, outcome);
+                let previous_outcome = self.outcomes.insert(saga, outcome);
                 assert!(
                     previous_outcome.is_none_or(|previous| previous == outcome),
                     "two answers"
@@ -169,7 +169,7 @@ impl World {
 
     /// Sends a client request and schedules its retry, unless the request has been answered.
     fn send_request(&mut self, request: u32) {
-        if !self.answers.contains_key(&request) {
+        if !self.outcomes.contains_key(&request) {
             let (saga, steps) = (
                 u64::from(request),
                 Arc::clone(&self.sagas[request as usize]),
@@ -179,39 +179,39 @@ impl World {
                 saga,
                 steps,
             });
-            self.after(Span::from_millis(10_000), None, Event::Ask(request));
+            self.schedule(Span::from_millis(10_000), None, Event::Ask(request));
         }
     }
 
     fn step_orchestrator(&mut self, input: Input<Command, u32>) {
         let mut out = Vec::new();
         self.orchestrator.step(input, &mut out);
-        self.execute(out);
+        self.execute_outputs(out);
     }
 
-    fn execute(&mut self, out: Vec<Output<Command, u32>>) {
+    fn execute_outputs(&mut self, out: Vec<Output<Command, u32>>) {
         let owner = Some(ORCHESTRATOR);
         let mut wait = Span::ZERO;
         for output in out {
             match output {
                 Output::Send { to, message: order } => {
-                    self.after(wait, owner, Event::Order { to, order });
+                    self.schedule(wait, owner, Event::Order { to, order });
                 }
                 Output::Persist(record) => {
                     wait = Span::from_millis(2);
-                    self.after(wait, owner, Event::Logged(record));
+                    self.schedule(wait, owner, Event::Logged(record));
                 }
                 Output::SetTimer { timer, min, max } => {
-                    let span = min + (max - min).scaled(self.draw().uniform());
-                    self.after(span, owner, Event::Timer(timer));
-                    self.timers.insert(timer, self.draws);
+                    let timer_delay = min + (max - min).scaled(self.draw().uniform());
+                    self.schedule(timer_delay, owner, Event::Timer(timer));
+                    self.timer_event_ids.insert(timer, self.draws);
                 }
                 Output::CancelTimer(timer) => {
-                    self.timers.remove(&timer);
+                    self.timer_event_ids.remove(&timer);
                 }
                 Output::Reply { request, answer } => match answer {
                     SagaReply::Ended(outcome) => {
-                        self.after(wait, owner, Event::SagaReply(request, outcome));
+                        self.schedule(wait, owner, Event::SagaReply(request, outcome));
                     }
                     SagaReply::GivenUp => panic!("compensations have no limit here"),
                 },
@@ -227,10 +227,10 @@ impl World {
             match output {
                 ParticipantOutput::Persist(entry) => {
                     wait = Span::from_millis(2);
-                    self.after(wait, Some(to), Event::Written(entry));
+                    self.schedule(wait, Some(to), Event::Written(entry));
                 }
                 ParticipantOutput::Send { message, .. } => {
-                    self.after(wait, Some(to), Event::Report(message));
+                    self.schedule(wait, Some(to), Event::Report(message));
                 }
                 ParticipantOutput::SetTimer { .. }
                 | ParticipantOutput::CancelTimer(())
@@ -244,17 +244,18 @@ impl World {
         self.incarnations[process as usize] += 1;
         if process == ORCHESTRATOR {
             let mut out = Vec::new();
-            self.orchestrator = Orchestrator::recover(self.settings, &self.log, &mut out);
-            self.execute(out);
+            self.orchestrator =
+                Orchestrator::recover(self.settings, &self.orchestrator_log, &mut out);
+            self.execute_outputs(out);
         } else {
-            let log = &self.entries[process as usize];
+            let log = &self.participant_logs[process as usize];
             self.participants[process as usize] =
                 Participant::recover(&[(process, OPENING_BALANCE)], log);
         }
     }
 
     pub(super) fn outcome(&self, saga: u32) -> SagaOutcome {
-        self.answers[&saga]
+        self.outcomes[&saga]
     }
 
     /// Checks that nothing is stuck, every saga is atomic, and money is conserved.
@@ -266,7 +267,7 @@ impl World {
             "money is conserved"
         );
         for (id, phase) in self.orchestrator.phases() {
-            let outcome = self.answers[&(id as u32)];
+            let outcome = self.outcomes[&(id as u32)];
             assert_eq!(
                 phase,
                 Phase::Ended(outcome),
@@ -283,7 +284,7 @@ impl World {
             );
         }
         assert_eq!(
-            self.answers.len(),
+            self.outcomes.len(),
             self.sagas.len(),
             "every client was told"
         );

@@ -28,7 +28,7 @@ pub struct Branch {
 
 impl Branch {
     /// The lock owner: the transaction ID and the coordinator incarnation.
-    fn holder(&self) -> (u64, u32) {
+    fn lock_owner(&self) -> (u64, u32) {
         (self.key.transaction, self.key.life)
     }
 }
@@ -94,7 +94,7 @@ pub type ParticipantOutput = machine::Output<ParticipantMessage, BranchRecord, K
 struct PreparedBranch {
     branch: Branch,
     /// Durable: true if the branch is pre-committed.
-    ready: bool,
+    is_pre_committed: bool,
     /// Volatile: the action to take when the decision times out.
     on_timeout: TimeoutAction,
     /// Volatile: the highest ballot of a backup coordinator.
@@ -103,7 +103,7 @@ struct PreparedBranch {
 
 impl Turn {
     /// `PreCommitted` if `ready`, otherwise `Prepared`.
-    fn promised(ready: bool) -> Self {
+    fn in_doubt_state(ready: bool) -> Self {
         if ready {
             Self::PreCommitted
         } else {
@@ -118,9 +118,9 @@ struct Lock {
     /// The holder's transaction ID and coordinator incarnation.
     holder: (u64, u32),
     /// The holder's prepared branches.
-    promised: SortedSet<Key>,
+    prepared_branches: SortedSet<Key>,
     /// The branches queued for the lock, each with its `willing` flag (false if the branch must vote no).
-    waiting: VecDeque<(Branch, bool)>,
+    waiters: VecDeque<(Branch, bool)>,
 }
 
 /// A 2PC participant that models a bank. A transaction debits or credits an account, which stays locked from prepare until commit or abort.
@@ -136,21 +136,21 @@ struct Lock {
 /// In 3PC it also learns that all participants voted yes (PRECOMMITTED), and need not block: see [`PeerWord`].
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Participant {
-    patience: Patience,
+    timeouts: Patience,
     /// Durable: balance of each account.
     balances: SortedMap<u32, i64>,
     /// Durable: the prepared branches.
     prepared: SortedMap<Key, PreparedBranch>,
     /// Durable: the committed branches.
-    done: SortedMap<Key, Branch>,
+    committed: SortedMap<Key, Branch>,
     /// Durable: the aborted branches that peers may ask about.
     aborted: SortedSet<Key>,
     /// The locks by account. On recovery, holders are rebuilt from the prepared branches, and wait queues are lost.
     locks: SortedMap<u32, Lock>,
     /// Volatile: the account whose lock each queued branch waits for.
-    waiting: SortedMap<Key, u32>,
+    awaited_accounts: SortedMap<Key, u32>,
     /// Sum of all balances.
-    total: i64,
+    total_balance: i64,
 }
 
 impl Participant {
@@ -164,9 +164,9 @@ impl Participant {
         out: &mut Vec<ParticipantOutput>,
     ) -> Self {
         let mut participant = Self {
-            patience,
+            timeouts: patience,
             balances: opened.iter().copied().collect(),
-            total: opened.iter().map(|(_, balance)| balance).sum(),
+            total_balance: opened.iter().map(|(_, balance)| balance).sum(),
             ..Self::default()
         };
         for record in log {
@@ -206,13 +206,13 @@ impl Participant {
                 Order::Inquire(key) => self.report_state(from, key, out),
             },
             ParticipantInput::Heard(message) => self.handle_peer_message(message, out),
-            ParticipantInput::TimedOut(key) => self.time_out(key, out),
+            ParticipantInput::TimedOut(key) => self.handle_timeout(key, out),
         }
     }
 
     /// Sets the timeouts; running timers are unaffected.
     pub fn configure(&mut self, patience: Patience) {
-        self.patience = patience;
+        self.timeouts = patience;
     }
 
     /// The balance of the bank account with ID `account`; `None` if this participant has no such account.
@@ -222,7 +222,7 @@ impl Participant {
 
     /// The sum of the balances of all bank accounts that this participant stores.
     pub fn total(&self) -> i64 {
-        self.total
+        self.total_balance
     }
 
     /// IDs of the in-doubt transaction branches: this participant has voted yes on them, but has not learned the decision.
@@ -232,7 +232,7 @@ impl Participant {
 
     /// True if the branch has committed.
     pub fn is_done(&self, key: Key) -> bool {
-        self.done.contains_key(&key)
+        self.committed.contains_key(&key)
     }
 
     /// Votes on a branch, or queues it until its account is unlocked.
@@ -242,15 +242,15 @@ impl Participant {
         match self.decision(key) {
             Some(Decision::Committed) => return,
             Some(Decision::Aborted) => {
-                return out.push(answer(branch.coordinator, Answer::No(key)));
+                return out.push(coordinator_response(branch.coordinator, Answer::No(key)));
             }
             None => {}
         }
         let (account, _) = command.change();
         match self.locks.get_mut(&account) {
-            Some(lock) if lock.holder != branch.holder() => {
-                if self.waiting.insert(key, account).is_none() {
-                    lock.waiting.push_back((branch, willing));
+            Some(lock) if lock.holder != branch.lock_owner() => {
+                if self.awaited_accounts.insert(key, account).is_none() {
+                    lock.waiters.push_back((branch, willing));
                 }
             }
             Some(_) | None => self.vote(branch, willing, out),
@@ -264,21 +264,24 @@ impl Participant {
         debug_assert!(
             self.locks
                 .get(&branch.command.change().0)
-                .is_none_or(|lock| lock.holder == branch.holder()),
+                .is_none_or(|lock| lock.holder == branch.lock_owner()),
             "a branch never votes while another transaction locks its account"
         );
-        let prior_vote = self.prepared.get(&key).map(|prepared| prepared.ready);
+        let prior_vote = self
+            .prepared
+            .get(&key)
+            .map(|prepared| prepared.is_pre_committed);
         // A yes vote cannot be withdrawn, even by a crash: the coordinator may already have committed on it.
         if prior_vote.is_some() || willing && self.has_funds_for(branch.command) {
             // Persist again for a duplicate, because the first record may not be durable yet.
-            let turn = Turn::promised(prior_vote.unwrap_or_default());
-            self.persist(branch, turn, out);
-            out.push(answer(coordinator, Answer::Yes(key)));
+            let branch_state = Turn::in_doubt_state(prior_vote.unwrap_or_default());
+            self.persist(branch, branch_state, out);
+            out.push(coordinator_response(coordinator, Answer::Yes(key)));
         } else {
-            return out.push(answer(coordinator, Answer::No(key)));
+            return out.push(coordinator_response(coordinator, Answer::No(key)));
         }
         if prior_vote.is_none() {
-            self.wait(key, out);
+            self.set_decision_timer(key, out);
         }
     }
 
@@ -286,7 +289,7 @@ impl Participant {
     fn has_funds_for(&self, command: Command) -> bool {
         let (account, change) = command.change();
         let lock = self.locks.get(&account);
-        let prepared_keys = lock.into_iter().flat_map(|lock| &lock.promised);
+        let prepared_keys = lock.into_iter().flat_map(|lock| &lock.prepared_branches);
         let debits = prepared_keys.filter_map(|key| {
             let prepared = self.prepared.get(key)?;
             Some(prepared.branch.command.change().1.min(0))
@@ -298,17 +301,17 @@ impl Participant {
 
     fn commit(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
         let prepared_branch = self.prepared.get(&key).map(|prepared| prepared.branch);
-        let Some(branch) = prepared_branch.or_else(|| self.done.get(&key).copied()) else {
+        let Some(branch) = prepared_branch.or_else(|| self.committed.get(&key).copied()) else {
             // The participants may have aborted without the coordinator.
             if self.aborted.contains(&key) {
-                out.push(answer(from, Answer::No(key)));
+                out.push(coordinator_response(from, Answer::No(key)));
             }
             return;
         };
         out.push(machine::Output::CancelTimer(key));
         // Persist again for a duplicate, because the first record may not be durable yet.
         self.persist(branch, Turn::Committed, out);
-        out.push(answer(from, Answer::Done(key)));
+        out.push(coordinator_response(from, Answer::Done(key)));
         self.pass_lock_on(branch, out);
     }
 
@@ -319,15 +322,15 @@ impl Participant {
             self.pass_lock_on(branch, out);
             return;
         }
-        let account = self.waiting.remove(&key);
+        let account = self.awaited_accounts.remove(&key);
         if let Some(lock) = account.and_then(|account| self.locks.get_mut(&account)) {
-            lock.waiting.retain(|(branch, _)| branch.key != key);
+            lock.waiters.retain(|(branch, _)| branch.key != key);
         }
     }
 
-    fn wait(&self, key: Key, out: &mut Vec<ParticipantOutput>) {
+    fn set_decision_timer(&self, key: Key, out: &mut Vec<ParticipantOutput>) {
         if let Some(prepared) = self.prepared.get(&key) {
-            let (min, max) = prepared.on_timeout.wait(self.patience);
+            let (min, max) = prepared.on_timeout.delay_range(self.timeouts);
             out.push(machine::Output::SetTimer {
                 timer: key,
                 min,
@@ -340,20 +343,20 @@ impl Participant {
     fn pass_lock_on(&mut self, finished_branch: Branch, out: &mut Vec<ParticipantOutput>) {
         let (account, _) = finished_branch.command.change();
         while let Some(lock) = self.locks.get_mut(&account)
-            && lock.promised.is_empty()
+            && lock.prepared_branches.is_empty()
         {
-            let Some(next_holder) = lock.waiting.front().map(|(next, _)| next.holder()) else {
+            let Some(next_holder) = lock.waiters.front().map(|(next, _)| next.lock_owner()) else {
                 self.locks.remove(&account);
                 return;
             };
             lock.holder = next_holder;
-            let queue = std::mem::take(&mut lock.waiting);
+            let queue = std::mem::take(&mut lock.waiters);
             let (granted_branches, still_waiting) = queue
                 .into_iter()
-                .partition::<VecDeque<_>, _>(|(branch, _)| branch.holder() == next_holder);
-            lock.waiting = still_waiting;
+                .partition::<VecDeque<_>, _>(|(branch, _)| branch.lock_owner() == next_holder);
+            lock.waiters = still_waiting;
             for (branch, willing) in granted_branches {
-                self.waiting.remove(&branch.key);
+                self.awaited_accounts.remove(&branch.key);
                 self.vote(branch, willing, out);
             }
         }
@@ -373,24 +376,24 @@ impl Participant {
             Turn::Prepared | Turn::PreCommitted => {
                 let prepared = self.prepared.entry(key).or_insert_with(|| PreparedBranch {
                     branch,
-                    ready: false,
-                    on_timeout: TimeoutAction::of(&branch),
+                    is_pre_committed: false,
+                    on_timeout: TimeoutAction::initial(&branch),
                     ballot: BackupBallot::default(),
                 });
-                prepared.ready = turn == Turn::PreCommitted;
+                prepared.is_pre_committed = turn == Turn::PreCommitted;
                 // The lock is held until the decision, so that no other transaction spends the funds that the vote relies on.
                 let lock = self.locks.entry(account).or_insert_with(|| Lock {
-                    holder: branch.holder(),
-                    promised: SortedSet::new(),
-                    waiting: VecDeque::new(),
+                    holder: branch.lock_owner(),
+                    prepared_branches: SortedSet::new(),
+                    waiters: VecDeque::new(),
                 });
-                lock.promised.insert(key);
+                lock.prepared_branches.insert(key);
             }
             Turn::Committed | Turn::Aborted => {
                 self.prepared.remove(&key);
                 if let Some(lock) = self.locks.get_mut(&account) {
-                    lock.promised.remove(&key);
-                    if lock.promised.is_empty() && lock.waiting.is_empty() {
+                    lock.prepared_branches.remove(&key);
+                    if lock.prepared_branches.is_empty() && lock.waiters.is_empty() {
                         self.locks.remove(&account);
                     }
                 }
@@ -398,9 +401,9 @@ impl Participant {
                     self.aborted.insert(key);
                 }
                 // A resent commit is logged again, but must change the balance only once.
-                if turn == Turn::Committed && self.done.insert(key, branch).is_none() {
+                if turn == Turn::Committed && self.committed.insert(key, branch).is_none() {
                     *self.balances.entry(account).or_default() += change;
-                    self.total += change;
+                    self.total_balance += change;
                 }
             }
         }
@@ -408,7 +411,7 @@ impl Participant {
 }
 
 /// Builds the output that sends `answer` to the coordinator `to`.
-fn answer(to: u32, answer: Answer) -> ParticipantOutput {
+fn coordinator_response(to: u32, answer: Answer) -> ParticipantOutput {
     machine::Output::Send {
         to,
         message: ParticipantMessage::Answer(answer),

@@ -6,7 +6,9 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::machine;
 use netsplit_base::time::Span;
 
-use super::{Branch, Participant, ParticipantMessage, ParticipantOutput, Turn, answer};
+use super::{
+    Branch, Participant, ParticipantMessage, ParticipantOutput, Turn, coordinator_response,
+};
 use crate::transactions::two_phase::{Answer, Decision, Key, Patience};
 
 /// Message between two participants of a transaction.
@@ -71,7 +73,7 @@ pub(super) enum TimeoutAction {
 
 impl TimeoutAction {
     /// The initial action for a newly prepared branch.
-    pub(super) fn of(branch: &Branch) -> Self {
+    pub(super) fn initial(branch: &Branch) -> Self {
         if branch.peers.is_some_and(|peers| peers.decide) {
             Self::TakeOver
         } else {
@@ -80,7 +82,7 @@ impl TimeoutAction {
     }
 
     /// The minimum and maximum time to wait before this action is taken.
-    pub(super) fn wait(&self, timeouts: Patience) -> (Span, Span) {
+    pub(super) fn delay_range(&self, timeouts: Patience) -> (Span, Span) {
         match self {
             Self::Ask(polls) => timeouts.wait(polls + 1),
             Self::TakeOver => timeouts.takeover_timeout(),
@@ -104,11 +106,11 @@ impl Participant {
     }
 
     /// Handles the timeout of an in-doubt branch.
-    pub(super) fn time_out(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
+    pub(super) fn handle_timeout(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
         match self.prepared.get(&key).map(|prepared| &prepared.on_timeout) {
             Some(TimeoutAction::Ask(_)) => self.request_decision(key, out),
-            Some(TimeoutAction::TakeOver) => self.take_over(key, out),
-            Some(TimeoutAction::Lead(_)) => self.decide(key, out),
+            Some(TimeoutAction::TakeOver) => self.become_backup_coordinator(key, out),
+            Some(TimeoutAction::Lead(_)) => self.decide_as_backup(key, out),
             None => {}
         }
     }
@@ -123,9 +125,12 @@ impl Participant {
             TimeoutAction::TakeOver | TimeoutAction::Lead(_) => 0,
         };
         prepared.on_timeout = TimeoutAction::Ask(polls + 1);
-        out.push(answer(prepared.branch.coordinator, Answer::Ask(key)));
+        out.push(coordinator_response(
+            prepared.branch.coordinator,
+            Answer::Ask(key),
+        ));
         broadcast(&prepared.branch, PeerWord::Asks, out);
-        self.wait(key, out);
+        self.set_decision_timer(key, out);
     }
 
     /// Handles the coordinator's `PreCommit`.
@@ -135,8 +140,8 @@ impl Participant {
             Some(prepared) if matches!(prepared.on_timeout, TimeoutAction::Lead(_)) => {}
             Some(prepared) => {
                 self.persist(prepared.branch, Turn::PreCommitted, out);
-                out.push(answer(from, Answer::Ready(key)));
-                self.wait(key, out);
+                out.push(coordinator_response(from, Answer::Ready(key)));
+                self.set_decision_timer(key, out);
             }
             None => self.report_state(from, key, out),
         }
@@ -158,7 +163,7 @@ impl Participant {
                 }
             },
         };
-        out.push(answer(from, reply));
+        out.push(coordinator_response(from, reply));
     }
 
     /// Handles a message from another participant.
@@ -172,7 +177,7 @@ impl Participant {
             PeerWord::Follow { round, ready } => {
                 self.adopt_backup_state(key, (round, Reverse(from)), ready, out);
             }
-            PeerWord::Follows => self.count_follower(key, from, out),
+            PeerWord::Follows => self.record_peer_ack(key, from, out),
             PeerWord::Decided(decision) => self.apply_decision(key, decision, out),
             PeerWord::Asks => {
                 if let Some(decision) = self.decision(key) {
@@ -183,16 +188,16 @@ impl Participant {
     }
 
     /// Becomes the backup coordinator. Peers must adopt its state before it decides, so that a successor would decide the same.
-    fn take_over(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
+    fn become_backup_coordinator(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
         let Some(prepared) = self.prepared.get_mut(&key) else {
             return;
         };
         let round = prepared.ballot.0 + 1;
         prepared.ballot = (round, Reverse(key.part));
         prepared.on_timeout = TimeoutAction::Lead(other_branches(&prepared.branch).collect());
-        let ready = prepared.ready;
+        let ready = prepared.is_pre_committed;
         broadcast(&prepared.branch, PeerWord::Follow { round, ready }, out);
-        self.wait(key, out);
+        self.set_decision_timer(key, out);
     }
 
     /// Adopts the state of a backup coordinator with a higher ballot.
@@ -215,8 +220,8 @@ impl Participant {
                 prepared.on_timeout = TimeoutAction::TakeOver;
             }
             let branch = prepared.branch;
-            self.persist(branch, Turn::promised(is_pre_committed), out);
-            self.wait(key, out);
+            self.persist(branch, Turn::in_doubt_state(is_pre_committed), out);
+            self.set_decision_timer(key, out);
             PeerWord::Follows
         } else {
             // The branch is not prepared. Remove it from any lock queue.
@@ -226,21 +231,21 @@ impl Participant {
         out.push(send_to_peer(key, from, reply));
     }
 
-    fn count_follower(&mut self, key: Key, from: u32, out: &mut Vec<ParticipantOutput>) {
+    fn record_peer_ack(&mut self, key: Key, from: u32, out: &mut Vec<ParticipantOutput>) {
         if let Some(prepared) = self.prepared.get_mut(&key)
             && let TimeoutAction::Lead(pending_peers) = &mut prepared.on_timeout
         {
             pending_peers.remove(&from);
             if pending_peers.is_empty() {
-                self.decide(key, out);
+                self.decide_as_backup(key, out);
             }
         }
     }
 
     /// Decides as backup coordinator, once all live peers have adopted its state.
-    fn decide(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
+    fn decide_as_backup(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
         let decision = match self.prepared.get(&key) {
-            Some(prepared) if prepared.ready => Decision::Committed,
+            Some(prepared) if prepared.is_pre_committed => Decision::Committed,
             Some(_) | None => Decision::Aborted,
         };
         self.apply_decision(key, decision, out);

@@ -26,29 +26,29 @@ type PendingWrite<M, P, T, R, V> = (P, Vec<Output<M, P, T, R, V>>);
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Disk<M, P, T, R, V> {
     log: Vec<P>,
-    writes: VecDeque<PendingWrite<M, P, T, R, V>>,
+    pending_writes: VecDeque<PendingWrite<M, P, T, R, V>>,
 }
 
 impl<M, P: PartialEq, T, R, V> Disk<M, P, T, R, V> {
     const fn empty() -> Self {
         Self {
             log: Vec::new(),
-            writes: VecDeque::new(),
+            pending_writes: VecDeque::new(),
         }
     }
 
     /// Queues a step's records, and returns the messages that need not wait for a sync.
-    fn take(&mut self, out: Vec<Output<M, P, T, R, V>>) -> Vec<(u32, M)> {
+    fn queue_outputs(&mut self, out: Vec<Output<M, P, T, R, V>>) -> Vec<(u32, M)> {
         let (mut ready_messages, mut awaits_sync) = (Vec::new(), false);
         for output in out {
             match output {
                 Output::Persist(record) => {
-                    self.writes.push_back((record, Vec::new()));
+                    self.pending_writes.push_back((record, Vec::new()));
                     awaits_sync = true;
                 }
                 Output::Send { to, message } if !awaits_sync => ready_messages.push((to, message)),
                 Output::Send { .. } => {
-                    if let Some((_, deferred)) = self.writes.back_mut() {
+                    if let Some((_, deferred)) = self.pending_writes.back_mut() {
                         deferred.push(output);
                     }
                 }
@@ -61,7 +61,7 @@ impl<M, P: PartialEq, T, R, V> Disk<M, P, T, R, V> {
     /// Syncs the oldest record, and returns the messages that waited for it.
     /// Only the latest of duplicate records is kept, so that the state space is finite.
     fn sync(&mut self, has_same_subject: impl Fn(&P, &P) -> bool) -> Vec<(u32, M)> {
-        let Some((record, deferred)) = self.writes.pop_front() else {
+        let Some((record, deferred)) = self.pending_writes.pop_front() else {
             return Vec::new();
         };
         let mut newest_first = self.log.iter().rev();
@@ -69,16 +69,16 @@ impl<M, P: PartialEq, T, R, V> Disk<M, P, T, R, V> {
             self.log.retain(|other| *other != record);
             self.log.push(record);
         }
-        self.take(deferred)
+        self.queue_outputs(deferred)
     }
 
     fn has_capacity(&self) -> bool {
-        self.writes.len() < MAX_UNSYNCED
+        self.pending_writes.len() < MAX_UNSYNCED
     }
 }
 
 /// The ID of the transaction that a coordinator record belongs to.
-fn transaction(record: &CoordinatorRecord<Command>) -> u64 {
+fn transaction_id(record: &CoordinatorRecord<Command>) -> u64 {
     match record {
         CoordinatorRecord::Committed { transaction, .. }
         | CoordinatorRecord::Ended { transaction }
@@ -99,12 +99,12 @@ enum Envelope {
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct World {
     coordinator: Coordinator<Command, u32>,
-    log: CoordinatorDisk,
+    coordinator_disk: CoordinatorDisk,
     participants: Vec<(Participant, ParticipantDisk)>,
     /// The sent messages, each with its hash, sorted by hash.
-    sent: Vec<(u64, Envelope)>,
-    begun: u64,
-    life: u32,
+    sent_messages: Vec<(u64, Envelope)>,
+    transactions_begun: u64,
+    incarnation: u32,
     crashes: u32,
     timeouts: u32,
 }
@@ -151,30 +151,31 @@ impl World {
         };
         Self {
             coordinator: Coordinator::recover(timeouts, 0, &[], &mut Vec::new()),
-            log: Disk::empty(),
+            coordinator_disk: Disk::empty(),
             participants: (0..2).map(participant).collect(),
-            sent: Vec::new(),
-            begun: 0,
-            life: 0,
+            sent_messages: Vec::new(),
+            transactions_begun: 0,
+            incarnation: 0,
             crashes: 0,
             timeouts: 0,
         }
     }
 
-    fn actions(&self, bounds: Bounds) -> Vec<Action> {
-        let deliverable = (0..self.sent.len()).filter(|index| match self.sent[*index].1 {
-            Envelope::Order { to, .. } => self.participants[to as usize].1.has_capacity(),
-            Envelope::Answer { .. } => self.log.has_capacity(),
-        });
+    fn enabled_actions(&self, bounds: Bounds) -> Vec<Action> {
+        let deliverable =
+            (0..self.sent_messages.len()).filter(|index| match self.sent_messages[*index].1 {
+                Envelope::Order { to, .. } => self.participants[to as usize].1.has_capacity(),
+                Envelope::Answer { .. } => self.coordinator_disk.has_capacity(),
+            });
         let mut actions: Vec<_> = deliverable.map(Action::Deliver).collect();
-        if self.begun < bounds.transactions {
+        if self.transactions_begun < bounds.transactions {
             actions.push(Action::Begin);
         }
-        if !self.log.writes.is_empty() {
+        if !self.coordinator_disk.pending_writes.is_empty() {
             actions.push(Action::SyncCoordinator);
         }
         for (process, (participant, disk)) in (0..).zip(&self.participants) {
-            if !disk.writes.is_empty() {
+            if !disk.pending_writes.is_empty() {
                 actions.push(Action::Sync(process));
             }
             if self.timeouts < bounds.timeouts {
@@ -186,7 +187,7 @@ impl World {
             }
         }
         if self.timeouts < bounds.timeouts {
-            actions.extend((0..self.begun).map(Action::TimeOut));
+            actions.extend((0..self.transactions_begun).map(Action::TimeOut));
         }
         if self.crashes < bounds.crashes {
             actions.extend([Action::CrashCoordinator, Action::Crash(0), Action::Crash(1)]);
@@ -194,18 +195,18 @@ impl World {
         actions
     }
 
-    fn act(&mut self, action: Action) {
+    fn apply_action(&mut self, action: Action) {
         match action {
             Action::Begin => {
-                self.begun += 1;
+                self.transactions_begun += 1;
                 self.step_coordinator(CoordinatorInput::Begin {
                     request: 0,
-                    transaction: self.begun - 1,
+                    transaction: self.transactions_begun - 1,
                     parts: Arc::new([(0, debit(0, 60)), (1, credit(1, 60))]),
                     phases: Phases::Two,
                 });
             }
-            Action::Deliver(index) => match self.sent[index].1 {
+            Action::Deliver(index) => match self.sent_messages[index].1 {
                 Envelope::Order { to, order } => self.deliver_request(to, order),
                 Envelope::Answer { from, answer } => {
                     self.step_coordinator(CoordinatorInput::Received { from, answer });
@@ -217,32 +218,35 @@ impl World {
             }
             Action::Doubt(process, key) => {
                 self.timeouts += 1;
-                self.step(process, ParticipantInput::TimedOut(key));
+                self.step_participant(process, ParticipantInput::TimedOut(key));
             }
             Action::SyncCoordinator => {
                 let messages = self
-                    .log
-                    .sync(|left, right| transaction(left) == transaction(right));
-                self.send_orders(messages);
+                    .coordinator_disk
+                    .sync(|left, right| transaction_id(left) == transaction_id(right));
+                self.send_commands(messages);
             }
             Action::Sync(process) => {
                 let messages = self.participants[process as usize]
                     .1
                     .sync(|left, right| left.branch.key == right.branch.key);
-                self.send_answers(process, messages);
+                self.send_responses(process, messages);
             }
             Action::CrashCoordinator => self.crash_coordinator(),
-            Action::Crash(process) => self.crash(process),
+            Action::Crash(process) => self.crash_participant(process),
         }
     }
 
     /// Makes the oldest record of every disk durable. Returns false if there was none.
     fn sync_all(&mut self) -> bool {
-        let mut had_unsynced = !self.log.writes.is_empty();
-        self.act(Action::SyncCoordinator);
+        let mut had_unsynced = !self.coordinator_disk.pending_writes.is_empty();
+        self.apply_action(Action::SyncCoordinator);
         for process in 0..self.participants.len() as u32 {
-            had_unsynced |= !self.participants[process as usize].1.writes.is_empty();
-            self.act(Action::Sync(process));
+            had_unsynced |= !self.participants[process as usize]
+                .1
+                .pending_writes
+                .is_empty();
+            self.apply_action(Action::Sync(process));
         }
         had_unsynced
     }
@@ -250,8 +254,8 @@ impl World {
     fn step_coordinator(&mut self, input: CoordinatorInput<Command, u32>) {
         let mut out = Vec::new();
         self.coordinator.step(input, &mut out);
-        let messages = self.log.take(out);
-        self.send_orders(messages);
+        let messages = self.coordinator_disk.queue_outputs(out);
+        self.send_commands(messages);
     }
 
     fn deliver_request(&mut self, to: u32, order: Order<Command>) {
@@ -260,46 +264,46 @@ impl World {
             order,
             willing: true,
         };
-        self.step(to, input);
+        self.step_participant(to, input);
     }
 
-    fn step(&mut self, process: u32, input: ParticipantInput) {
+    fn step_participant(&mut self, process: u32, input: ParticipantInput) {
         let (participant, disk) = &mut self.participants[process as usize];
         let mut out = Vec::new();
         participant.step(input, &mut out);
-        let messages = disk.take(out);
-        self.send_answers(process, messages);
+        let messages = disk.queue_outputs(out);
+        self.send_responses(process, messages);
     }
 
     fn crash_coordinator(&mut self) {
-        (self.crashes, self.life) = (self.crashes + 1, self.life + 1);
-        self.log.writes.clear();
+        (self.crashes, self.incarnation) = (self.crashes + 1, self.incarnation + 1);
+        self.coordinator_disk.pending_writes.clear();
         let mut out = Vec::new();
-        let (timeouts, log) = (Patience::default(), &self.log.log);
-        self.coordinator = Coordinator::recover(timeouts, self.life, log, &mut out);
-        let messages = self.log.take(out);
-        self.send_orders(messages);
+        let (timeouts, log) = (Patience::default(), &self.coordinator_disk.log);
+        self.coordinator = Coordinator::recover(timeouts, self.incarnation, log, &mut out);
+        let messages = self.coordinator_disk.queue_outputs(out);
+        self.send_commands(messages);
     }
 
-    fn crash(&mut self, process: u32) {
+    fn crash_participant(&mut self, process: u32) {
         self.crashes += 1;
         let (participant, disk) = &mut self.participants[process as usize];
-        disk.writes.clear();
+        disk.pending_writes.clear();
         let mut out = Vec::new();
         let timeouts = Patience::default();
         *participant =
             Participant::recover(timeouts, &initial_balances(process), &disk.log, &mut out);
-        let messages = disk.take(out);
-        self.send_answers(process, messages);
+        let messages = disk.queue_outputs(out);
+        self.send_responses(process, messages);
     }
 
-    fn send_orders(&mut self, messages: Vec<(u32, Order<Command>)>) {
+    fn send_commands(&mut self, messages: Vec<(u32, Order<Command>)>) {
         for (to, order) in messages {
             self.send(Envelope::Order { to, order });
         }
     }
 
-    fn send_answers(&mut self, from: u32, messages: Vec<(u32, ParticipantMessage)>) {
+    fn send_responses(&mut self, from: u32, messages: Vec<(u32, ParticipantMessage)>) {
         for (_, message) in messages {
             // In 2PC, participants do not message each other.
             if let ParticipantMessage::Answer(answer) = message {
@@ -311,17 +315,17 @@ impl World {
     fn send(&mut self, message: Envelope) {
         let message_hash = hash(&message);
         if let Err(index) = self
-            .sent
+            .sent_messages
             .binary_search_by_key(&message_hash, |(hash, _)| *hash)
         {
-            self.sent.insert(index, (message_hash, message));
+            self.sent_messages.insert(index, (message_hash, message));
         }
     }
 
     /// Checks atomicity: a branch commits only if the other branch has committed or is prepared.
-    fn check(&self, last_action: Action) {
-        for transaction in 0..self.begun {
-            for life in 0..=self.life {
+    fn check_atomicity(&self, last_action: Action) {
+        for transaction in 0..self.transactions_begun {
+            for life in 0..=self.incarnation {
                 let key = |part| Key {
                     transaction,
                     life,
@@ -344,10 +348,19 @@ impl World {
     }
 
     /// Maps the first transaction to the states of the specification. Only durable state counts, and an unknown transaction is aborted.
-    fn stages(&self) -> Stages {
+    fn spec_stages(&self) -> Stages {
         let coordinator = match self.coordinator.phase(0) {
-            _ if self.log.log.iter().any(|record| transaction(record) == 0) => Stage::Committed,
-            None | Some((_, Phase::Ended(Decision::Aborted))) if self.begun > 0 => Stage::Aborted,
+            _ if self
+                .coordinator_disk
+                .log
+                .iter()
+                .any(|record| transaction_id(record) == 0) =>
+            {
+                Stage::Committed
+            }
+            None | Some((_, Phase::Ended(Decision::Aborted))) if self.transactions_begun > 0 => {
+                Stage::Aborted
+            }
             None | Some(_) => Stage::Working,
         };
         let stage = |(_, disk): &(Participant, ParticipantDisk)| {
@@ -371,7 +384,7 @@ impl World {
             .iter()
             .map(|(participant, _)| participant.total())
             .sum();
-        self.begun > 0 && total == 200 && self.participants[0].0.total() < 100
+        self.transactions_begun > 0 && total == 200 && self.participants[0].0.total() < 100
     }
 }
 
@@ -381,18 +394,18 @@ fn search(bounds: Bounds) -> (usize, usize) {
     let mut seen = BTreeSet::from([hash(&initial_world)]);
     let mut frontier = VecDeque::from([initial_world]);
     let mut transfer_states = 0;
-    let allowed_steps = specification::steps(2);
+    let allowed_steps = specification::allowed_transitions(2);
     while let Some(world) = frontier.pop_front() {
         transfer_states += usize::from(world.is_done());
-        for action in world.actions(bounds) {
+        for action in world.enabled_actions(bounds) {
             let mut successor = world.clone();
-            successor.act(action);
+            successor.apply_action(action);
             while bounds.fast_disks && successor.sync_all() {}
-            successor.check(action);
-            let step = (world.stages(), successor.stages());
+            successor.check_atomicity(action);
+            let transition = (world.spec_stages(), successor.spec_stages());
             assert!(
-                step.0 == step.1 || allowed_steps.contains(&step),
-                "{action:?}: {step:?}"
+                transition.0 == transition.1 || allowed_steps.contains(&transition),
+                "{action:?}: {transition:?}"
             );
             if seen.len() < MAX_STATES && seen.insert(hash(&successor)) {
                 frontier.push_back(successor);

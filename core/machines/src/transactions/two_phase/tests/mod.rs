@@ -33,7 +33,7 @@ fn credit(account: u32, amount: u32) -> Command {
 
 type TestOutput = CoordinatorOutput<Command, char>;
 
-fn begin(request: char) -> CoordinatorInput<Command, char> {
+fn begin_input(request: char) -> CoordinatorInput<Command, char> {
     CoordinatorInput::Begin {
         request,
         transaction: 7,
@@ -70,7 +70,7 @@ fn send(message: Order<Command>) -> TestOutput {
     machine::Output::Send { to, message }
 }
 
-fn timer(attempt: u32) -> TestOutput {
+fn retry_timer(attempt: u32) -> TestOutput {
     let (min, max) = Patience::default().wait(attempt);
     machine::Output::SetTimer { timer: 7, min, max }
 }
@@ -99,9 +99,9 @@ fn prepare(part: u32) -> Order<Command> {
 #[test]
 fn a_unanimous_yes_vote_commits_every_branch() {
     let (mut coordinator, _) = coordinator(0, &[]);
-    let prepare_outputs = [send(prepare(0)), send(prepare(1)), timer(1)];
+    let prepare_outputs = [send(prepare(0)), send(prepare(1)), retry_timer(1)];
     assert_eq!(
-        step_coordinator(&mut coordinator, begin('a')),
+        step_coordinator(&mut coordinator, begin_input('a')),
         prepare_outputs
     );
     assert_eq!(
@@ -118,7 +118,7 @@ fn a_unanimous_yes_vote_commits_every_branch() {
         reply('a', Decision::Committed),
         send(Order::Commit(key(0))),
         send(Order::Commit(key(1))),
-        timer(1),
+        retry_timer(1),
     ];
     assert_eq!(
         step_coordinator(&mut coordinator, receive(Answer::Yes(key(0)))),
@@ -135,7 +135,7 @@ fn a_unanimous_yes_vote_commits_every_branch() {
         final_outputs
     );
     assert_eq!(
-        step_coordinator(&mut coordinator, begin('b')),
+        step_coordinator(&mut coordinator, begin_input('b')),
         [reply('b', Decision::Committed)]
     );
 }
@@ -143,7 +143,7 @@ fn a_unanimous_yes_vote_commits_every_branch() {
 #[test]
 fn one_no_vote_aborts_without_a_log_record() {
     let (mut coordinator, _) = coordinator(0, &[]);
-    step_coordinator(&mut coordinator, begin('a'));
+    step_coordinator(&mut coordinator, begin_input('a'));
     step_coordinator(&mut coordinator, receive(Answer::Yes(key(0))));
     let abort_outputs = [
         machine::Output::CancelTimer(7),
@@ -162,7 +162,7 @@ fn one_no_vote_aborts_without_a_log_record() {
 #[test]
 fn a_vote_timeout_aborts_the_transaction() {
     let (mut coordinator, _) = coordinator(0, &[]);
-    step_coordinator(&mut coordinator, begin('a'));
+    step_coordinator(&mut coordinator, begin_input('a'));
     let out = step_coordinator(&mut coordinator, CoordinatorInput::TimedOut(7));
     assert_eq!(out.last(), Some(&reply('a', Decision::Aborted)));
 }
@@ -180,7 +180,7 @@ fn a_transaction_missing_from_the_log_is_presumed_aborted() {
     let resent_commits = [
         send(Order::Commit(key(0))),
         send(Order::Commit(key(1))),
-        timer(1),
+        retry_timer(1),
     ];
     assert_eq!(out, resent_commits, "it tells them by itself");
     let responses = step_coordinator(&mut decided, inquiry());
@@ -195,7 +195,7 @@ fn participant(log: &[BranchRecord]) -> (Participant, Vec<ParticipantOutput>) {
 }
 
 /// A participant's responses to a command.
-fn order(participant: &mut Participant, order: Order<Command>) -> Vec<Answer> {
+fn deliver_command(participant: &mut Participant, order: Order<Command>) -> Vec<Answer> {
     let mut out = Vec::new();
     let input = ParticipantInput::Received {
         from: 9,
@@ -203,11 +203,11 @@ fn order(participant: &mut Participant, order: Order<Command>) -> Vec<Answer> {
         willing: true,
     };
     participant.step(input, &mut out);
-    answers_in(out)
+    responses_in(out)
 }
 
-fn answers_in(out: Vec<ParticipantOutput>) -> Vec<Answer> {
-    let answers = out.into_iter().filter_map(|output| match output {
+fn responses_in(out: Vec<ParticipantOutput>) -> Vec<Answer> {
+    let responses = out.into_iter().filter_map(|output| match output {
         machine::Output::Send {
             message: ParticipantMessage::Answer(answer),
             ..
@@ -218,7 +218,7 @@ fn answers_in(out: Vec<ParticipantOutput>) -> Vec<Answer> {
         | machine::Output::CancelTimer(_)
         | machine::Output::Reply { .. } => None,
     });
-    answers.collect()
+    responses.collect()
 }
 
 fn prepare_for(transaction: u64, command: Command) -> (Key, Order<Command>) {
@@ -243,22 +243,28 @@ fn a_branch_waits_for_a_locked_account_until_the_decision() {
         (second, prepare_second),
         (third, prepare_third),
     ] = [1, 2, 3].map(|transaction| prepare_for(transaction, debit(0, 60)));
-    assert_eq!(order(&mut participant, prepare_first), [Answer::Yes(first)]);
-    assert_eq!(order(&mut participant, prepare_second), []);
-    assert_eq!(order(&mut participant, prepare_third), []);
+    assert_eq!(
+        deliver_command(&mut participant, prepare_first),
+        [Answer::Yes(first)]
+    );
+    assert_eq!(deliver_command(&mut participant, prepare_second), []);
+    assert_eq!(deliver_command(&mut participant, prepare_third), []);
     // After a debit of 60, the balance does not cover another 60.
-    let answers = [Answer::Done(first), Answer::No(second), Answer::No(third)];
-    assert_eq!(order(&mut participant, Order::Commit(first)), answers);
+    let responses = [Answer::Done(first), Answer::No(second), Answer::No(third)];
+    assert_eq!(
+        deliver_command(&mut participant, Order::Commit(first)),
+        responses
+    );
     assert_eq!(participant.balance(0), Some(40));
     assert_eq!(
-        order(&mut participant, Order::Commit(first)),
+        deliver_command(&mut participant, Order::Commit(first)),
         [Answer::Done(first)]
     );
     assert_eq!(participant.total(), 40, "once");
 }
 
 #[test]
-fn an_abort_frees_the_account_and_those_that_wait_for_it() {
+fn an_abort_unlocks_the_account_for_its_waiters() {
     let (mut participant, _) = participant(&[]);
     let [
         (first, prepare_first),
@@ -266,42 +272,45 @@ fn an_abort_frees_the_account_and_those_that_wait_for_it() {
         (third, prepare_third),
     ] = [1, 2, 3].map(|transaction| prepare_for(transaction, debit(0, 60)));
     for prepare in [prepare_first, prepare_second, prepare_third] {
-        order(&mut participant, prepare);
+        deliver_command(&mut participant, prepare);
     }
-    assert_eq!(order(&mut participant, Order::Abort(second)), []);
+    assert_eq!(deliver_command(&mut participant, Order::Abort(second)), []);
     assert_eq!(
-        order(&mut participant, Order::Abort(first)),
+        deliver_command(&mut participant, Order::Abort(first)),
         [Answer::Yes(third)]
     );
     assert_eq!(participant.total(), 100);
 }
 
 #[test]
-fn both_parts_of_one_transaction_may_need_the_same_account() {
+fn two_branches_of_one_transaction_may_share_an_account() {
     let (mut participant, _) = participant(&[]);
     let (other_key, other_prepare) = prepare_for(1, debit(0, 10));
-    order(&mut participant, other_prepare);
+    deliver_command(&mut participant, other_prepare);
     for part in [0, 1] {
         let prepare = Order::Prepare {
             key: key(part),
             command: debit(0, 45),
             peers: None,
         };
-        assert_eq!(order(&mut participant, prepare), []);
+        assert_eq!(deliver_command(&mut participant, prepare), []);
     }
-    let answers = [
+    let responses = [
         Answer::Done(other_key),
         Answer::Yes(key(0)),
         Answer::Yes(key(1)),
     ];
-    assert_eq!(order(&mut participant, Order::Commit(other_key)), answers);
+    assert_eq!(
+        deliver_command(&mut participant, Order::Commit(other_key)),
+        responses
+    );
     let overdraft = Order::Prepare {
         key: key(2),
         command: debit(0, 1),
         peers: None,
     };
     assert_eq!(
-        order(&mut participant, overdraft),
+        deliver_command(&mut participant, overdraft),
         [Answer::No(key(2))],
         "no cover"
     );
@@ -326,9 +335,13 @@ fn a_prepared_branch_and_its_lock_survive_a_crash() {
         | machine::Output::Reply { .. } => None,
     });
     let (mut after_crash, out) = participant(&log.collect::<Vec<_>>());
-    assert_eq!(answers_in(out), [Answer::Ask(key)]);
+    assert_eq!(responses_in(out), [Answer::Ask(key)]);
     let (_, other_prepare) = prepare_for(2, credit(0, 1));
-    assert_eq!(order(&mut after_crash, other_prepare), [], "it is locked");
+    assert_eq!(
+        deliver_command(&mut after_crash, other_prepare),
+        [],
+        "it is locked"
+    );
     assert_eq!(after_crash.in_doubt().collect::<Vec<_>>(), [key]);
 }
 
@@ -343,6 +356,9 @@ fn a_branch_that_votes_no_takes_no_lock() {
         willing: false,
     };
     participant.step(input, &mut out);
-    assert_eq!(answers_in(out), [Answer::No(key)]);
-    assert_eq!(order(&mut participant, prepare), [Answer::Yes(key)]);
+    assert_eq!(responses_in(out), [Answer::No(key)]);
+    assert_eq!(
+        deliver_command(&mut participant, prepare),
+        [Answer::Yes(key)]
+    );
 }

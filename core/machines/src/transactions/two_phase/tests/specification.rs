@@ -22,16 +22,16 @@ pub(super) type Stages = (Stage, Vec<Stage>);
 struct State {
     stages: Stages,
     /// Bit mask of the participants that have sent `Prepared`.
-    said: u32,
+    prepared_sent: u32,
     /// Bit mask of the participants whose `Prepared` the coordinator has received.
-    heard: u32,
+    prepared_received: u32,
 }
 
 impl State {
-    fn next(&self) -> Vec<Self> {
+    fn successors(&self) -> Vec<Self> {
         let (coordinator, participants) = &self.stages;
         let mut successors = Vec::new();
-        let mut rule = |is_enabled: bool, act: &dyn Fn(&mut Self)| {
+        let mut apply_rule = |is_enabled: bool, act: &dyn Fn(&mut Self)| {
             if is_enabled {
                 let mut next = self.clone();
                 act(&mut next);
@@ -39,24 +39,24 @@ impl State {
             }
         };
         let is_undecided = *coordinator == Stage::Working;
-        let has_all_votes = self.heard.count_ones() as usize == participants.len();
-        rule(is_undecided && has_all_votes, &|next| {
+        let has_all_votes = self.prepared_received.count_ones() as usize == participants.len();
+        apply_rule(is_undecided && has_all_votes, &|next| {
             next.stages.0 = Stage::Committed;
         });
-        rule(is_undecided, &|next| next.stages.0 = Stage::Aborted);
+        apply_rule(is_undecided, &|next| next.stages.0 = Stage::Aborted);
         for (participant, stage) in participants.iter().enumerate() {
             let (bit, is_working) = (1 << participant, *stage == Stage::Working);
-            rule(is_undecided && self.said & bit != 0, &|next| {
-                next.heard |= bit;
+            apply_rule(is_undecided && self.prepared_sent & bit != 0, &|next| {
+                next.prepared_received |= bit;
             });
-            rule(is_working, &|next| {
+            apply_rule(is_working, &|next| {
                 next.stages.1[participant] = Stage::Prepared;
-                next.said |= bit;
+                next.prepared_sent |= bit;
             });
-            rule(is_working, &|next| {
+            apply_rule(is_working, &|next| {
                 next.stages.1[participant] = Stage::Aborted;
             });
-            rule(!is_undecided, &|next| {
+            apply_rule(!is_undecided, &|next| {
                 next.stages.1[participant] = *coordinator;
             });
         }
@@ -64,40 +64,43 @@ impl State {
     }
 }
 
-fn states(participants: usize) -> BTreeSet<State> {
+fn reachable_states(participants: usize) -> BTreeSet<State> {
     let stages = (Stage::Working, vec![Stage::Working; participants]);
     let (mut seen, mut frontier) = (
         BTreeSet::new(),
         vec![State {
             stages,
-            said: 0,
-            heard: 0,
+            prepared_sent: 0,
+            prepared_received: 0,
         }],
     );
     while let Some(state) = frontier.pop() {
         if seen.insert(state.clone()) {
-            frontier.extend(state.next());
+            frontier.extend(state.successors());
         }
     }
     seen
 }
 
 /// Every change of stages that the specification allows.
-pub(super) fn steps(participants: usize) -> BTreeSet<(Stages, Stages)> {
-    let steps = |state: State| {
+pub(super) fn allowed_transitions(participants: usize) -> BTreeSet<(Stages, Stages)> {
+    let transitions_from = |state: State| {
         state
-            .next()
+            .successors()
             .into_iter()
             .map(move |next| (state.stages.clone(), next.stages))
     };
-    states(participants).into_iter().flat_map(steps).collect()
+    reachable_states(participants)
+        .into_iter()
+        .flat_map(transitions_from)
+        .collect()
 }
 
 /// The expected counts are those of TLC and Stateright.
 #[test]
 fn the_state_count_matches_tlc_and_stateright() {
     assert_eq!(
-        [3, 5].map(|participants| states(participants).len()),
+        [3, 5].map(|participants| reachable_states(participants).len()),
         [288, 8_832]
     );
 }

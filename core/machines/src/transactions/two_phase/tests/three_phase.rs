@@ -33,7 +33,7 @@ enum Payload {
 struct Envelope {
     from: u32,
     to: u32,
-    word: Payload,
+    payload: Payload,
 }
 
 /// A transaction with one participant per branch. The coordinator is numbered after the participants.
@@ -41,16 +41,16 @@ struct Envelope {
 struct World {
     /// The coordinator; `None` while it is down.
     coordinator: Option<Coordinator<Command, ()>>,
-    decisions: Vec<CoordinatorRecord<Command>>,
+    coordinator_log: Vec<CoordinatorRecord<Command>>,
     participants: Vec<Option<Participant>>,
-    logs: Vec<Vec<BranchRecord>>,
+    participant_logs: Vec<Vec<BranchRecord>>,
     /// The messages in flight, sorted by hash.
-    sent: Vec<Envelope>,
+    in_flight: Vec<Envelope>,
     /// The minimum and maximum delay of each process's timer.
     timers: BTreeMap<u32, (Span, Span)>,
-    told: Option<Decision>,
+    client_reply: Option<Decision>,
     /// How many times each process has crashed.
-    crashes: Vec<u32>,
+    crash_counts: Vec<u32>,
     timeouts: u32,
 }
 
@@ -60,7 +60,7 @@ struct Bounds {
     crashes: u32,
     timeouts: u32,
     /// True if messages arrive before any timeout.
-    timely: bool,
+    is_synchronous: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -91,13 +91,13 @@ impl World {
     fn new(participants: u32) -> Self {
         let mut world = Self {
             coordinator: None,
-            decisions: Vec::new(),
+            coordinator_log: Vec::new(),
             participants: vec![None; participants as usize],
-            logs: vec![Vec::new(); participants as usize],
-            sent: Vec::new(),
+            participant_logs: vec![Vec::new(); participants as usize],
+            in_flight: Vec::new(),
             timers: BTreeMap::new(),
-            told: None,
-            crashes: vec![0; participants as usize + 1],
+            client_reply: None,
+            crash_counts: vec![0; participants as usize + 1],
             timeouts: 0,
         };
         for process in 0..=participants {
@@ -124,24 +124,24 @@ impl World {
         participant.map_or(self.coordinator.is_some(), Option::is_some)
     }
 
-    fn actions(&self, bounds: Bounds) -> Vec<Action> {
-        let message_indexes = 0..self.sent.len();
+    fn enabled_actions(&self, bounds: Bounds) -> Vec<Action> {
+        let message_indexes = 0..self.in_flight.len();
         let losable = message_indexes
             .clone()
-            .filter(|index| !self.is_up(self.sent[*index].from));
+            .filter(|index| !self.is_up(self.in_flight[*index].from));
         let mut actions: Vec<_> = losable
             .map(Action::Lose)
             .chain(message_indexes.map(Action::Deliver))
             .collect();
         if self.timeouts < bounds.timeouts {
             let timers = self.timers.keys().copied();
-            let timers = timers.filter(|timer| !bounds.timely || self.may_expire(*timer));
+            let timers = timers.filter(|timer| !bounds.is_synchronous || self.may_expire(*timer));
             actions.extend(timers.map(Action::TimeOut));
         }
         for process in 0..=self.coordinator_id() {
             if !self.is_up(process) {
                 actions.push(Action::Restart(process));
-            } else if self.crashes.iter().sum::<u32>() < bounds.crashes {
+            } else if self.crash_counts.iter().sum::<u32>() < bounds.crashes {
                 actions.push(Action::Crash(process));
             }
         }
@@ -150,21 +150,21 @@ impl World {
 
     fn may_expire(&self, timer: u32) -> bool {
         let (min_delay, _) = self.timers[&timer];
-        self.sent.is_empty()
+        self.in_flight.is_empty()
             && self
                 .timers
                 .values()
                 .all(|(_, max_delay)| min_delay <= *max_delay)
     }
 
-    fn act(&mut self, action: Action) {
+    fn apply_action(&mut self, action: Action) {
         match action {
             Action::Deliver(index) => {
-                let envelope = self.sent.remove(index);
+                let envelope = self.in_flight.remove(index);
                 self.deliver(envelope);
             }
             Action::Lose(index) => {
-                self.sent.remove(index);
+                self.in_flight.remove(index);
             }
             Action::TimeOut(process) => {
                 self.timeouts += 1;
@@ -172,11 +172,11 @@ impl World {
                 if process == self.coordinator_id() {
                     self.step_coordinator(CoordinatorInput::TimedOut(7));
                 } else {
-                    self.step(process, ParticipantInput::TimedOut(key(process)));
+                    self.step_participant(process, ParticipantInput::TimedOut(key(process)));
                 }
             }
             Action::Crash(process) => {
-                self.crashes[process as usize] += 1;
+                self.crash_counts[process as usize] += 1;
                 self.timers.remove(&process);
                 match self.participants.get_mut(process as usize) {
                     Some(participant) => *participant = None,
@@ -188,14 +188,21 @@ impl World {
     }
 
     /// Delivers a message, unless its receiver is down.
-    fn deliver(&mut self, Envelope { from, to, word }: Envelope) {
+    fn deliver(
+        &mut self,
+        Envelope {
+            from,
+            to,
+            payload: word,
+        }: Envelope,
+    ) {
         if !self.is_up(to) {
             return;
         }
         match word {
             Payload::Order(order) => {
                 let willing = true;
-                self.step(
+                self.step_participant(
                     to,
                     ParticipantInput::Received {
                         from,
@@ -205,7 +212,7 @@ impl World {
                 );
             }
             Payload::Said(ParticipantMessage::Peer(message)) => {
-                self.step(to, ParticipantInput::Heard(message));
+                self.step_participant(to, ParticipantInput::Heard(message));
             }
             Payload::Said(ParticipantMessage::Answer(answer)) => {
                 self.step_coordinator(CoordinatorInput::Received { from, answer });
@@ -216,17 +223,17 @@ impl World {
     fn restart(&mut self, process: u32) {
         if let Some(participant) = self.participants.get_mut(process as usize) {
             let mut out = Vec::new();
-            let log = &self.logs[process as usize];
+            let log = &self.participant_logs[process as usize];
             let balances = [(process, 100)];
             *participant = Some(Participant::recover(TIMEOUTS, &balances, log, &mut out));
-            self.perform_participant(process, out);
+            self.execute_participant_outputs(process, out);
         } else {
             let mut out = Vec::new();
-            let incarnation = self.crashes[process as usize];
+            let incarnation = self.crash_counts[process as usize];
             let coordinator =
-                Coordinator::recover(TIMEOUTS, incarnation, &self.decisions, &mut out);
+                Coordinator::recover(TIMEOUTS, incarnation, &self.coordinator_log, &mut out);
             self.coordinator = Some(coordinator);
-            self.perform_coordinator(out);
+            self.execute_coordinator_outputs(out);
         }
     }
 
@@ -235,22 +242,22 @@ impl World {
         if let Some(coordinator) = &mut self.coordinator {
             coordinator.step(input, &mut out);
         }
-        self.perform_coordinator(out);
+        self.execute_coordinator_outputs(out);
     }
 
-    fn step(&mut self, process: u32, input: ParticipantInput) {
+    fn step_participant(&mut self, process: u32, input: ParticipantInput) {
         let mut out = Vec::new();
         if let Some(participant) = &mut self.participants[process as usize] {
             participant.step(input, &mut out);
         }
-        self.perform_participant(process, out);
+        self.execute_participant_outputs(process, out);
     }
 
-    fn perform_coordinator(&mut self, out: Vec<CoordinatorOutput<Command, ()>>) {
+    fn execute_coordinator_outputs(&mut self, out: Vec<CoordinatorOutput<Command, ()>>) {
         let from = self.coordinator_id();
         for output in out {
             match output {
-                Output::Persist(record) => self.decisions.push(record),
+                Output::Persist(record) => self.coordinator_log.push(record),
                 Output::Send { to, message } => self.send(from, to, Payload::Order(message)),
                 Output::SetTimer { min, max, .. } => {
                     self.timers.insert(from, (min, max));
@@ -258,17 +265,17 @@ impl World {
                 Output::CancelTimer(_) => {
                     self.timers.remove(&from);
                 }
-                Output::Reply { answer, .. } => self.told = Some(answer),
+                Output::Reply { answer, .. } => self.client_reply = Some(answer),
             }
         }
     }
 
-    fn perform_participant(&mut self, from: u32, out: Vec<ParticipantOutput>) {
+    fn execute_participant_outputs(&mut self, from: u32, out: Vec<ParticipantOutput>) {
         for output in out {
             match output {
                 // Skip a duplicate of the last record.
                 Output::Persist(record) => {
-                    let log = &mut self.logs[from as usize];
+                    let log = &mut self.participant_logs[from as usize];
                     if log.last() != Some(&record) {
                         log.push(record);
                     }
@@ -286,37 +293,41 @@ impl World {
     }
 
     fn send(&mut self, from: u32, to: u32, word: Payload) {
-        let envelope = Envelope { from, to, word };
+        let envelope = Envelope {
+            from,
+            to,
+            payload: word,
+        };
         let index = self
-            .sent
+            .in_flight
             .partition_point(|other| hash(other) < hash(&envelope));
-        self.sent.insert(index, envelope);
+        self.in_flight.insert(index, envelope);
     }
 
     /// The distinct final decisions of all processes. More than one decision violates atomicity.
     fn outcomes(&self) -> BTreeSet<Decision> {
-        let last_records = self.logs.iter().filter_map(|log| log.last());
+        let last_records = self.participant_logs.iter().filter_map(|log| log.last());
         let decisions = last_records.filter_map(|record| match record.turn {
             Turn::Committed => Some(Decision::Committed),
             Turn::Aborted => Some(Decision::Aborted),
             Turn::Prepared | Turn::PreCommitted => None,
         });
-        decisions.chain(self.told).collect()
+        decisions.chain(self.client_reply).collect()
     }
 
     /// Runs without further faults. Returns the running participants that are still in doubt.
-    fn wait(mut self) -> Vec<u32> {
-        let mut expiry_counts = vec![1_u64; self.crashes.len()];
+    fn run_without_faults(mut self) -> Vec<u32> {
+        let mut expiry_counts = vec![1_u64; self.crash_counts.len()];
         for _ in 0..200 {
             let timers = self.timers.iter();
             let next_timer = timers.min_by_key(|(process, (_, max_delay))| {
                 *max_delay * expiry_counts[**process as usize]
             });
-            match (self.sent.is_empty(), next_timer) {
-                (false, _) => self.act(Action::Deliver(0)),
+            match (self.in_flight.is_empty(), next_timer) {
+                (false, _) => self.apply_action(Action::Deliver(0)),
                 (true, Some((&process, _))) => {
                     expiry_counts[process as usize] += 1;
-                    self.act(Action::TimeOut(process));
+                    self.apply_action(Action::TimeOut(process));
                 }
                 (true, None) => break,
             }
@@ -332,8 +343,8 @@ impl World {
 
     /// Checks that no participant blocks on a crashed process, and that all learn the outcome after recovery.
     fn check_termination(&self) {
-        for process in self.clone().wait() {
-            let has_crashed = self.crashes[process as usize] > 0;
+        for process in self.clone().run_without_faults() {
+            let has_crashed = self.crash_counts[process as usize] > 0;
             assert!(
                 has_crashed,
                 "{process} has not crashed, and does not decide"
@@ -345,7 +356,7 @@ impl World {
                 recovered_world.restart(process);
             }
         }
-        assert_eq!(recovered_world.wait(), [0; 0], "all are back");
+        assert_eq!(recovered_world.run_without_faults(), [0; 0], "all are back");
     }
 }
 
@@ -358,12 +369,12 @@ fn search(bounds: Bounds) -> (usize, Option<Vec<Action>>) {
         if world.outcomes().len() > 1 {
             return (seen.len(), Some(path));
         }
-        if let (true, Some(Action::Crash(_))) = (bounds.timely, path.last()) {
+        if let (true, Some(Action::Crash(_))) = (bounds.is_synchronous, path.last()) {
             world.check_termination();
         }
-        for action in world.actions(bounds) {
+        for action in world.enabled_actions(bounds) {
             let mut successor = world.clone();
-            successor.act(action);
+            successor.apply_action(action);
             if seen.len() < MAX_STATES && seen.insert(hash(&successor)) {
                 let longer_path = path.iter().copied().chain([action]).collect();
                 frontier.push_back((successor, longer_path));
@@ -381,7 +392,7 @@ fn crashes_neither_violate_atomicity_nor_block() {
             participants,
             crashes,
             timeouts,
-            timely: true,
+            is_synchronous: true,
         });
         assert!(state_count > 1_000, "{state_count} worlds");
         assert!(counterexample.is_none(), "{counterexample:?}");
@@ -394,7 +405,7 @@ fn late_messages_violate_atomicity() {
         participants: 2,
         crashes: 0,
         timeouts: 2,
-        timely: false,
+        is_synchronous: false,
     });
     assert!(counterexample.is_some());
 }

@@ -30,41 +30,41 @@ enum ModelMessage {
 struct Server {
     decree: Decree<u32>,
     /// The client whose request this server is handling.
-    asked: Option<u32>,
-    decided: bool,
+    current_client: Option<u32>,
+    has_decided: bool,
 }
 
 /// A client, and the real-time order of its operations.
 #[derive(Clone, PartialEq, Eq, Hash, Default)]
 struct Client {
     /// Number of completed operations: the write, then the read.
-    done: u32,
+    completed_operations: u32,
     /// Number of operations that each client had completed when this client's read began.
-    before: Vec<u32>,
+    completed_before_read: Vec<u32>,
     /// The value that the client's read returned.
-    read: Option<u32>,
+    read_value: Option<u32>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct World {
+struct ModelState {
     servers: Vec<Server>,
     clients: Vec<Client>,
     /// The number of in-flight copies of each `(sender, receiver, message)`. Client IDs follow server IDs.
-    sent: BTreeMap<(u32, u32, ModelMessage), u32>,
+    in_flight: BTreeMap<(u32, u32, ModelMessage), u32>,
 }
 
-impl World {
+impl ModelState {
     fn new(clients: u32) -> Self {
         let put = |client| ((SERVERS + client, client % SERVERS, ModelMessage::Put), 1);
         Self {
             servers: vec![Server::default(); SERVERS as usize],
             clients: vec![Client::default(); clients as usize],
-            sent: (0..clients).map(put).collect(),
+            in_flight: (0..clients).map(put).collect(),
         }
     }
 
     fn send(&mut self, from: u32, to: u32, payload: ModelMessage) {
-        *self.sent.entry((from, to, payload)).or_default() += 1;
+        *self.in_flight.entry((from, to, payload)).or_default() += 1;
     }
 
     fn broadcast(&mut self, me: u32, payload: &ModelMessage) {
@@ -73,40 +73,47 @@ impl World {
     }
 
     /// Returns the state after `message` is delivered, or `None` if the message has no effect.
-    fn after(&self, message: &(u32, u32, ModelMessage)) -> Option<Self> {
+    fn after_delivery(&self, message: &(u32, u32, ModelMessage)) -> Option<Self> {
         let mut successor = self.clone();
         let (from, to, payload) = *message;
-        if let Some(count) = successor.sent.get_mut(message) {
+        if let Some(count) = successor.in_flight.get_mut(message) {
             *count -= 1;
         }
-        successor.sent.retain(|_, count| *count > 0);
+        successor.in_flight.retain(|_, count| *count > 0);
         let has_effect = match to.checked_sub(SERVERS) {
-            Some(client) => successor.answer(client, &payload),
-            None => successor.serve(to, from, payload),
+            Some(client) => successor.deliver_to_client(client, &payload),
+            None => successor.deliver_to_server(to, from, payload),
         };
         has_effect.then_some(successor)
     }
 
-    fn answer(&mut self, client: u32, payload: &ModelMessage) -> bool {
-        let completed_counts: Vec<_> = self.clients.iter().map(|client| client.done).collect();
+    fn deliver_to_client(&mut self, client: u32, payload: &ModelMessage) -> bool {
+        let completed_counts: Vec<_> = self
+            .clients
+            .iter()
+            .map(|client| client.completed_operations)
+            .collect();
         let client_state = &mut self.clients[client as usize];
-        match (payload, client_state.done) {
+        match (payload, client_state.completed_operations) {
             (ModelMessage::PutOk, 0) => {
-                (client_state.done, client_state.before) = (1, completed_counts);
-                client_state.before[client as usize] = 0;
+                (
+                    client_state.completed_operations,
+                    client_state.completed_before_read,
+                ) = (1, completed_counts);
+                client_state.completed_before_read[client as usize] = 0;
                 self.send(SERVERS + client, (client + 1) % SERVERS, ModelMessage::Get);
             }
             (ModelMessage::GetOk(value), 1) => {
-                (client_state.done, client_state.read) = (2, Some(*value));
+                (client_state.completed_operations, client_state.read_value) = (2, Some(*value));
             }
             (_, _) => return false,
         }
         true
     }
 
-    fn serve(&mut self, me: u32, from: u32, payload: ModelMessage) -> bool {
+    fn deliver_to_server(&mut self, me: u32, from: u32, payload: ModelMessage) -> bool {
         let server = &mut self.servers[me as usize];
-        if server.decided {
+        if server.has_decided {
             let value = server.decree.accepted.as_ref().map(|last| last.value);
             let answer = value
                 .filter(|_| payload == ModelMessage::Get)
@@ -118,7 +125,9 @@ impl World {
             return has_reply;
         }
         match payload {
-            ModelMessage::Put if server.asked.is_none() => self.stand(me, from - SERVERS),
+            ModelMessage::Put if server.current_client.is_none() => {
+                self.start_ballot(me, from - SERVERS)
+            }
             ModelMessage::Prepare(ballot) => {
                 let Ok(accepted) = server.decree.prepare(ballot) else {
                     return false;
@@ -135,11 +144,11 @@ impl World {
                 }
                 self.send(me, from, ModelMessage::Accepted(ballot));
             }
-            ModelMessage::Accepted(ballot) => return self.accepted(me, from, ballot),
+            ModelMessage::Accepted(ballot) => return self.handle_accepted(me, from, ballot),
             ModelMessage::Decided(ballot, value) => {
                 server.decree.ballot = ballot;
                 server.decree.accepted = Some(Accepted { ballot, value });
-                server.decided = true;
+                server.has_decided = true;
             }
             ModelMessage::Put
             | ModelMessage::PutOk
@@ -150,9 +159,9 @@ impl World {
     }
 
     /// Starts a ballot. A server's messages to itself are delivered immediately.
-    fn stand(&mut self, me: u32, client: u32) {
+    fn start_ballot(&mut self, me: u32, client: u32) {
         let server = &mut self.servers[me as usize];
-        server.asked = Some(client);
+        server.current_client = Some(client);
         let ballot = server.decree.stand(me, Ballot::default());
         let accepted = server.decree.accepted.clone();
         let new_value = || client;
@@ -174,7 +183,7 @@ impl World {
             return false;
         }
         let accepted = accepted.map(|(ballot, value)| Accepted { ballot, value });
-        let requester = server.asked.expect("it has asked for promises");
+        let requester = server.current_client.expect("it has asked for promises");
         let proposal = server
             .decree
             .count_promise(from, ballot, accepted, QUORUM, || requester);
@@ -186,13 +195,13 @@ impl World {
         true
     }
 
-    fn accepted(&mut self, me: u32, from: u32, ballot: Ballot) -> bool {
+    fn handle_accepted(&mut self, me: u32, from: u32, ballot: Ballot) -> bool {
         let server = &mut self.servers[me as usize];
         if ballot != server.decree.ballot {
             return false;
         }
         if let Some(value) = server.decree.count_accept(from, ballot, QUORUM) {
-            server.decided = true;
+            server.has_decided = true;
             self.broadcast(me, &ModelMessage::Decided(ballot, value));
             self.send(me, SERVERS + value, ModelMessage::PutOk);
         }
@@ -200,10 +209,10 @@ impl World {
     }
 
     /// Checks that all learners agree on the chosen value, and that no client has read another.
-    fn check(&self) {
-        let decided_servers = self.servers.iter().filter(|server| server.decided);
+    fn check_agreement(&self) {
+        let decided_servers = self.servers.iter().filter(|server| server.has_decided);
         let learned_values = decided_servers.filter_map(|server| server.decree.accepted.as_ref());
-        let read_values = self.clients.iter().filter_map(|client| client.read);
+        let read_values = self.clients.iter().filter_map(|client| client.read_value);
         let values: BTreeSet<_> = learned_values
             .map(|last| last.value)
             .chain(read_values)
@@ -212,20 +221,24 @@ impl World {
     }
 }
 
-fn hash(world: &World) -> u64 {
+fn hash(world: &ModelState) -> u64 {
     let mut hasher = DefaultHasher::new();
     world.hash(&mut hasher);
     hasher.finish()
 }
 
 /// Returns the numbers of distinct states and of generated states, including the initial one.
-fn search(clients: u32) -> (u64, u64) {
-    let initial_world = World::new(clients);
+fn count_states(clients: u32) -> (u64, u64) {
+    let initial_world = ModelState::new(clients);
     let mut seen = BTreeSet::from([hash(&initial_world)]);
     let (mut frontier, mut generated_count) = (VecDeque::from([initial_world]), 1);
     while let Some(world) = frontier.pop_front() {
-        world.check();
-        for successor in world.sent.keys().filter_map(|message| world.after(message)) {
+        world.check_agreement();
+        for successor in world
+            .in_flight
+            .keys()
+            .filter_map(|message| world.after_delivery(message))
+        {
             generated_count += 1;
             if seen.insert(hash(&successor)) {
                 frontier.push_back(successor);
@@ -244,5 +257,5 @@ fn shared_data_state_counts_match_stateright() {
         .find_map(|line| line.strip_prefix("paxos,2 clients / 3 servers,"));
     let mut counts = row.expect("a row of two clients").split(',');
     let mut next_count = || -> u64 { counts.next().unwrap().parse().unwrap() };
-    assert_eq!(search(2), (next_count(), next_count()));
+    assert_eq!(count_states(2), (next_count(), next_count()));
 }
