@@ -6,28 +6,30 @@
 
 use netsplit_base::params::Issue;
 
-use super::error::at_line;
-use super::event::{Function, HistoryEvent, Kind};
+use super::error::error_at_line;
+use super::event::{EventKind, Function, HistoryEvent};
 use super::form::Form;
 use super::operation::{Completion, Value};
 
 /// The outcome that an event gives to its operation.
-pub(super) fn outcome(event: &HistoryEvent) -> Completion {
+pub(super) fn operation_outcome(event: &HistoryEvent) -> Completion {
     match (event.kind, event.function) {
-        (Kind::Invoke | Kind::Info, _) => Completion::Unknown,
-        (Kind::Ok, Function::Read) => {
+        (EventKind::Invoke | EventKind::Info, _) => Completion::Unknown,
+        (EventKind::Ok, Function::Read) => {
             Completion::Returned(event.value.clone().map_or(Value::Nil, Value::from))
         }
-        (Kind::Ok, _) => Completion::Done,
-        (Kind::Fail, Function::CompareAndSet) if reason(event).is_none_or(is_mismatch) => {
+        (EventKind::Ok, _) => Completion::Done,
+        (EventKind::Fail, Function::CompareAndSet)
+            if failure_reason(event).is_none_or(is_cas_mismatch) =>
+        {
             Completion::Mismatch
         }
-        (Kind::Fail, _) => Completion::Failed,
+        (EventKind::Fail, _) => Completion::Failed,
     }
 }
 
 /// The error of a failed operation.
-fn reason(event: &HistoryEvent) -> Option<&Form> {
+fn failure_reason(event: &HistoryEvent) -> Option<&Form> {
     let reason_in_value = event.value.as_ref().filter(|value| value.name().is_some());
     event.error.as_ref().or(reason_in_value)
 }
@@ -56,14 +58,14 @@ const NON_VALUE_MISMATCHES: [&str; 8] = [
 /// True if an error says that a compare-and-set found another value than the expected one.
 ///
 /// Only a vector's first word or a map's type is examined; the rest is free text.
-pub(super) fn is_mismatch(error: &Form) -> bool {
+pub(super) fn is_cas_mismatch(error: &Form) -> bool {
     let name = match error {
-        Form::List(items) => return items.first().is_some_and(is_mismatch),
-        Form::Tagged(_, form) => return is_mismatch(form),
+        Form::List(items) => return items.first().is_some_and(is_cas_mismatch),
+        Form::Tagged(_, form) => return is_cas_mismatch(form),
         Form::Map(pairs) => {
             let is_type = |name: &Form| matches!(name.name(), Some("type" | "name" | "kind"));
             let type_entry = pairs.iter().find(|(name, _)| is_type(name));
-            return type_entry.is_some_and(|(_, form)| is_mismatch(form));
+            return type_entry.is_some_and(|(_, form)| is_cas_mismatch(form));
         }
         other => other.name().unwrap_or_default(),
     };
@@ -81,7 +83,7 @@ pub(super) fn can_complete(invocation: &HistoryEvent, completion: &HistoryEvent)
 }
 
 /// Rejects a completion whose key or value differs from its invocation's.
-pub(super) fn check_matches(
+pub(super) fn check_matches_invocation(
     invocation: &HistoryEvent,
     completion: &HistoryEvent,
 ) -> Result<(), Issue> {
@@ -95,12 +97,12 @@ pub(super) fn check_matches(
         return Ok(());
     };
     let value = |form: &Option<Form>| form.clone().map_or(Value::Nil, Value::from);
-    Err(at_line(
+    Err(error_at_line(
         completion.line,
         format!(
             "expected {name} {2} in the completion of {1}, as invoked on line {3}, found {0}",
             value(found),
-            invocation.function.name(),
+            invocation.function.name_with_article(),
             value(expected),
             invocation.line,
         ),
@@ -116,7 +118,7 @@ fn key_differs(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
 fn value_differs(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
     let invoked_value = invocation.value.as_ref().unwrap_or(&Form::Nil);
     let is_reason = |value: &Form| {
-        let may_hold_reason = completion.kind != Kind::Ok && completion.error.is_none();
+        let may_hold_reason = completion.kind != EventKind::Ok && completion.error.is_none();
         may_hold_reason && value.name().is_some()
     };
     non_nil(completion.value.as_ref())

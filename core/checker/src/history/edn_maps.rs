@@ -12,14 +12,14 @@
 use netsplit_base::params::Issue;
 
 use super::edn::Reader;
-use super::error::at_line;
+use super::error::error_at_line;
 use super::fields::Fields;
 use super::form::Form;
 use super::operation::Value;
 use super::options::ReadOptions;
 
 /// Parses the text, and converts each operation map with `convert`.
-pub(super) fn entries<'o, T>(
+pub(super) fn parse_entries<'o, T>(
     text: &str,
     options: &'o ReadOptions,
     convert: fn(Fields<'o>) -> Result<Option<T>, Issue>,
@@ -28,30 +28,30 @@ pub(super) fn entries<'o, T>(
     let mut entries = Vec::new();
     // Stream the items of a top-level vector, so that a large history is never in memory as one tree.
     loop {
-        while reader.enter()? {}
+        while reader.consume_outer_bracket()? {}
         let line = reader.line();
-        match reader.form()? {
-            Some(form) => entries.extend(convert(fields(line, form, options)?)?),
+        match reader.next_form()? {
+            Some(form) => entries.extend(convert(extract_fields(line, form, options)?)?),
             None if reader.is_at_end()? => return Ok(entries),
             None => {}
         }
     }
 }
 
-fn fields(line: u32, form: Form, options: &ReadOptions) -> Result<Fields<'_>, Issue> {
+fn extract_fields(line: u32, form: Form, options: &ReadOptions) -> Result<Fields<'_>, Issue> {
     let pairs = match form {
         Form::Map(pairs) => pairs,
-        Form::Tagged(_, form) => return fields(line, *form, options),
+        Form::Tagged(_, form) => return extract_fields(line, *form, options),
         other => {
             let found = Value::from(other);
             let problem = format!("expected a map such as {{:process 0, ...}}, found {found}");
-            return Err(at_line(line, problem));
+            return Err(error_at_line(line, problem));
         }
     };
     let mut fields = Fields::new(line, options);
     for (name, value) in pairs {
         if let Some(name) = name.name() {
-            fields.put(name, value)?;
+            fields.set_by_name(name, value)?;
         }
     }
     Ok(fields)

@@ -3,7 +3,7 @@
 use netsplit_base::params::Issue;
 
 /// Creates an error located at `line` of the history file.
-pub(super) fn at_line(line: u32, problem: impl Into<String>) -> Issue {
+pub(super) fn error_at_line(line: u32, problem: impl Into<String>) -> Issue {
     Issue {
         path: format!("line {line}"),
         problem: problem.into(),

@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Issue;
 
-use super::error::at_line;
+use super::error::error_at_line;
 use super::form::Form;
 use super::operation::Value;
 
@@ -11,7 +11,7 @@ use super::operation::Value;
 pub(super) struct HistoryEvent {
     pub(super) line: u32,
     pub(super) process: String,
-    pub(super) kind: Kind,
+    pub(super) kind: EventKind,
     /// The event's explicit session name, if any. A session can span several processes.
     pub(super) session: Option<String>,
     pub(super) function: Function,
@@ -31,7 +31,7 @@ impl HistoryEvent {
         let Some(Form::List(items)) = &self.value else {
             return false;
         };
-        self.kind == Kind::Invoke && matches!(items.first(), Some(Form::List(_)))
+        self.kind == EventKind::Invoke && matches!(items.first(), Some(Form::List(_)))
     }
 }
 
@@ -39,7 +39,7 @@ impl HistoryEvent {
 pub(super) struct WorkloadEvent {
     pub(super) line: u32,
     pub(super) process: String,
-    pub(super) kind: Kind,
+    pub(super) kind: EventKind,
     pub(super) function: String,
     pub(super) value: Option<Form>,
     pub(super) time: Option<u64>,
@@ -47,11 +47,11 @@ pub(super) struct WorkloadEvent {
 }
 
 /// The process name for events without a `process` field.
-pub(super) const UNNAMED: &str = "(unnamed)";
+pub(super) const UNNAMED_PROCESS: &str = "(unnamed)";
 
 /// Type of an event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Kind {
+pub(super) enum EventKind {
     Invoke,
     Ok,
     Fail,
@@ -71,7 +71,7 @@ pub(super) enum Function {
 
 impl Function {
     /// Looks a function up by name.
-    pub(super) fn of(name: &str) -> Option<Self> {
+    pub(super) fn by_name(name: &str) -> Option<Self> {
         match name {
             "read" | "get" => Some(Self::Read),
             "write" | "put" => Some(Self::Write),
@@ -84,7 +84,7 @@ impl Function {
     }
 
     /// The function's name with its article, for error messages.
-    pub(super) fn name(self) -> &'static str {
+    pub(super) fn name_with_article(self) -> &'static str {
         match self {
             Self::Read => "a read",
             Self::Write => "a write",
@@ -103,7 +103,7 @@ impl Function {
 }
 
 /// The error for a field with an invalid value.
-pub(super) fn invalid_field(line: u32, name: &str, found: &Form, expected: &str) -> Issue {
+pub(super) fn invalid_field_error(line: u32, name: &str, found: &Form, expected: &str) -> Issue {
     let found = Value::from(found.clone());
-    at_line(line, format!("expected {expected}, found {name} {found}"))
+    error_at_line(line, format!("expected {expected}, found {name} {found}"))
 }

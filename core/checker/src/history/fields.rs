@@ -2,8 +2,10 @@
 
 use netsplit_base::params::{Issue, shorten};
 
-use super::error::at_line;
-use super::event::{Function, HistoryEvent, Kind, UNNAMED, WorkloadEvent, invalid_field};
+use super::error::error_at_line;
+use super::event::{
+    EventKind, Function, HistoryEvent, UNNAMED_PROCESS, WorkloadEvent, invalid_field_error,
+};
 use super::form::Form;
 use super::operation::WriteOrder;
 use super::options::ReadOptions;
@@ -36,7 +38,7 @@ const FIELD_COUNT: usize = 17;
 
 impl Field {
     /// Looks a field up by name. Record fields ignore case and underscores, because libraries spell them differently.
-    fn of(name: &str) -> Option<Self> {
+    fn by_name(name: &str) -> Option<Self> {
         let exact_match = match name {
             "process" => Some(Self::Process),
             "session" => Some(Self::Session),
@@ -51,7 +53,7 @@ impl Field {
             "index" => Some(Self::Index),
             _ => None,
         };
-        exact_match.or_else(|| match plain(name).as_str() {
+        exact_match.or_else(|| match normalize_name(name).as_str() {
             "client" | "clientid" => Some(Self::Client),
             "call" => Some(Self::Call),
             "return" => Some(Self::Return),
@@ -88,7 +90,7 @@ impl Field {
 pub(super) struct Fields<'o> {
     pub(super) line: u32,
     pub(super) options: &'o ReadOptions,
-    found: [Option<Form>; FIELD_COUNT],
+    values: [Option<Form>; FIELD_COUNT],
 }
 
 impl<'o> Fields<'o> {
@@ -96,13 +98,13 @@ impl<'o> Fields<'o> {
         Self {
             line,
             options,
-            found: Default::default(),
+            values: Default::default(),
         }
     }
 
     /// True if `name` is a recognised field.
-    pub(super) fn has(&self, name: &str) -> bool {
-        self.is_read_value(name) || Field::of(name).is_some()
+    pub(super) fn is_recognised(&self, name: &str) -> bool {
+        self.is_read_value(name) || Field::by_name(name).is_some()
     }
 
     fn is_read_value(&self, name: &str) -> bool {
@@ -110,14 +112,14 @@ impl<'o> Fields<'o> {
     }
 
     /// Stores a field if it is recognised.
-    pub(super) fn put(&mut self, name: &str, form: Form) -> Result<(), Issue> {
+    pub(super) fn set_by_name(&mut self, name: &str, form: Form) -> Result<(), Issue> {
         if self.is_read_value(name) {
             self.set(Field::ReadValue, Some(form.clone()))?;
         }
-        match Field::of(name) {
+        match Field::by_name(name) {
             // Jepsen logs both an exception and a shorter error for a crashed operation. Prefer the error.
             Some(Field::Error) => {
-                let stored_error = &mut self.found[Field::Error as usize];
+                let stored_error = &mut self.values[Field::Error as usize];
                 if !stored_error.as_ref().is_some_and(is_error)
                     || name == "error" && is_error(&form)
                 {
@@ -132,26 +134,26 @@ impl<'o> Fields<'o> {
 
     /// Stores a field, and rejects a duplicate.
     pub(super) fn set(&mut self, field: Field, form: Option<Form>) -> Result<(), Issue> {
-        let stored_value = &mut self.found[field as usize];
+        let stored_value = &mut self.values[field as usize];
         if stored_value.is_some() {
             let problem = format!(
                 "the field {} appears twice in this operation; remove one",
                 field.name()
             );
-            return Err(at_line(self.line, problem));
+            return Err(error_at_line(self.line, problem));
         }
         *stored_value = form;
         Ok(())
     }
 
     pub(super) fn take(&mut self, field: Field) -> Option<Form> {
-        self.found[field as usize].take()
+        self.values[field as usize].take()
     }
 
-    fn required(&mut self, field: Field) -> Result<Form, Issue> {
+    fn take_required(&mut self, field: Field) -> Result<Form, Issue> {
         self.take(field).ok_or_else(|| {
             let name = field.name();
-            at_line(
+            error_at_line(
                 self.line,
                 format!(
                     "this operation has no field {name}; every operation needs process, type and f"
@@ -162,25 +164,25 @@ impl<'o> Fields<'o> {
 
     /// True if the fields describe a whole operation rather than an event.
     pub(super) fn is_record(&self) -> bool {
-        let has = |field: Field| self.found[field as usize].is_some();
+        let has = |field: Field| self.values[field as usize].is_some();
         !has(Field::Type) && has(Field::Call) && has(Field::Input)
     }
 
     /// Converts the fields to a workload event; `None` for a nemesis event.
-    pub(super) fn plain(mut self) -> Result<Option<WorkloadEvent>, Issue> {
+    pub(super) fn parse_workload_event(mut self) -> Result<Option<WorkloadEvent>, Issue> {
         let line = self.line;
         let process = match self.take(Field::Process) {
             Some(form) if form.name() == Some("nemesis") => return Ok(None),
-            Some(form) => process(line, Field::Process, form)?,
-            None => UNNAMED.to_owned(),
+            Some(form) => parse_process(line, Field::Process, form)?,
+            None => UNNAMED_PROCESS.to_owned(),
         };
-        let kind = kind(line, &self.required(Field::Type)?)?;
+        let kind = parse_event_kind(line, &self.take_required(Field::Type)?)?;
         // Elle histories may omit the function, because every operation is a transaction.
         let form = self.take(Field::Function);
         let form = form.unwrap_or_else(|| Form::Keyword("txn".to_owned()));
         let function = form
             .name()
-            .ok_or_else(|| invalid_field(line, "f", &form, "a name"))?
+            .ok_or_else(|| invalid_field_error(line, "f", &form, "a name"))?
             .to_owned();
         Ok(Some(WorkloadEvent {
             line,
@@ -203,20 +205,20 @@ impl<'o> Fields<'o> {
     }
 
     /// Converts the fields to a register, key-value or lock event; `None` for a nemesis (fault injector) event.
-    pub(super) fn event(mut self) -> Result<Option<HistoryEvent>, Issue> {
+    pub(super) fn parse_event(mut self) -> Result<Option<HistoryEvent>, Issue> {
         let line = self.line;
         // Some Jepsen tests store unrelated objects in the `session` field.
         let session = self
             .take(Field::Session)
-            .and_then(|form| process(line, Field::Session, form).ok());
-        let process = match self.required(Field::Process)? {
+            .and_then(|form| parse_process(line, Field::Session, form).ok());
+        let process = match self.take_required(Field::Process)? {
             form if form.name() == Some("nemesis") => return Ok(None),
-            form => process(line, Field::Process, form)?,
+            form => parse_process(line, Field::Process, form)?,
         };
-        let kind = kind(line, &self.required(Field::Type)?)?;
-        let function = function(line, &self.required(Field::Function)?)?;
+        let kind = parse_event_kind(line, &self.take_required(Field::Type)?)?;
+        let function = parse_function(line, &self.take_required(Field::Function)?)?;
         let value = match (kind, function) {
-            (Kind::Ok, Function::Read) => Some(self.take_read_result()?),
+            (EventKind::Ok, Function::Read) => Some(self.take_read_result()?),
             _ => self.take(Field::Value),
         };
         Ok(Some(HistoryEvent {
@@ -234,11 +236,11 @@ impl<'o> Fields<'o> {
     }
 
     /// The order that the field `write-order` declares, if there is one.
-    pub(super) fn write_order(mut self) -> Result<Option<WriteOrder>, Issue> {
+    pub(super) fn parse_write_order(mut self) -> Result<Option<WriteOrder>, Issue> {
         let order = self.take(Field::WriteOrder).map(|form| match form.name() {
             Some("causal") => Ok(WriteOrder::Causal),
             Some("real-time") => Ok(WriteOrder::RealTime),
-            _ => Err(invalid_field(
+            _ => Err(invalid_field_error(
                 self.line,
                 "write-order",
                 &form,
@@ -249,15 +251,15 @@ impl<'o> Fields<'o> {
     }
 
     /// The event in the field `end-to-end`, if there is one.
-    pub(super) fn end_to_end(mut self) -> Result<Option<HistoryEvent>, Issue> {
+    pub(super) fn parse_end_to_end(mut self) -> Result<Option<HistoryEvent>, Issue> {
         let Some(Form::Map(entries)) = self.take(Field::EndToEnd) else {
             return Ok(None);
         };
         let mut nested_fields = Self::new(self.line, self.options);
         for (name, form) in entries {
-            nested_fields.put(name.name().unwrap_or_default(), form)?;
+            nested_fields.set_by_name(name.name().unwrap_or_default(), form)?;
         }
-        nested_fields.event()
+        nested_fields.parse_event()
     }
 
     /// The value that a read returned. A missing field is an error rather than nil, because the value may be in another field.
@@ -279,7 +281,7 @@ impl<'o> Fields<'o> {
 
 /// The error for a successful read without a value.
 pub(super) fn missing_value_error(line: u32, name: &str) -> Issue {
-    at_line(
+    error_at_line(
         line,
         format!(
             "a successful read must return a value or nil, but this read completed without {name}; if the result is in another field, pass that field's name to --read-value"
@@ -292,12 +294,12 @@ fn is_integer(number: &str) -> bool {
 }
 
 /// Parses a process name, which may be an integer, a string or a keyword.
-pub(super) fn process(line: u32, field: Field, form: Form) -> Result<String, Issue> {
+pub(super) fn parse_process(line: u32, field: Field, form: Form) -> Result<String, Issue> {
     match form {
         Form::Int(number) => Ok(number.to_string()),
         Form::Number(digits) if is_integer(&digits) => Ok(digits),
         Form::Text(name) | Form::Keyword(name) => Ok(name),
-        other => Err(invalid_field(
+        other => Err(invalid_field_error(
             line,
             field.name(),
             &other,
@@ -318,7 +320,7 @@ pub(super) fn parse_unsigned(
         Form::Number(digits) => digits.parse().ok(),
         _ => None,
     };
-    number.ok_or_else(|| invalid_field(line, name, form, expected))
+    number.ok_or_else(|| invalid_field_error(line, name, form, expected))
 }
 
 /// False for nil, `false` and the empty string, which all mean "no error".
@@ -332,13 +334,13 @@ pub(super) fn is_error(form: &Form) -> bool {
     !is_blank
 }
 
-fn kind(line: u32, form: &Form) -> Result<Kind, Issue> {
+fn parse_event_kind(line: u32, form: &Form) -> Result<EventKind, Issue> {
     match form.name() {
-        Some("invoke") => Ok(Kind::Invoke),
-        Some("ok") => Ok(Kind::Ok),
-        Some("fail") => Ok(Kind::Fail),
-        Some("info") => Ok(Kind::Info),
-        _ => Err(invalid_field(
+        Some("invoke") => Ok(EventKind::Invoke),
+        Some("ok") => Ok(EventKind::Ok),
+        Some("fail") => Ok(EventKind::Fail),
+        Some("info") => Ok(EventKind::Info),
+        _ => Err(invalid_field_error(
             line,
             "type",
             form,
@@ -347,10 +349,10 @@ fn kind(line: u32, form: &Form) -> Result<Kind, Issue> {
     }
 }
 
-fn function(line: u32, form: &Form) -> Result<Function, Issue> {
-    let function = form.name().and_then(Function::of);
+fn parse_function(line: u32, form: &Form) -> Result<Function, Issue> {
+    let function = form.name().and_then(Function::by_name);
     function.ok_or_else(|| {
-        invalid_field(
+        invalid_field_error(
             line,
             "f",
             form,
@@ -360,7 +362,7 @@ fn function(line: u32, form: &Form) -> Result<Function, Issue> {
 }
 
 /// Normalizes a name by lowercasing it and removing underscores and hyphens.
-pub(super) fn plain(name: &str) -> String {
+pub(super) fn normalize_name(name: &str) -> String {
     let letters = name.chars().filter(|letter| !matches!(letter, '_' | '-'));
     letters.flat_map(char::to_lowercase).collect()
 }

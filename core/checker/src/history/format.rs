@@ -3,7 +3,7 @@
 use netsplit_base::params::{Issue, shorten};
 
 use super::entry::Entry;
-use super::error::at_line;
+use super::error::error_at_line;
 use super::event::HistoryEvent;
 use super::fields::Fields;
 use super::keys::{self, Keys};
@@ -38,27 +38,27 @@ pub fn read(bytes: &[u8]) -> Result<History, Issue> {
 /// # Errors
 /// Returns the first parse error, with its line.
 pub fn read_with(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Issue> {
-    let text = text(bytes)?;
-    let entries = match format(text)? {
-        Format::Json => json::entries(text, options, Entry::of)?,
-        Format::EdnMaps => edn_maps::entries(text, options, Entry::of)?,
-        Format::JepsenLog => jepsen_log::entries(text, options, Entry::of)?,
+    let text = decode_text(bytes)?;
+    let entries = match detect_format(text)? {
+        Format::Json => json::entries(text, options, Entry::parse)?,
+        Format::EdnMaps => edn_maps::parse_entries(text, options, Entry::parse)?,
+        Format::JepsenLog => jepsen_log::entries(text, options, Entry::parse)?,
     };
-    history(entries, options)
+    build_history(entries, options)
 }
 
 /// Parses the history's `end-to-end` events (client requests). If it has none, parses its store operations.
 pub(crate) fn read_sessions(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Issue> {
-    let events = optional_field_values(bytes, "end-to-end", Fields::end_to_end)?;
+    let events = optional_field_values(bytes, "end-to-end", Fields::parse_end_to_end)?;
     if events.is_empty() {
         return read_with(bytes, options);
     }
-    history(events.into_iter().map(Entry::Event).collect(), options)
+    build_history(events.into_iter().map(Entry::Event).collect(), options)
 }
 
 /// The order of writes that a history declares.
-pub(crate) fn write_order(bytes: &[u8]) -> Result<WriteOrder, Issue> {
-    let declared_orders = optional_field_values(bytes, "write-order", Fields::write_order)?;
+pub(crate) fn read_write_order(bytes: &[u8]) -> Result<WriteOrder, Issue> {
+    let declared_orders = optional_field_values(bytes, "write-order", Fields::parse_write_order)?;
     Ok(declared_orders
         .first()
         .copied()
@@ -71,11 +71,11 @@ fn optional_field_values<T>(
     field: &str,
     convert: fn(Fields<'static>) -> Result<Option<T>, Issue>,
 ) -> Result<Vec<T>, Issue> {
-    let text = text(bytes)?;
-    if !text.contains(field) || matches!(format(text)?, Format::JepsenLog) {
+    let text = decode_text(bytes)?;
+    if !text.contains(field) || matches!(detect_format(text)?, Format::JepsenLog) {
         return Ok(Vec::new());
     }
-    events(bytes, convert)
+    parse_events(bytes, convert)
 }
 
 /// Parser options for workload histories, whose checkers extract keys and values themselves.
@@ -88,19 +88,19 @@ static WORKLOAD_OPTIONS: ReadOptions = ReadOptions {
 ///
 /// # Errors
 /// Returns the first parse error, with its line.
-pub(super) fn events<T>(
+pub(super) fn parse_events<T>(
     bytes: &[u8],
     convert: fn(Fields<'static>) -> Result<Option<T>, Issue>,
 ) -> Result<Vec<T>, Issue> {
-    let text = text(bytes)?;
-    match format(text)? {
+    let text = decode_text(bytes)?;
+    match detect_format(text)? {
         Format::Json => json::entries(text, &WORKLOAD_OPTIONS, convert),
-        Format::EdnMaps => edn_maps::entries(text, &WORKLOAD_OPTIONS, convert),
+        Format::EdnMaps => edn_maps::parse_entries(text, &WORKLOAD_OPTIONS, convert),
         Format::JepsenLog => jepsen_log::entries(text, &WORKLOAD_OPTIONS, convert),
     }
 }
 
-fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Issue> {
+fn build_history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Issue> {
     let (mut events, mut records) = (Vec::new(), Vec::new());
     for entry in entries {
         let (line, is_mixed) = match &entry {
@@ -109,7 +109,7 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
         };
         if is_mixed {
             let problem = "the history mixes two formats; use either separate invocation and completion events, or one record per operation";
-            return Err(at_line(line, problem));
+            return Err(error_at_line(line, problem));
         }
         match entry {
             Entry::Event(event) => events.push(event),
@@ -117,7 +117,7 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
         }
     }
     if let Some(first_record) = records.first() {
-        let keys = keys::for_records(first_record.invocation.line, options.keys)?;
+        let keys = keys::record_key_location(first_record.invocation.line, options.keys)?;
         if keys == Keys::None {
             for record in &mut records {
                 record.invocation.key = None;
@@ -135,9 +135,9 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
             "the history has no operations; it needs at least one invocation",
         ));
     }
-    let keys = keys::place(&mut events, options.keys)?;
+    let keys = keys::assign_keys(&mut events, options.keys)?;
     let has_nested_lists = events.iter().any(HistoryEvent::has_nested_argument);
-    let history = pairing::history(events)?;
+    let history = pairing::history_of_events(events)?;
     Ok(ReadHistory {
         history,
         keys,
@@ -157,7 +157,7 @@ const BINARY_SIGNATURES: [(&[u8], &str); 8] = [
     (b"\xfe\xff", "UTF-16 text"),
 ];
 
-fn text(bytes: &[u8]) -> Result<&str, Issue> {
+fn decode_text(bytes: &[u8]) -> Result<&str, Issue> {
     if bytes.len() > LARGEST {
         return Err(Issue::whole(format!(
             "expected a history of at most {LARGEST} bytes, found {}",
@@ -168,7 +168,10 @@ fn text(bytes: &[u8]) -> Result<&str, Issue> {
         .iter()
         .find(|(signature, _)| bytes.starts_with(signature))
     {
-        return Err(at_line(1, format!("expected UTF-8 text, found {name}")));
+        return Err(error_at_line(
+            1,
+            format!("expected UTF-8 text, found {name}"),
+        ));
     }
     let text = std::str::from_utf8(bytes).map_err(|problem| invalid_utf8_error(bytes, problem))?;
     Ok(text.strip_prefix('\u{feff}').unwrap_or(text))
@@ -183,8 +186,8 @@ enum Format {
 }
 
 /// Detects the format from the first characters after any whitespace and comments.
-fn format(text: &str) -> Result<Format, Issue> {
-    let (line, start) = start(text);
+fn detect_format(text: &str) -> Result<Format, Issue> {
+    let (line, start) = skip_leading_comments(text);
     let mut leading_chars = start.chars().filter(|c| !c.is_whitespace());
     match (
         leading_chars.next(),
@@ -197,7 +200,7 @@ fn format(text: &str) -> Result<Format, Issue> {
         (Some('{'), Some('"'), _) | (Some('['), Some('{'), Some('"')) => Ok(Format::Json),
         (Some('{' | '[' | '(' | '#' | '^'), ..) => Ok(Format::EdnMaps),
         _ if jepsen_log::has_operation_line(text) => Ok(Format::JepsenLog),
-        _ => Err(at_line(
+        _ => Err(error_at_line(
             line,
             format!(
                 "expected {EXPECTED_FORMATS}, found \"{}\"",
@@ -210,7 +213,7 @@ fn format(text: &str) -> Result<Format, Issue> {
 const EXPECTED_FORMATS: &str = "JSON objects, EDN operation maps or lines of a jepsen.log";
 
 /// Skips leading blank lines and comments. Returns the next line's number and the remaining text.
-fn start(text: &str) -> (u32, &str) {
+fn skip_leading_comments(text: &str) -> (u32, &str) {
     let (mut line, mut rest) = (1, text);
     loop {
         let (current_line, later_lines) = rest.split_once('\n').unwrap_or((rest, ""));
@@ -225,7 +228,7 @@ fn start(text: &str) -> (u32, &str) {
 
 fn invalid_utf8_error(bytes: &[u8], problem: std::str::Utf8Error) -> Issue {
     let valid_lines = bytes[..problem.valid_up_to()].split(|byte| *byte == b'\n');
-    at_line(
+    error_at_line(
         valid_lines.count() as u32,
         "the history is not valid UTF-8 text",
     )

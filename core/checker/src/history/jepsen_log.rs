@@ -13,7 +13,7 @@
 use netsplit_base::params::Issue;
 
 use super::edn::{self, Reader};
-use super::error::at_line;
+use super::error::error_at_line;
 use super::fields::{Field, Fields};
 use super::form::Form;
 use super::options::ReadOptions;
@@ -38,7 +38,12 @@ pub(super) fn entries<'o, T>(
         if let Some((process, rest)) = split_operation_line(line)
             && !process.starts_with(':')
         {
-            entries.extend(convert(fields(index as u32 + 1, process, rest, options)?)?);
+            entries.extend(convert(parse_fields(
+                index as u32 + 1,
+                process,
+                rest,
+                options,
+            )?)?);
         }
     }
     Ok(entries)
@@ -61,7 +66,7 @@ fn is_process(word: &str) -> bool {
     word == ":nemesis" || (!word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-fn fields<'o>(
+fn parse_fields<'o>(
     line: u32,
     process: &str,
     rest: &str,
@@ -69,17 +74,17 @@ fn fields<'o>(
 ) -> Result<Fields<'o>, Issue> {
     if options.read_value.is_some() {
         let problem = "--read-value needs a JSON or EDN history, because jepsen.log lines have no named fields";
-        return Err(at_line(line, problem));
+        return Err(error_at_line(line, problem));
     }
     let mut reader = Reader::at_line(rest, line);
     let mut fields = Fields::new(line, options);
     fields.set(Field::Process, Some(Form::Text(process.to_owned())))?;
-    let kind = reader.form()?;
+    let kind = reader.next_form()?;
     let may_have_error = matches!(kind.as_ref().and_then(Form::name), Some("fail" | "info"));
     fields.set(Field::Type, kind)?;
-    fields.set(Field::Function, reader.form()?)?;
+    fields.set(Field::Function, reader.next_form()?)?;
     let value_text = reader.rest();
-    match reader.form() {
+    match reader.next_form() {
         Ok(value) => {
             fields.set(Field::Value, value)?;
             fields.set(Field::Error, parse_error_field(reader.rest()))?;

@@ -25,7 +25,7 @@ use netsplit_base::params::{Issue, shorten};
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
-use super::error::at_line;
+use super::error::error_at_line;
 use super::fields::Fields;
 use super::form::Form;
 use super::number::Decimal;
@@ -45,15 +45,15 @@ pub(super) fn entries<'o, T>(
     } else {
         split_stream(text)?
     };
-    let mut lines = LineCounter {
+    let mut line_counter = LineCounter {
         text,
-        at: 0,
+        offset: 0,
         line: 1,
     };
     let mut entries = Vec::new();
     for object in objects {
-        let line = lines.line_of(object.get());
-        entries.extend(convert(fields(line, object.get(), options)?)?);
+        let line = line_counter.line_of(object.get());
+        entries.extend(convert(parse_fields(line, object.get(), options)?)?);
     }
     Ok(entries)
 }
@@ -82,12 +82,12 @@ fn split_stream(text: &str) -> Result<Vec<&RawValue>, Issue> {
             Some(Ok(value)) => raw_values.push(value),
             Some(Err(error)) => {
                 let value_start = text.len() - text[offset..].trim_start().len();
-                let mut lines = LineCounter {
+                let mut line_counter = LineCounter {
                     text,
-                    at: 0,
+                    offset: 0,
                     line: 1,
                 };
-                let line = lines.line_at(value_start);
+                let line = line_counter.line_at(value_start);
                 let found = text[value_start..].lines().next().unwrap_or_default();
                 return Err(syntax_error(line, found, "a complete JSON object", &error));
             }
@@ -98,7 +98,7 @@ fn split_stream(text: &str) -> Result<Vec<&RawValue>, Issue> {
 /// Maps byte offsets to line numbers. Offsets must be queried in ascending order.
 struct LineCounter<'a> {
     text: &'a str,
-    at: usize,
+    offset: usize,
     line: u32,
 }
 
@@ -109,9 +109,9 @@ impl LineCounter<'_> {
     }
 
     fn line_at(&mut self, offset: usize) -> u32 {
-        let skipped_bytes = &self.text.as_bytes()[self.at..offset];
+        let skipped_bytes = &self.text.as_bytes()[self.offset..offset];
         self.line += skipped_bytes.split(|byte| *byte == b'\n').count() as u32 - 1;
-        self.at = offset;
+        self.offset = offset;
         self.line
     }
 }
@@ -119,7 +119,7 @@ impl LineCounter<'_> {
 fn syntax_error(line: u32, found: &str, expected: &str, error: &serde_json::Error) -> Issue {
     let error = error.to_string();
     let reason = error.split(" at line ").next().unwrap_or_default();
-    at_line(
+    error_at_line(
         line,
         format!(
             "expected {expected}, found \"{}\" ({reason})",
@@ -128,22 +128,22 @@ fn syntax_error(line: u32, found: &str, expected: &str, error: &serde_json::Erro
     )
 }
 
-fn fields<'o>(line: u32, text: &str, options: &'o ReadOptions) -> Result<Fields<'o>, Issue> {
+fn parse_fields<'o>(line: u32, text: &str, options: &'o ReadOptions) -> Result<Fields<'o>, Issue> {
     let to_issue = |error| syntax_error(line, text, "a JSON object", &error);
-    let object: Object<'_> = serde_json::from_str(text).map_err(to_issue)?;
+    let object: RawObject<'_> = serde_json::from_str(text).map_err(to_issue)?;
     let mut fields = Fields::new(line, options);
     for (name, value) in object.0 {
-        if fields.has(&name) {
-            fields.put(&name, form(line, value.get())?)?;
+        if fields.is_recognised(&name) {
+            fields.set_by_name(&name, parse_form(line, value.get())?)?;
         }
     }
     Ok(fields)
 }
 
 /// A JSON object with unparsed values, in source order.
-struct Object<'a>(Vec<(String, &'a RawValue)>);
+struct RawObject<'a>(Vec<(String, &'a RawValue)>);
 
-impl<'de> Deserialize<'de> for Object<'de> {
+impl<'de> Deserialize<'de> for RawObject<'de> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_map(ObjectVisitor)
     }
@@ -152,24 +152,24 @@ impl<'de> Deserialize<'de> for Object<'de> {
 struct ObjectVisitor;
 
 impl<'de> Visitor<'de> for ObjectVisitor {
-    type Value = Object<'de>;
+    type Value = RawObject<'de>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("an object")
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Object<'de>, A::Error> {
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<RawObject<'de>, A::Error> {
         let mut fields = Vec::new();
         while let Some(field) = map.next_entry()? {
             fields.push(field);
         }
-        Ok(Object(fields))
+        Ok(RawObject(fields))
     }
 }
 
 /// Converts valid JSON text to a [`Form`].
-fn form(line: u32, text: &str) -> Result<Form, Issue> {
-    Reader { line, rest: text }.form(0)
+fn parse_form(line: u32, text: &str) -> Result<Form, Issue> {
+    Reader { line, rest: text }.parse_value(0)
 }
 
 /// A single-pass JSON parser. It keeps the digits of numbers, which `f64` and `i64` could round.
@@ -179,48 +179,48 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    fn form(&mut self, depth: u32) -> Result<Form, Issue> {
+    fn parse_value(&mut self, depth: u32) -> Result<Form, Issue> {
         if depth > MAX_DEPTH {
             let problem = format!("the JSON is nested more than {MAX_DEPTH} levels deep");
-            return Err(at_line(self.line, problem));
+            return Err(error_at_line(self.line, problem));
         }
-        match self.next() {
-            Some(b'[') => self.list(depth),
-            Some(b'{') => self.object(depth),
-            Some(b'"') => self.text().map(Form::Text),
+        match self.peek_after_whitespace() {
+            Some(b'[') => self.parse_array(depth),
+            Some(b'{') => self.parse_object(depth),
+            Some(b'"') => self.parse_string().map(Form::Text),
             Some(b'n') => {
-                self.word();
+                self.take_token();
                 Ok(Form::Nil)
             }
-            Some(b't' | b'f') => Ok(Form::Literal(self.word().to_owned())),
-            _ => number(self.line, self.word()),
+            Some(b't' | b'f') => Ok(Form::Literal(self.take_token().to_owned())),
+            _ => parse_number(self.line, self.take_token()),
         }
     }
 
-    fn list(&mut self, depth: u32) -> Result<Form, Issue> {
+    fn parse_array(&mut self, depth: u32) -> Result<Form, Issue> {
         let mut items = Vec::new();
-        while self.has_next_item(b']') {
-            items.push(self.form(depth + 1)?);
+        while self.advance_to_item(b']') {
+            items.push(self.parse_value(depth + 1)?);
         }
         Ok(Form::List(items))
     }
 
-    fn object(&mut self, depth: u32) -> Result<Form, Issue> {
+    fn parse_object(&mut self, depth: u32) -> Result<Form, Issue> {
         let mut pairs = Vec::new();
-        while self.has_next_item(b'}') {
-            let name = Form::Text(self.text()?);
-            self.next();
+        while self.advance_to_item(b'}') {
+            let name = Form::Text(self.parse_string()?);
+            self.peek_after_whitespace();
             self.take(":".len());
-            pairs.push((name, self.form(depth + 1)?));
+            pairs.push((name, self.parse_value(depth + 1)?));
         }
         Form::map(pairs).map_err(|name| duplicate_key_error(self.line, &name))
     }
 
     /// Consumes an opening bracket or a comma. At the end of the collection, consumes the closing bracket and returns false.
-    fn has_next_item(&mut self, closing_bracket: u8) -> bool {
-        let is_closed = self.next() == Some(closing_bracket);
+    fn advance_to_item(&mut self, closing_bracket: u8) -> bool {
+        let is_closed = self.peek_after_whitespace() == Some(closing_bracket);
         self.take(1);
-        if !is_closed && self.next() == Some(closing_bracket) {
+        if !is_closed && self.peek_after_whitespace() == Some(closing_bracket) {
             self.take(1);
             return false;
         }
@@ -228,7 +228,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Skips whitespace and returns the next byte without consuming it.
-    fn next(&mut self) -> Option<u8> {
+    fn peek_after_whitespace(&mut self) -> Option<u8> {
         self.rest = self.rest.trim_ascii_start();
         self.rest.as_bytes().first().copied()
     }
@@ -240,7 +240,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Consumes a number or a literal such as `null`.
-    fn word(&mut self) -> &'a str {
+    fn take_token(&mut self) -> &'a str {
         let is_delimiter =
             |byte: u8| matches!(byte, b',' | b']' | b'}') || byte.is_ascii_whitespace();
         let length = self.rest.bytes().position(is_delimiter);
@@ -248,7 +248,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Consumes a quoted string.
-    fn text(&mut self) -> Result<String, Issue> {
+    fn parse_string(&mut self) -> Result<String, Issue> {
         let mut is_escaped = false;
         let is_closing_quote = |byte: u8| {
             let is_end = byte == b'"' && !is_escaped;
@@ -262,20 +262,20 @@ impl<'a> Reader<'a> {
     }
 }
 
-fn number(line: u32, text: &str) -> Result<Form, Issue> {
+fn parse_number(line: u32, text: &str) -> Result<Form, Issue> {
     if let Ok(integer) = text.parse() {
         return Ok(Form::Int(integer));
     }
     let number = Decimal::parse(text).map(|number| Form::number(number.to_string()));
     number.ok_or_else(|| {
         let problem = format!("the exponent of the number {} is too large", shorten(text));
-        at_line(line, problem)
+        error_at_line(line, problem)
     })
 }
 
 fn duplicate_key_error(line: u32, name: &Form) -> Issue {
     let name = shorten(&name.to_string());
-    at_line(
+    error_at_line(
         line,
         format!("the key {name} appears twice in one JSON object; remove one"),
     )
@@ -284,5 +284,5 @@ fn duplicate_key_error(line: u32, name: &Form) -> Issue {
 /// Parses text that contains exactly one JSON value.
 pub(super) fn parse_single_form(text: &str) -> Option<Form> {
     let value: &RawValue = serde_json::from_str(text).ok()?;
-    form(1, value.get()).ok()
+    parse_form(1, value.get()).ok()
 }

@@ -4,8 +4,8 @@ use std::str::FromStr;
 
 use netsplit_base::params::{Issue, choose};
 
-use super::error::at_line;
-use super::event::{Function, HistoryEvent, Kind, invalid_field};
+use super::error::error_at_line;
+use super::event::{EventKind, Function, HistoryEvent, invalid_field_error};
 use super::form::Form;
 
 /// Where a history stores each operation's key: in its own field, or in a tuple with the value.
@@ -54,17 +54,20 @@ impl FromStr for Keys {
 }
 
 /// Sets the key of each event, and returns where the keys were stored.
-pub(super) fn place(events: &mut [HistoryEvent], requested_location: Keys) -> Result<Keys, Issue> {
-    let keys = match requested_location {
+pub(super) fn assign_keys(
+    events: &mut [HistoryEvent],
+    requested_location: Keys,
+) -> Result<Keys, Issue> {
+    let key_location = match requested_location {
         Keys::Detect => detect_location(events)?,
         other => other,
     };
-    match keys {
+    match key_location {
         Keys::Tuples => events.iter_mut().try_for_each(split_tuple)?,
         Keys::None => events.iter_mut().for_each(|event| event.key = None),
         Keys::Detect | Keys::Field => {}
     }
-    Ok(keys)
+    Ok(key_location)
 }
 
 fn detect_location(events: &[HistoryEvent]) -> Result<Keys, Issue> {
@@ -74,7 +77,7 @@ fn detect_location(events: &[HistoryEvent]) -> Result<Keys, Issue> {
         _ => false,
     };
     let is_read =
-        |event: &&HistoryEvent| event.kind == Kind::Invoke && event.function == Function::Read;
+        |event: &&HistoryEvent| event.kind == EventKind::Invoke && event.function == Function::Read;
     let reads = || events.iter().filter(is_read);
     let Some(tuple_read) = reads().find(|event| is_tuple(event)) else {
         return Ok(Keys::Field);
@@ -84,7 +87,7 @@ fn detect_location(events: &[HistoryEvent]) -> Result<Keys, Issue> {
     }
     match reads().find(|event| !is_tuple(event)) {
         None => Ok(Keys::Tuples),
-        Some(non_tuple_read) => Err(invalid_field(
+        Some(non_tuple_read) => Err(invalid_field_error(
             non_tuple_read.line,
             "a read invoked with",
             non_tuple_read.value.as_ref().unwrap_or(&Form::Nil),
@@ -99,10 +102,10 @@ fn detect_location(events: &[HistoryEvent]) -> Result<Keys, Issue> {
 /// Splits an event's `[key value]` tuple into its key and value fields.
 fn split_tuple(event: &mut HistoryEvent) -> Result<(), Issue> {
     let omits_tuple = match (event.kind, event.function, &event.value) {
-        (Kind::Ok, Function::Read, _) | (Kind::Invoke, ..) => false,
+        (EventKind::Ok, Function::Read, _) | (EventKind::Invoke, ..) => false,
         (_, _, None | Some(Form::Nil)) => true,
-        (Kind::Fail | Kind::Info, _, Some(value)) => value.name().is_some(),
-        (Kind::Ok, ..) => false,
+        (EventKind::Fail | EventKind::Info, _, Some(value)) => value.name().is_some(),
+        (EventKind::Ok, ..) => false,
     };
     if omits_tuple {
         return Ok(());
@@ -117,17 +120,17 @@ fn split_tuple(event: &mut HistoryEvent) -> Result<(), Issue> {
         other => {
             let found = other.unwrap_or(Form::Nil);
             let expected = "a tuple [key value] such as [7 3] (or use --keys none)";
-            Err(invalid_field(event.line, "value", &found, expected))
+            Err(invalid_field_error(event.line, "value", &found, expected))
         }
     }
 }
 
 /// Rejects tuple keys for operation records, which have a `key` field.
-pub(super) fn for_records(line: u32, requested_location: Keys) -> Result<Keys, Issue> {
+pub(super) fn record_key_location(line: u32, requested_location: Keys) -> Result<Keys, Issue> {
     match requested_location {
         Keys::Detect | Keys::Field => Ok(Keys::Field),
         Keys::None => Ok(Keys::None),
-        Keys::Tuples => Err(at_line(
+        Keys::Tuples => Err(error_at_line(
             line,
             "--keys tuples does not apply to Porcupine-style records; use --keys field or --keys none",
         )),

@@ -56,7 +56,7 @@ mod tests;
 pub mod workload;
 
 pub use format::{LARGEST, ReadHistory, read, read_with};
-pub(crate) use format::{read_sessions, write_order};
+pub(crate) use format::{read_sessions, read_write_order};
 pub use keys::Keys;
 pub(crate) use operation::WriteOrder;
 pub use operation::{Call, Clock, Completion, History, Moment, Operation, Value, decimals};

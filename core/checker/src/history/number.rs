@@ -93,7 +93,7 @@ fn zeros(count: i64) -> String {
 mod tests {
     use super::*;
 
-    fn canonical(text: &str) -> String {
+    fn canonical_spelling(text: &str) -> String {
         Decimal::parse(text).map_or_else(|| "none".to_owned(), |number| number.to_string())
     }
 
@@ -112,7 +112,7 @@ mod tests {
             (&["1e999999999999"], "1e999999999999"),
         ] {
             for text in texts {
-                assert_eq!(canonical(text), spelling, "{text}");
+                assert_eq!(canonical_spelling(text), spelling, "{text}");
             }
         }
     }

@@ -151,11 +151,11 @@ impl Moment {
 
 /// The number of decimals (3, 6 or 9) needed to distinguish these timestamps in seconds.
 pub fn decimals(moments: impl IntoIterator<Item = Moment>) -> usize {
-    let mut moments: Vec<u64> = moments.into_iter().map(|moment| moment.at).collect();
-    sort::ascending(&mut moments);
-    moments.dedup();
+    let mut timestamps: Vec<u64> = moments.into_iter().map(|moment| moment.at).collect();
+    sort::ascending(&mut timestamps);
+    timestamps.dedup();
     let are_distinct_at = |resolution: u64| {
-        moments
+        timestamps
             .windows(2)
             .all(|pair| pair[0] / resolution != pair[1] / resolution)
     };

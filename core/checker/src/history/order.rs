@@ -7,12 +7,12 @@
 
 use netsplit_base::params::Issue;
 
-use super::error::at_line;
+use super::error::error_at_line;
 use super::event::HistoryEvent;
 use super::operation::{Clock, Moment};
 
 /// Sorts the events and returns the sort order, which also determines their timestamps.
-pub(super) fn sort(events: &mut [HistoryEvent]) -> Result<Order, Issue> {
+pub(super) fn sort_events(events: &mut [HistoryEvent]) -> Result<EventOrder, Issue> {
     let every_event = |predicate: fn(&HistoryEvent) -> bool| events.iter().all(predicate);
     let has_times = every_event(|event| event.time.is_some());
     if every_event(|event| event.index.is_some()) {
@@ -29,16 +29,16 @@ pub(super) fn sort(events: &mut [HistoryEvent]) -> Result<Order, Issue> {
             is_ascending(|event| Some(u64::from(event.line)))
         };
         return Ok(match (agrees_with_index, has_times) {
-            (true, true) => Order::IndexWithTime,
-            (true, false) => Order::Lines,
-            (false, _) => Order::Index,
+            (true, true) => EventOrder::IndexWithTime,
+            (true, false) => EventOrder::Lines,
+            (false, _) => EventOrder::Index,
         });
     }
     if has_times {
         events.sort_by_key(|event| event.time);
-        return Ok(Order::Time);
+        return Ok(EventOrder::Time);
     }
-    Ok(Order::Lines)
+    Ok(EventOrder::Lines)
 }
 
 fn check_unique_indices(events: &[HistoryEvent]) -> Result<(), Issue> {
@@ -48,7 +48,7 @@ fn check_unique_indices(events: &[HistoryEvent]) -> Result<(), Issue> {
     duplicate.map_or(Ok(()), |pair| {
         let index = pair[1].index.unwrap_or_default();
         let (first_line, second_line) = (pair[0].line.min(pair[1].line), pair[0].line.max(pair[1].line));
-        Err(at_line(
+        Err(error_at_line(
             second_line,
             format!("index {index} is already used on line {first_line}; each event needs a unique index"),
         ))
@@ -57,7 +57,7 @@ fn check_unique_indices(events: &[HistoryEvent]) -> Result<(), Issue> {
 
 /// The field by which events are ordered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Order {
+pub(super) enum EventOrder {
     /// Events are ordered by index. Their timestamps agree with that order and are used for display.
     IndexWithTime,
     /// Events are ordered by index, which contradicts their timestamps or line order.
@@ -67,7 +67,7 @@ pub(super) enum Order {
     Lines,
 }
 
-impl Order {
+impl EventOrder {
     pub(super) fn clock(self) -> Clock {
         match self {
             Self::IndexWithTime | Self::Time => Clock::Nanoseconds,
@@ -77,7 +77,7 @@ impl Order {
     }
 
     /// The timestamp of the event at position `turn`.
-    pub(super) fn moment(self, event: &HistoryEvent, turn: u32) -> Moment {
+    pub(super) fn timestamp_of(self, event: &HistoryEvent, turn: u32) -> Moment {
         let time = event.time.unwrap_or_default();
         match self {
             Self::IndexWithTime => Moment { at: time, turn },

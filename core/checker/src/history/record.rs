@@ -19,14 +19,16 @@
 use netsplit_base::params::Issue;
 
 use super::completion;
-use super::error::at_line;
-use super::event::{Function, HistoryEvent, Kind, invalid_field};
-use super::fields::{Field, Fields, is_error, missing_value_error, parse_unsigned, plain, process};
+use super::error::error_at_line;
+use super::event::{EventKind, Function, HistoryEvent, invalid_field_error};
+use super::fields::{
+    Field, Fields, is_error, missing_value_error, normalize_name, parse_process, parse_unsigned,
+};
 use super::form::Form;
 
 /// A whole operation: its invocation, and its completion if it has one.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct Record {
+pub(super) struct OperationRecord {
     pub(super) invocation: HistoryEvent,
     pub(super) completion: Option<HistoryEvent>,
     /// False if the record names no client.
@@ -37,33 +39,33 @@ const EXPECTED_TIMESTAMP: &str = "a non-negative integer (nanoseconds)";
 const EXPECTED_OPERATIONS: &str =
     "get, put, append, read, write, cas, acquire, release, 0 (get), 1 (put) or 2 (append or cas)";
 
-impl Record {
+impl OperationRecord {
     /// Reads an operation from its fields.
-    pub(super) fn of(fields: &mut Fields<'_>, read_value: Option<&str>) -> Result<Self, Issue> {
+    pub(super) fn parse(fields: &mut Fields<'_>, read_value: Option<&str>) -> Result<Self, Issue> {
         let line = fields.line;
-        let input = Object::of(fields.take(Field::Input), line, "input")?;
+        let input = CaseInsensitiveMap::parse(fields.take(Field::Input), line, "input")?;
         let call_time = parse_timestamp(fields.take(Field::Call), line, "call")?;
         let client = fields
             .take(Field::Client)
             .or_else(|| fields.take(Field::Process));
-        let client = client.map(|form| process(line, Field::Client, form));
+        let client = client.map(|form| parse_process(line, Field::Client, form));
         let client = client.transpose()?;
         let has_client = client.is_some();
-        let function = function(&input, line)?;
+        let function = parse_function(&input, line)?;
         let invocation = HistoryEvent {
             session: None,
             line,
             process: client.unwrap_or_else(|| format!("the client on line {line}")),
-            kind: Kind::Invoke,
+            kind: EventKind::Invoke,
             function,
-            key: input.get(&["key", "k"]).cloned(),
+            key: input.first_present(&["key", "k"]).cloned(),
             value: input_value(&input, function),
             error: None,
             time: call_time,
             index: None,
         };
         let return_time = parse_timestamp(fields.take(Field::Return), line, "return")?;
-        let output = Output {
+        let output = RecordOutput {
             form: fields.take(Field::Output),
             error: fields.take(Field::Error).filter(is_error),
             read_value,
@@ -72,9 +74,9 @@ impl Record {
             None => None,
             Some(_) if return_time < call_time => {
                 let problem = "this operation's return time is earlier than its call time";
-                return Err(at_line(line, problem));
+                return Err(error_at_line(line, problem));
             }
-            Some(at) => output.completion(&invocation, at)?,
+            Some(at) => output.completion_event(&invocation, at)?,
         };
         Ok(Self {
             invocation,
@@ -94,15 +96,15 @@ fn parse_timestamp(form: Option<Form>, line: u32, name: &str) -> Result<Option<u
 }
 
 /// A map whose keys are matched ignoring case and underscores.
-struct Object(Vec<(String, Form)>);
+struct CaseInsensitiveMap(Vec<(String, Form)>);
 
-impl Object {
-    fn of(form: Option<Form>, line: u32, name: &str) -> Result<Self, Issue> {
+impl CaseInsensitiveMap {
+    fn parse(form: Option<Form>, line: u32, name: &str) -> Result<Self, Issue> {
         match form {
             Some(Form::Map(pairs)) => Ok(Self::new(pairs)),
             other => {
                 let found = other.unwrap_or(Form::Nil);
-                Err(invalid_field(
+                Err(invalid_field_error(
                     line,
                     name,
                     &found,
@@ -113,20 +115,22 @@ impl Object {
     }
 
     fn new(pairs: Vec<(Form, Form)>) -> Self {
-        let normalize_entry = |(name, form): (Form, Form)| Some((plain(name.name()?), form));
+        let normalize_entry =
+            |(name, form): (Form, Form)| Some((normalize_name(name.name()?), form));
         Self(pairs.into_iter().filter_map(normalize_entry).collect())
     }
 
     /// The value of the first field in `names` that is present.
-    fn get(&self, names: &[&str]) -> Option<&Form> {
+    fn first_present(&self, names: &[&str]) -> Option<&Form> {
         let field = |name: &&str| self.0.iter().find(|(field_name, _)| field_name == name);
         names.iter().find_map(field).map(|(_, form)| form)
     }
 }
 
-fn function(input: &Object, line: u32) -> Result<Function, Issue> {
-    let Some(op) = input.get(&["op", "f", "operation", "function", "type", "kind"]) else {
-        return Err(at_line(
+fn parse_function(input: &CaseInsensitiveMap, line: u32) -> Result<Function, Issue> {
+    let Some(op) = input.first_present(&["op", "f", "operation", "function", "type", "kind"])
+    else {
+        return Err(error_at_line(
             line,
             format!("this record's input has no op field; set op to {EXPECTED_OPERATIONS}"),
         ));
@@ -138,16 +142,18 @@ fn function(input: &Object, line: u32) -> Result<Function, Issue> {
         Form::Int(2) => Some(Function::Append),
         Form::Literal(literal) if literal == "true" => Some(Function::Read),
         Form::Literal(literal) if literal == "false" => Some(Function::Write),
-        other => other.name().and_then(|name| match plain(name).as_str() {
-            "compareandset" | "compareandswap" => Some(Function::CompareAndSet),
-            name => Function::of(name),
-        }),
+        other => other
+            .name()
+            .and_then(|name| match normalize_name(name).as_str() {
+                "compareandset" | "compareandswap" => Some(Function::CompareAndSet),
+                name => Function::by_name(name),
+            }),
     };
-    function.ok_or_else(|| invalid_field(line, "op", op, EXPECTED_OPERATIONS))
+    function.ok_or_else(|| invalid_field_error(line, "op", op, EXPECTED_OPERATIONS))
 }
 
 /// The two values of a compare-and-set: the expected one and the new one.
-fn cas_arguments(input: &Object) -> Option<Form> {
+fn cas_arguments(input: &CaseInsensitiveMap) -> Option<Form> {
     const FIELD_PAIRS: [(&str, &str); 4] = [
         ("expected", "new"),
         ("old", "new"),
@@ -156,12 +162,12 @@ fn cas_arguments(input: &Object) -> Option<Form> {
     ];
     let from_field_pair = |(expected, new): &(&str, &str)| {
         let pair = vec![
-            input.get(&[*expected])?.clone(),
-            input.get(&[*new])?.clone(),
+            input.first_present(&[*expected])?.clone(),
+            input.first_present(&[*new])?.clone(),
         ];
         Some(Form::List(pair))
     };
-    let from_value_list = || match input.get(&VALUE_FIELDS) {
+    let from_value_list = || match input.first_present(&VALUE_FIELDS) {
         Some(list @ Form::List(items)) if items.len() == 2 => Some(list.clone()),
         _ => None,
     };
@@ -173,35 +179,43 @@ fn cas_arguments(input: &Object) -> Option<Form> {
 
 const VALUE_FIELDS: [&str; 3] = ["value", "val", "v"];
 
-fn input_value(input: &Object, function: Function) -> Option<Form> {
+fn input_value(input: &CaseInsensitiveMap, function: Function) -> Option<Form> {
     match function {
         Function::Read | Function::Acquire | Function::Release => None,
         Function::CompareAndSet => {
-            cas_arguments(input).or_else(|| input.get(&VALUE_FIELDS).cloned())
+            cas_arguments(input).or_else(|| input.first_present(&VALUE_FIELDS).cloned())
         }
         Function::Write | Function::Append => {
             let names = [&VALUE_FIELDS[..], &["arg1", "arg"]].concat();
-            input.get(&names).cloned()
+            input.first_present(&names).cloned()
         }
     }
 }
 
 /// The `output` field of a record.
-struct Output<'o> {
+struct RecordOutput<'o> {
     form: Option<Form>,
     error: Option<Form>,
     read_value: Option<&'o str>,
 }
 
-impl Output<'_> {
+impl RecordOutput<'_> {
     /// The completion event at time `at`; `None` if the outcome is indeterminate.
-    fn completion(self, invocation: &HistoryEvent, at: u64) -> Result<Option<HistoryEvent>, Issue> {
+    fn completion_event(
+        self,
+        invocation: &HistoryEvent,
+        at: u64,
+    ) -> Result<Option<HistoryEvent>, Issue> {
         let function = invocation.function;
         let object = match &self.form {
-            Some(Form::Map(pairs)) => Some(Object::new(pairs.clone())),
+            Some(Form::Map(pairs)) => Some(CaseInsensitiveMap::new(pairs.clone())),
             _ => None,
         };
-        let field = |name| object.as_ref().and_then(|object| object.get(&[name]));
+        let field = |name| {
+            object
+                .as_ref()
+                .and_then(|object| object.first_present(&[name]))
+        };
         let has_literal = |name, wanted: &str| matches!(field(name), Some(Form::Literal(found)) if found == wanted);
         let error = self.error.clone();
         let error = error.or_else(|| field("error").or(field("err")).cloned());
@@ -211,13 +225,13 @@ impl Output<'_> {
         let kind = match error {
             _ if has_literal("unknown", "true") => return Ok(None),
             Some(error)
-                if function == Function::CompareAndSet && completion::is_mismatch(&error) =>
+                if function == Function::CompareAndSet && completion::is_cas_mismatch(&error) =>
             {
-                Kind::Fail
+                EventKind::Fail
             }
             Some(_) => return Ok(None),
-            None if can_return_false(function) && returned_false => Kind::Fail,
-            None => Kind::Ok,
+            None if can_return_false(function) && returned_false => EventKind::Fail,
+            None => EventKind::Ok,
         };
         let value = match function {
             Function::Read => Some(self.read_result(object.as_ref(), invocation.line)?),
@@ -232,19 +246,19 @@ impl Output<'_> {
         }))
     }
 
-    fn read_result(&self, object: Option<&Object>, line: u32) -> Result<Form, Issue> {
+    fn read_result(&self, object: Option<&CaseInsensitiveMap>, line: u32) -> Result<Form, Issue> {
         let Some(object) = object else {
             let missing_output_error = || missing_value_error(line, "output");
             return self.form.clone().ok_or_else(missing_output_error);
         };
-        let custom_field = self.read_value.map(plain);
+        let custom_field = self.read_value.map(normalize_name);
         let value = match &custom_field {
-            Some(name) => object.get(&[name]),
-            None => object.get(&VALUE_FIELDS),
+            Some(name) => object.first_present(&[name]),
+            None => object.first_present(&VALUE_FIELDS),
         };
         let false_literal = Form::Literal("false".to_owned());
         match value {
-            _ if object.get(&["exists"]) == Some(&false_literal) => Ok(Form::Nil),
+            _ if object.first_present(&["exists"]) == Some(&false_literal) => Ok(Form::Nil),
             Some(value) => Ok(value.clone()),
             None => Err(missing_value_error(line, "a value in its output")),
         }
@@ -261,5 +275,7 @@ fn can_return_false(function: Function) -> bool {
 
 /// True for the error value "ok", which some services report on success.
 fn is_ok_status(error: &Form) -> bool {
-    error.name().is_some_and(|name| plain(name) == "ok")
+    error
+        .name()
+        .is_some_and(|name| normalize_name(name) == "ok")
 }

@@ -13,8 +13,8 @@ use std::fmt;
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::{Issue, shorten};
 
-use super::error::at_line;
-use super::event::{Kind, UNNAMED, WorkloadEvent};
+use super::error::error_at_line;
+use super::event::{EventKind, UNNAMED_PROCESS, WorkloadEvent};
 use super::fields::Fields;
 use super::form::Form;
 use super::format;
@@ -143,7 +143,7 @@ impl fmt::Display for Tree {
 /// # Errors
 /// Returns the first parse error, with its line.
 pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
-    let mut events = format::events(bytes, Fields::plain)?;
+    let mut events = format::parse_events(bytes, Fields::parse_workload_event)?;
     if events.iter().all(|event| event.index.is_some()) {
         events.sort_by_key(|event| event.index);
     } else if events.iter().all(|event| event.time.is_some()) {
@@ -154,27 +154,27 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
     let mut in_flight: SortedMap<String, usize> = SortedMap::new();
     for (position, event) in (0..).zip(events) {
         let end = match event.kind {
-            Kind::Invoke => {
+            EventKind::Invoke => {
                 let overlaps = in_flight
                     .insert(event.process.clone(), steps.len())
                     .is_some();
-                if overlaps && event.process == UNNAMED {
+                if overlaps && event.process == UNNAMED_PROCESS {
                     let problem = "this operation overlaps another, so it needs a process field to match its invocation with its completion";
-                    return Err(at_line(event.line, problem));
+                    return Err(error_at_line(event.line, problem));
                 }
                 steps.push(Step::from_invocation(event, position));
                 continue;
             }
-            Kind::Ok => End::Done,
-            Kind::Fail => End::Failed,
-            Kind::Info => End::Unknown,
+            EventKind::Ok => End::Done,
+            EventKind::Fail => End::Failed,
+            EventKind::Info => End::Unknown,
         };
         let Some(index) = in_flight.remove(&event.process) else {
             let process = shorten(&event.process);
             let problem = format!(
                 "no invocation matches this completion for process {process}, which has no operation in flight"
             );
-            return Err(at_line(event.line, problem));
+            return Err(error_at_line(event.line, problem));
         };
         let step = &mut steps[index];
         step.end = end;
@@ -199,7 +199,7 @@ pub(crate) fn is_workload(bytes: &[u8]) -> bool {
             Ok(None::<()>)
         }
     };
-    format::events(bytes, stop_on_match) == Err(Issue::whole(""))
+    format::parse_events(bytes, stop_on_match) == Err(Issue::whole(""))
 }
 
 /// Reorders simultaneous events so that invocations precede completions, as far as the order of each process allows.
@@ -220,8 +220,8 @@ fn reorder_simultaneous(events: Vec<WorkloadEvent>) -> Vec<WorkloadEvent> {
         for (position, event) in group.iter().enumerate() {
             let (first, last) = position_ranges[&event.process];
             ranks.push(match event.kind {
-                Kind::Invoke => u8::from(position != first),
-                Kind::Ok | Kind::Fail | Kind::Info => 1 + u8::from(position == last),
+                EventKind::Invoke => u8::from(position != first),
+                EventKind::Ok | EventKind::Fail | EventKind::Info => 1 + u8::from(position == last),
             });
         }
     }

@@ -10,7 +10,7 @@ use crate::history::{Call, Completion, History, Operation, WriteOrder};
 
 /// Appends a hint to a failed finding if the history would pass with a different initial value. The only value tried is the one that the violating
 /// operation observed.
-pub(super) fn add(
+pub(super) fn append_hint(
     finding: &mut Finding,
     history: &History,
     options: &Options,
@@ -49,7 +49,7 @@ pub(super) fn add(
         initial,
         ..options.clone()
     };
-    if guarantees::check_in_order(history, &options, guarantee, order)
+    if guarantees::check_with_write_order(history, &options, guarantee, order)
         .is_ok_and(|recheck| recheck.holds == Holds::Yes)
     {
         let _ = write!(

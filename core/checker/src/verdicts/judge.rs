@@ -242,7 +242,7 @@ pub fn check(
     let (parse_result, write_order) = match consistency {
         Some(ConsistencyModel::Keys(guarantee)) if guarantee != Guarantee::Linearizable => (
             history::read_sessions(bytes, &question.reading),
-            history::write_order(bytes)?,
+            history::read_write_order(bytes)?,
         ),
         Some(_) | None => (
             history::read_with(bytes, &question.reading),
@@ -286,27 +286,27 @@ fn check_workload(
     consistency: Option<ConsistencyModel>,
     on_start: impl FnOnce(usize),
 ) -> Result<Report, Issue> {
-    let level = level(workload, consistency)?;
+    let level = isolation_level(workload, consistency)?;
     settings::validate(Judge::Workload(workload), question, &steps)?;
     on_start(steps.len());
     let effective_level = level.unwrap_or_default();
     let (judgement, anomalies) =
         workloads::check_with_anomalies(workload, &steps, effective_level, &question.options)?;
-    let judged = Judged::Workload(JudgedWorkload {
+    let result = Judged::Workload(JudgedWorkload {
         workload,
-        level: effective_level.closest(),
+        level: effective_level.closest_level(),
         steps,
         judgement,
     });
     Ok(Report {
-        judged,
+        judged: result,
         level,
         anomalies,
     })
 }
 
 /// The isolation level to check; only `list-append` and `rw-register` have one.
-fn level(
+fn isolation_level(
     workload: Workload,
     consistency: Option<ConsistencyModel>,
 ) -> Result<Option<IsolationLevel>, Issue> {
@@ -367,9 +367,9 @@ fn check_keys(
         model,
         ..question.options.clone()
     };
-    let mut finding = guarantees::check_in_order(&history, &options, guarantee, order)
+    let mut finding = guarantees::check_with_write_order(&history, &options, guarantee, order)
         .map_err(with_line_number)?;
-    initial_hint::add(&mut finding, &history, &options, guarantee, order);
+    initial_hint::append_hint(&mut finding, &history, &options, guarantee, order);
     let mut operations = history.operations.iter();
     if finding.holds == Holds::Yes && !operations.any(|operation| options.observes_state(operation))
     {
@@ -399,7 +399,7 @@ fn with_line_number(issue: Issue) -> Issue {
 mod tests {
     use super::*;
 
-    fn judged(text: &str) -> Result<Judged, Issue> {
+    fn check_text(text: &str) -> Result<Judged, Issue> {
         judge(text.as_bytes(), &Question::default(), |_| {})
     }
 
@@ -412,8 +412,8 @@ mod tests {
         let event_pairs = operations.iter().map(|(function, value)| {
             event("invoke", function, value) + &event("ok", function, value)
         });
-        let judged = judged(&event_pairs.collect::<String>()).unwrap();
-        judged.judge().name()
+        let result = check_text(&event_pairs.collect::<String>()).unwrap();
+        result.judge().name()
     }
 
     #[test]
@@ -452,13 +452,13 @@ mod tests {
         assert_eq!(detected_checker(&[("write", "[[:w 1 1]]")]), "rw-register");
         assert_eq!(detected_checker(&[("write", "[[1 2] [3 4]]")]), "register");
         assert_eq!(detected_checker(&[("read", "[[:r 1 1]]")]), "long-fork");
-        let without_function = judged("{:process 0, :type :invoke, :value [[:append :x 1]]}");
+        let without_function = check_text("{:process 0, :type :invoke, :value [[:append :x 1]]}");
         assert_eq!(without_function.unwrap().judge().name(), "list-append");
     }
 
     #[test]
     fn unknown_functions_are_rejected_by_the_key_checker() {
-        let error = judged(&event("invoke", "fly", "1")).unwrap_err();
+        let error = check_text(&event("invoke", "fly", "1")).unwrap_err();
         let problem = error.to_string();
         assert!(
             problem.starts_with(
@@ -502,7 +502,7 @@ mod tests {
             + &event("ok", "write", "1")
             + &event("invoke", "read", "nil").replace("process 0", "process 1")
             + &event("ok", "read", "nil").replace("process 0", "process 1");
-        assert_eq!(judged(&stale_read).unwrap().holds(), Holds::No);
+        assert_eq!(check_text(&stale_read).unwrap().holds(), Holds::No);
         assert_eq!(
             check_against(&stale_read, "sequential").unwrap().holds(),
             Holds::Yes

@@ -15,7 +15,7 @@ pub(super) trait Oracle {
 /// Finds the smallest index in `low..=high` for which `is_violation` is true. The predicate must be monotone, and true at `high`.
 ///
 /// Uses exponential search, because the result is usually near `low`.
-pub(super) fn first(
+pub(super) fn first_index_where(
     mut low: usize,
     mut high: usize,
     mut is_violation: impl FnMut(usize) -> bool,
@@ -33,7 +33,11 @@ pub(super) fn first(
 }
 
 /// A minimal violating subset of `candidates`, plus `last`. Earlier candidates are removed first.
-pub(super) fn needed(oracle: &mut impl Oracle, last: usize, candidates: &[usize]) -> Vec<usize> {
+pub(super) fn violating_subset(
+    oracle: &mut impl Oracle,
+    last: usize,
+    candidates: &[usize],
+) -> Vec<usize> {
     let mut needed = vec![last];
     let mut rest = candidates;
     // Invariant: `needed` and `rest` together are a violation. If the budget runs out, all of `rest` is kept.

@@ -13,7 +13,7 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
     let Question {
         options, reading, ..
     } = question;
-    let refuse = |found: &str, expected: &str| {
+    let option_error = |found: &str, expected: &str| {
         Err(Issue::whole(format!(
             "expected {expected} for model {}, found {found}",
             judge.name()
@@ -35,7 +35,7 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
         }
     };
     if *initial != Value::Nil && !is_valid_initial {
-        return refuse(&format!("--initial {initial}"), expected);
+        return option_error(&format!("--initial {initial}"), expected);
     }
     let Judge::Workload(workload) = judge else {
         return Ok(());
@@ -45,17 +45,17 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
         Workload::ListAppend | Workload::RwRegister | Workload::MultiRegister
     );
     if options.nil == Nil::Unknown && !supports_unknown_nil {
-        return refuse("--nil unknown", "--nil absent");
+        return option_error("--nil unknown", "--nil absent");
     }
     if options.failed_cas == FailedCas::NoEffect {
-        return refuse("--failed-cas", "no --failed-cas option");
+        return option_error("--failed-cas", "no --failed-cas option");
     }
     if reading
         .read_value
         .as_ref()
         .is_some_and(|field| field != "value")
     {
-        return refuse("--read-value", "only the field \"value\"");
+        return option_error("--read-value", "only the field \"value\"");
     }
     let supported_keys = match workload {
         Workload::Set if is_keyed_set(steps) => Keys::Tuples,
@@ -68,7 +68,7 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
     if ![Keys::Detect, supported_keys].contains(&reading.keys) {
         let [found, expected_option] =
             [reading.keys, supported_keys].map(|keys| format!("--keys {}", keys.name()));
-        return refuse(&found, &expected_option);
+        return option_error(&found, &expected_option);
     }
     Ok(())
 }

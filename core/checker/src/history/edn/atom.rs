@@ -14,13 +14,13 @@ const EXPECTED_VALUE: ExpectedSyntax = "a value";
 const EXPECTED_CHARACTER: ExpectedSyntax = "a character such as \\a, \\newline or \\u03bb";
 
 /// Parses one token.
-pub(super) fn form(word: &str) -> Result<Form, ExpectedSyntax> {
+pub(super) fn parse_token(word: &str) -> Result<Form, ExpectedSyntax> {
     let unsigned = word.strip_prefix(['-', '+']).unwrap_or(word);
     match word {
         "nil" => Ok(Form::Nil),
         "true" | "false" => Ok(Form::Literal(word.to_owned())),
         _ if unsigned.starts_with(|c: char| c.is_ascii_digit()) => {
-            number(word).ok_or(EXPECTED_NUMBER)
+            parse_number(word).ok_or(EXPECTED_NUMBER)
         }
         _ => match word.strip_prefix(':') {
             Some(name) if is_name(name) => Ok(Form::Keyword(name.to_owned())),
@@ -37,7 +37,7 @@ pub(super) fn is_name(name: &str) -> bool {
     !name.is_empty() && !name.starts_with([':', '#', '\'']) && name.chars().all(is_name_char)
 }
 
-fn number(word: &str) -> Option<Form> {
+fn parse_number(word: &str) -> Option<Form> {
     word.parse()
         .ok()
         .filter(|_| !has_leading_zero(word))
@@ -138,14 +138,14 @@ const NAMED_CHARACTERS: [(char, &str); 6] = [
 ];
 
 /// Parses a character literal, given the token after its backslash.
-pub(super) fn character(word: &str) -> Result<Form, ExpectedSyntax> {
+pub(super) fn parse_character(word: &str) -> Result<Form, ExpectedSyntax> {
     let mut letters = word.chars();
     let named_entry = NAMED_CHARACTERS.iter().find(|(_, name)| *name == word);
     let parsed = match (named_entry, letters.next(), letters.next()) {
         (Some((character, _)), ..) => Some(*character),
         (None, Some(character), None) if !character.is_whitespace() => Some(character),
-        (None, Some('u'), Some(_)) if word.len() == 5 => code(&word[1..], 16),
-        (None, Some('o'), Some(_)) if word.len() <= 4 => code(&word[1..], 8),
+        (None, Some('u'), Some(_)) if word.len() == 5 => parse_code_point(&word[1..], 16),
+        (None, Some('o'), Some(_)) if word.len() <= 4 => parse_code_point(&word[1..], 8),
         _ => None,
     };
     let find_name = |character| {
@@ -165,12 +165,12 @@ pub(super) fn character(word: &str) -> Result<Form, ExpectedSyntax> {
 }
 
 /// The character whose code point is `digits`; `None` if they are invalid.
-pub(super) fn code(digits: &str, radix: u32) -> Option<char> {
-    char::from_u32(code_unit(digits, radix)?)
+pub(super) fn parse_code_point(digits: &str, radix: u32) -> Option<char> {
+    char::from_u32(parse_code_unit(digits, radix)?)
 }
 
 /// Parses unsigned digits in the given radix.
-pub(super) fn code_unit(digits: &str, radix: u32) -> Option<u32> {
+pub(super) fn parse_code_unit(digits: &str, radix: u32) -> Option<u32> {
     let has_only_digits = digits.chars().all(|digit| digit.is_digit(radix));
     has_only_digits.then(|| u32::from_str_radix(digits, radix).ok())?
 }

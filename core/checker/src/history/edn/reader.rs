@@ -3,7 +3,7 @@
 use netsplit_base::params::{Issue, shorten};
 
 use super::atom;
-use crate::history::error::at_line;
+use crate::history::error::error_at_line;
 use crate::history::form::Form;
 
 /// The maximum nesting depth, which bounds the parser's recursion.
@@ -14,7 +14,7 @@ pub(in crate::history) struct Reader<'a> {
     rest: &'a str,
     line: u32,
     /// The closing bracket of the enclosing vector or list, and the line on which it opened.
-    entered: Option<(char, u32)>,
+    enclosing_bracket: Option<(char, u32)>,
 }
 
 impl<'a> Reader<'a> {
@@ -23,7 +23,7 @@ impl<'a> Reader<'a> {
         Self {
             rest: text,
             line,
-            entered: None,
+            enclosing_bracket: None,
         }
     }
 
@@ -38,14 +38,16 @@ impl<'a> Reader<'a> {
     }
 
     /// Consumes the opening or closing bracket of a top-level vector or list. Returns false if neither is next.
-    pub(in crate::history) fn enter(&mut self) -> Result<bool, Issue> {
+    pub(in crate::history) fn consume_outer_bracket(&mut self) -> Result<bool, Issue> {
         self.skip_ignored(0)?;
-        match (self.peek(), self.entered) {
+        match (self.peek(), self.enclosing_bracket) {
             (Some(open @ ('[' | '(')), None) => {
-                let close = if open == '[' { ']' } else { ')' };
-                self.entered = Some((close, self.line));
+                let closing_bracket = if open == '[' { ']' } else { ')' };
+                self.enclosing_bracket = Some((closing_bracket, self.line));
             }
-            (Some(close), Some((expected, _))) if close == expected => self.entered = None,
+            (Some(close), Some((expected, _))) if close == expected => {
+                self.enclosing_bracket = None
+            }
             _ => return Ok(false),
         }
         self.bump();
@@ -55,7 +57,7 @@ impl<'a> Reader<'a> {
     /// True at the end of the input.
     pub(in crate::history) fn is_at_end(&mut self) -> Result<bool, Issue> {
         self.skip_ignored(0)?;
-        match self.entered {
+        match self.enclosing_bracket {
             Some((close, line)) if self.rest.is_empty() => Err(self.syntax_error(
                 "the end of the text",
                 &format!("\"{close}\" to close the collection opened on line {line}"),
@@ -65,15 +67,15 @@ impl<'a> Reader<'a> {
     }
 
     /// The next form, if there is one.
-    pub(in crate::history) fn form(&mut self) -> Result<Option<Form>, Issue> {
+    pub(in crate::history) fn next_form(&mut self) -> Result<Option<Form>, Issue> {
         self.skip_ignored(0)?;
         if self.rest.is_empty() {
             return Ok(None);
         }
-        self.nested_form(0).map(Some)
+        self.parse_nested_form(0).map(Some)
     }
 
-    fn nested_form(&mut self, depth: u32) -> Result<Form, Issue> {
+    fn parse_nested_form(&mut self, depth: u32) -> Result<Form, Issue> {
         if depth > MAX_DEPTH {
             let expected = format!("at most {MAX_DEPTH} levels of nesting");
             return Err(self.syntax_error("deeper nesting", &expected));
@@ -81,45 +83,45 @@ impl<'a> Reader<'a> {
         self.skip_ignored(depth)?;
         match self.peek() {
             None => Err(self.syntax_error("the end of the text", "a value")),
-            Some('{') => self.map(depth),
-            Some('[') => Ok(Form::List(self.items(']', depth)?)),
-            Some('(') => Ok(Form::List(self.items(')', depth)?)),
-            Some('"') => self.text().map(Form::Text),
-            Some('#') => self.dispatch_form(depth),
-            Some('\\') => self.character(),
+            Some('{') => self.parse_map(depth),
+            Some('[') => Ok(Form::List(self.parse_items(']', depth)?)),
+            Some('(') => Ok(Form::List(self.parse_items(')', depth)?)),
+            Some('"') => self.parse_string().map(Form::Text),
+            Some('#') => self.parse_dispatch_form(depth),
+            Some('\\') => self.parse_character(),
             Some(close @ (']' | ')' | '}')) => {
                 Err(self.syntax_error(&format!("\"{close}\""), "a value"))
             }
-            Some(_) => self.word(),
+            Some(_) => self.parse_atom(),
         }
     }
 
     /// Parses the items of a vector, list or set, up to the closing bracket.
-    fn items(&mut self, close: char, depth: u32) -> Result<Vec<Form>, Issue> {
+    fn parse_items(&mut self, close: char, depth: u32) -> Result<Vec<Form>, Issue> {
         self.bump();
         let mut items = Vec::new();
         while !self.consume_close(close, depth)? {
-            items.push(self.nested_form(depth + 1)?);
+            items.push(self.parse_nested_form(depth + 1)?);
         }
         Ok(items)
     }
 
-    fn set(&mut self, depth: u32) -> Result<Form, Issue> {
-        let items = self.items('}', depth)?;
+    fn parse_set(&mut self, depth: u32) -> Result<Form, Issue> {
+        let items = self.parse_items('}', depth)?;
         Form::set(items).map_err(|duplicate| self.duplicate_error(&duplicate))
     }
 
-    fn map(&mut self, depth: u32) -> Result<Form, Issue> {
-        let pairs = self.pairs(depth)?;
+    fn parse_map(&mut self, depth: u32) -> Result<Form, Issue> {
+        let pairs = self.parse_pairs(depth)?;
         Form::map(pairs).map_err(|duplicate| self.duplicate_error(&duplicate))
     }
 
-    fn pairs(&mut self, depth: u32) -> Result<Vec<(Form, Form)>, Issue> {
+    fn parse_pairs(&mut self, depth: u32) -> Result<Vec<(Form, Form)>, Issue> {
         self.bump();
         let mut pairs = Vec::new();
         while !self.consume_close('}', depth)? {
-            let key = self.nested_form(depth + 1)?;
-            pairs.push((key, self.nested_form(depth + 1)?));
+            let key = self.parse_nested_form(depth + 1)?;
+            pairs.push((key, self.parse_nested_form(depth + 1)?));
         }
         Ok(pairs)
     }
@@ -131,28 +133,28 @@ impl<'a> Reader<'a> {
 
     fn consume_close(&mut self, close: char, depth: u32) -> Result<bool, Issue> {
         self.skip_ignored(depth)?;
-        let closes = self.peek() == Some(close);
-        if closes {
+        let is_closing = self.peek() == Some(close);
+        if is_closing {
             self.bump();
         }
-        Ok(closes)
+        Ok(is_closing)
     }
 
     /// Parses a form that starts with the dispatch character `#`.
-    fn dispatch_form(&mut self, depth: u32) -> Result<Form, Issue> {
+    fn parse_dispatch_form(&mut self, depth: u32) -> Result<Form, Issue> {
         self.bump();
         match self.peek() {
             None => Err(self.syntax_error("the end of the text", "a value")),
-            Some('{') => self.set(depth),
-            Some('"') => self.regex_literal(),
-            Some('#') => self.special_number(),
-            Some(':') => self.namespaced_map(depth),
+            Some('{') => self.parse_set(depth),
+            Some('"') => self.parse_regex(),
+            Some('#') => self.parse_special_number(),
+            Some(':') => self.parse_namespaced_map(depth),
             Some(letter) if letter.is_alphabetic() => {
-                let tag = self.token().to_owned();
+                let tag = self.take_token().to_owned();
                 if !atom::is_name(&tag) {
                     return Err(self.invalid_token_error("#", &tag, "a tag such as #inst"));
                 }
-                let form = self.nested_form(depth + 1)?;
+                let form = self.parse_nested_form(depth + 1)?;
                 Ok(Form::Tagged(tag, Box::new(form)))
             }
             Some(other) => {
@@ -162,30 +164,30 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn special_number(&mut self) -> Result<Form, Issue> {
+    fn parse_special_number(&mut self) -> Result<Form, Issue> {
         self.bump();
-        match self.token() {
+        match self.take_token() {
             name @ ("Inf" | "-Inf" | "NaN") => Ok(Form::Literal(format!("##{name}"))),
             other => Err(self.invalid_token_error("##", other, "##Inf, ##-Inf or ##NaN")),
         }
     }
 
     /// Parses a namespaced map: `#:a{:b 1}` is `{:a/b 1}`.
-    fn namespaced_map(&mut self, depth: u32) -> Result<Form, Issue> {
-        let word = self.token();
+    fn parse_namespaced_map(&mut self, depth: u32) -> Result<Form, Issue> {
+        let word = self.take_token();
         let namespace = &word[1..];
         self.skip_ignored(depth)?;
         if !atom::is_name(namespace) || self.peek() != Some('{') {
             let expected = "a namespaced map such as #:a{:b 1}";
             return Err(self.invalid_token_error("#", word, expected));
         }
-        let pairs = self.pairs(depth)?.into_iter();
+        let pairs = self.parse_pairs(depth)?.into_iter();
         let pairs = pairs.map(|(name, value)| (qualify_key(namespace, name), value));
         Form::map(pairs.collect()).map_err(|duplicate| self.duplicate_error(&duplicate))
     }
 
     /// Parses a regular expression literal, keeping its backslashes.
-    fn regex_literal(&mut self) -> Result<Form, Issue> {
+    fn parse_regex(&mut self) -> Result<Form, Issue> {
         let (start, line) = (self.rest, self.line);
         self.bump();
         loop {
@@ -200,7 +202,7 @@ impl<'a> Reader<'a> {
         Ok(Form::Literal(format!("#{literal}")))
     }
 
-    fn text(&mut self) -> Result<String, Issue> {
+    fn parse_string(&mut self) -> Result<String, Issue> {
         let line = self.line;
         self.bump();
         let mut text = String::new();
@@ -210,7 +212,7 @@ impl<'a> Reader<'a> {
                 Some('\\') if self.rest.is_empty() => {
                     return Err(self.unterminated_string_error(line));
                 }
-                Some('\\') => text.push(self.escape_sequence()?),
+                Some('\\') => text.push(self.parse_escape()?),
                 Some(c) => text.push(c),
                 None => return Err(self.unterminated_string_error(line)),
             }
@@ -223,7 +225,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses an escape sequence after its backslash.
-    fn escape_sequence(&mut self) -> Result<char, Issue> {
+    fn parse_escape(&mut self) -> Result<char, Issue> {
         let start = self.rest;
         let character = match self.bump() {
             Some('n') => Some('\n'),
@@ -232,8 +234,8 @@ impl<'a> Reader<'a> {
             Some('b') => Some('\u{8}'),
             Some('f') => Some('\u{c}'),
             Some(c @ ('"' | '\\')) => Some(c),
-            Some('u') => self.code_point(),
-            Some('0'..='7') => self.octal(start),
+            Some('u') => self.parse_unicode_escape(),
+            Some('0'..='7') => self.parse_octal_escape(start),
             _ => None,
         };
         let escape_char: String = start.chars().take(1).collect();
@@ -242,54 +244,55 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses a four-digit Unicode escape, or a surrogate pair.
-    fn code_point(&mut self) -> Option<char> {
-        let first_unit = self.code_unit()?;
+    fn parse_unicode_escape(&mut self) -> Option<char> {
+        let first_unit = self.parse_code_unit()?;
         if !(0xd800..0xdc00).contains(&first_unit) {
             return char::from_u32(first_unit);
         }
         self.rest = self.rest.strip_prefix("\\u")?;
-        let second_unit = self.code_unit()?;
+        let second_unit = self.parse_code_unit()?;
         let is_low_surrogate = (0xdc00..0xe000).contains(&second_unit);
         is_low_surrogate.then(|| {
             char::from_u32(0x10000 + ((first_unit - 0xd800) << 10) + (second_unit - 0xdc00))
         })?
     }
 
-    fn code_unit(&mut self) -> Option<u32> {
-        let unit = atom::code_unit(self.rest.get(..4)?, 16)?;
+    fn parse_code_unit(&mut self) -> Option<u32> {
+        let unit = atom::parse_code_unit(self.rest.get(..4)?, 16)?;
         self.rest = &self.rest[4..];
         Some(unit)
     }
 
     /// Parses an octal escape of up to three digits. The first digit is already consumed.
-    fn octal(&mut self, start: &str) -> Option<char> {
+    fn parse_octal_escape(&mut self, start: &str) -> Option<char> {
         let is_octal = |digit: &char| digit.is_digit(8);
         let length = start.chars().take(3).take_while(is_octal).count();
         self.rest = &self.rest[length - 1..];
-        atom::code(&start[..length], 8)
+        atom::parse_code_point(&start[..length], 8)
     }
 
-    fn character(&mut self) -> Result<Form, Issue> {
+    fn parse_character(&mut self) -> Result<Form, Issue> {
         let start = &self.rest[1..];
         self.bump();
         self.bump();
-        self.token();
+        self.take_token();
         let word = &start[..start.len() - self.rest.len()];
-        atom::character(word).map_err(|expected| self.invalid_token_error("\\", word, expected))
+        atom::parse_character(word)
+            .map_err(|expected| self.invalid_token_error("\\", word, expected))
     }
 
-    fn word(&mut self) -> Result<Form, Issue> {
-        let word = self.token();
-        if word.is_empty() {
+    fn parse_atom(&mut self) -> Result<Form, Issue> {
+        let token = self.take_token();
+        if token.is_empty() {
             // The next character is a delimiter that cannot start a form.
             let delimiter: String = self.peek().into_iter().collect();
             return Err(self.invalid_token_error("", &delimiter, "a value"));
         }
-        atom::form(word).map_err(|expected| self.invalid_token_error("", word, expected))
+        atom::parse_token(token).map_err(|expected| self.invalid_token_error("", token, expected))
     }
 
     /// Consumes the characters up to the next delimiter.
-    fn token(&mut self) -> &'a str {
+    fn take_token(&mut self) -> &'a str {
         let end = self
             .rest
             .find(|c: char| c.is_whitespace() || ",()[]{}\";\\^".contains(c))
@@ -313,7 +316,7 @@ impl<'a> Reader<'a> {
                 }
                 Some('#') if self.rest.starts_with("#_") => {
                     self.rest = &self.rest[2..];
-                    self.nested_form(depth + 1)?;
+                    self.parse_nested_form(depth + 1)?;
                 }
                 Some('^') => {
                     self.skip_metadata(1, depth)?;
@@ -334,7 +337,7 @@ impl<'a> Reader<'a> {
     /// Skips a metadata prefix of `prefix_len` characters and the metadata after it, which does not affect the value.
     fn skip_metadata(&mut self, prefix_len: usize, depth: u32) -> Result<(), Issue> {
         self.rest = &self.rest[prefix_len..];
-        match self.nested_form(depth + 1)? {
+        match self.parse_nested_form(depth + 1)? {
             Form::Map(_) | Form::Keyword(_) | Form::Symbol(_) | Form::Text(_) | Form::List(_) => {
                 Ok(())
             }
@@ -361,7 +364,7 @@ impl<'a> Reader<'a> {
     }
 
     fn syntax_error(&self, found: &str, expected: &str) -> Issue {
-        at_line(self.line, format!("expected {expected}, found {found}"))
+        error_at_line(self.line, format!("expected {expected}, found {found}"))
     }
 }
 
@@ -382,7 +385,7 @@ fn qualify_key(namespace: &str, name: Form) -> Form {
 /// Parses text that contains exactly one form. Returns `None` for blank text.
 pub(in crate::history) fn parse_single_form(text: &str) -> Result<Option<Form>, Issue> {
     let mut reader = Reader::at_line(text, 1);
-    let form = reader.form()?;
+    let form = reader.next_form()?;
     if reader.is_at_end()? {
         return Ok(form);
     }

@@ -5,7 +5,7 @@ use netsplit_base::summary::Holds;
 
 use crate::verdicts::judge::{Judged, Question, judge};
 
-fn check(text: &str) -> Result<Judged, Issue> {
+fn check_history(text: &str) -> Result<Judged, Issue> {
     judge(text.as_bytes(), &Question::default(), |_| {})
 }
 
@@ -15,13 +15,13 @@ fn transactions_are_read_from_a_log() {
         let text = format!(
             "0 :invoke :txn [[:append 1 5]]\n:nemesis :info :start nil\n0 :ok :txn [[:append 1 5]]\n1 :invoke :txn [[:r 1 nil]]\n1 :ok :txn [[:r 1 {list}]]"
         );
-        assert_eq!(check(&text).unwrap().holds(), expected);
+        assert_eq!(check_history(&text).unwrap().holds(), expected);
     }
 }
 
 #[test]
 fn a_transaction_that_never_completes_is_inconclusive() {
-    let result = check("0 :invoke :txn [[:r 1 nil]]").unwrap();
+    let result = check_history("0 :invoke :txn [[:r 1 nil]]").unwrap();
     assert_eq!(result.holds(), Holds::Undecided);
 }
 
@@ -36,7 +36,7 @@ fn parse_errors_never_blame_a_supported_function() {
         ),
         ("0 :invoke :launch 1", "line 1", "found f :launch"),
     ] {
-        let issue = check(text).unwrap_err();
+        let issue = check_history(text).unwrap_err();
         assert!(
             issue.path == path && issue.problem.contains(cause),
             "{issue:?}"
@@ -50,7 +50,7 @@ fn an_initial_value_is_suggested_only_if_it_explains_everything() {
         let text = format!(
             "0 :invoke :read nil\n0 :ok :read 7\n0 :invoke :write 3\n0 :ok :write 3\n0 :invoke :read nil\n0 :ok :read {last_read}"
         );
-        let Ok(Judged::Keys(judged)) = check(&text) else {
+        let Ok(Judged::Keys(judged)) = check_history(&text) else {
             panic!("{text}");
         };
         assert_eq!(judged.finding.holds, Holds::No);

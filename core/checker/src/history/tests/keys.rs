@@ -32,11 +32,11 @@ const TUPLE_KEY_EVENTS: [(u32, &str, &str, &str); 8] = [
 ];
 
 fn describe_operations(history: &History) -> Vec<String> {
-    let line = |operation: &Operation| {
+    let describe = |operation: &Operation| {
         let key = &history.keys[operation.key as usize];
         format!("{key}: {} {:?}", operation.call, operation.outcome)
     };
-    history.operations.iter().map(line).collect()
+    history.operations.iter().map(describe).collect()
 }
 
 fn options_with(keys: Keys) -> ReadOptions {
@@ -50,7 +50,7 @@ fn options_with(keys: Keys) -> ReadOptions {
 fn tuples_are_detected_by_how_reads_are_invoked() {
     for text in render_all_formats(&TUPLE_KEY_EVENTS) {
         for keys in [Keys::Detect, Keys::Tuples] {
-            let parsed = read_as(&text, &options_with(keys));
+            let parsed = read_with_options(&text, &options_with(keys));
             assert_eq!(parsed.keys, Keys::Tuples, "{text}");
             assert_eq!(
                 describe_operations(&parsed.history),
@@ -63,7 +63,7 @@ fn tuples_are_detected_by_how_reads_are_invoked() {
                 "{text}"
             );
         }
-        let without_keys = read_as(
+        let without_keys = read_with_options(
             &text
                 .replace("[8 [3 4]]", "[3 4]")
                 .replace("[8,[3,4]]", "[3,4]"),
@@ -93,7 +93,7 @@ fn plain_registers_are_not_taken_for_tuples() {
         &[(0, "invoke", "read", "[7 3]"), (0, "ok", "read", "[7 3]")],
     ] {
         for text in render_all_formats(events) {
-            let parsed = read_as(&text, &ReadOptions::default());
+            let parsed = read_with_options(&text, &ReadOptions::default());
             assert_eq!(
                 (parsed.keys, parsed.history.keys),
                 (Keys::Field, vec![Value::Nil]),
@@ -103,7 +103,7 @@ fn plain_registers_are_not_taken_for_tuples() {
     }
     let with_key_field = r#"{"process":0,"type":"invoke","f":"read","key":1,"value":[7,null]}"#;
     assert_eq!(
-        read_as(with_key_field, &ReadOptions::default()).keys,
+        read_with_options(with_key_field, &ReadOptions::default()).keys,
         Keys::Field
     );
 }
@@ -164,9 +164,9 @@ fn non_tuple_values_are_rejected_with_tuple_keys() {
     ] {
         for text in render_all_formats(&[read, invalid_event]) {
             assert!(
-                problem(&text).starts_with(expected_error),
+                parse_error(&text).starts_with(expected_error),
                 "{}",
-                problem(&text)
+                parse_error(&text)
             );
         }
     }

@@ -15,11 +15,11 @@ fn read_text(text: &str) -> History {
     read(text.as_bytes()).unwrap_or_else(|issue| panic!("{issue}\n{text}"))
 }
 
-fn read_as(text: &str, options: &ReadOptions) -> ReadHistory {
+fn read_with_options(text: &str, options: &ReadOptions) -> ReadHistory {
     read_with(text.as_bytes(), options).unwrap_or_else(|issue| panic!("{issue}\n{text}"))
 }
 
-fn problem(text: &str) -> String {
+fn parse_error(text: &str) -> String {
     match read(text.as_bytes()) {
         Ok(history) => panic!("read as {history:?}"),
         Err(issue) => issue.to_string(),
@@ -195,15 +195,15 @@ const INVALID_FILES: [(&str, &str); 23] = [
 fn parse_errors_name_the_line() {
     let invoke = r#"{"process":0,"type":"invoke","f":"read"}"#;
     for (text, expected) in INVALID_FILES {
-        assert_eq!(problem(text), expected, "{text}");
+        assert_eq!(parse_error(text), expected, "{text}");
     }
-    let ok = r#"{"process":0,"type":"ok","f":"read","value":1}"#;
+    let completion_line = r#"{"process":0,"type":"ok","f":"read","value":1}"#;
     assert_eq!(
-        problem(&format!("{ok}\n{invoke}")),
+        parse_error(&format!("{completion_line}\n{invoke}")),
         "line 1: no invocation matches this completion for process 0, which has no operation in flight"
     );
-    let write = ok.replace("read", "write");
-    assert!(problem(&format!("{invoke}\n{write}")).starts_with(
+    let write = completion_line.replace("read", "write");
+    assert!(parse_error(&format!("{invoke}\n{write}")).starts_with(
         "line 2: no invocation matches this completion for process 0, which has a different"
     ));
 }
@@ -221,7 +221,7 @@ fn hostile_files_produce_an_error_message() {
         deeply_nested("{\"a\":"),
         deeply_nested("[{:a "),
     ] {
-        assert!(problem(&text).len() < 300);
+        assert!(parse_error(&text).len() < 300);
     }
     for bytes in [
         &b"\xff\xfe\x00"[..],
@@ -238,7 +238,7 @@ fn hostile_files_produce_an_error_message() {
     );
     let name = "x".repeat(100_000);
     assert!(
-        problem(&format!(
+        parse_error(&format!(
             "{{\"process\":0,\"type\":\"{name}\",\"f\":\"read\"}}"
         ))
         .len()
@@ -298,7 +298,7 @@ fn json_entries_may_span_lines() {
         multiline(&invoke),
         invoke.replace("write", "mix")
     );
-    assert!(problem(&invalid_text).starts_with(
+    assert!(parse_error(&invalid_text).starts_with(
         "line 5: expected read, write, cas, get, put, append, acquire or release, found f \"mix\""
     ));
 }
@@ -308,14 +308,14 @@ fn a_successful_read_requires_a_value() {
     let text = r#"{"process":0,"type":"invoke","f":"read"}
 {"process":0,"type":"ok","f":"read","result":3}"#;
     assert_eq!(
-        problem(text),
+        parse_error(text),
         "line 2: a successful read must return a value or nil, but this read completed without value; if the result is in another field, pass that field's name to --read-value"
     );
     let with_read_field = |name: &str| ReadOptions {
         read_value: Some(name.to_owned()),
         ..ReadOptions::default()
     };
-    let history = read_as(text, &with_read_field("result")).history;
+    let history = read_with_options(text, &with_read_field("result")).history;
     assert_eq!(
         history.operations[0].outcome,
         Completion::Returned(Value::Int(3))
@@ -327,11 +327,11 @@ fn a_successful_read_requires_a_value() {
     );
     let edn =
         "{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :result :a :value 7}";
-    let history = read_as(edn, &with_read_field("result")).history;
+    let history = read_with_options(edn, &with_read_field("result")).history;
     let expected = Completion::Returned(Value::Form(":a".to_owned()));
     assert_eq!(history.operations[0].outcome, expected);
     let log = "0 :invoke :read nil\n0 :ok :read";
-    assert!(problem(log).starts_with(
+    assert!(parse_error(log).starts_with(
         "line 2: a successful read must return a value or nil, but this read completed without value"
     ));
     let issue = read_with(log.as_bytes(), &with_read_field("result")).unwrap_err();

@@ -2,18 +2,18 @@
 
 use super::*;
 
-fn line(kind: &str, process: &str, f: &str, rest: &str) -> String {
+fn edn_event(kind: &str, process: &str, f: &str, rest: &str) -> String {
     format!("{{:process {process} :type :{kind} :f :{f} {rest}}}\n")
 }
 
 #[test]
 fn events_are_ordered_by_time_if_all_have_timestamps() {
-    let line =
-        |kind, process, time| line(kind, process, "write", &format!(":value 1 :time {time}"));
-    let text = line("invoke", "0", 50)
-        + &line("ok", "0", 60)
-        + &line("invoke", "1", 10)
-        + &line("ok", "1", 60);
+    let write_event =
+        |kind, process, time| edn_event(kind, process, "write", &format!(":value 1 :time {time}"));
+    let text = write_event("invoke", "0", 50)
+        + &write_event("ok", "0", 60)
+        + &write_event("invoke", "1", 10)
+        + &write_event("ok", "1", 60);
     let history = read_text(&text);
     assert_eq!(history.clock, Clock::Nanoseconds);
     let invocation_time = |operation: &Operation| operation.invoked.at;
@@ -29,14 +29,14 @@ fn events_are_ordered_by_time_if_all_have_timestamps() {
 #[test]
 fn line_order_is_ignored_for_equal_timestamps() {
     let lines = [
-        line("invoke", "0", "write", ":value 1 :time 1"),
-        line("ok", "0", "write", ":value 1 :time 5"),
-        line("invoke", "0", "write", ":value 2 :time 5"),
-        line("ok", "0", "write", ":value 2 :time 5"),
-        line("invoke", "0", "read", ":value nil :time 5"),
-        line("ok", "0", "read", ":value 2 :time 7"),
-        line("invoke", "1", "read", ":value nil :time 5"),
-        line("ok", "1", "read", ":value nil :time 6"),
+        edn_event("invoke", "0", "write", ":value 1 :time 1"),
+        edn_event("ok", "0", "write", ":value 1 :time 5"),
+        edn_event("invoke", "0", "write", ":value 2 :time 5"),
+        edn_event("ok", "0", "write", ":value 2 :time 5"),
+        edn_event("invoke", "0", "read", ":value nil :time 5"),
+        edn_event("ok", "0", "read", ":value 2 :time 7"),
+        edn_event("invoke", "1", "read", ":value nil :time 5"),
+        edn_event("ok", "1", "read", ":value nil :time 6"),
     ];
     let describe = |order: &[usize]| {
         let text: String = order.iter().map(|index| lines[*index].as_str()).collect();
@@ -70,10 +70,10 @@ fn line_order_is_ignored_for_equal_timestamps() {
 
 #[test]
 fn an_operation_that_begins_as_another_ends_overlaps_with_it() {
-    let write = line("invoke", "0", "write", ":value 1 :time 1")
-        + &line("ok", "0", "write", ":value 1 :time 5");
-    let read =
-        line("invoke", "1", "read", ":time 5") + &line("ok", "1", "read", ":value nil :time 7");
+    let write = edn_event("invoke", "0", "write", ":value 1 :time 1")
+        + &edn_event("ok", "0", "write", ":value 1 :time 5");
+    let read = edn_event("invoke", "1", "read", ":time 5")
+        + &edn_event("ok", "1", "read", ":value nil :time 7");
     for text in [write.clone() + &read, read.clone() + &write] {
         let history = read_text(&text);
         assert_eq!(
@@ -87,23 +87,23 @@ fn an_operation_that_begins_as_another_ends_overlaps_with_it() {
 #[test]
 fn events_are_ordered_by_index_if_all_have_an_index() {
     let text = |times: [u64; 4]| {
-        line(
+        edn_event(
             "invoke",
             "5",
             "read",
             &format!(":index 2 :time {}", times[2]),
-        ) + &line(
+        ) + &edn_event(
             "invoke",
             "3",
             "write",
             &format!(":value 4 :index 0 :time {}", times[0]),
-        ) + &line(
+        ) + &edn_event(
             "ok",
             "3",
             "write",
             &format!(":value 4 :index 1 :time {}", times[1]),
         ) + "{:process :nemesis :type :info :f :cut :time 7}\n"
-            + &line(
+            + &edn_event(
                 "ok",
                 "5",
                 "read",
@@ -137,8 +137,8 @@ fn events_are_ordered_by_index_if_all_have_an_index() {
     assert!(
         shuffled_history.operations[0].completed < Some(shuffled_history.operations[1].invoked)
     );
-    let lines =
-        line("invoke", "0", "read", ":index 3") + &line("ok", "0", "read", ":value 1 :index 8");
+    let lines = edn_event("invoke", "0", "read", ":index 3")
+        + &edn_event("ok", "0", "read", ":value 1 :index 8");
     assert_eq!(read_text(&lines).clock, Clock::Lines);
     // If any event lacks an index, timestamps decide.
     let partly_indexed = read_text(&text([900, 1500, 1480, 1600]).replace(":index 7", ""));
@@ -148,15 +148,15 @@ fn events_are_ordered_by_index_if_all_have_an_index() {
 
 #[test]
 fn duplicate_indices_are_rejected() {
-    let text =
-        line("invoke", "0", "read", ":index 3") + &line("ok", "0", "read", ":value 1 :index 3");
+    let text = edn_event("invoke", "0", "read", ":index 3")
+        + &edn_event("ok", "0", "read", ":value 1 :index 3");
     assert_eq!(
-        problem(&text),
+        parse_error(&text),
         "line 2: index 3 is already used on line 1; each event needs a unique index"
     );
-    let negative_index = line("invoke", "0", "read", ":index -1");
+    let negative_index = edn_event("invoke", "0", "read", ":index -1");
     assert_eq!(
-        problem(&negative_index),
+        parse_error(&negative_index),
         "line 1: expected a non-negative integer, found index -1"
     );
 }

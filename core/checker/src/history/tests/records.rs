@@ -4,11 +4,11 @@ use super::*;
 
 fn describe_operations(text: &str) -> Vec<String> {
     let history = read_text(text);
-    let line = |operation: &Operation| {
+    let describe = |operation: &Operation| {
         let key = &history.keys[operation.key as usize];
         format!("{key}: {} {:?}", operation.call, operation.outcome)
     };
-    history.operations.iter().map(line).collect()
+    history.operations.iter().map(describe).collect()
 }
 
 #[test]
@@ -39,7 +39,7 @@ fn porcupine_field_names_are_case_insensitive() {
 }
 
 /// The outcome of a record with this input and output.
-fn outcome(input: &str, output: &str) -> Completion {
+fn record_outcome(input: &str, output: &str) -> Completion {
     let text = format!(r#"{{"client":0,"input":{input},"call":1,"output":{output},"return":2}}"#);
     read_text(&text).operations[0].outcome.clone()
 }
@@ -99,7 +99,7 @@ fn record_outputs_determine_outcomes() {
             Completion::Done,
         ),
     ] {
-        assert_eq!(outcome(input, output), expected, "{input} {output}");
+        assert_eq!(record_outcome(input, output), expected, "{input} {output}");
     }
 }
 
@@ -168,9 +168,9 @@ fn invalid_records_are_rejected() {
         ),
     ] {
         assert!(
-            problem(&text).starts_with(expected_error),
+            parse_error(&text).starts_with(expected_error),
             "{}",
-            problem(&text)
+            parse_error(&text)
         );
     }
 }
@@ -193,7 +193,7 @@ fn records_refuse_tuple_keys_and_take_a_named_read_value() {
         read_value: Some("Data".to_owned()),
         ..ReadOptions::default()
     };
-    let history = read_as(
+    let history = read_with_options(
         &read.replace("\"output\":3", "\"output\":{\"data\":3}"),
         &read_field_options,
     )

@@ -3,14 +3,14 @@
 use super::*;
 
 /// Parses an EDN value as the argument of a write.
-fn edn(value: &str) -> Value {
+fn edn_value(value: &str) -> Value {
     written_value(&format!(
         "{{:process 0 :type :invoke :f :write :value {value}}}"
     ))
 }
 
 /// Parses a JSON value as the argument of a write.
-fn json(value: &str) -> Value {
+fn json_value(value: &str) -> Value {
     written_value(&format!(
         r#"{{"process":0,"type":"invoke","f":"write","value":{value}}}"#
     ))
@@ -88,8 +88,8 @@ fn equivalent_edn_spellings_compare_equal() {
         (&["#\"a\\d\\\"]\""], "#\"a\\d\\\"]\""),
     ] {
         for value in values {
-            assert_eq!(edn(value), edn(values[0]), "{value}");
-            assert_eq!(edn(value).to_string(), expected_display, "{value}");
+            assert_eq!(edn_value(value), edn_value(values[0]), "{value}");
+            assert_eq!(edn_value(value).to_string(), expected_display, "{value}");
         }
     }
 }
@@ -142,7 +142,11 @@ fn distinct_edn_values_compare_unequal() {
     ];
     for (index, value) in values.iter().enumerate() {
         for other_value in &values[index + 1..] {
-            assert_ne!(edn(value), edn(other_value), "{value} {other_value}");
+            assert_ne!(
+                edn_value(value),
+                edn_value(other_value),
+                "{value} {other_value}"
+            );
         }
     }
 }
@@ -161,7 +165,7 @@ fn json_compares_numbers_exactly_and_objects_by_content() {
         ),
         (r#""\u0061""#, r#""a""#),
     ] {
-        assert_eq!(json(left), json(right), "{left} {right}");
+        assert_eq!(json_value(left), json_value(right), "{left} {right}");
     }
     for (left, right) in [
         ("18446744073709551616", "18446744073709551617"),
@@ -174,26 +178,32 @@ fn json_compares_numbers_exactly_and_objects_by_content() {
         ("[1,2]", "[2,1]"),
         ("null", "false"),
     ] {
-        assert_ne!(json(left), json(right), "{left} {right}");
+        assert_ne!(json_value(left), json_value(right), "{left} {right}");
     }
     let edn_text = r#"[1 [] {} {"a" "],\"}\\", "b" [nil true]}]"#;
     for json_text in [
         r#"[1,[],{},{"a":"],\"}\\","b":[null,true]}]"#,
         "[ 1 ,[ ], {\n} , { \"a\" : \"],\\\"}\\\\\" ,\"b\": [ null, true ] } ]",
     ] {
-        assert_eq!(json(json_text), edn(edn_text), "{json_text}");
+        assert_eq!(json_value(json_text), edn_value(edn_text), "{json_text}");
     }
-    assert_eq!(json("18446744073709551616"), edn("18446744073709551616"));
-    assert_eq!(json("9223372036854775807"), Value::Int(i64::MAX));
+    assert_eq!(
+        json_value("18446744073709551616"),
+        edn_value("18446744073709551616")
+    );
+    assert_eq!(json_value("9223372036854775807"), Value::Int(i64::MAX));
     let long_number = "9".repeat(5000);
-    assert_ne!(json(&long_number), json(&long_number.replace("99", "98")));
+    assert_ne!(
+        json_value(&long_number),
+        json_value(&long_number.replace("99", "98"))
+    );
 }
 
 /// Asserts that parsing each EDN value fails with the paired error message.
 fn assert_edn_is_refused(cases: &[(&str, &str)]) {
     for (value, expected_error) in cases {
         let text = format!("{{:process 0 :type :invoke :f :write :value {value}}}");
-        let issue = problem(&text);
+        let issue = parse_error(&text);
         assert!(
             issue.starts_with(&format!("line 1: {expected_error}")),
             "{value}: {issue}"
@@ -302,7 +312,7 @@ fn malformed_json_values_are_refused() {
         ),
     ] {
         let text = format!(r#"{{"process":0,"type":"invoke","f":"write","value":{value}}}"#);
-        let issue = problem(&text);
+        let issue = parse_error(&text);
         assert!(
             issue.starts_with(&format!("line 1: {expected_error}")),
             "{value}: {issue}"
@@ -311,7 +321,7 @@ fn malformed_json_values_are_refused() {
     let deep_array = format!("{}{}", "[".repeat(70), "]".repeat(70));
     let text = format!(r#"{{"process":0,"type":"invoke","f":"write","value":{deep_array}}}"#);
     assert_eq!(
-        problem(&text),
+        parse_error(&text),
         "line 1: the JSON is nested more than 64 levels deep"
     );
 }
@@ -328,7 +338,8 @@ fn keys_and_processes_may_be_long_numbers() {
     );
     assert_eq!(history.keys.len(), 2);
     assert!(
-        problem(&line("1.5")).starts_with("line 1: expected a number or a name, found process 1.5")
+        parse_error(&line("1.5"))
+            .starts_with("line 1: expected a number or a name, found process 1.5")
     );
 }
 
@@ -393,10 +404,10 @@ fn command_line_values_parse_as_edn_json_or_text() {
     for text in [
         ":a", "true", "3.5", "[1 2]", "{:a 1}", "#{2 1}", "##Inf", "1N",
     ] {
-        assert_eq!(value(text), edn(text), "{text}");
+        assert_eq!(value(text), edn_value(text), "{text}");
     }
     for text in ["18446744073709551617", r#"{"a": [1, 2.5], "b": null}"#] {
-        assert_eq!(value(text), json(text), "{text}");
+        assert_eq!(value(text), json_value(text), "{text}");
     }
 }
 

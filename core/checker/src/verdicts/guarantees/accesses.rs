@@ -5,7 +5,7 @@ use netsplit_base::params::Issue;
 
 use super::Guarantee;
 use crate::history::{Call, Completion, History, Operation, Value, WriteOrder};
-use crate::verdicts::linearizability::{FailedCas, Model, Nil, Options, text};
+use crate::verdicts::linearizability::{FailedCas, Model, Nil, Options, value_text};
 use crate::verdicts::minimal;
 
 /// An access: an operation that read or may have written a value.
@@ -15,21 +15,21 @@ pub(super) struct Access {
     pub(super) operation: u32,
     pub(super) session: u32,
     /// The index of the first access invoked after this access completed; `u32::MAX` if this access has an unknown outcome.
-    pub(super) successor: u32,
+    pub(super) real_time_successor: u32,
     pub(super) key: u32,
     /// The value read.
     pub(super) read_value: Option<u32>,
     /// The expected value of a failed compare-and-set.
-    pub(super) missed: Option<u32>,
+    pub(super) mismatched_value: Option<u32>,
     /// The value written.
-    pub(super) written: Option<u32>,
+    pub(super) written_value: Option<u32>,
     /// False if the outcome is indeterminate.
     pub(super) is_known: bool,
 }
 
 /// The write that an operation read from.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Source {
+pub(super) enum ReadSource {
     /// The access with this index.
     Access(u32),
     /// The initial value.
@@ -42,28 +42,30 @@ pub(super) enum Source {
 pub(super) struct Accesses {
     pub(super) list: Vec<Access>,
     /// The access indices of each session.
-    pub(super) sessions: Vec<Vec<u32>>,
+    pub(super) by_session: Vec<Vec<u32>>,
     /// The initial value of each key.
-    pub(super) initial: Vec<u32>,
+    pub(super) initial_values: Vec<u32>,
     /// The number of distinct interned values, over all keys.
-    pub(super) values: usize,
+    pub(super) value_count: usize,
     pub(super) write_order: WriteOrder,
 }
 
 /// Interns each key's values as integers.
 struct ValueInterner<'o> {
     options: &'o Options,
-    of: Vec<SortedMap<Value, u32>>,
+    ids_by_key: Vec<SortedMap<Value, u32>>,
     count: u32,
 }
 
 impl ValueInterner<'_> {
-    fn of(&mut self, key: u32, value: &Value) -> u32 {
+    fn intern(&mut self, key: u32, value: &Value) -> u32 {
         let value = match self.options.model {
-            Model::KeyValue => Value::Text(text(value).into_owned()),
+            Model::KeyValue => Value::Text(value_text(value).into_owned()),
             Model::Register | Model::CasRegister | Model::Mutex => value.clone(),
         };
-        let value_id = *self.of[key as usize].entry(value).or_insert(self.count);
+        let value_id = *self.ids_by_key[key as usize]
+            .entry(value)
+            .or_insert(self.count);
         self.count = self.count.max(value_id + 1);
         value_id
     }
@@ -82,11 +84,13 @@ impl Accesses {
     ) -> Result<Self, Issue> {
         let mut interner = ValueInterner {
             options,
-            of: vec![SortedMap::new(); history.keys.len()],
+            ids_by_key: vec![SortedMap::new(); history.keys.len()],
             count: 0,
         };
         let keys = 0..history.keys.len() as u32;
-        let initial = keys.map(|key| interner.of(key, &options.initial)).collect();
+        let initial = keys
+            .map(|key| interner.intern(key, &options.initial))
+            .collect();
         let mut accesses = Vec::with_capacity(history.operations.len());
         for (operation, index) in history.operations.iter().zip(0..) {
             if let Call::Append(_) | Call::Acquire | Call::Release = operation.call {
@@ -97,14 +101,14 @@ impl Accesses {
                     "read, write or compare-and-set",
                 ));
             }
-            accesses.extend(interner.access(index, operation));
+            accesses.extend(interner.intern_access(index, operation));
         }
         Ok(Self {
-            sessions: assign_sessions(history, &mut accesses),
+            by_session: assign_sessions(history, &mut accesses),
             list: accesses,
-            initial,
+            initial_values: initial,
             write_order,
-            values: interner.count as usize,
+            value_count: interner.count as usize,
         })
     }
 
@@ -112,22 +116,22 @@ impl Accesses {
     ///
     /// # Errors
     /// Rejects a value that was read and has several possible sources.
-    pub(super) fn sources(
+    pub(super) fn read_sources(
         &self,
         history: &History,
         guarantee: Guarantee,
-    ) -> Result<Vec<Option<Source>>, Issue> {
-        let mut source_by_value = vec![Source::Unwritten; self.values];
-        let mut duplicate_writes = vec![None; self.values];
-        for value in &self.initial {
-            source_by_value[*value as usize] = Source::Start;
+    ) -> Result<Vec<Option<ReadSource>>, Issue> {
+        let mut source_by_value = vec![ReadSource::Unwritten; self.value_count];
+        let mut duplicate_writes = vec![None; self.value_count];
+        for value in &self.initial_values {
+            source_by_value[*value as usize] = ReadSource::Start;
         }
         for (access, position) in self.list.iter().zip(0..) {
-            let Some(written) = access.written.map(|written| written as usize) else {
+            let Some(written) = access.written_value.map(|written| written as usize) else {
                 continue;
             };
-            if source_by_value[written] == Source::Unwritten {
-                source_by_value[written] = Source::Access(position);
+            if source_by_value[written] == ReadSource::Unwritten {
+                source_by_value[written] = ReadSource::Access(position);
             } else {
                 duplicate_writes[written] = duplicate_writes[written].or(Some(position));
             }
@@ -155,7 +159,7 @@ impl Accesses {
         &self,
         history: &History,
         guarantee: Guarantee,
-        first_source: Source,
+        first_source: ReadSource,
         duplicate_position: u32,
     ) -> Issue {
         let operation = |position: u32| {
@@ -163,11 +167,13 @@ impl Accesses {
             &history.operations[index as usize]
         };
         let repeat_clause = match first_source {
-            Source::Access(position) => format!(
+            ReadSource::Access(position) => format!(
                 "which repeats the write on line {}",
                 operation(position).source
             ),
-            Source::Start | Source::Unwritten => "which repeats the initial value".to_owned(),
+            ReadSource::Start | ReadSource::Unwritten => {
+                "which repeats the initial value".to_owned()
+            }
         };
         let duplicate_write = operation(duplicate_position);
         unsupported_error(
@@ -183,16 +189,16 @@ impl Accesses {
 }
 
 impl ValueInterner<'_> {
-    fn access(&mut self, index: u32, operation: &Operation) -> Option<Access> {
+    fn intern_access(&mut self, index: u32, operation: &Operation) -> Option<Access> {
         let key = operation.key;
         let access = Access {
             operation: index,
             session: 0,
-            successor: u32::MAX,
+            real_time_successor: u32::MAX,
             key,
             read_value: None,
-            missed: None,
-            written: None,
+            mismatched_value: None,
+            written_value: None,
             is_known: operation.known().is_some(),
         };
         match (&operation.call, &operation.outcome) {
@@ -200,30 +206,30 @@ impl ValueInterner<'_> {
                 None
             }
             (Call::Read, Completion::Returned(value)) => Some(Access {
-                read_value: Some(self.of(key, value)),
+                read_value: Some(self.intern(key, value)),
                 ..access
             }),
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch)
                 if self.options.failed_cas == FailedCas::Observed =>
             {
                 Some(Access {
-                    missed: Some(self.of(key, expected)),
+                    mismatched_value: Some(self.intern(key, expected)),
                     ..access
                 })
             }
             (_, Completion::Failed | Completion::Mismatch)
             | (Call::Read | Call::Append(_) | Call::Acquire | Call::Release, _) => None,
             (Call::Write(value), _) => Some(Access {
-                written: Some(self.of(key, value)),
+                written_value: Some(self.intern(key, value)),
                 ..access
             }),
             (Call::CompareAndSet { expected, new }, _) => {
-                let (read_value, written) = (self.of(key, expected), self.of(key, new));
+                let (read_value, written) = (self.intern(key, expected), self.intern(key, new));
                 // A compare-and-set that leaves the value unchanged is a read.
                 let is_read_only = read_value == written;
                 (access.is_known || !is_read_only).then_some(Access {
                     read_value: Some(read_value),
-                    written: (!is_read_only).then_some(written),
+                    written_value: (!is_read_only).then_some(written),
                     ..access
                 })
             }
@@ -250,10 +256,11 @@ fn assign_sessions(history: &History, accesses: &mut [Access]) -> Vec<Vec<u32>> 
             .get(current.process as usize)
             .unwrap_or(&current.process);
         if let Some(completed) = current.known() {
-            let successor = minimal::first(position + 1, invocation_times.len(), |next| {
-                invocation_times[next] >= completed
-            });
-            access.successor = successor as u32;
+            let successor =
+                minimal::first_index_where(position + 1, invocation_times.len(), |next| {
+                    invocation_times[next] >= completed
+                });
+            access.real_time_successor = successor as u32;
         }
         sessions.resize(sessions.len().max(access.session as usize + 1), Vec::new());
         sessions[access.session as usize].push(position as u32);

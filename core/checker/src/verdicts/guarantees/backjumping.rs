@@ -14,7 +14,7 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 
-use super::graph::Graph;
+use super::graph::CausalGraph;
 
 /// The position of a node that is not ordered yet. It sorts after all real positions.
 const UNPLACED: usize = usize::MAX;
@@ -23,15 +23,15 @@ const UNPLACED: usize = usize::MAX;
 #[derive(Clone, Default)]
 struct Node {
     /// The node's predecessors.
-    after: [Option<usize>; 2],
+    predecessors: [Option<usize>; 2],
     /// The key that this node writes, identified by the node of the key's initial value. `None` if this node is not a write.
-    key: Option<usize>,
+    written_key: Option<usize>,
     /// The reads that return this node's value, in ascending order. Only writes and initial values have reads.
     reads: Vec<usize>,
 }
 
 /// Why a search has found no order.
-pub(super) enum Failure {
+pub(super) enum SearchFailure {
     /// These nodes cannot be ordered.
     Cycle(SortedSet<usize>),
     /// The step budget ran out.
@@ -48,7 +48,7 @@ struct Nogood {
 }
 
 /// The reason why a node waits.
-enum Wait<'a> {
+enum WaitReason<'a> {
     /// The node waits for a predecessor that must precede it in every order.
     Node(usize),
     /// The node is a write that waits for a read of the value it would overwrite.
@@ -57,9 +57,9 @@ enum Wait<'a> {
     Learned(&'a Nogood),
 }
 
-impl Wait<'_> {
+impl WaitReason<'_> {
     /// The nodes that block the node `waiter`. At least one must be ordered before it.
-    fn nodes(&self, waiter: usize) -> Vec<usize> {
+    fn blocking_nodes(&self, waiter: usize) -> Vec<usize> {
         match self {
             Self::Node(node) | Self::Read { read: node, .. } => vec![*node],
             Self::Learned(nogood) => {
@@ -72,36 +72,40 @@ impl Wait<'_> {
 
 struct Search<'a> {
     nodes: &'a [Node],
-    steps: &'a mut u64,
+    steps_left: &'a mut u64,
     /// The nodes placed so far. Each is paired with the number of goals (completed operations to place) already reached, for backtracking.
     order: Vec<(usize, usize)>,
     positions: Vec<usize>,
     /// For each key, its writes in the order so far.
-    writes: SortedMap<usize, Vec<usize>>,
+    writes_by_key: SortedMap<usize, Vec<usize>>,
     /// For each value, the length of the prefix of its reads that has been placed.
-    read: Vec<usize>,
+    placed_read_counts: Vec<usize>,
     /// Nogoods, keyed by the write that they caused to be undone.
-    learned: SortedMap<usize, Vec<Nogood>>,
-    reached: usize,
+    learned_nogoods: SortedMap<usize, Vec<Nogood>>,
+    goals_reached: usize,
 }
 
 /// Builds a search node for each graph node, followed by a node for each key's initial value. Reads at or after index `end` are unconstrained.
-fn nodes(graph: &Graph<'_>, end: usize) -> Vec<Node> {
-    let initial_node = |operation: u32| graph.after.len() + graph.access(operation).key as usize;
+fn build_nodes(graph: &CausalGraph<'_>, end: usize) -> Vec<Node> {
+    let initial_node =
+        |operation: u32| graph.causal_predecessors.len() + graph.access(operation).key as usize;
     let node = |(node, [first, second]): (u32, &[Option<u32>; 2])| Node {
-        after: [*first, second.filter(|_| graph.is_join(node))]
+        predecessors: [*first, second.filter(|_| graph.is_join(node))]
             .map(|predecessor| predecessor.map(|id| id as usize)),
-        key: graph.is_write(node).then(|| initial_node(node)),
+        written_key: graph.is_write(node).then(|| initial_node(node)),
         reads: Vec::new(),
     };
-    let mut nodes: Vec<_> = (0..).zip(&graph.after).map(node).collect();
-    nodes.resize(nodes.len() + graph.accesses.initial.len(), Node::default());
+    let mut nodes: Vec<_> = (0..).zip(&graph.causal_predecessors).map(node).collect();
+    nodes.resize(
+        nodes.len() + graph.accesses.initial_values.len(),
+        Node::default(),
+    );
     for &read in &graph.completed {
         if (read as usize) < end && !graph.is_write(read) {
             let value = graph
-                .source(read)
+                .source_write(read)
                 .map_or(initial_node(read), |write| write as usize);
-            nodes[read as usize].after[1] = Some(value);
+            nodes[read as usize].predecessors[1] = Some(value);
             nodes[value].reads.push(read as usize);
         }
     }
@@ -109,26 +113,30 @@ fn nodes(graph: &Graph<'_>, end: usize) -> Vec<Node> {
 }
 
 /// Orders the completed operations, each after its dependencies. Ignores the values returned by reads at or after index `end`.
-pub(super) fn order(graph: &Graph<'_>, end: usize, steps: &mut u64) -> Result<(), Failure> {
-    let nodes = &nodes(graph, end);
-    let by_completion = |goal: &u32| (graph.access(*goal).successor, *goal);
+pub(super) fn find_total_order(
+    graph: &CausalGraph<'_>,
+    end: usize,
+    steps: &mut u64,
+) -> Result<(), SearchFailure> {
+    let nodes = &build_nodes(graph, end);
+    let by_completion = |goal: &u32| (graph.access(*goal).real_time_successor, *goal);
     let mut goals: Vec<_> = graph.completed.iter().map(by_completion).collect();
     goals.sort_unstable();
     let mut search = Search {
         nodes,
-        steps,
+        steps_left: steps,
         order: Vec::new(),
         positions: vec![UNPLACED; nodes.len()],
-        writes: SortedMap::new(),
-        read: vec![0; nodes.len()],
-        learned: SortedMap::new(),
-        reached: 0,
+        writes_by_key: SortedMap::new(),
+        placed_read_counts: vec![0; nodes.len()],
+        learned_nogoods: SortedMap::new(),
+        goals_reached: 0,
     };
-    search.spend(nodes.len())?;
-    while let Some((_, goal)) = goals.get(search.reached) {
-        search.spend(1)?;
+    search.spend_steps(nodes.len())?;
+    while let Some((_, goal)) = goals.get(search.goals_reached) {
+        search.spend_steps(1)?;
         if search.is_placed(*goal as usize) {
-            search.reached += 1;
+            search.goals_reached += 1;
         } else {
             search.place_with_dependencies(*goal as usize)?;
         }
@@ -137,11 +145,11 @@ pub(super) fn order(graph: &Graph<'_>, end: usize, steps: &mut u64) -> Result<()
 }
 
 impl Search<'_> {
-    fn spend(&mut self, steps: usize) -> Result<(), Failure> {
-        *self.steps = self
-            .steps
+    fn spend_steps(&mut self, steps: usize) -> Result<(), SearchFailure> {
+        *self.steps_left = self
+            .steps_left
             .checked_sub(steps as u64)
-            .ok_or(Failure::Exhausted)?;
+            .ok_or(SearchFailure::Exhausted)?;
         Ok(())
     }
 
@@ -150,11 +158,14 @@ impl Search<'_> {
     }
 
     /// Follows the wait-for edges from `goal` until it is placed or a cycle is found.
-    fn place_with_dependencies(&mut self, goal: usize) -> Result<(), Failure> {
+    fn place_with_dependencies(&mut self, goal: usize) -> Result<(), SearchFailure> {
         let (mut path, mut visited) = (vec![goal], SortedSet::from([goal]));
         while let Some(&node) = path.last() {
-            self.spend(1 + self.learned.get(&node).map_or(0, Vec::len))?;
-            match self.wait(node).map(|wait| wait.nodes(node)[0]) {
+            self.spend_steps(1 + self.learned_nogoods.get(&node).map_or(0, Vec::len))?;
+            match self
+                .wait_reason(node)
+                .map(|wait| wait.blocking_nodes(node)[0])
+            {
                 Some(next) if visited.insert(next) => path.push(next),
                 Some(next) => return self.resolve_cycle(next),
                 None => {
@@ -166,87 +177,97 @@ impl Search<'_> {
         Ok(())
     }
 
-    fn wait(&self, node: usize) -> Option<Wait<'_>> {
-        let mut predecessors = self.nodes[node].after.into_iter().flatten();
+    fn wait_reason(&self, node: usize) -> Option<WaitReason<'_>> {
+        let mut predecessors = self.nodes[node].predecessors.into_iter().flatten();
         if let Some(predecessor) = predecessors.find(|predecessor| !self.is_placed(*predecessor)) {
-            return Some(Wait::Node(predecessor));
+            return Some(WaitReason::Node(predecessor));
         }
-        let key = self.nodes[node].key?;
-        let mut nogoods = self.learned.get(&node).into_iter().flatten();
-        if let Some(nogood) = nogoods.find(|nogood| self.would_repeat(nogood, node)) {
-            return Some(Wait::Learned(nogood));
+        let key = self.nodes[node].written_key?;
+        let mut nogoods = self.learned_nogoods.get(&node).into_iter().flatten();
+        if let Some(nogood) = nogoods.find(|nogood| self.would_complete_nogood(nogood, node)) {
+            return Some(WaitReason::Learned(nogood));
         }
         let last_write = self
-            .writes
+            .writes_by_key
             .get(&key)
             .and_then(|writes| writes.last().copied());
         let value = last_write.unwrap_or(key);
-        let read = *self.nodes[value].reads.get(self.read[value])?;
-        Some(last_write.map_or(Wait::Node(read), |write| Wait::Read { read, write }))
+        let read = *self.nodes[value]
+            .reads
+            .get(self.placed_read_counts[value])?;
+        Some(
+            last_write.map_or(WaitReason::Node(read), |write| WaitReason::Read {
+                read,
+                write,
+            }),
+        )
     }
 
     /// True if ordering `write` next would make all the choices of a nogood.
-    fn would_repeat(&self, nogood: &Nogood, write: usize) -> bool {
+    fn would_complete_nogood(&self, nogood: &Nogood, write: usize) -> bool {
         nogood.choices.iter().all(|&(earlier, later)| {
             self.positions[earlier] < self.positions[later]
                 || earlier == write && !self.is_placed(later)
         })
     }
 
-    fn place(&mut self, node: usize) -> Result<(), Failure> {
+    fn place(&mut self, node: usize) -> Result<(), SearchFailure> {
         self.positions[node] = self.order.len();
-        self.order.push((node, self.reached));
-        if let Some(key) = self.nodes[node].key {
-            self.writes.entry(key).or_default().push(node);
+        self.order.push((node, self.goals_reached));
+        if let Some(key) = self.nodes[node].written_key {
+            self.writes_by_key.entry(key).or_default().push(node);
         }
-        let Some(value) = self.nodes[node].after[1] else {
+        let Some(value) = self.nodes[node].predecessors[1] else {
             return Ok(());
         };
-        let remaining_reads = self.nodes[value].reads[self.read[value]..].iter();
+        let remaining_reads = self.nodes[value].reads[self.placed_read_counts[value]..].iter();
         let placed_count = remaining_reads
             .take_while(|read| self.is_placed(**read))
             .count();
-        self.read[value] += placed_count;
-        self.spend(placed_count)
+        self.placed_read_counts[value] += placed_count;
+        self.spend_steps(placed_count)
     }
 
     /// Explores the wait-for graph from a node on a cycle. Either places a node, or learns a nogood and backjumps.
-    fn resolve_cycle(&mut self, start: usize) -> Result<(), Failure> {
+    fn resolve_cycle(&mut self, start: usize) -> Result<(), SearchFailure> {
         let mut nogood = Nogood::default();
         let (mut stack, mut visited) = (vec![start], SortedSet::from([start]));
         while let Some(node) = stack.pop() {
-            let Some(wait) = self.wait(node) else {
+            let Some(wait) = self.wait_reason(node) else {
                 return self.place(node);
             };
             stack.extend(
-                wait.nodes(node)
+                wait.blocking_nodes(node)
                     .into_iter()
                     .filter(|blocker| visited.insert(*blocker)),
             );
-            let steps = nogood.add(node, &wait);
-            self.spend(steps)?;
+            let steps = nogood.add_wait_reason(node, &wait);
+            self.spend_steps(steps)?;
         }
         let chosen_writes = nogood.choices.iter().map(|(earlier, _)| *earlier);
         let Some(latest_choice) = chosen_writes.max_by_key(|write| self.positions[*write]) else {
-            return Err(Failure::Cycle(nogood.nodes));
+            return Err(SearchFailure::Cycle(nogood.nodes));
         };
-        self.learned.entry(latest_choice).or_default().push(nogood);
-        self.undo(self.positions[latest_choice]);
+        self.learned_nogoods
+            .entry(latest_choice)
+            .or_default()
+            .push(nogood);
+        self.backtrack_to(self.positions[latest_choice]);
         Ok(())
     }
 
     /// Backtracks to `position` in the order.
-    fn undo(&mut self, position: usize) {
-        self.reached = self.order[position].1;
+    fn backtrack_to(&mut self, position: usize) {
+        self.goals_reached = self.order[position].1;
         for (node, _) in self.order.drain(position..) {
             self.positions[node] = UNPLACED;
-            if let Some(key) = self.nodes[node].key {
-                self.writes.entry(key).or_default().pop();
+            if let Some(key) = self.nodes[node].written_key {
+                self.writes_by_key.entry(key).or_default().pop();
             }
-            if let Some(value) = self.nodes[node].after[1]
+            if let Some(value) = self.nodes[node].predecessors[1]
                 && let Ok(read_index) = self.nodes[value].reads.binary_search(&node)
             {
-                self.read[value] = self.read[value].min(read_index);
+                self.placed_read_counts[value] = self.placed_read_counts[value].min(read_index);
             }
         }
     }
@@ -254,15 +275,15 @@ impl Search<'_> {
 
 impl Nogood {
     /// Adds the reason for a node's wait to the nogood. Returns the cost in search steps.
-    fn add(&mut self, node: usize, wait: &Wait<'_>) -> usize {
+    fn add_wait_reason(&mut self, node: usize, wait: &WaitReason<'_>) -> usize {
         self.nodes.insert(node);
         match wait {
-            Wait::Node(_) => 1,
-            Wait::Read { write, .. } => {
+            WaitReason::Node(_) => 1,
+            WaitReason::Read { write, .. } => {
                 self.choices.insert((*write, node));
                 1
             }
-            Wait::Learned(nogood) => {
+            WaitReason::Learned(nogood) => {
                 let other_choices = nogood
                     .choices
                     .iter()

@@ -59,11 +59,11 @@ pub(super) fn violation_message(history: &History, operations: &[usize], last: u
         let accesses = listed_operations
             .iter()
             .filter(|index| process(index) == *client_id);
-        let accesses: Vec<String> = accesses
+        let descriptions: Vec<String> = accesses
             .map(|index| describe_access(history, &history.operations[*index]))
             .collect();
         let name = client(client_id);
-        format!("{name} {}", accesses.join(", then "))
+        format!("{name} {}", descriptions.join(", then "))
     });
     let mut clauses: Vec<String> = clauses.collect();
     if let [_, .., last_clause] = &mut clauses[..] {

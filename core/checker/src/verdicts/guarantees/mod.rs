@@ -35,8 +35,8 @@ use netsplit_base::summary::Holds;
 use super::linearizability::{self, Finding, Options, Violation};
 use super::minimal::{self, Oracle};
 use crate::history::{History, WriteOrder};
-use accesses::{Accesses, Source};
-use decision::{Decider, STEPS_PER_OPERATION};
+use accesses::{Accesses, ReadSource};
+use decision::{GuaranteeChecker, STEPS_PER_OPERATION};
 
 #[doc(hidden)]
 pub use decision::Decision;
@@ -110,11 +110,11 @@ impl Guarantee {
 /// # Errors
 /// Returns the line of an operation that the model or the guarantee's checker does not support.
 pub fn check(history: &History, options: &Options, guarantee: Guarantee) -> Result<Finding, Issue> {
-    check_in_order(history, options, guarantee, WriteOrder::Causal)
+    check_with_write_order(history, options, guarantee, WriteOrder::Causal)
 }
 
 /// As [`check`], for a history that declares the order of its writes.
-pub(super) fn check_in_order(
+pub(super) fn check_with_write_order(
     history: &History,
     options: &Options,
     guarantee: Guarantee,
@@ -123,9 +123,9 @@ pub(super) fn check_in_order(
     if guarantee == Guarantee::Linearizable {
         return linearizability::check(history, options);
     }
-    linearizability::allowed(history, options)?;
+    linearizability::reject_unsupported(history, options)?;
     let accesses = Accesses::new(history, options, guarantee, order)?;
-    let sources = accesses.sources(history, guarantee);
+    let sources = accesses.read_sources(history, guarantee);
     let sources = if guarantee == Guarantee::Sequential {
         sources.ok()
     } else {
@@ -135,21 +135,24 @@ pub(super) fn check_in_order(
         guarantee,
         accesses: &accesses,
         sources: sources.as_deref(),
-        steps: options.steps,
-        budget: options.steps,
-        minimal: true,
+        steps_per_search: options.steps,
+        steps_left: options.steps,
+        is_minimal: true,
     };
-    let holds = checker.holds(&vec![true; accesses.list.len()]);
-    let has_failed_cas = accesses.list.iter().any(|access| access.missed.is_some());
-    Ok(match holds {
+    let verdict = checker.check_subset(&vec![true; accesses.list.len()]);
+    let has_failed_cas = accesses
+        .list
+        .iter()
+        .any(|access| access.mismatched_value.is_some());
+    Ok(match verdict {
         Holds::No => checker.violation_finding(history),
         Holds::Yes => Finding {
-            holds,
+            holds: verdict,
             says: messages::pass_message(history, guarantee, has_failed_cas),
             violation: None,
         },
         Holds::Undecided => Finding {
-            holds,
+            holds: verdict,
             says: "Inconclusive: the checker reached its step limit.".to_owned(),
             violation: None,
         },
@@ -170,10 +173,10 @@ pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decisio
         Guarantee::Causal,
         WriteOrder::RealTime,
     )?;
-    let sources = accesses.sources(history, Guarantee::Causal)?;
+    let sources = accesses.read_sources(history, Guarantee::Causal)?;
     let selection = vec![true; accesses.list.len()];
-    let steps = STEPS_PER_OPERATION * selection.len() as u64;
-    let decider = Decider::new(&accesses, Some(&sources), &selection, steps);
+    let step_limit = STEPS_PER_OPERATION * selection.len() as u64;
+    let decider = GuaranteeChecker::new(&accesses, Some(&sources), &selection, step_limit);
     let decide = |&guarantee: &Guarantee| {
         let mut decision = decider.decide(guarantee);
         if let Decision::Violated(positions) = &mut decision {
@@ -182,9 +185,9 @@ pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decisio
                     guarantee,
                     accesses: &accesses,
                     sources: Some(&sources),
-                    steps,
-                    budget: steps,
-                    minimal: false,
+                    steps_per_search: step_limit,
+                    steps_left: step_limit,
+                    is_minimal: false,
                 };
                 positions.push(checker.first_violation(history).0 as u32);
             }
@@ -205,22 +208,22 @@ struct SubsetChecker<'d> {
     guarantee: Guarantee,
     accesses: &'d Accesses,
     /// The reads-from relation, if written values are unique.
-    sources: Option<&'d [Option<Source>]>,
+    sources: Option<&'d [Option<ReadSource>]>,
     /// The step limit of one search.
-    steps: u64,
-    budget: u64,
-    minimal: bool,
+    steps_per_search: u64,
+    steps_left: u64,
+    is_minimal: bool,
 }
 
 impl SubsetChecker<'_> {
     /// Checks the accesses flagged in `selection`, and treats all other accesses as indeterminate.
-    fn holds(&mut self, selection: &[bool]) -> Holds {
-        let steps = self.steps.min(self.budget);
-        let decider = Decider::new(self.accesses, self.sources, selection, steps);
+    fn check_subset(&mut self, selection: &[bool]) -> Holds {
+        let steps = self.steps_per_search.min(self.steps_left);
+        let decider = GuaranteeChecker::new(self.accesses, self.sources, selection, steps);
         let decision = decider.decide(self.guarantee);
         // Only sequential consistency is charged to the budget. The other guarantees use the search only as a shortcut.
         if self.guarantee == Guarantee::Sequential {
-            self.budget -= steps - decider.steps.get();
+            self.steps_left -= steps - decider.steps_left.get();
         }
         match decision {
             Decision::Satisfied { .. } => Holds::Yes,
@@ -240,7 +243,7 @@ impl SubsetChecker<'_> {
         };
         let mut by_end_time: Vec<usize> = (0..accesses.len()).collect();
         sort::by_key(&mut by_end_time, end_time);
-        let violation_index = minimal::first(0, by_end_time.len() - 1, |middle| {
+        let violation_index = minimal::first_index_where(0, by_end_time.len() - 1, |middle| {
             self.is_violation(&by_end_time[..=middle], &[])
         });
         (
@@ -251,23 +254,24 @@ impl SubsetChecker<'_> {
 
     /// Builds the finding for a violation, with a minimal set of operations.
     fn violation_finding(&mut self, history: &History) -> Finding {
-        (self.steps, self.budget) = (SHRINK_STEPS.0, SHRINK_STEPS.0 * SHRINK_STEPS.1);
+        (self.steps_per_search, self.steps_left) =
+            (SHRINK_STEPS.0, SHRINK_STEPS.0 * SHRINK_STEPS.1);
         let accesses = &self.accesses.list;
         let (violating_access, earlier_accesses) = self.first_violation(history);
-        let mut minimal_set = minimal::needed(self, violating_access, &earlier_accesses);
+        let mut minimal_set = minimal::violating_subset(self, violating_access, &earlier_accesses);
         sort::ascending(&mut minimal_set);
-        let index = |position: usize| accesses[position].operation as usize;
-        let operations: Vec<usize> = minimal_set.into_iter().map(index).collect();
-        let last = index(violating_access);
-        let says = messages::violation_message(history, &operations, last);
+        let operation_index = |position: usize| accesses[position].operation as usize;
+        let operations: Vec<usize> = minimal_set.into_iter().map(operation_index).collect();
+        let violating_operation = operation_index(violating_access);
+        let message = messages::violation_message(history, &operations, violating_operation);
         Finding {
             holds: Holds::No,
-            says: format!("{}: {says}", self.guarantee.verdict(false)),
+            says: format!("{}: {message}", self.guarantee.verdict(false)),
             violation: Some(Violation {
                 operations,
-                last,
-                minimal: self.minimal,
-                says,
+                last: violating_operation,
+                minimal: self.is_minimal,
+                says: message,
             }),
         }
     }
@@ -279,12 +283,12 @@ impl Oracle for SubsetChecker<'_> {
         for position in needed.iter().chain(rest) {
             selection[*position] = true;
         }
-        let holds = self.holds(&selection);
-        self.minimal &= holds != Holds::Undecided;
+        let holds = self.check_subset(&selection);
+        self.is_minimal &= holds != Holds::Undecided;
         holds == Holds::No
     }
 
     fn is_exhausted(&self) -> bool {
-        self.budget == 0
+        self.steps_left == 0
     }
 }

@@ -14,7 +14,7 @@
 //! An indeterminate write is ordered only if a read needs its value, or a failed compare-and-set needs the value to change.
 
 use super::accesses::{Access, Accesses};
-use crate::verdicts::linearizability::Memo;
+use crate::verdicts::linearizability::VisitedSet;
 
 /// Result of a search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -54,10 +54,10 @@ enum Choice {
 
 /// An access that the search has ordered, with the state needed to undo that step.
 struct OrderedAccess {
-    next: Choice,
+    choice: Choice,
     access: u32,
     /// The key's value before the access.
-    value: u32,
+    previous_value: u32,
     /// True if backtracking need not try an alternative to this access.
     is_forced: bool,
 }
@@ -65,44 +65,44 @@ struct OrderedAccess {
 struct Search<'d> {
     accesses: &'d [Access],
     /// Each client's accesses, excluding those with an unknown outcome.
-    clients: Vec<Vec<u32>>,
+    accesses_by_client: Vec<Vec<u32>>,
     /// The clients of each session: a session with overlapping operations is split into sequential clients.
-    sessions: Vec<Vec<usize>>,
+    clients_by_session: Vec<Vec<usize>>,
     /// Number of ordered accesses of each client.
-    positions: Vec<u32>,
+    ordered_counts: Vec<u32>,
     indeterminate_writes: Vec<IndeterminateWrite>,
-    used: Vec<bool>,
-    values: Vec<u32>,
-    pending: Vec<PendingCounts>,
+    indeterminate_used: Vec<bool>,
+    current_values: Vec<u32>,
+    pending_by_value: Vec<PendingCounts>,
     /// For each key, the number of unordered failed compare-and-sets.
-    misses: Vec<u32>,
-    open: usize,
+    pending_failed_cas: Vec<u32>,
+    unordered_count: usize,
     stack: Vec<OrderedAccess>,
-    memo: Memo,
-    key: Vec<u64>,
+    memo: VisitedSet,
+    memo_key: Vec<u64>,
 }
 
 /// Searches for an order of the accesses flagged in `selection`, treating the others as indeterminate. Deducts the search's cost from `steps`.
 pub(super) fn search(accesses: &Accesses, selection: &[bool], steps: &mut u64) -> SearchResult {
     let mut search = Search::new(accesses, selection);
     let mut undone_access = None;
-    while search.open > 0 {
+    while search.unordered_count > 0 {
         if *steps == 0 {
             return SearchResult::Undecided;
         }
         let candidate = match undone_access {
             None => search.next_read(steps).or_else(|| {
-                let is_new = search.is_new();
+                let is_new = search.mark_visited();
                 is_new.then(|| search.next_write(0, steps)).flatten()
             }),
             Some(access) => search.next_write(access + 1, steps),
         };
         undone_access = match candidate {
             Some((choice, access)) => {
-                search.order(choice, access);
+                search.apply_choice(choice, access);
                 None
             }
-            None => match search.undo() {
+            None => match search.backtrack() {
                 Some(access) => Some(access),
                 None => return SearchResult::NoOrder,
             },
@@ -115,44 +115,47 @@ impl<'d> Search<'d> {
     fn new(accesses: &'d Accesses, selection: &[bool]) -> Self {
         let mut search = Self {
             accesses: &accesses.list,
-            clients: Vec::new(),
-            sessions: vec![Vec::new(); accesses.sessions.len()],
-            positions: Vec::new(),
+            accesses_by_client: Vec::new(),
+            clients_by_session: vec![Vec::new(); accesses.by_session.len()],
+            ordered_counts: Vec::new(),
             indeterminate_writes: Vec::new(),
-            used: Vec::new(),
-            values: accesses.initial.clone(),
-            pending: vec![PendingCounts::default(); accesses.values],
-            misses: vec![0; accesses.initial.len()],
-            open: 0,
+            indeterminate_used: Vec::new(),
+            current_values: accesses.initial_values.clone(),
+            pending_by_value: vec![PendingCounts::default(); accesses.value_count],
+            pending_failed_cas: vec![0; accesses.initial_values.len()],
+            unordered_count: 0,
             stack: Vec::new(),
-            memo: Memo::new(),
-            key: Vec::new(),
+            memo: VisitedSet::new(),
+            memo_key: Vec::new(),
         };
         for (position, access) in (0..).zip(&accesses.list) {
-            search.add(position, access, selection[position as usize]);
+            search.add_access(position, access, selection[position as usize]);
         }
-        search.positions = vec![0; search.clients.len()];
-        search.used = vec![false; search.indeterminate_writes.len()];
+        search.ordered_counts = vec![0; search.accesses_by_client.len()];
+        search.indeterminate_used = vec![false; search.indeterminate_writes.len()];
         search
     }
 
-    fn add(&mut self, position: u32, access: &Access, is_selected: bool) {
-        if !is_selected && access.written.is_none() {
+    fn add_access(&mut self, position: u32, access: &Access, is_selected: bool) {
+        if !is_selected && access.written_value.is_none() {
             return;
         }
         if is_selected && access.is_known {
-            let session = &mut self.sessions[access.session as usize];
-            let has_ended = |last: &u32| self.accesses[*last as usize].successor <= position;
+            let session = &mut self.clients_by_session[access.session as usize];
+            let has_ended =
+                |last: &u32| self.accesses[*last as usize].real_time_successor <= position;
             let mut clients = session.iter();
-            if let Some(idle_client) =
-                clients.find(|client| self.clients[**client].last().is_some_and(has_ended))
-            {
-                self.clients[*idle_client].push(position);
+            if let Some(idle_client) = clients.find(|client| {
+                self.accesses_by_client[**client]
+                    .last()
+                    .is_some_and(has_ended)
+            }) {
+                self.accesses_by_client[*idle_client].push(position);
             } else {
-                session.push(self.clients.len());
-                self.clients.push(vec![position]);
+                session.push(self.accesses_by_client.len());
+                self.accesses_by_client.push(vec![position]);
             }
-            self.open += 1;
+            self.unordered_count += 1;
         } else {
             self.indeterminate_writes.push(IndeterminateWrite {
                 access: position,
@@ -172,30 +175,32 @@ impl<'d> Search<'d> {
             }
         };
         if let Some(value) = access.read_value {
-            let pending = &mut self.pending[value as usize];
+            let pending = &mut self.pending_by_value[value as usize];
             adjust(if is_certain {
                 &mut pending.required_reads
             } else {
                 &mut pending.optional_reads
             });
         }
-        if let Some(excluded_value) = access.missed {
-            adjust(&mut self.pending[excluded_value as usize].optional_reads);
-            adjust(&mut self.misses[access.key as usize]);
+        if let Some(excluded_value) = access.mismatched_value {
+            adjust(&mut self.pending_by_value[excluded_value as usize].optional_reads);
+            adjust(&mut self.pending_failed_cas[access.key as usize]);
         }
-        if let Some(written_value) = access.written {
-            adjust(&mut self.pending[written_value as usize].writes);
+        if let Some(written_value) = access.written_value {
+            adjust(&mut self.pending_by_value[written_value as usize].writes);
         }
     }
 
     /// Finds a client whose next access is a read that can be ordered now.
     fn next_read(&self, steps: &mut u64) -> Option<(Choice, u32)> {
-        let next_access = |client: usize| self.clients[client].get(self.positions[client] as usize);
-        *steps = steps.saturating_sub(self.clients.len() as u64);
-        (0..self.clients.len()).find_map(|client| {
+        let next_access = |client: usize| {
+            self.accesses_by_client[client].get(self.ordered_counts[client] as usize)
+        };
+        *steps = steps.saturating_sub(self.accesses_by_client.len() as u64);
+        (0..self.accesses_by_client.len()).find_map(|client| {
             let position = *next_access(client)?;
             let access = &self.accesses[position as usize];
-            let is_enabled = access.written.is_none()
+            let is_enabled = access.written_value.is_none()
                 && self.matches_value(access)
                 && self.predecessors_are_ordered(position);
             is_enabled.then_some((Choice::Client(client as u32), position))
@@ -204,21 +209,21 @@ impl<'d> Search<'d> {
 
     /// True if all accesses that precede an access in its session are ordered.
     fn predecessors_are_ordered(&self, position: u32) -> bool {
-        let session = &self.sessions[self.accesses[position as usize].session as usize];
+        let session = &self.clients_by_session[self.accesses[position as usize].session as usize];
         session.iter().all(|client| {
-            let next = self.clients[*client].get(self.positions[*client] as usize);
-            next.is_none_or(|next| self.accesses[*next as usize].successor > position)
+            let next = self.accesses_by_client[*client].get(self.ordered_counts[*client] as usize);
+            next.is_none_or(|next| self.accesses[*next as usize].real_time_successor > position)
         })
     }
 
     /// True if the key's current value agrees with what the access observed.
     fn matches_value(&self, access: &Access) -> bool {
-        let value = self.values[access.key as usize];
+        let value = self.current_values[access.key as usize];
         access
             .read_value
             .is_none_or(|read_value| read_value == value)
             && access
-                .missed
+                .mismatched_value
                 .is_none_or(|excluded_value| excluded_value != value)
     }
 
@@ -226,12 +231,14 @@ impl<'d> Search<'d> {
     ///
     /// Writes are tried in invocation order, because most histories have a valid order close to real-time order.
     fn next_write(&self, from: u32, steps: &mut u64) -> Option<(Choice, u32)> {
-        let next_access = |client: usize| self.clients[client].get(self.positions[client] as usize);
-        let completed_writes = (0..self.clients.len()).filter_map(|client| {
+        let next_access = |client: usize| {
+            self.accesses_by_client[client].get(self.ordered_counts[client] as usize)
+        };
+        let completed_writes = (0..self.accesses_by_client.len()).filter_map(|client| {
             let position = *next_access(client)?;
             let access = &self.accesses[position as usize];
             let is_enabled = position >= from
-                && access.written.is_some()
+                && access.written_value.is_some()
                 && self.matches_value(access)
                 && self.predecessors_are_ordered(position);
             (is_enabled && !self.loses_needed_value(access, true))
@@ -241,15 +248,15 @@ impl<'d> Search<'d> {
             .indeterminate_writes
             .partition_point(|indeterminate| indeterminate.access < from);
         let indeterminate = (start_index..self.indeterminate_writes.len()).find_map(|index| {
-            let is_enabled =
-                !self.used[index] && self.is_worth_ordering(&self.indeterminate_writes[index]);
+            let is_enabled = !self.indeterminate_used[index]
+                && self.is_worth_ordering(&self.indeterminate_writes[index]);
             is_enabled.then_some((
                 Choice::IndeterminateWrite(index as u32),
                 self.indeterminate_writes[index].access,
             ))
         });
         *steps = steps.saturating_sub(
-            (self.clients.len() + self.indeterminate_writes.len() - start_index) as u64,
+            (self.accesses_by_client.len() + self.indeterminate_writes.len() - start_index) as u64,
         );
         completed_writes
             .chain(indeterminate)
@@ -258,14 +265,14 @@ impl<'d> Search<'d> {
 
     fn is_worth_ordering(&self, indeterminate: &IndeterminateWrite) -> bool {
         let access = &self.accesses[indeterminate.access as usize];
-        let Some(written_value) = access.written else {
+        let Some(written_value) = access.written_value else {
             return false;
         };
-        let pending = &self.pending[written_value as usize];
+        let pending = &self.pending_by_value[written_value as usize];
         let is_useful = pending.required_reads + pending.optional_reads > 0
-            || self.misses[access.key as usize] > 0;
+            || self.pending_failed_cas[access.key as usize] > 0;
         is_useful
-            && self.values[access.key as usize] != written_value
+            && self.current_values[access.key as usize] != written_value
             && (!indeterminate.is_in_session || self.predecessors_are_ordered(indeterminate.access))
             && self.matches_value(access)
             && !self.loses_needed_value(access, false)
@@ -273,46 +280,50 @@ impl<'d> Search<'d> {
 
     /// True if an access overwrites a value that a pending read needs and no pending write restores.
     fn loses_needed_value(&self, access: &Access, is_certain: bool) -> bool {
-        let value = self.values[access.key as usize];
-        let pending = &self.pending[value as usize];
+        let value = self.current_values[access.key as usize];
+        let pending = &self.pending_by_value[value as usize];
         let self_reads = u32::from(is_certain && access.read_value == Some(value));
-        access.written != Some(value) && pending.required_reads > self_reads && pending.writes == 0
+        access.written_value != Some(value)
+            && pending.required_reads > self_reads
+            && pending.writes == 0
     }
 
-    fn order(&mut self, choice: Choice, position: u32) {
+    fn apply_choice(&mut self, choice: Choice, position: u32) {
         let access = &self.accesses[position as usize];
-        let value = self.values[access.key as usize];
+        let value = self.current_values[access.key as usize];
         self.stack.push(OrderedAccess {
-            next: choice,
+            choice,
             access: position,
-            value,
-            is_forced: access.written.is_none(),
+            previous_value: value,
+            is_forced: access.written_value.is_none(),
         });
-        self.values[access.key as usize] = access.written.unwrap_or(value);
+        self.current_values[access.key as usize] = access.written_value.unwrap_or(value);
         match choice {
             Choice::Client(client) => {
-                self.positions[client as usize] += 1;
-                self.open -= 1;
+                self.ordered_counts[client as usize] += 1;
+                self.unordered_count -= 1;
             }
-            Choice::IndeterminateWrite(index) => self.used[index as usize] = true,
+            Choice::IndeterminateWrite(index) => self.indeterminate_used[index as usize] = true,
         }
         self.update_pending(access, matches!(choice, Choice::Client(_)), false);
     }
 
     /// Undoes choices up to and including the last one that had an alternative, and returns that access.
-    fn undo(&mut self) -> Option<u32> {
+    fn backtrack(&mut self) -> Option<u32> {
         loop {
             let entry = self.stack.pop()?;
             let access = &self.accesses[entry.access as usize];
-            self.values[access.key as usize] = entry.value;
-            match entry.next {
+            self.current_values[access.key as usize] = entry.previous_value;
+            match entry.choice {
                 Choice::Client(client) => {
-                    self.positions[client as usize] -= 1;
-                    self.open += 1;
+                    self.ordered_counts[client as usize] -= 1;
+                    self.unordered_count += 1;
                 }
-                Choice::IndeterminateWrite(index) => self.used[index as usize] = false,
+                Choice::IndeterminateWrite(index) => {
+                    self.indeterminate_used[index as usize] = false
+                }
             }
-            self.update_pending(access, matches!(entry.next, Choice::Client(_)), true);
+            self.update_pending(access, matches!(entry.choice, Choice::Client(_)), true);
             if !entry.is_forced {
                 return Some(entry.access);
             }
@@ -320,18 +331,23 @@ impl<'d> Search<'d> {
     }
 
     /// Memoises the current configuration. Returns false if it was already visited.
-    fn is_new(&mut self) -> bool {
-        self.key.clear();
-        self.key
-            .extend(self.positions.iter().map(|position| u64::from(*position)));
-        for (key, value) in (0_u64..).zip(&self.values) {
-            let pending = &self.pending[*value as usize];
+    fn mark_visited(&mut self) -> bool {
+        self.memo_key.clear();
+        self.memo_key.extend(
+            self.ordered_counts
+                .iter()
+                .map(|position| u64::from(*position)),
+        );
+        for (key, value) in (0_u64..).zip(&self.current_values) {
+            let pending = &self.pending_by_value[*value as usize];
             if pending.required_reads + pending.optional_reads > 0 {
-                self.key.push(1 << 63 | key << 32 | u64::from(*value));
+                self.memo_key.push(1 << 63 | key << 32 | u64::from(*value));
             }
         }
-        let used = (0_u64..).zip(&self.used).filter(|(_, used)| **used);
-        self.key.extend(used.map(|(index, _)| 1 << 62 | index));
-        self.memo.insert(&self.key)
+        let used = (0_u64..)
+            .zip(&self.indeterminate_used)
+            .filter(|(_, used)| **used);
+        self.memo_key.extend(used.map(|(index, _)| 1 << 62 | index));
+        self.memo.insert(&self.memo_key)
     }
 }

@@ -14,10 +14,10 @@ use super::{Dependency, Edge};
 const STEPS_PER_EDGE: usize = 20;
 
 /// Finds a short cycle, if any exists. Among two-transaction cycles, it prefers those with fewer anti-dependency (rw) edges.
-pub(super) fn smallest(graph: &Graph) -> Option<Vec<Edge>> {
+pub(super) fn find_short_cycle(graph: &Graph) -> Option<Vec<Edge>> {
     let components = graph.cyclic_components();
     let mut edges = graph.edges().iter();
-    if !edges.any(|edge| components.contains_edge(edge)) {
+    if !edges.any(|edge| components.is_edge_on_cycle(edge)) {
         return None;
     }
     two_edge_cycle(graph).or_else(|| longer_cycle(graph, &components))
@@ -26,7 +26,7 @@ pub(super) fn smallest(graph: &Graph) -> Option<Vec<Edge>> {
 /// Finds a cycle of two transactions.
 fn two_edge_cycle(graph: &Graph) -> Option<Vec<Edge>> {
     let pairs = graph.edges().iter().flat_map(|edge| {
-        let outgoing = graph.from(edge.to);
+        let outgoing = graph.outgoing_edges(edge.to);
         // Parallel edges are sorted by dependency and item. Try the first reverse edge, and the one on the same item.
         let same_item_key = (edge.from, Dependency::Overwritten, edge.item);
         let indices = [(edge.from, Dependency::Overwritten, 0), same_item_key].map(|sort_key| {
@@ -50,8 +50,8 @@ fn two_edge_cycle(graph: &Graph) -> Option<Vec<Edge>> {
 fn longer_cycle(graph: &Graph, components: &Components) -> Option<Vec<Edge>> {
     let mut steps = graph.edges().len() * STEPS_PER_EDGE;
     let mut shortest_cycle: Option<Vec<Edge>> = None;
-    for start in (0..graph.transactions()).filter(|node| components.contains(*node)) {
-        let candidate = shortest_through(graph, components, start, &mut steps);
+    for start in (0..graph.transaction_count()).filter(|node| components.is_on_cycle(*node)) {
+        let candidate = shortest_cycle_through(graph, components, start, &mut steps);
         let is_better = |cycle: &Vec<Edge>| {
             shortest_cycle
                 .as_ref()
@@ -68,20 +68,20 @@ fn longer_cycle(graph: &Graph, components: &Components) -> Option<Vec<Edge>> {
 }
 
 /// The shortest cycle through `start`, by breadth-first search. It finishes even if the budget runs out.
-fn shortest_through(
+fn shortest_cycle_through(
     graph: &Graph,
     components: &Components,
     start: u32,
     steps: &mut usize,
 ) -> Option<Vec<Edge>> {
-    let is_junction = |node| node >= graph.transactions();
+    let is_junction = |node| node >= graph.transaction_count();
     let mut parent_edges: SortedMap<u32, Edge> = SortedMap::new();
     let mut queue = VecDeque::from([start]);
     while let Some(node) = queue.pop_front() {
         for edge in graph
-            .from(node)
+            .outgoing_edges(node)
             .iter()
-            .filter(|edge| components.contains_edge(edge))
+            .filter(|edge| components.is_edge_on_cycle(edge))
         {
             *steps = steps.saturating_sub(1);
             if parent_edges.contains_key(&edge.to) {

@@ -7,28 +7,28 @@ use super::{Dependency, Edge};
 pub(super) struct Graph {
     edges: Vec<Edge>,
     /// The offset of each node's first edge, followed by the total number of edges.
-    first: Vec<u32>,
+    edge_offsets: Vec<u32>,
     /// The number of transaction nodes. Nodes with higher indices are junctions: auxiliary nodes that connect transactions.
-    transactions: u32,
+    transaction_count: u32,
 }
 
 /// The strongly connected component of each transaction.
 #[derive(Debug)]
 pub(super) struct Components {
-    of: Vec<u32>,
+    by_node: Vec<u32>,
     /// For each component, whether it has more than one transaction.
     is_cyclic: Vec<bool>,
 }
 
 impl Components {
     /// True if a transaction is on a cycle.
-    pub(super) fn contains(&self, node: u32) -> bool {
-        self.is_cyclic[self.of[node as usize] as usize]
+    pub(super) fn is_on_cycle(&self, node: u32) -> bool {
+        self.is_cyclic[self.by_node[node as usize] as usize]
     }
 
     /// True if an edge is on a cycle.
-    pub(super) fn contains_edge(&self, edge: &Edge) -> bool {
-        self.of[edge.from as usize] == self.of[edge.to as usize]
+    pub(super) fn is_edge_on_cycle(&self, edge: &Edge) -> bool {
+        self.by_node[edge.from as usize] == self.by_node[edge.to as usize]
     }
 }
 
@@ -50,8 +50,8 @@ impl Graph {
         }
         Self {
             edges,
-            first: offsets,
-            transactions: nodes as u32,
+            edge_offsets: offsets,
+            transaction_count: nodes as u32,
         }
     }
 
@@ -59,19 +59,19 @@ impl Graph {
     /// edge.
     pub(super) fn with_junctions(transactions: u32, nodes: u32, edges: &[Edge]) -> Self {
         Self {
-            transactions,
+            transaction_count: transactions,
             ..Self::new(nodes as usize, edges, |_| true)
         }
     }
 
     /// Number of transactions.
-    pub(super) fn transactions(&self) -> u32 {
-        self.transactions
+    pub(super) fn transaction_count(&self) -> u32 {
+        self.transaction_count
     }
 
     /// Number of transactions and junctions.
-    fn nodes(&self) -> u32 {
-        self.first.len() as u32 - 1
+    fn node_count(&self) -> u32 {
+        self.edge_offsets.len() as u32 - 1
     }
 
     /// All edges.
@@ -80,99 +80,102 @@ impl Graph {
     }
 
     /// The outgoing edges of a node, sorted by target.
-    pub(super) fn from(&self, node: u32) -> &[Edge] {
-        let (start, end) = (self.first[node as usize], self.first[node as usize + 1]);
+    pub(super) fn outgoing_edges(&self, node: u32) -> &[Edge] {
+        let (start, end) = (
+            self.edge_offsets[node as usize],
+            self.edge_offsets[node as usize + 1],
+        );
         &self.edges[start as usize..end as usize]
     }
 
     /// Finds the strongly connected components with an iterative version of Tarjan's algorithm (1972).
     pub(super) fn cyclic_components(&self) -> Components {
-        let nodes = self.nodes() as usize;
+        let nodes = self.node_count() as usize;
         let mut search = TarjanSearch {
-            order: vec![UNVISITED; nodes],
-            lowest: vec![0; nodes],
+            discovery_indices: vec![UNVISITED; nodes],
+            low_links: vec![0; nodes],
             open: Vec::new(),
-            seen: 0,
-            found: Components {
-                of: vec![UNVISITED; nodes],
+            discovered_count: 0,
+            components: Components {
+                by_node: vec![UNVISITED; nodes],
                 is_cyclic: Vec::new(),
             },
         };
         let mut path = Vec::new();
         for node in 0..nodes as u32 {
-            if search.order[node as usize] == UNVISITED {
-                search.from(self, node, &mut path);
+            if search.discovery_indices[node as usize] == UNVISITED {
+                search.search_from(self, node, &mut path);
             }
         }
-        search.found
+        search.components
     }
 }
 
 /// The state of Tarjan's algorithm.
 struct TarjanSearch {
     /// The discovery index of each node.
-    order: Vec<u32>,
+    discovery_indices: Vec<u32>,
     /// The low-link of each node.
-    lowest: Vec<u32>,
+    low_links: Vec<u32>,
     /// Tarjan's stack: the nodes that have no component yet.
     open: Vec<u32>,
-    seen: u32,
-    found: Components,
+    discovered_count: u32,
+    components: Components,
 }
 
 impl TarjanSearch {
     /// Runs a depth-first search from `start`. `path` is a reusable stack of nodes, each with the index of its next edge.
-    fn from(&mut self, graph: &Graph, start: u32, path: &mut Vec<(u32, usize)>) {
+    fn search_from(&mut self, graph: &Graph, start: u32, path: &mut Vec<(u32, usize)>) {
         self.discover(start);
         path.push((start, 0));
         while let Some((node, next_edge)) = path.last_mut() {
             let node = *node;
-            let Some(edge) = graph.from(node).get(*next_edge) else {
+            let Some(edge) = graph.outgoing_edges(node).get(*next_edge) else {
                 path.pop();
                 self.finish_node(node, path.last().map(|(parent, _)| *parent));
                 continue;
             };
             *next_edge += 1;
             let to = edge.to as usize;
-            if self.order[to] == UNVISITED {
+            if self.discovery_indices[to] == UNVISITED {
                 self.discover(edge.to);
                 path.push((edge.to, 0));
-            } else if self.found.of[to] == UNVISITED {
-                self.lower_low_link(node, self.order[to]);
+            } else if self.components.by_node[to] == UNVISITED {
+                self.lower_low_link(node, self.discovery_indices[to]);
             }
         }
     }
 
     fn discover(&mut self, node: u32) {
-        self.order[node as usize] = self.seen;
-        self.lowest[node as usize] = self.seen;
-        self.seen += 1;
+        self.discovery_indices[node as usize] = self.discovered_count;
+        self.low_links[node as usize] = self.discovered_count;
+        self.discovered_count += 1;
         self.open.push(node);
     }
 
     fn lower_low_link(&mut self, node: u32, candidate: u32) {
-        let low_link = &mut self.lowest[node as usize];
+        let low_link = &mut self.low_links[node as usize];
         *low_link = (*low_link).min(candidate);
     }
 
     /// Finishes a node, and pops its component if the node is the root.
     fn finish_node(&mut self, node: u32, parent: Option<u32>) {
-        let low_link = self.lowest[node as usize];
+        let low_link = self.low_links[node as usize];
         if let Some(parent) = parent {
             self.lower_low_link(parent, low_link);
         }
-        if low_link != self.order[node as usize] {
+        if low_link != self.discovery_indices[node as usize] {
             return;
         }
-        let component = self.found.is_cyclic.len() as u32;
+        let component = self.components.is_cyclic.len() as u32;
         let mut size = 0;
         while let Some(member) = self.open.pop() {
-            self.found.of[member as usize] = component;
+            self.components.by_node[member as usize] = component;
             size += 1;
             if member == node {
                 break;
             }
         }
-        self.found.is_cyclic.push(size > 1);
+        self.components.is_cyclic.push(size > 1);
     }
 }

@@ -59,7 +59,7 @@ impl Level {
             Self::Snapshot => find_lost_update(transactions, edges)
                 .or_else(|| cycle_without_adjacent_rw(transactions, edges)),
             Self::Serializable | Self::StrictSerializable => {
-                cycles::smallest(&Graph::new(transactions, edges, |_| true))
+                cycles::find_short_cycle(&Graph::new(transactions, edges, |_| true))
             }
         }
     }
@@ -75,7 +75,10 @@ fn find_lost_update(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
             to: edge.from,
             ..*edge
         };
-        let has_reverse = rw_graph.from(edge.to).binary_search(&reverse).is_ok();
+        let has_reverse = rw_graph
+            .outgoing_edges(edge.to)
+            .binary_search(&reverse)
+            .is_ok();
         has_reverse.then(|| vec![*edge, reverse])
     })
 }
@@ -106,7 +109,7 @@ fn cycle_without_adjacent_rw(transactions: usize, edges: &[Edge]) -> Option<Vec<
         copies.into_iter().flatten()
     });
     let split_edges: Vec<_> = split_edges.collect();
-    let cycle = cycles::smallest(&Graph::new(2 * transactions, &split_edges, |_| true))?;
+    let cycle = cycles::find_short_cycle(&Graph::new(2 * transactions, &split_edges, |_| true))?;
     let original_edges = cycle.into_iter().map(|edge| Edge {
         from: edge.from % rw_offset,
         to: edge.to % rw_offset,

@@ -171,7 +171,7 @@ impl Anomaly {
     }
 
     /// Classifies a dependency cycle.
-    fn of(cycle: &[Edge]) -> Self {
+    fn classify(cycle: &[Edge]) -> Self {
         let count = |dependency| {
             let edges = cycle.iter().filter(|edge| edge.dependency == dependency);
             edges.count()
@@ -213,20 +213,20 @@ pub fn check(history: &History) -> Report {
 
 /// Checks a history against an isolation level. Real-time order is checked separately, by [`check_real_time`].
 pub fn check_at(history: &History, level: Level) -> Report {
-    let mut edges = dependencies(history);
+    let mut edges = dependency_edges(history);
     let full_graph = Graph::new(history.transactions.len(), &edges, |_| true);
     let cyclic_components = full_graph.cyclic_components();
     // Keep only the edges on cycles, which are usually few.
-    edges.retain(|edge| cyclic_components.contains_edge(edge));
-    let entangled =
-        (0..history.transactions.len() as u32).filter(|node| cyclic_components.contains(*node));
+    edges.retain(|edge| cyclic_components.is_edge_on_cycle(edge));
+    let cyclic_transactions =
+        (0..history.transactions.len() as u32).filter(|node| cyclic_components.is_on_cycle(*node));
     let edge_filters = [
         |dependency| dependency == Dependency::Overwritten,
         |dependency| dependency != Dependency::ReadBefore,
     ];
     let [write_cycle, flow_cycle] = edge_filters.map(|include| {
         let graph = Graph::new(history.transactions.len(), &edges, include);
-        cycles::smallest(&graph)
+        cycles::find_short_cycle(&graph)
     });
     let to_finding = |mut edges: Vec<Edge>| {
         // Start the cycle at an rw edge, if it has one.
@@ -234,7 +234,7 @@ pub fn check_at(history: &History, level: Level) -> Report {
         let first_rw = edge_iter.position(|edge| edge.dependency == Dependency::ReadBefore);
         edges.rotate_left(first_rw.unwrap_or_default());
         Finding {
-            anomaly: Anomaly::of(&edges),
+            anomaly: Anomaly::classify(&edges),
             edges,
         }
     };
@@ -243,11 +243,11 @@ pub fn check_at(history: &History, level: Level) -> Report {
         .or_else(|| first_dirty_read(history))
         .or_else(|| flow_cycle.map(to_finding))
         .or_else(|| {
-            let forbidden = level.forbidden_cycle(history.transactions.len(), &edges);
-            forbidden.map(to_finding)
+            let forbidden_cycle = level.forbidden_cycle(history.transactions.len(), &edges);
+            forbidden_cycle.map(to_finding)
         });
     Report {
-        entangled: entangled.collect(),
+        entangled: cyclic_transactions.collect(),
         finding,
     }
 }
@@ -278,7 +278,7 @@ fn first_dirty_read(history: &History) -> Option<Finding> {
 }
 
 /// All dependencies between different transactions that have committed.
-fn dependencies(history: &History) -> Vec<Edge> {
+fn dependency_edges(history: &History) -> Vec<Edge> {
     let mut edges = Vec::new();
     // The successors of each version, sorted by item and writer. A version can have several.
     let mut successors: Vec<(u32, Option<u32>, u32)> = Vec::new();

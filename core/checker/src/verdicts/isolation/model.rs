@@ -153,7 +153,7 @@ impl IsolationLevel {
     }
 
     /// The [`Level`] that best approximates this isolation level.
-    pub(crate) const fn closest(self) -> Level {
+    pub(crate) const fn closest_level(self) -> Level {
         match (self.isolation(), self.precedence()) {
             (Isolation::Uncommitted | Isolation::Committed, _) => Level::ReadCommitted,
             (Isolation::Snapshot, _) => Level::Snapshot,

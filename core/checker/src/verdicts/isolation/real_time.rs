@@ -3,7 +3,7 @@
 use netsplit_base::internal::SortedMap;
 
 use super::graph::Graph;
-use super::{Anomaly, Dependency, Edge, Finding, History, Update, cycles, dependencies};
+use super::{Anomaly, Dependency, Edge, Finding, History, Update, cycles, dependency_edges};
 
 /// A transaction's execution interval and write set.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -30,14 +30,16 @@ pub struct Period {
 pub fn check_real_time(history: &History, periods: &[Period]) -> Option<Finding> {
     let edges = find_cycle(history, periods).or_else(|| {
         let mut history = history.clone();
-        history.updates.extend(updates(&history, periods));
+        history
+            .updates
+            .extend(infer_version_order(&history, periods));
         find_cycle(&history, periods)
     })?;
-    let anomaly = anomaly(&edges);
+    let anomaly = classify_cycle(&edges);
     Some(Finding { anomaly, edges })
 }
 
-fn anomaly(cycle: &[Edge]) -> Anomaly {
+fn classify_cycle(cycle: &[Edge]) -> Anomaly {
     let count = |kind| cycle.iter().filter(|edge| edge.dependency == kind).count();
     match (count(Dependency::ReadBefore), count(Dependency::Read)) {
         (0, 0) => Anomaly::ReorderedWrite,
@@ -48,11 +50,15 @@ fn anomaly(cycle: &[Edge]) -> Anomaly {
 }
 
 fn find_cycle(history: &History, periods: &[Period]) -> Option<Vec<Edge>> {
-    let mut edges = dependencies(history);
+    let mut edges = dependency_edges(history);
     two_edge_cycle(&edges, periods).or_else(|| {
         edges.extend(start_chain_edges(periods));
-        let count = periods.len() as u32;
-        cycles::smallest(&Graph::with_junctions(count, 2 * count, &edges))
+        let transaction_count = periods.len() as u32;
+        cycles::find_short_cycle(&Graph::with_junctions(
+            transaction_count,
+            2 * transaction_count,
+            &edges,
+        ))
     })
 }
 
@@ -72,17 +78,17 @@ fn two_edge_cycle(edges: &[Edge], periods: &[Period]) -> Option<Vec<Edge>> {
 
 /// The edges that connect transactions through the chain of start-time nodes.
 fn start_chain_edges(periods: &[Period]) -> impl Iterator<Item = Edge> {
-    let count = periods.len() as u32;
+    let transaction_count = periods.len() as u32;
     let edges = (0..).zip(periods).flat_map(move |(transaction, period)| {
         let first_after_end = periods.partition_point(|other| other.began <= period.ended) as u32;
-        let start = count + transaction;
+        let start_node = transaction_count + transaction;
         [
-            real_time_edge(start, transaction),
-            real_time_edge(start, start + 1),
-            real_time_edge(transaction, count + first_after_end),
+            real_time_edge(start_node, transaction),
+            real_time_edge(start_node, start_node + 1),
+            real_time_edge(transaction, transaction_count + first_after_end),
         ]
     });
-    edges.filter(move |edge| edge.to < 2 * count)
+    edges.filter(move |edge| edge.to < 2 * transaction_count)
 }
 
 fn real_time_edge(from: u32, to: u32) -> Edge {
@@ -96,13 +102,13 @@ fn real_time_edge(from: u32, to: u32) -> Edge {
 
 /// Infers version order from real time. Among the writers that began after a version was known to exist, the earliest to finish is ordered after that
 /// version.
-fn updates(history: &History, periods: &[Period]) -> Vec<Update> {
+fn infer_version_order(history: &History, periods: &[Period]) -> Vec<Update> {
     let writers = earliest_finishing_writers(periods);
     let update = |((item, before), since)| {
         let (_, &by) = writers.range((item, since)..=(item, u32::MAX)).next()?;
         Some(Update { item, before, by })
     };
-    known_since(history, periods)
+    version_known_times(history, periods)
         .into_iter()
         .filter_map(update)
         .collect()
@@ -123,7 +129,10 @@ fn earliest_finishing_writers(periods: &[Period]) -> SortedMap<(u32, u32), u32> 
 }
 
 /// The time by which each read version is known to have existed, keyed by `(item, writer)`. This is the earliest end time of its writer or any reader.
-fn known_since(history: &History, periods: &[Period]) -> SortedMap<(u32, Option<u32>), u32> {
+fn version_known_times(
+    history: &History,
+    periods: &[Period],
+) -> SortedMap<(u32, Option<u32>), u32> {
     let mut times = SortedMap::new();
     for (reader, period) in history.transactions.iter().zip(periods) {
         for read in &reader.reads {

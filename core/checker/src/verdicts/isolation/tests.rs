@@ -2,8 +2,8 @@
 
 use super::*;
 
-const A: u32 = 0;
-const B: u32 = 1;
+const ITEM_A: u32 = 0;
+const ITEM_B: u32 = 1;
 
 /// Builds a history from each transaction's `(item, writer)` reads, and the version orders of A and B.
 fn history(reads: &[&[(u32, Option<u32>)]], a_writers: &[u32], b_writers: &[u32]) -> History {
@@ -18,35 +18,46 @@ fn history(reads: &[&[(u32, Option<u32>)]], a_writers: &[u32], b_writers: &[u32]
     };
     History {
         transactions: reads.iter().map(transaction).collect(),
-        versions: [(A, a_writers.to_vec()), (B, b_writers.to_vec())].into(),
+        versions: [(ITEM_A, a_writers.to_vec()), (ITEM_B, b_writers.to_vec())].into(),
         ..History::default()
     }
 }
 
-fn anomaly(history: &History) -> Option<Anomaly> {
+fn find_anomaly(history: &History) -> Option<Anomaly> {
     check(history).finding.map(|finding| finding.anomaly)
 }
 
 #[test]
 fn anomalies_are_classified() {
-    let initial = |item| (item, None);
+    let initial_read = |item| (item, None);
     for (history, expected) in [
         (history(&[&[], &[]], &[0, 1], &[1, 0]), Anomaly::DirtyWrite),
         (
-            history(&[&[(B, Some(1))], &[(A, Some(0))]], &[0], &[1]),
+            history(&[&[(ITEM_B, Some(1))], &[(ITEM_A, Some(0))]], &[0], &[1]),
             Anomaly::CircularInformation,
         ),
         (
-            history(&[&[initial(A)], &[initial(A)]], &[0, 1], &[]),
+            history(
+                &[&[initial_read(ITEM_A)], &[initial_read(ITEM_A)]],
+                &[0, 1],
+                &[],
+            ),
             Anomaly::LostUpdate,
         ),
         (
-            history(&[&[initial(A), (B, Some(1))], &[]], &[1], &[1]),
+            history(
+                &[&[initial_read(ITEM_A), (ITEM_B, Some(1))], &[]],
+                &[1],
+                &[1],
+            ),
             Anomaly::ReadSkew,
         ),
         (
             history(
-                &[&[initial(A), initial(B)], &[initial(A), initial(B)]],
+                &[
+                    &[initial_read(ITEM_A), initial_read(ITEM_B)],
+                    &[initial_read(ITEM_A), initial_read(ITEM_B)],
+                ],
                 &[0],
                 &[1],
             ),
@@ -58,8 +69,8 @@ fn anomalies_are_classified() {
                 &[
                     &[],
                     &[],
-                    &[(A, Some(0)), initial(B)],
-                    &[initial(A), (B, Some(1))],
+                    &[(ITEM_A, Some(0)), initial_read(ITEM_B)],
+                    &[initial_read(ITEM_A), (ITEM_B, Some(1))],
                 ],
                 &[0],
                 &[1],
@@ -67,20 +78,32 @@ fn anomalies_are_classified() {
             Anomaly::AntiDependencyCycle,
         ),
     ] {
-        assert_eq!(anomaly(&history), Some(expected), "{history:?}");
+        assert_eq!(find_anomaly(&history), Some(expected), "{history:?}");
     }
 }
 
 #[test]
 fn serializable_histories_have_no_anomaly() {
-    let initial = |item| (item, None);
+    let initial_read = |item| (item, None);
     for history in [
         History::default(),
-        history(&[&[initial(A)], &[(A, Some(0))]], &[0, 1], &[]),
-        // A stale read is serializable if the reader's writes conflict with nothing.
-        history(&[&[initial(A)], &[initial(A)]], &[0], &[1]),
         history(
-            &[&[], &[(A, Some(0)), initial(B)], &[(A, Some(0))]],
+            &[&[initial_read(ITEM_A)], &[(ITEM_A, Some(0))]],
+            &[0, 1],
+            &[],
+        ),
+        // A stale read is serializable if the reader's writes conflict with nothing.
+        history(
+            &[&[initial_read(ITEM_A)], &[initial_read(ITEM_A)]],
+            &[0],
+            &[1],
+        ),
+        history(
+            &[
+                &[],
+                &[(ITEM_A, Some(0)), initial_read(ITEM_B)],
+                &[(ITEM_A, Some(0))],
+            ],
             &[0],
             &[2],
         ),
@@ -91,21 +114,32 @@ fn serializable_histories_have_no_anomaly() {
 
 #[test]
 fn aborted_and_intermediate_reads_are_reported_first() {
-    let mut aborted_read = history(&[&[], &[(A, Some(0))]], &[], &[]);
+    let mut aborted_read = history(&[&[], &[(ITEM_A, Some(0))]], &[], &[]);
     aborted_read.transactions[0].aborted = true;
-    assert_eq!(anomaly(&aborted_read), Some(Anomaly::AbortedRead));
+    assert_eq!(find_anomaly(&aborted_read), Some(Anomaly::AbortedRead));
     aborted_read.transactions[1].aborted = true;
-    assert_eq!(anomaly(&aborted_read), None, "nobody relies on it");
-    let mut intermediate_read = history(&[&[], &[(A, Some(0))]], &[0], &[]);
+    assert_eq!(find_anomaly(&aborted_read), None, "nobody relies on it");
+    let mut intermediate_read = history(&[&[], &[(ITEM_A, Some(0))]], &[0], &[]);
     intermediate_read.transactions[1].reads[0].intermediate = true;
-    assert_eq!(anomaly(&intermediate_read), Some(Anomaly::IntermediateRead));
+    assert_eq!(
+        find_anomaly(&intermediate_read),
+        Some(Anomaly::IntermediateRead)
+    );
 }
 
 #[test]
 fn report_has_a_short_cycle_and_all_transactions_on_cycles() {
-    let initial = |item| (item, None);
+    let initial_read = |item| (item, None);
     // A three-transaction write skew, and an unrelated lost update.
-    let mut two_cycles = history(&[&[initial(A)], &[initial(B)], &[initial(2)]], &[2], &[0]);
+    let mut two_cycles = history(
+        &[
+            &[initial_read(ITEM_A)],
+            &[initial_read(ITEM_B)],
+            &[initial_read(2)],
+        ],
+        &[2],
+        &[0],
+    );
     two_cycles.versions.insert(2, vec![1]);
     let report = check(&two_cycles);
     let finding = report.finding.unwrap();
@@ -134,7 +168,7 @@ fn report_has_a_short_cycle_and_all_transactions_on_cycles() {
 struct Rng(u64);
 
 impl Rng {
-    fn roll(&mut self, bound: usize) -> usize {
+    fn next_below(&mut self, bound: usize) -> usize {
         self.0 = self
             .0
             .wrapping_mul(6_364_136_223_846_793_005)
@@ -184,20 +218,22 @@ fn serializability_matches_brute_force() {
     let mut rng = Rng(1);
     let mut serializable_count = 0;
     for _ in 0..5_000 {
-        let count = 2 + rng.roll(4);
+        let count = 2 + rng.next_below(4);
         let mut versions = BTreeMap::new();
-        for item in [A, B] {
-            let mut writers: Vec<_> = (0..count as u32).filter(|_| rng.roll(2) == 0).collect();
+        for item in [ITEM_A, ITEM_B] {
+            let mut writers: Vec<_> = (0..count as u32)
+                .filter(|_| rng.next_below(2) == 0)
+                .collect();
             for position in 1..writers.len() {
-                writers.swap(position, rng.roll(position + 1));
+                writers.swap(position, rng.next_below(position + 1));
             }
             versions.insert(item, writers);
         }
         let mut transactions = vec![Transaction::default(); count];
         for (reader, transaction) in transactions.iter_mut().enumerate() {
             for (item, writers) in &versions {
-                let writer = writers.get(rng.roll(writers.len() + 1)).copied();
-                if rng.roll(3) > 0 && writer != Some(reader as u32) {
+                let writer = writers.get(rng.next_below(writers.len() + 1)).copied();
+                if rng.next_below(3) > 0 && writer != Some(reader as u32) {
                     transaction.reads.push(Read {
                         item: *item,
                         writer,
@@ -212,7 +248,7 @@ fn serializability_matches_brute_force() {
             ..History::default()
         };
         let expected = has_serial_order(&history, &mut Vec::new());
-        assert_eq!(anomaly(&history).is_none(), expected, "{history:?}");
+        assert_eq!(find_anomaly(&history).is_none(), expected, "{history:?}");
         serializable_count += usize::from(expected);
     }
     assert!(
@@ -227,7 +263,7 @@ fn long_histories_are_checked_in_linear_time() {
     // Each transaction reads its predecessor's write, but the last reads an initial version.
     let count = 100_000;
     let mut reads: Vec<_> = (0..count)
-        .map(|transaction: u32| vec![(A, transaction.checked_sub(1))])
+        .map(|transaction: u32| vec![(ITEM_A, transaction.checked_sub(1))])
         .collect();
     reads[count as usize - 1][0].1 = None;
     let reads: Vec<_> = reads.iter().map(Vec::as_slice).collect();

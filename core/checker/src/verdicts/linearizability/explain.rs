@@ -13,7 +13,7 @@ use crate::history::{Call, Clock, Completion, History, Moment, Operation, Value,
 pub(super) const NO_REQUEST: u32 = u32::MAX;
 
 /// Explains why the operations `shown` cannot be ordered. `last` exposes the violation, and `all` has every operation on the key.
-pub(super) fn sentence(
+pub(super) fn violation_message(
     history: &History,
     options: &Options,
     all: &[&Operation],
@@ -23,10 +23,10 @@ pub(super) fn sentence(
     let explanation = Explanation {
         history,
         options,
-        all,
-        shown,
-        last,
-        completed: last.known().unwrap_or_default(),
+        key_operations: all,
+        evidence: shown,
+        violating_operation: last,
+        violation_time: last.known().unwrap_or_default(),
     };
     let key_prefix = match &history.keys[last.key as usize] {
         Value::Nil => String::new(),
@@ -43,7 +43,7 @@ pub(super) fn sentence(
 }
 
 /// Formats an operation's location: its line in a file, or its request number.
-pub(super) fn place(history: &History, operation: &Operation) -> String {
+pub(super) fn format_location(history: &History, operation: &Operation) -> String {
     let noun = match history.clock {
         Clock::Lines | Clock::Index => "line",
         Clock::Nanoseconds => "operation",
@@ -54,25 +54,31 @@ pub(super) fn place(history: &History, operation: &Operation) -> String {
 struct Explanation<'a> {
     history: &'a History,
     options: &'a Options,
-    all: &'a [&'a Operation],
-    shown: &'a [&'a Operation],
-    last: &'a Operation,
+    key_operations: &'a [&'a Operation],
+    evidence: &'a [&'a Operation],
+    violating_operation: &'a Operation,
     /// The time at which `last`, the violating operation, completed.
-    completed: Moment,
+    violation_time: Moment,
 }
 
 impl Explanation<'_> {
     /// Describes the last operation and its outcome.
     fn describe_result(&self) -> String {
-        let (client, at) = (self.client(self.last), self.time_phrase(self.completed));
-        match (&self.last.call, &self.last.outcome) {
+        let (client, at) = (
+            self.client_label(self.violating_operation),
+            self.time_phrase(self.violation_time),
+        );
+        match (
+            &self.violating_operation.call,
+            &self.violating_operation.outcome,
+        ) {
             (Call::Read, Completion::Returned(value)) => {
                 format!("the read by {client} {at} returned {}", format_value(value))
             }
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch)
                 if self.options.failed_cas == FailedCas::Observed =>
             {
-                let call = format_call(&self.last.call);
+                let call = format_call(&self.violating_operation.call);
                 format!(
                     "the {call} by {client} {at} failed as if the key did not hold {}",
                     format_value(expected)
@@ -91,43 +97,49 @@ impl Explanation<'_> {
         if self.describe_unwritten(self.required_value()?).is_some() {
             return None;
         }
-        let (superseded_at, read_start) = (self.blocker()?.known()?, self.last.invoked);
-        let is_slow =
-            self.completed.at.abs_diff(read_start.at) > read_start.at.abs_diff(superseded_at.at);
-        (self.last.call == Call::Read && self.history.clock == Clock::Nanoseconds && is_slow)
+        let (superseded_at, read_start) = (
+            self.conflicting_operation()?.known()?,
+            self.violating_operation.invoked,
+        );
+        let is_slow = self.violation_time.at.abs_diff(read_start.at)
+            > read_start.at.abs_diff(superseded_at.at);
+        (self.violating_operation.call == Call::Read
+            && self.history.clock == Clock::Nanoseconds
+            && is_slow)
             .then(|| format!(" The stale read began {}.", self.time_phrase(read_start)))
     }
 
     /// Names the operation that contradicts the last operation's result.
     fn describe_conflict(&self) -> String {
         if self.options.model == Model::Mutex {
-            return self.describe_holder();
+            return self.describe_lock_holder();
         }
         let required_value = self.required_value();
         required_value
             .and_then(|value| self.describe_unwritten(value))
             .or_else(|| self.describe_lost_append())
             .or_else(|| {
-                self.blocker()
-                    .map(|blocker| self.describe_blocker(blocker, required_value))
+                self.conflicting_operation()
+                    .map(|blocker| self.describe_conflict_with(blocker, required_value))
             })
             .unwrap_or_else(|| self.describe_joint_conflict())
     }
 
     /// Names the client that held the lock, or that had already released it.
-    fn describe_holder(&self) -> String {
-        let is_same_call =
-            |other: &&&Operation| other.call == self.last.call && **other != self.last;
-        let others = self.shown.iter().filter(is_same_call);
+    fn describe_lock_holder(&self) -> String {
+        let is_same_call = |other: &&&Operation| {
+            other.call == self.violating_operation.call && **other != self.violating_operation
+        };
+        let others = self.evidence.iter().filter(is_same_call);
         let (is_acquire, other) = (
-            self.last.call == Call::Acquire,
+            self.violating_operation.call == Call::Acquire,
             others.max_by_key(|other| other.known()),
         );
         let Some(other) = other else {
             let state = if is_acquire { "free" } else { "held" };
             return format!(", but the lock cannot have been {state}");
         };
-        let client = self.client(other);
+        let client = self.client_label(other);
         let at = self.time_phrase(other.known().unwrap_or_default());
         if is_acquire {
             let release_clause = self.describe_release(other);
@@ -143,9 +155,9 @@ impl Explanation<'_> {
             let is_holder_release = other.process == acquire.process && other.call == Call::Release;
             is_holder_release && other.invoked > acquire.invoked
         };
-        match self.all.iter().find(is_later_release) {
+        match self.key_operations.iter().find(is_later_release) {
             None => " and did not release it".to_owned(),
-            Some(release) if release.invoked > self.completed => {
+            Some(release) if release.invoked > self.violation_time => {
                 format!(
                     "; its release was invoked only {}",
                     self.time_phrase(release.invoked)
@@ -157,7 +169,10 @@ impl Explanation<'_> {
 
     /// The value that the last operation must have observed.
     fn required_value(&self) -> Option<&Value> {
-        match (&self.last.call, &self.last.outcome) {
+        match (
+            &self.violating_operation.call,
+            &self.violating_operation.outcome,
+        ) {
             (Call::Read, Completion::Returned(value)) => Some(value),
             (_, Completion::Mismatch) => None,
             (Call::CompareAndSet { expected, .. }, _) => Some(expected),
@@ -168,19 +183,23 @@ impl Explanation<'_> {
     /// Explains an observed value that is not the initial value and had not been written yet. Returns `None` if the key has appends.
     fn describe_unwritten(&self, value: &Value) -> Option<String> {
         let is_append = |operation: &&&Operation| matches!(operation.call, Call::Append(_));
-        if *value == self.options.initial || self.all.iter().any(|operation| is_append(&operation))
+        if *value == self.options.initial
+            || self
+                .key_operations
+                .iter()
+                .any(|operation| is_append(&operation))
         {
             return None;
         }
         let mut writers = self
-            .all
+            .key_operations
             .iter()
             .filter(|operation| written_value(operation) == Some(value));
         let first_writer = writers.next();
-        if first_writer.is_some_and(|first| first.invoked <= self.completed) {
+        if first_writer.is_some_and(|first| first.invoked <= self.violation_time) {
             return None;
         }
-        let failed_index = failed_write(self.history, self.last);
+        let failed_index = failed_write(self.history, self.violating_operation);
         let (writer, event, moment) = match (failed_index, first_writer) {
             (Some(index), _) => {
                 let failed_writer = &self.history.operations[index];
@@ -192,14 +211,16 @@ impl Explanation<'_> {
                 return Some(format!(", but no operation wrote {}", format_value(value)));
             }
         };
-        let (call, client) = (format_call(&writer.call), self.client(writer));
+        let (call, client) = (format_call(&writer.call), self.client_label(writer));
         let at = self.time_phrase(moment);
         Some(format!(", but the {call} by {client} {event} {at}"))
     }
 
     /// Names an append that completed before the last operation began, but is missing from its result.
     fn describe_lost_append(&self) -> Option<String> {
-        let (Call::Read, Some(read_value)) = (&self.last.call, self.required_value()) else {
+        let (Call::Read, Some(read_value)) =
+            (&self.violating_operation.call, self.required_value())
+        else {
             return None;
         };
         let is_lost = |operation: &&&Operation| match (&operation.call, read_value) {
@@ -211,23 +232,25 @@ impl Explanation<'_> {
         Some(format!(
             ", but the {} by {} had completed {}",
             format_call(&missing_append.call),
-            self.client(missing_append),
+            self.client_label(missing_append),
             self.time_phrase(missing_append.known().unwrap_or_default())
         ))
     }
 
     /// The evidence operations that completed before the violating operation was invoked.
     fn earlier_evidence(&self) -> impl Iterator<Item = &&Operation> {
-        self.shown
-            .iter()
-            .filter(|operation| operation.known().is_some_and(|at| at < self.last.invoked))
+        self.evidence.iter().filter(|operation| {
+            operation
+                .known()
+                .is_some_and(|at| at < self.violating_operation.invoked)
+        })
     }
 
     /// The most recently completed operation that contradicts the violating operation.
-    fn blocker(&self) -> Option<&Operation> {
+    fn conflicting_operation(&self) -> Option<&Operation> {
         let contradicts = |operation: &&&Operation| match self.required_value() {
             Some(value) => resulting_value(operation).is_some_and(|state| state != value),
-            None => resulting_value(operation) == expected(self.last),
+            None => resulting_value(operation) == expected(self.violating_operation),
         };
         self.earlier_evidence()
             .filter(contradicts)
@@ -235,7 +258,11 @@ impl Explanation<'_> {
             .copied()
     }
 
-    fn describe_blocker(&self, blocker: &Operation, required_value: Option<&Value>) -> String {
+    fn describe_conflict_with(
+        &self,
+        blocker: &Operation,
+        required_value: Option<&Value>,
+    ) -> String {
         let unwritten_clause = match required_value {
             Some(value) if *value == self.options.initial && !self.is_written(value) => {
                 ", as if the key had never been written"
@@ -243,7 +270,7 @@ impl Explanation<'_> {
             _ => "",
         };
         let (client, at) = (
-            self.client(blocker),
+            self.client_label(blocker),
             self.time_phrase(blocker.known().unwrap_or_default()),
         );
         match (&blocker.call, &blocker.outcome) {
@@ -261,7 +288,7 @@ impl Explanation<'_> {
     }
 
     fn is_written(&self, value: &Value) -> bool {
-        self.all
+        self.key_operations
             .iter()
             .any(|operation| written_value(operation) == Some(value))
     }
@@ -269,13 +296,13 @@ impl Explanation<'_> {
     /// Names the operations that contradict the violating operation in combination, though none does alone.
     fn describe_joint_conflict(&self) -> String {
         let others: Vec<String> = self
-            .shown
+            .evidence
             .iter()
-            .filter(|operation| **operation != self.last)
+            .filter(|operation| **operation != self.violating_operation)
             .take(5)
-            .map(|operation| self.describe(operation))
+            .map(|operation| self.describe_operation(operation))
             .collect();
-        match (others.is_empty(), expected(self.last)) {
+        match (others.is_empty(), expected(self.violating_operation)) {
             (true, Some(value)) if *value == self.options.initial => {
                 format!(
                     ", but the key had held {} since the start",
@@ -287,9 +314,9 @@ impl Explanation<'_> {
         }
     }
 
-    fn describe(&self, operation: &Operation) -> String {
+    fn describe_operation(&self, operation: &Operation) -> String {
         let at = self.time_phrase(operation.known().unwrap_or_default());
-        let client = self.client(operation);
+        let client = self.client_label(operation);
         match (&operation.call, &operation.outcome) {
             (Call::Read, Completion::Returned(value)) => {
                 format!("the read of {} by {client} {at}", format_value(value))
@@ -301,7 +328,7 @@ impl Explanation<'_> {
         }
     }
 
-    fn client(&self, operation: &Operation) -> String {
+    fn client_label(&self, operation: &Operation) -> String {
         let Some(name) = self.history.processes.get(operation.process as usize) else {
             return match operation.source {
                 NO_REQUEST => "a background task".to_owned(),
@@ -322,8 +349,11 @@ impl Explanation<'_> {
             Clock::Index => return format!("at index {}", moment.at),
             Clock::Nanoseconds => {}
         }
-        let ends = self.shown.iter().filter_map(|operation| operation.known());
-        let starts = self.shown.iter().map(|operation| operation.invoked);
+        let ends = self
+            .evidence
+            .iter()
+            .filter_map(|operation| operation.known());
+        let starts = self.evidence.iter().map(|operation| operation.invoked);
         let others = starts.chain(ends).map(|other| other.at);
         let before = others.clone().filter(|other| *other < moment.at).max();
         let after = others.filter(|other| *other > moment.at).min();
@@ -361,7 +391,11 @@ fn format_call(call: &Call) -> String {
 ///
 /// If several writes have that value, the order of preference is: a write in `proof`, the last write invoked before `reader` completed, a failed
 /// write, and the earliest write.
-pub(super) fn origin(history: &History, proof: &[usize], reader: &Operation) -> Option<usize> {
+pub(super) fn source_write(
+    history: &History,
+    proof: &[usize],
+    reader: &Operation,
+) -> Option<usize> {
     let value = observed_value(reader)?;
     let operations = &history.operations;
     let is_writer = |index: &usize| {

@@ -3,7 +3,7 @@
 //! Full keys are compared, so hash collisions cannot change a verdict. All keys share one vector, which avoids an allocation per insert.
 
 /// A set of `u64` sequences.
-pub(in crate::verdicts) struct Memo {
+pub(in crate::verdicts) struct VisitedSet {
     /// The hash table: an index into `keys` plus one, or 0 for an empty slot. Its length is a power of two.
     slots: Vec<u32>,
     /// Each key's start offset in `words`, and its hash.
@@ -16,7 +16,7 @@ pub(in crate::verdicts) struct Memo {
 /// The memo's capacity in words (128 MB). A full memo stores no more keys, which slows the search but keeps it correct.
 const MAX_WORDS: usize = 1 << 24;
 
-impl Memo {
+impl VisitedSet {
     pub(in crate::verdicts) fn new() -> Self {
         Self::with_max_words(MAX_WORDS)
     }
@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn contains_exactly_the_inserted_keys() {
-        let mut memo = Memo::new();
+        let mut memo = VisitedSet::new();
         let key = |n: u64| vec![n % 7, n / 7, n, 0][..2 + (n % 3) as usize].to_vec();
         for n in 0..5000 {
             assert!(memo.insert(&key(n)), "{n} is new");
@@ -102,7 +102,7 @@ mod tests {
 
     #[test]
     fn load_factor_is_at_most_half() {
-        let mut memo = Memo::new();
+        let mut memo = VisitedSet::new();
         for n in 1..1000 {
             memo.insert(&[n]);
             let expected_size = (2 * n as usize).next_power_of_two().max(64);
@@ -112,7 +112,7 @@ mod tests {
 
     #[test]
     fn keys_beyond_the_capacity_are_not_stored() {
-        let mut memo = Memo::with_max_words(7);
+        let mut memo = VisitedSet::with_max_words(7);
         for (key, is_kept) in [(&[1, 2, 3][..], true), (&[4, 5, 6, 7], true), (&[8], false)] {
             assert!(memo.insert(key));
             assert_eq!(!memo.insert(key), is_kept, "{key:?}");
@@ -130,7 +130,7 @@ mod tests {
         // The second word cancels the difference between the first words.
         let (key, colliding_key) = ([1, 7], [2, 7 ^ hash_state(1) ^ hash_state(2)]);
         assert_eq!(digest(&key), digest(&colliding_key));
-        let mut memo = Memo::new();
+        let mut memo = VisitedSet::new();
         assert!(memo.insert(&key));
         assert!(memo.insert(&colliding_key));
     }

@@ -24,15 +24,15 @@ mod value_counts;
 mod zones;
 
 pub(super) use explain::failed_write;
-pub(super) use memo::Memo;
-pub(super) use model::text;
+pub(super) use memo::VisitedSet;
+pub(super) use model::value_text;
 pub use options::{FailedCas, Model, Nil, Options};
 
 use netsplit_base::params::Issue;
 use netsplit_base::summary::{Evidence, Holds, Verdict};
 
 use crate::history::{Clock, Completion, History, Operation};
-use problem::{Problem, Role, Timeline};
+use problem::{SearchProblem, SearchRole, Timeline};
 use search::{SearchResult, search};
 use shrink::{Counterexample, may_be_violated_before, shrink};
 
@@ -76,7 +76,8 @@ impl Violation {
         // Limit the look-ups, because each one scans the history and a non-minimal set can be as long as the history.
         for _ in 0..MAX_TRACED_READS {
             let Some(reader) = readers.pop() else { break };
-            let origin = explain::origin(history, &self.operations, &history.operations[reader]);
+            let origin =
+                explain::source_write(history, &self.operations, &history.operations[reader]);
             if let Some(index) = origin.filter(|index| !shown_indices.contains(index)) {
                 shown_indices.push(index);
                 // A chain of compare-and-sets is followed back to the start of the proof.
@@ -99,23 +100,23 @@ const MAX_TRACED_READS: usize = 64;
 /// # Errors
 /// Returns the first operation that the model does not support.
 pub fn check(history: &History, options: &Options) -> Result<Finding, Issue> {
-    allowed(history, options)?;
-    let keys = by_key(history);
+    reject_unsupported(history, options)?;
+    let operations_by_key = group_by_key(history);
     let mut steps = options.steps;
     let mut undecided_keys = 0;
     let mut first_violation: Option<(&[&Operation], Counterexample)> = None;
-    for operations in &keys {
-        if sequence::fits(operations, options) {
+    for operations in &operations_by_key {
+        if sequence::is_valid_sequence(operations, options) {
             continue;
         }
         let timeline = Timeline::new(operations);
-        match decide(options, &timeline, |_| Role::Counts, &mut steps) {
+        match check_key(options, &timeline, |_| SearchRole::Counts, &mut steps) {
             SearchResult::Ordered => {}
             SearchResult::Undecided => undecided_keys += 1,
             SearchResult::Stuck(index) => {
                 let violation_time =
                     |(key_operations, counterexample): &(&[&Operation], Counterexample)| {
-                        key_operations[counterexample.last].known()
+                        key_operations[counterexample.violating_operation].known()
                     };
                 let is_earlier = first_violation
                     .as_ref()
@@ -138,22 +139,22 @@ pub fn check(history: &History, options: &Options) -> Result<Finding, Issue> {
         Some((operations, counterexample)) => {
             violation_finding(history, options, operations, &counterexample)
         }
-        None => no_violation_finding(history, undecided_keys, keys.len()),
+        None => no_violation_finding(history, undecided_keys, operations_by_key.len()),
     })
 }
 
 /// Checks one key's operations, including each as `role` specifies. Uses the fast `zones` algorithm if every read identifies its write, and a search
 /// otherwise.
-fn decide<'h>(
+fn check_key<'h>(
     options: &'h Options,
     timeline: &Timeline<'h>,
-    role: impl Fn(usize) -> Role,
+    role: impl Fn(usize) -> SearchRole,
     steps: &mut u64,
 ) -> SearchResult {
-    match zones::judge(options, timeline, &role) {
+    match zones::try_decide(options, timeline, &role) {
         Some(true) => SearchResult::Ordered,
         Some(false) => SearchResult::Stuck(first_completed(timeline.operations)),
-        None => search(&Problem::new(options, timeline, role), steps),
+        None => search(&SearchProblem::new(options, timeline, role), steps),
     }
 }
 
@@ -198,24 +199,24 @@ pub fn verdict(history: &History, finding: &Finding) -> Verdict {
 }
 
 /// Rejects operations that the model does not support.
-pub(super) fn allowed(history: &History, options: &Options) -> Result<(), Issue> {
+pub(super) fn reject_unsupported(history: &History, options: &Options) -> Result<(), Issue> {
     let model = options.model;
     let is_unsupported = |operation: &&Operation| !model.allows(&operation.call);
     match history.operations.iter().find(is_unsupported) {
         None => Ok(()),
         Some(operation) => Err(Issue {
-            path: explain::place(history, operation),
+            path: explain::format_location(history, operation),
             problem: format!(
                 "expected {2} for model {1}, found {0}",
                 operation.call,
                 model.name(),
-                model.calls()
+                model.operation_names()
             ),
         }),
     }
 }
 
-fn by_key(history: &History) -> Vec<Vec<&Operation>> {
+fn group_by_key(history: &History) -> Vec<Vec<&Operation>> {
     let mut keys = vec![Vec::new(); history.keys.len()];
     for operation in &history.operations {
         keys[operation.key as usize].push(operation);
@@ -235,32 +236,32 @@ fn violation_finding(
         .iter()
         .map(|index| operations[*index])
         .collect();
-    let says = explain::sentence(
+    let message = explain::violation_message(
         history,
         options,
         operations,
         &evidence,
-        operations[counterexample.last],
+        operations[counterexample.violating_operation],
     );
-    let indices = indices(history, operations);
+    let indices = history_indices(history, operations);
     Finding {
         holds: Holds::No,
-        says: format!("Not linearizable: {says}"),
+        says: format!("Not linearizable: {message}"),
         violation: Some(Violation {
             operations: counterexample
                 .operations
                 .iter()
                 .map(|index| indices[*index])
                 .collect(),
-            last: indices[counterexample.last],
-            minimal: counterexample.minimal,
-            says,
+            last: indices[counterexample.violating_operation],
+            minimal: counterexample.is_minimal,
+            says: message,
         }),
     }
 }
 
 /// The history indices of one key's operations, which must be in history order.
-fn indices(history: &History, operations: &[&Operation]) -> Vec<usize> {
+fn history_indices(history: &History, operations: &[&Operation]) -> Vec<usize> {
     let key = operations.first().map(|operation| operation.key);
     let index_if_same_key =
         |(index, operation): (usize, &Operation)| (Some(operation.key) == key).then_some(index);

@@ -12,7 +12,7 @@ use netsplit_base::sort;
 
 use super::Model;
 use super::options::{FailedCas, Nil, Options};
-use super::problem::NONE;
+use super::problem::NO_INDEX;
 use super::value_counts::ValueUse;
 use crate::history::{Call, Completion, Operation, Value};
 
@@ -29,7 +29,7 @@ impl State {
     pub(super) const UNOBSERVED: Self = Self(u64::MAX);
 
     /// Encodes the state for a memo key.
-    pub(super) fn word(self) -> u64 {
+    pub(super) fn memo_word(self) -> u64 {
         self.0
     }
 }
@@ -61,11 +61,11 @@ impl Effect {
 }
 
 /// The state space of one key: its observed values, sorted.
-pub(super) struct States<'h> {
+pub(super) struct StateSpace<'h> {
     options: &'h Options,
-    seen: ObservedValues<'h>,
+    observed: ObservedValues<'h>,
     /// The appended strings, by index.
-    pieces: Vec<Cow<'h, str>>,
+    appended_strings: Vec<Cow<'h, str>>,
 }
 
 enum ObservedValues<'h> {
@@ -78,7 +78,7 @@ enum ObservedValues<'h> {
 /// The number of state bits that hold the prefix length. A 100 MB history needs 27.
 const LENGTH_BITS: u32 = 32;
 
-impl<'h> States<'h> {
+impl<'h> StateSpace<'h> {
     /// Builds the state space of a key from its completed and indeterminate operations.
     pub(super) fn new(
         options: &'h Options,
@@ -89,16 +89,16 @@ impl<'h> States<'h> {
         let mut pieces = Vec::new();
         for operation in completed_operations {
             values.extend(observed_value(operation));
-            pieces.extend(piece(operation));
+            pieces.extend(appended_text(operation));
         }
         for operation in indeterminate_operations {
             values.extend(expected(operation));
-            pieces.extend(piece(operation));
+            pieces.extend(appended_text(operation));
         }
         sort::ascending(&mut pieces);
         pieces.dedup();
         let observed_values = if options.model == Model::KeyValue {
-            let mut texts: Vec<_> = values.into_iter().map(text).collect();
+            let mut texts: Vec<_> = values.into_iter().map(value_text).collect();
             sort::ascending(&mut texts);
             texts.dedup();
             ObservedValues::Texts(texts)
@@ -109,14 +109,14 @@ impl<'h> States<'h> {
         };
         Self {
             options,
-            seen: observed_values,
-            pieces,
+            observed: observed_values,
+            appended_strings: pieces,
         }
     }
 
     /// The state before any operation.
-    pub(super) fn initial(&self) -> State {
-        self.state(&self.options.initial)
+    pub(super) fn initial_state(&self) -> State {
+        self.state_of(&self.options.initial)
     }
 
     /// The effect of an operation; `None` if it is irrelevant. `outcome_known` is false if the operation is treated as indeterminate.
@@ -125,42 +125,47 @@ impl<'h> States<'h> {
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch) => {
                 let proves_mismatch =
                     outcome_known && self.options.failed_cas == FailedCas::Observed;
-                proves_mismatch.then(|| Effect::Mismatch(self.state(expected)))
+                proves_mismatch.then(|| Effect::Mismatch(self.state_of(expected)))
             }
-            (Call::Read, Completion::Returned(value)) if outcome_known => self.read(value),
+            (Call::Read, Completion::Returned(value)) if outcome_known => self.read_effect(value),
             (_, Completion::Failed | Completion::Mismatch) | (Call::Read, _) => None,
-            (Call::Write(value), _) => Some(Effect::Write(self.state(value))),
+            (Call::Write(value), _) => Some(Effect::Write(self.state_of(value))),
             (Call::CompareAndSet { expected, new }, _) => {
-                Some(Effect::Swap(self.state(expected), self.state(new)))
+                Some(Effect::Swap(self.state_of(expected), self.state_of(new)))
             }
-            (Call::Acquire, _) => Some(Effect::Swap(self.state(&FREE), self.state(&HELD))),
-            (Call::Release, _) => Some(Effect::Swap(self.state(&HELD), self.state(&FREE))),
+            (Call::Acquire, _) => Some(Effect::Swap(self.state_of(&FREE), self.state_of(&HELD))),
+            (Call::Release, _) => Some(Effect::Swap(self.state_of(&HELD), self.state_of(&FREE))),
             (Call::Append(value), _) => {
-                let piece = self.pieces.binary_search(&text(value)).ok()?;
-                Some(Effect::Append(piece as u32))
+                let append_index = self
+                    .appended_strings
+                    .binary_search(&value_text(value))
+                    .ok()?;
+                Some(Effect::Append(append_index as u32))
             }
         }
     }
 
-    fn read(&self, value: &Value) -> Option<Effect> {
+    fn read_effect(&self, value: &Value) -> Option<Effect> {
         let matches_any_state = *value == Value::Nil && self.options.nil == Nil::Unknown;
-        (!matches_any_state).then(|| Effect::Read(self.state(value)))
+        (!matches_any_state).then(|| Effect::Read(self.state_of(value)))
     }
 
     /// The state after `effect`; `None` if `state` does not allow it.
-    pub(super) fn after(&self, state: State, effect: Effect) -> Option<State> {
+    pub(super) fn state_after(&self, state: State, effect: Effect) -> Option<State> {
         match effect {
             Effect::Read(required_state) => (state == required_state).then_some(state),
             Effect::Mismatch(excluded_state) => (state != excluded_state).then_some(state),
             Effect::Write(new) => Some(new),
             Effect::Swap(from, to) => (state == from).then_some(to),
-            Effect::Append(piece) => Some(self.append(state, &self.pieces[piece as usize])),
+            Effect::Append(piece) => {
+                Some(self.state_after_append(state, &self.appended_strings[piece as usize]))
+            }
         }
     }
 
     /// The number of observed values. Each has a slot: an index into the counters of `value_counts`.
-    pub(super) fn slots(&self) -> usize {
-        match &self.seen {
+    pub(super) fn slot_count(&self) -> usize {
+        match &self.observed {
             ObservedValues::Values(values) => values.len(),
             ObservedValues::Texts(texts) => texts.len(),
         }
@@ -168,12 +173,12 @@ impl<'h> States<'h> {
 
     /// True for the key-value model, whose values grow by appends.
     pub(super) fn has_appends(&self) -> bool {
-        matches!(self.seen, ObservedValues::Texts(_))
+        matches!(self.observed, ObservedValues::Texts(_))
     }
 
     /// The counter index (slot) of the observed value that `state` equals, if any.
-    pub(super) fn slot(&self, state: State) -> Option<u32> {
-        match &self.seen {
+    pub(super) fn slot_of(&self, state: State) -> Option<u32> {
+        match &self.observed {
             _ if state == State::UNOBSERVED => None,
             ObservedValues::Values(_) => Some(state.0 as u32),
             ObservedValues::Texts(texts) => {
@@ -184,42 +189,42 @@ impl<'h> States<'h> {
     }
 
     /// The slot that counts the operations able to produce the value in `slot`. With appends, all values share slot 0.
-    pub(super) fn source(&self, slot: u32) -> u32 {
+    pub(super) fn producer_slot(&self, slot: u32) -> u32 {
         if self.has_appends() { 0 } else { slot }
     }
 
     /// The values that an effect produces and requires. An indeterminate operation requires none, since it need not take effect.
     pub(super) fn value_use(&self, effect: Effect, outcome_known: bool) -> ValueUse {
-        let slot = |state| self.slot(state).unwrap_or(NONE);
-        let producer_slot = |state| match self.slots() {
-            0 => NONE,
+        let slot = |state| self.slot_of(state).unwrap_or(NO_INDEX);
+        let producer_slot = |state| match self.slot_count() {
+            0 => NO_INDEX,
             _ if self.has_appends() => 0,
             _ => slot(state),
         };
         let (produces, requires) = match effect {
-            Effect::Read(state) => (NONE, slot(state)),
-            Effect::Write(state) => (producer_slot(state), NONE),
-            Effect::Swap(from, to) if from == to => (NONE, slot(from)),
+            Effect::Read(state) => (NO_INDEX, slot(state)),
+            Effect::Write(state) => (producer_slot(state), NO_INDEX),
+            Effect::Swap(from, to) if from == to => (NO_INDEX, slot(from)),
             Effect::Swap(from, to) => (producer_slot(to), slot(from)),
-            Effect::Mismatch(_) | Effect::Append(_) => (NONE, NONE),
+            Effect::Mismatch(_) | Effect::Append(_) => (NO_INDEX, NO_INDEX),
         };
         ValueUse {
-            produces,
-            requires: if outcome_known { requires } else { NONE },
+            written_slot: produces,
+            required_slot: if outcome_known { requires } else { NO_INDEX },
         }
     }
 
-    fn state(&self, value: &Value) -> State {
-        match &self.seen {
+    fn state_of(&self, value: &Value) -> State {
+        match &self.observed {
             ObservedValues::Values(values) => values
                 .binary_search(&value)
                 .map_or(State::UNOBSERVED, |index| State(index as u64)),
-            ObservedValues::Texts(texts) => prefix_state(texts, 0, 0, &text(value)),
+            ObservedValues::Texts(texts) => prefix_state(texts, 0, 0, &value_text(value)),
         }
     }
 
-    fn append(&self, state: State, piece: &str) -> State {
-        match &self.seen {
+    fn state_after_append(&self, state: State, piece: &str) -> State {
+        match &self.observed {
             ObservedValues::Values(_) => State::UNOBSERVED,
             // Appending to an unobserved string gives another unobserved string.
             ObservedValues::Texts(texts) => {
@@ -260,7 +265,7 @@ fn prefix_state(texts: &[Cow<'_, str>], text_index: usize, length: usize, piece:
 }
 
 /// Converts a value to a string for appending: nil is empty, and a number is its digits.
-pub(in crate::verdicts) fn text(value: &Value) -> Cow<'_, str> {
+pub(in crate::verdicts) fn value_text(value: &Value) -> Cow<'_, str> {
     match value {
         Value::Nil => Cow::Borrowed(""),
         Value::Int(number) => Cow::Owned(number.to_string()),
@@ -286,9 +291,9 @@ pub(super) fn expected(operation: &Operation) -> Option<&Value> {
     }
 }
 
-fn piece(operation: &Operation) -> Option<Cow<'_, str>> {
+fn appended_text(operation: &Operation) -> Option<Cow<'_, str>> {
     match &operation.call {
-        Call::Append(value) => Some(text(value)),
+        Call::Append(value) => Some(value_text(value)),
         _ => None,
     }
 }

@@ -67,14 +67,14 @@ impl Default for Options {
 
 impl Options {
     /// True if a read of this value carries no information.
-    pub(crate) fn ignores(&self, value: Option<&Value>) -> bool {
+    pub(crate) fn ignores_read_of(&self, value: Option<&Value>) -> bool {
         self.nil == Nil::Unknown && value == Some(&Value::Nil)
     }
 
     /// True if the outcome of an operation reveals something about the state of its key.
     pub(crate) fn observes_state(&self, operation: &Operation) -> bool {
         match &operation.outcome {
-            Completion::Returned(value) => !self.ignores(Some(value)),
+            Completion::Returned(value) => !self.ignores_read_of(Some(value)),
             Completion::Done => !matches!(operation.call, Call::Write(_) | Call::Append(_)),
             Completion::Mismatch => self.failed_cas == FailedCas::Observed,
             Completion::Unknown | Completion::Failed => false,
@@ -128,7 +128,7 @@ impl Model {
     }
 
     /// The model's operations, listed for an error message.
-    pub(super) fn calls(self) -> &'static str {
+    pub(super) fn operation_names(self) -> &'static str {
         match self {
             Self::Register => "read or write",
             Self::CasRegister => "read, write or compare-and-set",
@@ -184,7 +184,7 @@ mod tests {
     use super::*;
     use crate::history;
 
-    fn model(lines: &[&str]) -> Model {
+    fn inferred_model(lines: &[&str]) -> Model {
         Model::of(&history::read(lines.join("\n").as_bytes()).unwrap())
     }
 
@@ -195,11 +195,11 @@ mod tests {
         let write = r#"{"process": 1, "type": "invoke", "f": "write", "key": "y", "value": ""}"#;
         let cas = r#"{"process": 1, "type": "invoke", "f": "cas", "key": "y", "value": ["", "a"]}"#;
         let append = r#"{"process": 1, "type": "invoke", "f": "append", "key": "y", "value": "a"}"#;
-        assert_eq!(model(&[read]), Model::Register);
-        assert_eq!(model(&[read, empty]), Model::KeyValue);
-        assert_eq!(model(&[read, empty, write]), Model::Register);
-        assert_eq!(model(&[read, empty, cas]), Model::CasRegister);
-        assert_eq!(model(&[read, append]), Model::KeyValue);
+        assert_eq!(inferred_model(&[read]), Model::Register);
+        assert_eq!(inferred_model(&[read, empty]), Model::KeyValue);
+        assert_eq!(inferred_model(&[read, empty, write]), Model::Register);
+        assert_eq!(inferred_model(&[read, empty, cas]), Model::CasRegister);
+        assert_eq!(inferred_model(&[read, append]), Model::KeyValue);
     }
     #[test]
     fn option_names_parse_and_unknown_names_are_rejected() {
@@ -253,7 +253,7 @@ mod tests {
             ),
         ] {
             assert_eq!(calls.each_ref().map(|call| model.allows(call)), allowed);
-            assert_eq!(model.calls(), description);
+            assert_eq!(model.operation_names(), description);
         }
     }
 }

@@ -7,65 +7,65 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 
 use super::Options;
-use super::model::{Effect, State, States};
+use super::model::{Effect, State, StateSpace};
 use super::value_counts::ValueUse;
 use crate::history::{Moment, Operation};
 
 /// The sentinel for a missing index.
-pub(super) const NONE: u32 = u32::MAX;
+pub(super) const NO_INDEX: u32 = u32::MAX;
 
 /// The operations of a key, ready to be ordered.
-pub(super) struct Problem<'h> {
-    pub(super) states: States<'h>,
+pub(super) struct SearchProblem<'h> {
+    pub(super) states: StateSpace<'h>,
     /// Initial state of the key.
-    pub(super) initial: State,
+    pub(super) initial_state: State,
     /// Operations of known outcome, in the order of their calls.
-    pub(super) known: Vec<Known>,
+    pub(super) known_operations: Vec<KnownOperation>,
     /// The calls and returns in time order, starting at index 1. Index 0 is the list's sentinel head.
-    pub(super) nodes: Vec<Node>,
+    pub(super) nodes: Vec<EventNode>,
     /// The indeterminate operations, grouped by effect.
-    pub(super) classes: Vec<Class>,
+    pub(super) classes: Vec<IndeterminateClass>,
     /// The states that indeterminate compare-and-sets expect.
-    pub(super) chains: SortedSet<State>,
+    pub(super) cas_expected_states: SortedSet<State>,
     /// True if a failed compare-and-set requires a different value, so that even unobserved values matter.
     pub(super) difference_matters: bool,
 }
 
 /// An operation of known outcome.
-pub(super) struct Known {
+pub(super) struct KnownOperation {
     /// Index among the operations of the key.
-    pub(super) operation: u32,
+    pub(super) index: u32,
     pub(super) effect: Effect,
     pub(super) value_use: ValueUse,
-    /// The process's previous operation if it completed exactly at this invocation's timestamp, or else [`NONE`].
-    pub(super) after: u32,
+    /// The process's previous operation if it completed exactly at this invocation's timestamp, or else [`NO_INDEX`].
+    pub(super) predecessor: u32,
     /// The index of the operation's return node.
-    pub(super) returns: u32,
+    pub(super) return_node: u32,
 }
 
 /// A call or a return.
 #[derive(Clone, Copy)]
-pub(super) struct Node {
-    /// The operation's index in [`Problem::known`].
-    pub(super) known: u32,
+pub(super) struct EventNode {
+    /// The operation's index in [`SearchProblem::known_operations`].
+    pub(super) known_index: u32,
     pub(super) is_return: bool,
     /// The number of operations called before this node.
-    pub(super) called: u32,
+    pub(super) calls_before: u32,
 }
 
 /// Indeterminate operations with the same effect.
-pub(super) struct Class {
+pub(super) struct IndeterminateClass {
     pub(super) effect: Effect,
     pub(super) value_use: ValueUse,
     /// For each operation of the class, the number of nodes before its invocation.
-    pub(super) before: Vec<u32>,
-    /// The operation that must precede the class, as in [`Known::after`].
-    pub(super) after: u32,
+    pub(super) call_positions: Vec<u32>,
+    /// The operation that must precede the class, as in [`KnownOperation::predecessor`].
+    pub(super) predecessor: u32,
 }
 
 /// How the search treats an operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Role {
+pub(super) enum SearchRole {
     /// The operation is included with its recorded outcome.
     Counts,
     /// The operation is treated as indeterminate: it may take effect at any time after its invocation, or never.
@@ -78,13 +78,13 @@ pub(super) enum Role {
 pub(super) struct Timeline<'h> {
     /// The key's operations, which `events` refers to by index.
     pub(super) operations: &'h [&'h Operation],
-    pub(super) events: Vec<Boundary>,
+    pub(super) events: Vec<TimelineEvent>,
     /// True if a process may have invoked an operation at the timestamp of its previous completion, which the event order cannot show.
     pub(super) has_ties: bool,
 }
 
 /// A call or a return.
-pub(super) struct Boundary {
+pub(super) struct TimelineEvent {
     pub(super) operation: u32,
     pub(super) is_return: bool,
 }
@@ -102,7 +102,7 @@ impl<'h> Timeline<'h> {
         let mut simultaneous_groups = moments.chunk_by(|(at, _, _), (next_at, _, _)| at == next_at);
         let has_ties = simultaneous_groups
             .any(|events| events.len() > 1 && has_process_tie(operations, events));
-        let event = |(_, is_return, operation)| Boundary {
+        let event = |(_, is_return, operation)| TimelineEvent {
             operation,
             is_return,
         };
@@ -131,34 +131,34 @@ fn has_process_tie(operations: &[&Operation], events: &[(Moment, bool, u32)]) ->
         })
 }
 
-impl<'h> Problem<'h> {
+impl<'h> SearchProblem<'h> {
     /// Builds the search input for one key, with each operation in its `role`.
     pub(super) fn new(
         options: &'h Options,
         timeline: &Timeline<'h>,
-        role: impl Fn(usize) -> Role,
+        role: impl Fn(usize) -> SearchRole,
     ) -> Self {
         let operations = timeline.operations;
         let is_known =
-            |index: usize| role(index) == Role::Counts && operations[index].known().is_some();
-        let states = states(options, operations, &role, is_known);
+            |index: usize| role(index) == SearchRole::Counts && operations[index].known().is_some();
+        let states = build_state_space(options, operations, &role, is_known);
         let effects: Vec<Option<Effect>> = (0..operations.len())
             .map(|index| match role(index) {
-                Role::Absent => None,
+                SearchRole::Absent => None,
                 _ => states.effect(operations[index], is_known(index)),
             })
             .collect();
         let mut problem = Self {
-            initial: states.initial(),
+            initial_state: states.initial_state(),
             states,
-            known: Vec::new(),
-            nodes: vec![Node {
-                known: NONE,
+            known_operations: Vec::new(),
+            nodes: vec![EventNode {
+                known_index: NO_INDEX,
                 is_return: false,
-                called: 0,
+                calls_before: 0,
             }],
             classes: Vec::new(),
-            chains: SortedSet::new(),
+            cas_expected_states: SortedSet::new(),
             difference_matters: effects
                 .iter()
                 .any(|effect| matches!(effect, Some(Effect::Mismatch(_)))),
@@ -174,7 +174,7 @@ impl<'h> Problem<'h> {
         is_known: impl Fn(usize) -> bool,
     ) {
         let operations = timeline.operations;
-        let mut known_indices = vec![NONE; operations.len()];
+        let mut known_indices = vec![NO_INDEX; operations.len()];
         let mut last_of_process = SortedMap::new();
         let mut classes = SortedMap::new();
         for event in &timeline.events {
@@ -189,7 +189,7 @@ impl<'h> Problem<'h> {
                 continue;
             }
             let predecessor = tied_predecessor(operations, &last_of_process, operation)
-                .map_or(NONE, |index: u32| known_indices[index as usize]);
+                .map_or(NO_INDEX, |index: u32| known_indices[index as usize]);
             if is_known(index) {
                 known_indices[index] = self.add_call(event.operation, effect, predecessor);
                 last_of_process.insert(operation.process, event.operation);
@@ -200,28 +200,28 @@ impl<'h> Problem<'h> {
     }
 
     fn add_call(&mut self, operation: u32, effect: Effect, after: u32) -> u32 {
-        let known_index = self.known.len() as u32;
-        self.nodes.push(Node {
-            known: known_index,
+        let known_index = self.known_operations.len() as u32;
+        self.nodes.push(EventNode {
+            known_index,
             is_return: false,
-            called: known_index,
+            calls_before: known_index,
         });
-        self.known.push(Known {
-            operation,
+        self.known_operations.push(KnownOperation {
+            index: operation,
             effect,
             value_use: self.states.value_use(effect, true),
-            after,
-            returns: 0,
+            predecessor: after,
+            return_node: 0,
         });
         known_index
     }
 
     fn add_return(&mut self, known_index: u32) {
-        self.known[known_index as usize].returns = self.nodes.len() as u32;
-        self.nodes.push(Node {
-            known: known_index,
+        self.known_operations[known_index as usize].return_node = self.nodes.len() as u32;
+        self.nodes.push(EventNode {
+            known_index,
             is_return: true,
-            called: self.known.len() as u32,
+            calls_before: self.known_operations.len() as u32,
         });
     }
 
@@ -235,30 +235,30 @@ impl<'h> Problem<'h> {
         let preceding_nodes = self.nodes.len() as u32 - 1;
         let new_class = self.classes.len();
         let class = match after {
-            NONE => *classes.entry(effect).or_insert(new_class),
+            NO_INDEX => *classes.entry(effect).or_insert(new_class),
             _ => new_class,
         };
         if class == new_class {
             if let Effect::Swap(from, _) = effect {
-                self.chains.insert(from);
+                self.cas_expected_states.insert(from);
             }
-            self.classes.push(Class {
+            self.classes.push(IndeterminateClass {
                 effect,
                 value_use: self.states.value_use(effect, false),
-                before: Vec::new(),
-                after,
+                call_positions: Vec::new(),
+                predecessor: after,
             });
         }
-        self.classes[class].before.push(preceding_nodes);
+        self.classes[class].call_positions.push(preceding_nodes);
     }
 }
 
-fn states<'h>(
+fn build_state_space<'h>(
     options: &'h Options,
     operations: &[&'h Operation],
-    role: &impl Fn(usize) -> Role,
+    role: &impl Fn(usize) -> SearchRole,
     is_known: impl Fn(usize) -> bool,
-) -> States<'h> {
+) -> StateSpace<'h> {
     let completed_operations = operations
         .iter()
         .enumerate()
@@ -266,8 +266,8 @@ fn states<'h>(
     let indeterminate_operations = operations
         .iter()
         .enumerate()
-        .filter(|(index, _)| role(*index) != Role::Absent && !is_known(*index));
-    States::new(
+        .filter(|(index, _)| role(*index) != SearchRole::Absent && !is_known(*index));
+    StateSpace::new(
         options,
         completed_operations.map(|(_, operation)| *operation),
         indeterminate_operations.map(|(_, operation)| *operation),

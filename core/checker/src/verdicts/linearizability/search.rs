@@ -29,9 +29,9 @@
 
 use std::iter;
 
-use super::memo::Memo;
+use super::memo::VisitedSet;
 use super::model::{Effect, State};
-use super::problem::{Class, Known, NONE, Problem};
+use super::problem::{IndeterminateClass, KnownOperation, NO_INDEX, SearchProblem};
 use super::value_counts::{ValueCounts, ValueUse};
 
 /// Result of a search.
@@ -46,15 +46,15 @@ pub(super) enum SearchResult {
 }
 
 /// Searches for a valid order within the budget `steps`, and deducts the steps used.
-pub(super) fn search(problem: &Problem<'_>, steps: &mut u64) -> SearchResult {
+pub(super) fn search(problem: &SearchProblem<'_>, steps: &mut u64) -> SearchResult {
     let mut search = Search::new(problem, *steps);
     let result = search.run();
-    *steps = search.steps;
+    *steps = search.steps_left;
     result
 }
 
 struct Search<'p> {
-    problem: &'p Problem<'p>,
+    problem: &'p SearchProblem<'p>,
     /// `next` and `previous` link the unordered calls and returns into a circular list, with node 0 as its head.
     next: Vec<u32>,
     previous: Vec<u32>,
@@ -62,19 +62,19 @@ struct Search<'p> {
     /// True if the most recently ordered operation is indeterminate.
     follows_indeterminate: bool,
     /// A bit set of the completed operations that have been ordered.
-    ordered: Vec<u64>,
+    ordered_bits: Vec<u64>,
     /// Number of completed operations still to order.
-    left: usize,
+    unordered_count: usize,
     /// Number of ordered operations of each class.
-    used: Vec<u32>,
+    used_per_class: Vec<u32>,
     /// The index of the first class that still has unordered operations.
     first_open_class: usize,
     value_counts: ValueCounts<'p>,
     stack: Vec<Frame>,
-    memo: Memo,
-    key: Vec<u64>,
-    steps: u64,
-    furthest: u32,
+    memo: VisitedSet,
+    memo_key: Vec<u64>,
+    steps_left: u64,
+    furthest_node: u32,
 }
 
 /// A choice on the search stack, with the state to restore when backtracking.
@@ -96,7 +96,7 @@ enum Choice {
 }
 
 impl<'p> Search<'p> {
-    fn new(problem: &'p Problem<'p>, steps: u64) -> Self {
+    fn new(problem: &'p SearchProblem<'p>, steps: u64) -> Self {
         let node_count = problem.nodes.len() as u32;
         Self {
             problem,
@@ -105,25 +105,25 @@ impl<'p> Search<'p> {
                 .into_iter()
                 .chain(0..node_count - 1)
                 .collect(),
-            state: problem.initial,
+            state: problem.initial_state,
             follows_indeterminate: false,
-            ordered: vec![0; problem.known.len().div_ceil(64)],
-            left: problem.known.len(),
-            used: vec![0; problem.classes.len()],
+            ordered_bits: vec![0; problem.known_operations.len().div_ceil(64)],
+            unordered_count: problem.known_operations.len(),
+            used_per_class: vec![0; problem.classes.len()],
             first_open_class: 0,
             value_counts: ValueCounts::new(problem),
-            stack: Vec::with_capacity(problem.known.len()),
-            memo: Memo::new(),
-            key: Vec::new(),
-            steps,
-            furthest: 0,
+            stack: Vec::with_capacity(problem.known_operations.len()),
+            memo: VisitedSet::new(),
+            memo_key: Vec::new(),
+            steps_left: steps,
+            furthest_node: 0,
         }
     }
 
     fn run(&mut self) -> SearchResult {
         let mut undone_choice = None;
-        while self.left > 0 {
-            if self.steps == 0 {
+        while self.unordered_count > 0 {
+            if self.steps_left == 0 {
                 return SearchResult::Undecided;
             }
             let choice = match undone_choice {
@@ -132,10 +132,10 @@ impl<'p> Search<'p> {
             };
             undone_choice = match choice {
                 Some((choice, state)) => {
-                    self.order(choice, state);
+                    self.apply_choice(choice, state);
                     None
                 }
-                None => match self.undo() {
+                None => match self.backtrack() {
                     Some(choice) => Some(choice),
                     None => return SearchResult::Stuck(self.stuck_operation()),
                 },
@@ -145,39 +145,39 @@ impl<'p> Search<'p> {
     }
 
     fn stuck_operation(&self) -> usize {
-        let node = self.problem.nodes[self.furthest as usize];
-        self.problem.known[node.known as usize].operation as usize
+        let node = self.problem.nodes[self.furthest_node as usize];
+        self.problem.known_operations[node.known_index as usize].index as usize
     }
 
     /// The first choice in the current configuration; `None` if the configuration was already visited.
     fn first_choice(&mut self) -> Option<(Choice, State)> {
         let mut node = self.next[0];
         while !self.problem.nodes[node as usize].is_return {
-            self.steps = self.steps.saturating_sub(1);
+            self.steps_left = self.steps_left.saturating_sub(1);
             if let Some(state) = self.state_after_call(node, true) {
                 return Some((Choice::ReadOnly(node), state));
             }
             node = self.next[node as usize];
         }
-        self.furthest = self.furthest.max(node);
-        self.is_new(node)
-            .then(|| self.completed_from(self.next[0]))
+        self.furthest_node = self.furthest_node.max(node);
+        self.mark_visited(node)
+            .then(|| self.next_completed_choice(self.next[0]))
             .flatten()
     }
 
     fn choice_after(&mut self, choice: Choice) -> Option<(Choice, State)> {
         match choice {
             Choice::ReadOnly(_) => None,
-            Choice::Known(node) => self.completed_from(self.next[node as usize]),
-            Choice::Indeterminate(class) => self.indeterminate_from(class + 1),
+            Choice::Known(node) => self.next_completed_choice(self.next[node as usize]),
+            Choice::Indeterminate(class) => self.next_indeterminate_choice(class + 1),
         }
     }
 
     /// The first enabled, state-changing completed operation at or after `node`.
-    fn completed_from(&mut self, mut node: u32) -> Option<(Choice, State)> {
+    fn next_completed_choice(&mut self, mut node: u32) -> Option<(Choice, State)> {
         let priority_write = self.unobserved_write();
         while !self.problem.nodes[node as usize].is_return {
-            self.steps = self.steps.saturating_sub(1);
+            self.steps_left = self.steps_left.saturating_sub(1);
             let must_wait =
                 priority_write.is_some_and(|write| write != node && self.is_write(node));
             if !must_wait && let Some(state) = self.state_after_call(node, false) {
@@ -196,7 +196,7 @@ impl<'p> Search<'p> {
         self.candidates().find(|node| {
             let operation = self.operation_at(*node);
             let is_unobserved = operation.effect == Effect::Write(State::UNOBSERVED);
-            is_unobserved && self.may_follow(operation.effect, operation.after)
+            is_unobserved && self.may_follow(operation.effect, operation.predecessor)
         })
     }
 
@@ -211,12 +211,12 @@ impl<'p> Search<'p> {
             .take_while(|node| !self.problem.nodes[*node as usize].is_return)
     }
 
-    fn operation_at(&self, node: u32) -> &'p Known {
-        let index = self.problem.nodes[node as usize].known;
-        &self.problem.known[index as usize]
+    fn operation_at(&self, node: u32) -> &'p KnownOperation {
+        let index = self.problem.nodes[node as usize].known_index;
+        &self.problem.known_operations[index as usize]
     }
 
-    fn indeterminate_from(&mut self, class: u32) -> Option<(Choice, State)> {
+    fn next_indeterminate_choice(&mut self, class: u32) -> Option<(Choice, State)> {
         let last_candidate = self.candidates().last().unwrap_or(0);
         self.indeterminate_before_return(class, self.next[last_candidate as usize])
     }
@@ -231,11 +231,13 @@ impl<'p> Search<'p> {
         for index in self.first_open_class.max(start_class as usize)..problem.classes.len() {
             let class = &problem.classes[index];
             // Classes are sorted by their first invocation.
-            if class.before[0] >= first_return {
+            if class.call_positions[0] >= first_return {
                 break;
             }
-            self.steps = self.steps.saturating_sub(1);
-            if let Some(state) = self.state_after_class(class, self.used[index], first_return) {
+            self.steps_left = self.steps_left.saturating_sub(1);
+            if let Some(state) =
+                self.state_after_class(class, self.used_per_class[index], first_return)
+            {
                 return Some((Choice::Indeterminate(index as u32), state));
             }
         }
@@ -246,11 +248,14 @@ impl<'p> Search<'p> {
     fn state_after_call(&self, node: u32, read_only: bool) -> Option<State> {
         let operation = self.operation_at(node);
         if operation.effect.is_read_only() != read_only
-            || !self.may_follow(operation.effect, operation.after)
+            || !self.may_follow(operation.effect, operation.predecessor)
         {
             return None;
         }
-        let state = self.problem.states.after(self.state, operation.effect)?;
+        let state = self
+            .problem
+            .states
+            .state_after(self.state, operation.effect)?;
         let loses_value =
             self.value_counts
                 .loses_needed_value(operation.value_use, self.state, state);
@@ -259,15 +264,15 @@ impl<'p> Search<'p> {
 
     fn state_after_class(
         &self,
-        class: &Class,
+        class: &IndeterminateClass,
         used_count: u32,
         first_return: u32,
     ) -> Option<State> {
-        let call_position = *class.before.get(used_count as usize)?;
-        if call_position >= first_return || !self.may_follow(class.effect, class.after) {
+        let call_position = *class.call_positions.get(used_count as usize)?;
+        if call_position >= first_return || !self.may_follow(class.effect, class.predecessor) {
             return None;
         }
-        let state = self.problem.states.after(self.state, class.effect)?;
+        let state = self.problem.states.state_after(self.state, class.effect)?;
         let is_observable = state != State::UNOBSERVED || self.problem.difference_matters;
         let loses_value = self
             .value_counts
@@ -281,23 +286,23 @@ impl<'p> Search<'p> {
         let is_enabled = |node| {
             let effect = self.operation_at(node).effect;
             let depends_on_state = !matches!(effect, Effect::Write(_));
-            depends_on_state && self.problem.states.after(state, effect).is_some()
+            depends_on_state && self.problem.states.state_after(state, effect).is_some()
         };
-        self.problem.chains.contains(&state)
+        self.problem.cas_expected_states.contains(&state)
             || self.candidates().any(is_enabled)
             || self.problem.states.has_appends()
     }
 
     fn may_follow(&self, effect: Effect, predecessor: u32) -> bool {
         let hides_indeterminate = self.follows_indeterminate && matches!(effect, Effect::Write(_));
-        !hides_indeterminate && (predecessor == NONE || self.is_ordered(predecessor))
+        !hides_indeterminate && (predecessor == NO_INDEX || self.is_ordered(predecessor))
     }
 
     fn is_ordered(&self, index: u32) -> bool {
-        self.ordered[index as usize / 64] >> (index % 64) & 1 == 1
+        self.ordered_bits[index as usize / 64] >> (index % 64) & 1 == 1
     }
 
-    fn order(&mut self, choice: Choice, state: State) {
+    fn apply_choice(&mut self, choice: Choice, state: State) {
         self.stack.push(Frame {
             choice,
             state: self.state,
@@ -309,7 +314,7 @@ impl<'p> Search<'p> {
         match choice {
             Choice::ReadOnly(call) | Choice::Known(call) => {
                 self.toggle_ordered(call);
-                self.left -= 1;
+                self.unordered_count -= 1;
                 self.unlink(call);
                 self.unlink(self.return_node(call));
             }
@@ -318,10 +323,12 @@ impl<'p> Search<'p> {
     }
 
     fn consume_from_class(&mut self, class: usize) {
-        self.used[class] += 1;
+        self.used_per_class[class] += 1;
         let open_classes = &self.problem.classes[self.first_open_class..];
-        let used_counts = &self.used[self.first_open_class..];
-        let is_used_up = |(class, used): &(&Class, &u32)| class.before.len() == **used as usize;
+        let used_counts = &self.used_per_class[self.first_open_class..];
+        let is_used_up = |(class, used): &(&IndeterminateClass, &u32)| {
+            class.call_positions.len() == **used as usize
+        };
         self.first_open_class += open_classes
             .iter()
             .zip(used_counts)
@@ -330,7 +337,7 @@ impl<'p> Search<'p> {
     }
 
     /// Backtracks to the most recent choice that has an alternative, undoes that choice too, and returns it.
-    fn undo(&mut self) -> Option<Choice> {
+    fn backtrack(&mut self) -> Option<Choice> {
         loop {
             let frame = self.stack.pop()?;
             self.state = frame.state;
@@ -340,11 +347,11 @@ impl<'p> Search<'p> {
                 Choice::ReadOnly(call) | Choice::Known(call) => {
                     self.link(self.return_node(call));
                     self.link(call);
-                    self.left += 1;
+                    self.unordered_count += 1;
                     self.toggle_ordered(call);
                 }
                 Choice::Indeterminate(class) => {
-                    self.used[class as usize] -= 1;
+                    self.used_per_class[class as usize] -= 1;
                     self.first_open_class = self.first_open_class.min(class as usize);
                 }
             }
@@ -362,12 +369,12 @@ impl<'p> Search<'p> {
     }
 
     fn return_node(&self, call: u32) -> u32 {
-        self.operation_at(call).returns
+        self.operation_at(call).return_node
     }
 
     fn toggle_ordered(&mut self, call: u32) {
-        let index = self.problem.nodes[call as usize].known;
-        self.ordered[index as usize / 64] ^= 1 << (index % 64);
+        let index = self.problem.nodes[call as usize].known_index;
+        self.ordered_bits[index as usize / 64] ^= 1 << (index % 64);
     }
 
     fn unlink(&mut self, node: u32) {
@@ -386,29 +393,29 @@ impl<'p> Search<'p> {
     ///
     /// Every operation called before the list's first call is ordered, and no operation called after `first_return` is. The memo key therefore
     /// includes only the bit set words and classes between those two points, which keeps keys short in long histories.
-    fn is_new(&mut self, first_return: u32) -> bool {
+    fn mark_visited(&mut self, first_return: u32) -> bool {
         let nodes = &self.problem.nodes;
-        let first_word = nodes[self.next[0] as usize].known as usize / 64;
-        let end_word = (nodes[first_return as usize].called as usize).div_ceil(64);
-        let window = &self.ordered[first_word..end_word];
-        self.key.clear();
-        self.key.extend([
+        let first_word = nodes[self.next[0] as usize].known_index as usize / 64;
+        let end_word = (nodes[first_return as usize].calls_before as usize).div_ceil(64);
+        let window = &self.ordered_bits[first_word..end_word];
+        self.memo_key.clear();
+        self.memo_key.extend([
             u64::from(self.follows_indeterminate),
-            self.state.word(),
+            self.state.memo_word(),
             self.first_open_class as u64,
             first_word as u64,
             window.len() as u64,
         ]);
-        self.key.extend_from_slice(window);
-        for class in self.first_open_class..self.used.len() {
-            if self.problem.classes[class].before[0] >= first_return {
+        self.memo_key.extend_from_slice(window);
+        for class in self.first_open_class..self.used_per_class.len() {
+            if self.problem.classes[class].call_positions[0] >= first_return {
                 break;
             }
-            if self.used[class] > 0 {
-                let used_count = u64::from(self.used[class]);
-                self.key.push((class as u64) << 32 | used_count);
+            if self.used_per_class[class] > 0 {
+                let used_count = u64::from(self.used_per_class[class]);
+                self.memo_key.push((class as u64) << 32 | used_count);
             }
         }
-        self.memo.insert(&self.key)
+        self.memo.insert(&self.memo_key)
     }
 }

@@ -9,7 +9,7 @@ use crate::history::{Call, Completion, Operation, Value};
 /// True if a key's operations do not overlap, and each observes the value left by its predecessor.
 ///
 /// A false result proves nothing; the search must then decide.
-pub(super) fn fits(operations: &[&Operation], options: &Options) -> bool {
+pub(super) fn is_valid_sequence(operations: &[&Operation], options: &Options) -> bool {
     let mut value = &options.initial;
     let mut last_completion = None;
     options.model != Model::KeyValue

@@ -6,8 +6,8 @@
 use netsplit_base::sort;
 
 use super::Options;
-use super::decide;
-use super::problem::{Role, Timeline};
+use super::check_key;
+use super::problem::{SearchRole, Timeline};
 use super::search::SearchResult;
 use crate::history::{Call, Moment, Operation};
 use crate::verdicts::minimal::{self, Oracle};
@@ -17,9 +17,9 @@ pub(super) struct Counterexample {
     /// Indices into the key's operations, sorted.
     pub(super) operations: Vec<usize>,
     /// The operation whose completion exposes the violation.
-    pub(super) last: usize,
+    pub(super) violating_operation: usize,
     /// True if no operation can be removed.
-    pub(super) minimal: bool,
+    pub(super) is_minimal: bool,
 }
 
 /// The step limit of one search during shrinking: a base amount, and an amount per operation. It trades minimality for speed.
@@ -34,8 +34,8 @@ pub(super) fn shrink(
     timeline: &Timeline<'_>,
     ordered_before: usize,
 ) -> Counterexample {
-    let steps = SEARCH_STEP_LIMIT.0 + SEARCH_STEP_LIMIT.1 * timeline.operations.len() as u64;
-    shrink_within(steps, options, timeline, ordered_before)
+    let step_limit = SEARCH_STEP_LIMIT.0 + SEARCH_STEP_LIMIT.1 * timeline.operations.len() as u64;
+    shrink_within(step_limit, options, timeline, ordered_before)
 }
 
 /// Returns false if the operations that completed before `end` are proven linearizable.
@@ -46,12 +46,12 @@ pub(super) fn may_be_violated_before(
 ) -> bool {
     let operations = timeline.operations;
     let role = |index: usize| match operations[index] {
-        operation if Some(operation.invoked) > end => Role::Absent,
-        operation if operation.known().is_some() && operation.known() < end => Role::Counts,
-        _ => Role::Indeterminate,
+        operation if Some(operation.invoked) > end => SearchRole::Absent,
+        operation if operation.known().is_some() && operation.known() < end => SearchRole::Counts,
+        _ => SearchRole::Indeterminate,
     };
     let mut steps = SEARCH_STEP_LIMIT.0 + SEARCH_STEP_LIMIT.1 * operations.len() as u64;
-    let result = decide(options, timeline, role, &mut steps);
+    let result = check_key(options, timeline, role, &mut steps);
     result != SearchResult::Ordered
 }
 
@@ -63,13 +63,13 @@ pub(super) fn shrink_within(
     ordered_before: usize,
 ) -> Counterexample {
     let operations = timeline.operations;
-    let mut shrink = Shrinker {
+    let mut shrinker = Shrinker {
         options,
         timeline,
-        roles: Vec::new(),
-        steps,
-        budget: steps * BUDGET_FACTOR,
-        minimal: true,
+        base_roles: Vec::new(),
+        steps_per_search: steps,
+        steps_left: steps * BUDGET_FACTOR,
+        is_minimal: true,
     };
     let mut by_completion: Vec<usize> = (0..operations.len())
         .filter(|index| operations[*index].known().is_some())
@@ -79,31 +79,32 @@ pub(super) fn shrink_within(
         .iter()
         .position(|index| *index == ordered_before)
         .unwrap_or(0);
-    let end = shrink.first_violation(&by_completion, start);
-    let last = by_completion[end];
-    shrink.roles = roles(operations, last);
+    let end = shrinker.first_violation(&by_completion, start);
+    let violating_operation = by_completion[end];
+    shrinker.base_roles = base_roles(operations, violating_operation);
     // Reads are removed first, then old writes, so that the counterexample favours writes.
     let mut candidates = by_completion[..end].to_vec();
     sort::by_key(&mut candidates, |index| {
         (operations[*index].call != Call::Read, *index)
     });
-    let mut minimal_set = minimal::needed(&mut shrink, last, &candidates);
+    let mut minimal_set =
+        minimal::violating_subset(&mut shrinker, violating_operation, &candidates);
     sort::ascending(&mut minimal_set);
     Counterexample {
         operations: minimal_set,
-        last,
-        minimal: shrink.minimal,
+        violating_operation,
+        is_minimal: shrinker.is_minimal,
     }
 }
 
 /// The base roles: operations invoked after `last` completed are excluded, and all others are indeterminate.
-fn roles(operations: &[&Operation], last: usize) -> Vec<Role> {
+fn base_roles(operations: &[&Operation], last: usize) -> Vec<SearchRole> {
     let end = operations[last].known();
     let role = |operation: &&Operation| {
         if Some(operation.invoked) <= end {
-            Role::Indeterminate
+            SearchRole::Indeterminate
         } else {
-            Role::Absent
+            SearchRole::Absent
         }
     };
     operations.iter().map(role).collect()
@@ -113,17 +114,17 @@ struct Shrinker<'a> {
     options: &'a Options,
     timeline: &'a Timeline<'a>,
     /// Each operation's default role, which is either indeterminate or excluded.
-    roles: Vec<Role>,
-    steps: u64,
-    budget: u64,
-    minimal: bool,
+    base_roles: Vec<SearchRole>,
+    steps_per_search: u64,
+    steps_left: u64,
+    is_minimal: bool,
 }
 
 impl Shrinker<'_> {
     /// The length of the longest linearizable prefix of `completed`, which is at least `low`.
     fn first_violation(&mut self, completed: &[usize], low: usize) -> usize {
-        minimal::first(low, completed.len() - 1, |middle| {
-            self.roles = roles(self.timeline.operations, completed[middle]);
+        minimal::first_index_where(low, completed.len() - 1, |middle| {
+            self.base_roles = base_roles(self.timeline.operations, completed[middle]);
             self.is_violation(&completed[..=middle], &[])
         })
     }
@@ -131,24 +132,24 @@ impl Shrinker<'_> {
 
 impl Oracle for Shrinker<'_> {
     fn is_violation(&mut self, needed: &[usize], rest: &[usize]) -> bool {
-        let mut roles = self.roles.clone();
+        let mut roles = self.base_roles.clone();
         for index in needed.iter().chain(rest) {
-            roles[*index] = Role::Counts;
+            roles[*index] = SearchRole::Counts;
         }
-        let mut steps = self.steps.min(self.budget);
+        let mut steps = self.steps_per_search.min(self.steps_left);
         let step_limit = steps;
-        let result = decide(
+        let result = check_key(
             self.options,
             self.timeline,
             |index| roles[index],
             &mut steps,
         );
-        self.budget -= step_limit - steps;
-        self.minimal &= result != SearchResult::Undecided;
+        self.steps_left -= step_limit - steps;
+        self.is_minimal &= result != SearchResult::Undecided;
         matches!(result, SearchResult::Stuck(_))
     }
 
     fn is_exhausted(&self) -> bool {
-        self.budget == 0
+        self.steps_left == 0
     }
 }

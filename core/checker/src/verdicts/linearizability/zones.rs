@@ -18,12 +18,12 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 
 use super::options::{FailedCas, Model, Nil, Options};
-use super::problem::{NONE, Role, Timeline};
+use super::problem::{NO_INDEX, SearchRole, Timeline};
 use crate::history::{Call, Completion, Operation, Value};
 
-/// The positions of an operation's call and return in the event order. An indeterminate operation ends at [`NONE`].
+/// The positions of an operation's call and return in the event order. An indeterminate operation ends at [`NO_INDEX`].
 #[derive(Clone, Copy)]
-struct Span {
+struct EventSpan {
     start: u32,
     end: u32,
 }
@@ -32,22 +32,22 @@ struct Span {
 #[derive(Clone, Copy)]
 struct ValueInfo {
     /// Number of writes that may have produced the value. `write` is one of them.
-    writers: u32,
-    write: u32,
+    writer_count: u32,
+    write_index: u32,
     /// The compare-and-set that replaced the value.
     replaced_by: u32,
     /// True if an operation observed the value.
     is_observed: bool,
     /// The earliest return and latest call among the value's reads.
-    reads: Span,
+    read_span: EventSpan,
 }
 
 /// An operation that writes, or may have written.
 struct Write {
-    span: Span,
+    span: EventSpan,
     value: u32,
     /// The value that the write replaced, if known.
-    after: u32,
+    replaced_value: u32,
     /// True if the write is known to have taken effect.
     is_done: bool,
 }
@@ -57,44 +57,44 @@ struct Write {
 struct Zone {
     first_end: u32,
     last_start: u32,
-    /// The chain's first write, or [`NONE`] for the initial value.
-    write: u32,
+    /// The chain's first write, or [`NO_INDEX`] for the initial value.
+    first_write: u32,
 }
 
 /// The values of one key, with their writes, reads and failed compare-and-sets.
-struct Values<'h> {
+struct ValueTable<'h> {
     options: &'h Options,
-    numbers: SortedMap<&'h Value, u32>,
+    ids: SortedMap<&'h Value, u32>,
     value_info: Vec<ValueInfo>,
     writes: Vec<Write>,
-    missed: Vec<(u32, Span)>,
-    initial: u32,
+    failed_cas: Vec<(u32, EventSpan)>,
+    initial_id: u32,
 }
 
 /// The empty string: the value of an absent key in the key-value model.
 static EMPTY: Value = Value::Text(String::new());
 
 /// Whether one key's operations are linearizable in the given roles; `None` if the search must decide.
-pub(super) fn judge<'h>(
+pub(super) fn try_decide<'h>(
     options: &'h Options,
     timeline: &Timeline<'h>,
-    role: impl Fn(usize) -> Role,
+    role: impl Fn(usize) -> SearchRole,
 ) -> Option<bool> {
-    let mut values = Values {
+    let mut values = ValueTable {
         options,
-        numbers: SortedMap::new(),
+        ids: SortedMap::new(),
         value_info: Vec::new(),
         writes: Vec::new(),
-        missed: Vec::new(),
-        initial: 0,
+        failed_cas: Vec::new(),
+        initial_id: 0,
     };
-    values.initial = values.intern(&options.initial)?;
-    for (index, span) in spans(timeline).into_iter().enumerate() {
+    values.initial_id = values.intern(&options.initial)?;
+    for (index, span) in operation_spans(timeline).into_iter().enumerate() {
         let role = role(index);
-        if role != Role::Absent {
+        if role != SearchRole::Absent {
             let operation = timeline.operations[index];
-            let is_known = role == Role::Counts && operation.known().is_some();
-            values.add(operation, span, is_known)?;
+            let is_known = role == SearchRole::Counts && operation.known().is_some();
+            values.add_operation(operation, span, is_known)?;
         }
     }
     let is_possible = values.infer_writes()? && values.check_zones(timeline)?;
@@ -102,11 +102,11 @@ pub(super) fn judge<'h>(
 }
 
 /// The spans of all operations.
-fn spans(timeline: &Timeline<'_>) -> Vec<Span> {
+fn operation_spans(timeline: &Timeline<'_>) -> Vec<EventSpan> {
     let mut spans = vec![
-        Span {
+        EventSpan {
             start: 0,
-            end: NONE,
+            end: NO_INDEX,
         };
         timeline.operations.len()
     ];
@@ -122,7 +122,7 @@ fn spans(timeline: &Timeline<'_>) -> Vec<Span> {
     spans
 }
 
-impl<'h> Values<'h> {
+impl<'h> ValueTable<'h> {
     /// Interns a value. Returns `None` if the model may treat it as equal to a different value.
     fn intern(&mut self, value: &'h Value) -> Option<u32> {
         let value = match (self.options.model, value) {
@@ -131,16 +131,16 @@ impl<'h> Values<'h> {
             (_, value) => value,
         };
         let next_id = self.value_info.len() as u32;
-        let value_id = *self.numbers.entry(value).or_insert(next_id);
+        let value_id = *self.ids.entry(value).or_insert(next_id);
         if value_id == next_id {
             self.value_info.push(ValueInfo {
-                writers: 0,
-                write: NONE,
-                replaced_by: NONE,
+                writer_count: 0,
+                write_index: NO_INDEX,
+                replaced_by: NO_INDEX,
                 is_observed: false,
-                reads: Span {
+                read_span: EventSpan {
                     start: 0,
-                    end: NONE,
+                    end: NO_INDEX,
                 },
             });
         }
@@ -148,11 +148,19 @@ impl<'h> Values<'h> {
     }
 
     /// Adds an operation. Returns `None` for an unsupported one, such as an append or a lock operation.
-    fn add(&mut self, operation: &'h Operation, span: Span, is_known: bool) -> Option<()> {
+    fn add_operation(
+        &mut self,
+        operation: &'h Operation,
+        span: EventSpan,
+        is_known: bool,
+    ) -> Option<()> {
         let span = if is_known {
             span
         } else {
-            Span { end: NONE, ..span }
+            EventSpan {
+                end: NO_INDEX,
+                ..span
+            }
         };
         match (&operation.call, &operation.outcome) {
             (Call::Read, Completion::Returned(value)) if is_known => {
@@ -164,18 +172,18 @@ impl<'h> Values<'h> {
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch) => {
                 if is_known && self.options.failed_cas == FailedCas::Observed {
                     let expected = self.intern(expected)?;
-                    self.missed.push((expected, span));
+                    self.failed_cas.push((expected, span));
                 }
             }
             (_, Completion::Failed | Completion::Mismatch) | (Call::Read, _) => {}
             (Call::Write(value), _) => {
                 let value = self.intern(value)?;
-                self.write(value, NONE, span, is_known);
+                self.add_write(value, NO_INDEX, span, is_known);
             }
             (Call::CompareAndSet { expected, new }, _) => {
                 let (old_value, value) = (self.intern(expected)?, self.intern(new)?);
                 if old_value != value {
-                    self.write(value, old_value, span, is_known);
+                    self.add_write(value, old_value, span, is_known);
                 } else if is_known {
                     self.add_read(value, span);
                 }
@@ -185,24 +193,24 @@ impl<'h> Values<'h> {
         Some(())
     }
 
-    fn add_read(&mut self, value: u32, span: Span) {
+    fn add_read(&mut self, value: u32, span: EventSpan) {
         let value_info = &mut self.value_info[value as usize];
         value_info.is_observed = true;
-        value_info.reads.end = value_info.reads.end.min(span.end);
-        value_info.reads.start = value_info.reads.start.max(span.start);
+        value_info.read_span.end = value_info.read_span.end.min(span.end);
+        value_info.read_span.start = value_info.read_span.start.max(span.start);
     }
 
-    fn write(&mut self, value: u32, old_value: u32, span: Span, took_effect: bool) {
+    fn add_write(&mut self, value: u32, old_value: u32, span: EventSpan, took_effect: bool) {
         let value_info = &mut self.value_info[value as usize];
-        value_info.writers += 1;
-        value_info.write = self.writes.len() as u32;
-        if took_effect && old_value != NONE {
+        value_info.writer_count += 1;
+        value_info.write_index = self.writes.len() as u32;
+        if took_effect && old_value != NO_INDEX {
             self.value_info[old_value as usize].is_observed = true;
         }
         self.writes.push(Write {
             span,
             value,
-            after: old_value,
+            replaced_value: old_value,
             is_done: took_effect,
         });
     }
@@ -216,25 +224,27 @@ impl<'h> Values<'h> {
             .collect();
         while let Some(value) = worklist.pop() {
             let value_info = self.value_info[value as usize];
-            match value_info.writers + u32::from(value == self.initial) {
+            match value_info.writer_count + u32::from(value == self.initial_id) {
                 0 => return Some(false),
                 1 => {}
                 _ => return None,
             }
-            if value_info.writers == 0 {
+            if value_info.writer_count == 0 {
                 continue;
             }
-            let write = &mut self.writes[value_info.write as usize];
+            let write = &mut self.writes[value_info.write_index as usize];
             write.is_done = true;
-            if write.after != NONE && !self.value_info[write.after as usize].is_observed {
-                self.value_info[write.after as usize].is_observed = true;
-                worklist.push(write.after);
+            if write.replaced_value != NO_INDEX
+                && !self.value_info[write.replaced_value as usize].is_observed
+            {
+                self.value_info[write.replaced_value as usize].is_observed = true;
+                worklist.push(write.replaced_value);
             }
         }
         for (write, index) in self.writes.iter().zip(0..) {
-            if write.is_done && write.after != NONE {
-                let replaced_by = &mut self.value_info[write.after as usize].replaced_by;
-                if *replaced_by != NONE {
+            if write.is_done && write.replaced_value != NO_INDEX {
+                let replaced_by = &mut self.value_info[write.replaced_value as usize].replaced_by;
+                if *replaced_by != NO_INDEX {
                     return Some(false);
                 }
                 *replaced_by = index;
@@ -245,16 +255,18 @@ impl<'h> Values<'h> {
 
     /// True if the zones have a valid order; `None` if a failed compare-and-set may need another order.
     fn check_zones(&self, timeline: &Timeline<'_>) -> Option<bool> {
-        let is_root = |write: &Write| write.is_done && write.after == NONE;
+        let is_root = |write: &Write| write.is_done && write.replaced_value == NO_INDEX;
         let roots = (0..self.writes.len()).filter(|index| is_root(&self.writes[*index]));
-        let roots = [NONE].into_iter().chain(roots.map(|index| index as u32));
+        let roots = [NO_INDEX]
+            .into_iter()
+            .chain(roots.map(|index| index as u32));
         let mut zones = Vec::new();
         let mut visited_writes = 0;
         for root in roots {
             let mut zone = Zone {
-                first_end: if root == NONE { 0 } else { NONE },
+                first_end: if root == NO_INDEX { 0 } else { NO_INDEX },
                 last_start: 0,
-                write: root,
+                first_write: root,
             };
             let is_ordered = self.visit_chain(root, |span, write| {
                 visited_writes += usize::from(write.is_some());
@@ -282,11 +294,15 @@ impl<'h> Values<'h> {
 
     /// Calls `visit` for each write in a chain, and then once for the combined span of that write's reads. Stops and returns false if `visit` returns
     /// false.
-    fn visit_chain(&self, root: u32, mut visit: impl FnMut(Span, Option<u32>) -> bool) -> bool {
+    fn visit_chain(
+        &self,
+        root: u32,
+        mut visit: impl FnMut(EventSpan, Option<u32>) -> bool,
+    ) -> bool {
         let mut write_index = root;
         loop {
-            let value = if write_index == NONE {
-                self.initial
+            let value = if write_index == NO_INDEX {
+                self.initial_id
             } else {
                 let write = &self.writes[write_index as usize];
                 if !visit(write.span, Some(write.value)) {
@@ -298,10 +314,10 @@ impl<'h> Values<'h> {
             if !value_info.is_observed {
                 return true;
             }
-            if value_info.reads.end != NONE && !visit(value_info.reads, None) {
+            if value_info.read_span.end != NO_INDEX && !visit(value_info.read_span, None) {
                 return false;
             }
-            if value_info.replaced_by == NONE {
+            if value_info.replaced_by == NO_INDEX {
                 return true;
             }
             write_index = value_info.replaced_by;
@@ -311,20 +327,20 @@ impl<'h> Values<'h> {
     /// True if, with writes ordered as in `zones`, the key differs from each failed compare-and-set's expected value just before that operation
     /// returns.
     fn explains_failed_cas(&self, zones: &[Zone]) -> bool {
-        if self.missed.is_empty() {
+        if self.failed_cas.is_empty() {
             return true;
         }
         // The earliest position at which each value can be written.
-        let mut earliest_writes = vec![(0, self.initial)];
+        let mut earliest_writes = vec![(0, self.initial_id)];
         let mut position = 0;
         for zone in zones {
-            self.visit_chain(zone.write, |span, value| {
+            self.visit_chain(zone.first_write, |span, value| {
                 position = span.start.max(position);
                 earliest_writes.extend(value.map(|value| (position, value)));
                 true
             });
         }
-        self.missed.iter().all(|(expected, span)| {
+        self.failed_cas.iter().all(|(expected, span)| {
             let next_write = earliest_writes.partition_point(|(at, _)| *at <= span.end);
             earliest_writes[next_write - 1].1 != *expected
         })

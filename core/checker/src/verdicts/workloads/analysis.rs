@@ -7,24 +7,24 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
 use netsplit_base::summary::Holds;
 
-use super::anomalies::{Anomalies, Anomaly, Detail, Kind};
-use super::transactions::{Keys, parts};
+use super::anomalies::{Anomalies, Anomaly, AnomalyDetail, AnomalyKind};
+use super::transactions::{KeyInterner, parse_micro_ops};
 use super::{Judgement, Step, Tree, invalid_value_error, unsupported_error};
 use crate::history::Value;
 use crate::history::workload::End;
 use crate::verdicts::isolation::polygraph::{
-    self, Interval, KeyVersions, Observations, Outcome, VersionRead,
+    self, KeyVersions, Observations, Outcome, TransactionSpan, VersionRead,
 };
 use crate::verdicts::isolation::{Isolation, IsolationLevel};
 
 /// The syntax of a workload's writes.
-pub(super) struct Syntax {
+pub(super) struct WorkloadSyntax {
     /// The name of the write micro-operation, such as `w` or `append`.
-    pub(super) write: &'static str,
+    pub(super) write_name: &'static str,
     /// A description of valid transactions, for error messages.
-    pub(super) shape: &'static str,
+    pub(super) expected_format: &'static str,
     /// The rule against repeated values, for error messages.
-    pub(super) unique: &'static str,
+    pub(super) uniqueness_rule: &'static str,
 }
 
 /// The index of a write. A transaction's writes are numbered in program order.
@@ -54,29 +54,29 @@ pub(super) struct Read<'a> {
 
 impl Read<'_> {
     /// Creates an anomaly that involves only the reading transaction.
-    pub(super) fn anomaly(&self, kind: Kind, text: &str) -> Anomaly {
-        self.anomaly_with(kind, self.reader, text)
+    pub(super) fn anomaly(&self, kind: AnomalyKind, text: &str) -> Anomaly {
+        self.anomaly_involving(kind, self.reader, text)
     }
 
     /// An anomaly that involves another transaction.
-    pub(super) fn anomaly_with(&self, kind: Kind, other: u32, text: &str) -> Anomaly {
+    pub(super) fn anomaly_involving(&self, kind: AnomalyKind, other: u32, text: &str) -> Anomaly {
         Anomaly {
             kind,
             key: self.key,
             reader: self.reader,
-            other,
-            detail: Detail::Text(format!("as {}, {text}", self.value)),
+            other_transaction: other,
+            detail: AnomalyDetail::Text(format!("as {}, {text}", self.value)),
         }
     }
 
     /// An anomaly in which this read returned `write`.
-    pub(super) fn anomaly_from(&self, kind: Kind, write: &Write<'_>) -> Anomaly {
+    pub(super) fn anomaly_for_write(&self, kind: AnomalyKind, write: &Write<'_>) -> Anomaly {
         Anomaly {
             kind,
             key: self.key,
             reader: self.reader,
-            other: write.writer,
-            detail: Detail::ReadFrom,
+            other_transaction: write.writer,
+            detail: AnomalyDetail::ReadFrom,
         }
     }
 }
@@ -88,7 +88,7 @@ pub(super) struct Analysis<'a> {
     pub(super) writes: Vec<Write<'a>>,
     pub(super) versions: Vec<KeyVersions>,
     pub(super) anomalies: Anomalies,
-    keys: Keys<'a>,
+    keys: KeyInterner<'a>,
     by_value: SortedMap<(u32, &'a Value), WriteId>,
     is_committed: Vec<bool>,
     /// For each key, the latest read of another transaction's version.
@@ -100,14 +100,14 @@ impl<'a> Analysis<'a> {
     pub(super) fn new(
         steps: &'a [Step],
         level: IsolationLevel,
-        syntax: &Syntax,
+        syntax: &WorkloadSyntax,
     ) -> Result<(Self, Vec<Read<'a>>), Issue> {
-        let (mut keys, mut by_value) = (Keys::default(), SortedMap::new());
+        let (mut keys, mut by_value) = (KeyInterner::default(), SortedMap::new());
         let (mut writes, mut reads) = (Vec::<Write<'a>>::new(), Vec::new());
         for (step, transaction) in steps.iter().zip(0..) {
             let mut latest_writes = SortedMap::new();
-            for (function, key, value) in parts(step)? {
-                let key = keys.number(key);
+            for (function, key, value) in parse_micro_ops(step)? {
+                let key = keys.intern(key);
                 match value {
                     _ if function == "r" => reads.extend((step.end == End::Done).then(|| Read {
                         value,
@@ -115,10 +115,10 @@ impl<'a> Analysis<'a> {
                         reader: transaction,
                         own_write: latest_writes.get(&key).copied(),
                     })),
-                    Tree::Leaf(value) if function == syntax.write => {
+                    Tree::Leaf(value) if function == syntax.write_name => {
                         let id = writes.len() as WriteId;
                         if by_value.insert((key, value), id).is_some() {
-                            return Err(invalid_value_error(step, syntax.unique));
+                            return Err(invalid_value_error(step, syntax.uniqueness_rule));
                         }
                         let previous = latest_writes.insert(key, id);
                         if let Some(previous) = previous {
@@ -132,7 +132,7 @@ impl<'a> Analysis<'a> {
                             is_final: true,
                         });
                     }
-                    _ => return Err(unsupported_error(step, syntax.shape)),
+                    _ => return Err(unsupported_error(step, syntax.expected_format)),
                 }
             }
         }
@@ -154,12 +154,12 @@ impl<'a> Analysis<'a> {
         &self.steps[transaction as usize]
     }
 
-    pub(super) fn write(&self, id: WriteId) -> &Write<'a> {
+    pub(super) fn write_by_id(&self, id: WriteId) -> &Write<'a> {
         &self.writes[id as usize]
     }
 
     /// The write of a value to a key.
-    pub(super) fn write_of(&self, key: u32, value: &'a Value) -> Option<WriteId> {
+    pub(super) fn find_write(&self, key: u32, value: &'a Value) -> Option<WriteId> {
         self.by_value.get(&(key, value)).copied()
     }
 
@@ -169,14 +169,14 @@ impl<'a> Analysis<'a> {
 
     /// Checks that a write could be visible to a read, whether it is the read's result or an earlier element of a list.
     pub(super) fn check_visible(&mut self, read: &Read<'_>, id: WriteId) -> Result<(), Anomaly> {
-        let write = *self.write(id);
+        let write = *self.write_by_id(id);
         if write.writer == read.reader && read.own_write < Some(id) {
             let text = format!("but writes {} only later", write.value);
-            return Err(read.anomaly(Kind::FutureRead, &text));
+            return Err(read.anomaly(AnomalyKind::FutureRead, &text));
         }
         if !self.allows_dirty_reads() && !self.is_committed[write.writer as usize] {
             if self.step(write.writer).end == End::Failed {
-                return Err(read.anomaly_from(Kind::AbortedRead, &write));
+                return Err(read.anomaly_for_write(AnomalyKind::AbortedRead, &write));
             }
             self.is_committed[write.writer as usize] = true;
         }
@@ -184,13 +184,17 @@ impl<'a> Analysis<'a> {
     }
 
     /// Records which version a read observed. `id` is the latest write by another transaction in the result, or `None` for the initial version.
-    pub(super) fn observe(&mut self, read: &Read<'_>, id: Option<WriteId>) -> Result<(), Anomaly> {
+    pub(super) fn record_read_version(
+        &mut self,
+        read: &Read<'_>,
+        id: Option<WriteId>,
+    ) -> Result<(), Anomaly> {
         if self.allows_dirty_reads() {
             return Ok(());
         }
-        let write = id.map(|id| self.write(id));
+        let write = id.map(|id| self.write_by_id(id));
         if let Some(write) = write.filter(|write| !write.is_final) {
-            return Err(read.anomaly_from(Kind::IntermediateRead, write));
+            return Err(read.anomaly_for_write(AnomalyKind::IntermediateRead, write));
         }
         let version_read = VersionRead {
             version: write.map(|write| write.writer),
@@ -203,7 +207,7 @@ impl<'a> Analysis<'a> {
         let is_repeated = latest_read.is_some_and(|latest| latest.reader == read.reader);
         if is_repeated && self.level.isolation() >= Isolation::Snapshot {
             let text = "which contradicts its earlier read of that key";
-            return Err(read.anomaly(Kind::Internal, text));
+            return Err(read.anomaly(AnomalyKind::Internal, text));
         }
         *latest_read = Some(version_read);
         self.versions[read.key as usize].reads.push(version_read);
@@ -214,18 +218,18 @@ impl<'a> Analysis<'a> {
     pub(super) fn finish(mut self, has_reads: bool, max_steps: u64) -> (Judgement, Vec<String>) {
         let (count, name) = (self.steps.len(), self.level.name());
         let inconclusive = |reason: &str| {
-            let says = format!(
+            let message = format!(
                 "{}: inconclusive. {reason}",
                 crate::verdicts::counted(count, "transaction")
             );
-            (Judgement::undecided(&says), Vec::new())
+            (Judgement::inconclusive(&message), Vec::new())
         };
         if !self.steps.iter().any(|step| step.end == End::Done) {
             return inconclusive("No transaction succeeded.");
         } else if !has_reads {
             return inconclusive("No read succeeded.");
         }
-        let observations = self.observations();
+        let observations = self.take_observations();
         self.anomalies.cycle = if self.anomalies.is_empty() {
             match polygraph::check(&observations, self.level, max_steps) {
                 Outcome::Valid => None,
@@ -252,11 +256,11 @@ impl<'a> Analysis<'a> {
             ),
             evidence: self.anomalies.evidence(self.steps, &self.keys),
         };
-        (judgement, self.anomalies.codes())
+        (judgement, self.anomalies.elle_names())
     }
 
     /// Builds the isolation checker's input. Committed writes whose position no read reveals become unordered versions.
-    fn observations(&mut self) -> Observations {
+    fn take_observations(&mut self) -> Observations {
         let mut keys = std::mem::take(&mut self.versions);
         for write in self.writes.iter().filter(|write| write.is_final) {
             if self.is_committed[write.writer as usize] {
@@ -275,10 +279,10 @@ impl<'a> Analysis<'a> {
         let mut processes = SortedMap::new();
         let transactions = self.steps.iter().map(|step| {
             let next_id = processes.len() as u32;
-            Interval {
+            TransactionSpan {
                 process: *processes.entry(step.process.as_str()).or_insert(next_id),
-                invoked: step.turns.0,
-                acknowledged: (step.end == End::Done).then_some(step.turns.1),
+                invoked_at: step.turns.0,
+                acknowledged_at: (step.end == End::Done).then_some(step.turns.1),
             }
         });
         Observations {
@@ -300,11 +304,11 @@ impl<'a> Analysis<'a> {
                 return true;
             };
             self.anomalies.add(Anomaly {
-                kind: Kind::LostUpdate,
+                kind: AnomalyKind::LostUpdate,
                 key,
                 reader: read.reader,
-                other: earlier_read.reader,
-                detail: Detail::SameVersion,
+                other_transaction: earlier_read.reader,
+                detail: AnomalyDetail::SameVersion,
             });
             false
         });

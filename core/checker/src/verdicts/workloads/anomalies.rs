@@ -3,7 +3,7 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 
-use super::transactions::Keys;
+use super::transactions::KeyInterner;
 use super::{Fault, Link, Step};
 use crate::verdicts::isolation::polygraph::Cycle;
 use crate::verdicts::isolation::{Dependency, Edge, Precedence};
@@ -13,7 +13,7 @@ const MAX_EXAMPLES: usize = 3;
 
 /// The kinds of anomaly that can be detected without searching for dependency cycles.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Kind {
+pub(super) enum AnomalyKind {
     DirtyWrite,
     AbortedRead,
     IntermediateRead,
@@ -25,9 +25,9 @@ pub(super) enum Kind {
     LostUpdate,
 }
 
-impl Kind {
+impl AnomalyKind {
     /// The common name, and Elle's name.
-    fn names(self) -> (&'static str, &'static str) {
+    fn common_and_elle_names(self) -> (&'static str, &'static str) {
         match self {
             Self::DirtyWrite => ("A dirty write", "G0"),
             Self::AbortedRead => ("An aborted read", "G1a"),
@@ -47,17 +47,17 @@ impl Kind {
 
 /// An anomaly, identified by indices. It is formatted only if it is kept as an example.
 pub(super) struct Anomaly {
-    pub(super) kind: Kind,
+    pub(super) kind: AnomalyKind,
     pub(super) key: u32,
     /// The transaction whose read exposes the anomaly.
     pub(super) reader: u32,
     /// The other transaction involved. Equals `reader` if there is no other transaction.
-    pub(super) other: u32,
-    pub(super) detail: Detail,
+    pub(super) other_transaction: u32,
+    pub(super) detail: AnomalyDetail,
 }
 
 /// How an anomaly is explained.
-pub(super) enum Detail {
+pub(super) enum AnomalyDetail {
     /// The reader read the other transaction's write.
     ReadFrom,
     /// Both transactions read the same version and wrote the key.
@@ -70,13 +70,13 @@ pub(super) enum Detail {
 #[derive(Default)]
 pub(super) struct Anomalies {
     /// The count of each kind, and its first examples.
-    kinds: SortedMap<Kind, (usize, Vec<Anomaly>)>,
+    by_kind: SortedMap<AnomalyKind, (usize, Vec<Anomaly>)>,
     pub(super) cycle: Option<Cycle>,
 }
 
 impl Anomalies {
     pub(super) fn add(&mut self, anomaly: Anomaly) {
-        let (count, examples) = self.kinds.entry(anomaly.kind).or_default();
+        let (count, examples) = self.by_kind.entry(anomaly.kind).or_default();
         *count += 1;
         if examples.len() < MAX_EXAMPLES {
             examples.push(anomaly);
@@ -84,30 +84,47 @@ impl Anomalies {
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.kinds.is_empty() && self.cycle.is_none()
+        self.by_kind.is_empty() && self.cycle.is_none()
     }
 
     /// Elle's names of the anomalies, sorted.
-    pub(super) fn codes(&self) -> Vec<String> {
-        let kinds = self.kinds.keys().map(|kind| kind.names().1.to_owned());
-        let mut codes: Vec<_> = kinds.chain(self.cycle.iter().map(Cycle::code)).collect();
+    pub(super) fn elle_names(&self) -> Vec<String> {
+        let kinds = self
+            .by_kind
+            .keys()
+            .map(|kind| kind.common_and_elle_names().1.to_owned());
+        let mut codes: Vec<_> = kinds
+            .chain(self.cycle.iter().map(Cycle::elle_name))
+            .collect();
         sort::ascending(&mut codes);
         codes.dedup();
         codes
     }
 
     /// Formats the kept examples of each anomaly kind, followed by the dependency cycle if there is one.
-    pub(super) fn evidence(&self, steps: &[Step], keys: &Keys<'_>) -> Vec<Fault> {
+    pub(super) fn evidence(&self, steps: &[Step], keys: &KeyInterner<'_>) -> Vec<Fault> {
         let formatter = EvidenceFormatter { steps, keys };
         let mut evidence = Vec::new();
-        for (kind, (count, examples)) in &self.kinds {
-            evidence.extend(examples.iter().map(|anomaly| formatter.anomaly(anomaly)));
+        for (kind, (count, examples)) in &self.by_kind {
+            evidence.extend(
+                examples
+                    .iter()
+                    .map(|anomaly| formatter.describe_anomaly(anomaly)),
+            );
             if *count > examples.len() {
-                let says = format!("{} more ({})", count - examples.len(), kind.names().1);
-                evidence.push(Fault::involving(&[], says));
+                let message = format!(
+                    "{} more ({})",
+                    count - examples.len(),
+                    kind.common_and_elle_names().1
+                );
+                evidence.push(Fault::involving(&[], message));
             }
         }
-        evidence.extend(self.cycle.iter().map(|cycle| formatter.cycle(cycle)));
+        evidence.extend(
+            self.cycle
+                .iter()
+                .map(|cycle| formatter.describe_cycle(cycle)),
+        );
         evidence
     }
 }
@@ -115,15 +132,18 @@ impl Anomalies {
 /// Maps transaction and key indices to the lines and keys of the history file.
 struct EvidenceFormatter<'a> {
     steps: &'a [Step],
-    keys: &'a Keys<'a>,
+    keys: &'a KeyInterner<'a>,
 }
 
 impl EvidenceFormatter<'_> {
-    fn anomaly(&self, anomaly: &Anomaly) -> Fault {
+    fn describe_anomaly(&self, anomaly: &Anomaly) -> Fault {
         let Anomaly {
-            key, reader, other, ..
+            key,
+            reader,
+            other_transaction: other,
+            ..
         } = *anomaly;
-        let (title, code) = anomaly.kind.names();
+        let (title, code) = anomaly.kind.common_and_elle_names();
         let link = |from, to, dependency| {
             let edge = Edge {
                 from,
@@ -131,31 +151,31 @@ impl EvidenceFormatter<'_> {
                 dependency,
                 item: key,
             };
-            self.link(&edge, Precedence::None)
+            self.describe_edge(&edge, Precedence::None)
         };
         let links = match &anomaly.detail {
-            Detail::ReadFrom => vec![link(other, reader, Dependency::Read)],
-            Detail::SameVersion => vec![
+            AnomalyDetail::ReadFrom => vec![link(other, reader, Dependency::Read)],
+            AnomalyDetail::SameVersion => vec![
                 link(other, reader, Dependency::ReadBefore),
                 link(reader, other, Dependency::ReadBefore),
             ],
-            Detail::Text(text) => {
+            AnomalyDetail::Text(text) => {
                 let step = |index: u32| &self.steps[index as usize];
-                let (line, key) = (step(reader).line, self.keys.name(key));
+                let (line, key) = (step(reader).line, self.keys.name_of(key));
                 let mut involved_steps = vec![step(reader.min(other)), step(reader.max(other))];
                 involved_steps.dedup();
-                let says = format!(
+                let message = format!(
                     "{title} ({code}): The transaction on line {line} read key {key} {text}."
                 );
-                return Fault::involving(&involved_steps, says);
+                return Fault::involving(&involved_steps, message);
             }
         };
         describe_edges(&format!("{title} ({code})"), links, "")
     }
 
-    fn cycle(&self, cycle: &Cycle) -> Fault {
+    fn describe_cycle(&self, cycle: &Cycle) -> Fault {
         let edges = cycle.edges.iter();
-        let links = edges.map(|edge| self.link(edge, cycle.precedence));
+        let links = edges.map(|edge| self.describe_edge(edge, cycle.precedence));
         let omission_note = match cycle.length - cycle.edges.len() {
             0 => String::new(),
             _ => format!(
@@ -168,16 +188,16 @@ impl EvidenceFormatter<'_> {
         } else {
             ""
         };
-        let heading = format!("{} ({})", cycle.title(), cycle.code());
+        let heading = format!("{} ({})", cycle.common_name(), cycle.elle_name());
         describe_edges(&heading, links.collect(), &(omission_note + order_note))
     }
 
-    fn link(&self, edge: &Edge, precedence: Precedence) -> Link {
+    fn describe_edge(&self, edge: &Edge, precedence: Precedence) -> Link {
         let [earlier, later] = [edge.from, edge.to].map(|index| &self.steps[index as usize]);
         let (from, to) = (earlier.line, later.line);
         let key = match edge.dependency {
             Dependency::RealTime => String::new(),
-            _ => self.keys.name(edge.item),
+            _ => self.keys.name_of(edge.item),
         };
         let (code, says) = match edge.dependency {
             Dependency::Overwritten => (

@@ -18,37 +18,37 @@ pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, I
             _ => return Err(unsupported_error(step, "read or transfer")),
         }
         read_count += 1;
-        let balances = balances(step)?;
+        let balances = parse_balances(step)?;
         account_count = balances.len().max(account_count);
         let sum: i128 = balances.iter().copied().map(i128::from).sum();
         let expected = initial.map_or(sum, |balance| i128::from(balance) * balances.len() as i128);
         let (total, first_read) = *total.get_or_insert((expected, step));
         let line = step.line;
         if sum != total {
-            let says = format!(
+            let message = format!(
                 "The read on line {line} returns a total balance of {sum}; the expected total is {total}."
             );
             let mut involved_steps = vec![first_read, step];
             involved_steps.dedup();
-            evidence.push(Fault::involving(&involved_steps, says));
+            evidence.push(Fault::involving(&involved_steps, message));
         } else if let Some(negative_balance) = balances.iter().find(|balance| **balance < 0) {
-            let says = format!(
+            let message = format!(
                 "The read on line {line} returns a negative balance of {negative_balance}."
             );
-            evidence.push(Fault::involving(&[step], says));
+            evidence.push(Fault::involving(&[step], message));
         }
     }
     let Some((total, _)) = total.filter(|_| account_count > 0) else {
-        return Ok(Judgement::undecided(
+        return Ok(Judgement::inconclusive(
             "The history has no successful read of the account balances.",
         ));
     };
     if read_count == 1 && initial.is_none() && evidence.is_empty() {
-        return Ok(Judgement::undecided(
+        return Ok(Judgement::inconclusive(
             "The total balance cannot be checked: only one read succeeded, and no initial balance was given.",
         ));
     }
-    Ok(Judgement::of(
+    Ok(Judgement::pass_or_fail(
         format!(
             "Every read returns a total balance of {total} and no negative balance ({} checked).",
             crate::verdicts::counted(read_count, "read")
@@ -61,7 +61,7 @@ pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, I
     ))
 }
 
-fn balances(step: &Step) -> Result<Vec<i64>, Issue> {
+fn parse_balances(step: &Step) -> Result<Vec<i64>, Issue> {
     let Tree::Map(accounts) = &step.told else {
         return Err(invalid_value_error(step, "a map from accounts to integers"));
     };

@@ -51,20 +51,20 @@ pub(super) fn check(steps: &[Step], initial: i64) -> Result<Judgement, Issue> {
 
 /// Separate running totals of the negative and the positive increments.
 #[derive(Clone, Copy, Default)]
-struct Sums {
-    down: i128,
-    up: i128,
+struct DeltaSums {
+    negative: i128,
+    positive: i128,
 }
 
-impl Sums {
+impl DeltaSums {
     fn add(&mut self, delta: i64) {
-        self.down += i128::from(delta.min(0));
-        self.up += i128::from(delta.max(0));
+        self.negative += i128::from(delta.min(0));
+        self.positive += i128::from(delta.max(0));
     }
 }
 
 fn check_bounds(events: Vec<(u32, CounterEvent<'_>)>, initial: i64) -> Result<Judgement, Issue> {
-    let (mut invoked_sums, mut acked_sums) = (Sums::default(), Sums::default());
+    let (mut invoked_sums, mut acked_sums) = (DeltaSums::default(), DeltaSums::default());
     invoked_sums.add(initial);
     acked_sums.add(initial);
     let mut in_flight_reads = netsplit_base::internal::SortedMap::new();
@@ -81,24 +81,24 @@ fn check_bounds(events: Vec<(u32, CounterEvent<'_>)>, initial: i64) -> Result<Ju
                 let value = value.ok_or_else(|| invalid_value_error(step, "an integer"))?;
                 let acked_at_start = in_flight_reads.remove(&step.turns).unwrap_or(acked_sums);
                 let (min, max) = (
-                    acked_at_start.up + invoked_sums.down,
-                    acked_at_start.down + invoked_sums.up,
+                    acked_at_start.positive + invoked_sums.negative,
+                    acked_at_start.negative + invoked_sums.positive,
                 );
                 read_count += 1;
                 if !(min..=max).contains(&value) {
                     let line = step.line;
-                    let says = format!(
+                    let message = format!(
                         "The read on line {line} returns {value}, but the counter must have been between {min} and {max}."
                     );
-                    evidence.push(Fault::involving(&[step], says));
+                    evidence.push(Fault::involving(&[step], message));
                 }
             }
         }
     }
     if read_count == 0 {
-        return Ok(Judgement::undecided("No read succeeded."));
+        return Ok(Judgement::inconclusive("No read succeeded."));
     }
-    Ok(Judgement::of(
+    Ok(Judgement::pass_or_fail(
         format!(
             "Every read of the counter is within the lower and upper bounds implied by the increments ({} checked).",
             crate::verdicts::counted(read_count, "read")

@@ -11,24 +11,24 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
 use netsplit_base::sort;
 
-use super::transactions::{internal_inconsistency, parts};
+use super::transactions::{internal_inconsistency, parse_micro_ops};
 use super::{Fault, Judgement, Step, Tree, invalid_value_error};
 use crate::history::Value;
 use crate::history::workload::End;
 
 /// A read of a group of keys.
-struct Read<'a> {
+struct GroupRead<'a> {
     step: &'a Step,
     /// The keys read, sorted.
     keys: Vec<&'a Value>,
     /// The keys that had a value, sorted.
-    seen: Vec<&'a Value>,
+    present_keys: Vec<&'a Value>,
 }
 
 /// True if the history is not empty and has only read-only transactions.
-pub(super) fn only_reads(steps: &[Step]) -> bool {
+pub(super) fn is_read_only_history(steps: &[Step]) -> bool {
     let is_read_only = |step| {
-        parts(step).is_ok_and(|micro_ops| {
+        parse_micro_ops(step).is_ok_and(|micro_ops| {
             !micro_ops.is_empty() && micro_ops.iter().all(|(function, ..)| *function == "r")
         })
     };
@@ -38,14 +38,14 @@ pub(super) fn only_reads(steps: &[Step]) -> bool {
 pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     let (mut values, mut reads) = (SortedMap::new(), Vec::new());
     for step in steps.iter().filter(|step| step.end == End::Done) {
-        reads.push(Read::of(step, &mut values)?);
+        reads.push(GroupRead::parse(step, &mut values)?);
     }
     let mut reads: Vec<_> = reads.iter().filter(|read| !read.keys.is_empty()).collect();
     if reads.is_empty() {
-        return Ok(Judgement::undecided("No read succeeded."));
+        return Ok(Judgement::inconclusive("No read succeeded."));
     }
     // In this sort order, each read of a key group sees a superset of the previous read's writes, unless there is a fork.
-    sort::by_key(&mut reads, |read| (&read.keys, read.seen.len()));
+    sort::by_key(&mut reads, |read| (&read.keys, read.present_keys.len()));
     let mut pairs = reads.windows(2).filter(|pair| pair[0].keys == pair[1].keys);
     let mut anomalies: Vec<_> = pairs
         .clone()
@@ -59,19 +59,19 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     anomalies.extend(aborted_reads(steps, &reads));
     if anomalies.is_empty() {
         if let Some(says) = describe_overlap(&reads) {
-            return Ok(Judgement::undecided(&says));
+            return Ok(Judgement::inconclusive(&says));
         }
         if !pairs.any(|pair| pair[0].keys.len() > 1) {
-            let says = "The long fork check needs two reads of the same group of keys, but the history has no such pair.";
-            return Ok(Judgement::undecided(says));
+            let message = "The long fork check needs two reads of the same group of keys, but the history has no such pair.";
+            return Ok(Judgement::inconclusive(message));
         }
         if values.is_empty() {
-            return Ok(Judgement::undecided(
+            return Ok(Judgement::inconclusive(
                 "There is nothing to check, because no write succeeded or was observed by a read.",
             ));
         }
     }
-    Ok(Judgement::of(
+    Ok(Judgement::pass_or_fail(
         format!(
             "All reads agree on the order of writes ({} checked).",
             reads.len()
@@ -82,10 +82,10 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
 }
 
 /// Finds reads that saw a value for a key even though every write to that key failed.
-fn aborted_reads(steps: &[Step], reads: &[&Read<'_>]) -> Vec<Fault> {
+fn aborted_reads(steps: &[Step], reads: &[&GroupRead<'_>]) -> Vec<Fault> {
     let mut writers: SortedMap<&Value, &Step> = SortedMap::new();
     for step in steps {
-        let writes = parts(step).into_iter().flatten();
+        let writes = parse_micro_ops(step).into_iter().flatten();
         for (_, key, _) in writes.filter(|(function, ..)| *function == "w") {
             let writer = writers.entry(key).or_insert(step);
             if step.end != End::Failed {
@@ -94,19 +94,19 @@ fn aborted_reads(steps: &[Step], reads: &[&Read<'_>]) -> Vec<Fault> {
         }
     }
     let anomalies = reads.iter().filter_map(|read| {
-        let mut observed_writes = (read.seen.iter()).filter_map(|key| writers.get_key_value(key));
+        let mut observed_writes = (read.present_keys.iter()).filter_map(|key| writers.get_key_value(key));
         let (key, writer) = observed_writes.find(|(_, writer)| writer.end == End::Failed)?;
-        let says = format!(
+        let message = format!(
             "An aborted read (G1a): the read on line {} sees key {key}, whose write on line {} failed.",
             read.step.line, writer.line
         );
-        Some(Fault::involving(&[writer, read.step], says))
+        Some(Fault::involving(&[writer, read.step], message))
     });
     anomalies.collect()
 }
 
 /// Describes two key groups that overlap, since a fork between them would be missed. `reads` must be sorted by group.
-fn describe_overlap(reads: &[&Read<'_>]) -> Option<String> {
+fn describe_overlap(reads: &[&GroupRead<'_>]) -> Option<String> {
     let groups = reads.chunk_by(|read, next| read.keys == next.keys);
     let groups = groups
         .map(|group| group[0])
@@ -120,11 +120,11 @@ fn describe_overlap(reads: &[&Read<'_>]) -> Option<String> {
     ))
 }
 
-impl<'a> Read<'a> {
+impl<'a> GroupRead<'a> {
     /// Collects a transaction's reads. `values` tracks each key's value, so that a second value for a key can be rejected.
-    fn of(step: &'a Step, values: &mut SortedMap<&'a Value, &'a Tree>) -> Result<Self, Issue> {
+    fn parse(step: &'a Step, values: &mut SortedMap<&'a Value, &'a Tree>) -> Result<Self, Issue> {
         let (mut keys, mut seen) = (Vec::new(), Vec::new());
-        for (function, key, value) in parts(step)? {
+        for (function, key, value) in parse_micro_ops(step)? {
             let has_value = *value != Tree::Leaf(Value::Nil);
             let is_second_value = has_value && *values.entry(key).or_insert(value) != value;
             if is_second_value || !["r", "w"].contains(&function) {
@@ -142,21 +142,25 @@ impl<'a> Read<'a> {
             sort::ascending(list);
             list.dedup();
         }
-        Ok(Self { step, keys, seen })
+        Ok(Self {
+            step,
+            keys,
+            present_keys: seen,
+        })
     }
 
     /// A key whose write this read saw and `other` missed.
     fn key_missed_by(&self, other: &Self) -> Option<&'a Value> {
-        let mut present_keys = self.seen.iter().copied();
-        present_keys.find(|key| other.seen.binary_search(key).is_err())
+        let mut present_keys = self.present_keys.iter().copied();
+        present_keys.find(|key| other.present_keys.binary_search(key).is_err())
     }
 }
 
-fn find_fork<'a>(left: &Read<'a>, right: &Read<'a>) -> Option<Fault> {
+fn find_fork<'a>(left: &GroupRead<'a>, right: &GroupRead<'a>) -> Option<Fault> {
     let (left_only_key, right_only_key) = (left.key_missed_by(right)?, right.key_missed_by(left)?);
-    let says = format!(
+    let message = format!(
         "Long fork: the read on line {} sees the write to key {left_only_key} but not to key {right_only_key}, while the read on line {} sees the write to key {right_only_key} but not to key {left_only_key}.",
         left.step.line, right.step.line
     );
-    Some(Fault::involving(&[left.step, right.step], says))
+    Some(Fault::involving(&[left.step, right.step], message))
 }

@@ -1,6 +1,6 @@
 //! Checkers for Jepsen workloads other than registers: sets, counters, banks, queues and transactions.
 //!
-//! Each checker takes the operations parsed by [`workload::read`](crate::history::workload::read) and describes the anomalies that it finds. Where a
+//! Each checker takes the operations parsed by [`detect_workload::read`](crate::history::workload::read) and describes the anomalies that it finds. Where a
 //! history is ambiguous, the checkers follow Jepsen and Elle, as noted in each file.
 
 mod analysis;
@@ -74,10 +74,10 @@ impl Workload {
             "transfer" => Some(Self::Bank),
             "enqueue" | "dequeue" | "drain" => Some(Self::Queue),
             "add" => Some(Self::counter_or_set(steps)),
-            "txn" | "write" => transactions::workload(step),
+            "txn" | "write" => transactions::detect_workload(step),
             _ => None,
         });
-        detected.or_else(|| long_fork::only_reads(steps).then_some(Self::LongFork))
+        detected.or_else(|| long_fork::is_read_only_history(steps).then_some(Self::LongFork))
     }
 
     /// Distinguishes a counter from a set by the values that reads return.
@@ -166,7 +166,7 @@ const MAX_ANOMALIES: usize = 8;
 
 impl Judgement {
     /// A pass with the message `pass_message` if `evidence` is empty, and otherwise a failure with the message `fail_message`.
-    fn of(pass_message: String, fail_message: String, mut evidence: Vec<Fault>) -> Self {
+    fn pass_or_fail(pass_message: String, fail_message: String, mut evidence: Vec<Fault>) -> Self {
         let omitted_count = evidence.len().saturating_sub(MAX_ANOMALIES);
         evidence.truncate(MAX_ANOMALIES);
         if omitted_count > 0 {
@@ -185,7 +185,7 @@ impl Judgement {
     }
 
     /// An inconclusive verdict.
-    fn undecided(says: &str) -> Self {
+    fn inconclusive(says: &str) -> Self {
         Self {
             holds: Holds::Undecided,
             says: says.to_owned(),

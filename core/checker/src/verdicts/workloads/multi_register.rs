@@ -13,7 +13,7 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issue, listed};
 use netsplit_base::sort;
 
-use super::transactions::{Keys, parts};
+use super::transactions::{KeyInterner, parse_micro_ops};
 use super::{Fault, Judgement, Step, invalid_value_error};
 use crate::history::Value;
 use crate::history::workload::End;
@@ -25,7 +25,7 @@ const WORDS_PER_STEP: usize = 4;
 /// A read or a write, with its key and value interned. Value 0 is the initial value.
 #[derive(Clone, Copy)]
 struct Access {
-    writes: bool,
+    is_write: bool,
     key: usize,
     value: u32,
 }
@@ -38,18 +38,18 @@ struct Transaction<'a> {
 
 /// A prefix of a linearization.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct State {
+struct SearchState {
     /// The number of completions that the prefix explains.
-    explained: usize,
+    explained_count: usize,
     /// Number of transactions that were invoked before the next completion.
-    invoked: usize,
+    invoked_count: usize,
     /// The invoked transactions that are not ordered yet.
-    open: Vec<u32>,
+    unordered: Vec<u32>,
     values: Vec<u32>,
 }
 
 struct Search<'a> {
-    all: Vec<Transaction<'a>>,
+    transactions: Vec<Transaction<'a>>,
     /// Transactions in the order of their completions.
     completions: Vec<u32>,
 }
@@ -57,38 +57,45 @@ struct Search<'a> {
 pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issue> {
     let search = Search::new(steps, options)?;
     let mut accesses = search
-        .all
+        .transactions
         .iter()
         .flat_map(|transaction| &transaction.accesses);
-    if accesses.all(|access| access.writes) {
-        return Ok(Judgement::undecided("No read succeeded."));
+    if accesses.all(|access| access.is_write) {
+        return Ok(Judgement::inconclusive("No read succeeded."));
     }
-    let Some(explained_count) = search.furthest(options.steps) else {
-        let says = format!(
+    let Some(explained_count) = search.max_explained(options.steps) else {
+        let message = format!(
             "The checker reached its limit of {} steps before it found a valid order of the transactions.",
             options.steps
         );
-        return Ok(Judgement::undecided(&says));
+        return Ok(Judgement::inconclusive(&message));
     };
     let first_unexplained = search.completions.get(explained_count);
-    let count = steps.len();
-    Ok(Judgement::of(
+    let transaction_count = steps.len();
+    Ok(Judgement::pass_or_fail(
         format!(
             "{}: linearizable.",
-            crate::verdicts::counted(count, "transaction")
+            crate::verdicts::counted(transaction_count, "transaction")
         ),
         format!(
             "{}: not linearizable.",
-            crate::verdicts::counted(count, "transaction")
+            crate::verdicts::counted(transaction_count, "transaction")
         ),
-        Vec::from_iter(first_unexplained.map(|index| search.fault(&search.all[*index as usize]))),
+        Vec::from_iter(
+            first_unexplained
+                .map(|index| search.describe_violation(&search.transactions[*index as usize])),
+        ),
     ))
 }
 
 impl<'a> Transaction<'a> {
-    fn read(step: &'a Step, [keys, values]: &mut [Keys<'a>; 2], nil: Nil) -> Result<Self, Issue> {
+    fn parse(
+        step: &'a Step,
+        [keys, values]: &mut [KeyInterner<'a>; 2],
+        nil: Nil,
+    ) -> Result<Self, Issue> {
         let mut accesses = Vec::new();
-        for (function, key, value) in parts(step)? {
+        for (function, key, value) in parse_micro_ops(step)? {
             let (is_write, value) = match (function, value.leaf()) {
                 ("write" | "w", Some(value)) => (true, value),
                 ("read" | "r", Some(value)) => (false, value),
@@ -102,9 +109,9 @@ impl<'a> Transaction<'a> {
             let has_known_result =
                 step.end == End::Done && (nil == Nil::Absent || *value != Value::Nil);
             if is_write || has_known_result {
-                let (key, value) = (keys.number(key) as usize, values.number(value));
+                let (key, value) = (keys.intern(key) as usize, values.intern(value));
                 accesses.push(Access {
-                    writes: is_write,
+                    is_write,
                     key,
                     value,
                 });
@@ -114,10 +121,10 @@ impl<'a> Transaction<'a> {
     }
 
     /// The register values after this transaction; `None` if its reads do not match.
-    fn after(&self, values: &[u32]) -> Option<Vec<u32>> {
+    fn values_after(&self, values: &[u32]) -> Option<Vec<u32>> {
         let mut values = values.to_vec();
         for access in &self.accesses {
-            if !access.writes && values[access.key] != access.value {
+            if !access.is_write && values[access.key] != access.value {
                 return None;
             }
             values[access.key] = access.value;
@@ -126,20 +133,20 @@ impl<'a> Transaction<'a> {
     }
 
     /// The transaction's write set if `writes` is true, and otherwise its read set.
-    fn keys(&self, writes: bool) -> impl Iterator<Item = usize> {
+    fn accessed_keys(&self, writes: bool) -> impl Iterator<Item = usize> {
         let accesses = self
             .accesses
             .iter()
-            .filter(move |access| access.writes == writes);
+            .filter(move |access| access.is_write == writes);
         accesses.map(|access| access.key)
     }
 }
 
 impl<'a> Search<'a> {
     fn new(steps: &'a [Step], options: &'a Options) -> Result<Self, Issue> {
-        let mut interners = [Keys::default(), Keys::default()];
-        interners[1].number(&options.initial);
-        let parse_step = |step| Transaction::read(step, &mut interners, options.nil);
+        let mut interners = [KeyInterner::default(), KeyInterner::default()];
+        interners[1].intern(&options.initial);
+        let parse_step = |step| Transaction::parse(step, &mut interners, options.nil);
         let mut transactions = steps
             .iter()
             .map(parse_step)
@@ -153,70 +160,70 @@ impl<'a> Search<'a> {
         let mut completions: Vec<_> = committed_indices.collect();
         sort::by_key(&mut completions, |index| step(index).turns.1);
         Ok(Self {
-            all: transactions,
+            transactions,
             completions,
         })
     }
 
     /// The largest number of completions that any order explains; `None` if the step budget runs out.
-    fn furthest(&self, mut steps: u64) -> Option<usize> {
+    fn max_explained(&self, mut steps: u64) -> Option<usize> {
         let (mut stack, mut visited_states, mut furthest) =
-            (vec![self.start()], SortedSet::new(), 0);
+            (vec![self.initial_state()], SortedSet::new(), 0);
         while let Some(state) = stack.pop() {
-            furthest = state.explained.max(furthest);
+            furthest = state.explained_count.max(furthest);
             if furthest == self.completions.len() {
                 break;
             }
             if visited_states.contains(&state) {
                 continue;
             }
-            let step_cost = 1 + (state.open.len() + state.values.len()) / WORDS_PER_STEP;
-            steps = steps.checked_sub(step_cost as u64 * state.open.len() as u64)?;
+            let step_cost = 1 + (state.unordered.len() + state.values.len()) / WORDS_PER_STEP;
+            steps = steps.checked_sub(step_cost as u64 * state.unordered.len() as u64)?;
             stack.extend(self.successors(&state));
             visited_states.insert(state);
         }
         Some(furthest)
     }
 
-    fn start(&self) -> State {
+    fn initial_state(&self) -> SearchState {
         let accesses = self
-            .all
+            .transactions
             .iter()
             .flat_map(|transaction| &transaction.accesses);
         let key_count = accesses.map(|access| access.key + 1).max().unwrap_or(0);
-        self.advance(State {
-            explained: 0,
-            invoked: 0,
-            open: Vec::new(),
+        self.advance(SearchState {
+            explained_count: 0,
+            invoked_count: 0,
+            unordered: Vec::new(),
             values: vec![0; key_count],
         })
     }
 
     /// The states reachable by ordering one more transaction. The earliest-completing transaction comes last, so the search tries it first.
-    fn successors(&self, state: &State) -> Vec<State> {
+    fn successors(&self, state: &SearchState) -> Vec<SearchState> {
         let mut successors = Vec::new();
-        let mut candidates = state.open.clone();
+        let mut candidates = state.unordered.clone();
         sort::by_key(&mut candidates, |index| {
-            self.all[*index as usize].step.turns.1
+            self.transactions[*index as usize].step.turns.1
         });
         for index in candidates.into_iter().rev() {
-            let transaction = &self.all[index as usize];
-            let Some(values) = transaction.after(&state.values) else {
+            let transaction = &self.transactions[index as usize];
+            let Some(values) = transaction.values_after(&state.values) else {
                 continue;
             };
-            let open = state
-                .open
+            let unordered = state
+                .unordered
                 .iter()
                 .copied()
                 .filter(|other| *other != index)
                 .collect();
-            let successor = self.advance(State {
-                open,
+            let successor = self.advance(SearchState {
+                unordered,
                 values,
                 ..*state
             });
             // A read-only transaction cannot block another transaction, so there is no need to try alternatives.
-            if transaction.keys(true).next().is_none() {
+            if transaction.accessed_keys(true).next().is_none() {
                 return vec![successor];
             }
             successors.push(successor);
@@ -225,28 +232,30 @@ impl<'a> Search<'a> {
     }
 
     /// Advances to the first completion of an unordered transaction.
-    fn advance(&self, mut state: State) -> State {
-        while let Some(next) = self.completions.get(state.explained) {
-            let completed_at = self.all[*next as usize].step.turns.1;
+    fn advance(&self, mut state: SearchState) -> SearchState {
+        while let Some(next) = self.completions.get(state.explained_count) {
+            let completed_at = self.transactions[*next as usize].step.turns.1;
             let invoked = self
-                .all
+                .transactions
                 .partition_point(|transaction| transaction.step.turns.0 < completed_at);
-            state.open.extend(state.invoked as u32..invoked as u32);
-            state.invoked = invoked;
-            if state.open.binary_search(next).is_ok() {
+            state
+                .unordered
+                .extend(state.invoked_count as u32..invoked as u32);
+            state.invoked_count = invoked;
+            if state.unordered.binary_search(next).is_ok() {
                 break;
             }
-            state.explained += 1;
+            state.explained_count += 1;
         }
         state
     }
 
     /// Describes the first transaction that no order explains, and lists the writes that it may have read.
-    fn fault(&self, transaction: &Transaction<'_>) -> Fault {
-        let keys: SortedSet<usize> = transaction.keys(false).collect();
+    fn describe_violation(&self, transaction: &Transaction<'_>) -> Fault {
+        let keys: SortedSet<usize> = transaction.accessed_keys(false).collect();
         let writers = keys
             .into_iter()
-            .flat_map(|key| self.writers(key, transaction.step));
+            .flat_map(|key| self.visible_writers(key, transaction.step));
         let mut involved_steps: Vec<&Step> = writers.collect();
         sort::by_key(&mut involved_steps, |step| step.turns.0);
         involved_steps.dedup();
@@ -254,7 +263,7 @@ impl<'a> Search<'a> {
             .iter()
             .map(|step| format!("line {}", step.line))
             .collect();
-        let sources = if lines.is_empty() {
+        let writers_sentence = if lines.is_empty() {
             "No other transaction wrote the values that this transaction read".to_owned()
         } else {
             format!(
@@ -267,18 +276,19 @@ impl<'a> Search<'a> {
         Fault::involving(
             &involved_steps,
             format!(
-                "The transaction on line {line}, {told}, read values that are impossible in any valid order of the transactions. {sources}."
+                "The transaction on line {line}, {told}, read values that are impossible in any valid order of the transactions. {writers_sentence}."
             ),
         )
     }
 
     /// The writers of `key` that `reader` could have observed: they began before `reader` ended, and were not definitely overwritten before it began.
-    fn writers(&self, key: usize, reader: &Step) -> Vec<&'a Step> {
+    fn visible_writers(&self, key: usize, reader: &Step) -> Vec<&'a Step> {
         let (from, to) = reader.turns;
-        let writers = self
-            .all
-            .iter()
-            .filter(|transaction| transaction.keys(true).any(|written_key| written_key == key));
+        let writers = self.transactions.iter().filter(|transaction| {
+            transaction
+                .accessed_keys(true)
+                .any(|written_key| written_key == key)
+        });
         let writers = writers
             .map(|transaction| transaction.step)
             .filter(|step| step.turns.0 < to && step.turns.0 != from);

@@ -13,10 +13,10 @@ use crate::history::workload::End;
 /// An element's acknowledged enqueues, possible enqueues and dequeues.
 struct ElementCounts<'a> {
     /// The first enqueue or dequeue of the element.
-    first: &'a Step,
-    acknowledged: u32,
-    attempted: u32,
-    dequeued: u32,
+    first_step: &'a Step,
+    acked_enqueues: u32,
+    attempted_enqueues: u32,
+    dequeues: u32,
     /// The event index at which the first enqueue that did not fail was invoked.
     first_enqueued: u32,
     /// The event index of the first dequeue.
@@ -25,7 +25,7 @@ struct ElementCounts<'a> {
 
 impl ElementCounts<'_> {
     fn record_dequeue(&mut self, step: &Step) {
-        self.dequeued += 1;
+        self.dequeues += 1;
         self.first_dequeued = self.first_dequeued.min(step.turns.1);
     }
 
@@ -36,11 +36,11 @@ impl ElementCounts<'_> {
 }
 
 /// The counts of each element.
-type Counts<'a> = SortedMap<&'a Value, ElementCounts<'a>>;
+type CountsByElement<'a> = SortedMap<&'a Value, ElementCounts<'a>>;
 
 /// The counts of an element, created on first use.
 fn counts_of<'c, 'a>(
-    counts: &'c mut Counts<'a>,
+    counts: &'c mut CountsByElement<'a>,
     step: &'a Step,
     tree: &'a Tree,
 ) -> Result<&'c mut ElementCounts<'a>, Issue> {
@@ -48,26 +48,26 @@ fn counts_of<'c, 'a>(
         .leaf()
         .ok_or_else(|| invalid_value_error(step, "one element"))?;
     Ok(counts.entry(element).or_insert(ElementCounts {
-        first: step,
-        acknowledged: 0,
-        attempted: 0,
-        dequeued: 0,
+        first_step: step,
+        acked_enqueues: 0,
+        attempted_enqueues: 0,
+        dequeues: 0,
         first_enqueued: u32::MAX,
         first_dequeued: u32::MAX,
     }))
 }
 
 pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
-    let mut counts = Counts::new();
+    let mut counts = CountsByElement::new();
     for step in steps {
         match step.function.as_str() {
             "enqueue" => {
                 let count = counts_of(&mut counts, step, &step.asked)?;
                 if step.end != End::Failed {
-                    count.attempted += 1;
+                    count.attempted_enqueues += 1;
                     count.first_enqueued = count.first_enqueued.min(step.turns.0);
                 }
-                count.acknowledged += u32::from(step.end == End::Done);
+                count.acked_enqueues += u32::from(step.end == End::Done);
             }
             "dequeue" if step.end == End::Done => {
                 counts_of(&mut counts, step, &step.told)?.record_dequeue(step);
@@ -82,17 +82,17 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
         }
     }
     let judgement = check_counts(&counts);
-    Ok(inconclusive_reason(steps, &counts).map_or(judgement, Judgement::undecided))
+    Ok(inconclusive_reason(steps, &counts).map_or(judgement, Judgement::inconclusive))
 }
 
 /// Returns a reason if the history cannot show whether the queue loses elements.
-fn inconclusive_reason(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
+fn inconclusive_reason(steps: &[Step], counts: &CountsByElement<'_>) -> Option<&'static str> {
     if counts.values().any(ElementCounts::is_phantom) {
         return None;
     }
     if counts
         .values()
-        .all(|count| count.acknowledged + count.dequeued == 0)
+        .all(|count| count.acked_enqueues + count.dequeues == 0)
     {
         return Some(
             "There is nothing to check, because no enqueue was acknowledged and no element was dequeued.",
@@ -105,7 +105,7 @@ fn inconclusive_reason(steps: &[Step], counts: &Counts<'_>) -> Option<&'static s
         );
     }
     let shortfalls =
-        (counts.values()).map(|count| count.acknowledged.saturating_sub(count.dequeued));
+        (counts.values()).map(|count| count.acked_enqueues.saturating_sub(count.dequeues));
     let missing_count = shortfalls.sum::<u32>() as usize;
     let mut indeterminate_removals = removals().filter(|step| step.end == End::Unknown);
     let may_have_been_removed = indeterminate_removals.clone().count() >= missing_count
@@ -115,21 +115,22 @@ fn inconclusive_reason(steps: &[Step], counts: &Counts<'_>) -> Option<&'static s
     )
 }
 
-fn check_counts(counts: &Counts<'_>) -> Judgement {
+fn check_counts(counts: &CountsByElement<'_>) -> Judgement {
     let mut evidence = Vec::new();
     for (element, count) in counts {
-        if count.dequeued < count.acknowledged {
-            let says = format!("Element {element} was successfully enqueued but never dequeued.");
-            evidence.push(Fault::involving(&[count.first], says));
+        if count.dequeues < count.acked_enqueues {
+            let message =
+                format!("Element {element} was successfully enqueued but never dequeued.");
+            evidence.push(Fault::involving(&[count.first_step], message));
         } else if count.is_phantom() {
-            let says = format!("Element {element} was dequeued but never enqueued.");
-            evidence.push(Fault::involving(&[count.first], says));
+            let message = format!("Element {element} was dequeued but never enqueued.");
+            evidence.push(Fault::involving(&[count.first_step], message));
         }
     }
-    let acknowledged: u32 = counts.values().map(|count| count.acknowledged).sum();
+    let acknowledged: u32 = counts.values().map(|count| count.acked_enqueues).sum();
     let duplicates = counts
         .values()
-        .filter(|count| count.dequeued > count.attempted && count.attempted > 0);
+        .filter(|count| count.dequeues > count.attempted_enqueues && count.attempted_enqueues > 0);
     let duplicate_note = match duplicates.count() {
         0 => String::new(),
         count => format!(
@@ -137,7 +138,7 @@ fn check_counts(counts: &Counts<'_>) -> Judgement {
             crate::verdicts::counted(count, "element")
         ),
     };
-    Judgement::of(
+    Judgement::pass_or_fail(
         format!(
             "Every successfully enqueued element was dequeued ({acknowledged} in total).{duplicate_note}"
         ),

@@ -9,18 +9,18 @@
 
 use netsplit_base::params::Issue;
 
-use super::analysis::{Analysis, Read, Syntax};
-use super::anomalies::{Anomaly, Kind};
+use super::analysis::{Analysis, Read, WorkloadSyntax};
+use super::anomalies::{Anomaly, AnomalyKind};
 use super::{Judgement, Step, invalid_value_error};
 use crate::history::Value;
 use crate::history::workload::End;
 use crate::verdicts::isolation::IsolationLevel;
 use crate::verdicts::linearizability::Options;
 
-const SYNTAX: Syntax = Syntax {
-    write: "w",
-    shape: "transactions of [:w key value] and [:r key nil]",
-    unique: "a unique value for each write to a key",
+const SYNTAX: WorkloadSyntax = WorkloadSyntax {
+    write_name: "w",
+    expected_format: "transactions of [:w key value] and [:r key nil]",
+    uniqueness_rule: "a unique value for each write to a key",
 };
 
 pub(super) fn check(
@@ -29,7 +29,7 @@ pub(super) fn check(
     options: &Options,
 ) -> Result<(Judgement, Vec<String>), Issue> {
     let (mut analysis, mut reads) = Analysis::new(steps, level, &SYNTAX)?;
-    reads.retain(|read| !options.ignores(read.value.leaf()));
+    reads.retain(|read| !options.ignores_read_of(read.value.leaf()));
     for read in &reads {
         let value = read.value.leaf();
         let value = value.ok_or_else(|| {
@@ -38,8 +38,8 @@ pub(super) fn check(
         // If the initial value is also written, a read of that value is ambiguous.
         if *value == options.initial
             && read.own_write.is_none()
-            && let Some(id) = analysis.write_of(read.key, value)
-            && let writer = analysis.write(id).writer
+            && let Some(id) = analysis.find_write(read.key, value)
+            && let writer = analysis.write_by_id(id).writer
             && writer != read.reader
             && analysis.step(writer).end != End::Failed
         {
@@ -61,18 +61,19 @@ fn check_read<'a>(
     value: &'a Value,
     initial: &Value,
 ) -> Result<(), Anomaly> {
-    if let Some(own_value) = read.own_write.map(|id| analysis.write(id).value) {
+    if let Some(own_value) = read.own_write.map(|id| analysis.write_by_id(id).value) {
         return if own_value == value {
             Ok(())
         } else {
-            Err(read.anomaly(Kind::Internal, &format!("after writing {own_value}")))
+            Err(read.anomaly(AnomalyKind::Internal, &format!("after writing {own_value}")))
         };
     }
     if value == initial {
-        return analysis.observe(read, None);
+        return analysis.record_read_version(read, None);
     }
-    let id = analysis.write_of(read.key, value);
-    let id = id.ok_or_else(|| read.anomaly(Kind::GarbageRead, "which no transaction wrote"))?;
+    let id = analysis.find_write(read.key, value);
+    let id =
+        id.ok_or_else(|| read.anomaly(AnomalyKind::GarbageRead, "which no transaction wrote"))?;
     analysis.check_visible(read, id)?;
-    analysis.observe(read, Some(id))
+    analysis.record_read_version(read, Some(id))
 }

@@ -13,42 +13,43 @@ use crate::history::workload::End;
 
 /// The operations on one set.
 #[derive(Default)]
-struct Set<'a> {
+struct SetHistory<'a> {
     /// The elements whose add did not fail, each with the event index of its first invocation.
-    attempted: SortedMap<&'a Value, u32>,
+    attempted_adds: SortedMap<&'a Value, u32>,
     /// The elements known to have been present, each with the earliest operation that proves its presence.
-    known: SortedMap<&'a Value, &'a Step>,
+    known_present: SortedMap<&'a Value, &'a Step>,
     /// The final read and its result.
-    last: Option<(&'a Step, &'a [Tree])>,
+    final_read: Option<(&'a Step, &'a [Tree])>,
 }
 
 pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
-    let sets = sets(steps)?;
-    let evidence: Vec<_> = sets.values().flat_map(Set::faults).collect();
-    if sets.values().all(|set| set.last.is_none()) {
-        return Ok(Judgement::undecided("No read succeeded."));
+    let sets = sets_by_key(steps)?;
+    let evidence: Vec<_> = sets.values().flat_map(SetHistory::anomalies).collect();
+    if sets.values().all(|set| set.final_read.is_none()) {
+        return Ok(Judgement::inconclusive("No read succeeded."));
     }
-    let lacks_read = |set: &Set<'_>| set.last.is_none() && !set.known.is_empty();
+    let lacks_read =
+        |set: &SetHistory<'_>| set.final_read.is_none() && !set.known_present.is_empty();
     if let Some((key, _)) = sets.iter().find(|(_, set)| lacks_read(set))
         && evidence.is_empty()
     {
-        let says = format!("No read of the set at key {key} succeeded.");
-        return Ok(Judgement::undecided(&says));
+        let message = format!("No read of the set at key {key} succeeded.");
+        return Ok(Judgement::inconclusive(&message));
     }
-    let known_count: usize = sets.values().map(|set| set.known.len()).sum();
+    let known_count: usize = sets.values().map(|set| set.known_present.len()).sum();
     if known_count == 0 {
-        return Ok(Judgement::undecided(
+        return Ok(Judgement::inconclusive(
             "There is nothing to check, because no add was acknowledged and no element was read from the set.",
         ));
     }
-    let pass_message = match sets.values().flat_map(Set::missing).count() {
+    let pass_message = match sets.values().flat_map(SetHistory::missing_elements).count() {
         0 => {
             format!(
                 "The set contains every element whose add was acknowledged ({known_count} in total)."
             )
         }
         unchecked_count if unchecked_count == known_count && evidence.is_empty() => {
-            return Ok(Judgement::undecided(
+            return Ok(Judgement::inconclusive(
                 "The set cannot be checked for lost elements, because no read started after an add was acknowledged.",
             ));
         }
@@ -60,7 +61,11 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
         "Elements that were lost (added but later missing) or unexpected (read but never added): {}.",
         evidence.len()
     );
-    Ok(Judgement::of(pass_message, fail_message, evidence))
+    Ok(Judgement::pass_or_fail(
+        pass_message,
+        fail_message,
+        evidence,
+    ))
 }
 
 /// True if additions are tuples `[key element]`.
@@ -70,9 +75,9 @@ pub(in crate::verdicts) fn is_keyed(steps: &[Step]) -> bool {
 }
 
 /// The sets by key. A history without keys has one set, under nil.
-fn sets(steps: &[Step]) -> Result<SortedMap<&Value, Set<'_>>, Issue> {
+fn sets_by_key(steps: &[Step]) -> Result<SortedMap<&Value, SetHistory<'_>>, Issue> {
     let is_keyed = is_keyed(steps);
-    let mut sets: SortedMap<_, Set<'_>> = SortedMap::new();
+    let mut sets: SortedMap<_, SetHistory<'_>> = SortedMap::new();
     for step in steps {
         let (key, argument) = if is_keyed {
             let expected = "a tuple [key value], as in the first add";
@@ -82,8 +87,8 @@ fn sets(steps: &[Step]) -> Result<SortedMap<&Value, Set<'_>>, Issue> {
         };
         let set = sets.entry(key).or_default();
         match step.function.as_str() {
-            "add" => set.add(step, argument)?,
-            "read" if step.end == End::Done => set.read(step, key)?,
+            "add" => set.record_add(step, argument)?,
+            "read" if step.end == End::Done => set.record_read(step, key)?,
             "read" => {}
             _ => return Err(unsupported_error(step, "add or read")),
         }
@@ -98,13 +103,13 @@ fn split_tuple(value: &Tree) -> Option<(&Value, &Tree)> {
     }
 }
 
-impl<'a> Set<'a> {
-    fn add(&mut self, step: &'a Step, element: &'a Tree) -> Result<(), Issue> {
+impl<'a> SetHistory<'a> {
+    fn record_add(&mut self, step: &'a Step, element: &'a Tree) -> Result<(), Issue> {
         let element = element
             .leaf()
             .ok_or_else(|| invalid_value_error(step, "one element"))?;
         if step.end != End::Failed {
-            self.attempted.entry(element).or_insert(step.turns.0);
+            self.attempted_adds.entry(element).or_insert(step.turns.0);
         }
         if step.end == End::Done {
             self.mark_present(step, element);
@@ -113,7 +118,7 @@ impl<'a> Set<'a> {
     }
 
     /// Records a read, whose result is either `[key elements]` or just the elements.
-    fn read(&mut self, step: &'a Step, key: &Value) -> Result<(), Issue> {
+    fn record_read(&mut self, step: &'a Step, key: &Value) -> Result<(), Issue> {
         const EXPECTED: &str = "a set of elements";
         let keyed_result = split_tuple(&step.told).filter(|(read_key, _)| *read_key == key);
         let keyed_elements = keyed_result.and_then(|(_, elements)| elements.list());
@@ -126,40 +131,40 @@ impl<'a> Set<'a> {
                     .ok_or_else(|| invalid_value_error(step, EXPECTED))?,
             );
         }
-        self.last = Some((step, elements));
+        self.final_read = Some((step, elements));
         Ok(())
     }
 
     fn mark_present(&mut self, step: &'a Step, element: &'a Value) {
-        let witness = self.known.entry(element).or_insert(step);
+        let witness = self.known_present.entry(element).or_insert(step);
         if step.turns.1 < witness.turns.1 {
             *witness = step;
         }
     }
 
     /// The elements that were once present but are missing from the final read.
-    fn missing(&self) -> impl Iterator<Item = (&&'a Value, &&'a Step)> {
-        let last_read = self.last.iter().flat_map(|(_, elements)| *elements);
+    fn missing_elements(&self) -> impl Iterator<Item = (&&'a Value, &&'a Step)> {
+        let last_read = self.final_read.iter().flat_map(|(_, elements)| *elements);
         let present: SortedSet<_> = last_read.filter_map(Tree::leaf).collect();
-        self.known
+        self.known_present
             .iter()
             .filter(move |(element, _)| !present.contains(*element))
     }
 
-    fn faults(&self) -> impl Iterator<Item = Fault> {
+    fn anomalies(&self) -> impl Iterator<Item = Fault> {
         let missing_elements = self
-            .missing()
-            .filter(|(element, _)| self.attempted.contains_key(*element));
+            .missing_elements()
+            .filter(|(element, _)| self.attempted_adds.contains_key(*element));
         let lost_elements = missing_elements.filter_map(|(element, witness)| {
-            let (final_read, _) = self.last.filter(|(last, _)| witness.turns.1 < last.turns.0)?;
+            let (final_read, _) = self.final_read.filter(|(last, _)| witness.turns.1 < last.turns.0)?;
             let line = witness.line;
-            let says =
+            let message =
                 format!("Element {element} was successfully added on line {line} but later lost from the set.");
-            Some(Fault::involving(&[witness, final_read], says))
+            Some(Fault::involving(&[witness, final_read], message))
         });
-        let known_elements = self.known.iter();
+        let known_elements = self.known_present.iter();
         lost_elements.chain(known_elements.filter_map(|(element, read)| {
-            let says = match self.attempted.get(*element) {
+            let message = match self.attempted_adds.get(*element) {
                 None => format!("Element {element} was read from the set but never added."),
                 Some(invoked) if *invoked > read.turns.1 => {
                     format!(
@@ -169,7 +174,7 @@ impl<'a> Set<'a> {
                 }
                 Some(_) => return None,
             };
-            Some(Fault::involving(&[read], says))
+            Some(Fault::involving(&[read], message))
         }))
     }
 }

@@ -5,7 +5,7 @@ use crate::history::{Value, workload};
 use crate::verdicts::linearizability::Nil;
 
 /// A history of consecutive operations, each `(function, argument, type, result)` in EDN.
-fn steps(operations: &[(&str, &str, &str, &str)]) -> Vec<Step> {
+fn sequential_history(operations: &[(&str, &str, &str, &str)]) -> Vec<Step> {
     let events = operations
         .iter()
         .map(|(function, argument, outcome, result)| {
@@ -21,7 +21,7 @@ fn steps(operations: &[(&str, &str, &str, &str)]) -> Vec<Step> {
 fn run_checker(workload: Workload, operations: &[(&str, &str, &str, &str)]) -> Judgement {
     check(
         workload,
-        &steps(operations),
+        &sequential_history(operations),
         Level::Serializable,
         &Options::default(),
     )
@@ -29,16 +29,16 @@ fn run_checker(workload: Workload, operations: &[(&str, &str, &str, &str)]) -> J
 }
 
 /// A history of committed transactions with these results.
-fn transactions(results: &[&str]) -> Vec<Step> {
+fn committed_history(results: &[&str]) -> Vec<Step> {
     let operations: Vec<_> = results
         .iter()
         .map(|result| ("txn", *result, "ok", *result))
         .collect();
-    steps(&operations)
+    sequential_history(&operations)
 }
 
 fn strongest_level(workload: Workload, results: &[&str]) -> Option<Level> {
-    let steps = transactions(results);
+    let steps = committed_history(results);
     let holds = |level| {
         check(workload, &steps, level, &Options::default())
             .unwrap()
@@ -287,7 +287,7 @@ fn operations_of_another_workload_are_refused() {
     for workload in WORKLOADS.map(|(workload, _)| workload) {
         let result = check(
             workload,
-            &steps(&[("fly", "1", "ok", "1")]),
+            &sequential_history(&[("fly", "1", "ok", "1")]),
             Level::Serializable,
             &Options::default(),
         );
@@ -330,7 +330,7 @@ fn multi_register_writes_must_be_atomic() {
 
 #[test]
 fn multi_register_honours_initial_value_and_step_limit() {
-    let steps = transactions(&["[[:read x 0] [:read y nil]]"]);
+    let steps = committed_history(&["[[:read x 0] [:read y nil]]"]);
     let holds = |options: &Options| {
         check(Workload::MultiRegister, &steps, Level::default(), options)
             .unwrap()
@@ -387,7 +387,7 @@ fn final_set_read_must_contain_all_known_elements() {
 #[test]
 fn reads_alone_show_a_long_fork() {
     let holds = |last_transaction| {
-        let steps = transactions(&[
+        let steps = committed_history(&[
             "[[:r 0 1] [:r 1 nil]]",
             "[[:r 0 1] [:r 1 1]]",
             last_transaction,
@@ -429,7 +429,7 @@ fn only_operations_that_overlap_need_a_process() {
 fn internally_inconsistent_reads_are_detected() {
     let group = "[[:r 0 1] [:r 1 1]]";
     let holds = |result| {
-        long_fork::check(&transactions(&[group, group, result]))
+        long_fork::check(&committed_history(&[group, group, result]))
             .unwrap()
             .holds
     };
@@ -463,7 +463,7 @@ fn unwritten_values_fail_every_level() {
 fn adds_without_reads_are_inconclusive() {
     for workload in [Workload::Counter, Workload::Set] {
         let judgement = run_checker(workload, &[("add", "5", "ok", "5")]);
-        assert_eq!(judgement, Judgement::undecided("No read succeeded."));
+        assert_eq!(judgement, Judgement::inconclusive("No read succeeded."));
     }
 }
 
@@ -471,7 +471,7 @@ fn adds_without_reads_are_inconclusive() {
 fn a_slow_counter_read_may_return_a_transient_value() {
     let holds = |first_delta, second_delta, value| {
         let add = |number| ("add", number, "ok", number);
-        let mut steps = steps(&[
+        let mut steps = sequential_history(&[
             ("read", "nil", "ok", value),
             add(first_delta),
             add(second_delta),

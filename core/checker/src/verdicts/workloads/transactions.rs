@@ -11,7 +11,7 @@ use crate::history::workload::End;
 pub(super) type MicroOp<'a> = (&'a str, &'a Value, &'a Tree);
 
 /// A transaction's micro-operations: from its completion if it succeeded, otherwise from its invocation.
-pub(super) fn parts(step: &Step) -> Result<Vec<MicroOp<'_>>, Issue> {
+pub(super) fn parse_micro_ops(step: &Step) -> Result<Vec<MicroOp<'_>>, Issue> {
     const EXPECTED: &str = "a list of micro-operations such as [:r 3 nil]";
     // Jepsen's long-fork test names its transactions `read` and `write`.
     if !["txn", "read", "write"].contains(&step.function.as_str()) {
@@ -46,8 +46,8 @@ pub(super) fn parts(step: &Step) -> Result<Vec<MicroOp<'_>>, Issue> {
 }
 
 /// Detects the workload from a transaction's micro-operations.
-pub(super) fn workload(step: &Step) -> Option<Workload> {
-    parts(step)
+pub(super) fn detect_workload(step: &Step) -> Option<Workload> {
+    parse_micro_ops(step)
         .ok()?
         .iter()
         .find_map(|micro_op| match micro_op {
@@ -61,7 +61,7 @@ pub(super) fn workload(step: &Step) -> Option<Workload> {
 /// Finds an internal inconsistency: a read that contradicts the transaction's own last read or write of the key.
 pub(super) fn internal_inconsistency(step: &Step) -> Option<Fault> {
     let mut last_values = SortedMap::new();
-    let (_, key, _) = parts(step)
+    let (_, key, _) = parse_micro_ops(step)
         .ok()?
         .into_iter()
         .find(|&(function, key, value)| {
@@ -70,19 +70,19 @@ pub(super) fn internal_inconsistency(step: &Step) -> Option<Fault> {
                 .is_some_and(|previous_value| previous_value != value)
                 && function == "r"
         })?;
-    let says = format!(
+    let message = format!(
         "Internal inconsistency: the transaction on line {} reads a value of key {key} that differs from its own preceding read or write.",
         step.line
     );
-    Some(Fault::involving(&[step], says))
+    Some(Fault::involving(&[step], message))
 }
 
 /// Interns keys as integers, in order of first appearance.
 #[derive(Default)]
-pub(super) struct Keys<'a>(SortedMap<&'a Value, u32>);
+pub(super) struct KeyInterner<'a>(SortedMap<&'a Value, u32>);
 
-impl<'a> Keys<'a> {
-    pub(super) fn number(&mut self, key: &'a Value) -> u32 {
+impl<'a> KeyInterner<'a> {
+    pub(super) fn intern(&mut self, key: &'a Value) -> u32 {
         let next_id = self.0.len() as u32;
         *self.0.entry(key).or_insert(next_id)
     }
@@ -91,7 +91,7 @@ impl<'a> Keys<'a> {
         self.0.len()
     }
 
-    pub(super) fn name(&self, number: u32) -> String {
+    pub(super) fn name_of(&self, number: u32) -> String {
         let mut keys = self.0.iter();
         let entry = keys.find(|(_, id)| **id == number);
         entry.map_or_else(String::new, |(key, _)| key.to_string())

@@ -9,7 +9,7 @@ use crate::sample::{Sample, property_test};
 struct Rng(u64);
 
 impl Rng {
-    fn below(&mut self, bound: usize) -> usize {
+    fn next_below(&mut self, bound: usize) -> usize {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut z = self.0;
         z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -20,17 +20,21 @@ impl Rng {
 
 /// Generates two to eight operations by three clients on two keys. Written values are unique, and a read returns a written value or nil.
 fn random_history(rng: &mut Rng, has_unknown: bool) -> History {
-    let count = 2 + rng.below(7);
-    let kinds: Vec<(usize, u32)> = (0..count)
-        .map(|_| (rng.below(6), rng.below(2) as u32))
+    let operation_count = 2 + rng.next_below(7);
+    let kinds: Vec<(usize, u32)> = (0..operation_count)
+        .map(|_| (rng.next_below(6), rng.next_below(2) as u32))
         .collect();
     let value = |index: usize| Value::Int((index as u64).cast_signed() + 1);
     // Picks a read's result: a value written to its key, usually by an earlier operation.
     let pick_read_value = |rng: &mut Rng, key: u32, index: usize| {
-        let end = if rng.below(5) == 0 { count } else { index };
+        let end = if rng.next_below(5) == 0 {
+            operation_count
+        } else {
+            index
+        };
         let writers = (0..end).filter(|writer| kinds[*writer].0 < 4 && kinds[*writer].1 == key);
         let writers: Vec<usize> = writers.filter(|writer| *writer != index).collect();
-        match rng.below(writers.len() + 1) {
+        match rng.next_below(writers.len() + 1) {
             0 => Value::Nil,
             chosen => value(writers[chosen - 1]),
         }
@@ -48,10 +52,10 @@ fn random_history(rng: &mut Rng, has_unknown: bool) -> History {
                 Completion::Returned(pick_read_value(rng, key, index)),
             ),
         };
-        let is_unknown = has_unknown && rng.below(4) == 0;
+        let is_unknown = has_unknown && rng.next_below(4) == 0;
         let at = 2 * index as u64;
         operations.push(Operation {
-            process: rng.below(3) as u32,
+            process: rng.next_below(3) as u32,
             key,
             call,
             invoked: Moment::nanos(at),
@@ -294,7 +298,7 @@ fn is_causal_memory(operations: &[Operation]) -> bool {
         })
 }
 
-fn holds(history: &History, guarantee: Guarantee) -> bool {
+fn satisfies(history: &History, guarantee: Guarantee) -> bool {
     let finding = check(history, &Options::default(), guarantee).unwrap();
     assert_eq!(finding.violation.is_some(), finding.holds == Holds::No);
     assert!(finding.violation.is_none_or(|violation| violation.minimal));
@@ -307,7 +311,7 @@ fn sequential_consistency_matches_brute_force() {
     for seed in 0..3000 {
         let history = random_history(&mut Rng(seed), seed % 2 == 0);
         let expected = is_sequential(&history.operations);
-        let actual = holds(&history, Guarantee::Sequential);
+        let actual = satisfies(&history, Guarantee::Sequential);
         assert_eq!(actual, expected, "seed {seed}: {history:#?}");
         outcome_counts[usize::from(expected)] += 1;
     }
@@ -323,7 +327,7 @@ fn causal_consistency_is_causal_memory_or_convergence() {
     for seed in 0..3000 {
         let history = random_history(&mut Rng(seed), false);
         let expected = is_causal_memory(&history.operations) || is_convergent(&history.operations);
-        let actual = holds(&history, Guarantee::Causal);
+        let actual = satisfies(&history, Guarantee::Causal);
         assert_eq!(actual, expected, "seed {seed}: {history:#?}");
         outcome_counts[usize::from(expected)] += 1;
     }
@@ -335,29 +339,30 @@ fn causal_consistency_is_causal_memory_or_convergence() {
 
 fn sessions_with_overlapping_operations_match_the_definitions(sample: Sample) {
     let mut violations = [0; 4];
-    for seed in sample.of(0..6000) {
+    for seed in sample.select(0..6000) {
         let rng = &mut Rng(seed);
         let mut history = random_history(rng, false);
         for operation in &mut history.operations {
-            let duration = [1, 1, 2, 5][rng.below(4)];
+            let duration = [1, 1, 2, 5][rng.next_below(4)];
             operation.completed = Some(Moment::nanos(operation.invoked.at + duration));
             operation.process %= 1 + seed as u32 % 3;
         }
         let operations = &history.operations;
         assert_eq!(
-            holds(&history, Guarantee::Sequential),
+            satisfies(&history, Guarantee::Sequential),
             is_sequential(operations),
             "seed {seed}"
         );
         assert_eq!(
-            holds(&history, Guarantee::Causal),
+            satisfies(&history, Guarantee::Causal),
             is_causal_memory(operations) || is_convergent(operations),
             "seed {seed}"
         );
         for ((guarantee, name), count) in GUARANTEES[3..].iter().zip(&mut violations) {
             let order = [WriteOrder::Causal, WriteOrder::RealTime][seed as usize % 2];
             let expected = satisfies_session_guarantee(operations, *guarantee, order);
-            let finding = check_in_order(&history, &Options::default(), *guarantee, order).unwrap();
+            let finding =
+                check_with_write_order(&history, &Options::default(), *guarantee, order).unwrap();
             assert_eq!(finding.holds == Holds::Yes, expected, "{name}, seed {seed}");
             *count += u32::from(!expected && is_acyclic(&causal_order(operations)));
         }
@@ -373,7 +378,7 @@ property_test!(sessions_with_overlapping_operations_match_the_definitions);
 fn stronger_guarantees_imply_weaker_guarantees() {
     for seed in 0..2000 {
         let history = random_history(&mut Rng(seed), seed % 2 == 0);
-        let results = GUARANTEES.map(|(guarantee, _)| holds(&history, guarantee));
+        let results = GUARANTEES.map(|(guarantee, _)| satisfies(&history, guarantee));
         let [linearizable, sequential, causal, sessions @ ..] = results;
         let implies = |premise: bool, conclusion: bool| !premise || conclusion;
         let respects_hierarchy = implies(linearizable, sequential)

@@ -9,7 +9,7 @@ use crate::history::{Call, Completion, Moment, Operation, Value};
 type TestOperation = (u32, &'static str, &'static str, &'static str);
 
 /// A history of operations that follow one another in time.
-fn history(operations: &[TestOperation]) -> History {
+fn sequential_history(operations: &[TestOperation]) -> History {
     let event = |(process, function, key, value): &TestOperation, kind: &str| {
         let value = if kind == "invoke" && *function == "read" {
             "nil"
@@ -28,7 +28,7 @@ fn history(operations: &[TestOperation]) -> History {
 
 /// The names of the guarantees that a history violates.
 fn violated_guarantees(operations: &[TestOperation]) -> Vec<&'static str> {
-    let history = history(operations);
+    let history = sequential_history(operations);
     let is_violated = |guarantee: &Guarantee| {
         let finding = check(&history, &Options::default(), *guarantee).unwrap();
         finding.holds == Holds::No
@@ -41,7 +41,11 @@ fn violated_guarantees(operations: &[TestOperation]) -> Vec<&'static str> {
 }
 
 fn verdict_message(operations: &[TestOperation], guarantee: Guarantee) -> String {
-    let finding = check(&history(operations), &Options::default(), guarantee);
+    let finding = check(
+        &sequential_history(operations),
+        &Options::default(),
+        guarantee,
+    );
     finding.unwrap().says
 }
 
@@ -143,13 +147,13 @@ fn last_writer_wins_is_causally_consistent() {
 
 #[test]
 fn in_real_time_order_a_write_replaces_every_acknowledged_write() {
-    let mut history = history(&[
+    let mut history = sequential_history(&[
         (0, "write", ":x", "1"),
         (1, "write", ":x", "2"),
         (1, "read", ":x", "1"),
     ]);
     let holds = |history: &History, order| {
-        check_in_order(
+        check_with_write_order(
             history,
             &Options::default(),
             Guarantee::ReadYourWrites,
@@ -227,7 +231,12 @@ fn counterexamples_are_minimal() {
         Guarantee::Causal,
         Guarantee::WritesFollowReads,
     ] {
-        let finding = check(&history(&operations), &Options::default(), guarantee).unwrap();
+        let finding = check(
+            &sequential_history(&operations),
+            &Options::default(),
+            guarantee,
+        )
+        .unwrap();
         let violation = finding.violation.expect("it is broken");
         // The read of the first value proves that it was written, so the write is redundant.
         assert_eq!(violation.operations, [3, 5, 7, 9], "{guarantee:?}");
@@ -243,7 +252,11 @@ fn duplicate_writes_are_rejected_if_reads_need_a_unique_source() {
         (2, "read", ":x", "1"),
     ];
     let check_operations = |operations: &[TestOperation], guarantee| {
-        check(&history(operations), &Options::default(), guarantee)
+        check(
+            &sequential_history(operations),
+            &Options::default(),
+            guarantee,
+        )
     };
     let error = check_operations(&duplicate_writes, Guarantee::Causal).unwrap_err();
     assert_eq!(
@@ -287,7 +300,12 @@ fn an_exhausted_search_is_inconclusive() {
         ..Options::default()
     };
     let write_then_read = [(0, "write", ":x", "1"), (0, "read", ":x", "1")];
-    let finding = check(&history(&write_then_read), &options, Guarantee::Sequential).unwrap();
+    let finding = check(
+        &sequential_history(&write_then_read),
+        &options,
+        Guarantee::Sequential,
+    )
+    .unwrap();
     assert_eq!(finding.holds, Holds::Undecided);
     assert!(finding.violation.is_none());
 }

@@ -6,7 +6,7 @@ use crate::verdicts::isolation::model::Precedence;
 use crate::verdicts::isolation::{Dependency, Edge};
 
 /// The maximum number of edges that are kept as evidence.
-const MAX_EDGES: usize = 8;
+const MAX_EVIDENCE_EDGES: usize = 8;
 
 /// Adya's classes of cycles, most severe first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,7 +20,7 @@ enum CycleClass {
 
 /// A forbidden dependency cycle.
 pub(crate) struct Cycle {
-    /// The cycle's edges, truncated to [`MAX_EDGES`].
+    /// The cycle's edges, truncated to [`MAX_EVIDENCE_EDGES`].
     pub(crate) edges: Vec<Edge>,
     /// The number of edges of the whole cycle.
     pub(crate) length: usize,
@@ -34,7 +34,7 @@ pub(crate) struct Cycle {
 /// Ranks the cycles that together rule out every version order. The highest-ranked (least severe) cycle is reported, because the history does not
 /// prove a more severe anomaly.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Rank(bool, Precedence, CycleClass, Reverse<usize>);
+pub(super) struct CycleRank(bool, Precedence, CycleClass, Reverse<usize>);
 
 impl Cycle {
     pub(super) fn new(mut edges: Vec<Edge>, precedence: Precedence) -> Self {
@@ -65,7 +65,7 @@ impl Cycle {
         };
         let has_order_edge = edges.iter().any(is_order_edge);
         Self {
-            edges: edges[..edges.len().min(MAX_EDGES)].to_vec(),
+            edges: edges[..edges.len().min(MAX_EVIDENCE_EDGES)].to_vec(),
             length: edges.len(),
             precedence: if has_order_edge {
                 precedence
@@ -77,13 +77,13 @@ impl Cycle {
         }
     }
 
-    pub(super) fn rank(&self) -> Rank {
+    pub(super) fn rank(&self) -> CycleRank {
         let has_rw = self.class >= CycleClass::GSingle;
-        Rank(has_rw, self.precedence, self.class, Reverse(self.length))
+        CycleRank(has_rw, self.precedence, self.class, Reverse(self.length))
     }
 
     /// Elle's name of the anomaly, such as `G-single-realtime`.
-    pub(crate) fn code(&self) -> String {
+    pub(crate) fn elle_name(&self) -> String {
         let class = match self.class {
             CycleClass::G0 => "G0",
             CycleClass::G1c => "G1c",
@@ -100,7 +100,7 @@ impl Cycle {
     }
 
     /// The common name of the anomaly.
-    pub(crate) fn title(&self) -> &'static str {
+    pub(crate) fn common_name(&self) -> &'static str {
         let overwrites_own_read = self.length == self.edges.len()
             && (self.edges.iter())
                 .all(|edge| edge.item == self.edges[0].item && edge.dependency != Dependency::Read);

@@ -19,7 +19,7 @@ const END_OF_LIST: u32 = u32::MAX;
 /// A graph whose adjacency lists are linked lists threaded through `edges`. The two-element arrays are indexed by [`Direction`].
 pub(super) struct Digraph {
     /// The list heads: each node's most recently added outgoing and incoming edge.
-    latest: Vec<[u32; 2]>,
+    list_heads: Vec<[u32; 2]>,
     /// Each edge, with links to its source's previous outgoing edge and its target's previous incoming edge.
     edges: Vec<(Edge, [u32; 2])>,
 }
@@ -27,18 +27,18 @@ pub(super) struct Digraph {
 impl Digraph {
     pub(super) fn new(nodes: u32) -> Self {
         Self {
-            latest: vec![[END_OF_LIST; 2]; nodes as usize],
+            list_heads: vec![[END_OF_LIST; 2]; nodes as usize],
             edges: Vec::new(),
         }
     }
 
-    pub(super) fn nodes(&self) -> u32 {
-        self.latest.len() as u32
+    pub(super) fn node_count(&self) -> u32 {
+        self.list_heads.len() as u32
     }
 
     pub(super) fn add_node(&mut self) -> u32 {
-        self.latest.push([END_OF_LIST; 2]);
-        self.nodes() - 1
+        self.list_heads.push([END_OF_LIST; 2]);
+        self.node_count() - 1
     }
 
     pub(super) fn edge_count(&self) -> usize {
@@ -53,20 +53,20 @@ impl Digraph {
         self.edges.iter().map(|(edge, _)| *edge)
     }
 
-    pub(super) fn push(&mut self, edge: Edge) {
+    pub(super) fn push_edge(&mut self, edge: Edge) {
         let index = self.edges.len() as u32;
         let previous = [
-            std::mem::replace(&mut self.latest[edge.from as usize][0], index),
-            std::mem::replace(&mut self.latest[edge.to as usize][1], index),
+            std::mem::replace(&mut self.list_heads[edge.from as usize][0], index),
+            std::mem::replace(&mut self.list_heads[edge.to as usize][1], index),
         ];
         self.edges.push((edge, previous));
     }
 
     /// Removes the latest edge.
-    pub(super) fn pop(&mut self) {
+    pub(super) fn pop_edge(&mut self) {
         if let Some((edge, previous)) = self.edges.pop() {
-            self.latest[edge.from as usize][0] = previous[0];
-            self.latest[edge.to as usize][1] = previous[1];
+            self.list_heads[edge.from as usize][0] = previous[0];
+            self.list_heads[edge.to as usize][1] = previous[1];
         }
     }
 
@@ -78,7 +78,7 @@ impl Digraph {
     ) -> impl Iterator<Item = (u32, u32)> {
         let side = direction as usize;
         let valid_index = |index: u32| (index != END_OF_LIST).then_some(index);
-        let head = valid_index(self.latest[node as usize][side]);
+        let head = valid_index(self.list_heads[node as usize][side]);
         let indices = successors(head, move |index| {
             valid_index(self.edges[*index as usize].1[side])
         });
@@ -95,11 +95,11 @@ impl Digraph {
 
     /// The topological order that always takes an available node of the lowest rank (Kahn's algorithm).
     pub(super) fn topological_order_by(&self, rank: impl Fn(u32) -> u32) -> Option<Vec<u32>> {
-        let mut in_degrees = vec![0_u32; self.latest.len()];
+        let mut in_degrees = vec![0_u32; self.list_heads.len()];
         for edge in self.edges() {
             in_degrees[edge.to as usize] += 1;
         }
-        let sources = (0..self.nodes()).filter(|node| in_degrees[*node as usize] == 0);
+        let sources = (0..self.node_count()).filter(|node| in_degrees[*node as usize] == 0);
         let mut ready_nodes: BinaryHeap<_> =
             sources.map(|node| Reverse((rank(node), node))).collect();
         let mut order = Vec::with_capacity(in_degrees.len());

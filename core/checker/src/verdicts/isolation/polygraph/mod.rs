@@ -23,16 +23,16 @@ pub(crate) use cycle::Cycle;
 /// The facts that clients observed. Transactions and keys are numbered by their positions.
 pub(crate) struct Observations {
     /// The transactions, in invocation order.
-    pub(crate) transactions: Vec<Interval>,
+    pub(crate) transactions: Vec<TransactionSpan>,
     pub(crate) keys: Vec<KeyVersions>,
 }
 
 /// The process of a transaction and the time range in which it ran.
-pub(crate) struct Interval {
+pub(crate) struct TransactionSpan {
     pub(crate) process: u32,
-    pub(crate) invoked: u32,
+    pub(crate) invoked_at: u32,
     /// The time at which the commit was acknowledged, if it was.
-    pub(crate) acknowledged: Option<u32>,
+    pub(crate) acknowledged_at: Option<u32>,
 }
 
 /// The committed versions of a key and their reads. A version is identified by the transaction that wrote it.
@@ -102,9 +102,9 @@ pub(crate) fn known_cycle(observations: &Observations, level: IsolationLevel) ->
                 return None;
             }
             let edges: Vec<_> = graph.edges().collect();
-            let graph = Graph::with_junctions(layout.first_junction(), graph.nodes(), &edges);
-            let path = cycles::smallest(&graph)?;
-            Some(Cycle::new(layout.dependencies(&path), precedence))
+            let graph = Graph::with_junctions(layout.first_junction(), graph.node_count(), &edges);
+            let path = cycles::find_short_cycle(&graph)?;
+            Some(Cycle::new(layout.transaction_edges(&path), precedence))
         })
     })
 }

@@ -36,7 +36,7 @@ impl OrderedGraph {
     }
 
     /// True if the edge points forward in the current order.
-    pub(super) fn agrees(&self, edge: &Edge) -> bool {
+    pub(super) fn points_forward(&self, edge: &Edge) -> bool {
         self.position(edge.from) < self.position(edge.to)
     }
 
@@ -44,9 +44,13 @@ impl OrderedGraph {
     ///
     /// # Errors
     /// If the edge would close a cycle, returns the indices of the edges on a path from its target to its source.
-    pub(super) fn insert(&mut self, edge: Edge, steps: &mut u64) -> Result<Vec<u32>, Vec<u32>> {
+    pub(super) fn insert_edge(
+        &mut self,
+        edge: Edge,
+        steps: &mut u64,
+    ) -> Result<Vec<u32>, Vec<u32>> {
         let mut moved_nodes = Vec::new();
-        if !self.agrees(&edge) {
+        if !self.points_forward(&edge) {
             let descendants =
                 self.reachable_between(edge.to, edge.from, Direction::Forward, steps)?;
             moved_nodes = self.reachable_between(edge.from, edge.to, Direction::Backward, steps)?;
@@ -60,7 +64,7 @@ impl OrderedGraph {
                 self.position[*node as usize] = position;
             }
         }
-        self.graph.push(edge);
+        self.graph.push_edge(edge);
         Ok(moved_nodes)
     }
 

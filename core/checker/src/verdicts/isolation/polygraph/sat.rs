@@ -41,7 +41,7 @@ pub(super) struct Nogood<T> {
 struct Assignment<T> {
     literal: Literal,
     /// The number of decisions up to this assignment. Assignments of level 0 are final.
-    level: usize,
+    decision_level: usize,
     /// The nogood that implied the assignment; `None` for a decision.
     reason: Option<usize>,
     /// The greatest tag that this assignment depends on. Set only at decision level 0.
@@ -53,9 +53,9 @@ pub(super) struct Solver<T> {
     /// True literals, in assignment order.
     trail: Vec<Literal>,
     /// The number of literals on the trail that have been propagated.
-    propagated: usize,
+    propagated_count: usize,
     /// For each decision, its position on the trail.
-    decisions: Vec<usize>,
+    decision_positions: Vec<usize>,
     nogoods: Vec<Nogood<T>>,
     /// For each literal, the nogoods that watch it.
     watches: Vec<Vec<usize>>,
@@ -66,8 +66,8 @@ impl<T: Copy + Ord> Solver<T> {
         Self {
             assignments: Vec::new(),
             trail: Vec::new(),
-            propagated: 0,
-            decisions: Vec::new(),
+            propagated_count: 0,
+            decision_positions: Vec::new(),
             nogoods: Vec::new(),
             watches: Vec::new(),
         }
@@ -86,31 +86,31 @@ impl<T: Copy + Ord> Solver<T> {
 
     /// Starts a new decision level by assuming that an unassigned literal is true.
     pub(super) fn decide(&mut self, literal: Literal) {
-        self.decisions.push(self.trail.len());
+        self.decision_positions.push(self.trail.len());
         self.assign(literal, None);
     }
 
     fn assign(&mut self, literal: Literal, reason: Option<usize>) {
-        let level = self.decisions.len();
+        let level = self.decision_positions.len();
         let final_reason = reason.filter(|_| level == 0);
         self.assignments[literal.variable()] = Some(Assignment {
             literal,
-            level,
+            decision_level: level,
             reason,
-            tag: final_reason.map(|reason| self.tag(&self.nogoods[reason])),
+            tag: final_reason.map(|reason| self.max_tag(&self.nogoods[reason])),
         });
         self.trail.push(literal);
     }
 
     /// The greatest tag among a nogood and the level-0 assignments of its literals.
-    fn tag(&self, nogood: &Nogood<T>) -> T {
+    fn max_tag(&self, nogood: &Nogood<T>) -> T {
         let literals = nogood.literals.iter();
         let tags = literals.filter_map(|literal| self.assignments[literal.variable()]?.tag);
         tags.fold(nogood.tag, T::max)
     }
 
-    fn level(&self, literal: Literal) -> usize {
-        self.assignments[literal.variable()].map_or(0, |assignment| assignment.level)
+    fn decision_level(&self, literal: Literal) -> usize {
+        self.assignments[literal.variable()].map_or(0, |assignment| assignment.decision_level)
     }
 
     /// Propagates the next true literal and returns it; `None` if all have been propagated.
@@ -118,10 +118,10 @@ impl<T: Copy + Ord> Solver<T> {
     /// # Errors
     /// Returns the violated nogood if propagation finds a conflict.
     pub(super) fn propagate(&mut self, steps: &mut u64) -> Result<Option<Literal>, Nogood<T>> {
-        let Some(&literal) = self.trail.get(self.propagated) else {
+        let Some(&literal) = self.trail.get(self.propagated_count) else {
             return Ok(None);
         };
-        self.propagated += 1;
+        self.propagated_count += 1;
         let mut watch_index = 0;
         while let Some(&index) = self.watches[literal.0 as usize].get(watch_index) {
             if self.nogoods[index].literals[0] == literal {
@@ -152,21 +152,21 @@ impl<T: Copy + Ord> Solver<T> {
     /// # Errors
     /// If no decision is left to undo, the problem is unsatisfiable. The error is the greatest tag that the proof used.
     pub(super) fn learn(&mut self, conflict: &Nogood<T>, steps: &mut u64) -> Result<(), T> {
-        if self.decisions.is_empty() {
-            return Err(self.tag(conflict));
+        if self.decision_positions.is_empty() {
+            return Err(self.max_tag(conflict));
         }
-        let nogood = self.analyze(conflict, steps);
+        let nogood = self.analyze_conflict(conflict, steps);
         let (index, asserting_literal) = (self.nogoods.len(), nogood.literals[0]);
         let mut backjump_level = 0;
         if let Some(&second_watch) = nogood.literals.get(1) {
-            backjump_level = self.level(second_watch);
+            backjump_level = self.decision_level(second_watch);
             self.watches[asserting_literal.0 as usize].push(index);
             self.watches[second_watch.0 as usize].push(index);
         }
         self.nogoods.push(nogood);
-        self.propagated = self.decisions[backjump_level];
-        self.decisions.truncate(backjump_level);
-        for literal in self.trail.drain(self.propagated..) {
+        self.propagated_count = self.decision_positions[backjump_level];
+        self.decision_positions.truncate(backjump_level);
+        for literal in self.trail.drain(self.propagated_count..) {
             self.assignments[literal.variable()] = None;
         }
         self.assign(!asserting_literal, Some(index));
@@ -174,10 +174,11 @@ impl<T: Copy + Ord> Solver<T> {
     }
 
     /// Resolves a conflict until one literal of the latest level is left. The result is sorted by descending level.
-    fn analyze(&self, conflict: &Nogood<T>, steps: &mut u64) -> Nogood<T> {
-        let is_current_level = |literal: &Literal| self.level(*literal) == self.decisions.len();
-        let is_undoable = |literal: &Literal| self.level(*literal) > 0;
-        let mut tag = self.tag(conflict);
+    fn analyze_conflict(&self, conflict: &Nogood<T>, steps: &mut u64) -> Nogood<T> {
+        let is_current_level =
+            |literal: &Literal| self.decision_level(*literal) == self.decision_positions.len();
+        let is_undoable = |literal: &Literal| self.decision_level(*literal) > 0;
+        let mut tag = self.max_tag(conflict);
         let mut literal_set: SortedSet<_> = conflict
             .literals
             .iter()
@@ -196,7 +197,7 @@ impl<T: Copy + Ord> Solver<T> {
                 && literal_set.remove(literal)
             {
                 current_level_count -= 1;
-                tag = tag.max(self.tag(reason));
+                tag = tag.max(self.max_tag(reason));
                 *steps = steps.saturating_sub(reason.literals.len() as u64);
                 for premise in reason.literals.iter().copied().filter(is_undoable) {
                     let is_new = premise != !*literal && literal_set.insert(premise);
@@ -205,7 +206,7 @@ impl<T: Copy + Ord> Solver<T> {
             }
         }
         let mut literals: Vec<_> = literal_set.into_iter().collect();
-        literals.sort_by_key(|literal| std::cmp::Reverse(self.level(*literal)));
+        literals.sort_by_key(|literal| std::cmp::Reverse(self.decision_level(*literal)));
         Nogood { literals, tag }
     }
 }

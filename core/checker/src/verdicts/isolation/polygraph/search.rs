@@ -6,8 +6,8 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 
-use super::build::{Chain, Layout, Polygraph};
-use super::cycle::Rank;
+use super::build::{NodeLayout, Polygraph, VersionChain};
+use super::cycle::CycleRank;
 use super::digraph::Direction;
 use super::order::OrderedGraph;
 use super::sat::{Literal, Nogood, Solver};
@@ -20,7 +20,7 @@ const DECISION_STEPS: u64 = 20;
 const CONFLICT_STEPS: u64 = 100;
 
 /// The rank of a cycle and its index in [`Search::cycles`].
-type CycleTag = (Rank, usize);
+type CycleTag = (CycleRank, usize);
 
 /// The indices of two chains, as `(earlier, later)`.
 type ChainPair = (usize, usize);
@@ -36,8 +36,8 @@ pub(super) fn run(polygraph: Polygraph, observations: &Observations, steps: &mut
         graph,
         precedence: polygraph.precedence,
         solver: Solver::new(),
-        variables: SortedMap::new(),
-        pairs: Vec::new(),
+        literal_by_pair: SortedMap::new(),
+        pair_by_variable: Vec::new(),
         edge_literals: Vec::new(),
         cycles: Vec::new(),
     };
@@ -47,10 +47,11 @@ pub(super) fn run(polygraph: Polygraph, observations: &Observations, steps: &mut
 /// A topological order that sorts writers by completion time and places all other nodes as early as possible; `None` if the graph has a cycle.
 fn suggested_order(polygraph: &Polygraph, observations: &Observations) -> Option<Vec<u32>> {
     let Polygraph { graph, layout, .. } = polygraph;
-    let nodes_of = |transaction| [transaction, layout.start(transaction)].map(|node| node as usize);
-    let mut deadline = vec![u32::MAX; graph.nodes() as usize];
+    let nodes_of =
+        |transaction| [transaction, layout.start_node(transaction)].map(|node| node as usize);
+    let mut deadline = vec![u32::MAX; graph.node_count() as usize];
     for (number, transaction) in (0..).zip(&observations.transactions) {
-        deadline[number] = transaction.acknowledged.unwrap_or(u32::MAX);
+        deadline[number] = transaction.acknowledged_at.unwrap_or(u32::MAX);
     }
     // A transaction took effect before any transaction that depends on it completed.
     for node in graph.topological_order()?.into_iter().rev() {
@@ -71,60 +72,68 @@ fn suggested_order(polygraph: &Polygraph, observations: &Observations) -> Option
 /// The chains of each key in the current topological order. It tracks the chains that may overlap a neighbour.
 struct ChainOrder {
     /// All chains, in the suggested order.
-    chains: Vec<Chain>,
-    layout: Layout,
+    chains: Vec<VersionChain>,
+    layout: NodeLayout,
     /// A `(key, position of the first commit, chain index)` entry for each chain.
-    sorted: SortedSet<(u32, u32, usize)>,
+    sorted_entries: SortedSet<(u32, u32, usize)>,
     /// The position stored in each chain's entry in `sorted`.
     positions: Vec<u32>,
     /// Sorted `(node, chain index)` pairs for the nodes at either end of each chain.
-    ends: Vec<(u32, usize)>,
+    end_nodes: Vec<(u32, usize)>,
     /// A stack of the chains to compare with their neighbours.
     unchecked: Vec<usize>,
     is_unchecked: Vec<bool>,
 }
 
 impl ChainOrder {
-    fn new(mut chains: Vec<Chain>, layout: Layout, graph: &OrderedGraph) -> Self {
-        chains.sort_by_key(|chain| graph.position(chain.first));
+    fn new(mut chains: Vec<VersionChain>, layout: NodeLayout, graph: &OrderedGraph) -> Self {
+        chains.sort_by_key(|chain| graph.position(chain.first_writer));
         let positions: Vec<u32> = chains
             .iter()
-            .map(|chain| graph.position(chain.first))
+            .map(|chain| graph.position(chain.first_writer))
             .collect();
         let mut ends = Vec::new();
         for (index, chain) in chains.iter().enumerate() {
-            let nodes = [chain.first, layout.start(chain.first), chain.last].into_iter();
-            ends.extend(nodes.chain(chain.readers).map(|node| (node, index)));
+            let nodes = [
+                chain.first_writer,
+                layout.start_node(chain.first_writer),
+                chain.last_writer,
+            ]
+            .into_iter();
+            ends.extend(nodes.chain(chain.reader_junction).map(|node| (node, index)));
         }
         ends.sort_unstable();
         ends.dedup();
         let entry = |index: usize| (chains[index].key, positions[index], index);
         Self {
-            sorted: (0..chains.len()).map(entry).collect(),
+            sorted_entries: (0..chains.len()).map(entry).collect(),
             unchecked: (0..chains.len()).rev().collect(),
             is_unchecked: vec![true; chains.len()],
             chains,
             layout,
             positions,
-            ends,
+            end_nodes: ends,
         }
     }
 
-    fn entry(&self, index: usize) -> (u32, u32, usize) {
+    fn sort_entry(&self, index: usize) -> (u32, u32, usize) {
         (self.chains[index].key, self.positions[index], index)
     }
 
-    fn previous(&self, index: usize) -> Option<usize> {
-        let (key, _, previous) = self.sorted.range(..self.entry(index)).next_back()?;
+    fn previous_chain(&self, index: usize) -> Option<usize> {
+        let (key, _, previous) = self
+            .sorted_entries
+            .range(..self.sort_entry(index))
+            .next_back()?;
         (*key == self.chains[index].key).then_some(*previous)
     }
 
-    fn next(&self, index: usize) -> Option<usize> {
-        let (key, _, next) = self.sorted.range(self.entry(index)..).nth(1)?;
+    fn next_chain(&self, index: usize) -> Option<usize> {
+        let (key, _, next) = self.sorted_entries.range(self.sort_entry(index)..).nth(1)?;
         (*key == self.chains[index].key).then_some(*next)
     }
 
-    fn edges(&self, (earlier, later): ChainPair) -> impl Iterator<Item = Edge> {
+    fn ordering_edges(&self, (earlier, later): ChainPair) -> impl Iterator<Item = Edge> {
         self.chains[earlier].edges_to(&self.chains[later], self.layout)
     }
 
@@ -135,18 +144,18 @@ impl ChainOrder {
     }
 
     /// Updates the chains that start or end at `node`, whose position may have changed.
-    fn update(&mut self, node: u32, graph: &OrderedGraph, steps: &mut u64) {
-        let mut cursor = self.ends.partition_point(|(end, _)| *end < node);
-        while let Some(&(_, index)) = self.ends.get(cursor).filter(|(end, _)| *end == node) {
+    fn update_positions(&mut self, node: u32, graph: &OrderedGraph, steps: &mut u64) {
+        let mut cursor = self.end_nodes.partition_point(|(end, _)| *end < node);
+        while let Some(&(_, index)) = self.end_nodes.get(cursor).filter(|(end, _)| *end == node) {
             *steps = steps.saturating_sub(1);
-            let position = graph.position(self.chains[index].first);
+            let position = graph.position(self.chains[index].first_writer);
             if position != self.positions[index] {
-                if let Some(previous) = self.previous(index) {
+                if let Some(previous) = self.previous_chain(index) {
                     self.mark_unchecked(previous);
                 }
-                self.sorted.remove(&self.entry(index));
+                self.sorted_entries.remove(&self.sort_entry(index));
                 self.positions[index] = position;
-                self.sorted.insert(self.entry(index));
+                self.sorted_entries.insert(self.sort_entry(index));
             }
             self.mark_unchecked(index);
             cursor += 1;
@@ -154,13 +163,16 @@ impl ChainOrder {
     }
 
     /// Finds two neighbouring chains that overlap. `None` means that the current order proves the history valid.
-    fn overlap(&mut self, graph: &OrderedGraph) -> Option<ChainPair> {
+    fn find_overlap(&mut self, graph: &OrderedGraph) -> Option<ChainPair> {
         while let Some(&index) = self.unchecked.last() {
-            let previous_pair = self.previous(index).map(|previous| (previous, index));
-            let next_pair = self.next(index).map(|next| (index, next));
+            let previous_pair = self.previous_chain(index).map(|previous| (previous, index));
+            let next_pair = self.next_chain(index).map(|next| (index, next));
             let mut pairs = previous_pair.into_iter().chain(next_pair);
-            let overlapping_pair =
-                pairs.find(|pair| !self.edges(*pair).all(|edge| graph.agrees(&edge)));
+            let overlapping_pair = pairs.find(|pair| {
+                !self
+                    .ordering_edges(*pair)
+                    .all(|edge| graph.points_forward(&edge))
+            });
             if overlapping_pair.is_some() {
                 return overlapping_pair;
             }
@@ -177,9 +189,9 @@ struct Search {
     precedence: Precedence,
     solver: Solver<CycleTag>,
     /// The positive literal of each pair in `pairs`.
-    variables: SortedMap<ChainPair, Literal>,
+    literal_by_pair: SortedMap<ChainPair, Literal>,
     /// For each variable, the order that its positive literal stands for.
-    pairs: Vec<ChainPair>,
+    pair_by_variable: Vec<ChainPair>,
     /// The literal that added each removable edge, in edge order.
     edge_literals: Vec<Literal>,
     /// The cycles that caused conflicts.
@@ -192,7 +204,7 @@ impl Search {
             let conflict = match self.solver.propagate(steps) {
                 Ok(Some(literal)) => self.add_edges(literal, steps).err(),
                 Ok(None) => {
-                    let Some(pair) = self.chains.overlap(&self.graph) else {
+                    let Some(pair) = self.chains.find_overlap(&self.graph) else {
                         return Outcome::Valid;
                     };
                     *steps = steps.saturating_sub(DECISION_STEPS);
@@ -209,7 +221,7 @@ impl Search {
                 }
                 let is_undone = |literal: &mut Literal| !self.solver.is_true(*literal);
                 while self.edge_literals.pop_if(is_undone).is_some() {
-                    self.graph.graph.pop();
+                    self.graph.graph.pop_edge();
                 }
             }
             if *steps == 0 {
@@ -222,14 +234,14 @@ impl Search {
     /// decisions.
     fn suggested_literal(&mut self, (left, right): ChainPair) -> Literal {
         let pair = (left.min(right), left.max(right));
-        *self.variables.entry(pair).or_insert_with(|| {
-            self.pairs.push(pair);
+        *self.literal_by_pair.entry(pair).or_insert_with(|| {
+            self.pair_by_variable.push(pair);
             self.solver.add_variable()
         })
     }
 
-    fn pair(&self, literal: Literal) -> ChainPair {
-        let (earlier, later) = self.pairs[literal.variable()];
+    fn ordered_pair(&self, literal: Literal) -> ChainPair {
+        let (earlier, later) = self.pair_by_variable[literal.variable()];
         if literal.is_positive() {
             (earlier, later)
         } else {
@@ -239,12 +251,15 @@ impl Search {
 
     /// Adds the edges that a true literal implies. If an edge would close a cycle, returns that cycle's literals as the error.
     fn add_edges(&mut self, literal: Literal, steps: &mut u64) -> Result<(), Nogood<CycleTag>> {
-        let edges: Vec<Edge> = self.chains.edges(self.pair(literal)).collect();
+        let edges: Vec<Edge> = self
+            .chains
+            .ordering_edges(self.ordered_pair(literal))
+            .collect();
         for edge in edges {
             *steps = steps.saturating_sub(1);
-            let insertion = self.graph.insert(edge, steps);
-            for node in insertion.map_err(|path| self.conflict(edge, literal, &path))? {
-                self.chains.update(node, &self.graph, steps);
+            let insertion = self.graph.insert_edge(edge, steps);
+            for node in insertion.map_err(|path| self.record_conflict(edge, literal, &path))? {
+                self.chains.update_positions(node, &self.graph, steps);
             }
             self.edge_literals.push(literal);
         }
@@ -252,7 +267,12 @@ impl Search {
     }
 
     /// Records the cycle formed by `path` and `closing_edge`, and returns its literals as a nogood.
-    fn conflict(&mut self, closing_edge: Edge, literal: Literal, path: &[u32]) -> Nogood<CycleTag> {
+    fn record_conflict(
+        &mut self,
+        closing_edge: Edge,
+        literal: Literal,
+        path: &[u32],
+    ) -> Nogood<CycleTag> {
         let path = path.iter().map(|index| {
             let literal_index = (*index as usize).checked_sub(self.graph.fixed_edges);
             let literal = literal_index.map(|position| self.edge_literals[position]);
@@ -262,15 +282,18 @@ impl Search {
             path.chain([(closing_edge, Some(literal))]).unzip();
         // A write in the middle of a chain is an anomaly only because the chain's next writer did not read it. Report that stale read as an rw edge.
         if !(edges.iter()).any(|edge| edge.dependency == Dependency::ReadBefore) {
-            let earlier_chain = |literal| self.chains.chains[self.pair(literal).0];
+            let earlier_chain = |literal| self.chains.chains[self.ordered_pair(literal).0];
             let mut chains = literals.iter().map(|literal| literal.map(earlier_chain));
-            if let Some(edge_index) =
-                chains.position(|chain| chain.is_some_and(|chain| chain.first != chain.last))
-            {
+            if let Some(edge_index) = chains.position(|chain| {
+                chain.is_some_and(|chain| chain.first_writer != chain.last_writer)
+            }) {
                 edges[edge_index].dependency = Dependency::ReadBefore;
             }
         }
-        let mut cycle = Cycle::new(self.chains.layout.dependencies(&edges), self.precedence);
+        let mut cycle = Cycle::new(
+            self.chains.layout.transaction_edges(&edges),
+            self.precedence,
+        );
         cycle.assumes_order = true;
         let tag = (cycle.rank(), self.cycles.len());
         self.cycles.push(cycle);

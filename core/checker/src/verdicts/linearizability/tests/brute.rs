@@ -14,11 +14,14 @@ pub(super) fn apply(state: &Value, call: &Call) -> (Value, Completion) {
         Call::Acquire if *state == Value::Nil => (Value::Int(1), Completion::Done),
         Call::Release if *state != Value::Nil => (Value::Nil, Completion::Done),
         Call::Acquire | Call::Release => (state.clone(), Completion::Failed),
-        Call::Append(piece) => (Value::Text(text(state) + &text(piece)), Completion::Done),
+        Call::Append(piece) => (
+            Value::Text(value_text(state) + &value_text(piece)),
+            Completion::Done,
+        ),
     }
 }
 
-fn text(value: &Value) -> String {
+fn value_text(value: &Value) -> String {
     match value {
         Value::Nil => String::new(),
         Value::Int(number) => number.to_string(),
@@ -66,7 +69,7 @@ fn precedes(operations: &[Operation], first: usize, second: usize) -> bool {
 fn state_after(options: &Options, state: &Value, operation: &Operation) -> Option<Value> {
     let (next, computed_outcome) = apply(state, &operation.call);
     let values_equal = match options.model {
-        Model::KeyValue => |a: &Value, b: &Value| text(a) == text(b),
+        Model::KeyValue => |a: &Value, b: &Value| value_text(a) == value_text(b),
         _ => |a: &Value, b: &Value| a == b,
     };
     let outcome_matches = match (&operation.outcome, &computed_outcome) {

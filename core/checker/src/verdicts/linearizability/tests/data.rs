@@ -7,7 +7,7 @@ use super::*;
 use crate::shared_data;
 use crate::verdicts::guarantees::{self, Guarantee};
 
-fn holds(file: &Path, options: &Options) -> Holds {
+fn check_file(file: &Path, options: &Options) -> Holds {
     let history = crate::history::read(&fs::read(file).unwrap())
         .unwrap_or_else(|issue| panic!("{}: {issue}", file.display()));
     let finding = check(&history, options).unwrap();
@@ -18,9 +18,9 @@ fn holds(file: &Path, options: &Options) -> Holds {
 }
 
 /// Reads each history's file name and expected verdict from an `expected.csv`. `column` is the index of the verdict column.
-fn expected(csv: &Path, column: usize) -> Vec<(String, Holds)> {
+fn expected_verdicts(csv: &Path, column: usize) -> Vec<(String, Holds)> {
     let text = fs::read_to_string(csv).unwrap();
-    let row = |line: &str| {
+    let parse_row = |line: &str| {
         let cells: Vec<&str> = line.split(',').collect();
         let holds = if cells[column] == "true" {
             Holds::Yes
@@ -29,18 +29,18 @@ fn expected(csv: &Path, column: usize) -> Vec<(String, Holds)> {
         };
         (cells[0].to_owned(), holds)
     };
-    text.lines().skip(1).map(row).collect()
+    text.lines().skip(1).map(parse_row).collect()
 }
 
 #[test]
 #[ignore = "needs the shared data"]
 fn shared_data_etcd_verdicts_match() {
     let folder = shared_data::path("porcupine");
-    let rows = expected(&folder.join("expected.csv"), 1);
+    let rows = expected_verdicts(&folder.join("expected.csv"), 1);
     assert_eq!(rows.len(), 52);
     for (file, expected) in rows {
         assert_eq!(
-            holds(&folder.join(&file), &Options::default()),
+            check_file(&folder.join(&file), &Options::default()),
             expected,
             "{file}"
         );
@@ -56,7 +56,7 @@ fn shared_data_linearizable_etcd_histories_are_sequential() {
         steps: 100_000,
         ..Options::default()
     };
-    let rows = expected(&folder.join("expected.csv"), 1);
+    let rows = expected_verdicts(&folder.join("expected.csv"), 1);
     let linearizable = rows.iter().filter(|(_, expected)| *expected == Holds::Yes);
     let verdicts = linearizable.map(|(file, _)| {
         let text = fs::read(folder.join(file)).unwrap();
@@ -84,7 +84,7 @@ fn shared_data_key_value_verdicts_match() {
         } else {
             Holds::No
         };
-        assert_eq!(holds(&folder.join(file), &options), expected, "{file}");
+        assert_eq!(check_file(&folder.join(file), &options), expected, "{file}");
     }
 }
 
@@ -98,9 +98,13 @@ fn shared_data_knossos_verdicts_match() {
         failed_cas: FailedCas::NoEffect,
         ..Options::default()
     };
-    let rows = expected(&folder.join("expected.csv"), 3);
+    let rows = expected_verdicts(&folder.join("expected.csv"), 3);
     assert!(rows.len() >= 60);
     for (file, expected) in rows {
-        assert_eq!(holds(&folder.join(&file), &options), expected, "{file}");
+        assert_eq!(
+            check_file(&folder.join(&file), &options),
+            expected,
+            "{file}"
+        );
     }
 }

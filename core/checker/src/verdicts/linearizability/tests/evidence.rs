@@ -80,12 +80,12 @@ fn a_small_step_budget_gives_a_non_minimal_counterexample() {
     let minimal_result = shrink_with_steps(20_000);
     let expected = vec![0, 7, 16, 17];
     assert_eq!(
-        (minimal_result.operations, minimal_result.minimal),
+        (minimal_result.operations, minimal_result.is_minimal),
         (expected, true)
     );
     let non_minimal = shrink_with_steps(10);
     assert!(non_minimal.operations.into_iter().eq(0..18));
-    assert!(!non_minimal.minimal);
+    assert!(!non_minimal.is_minimal);
 }
 
 /// The verdict message for a history in JSON lines.
@@ -98,7 +98,7 @@ fn verdict_message(lines: &str) -> String {
     check(&history, &options).unwrap().says
 }
 
-fn line(process: u32, kind: &str, f: &str, value: &str, time: u64) -> String {
+fn json_event(process: u32, kind: &str, f: &str, value: &str, time: u64) -> String {
     format!(r#"{{"process":{process},"type":"{kind}","f":"{f}","value":{value},"time":{time}}}"#)
         + "\n"
 }
@@ -111,8 +111,8 @@ fn event_pair(
     from: u64,
     to: u64,
 ) -> String {
-    line(process, "invoke", f, value, from * 1_000_000)
-        + &line(process, completion_type, f, value, to * 1_000_000)
+    json_event(process, "invoke", f, value, from * 1_000_000)
+        + &json_event(process, completion_type, f, value, to * 1_000_000)
 }
 
 #[test]
@@ -129,7 +129,7 @@ fn a_stale_read_names_the_write() {
 
 #[test]
 fn each_kind_of_violation_has_its_message() {
-    let table = [
+    let cases = [
         // Either two writes, or a write and a read, prove the violation. The message prefers the writes.
         (
             event_pair(0, "write", "1", "ok", 0, 1)
@@ -179,7 +179,7 @@ fn each_kind_of_violation_has_its_message() {
             "the read by client 1 at 0.004 s returned nil, but the append of value \"x\" by client 0 had completed at 0.002 s.",
         ),
     ];
-    for (text, expected) in table {
+    for (text, expected) in cases {
         assert_eq!(
             verdict_message(&text),
             format!("Not linearizable: {expected}")
@@ -188,15 +188,15 @@ fn each_kind_of_violation_has_its_message() {
 }
 
 /// A compare-and-set that is concurrent with those of the other clients.
-fn swap(process: u32, values: &str) -> String {
+fn concurrent_cas(process: u32, values: &str) -> String {
     let from = u64::from(process) + 1;
     event_pair(process, "cas", values, "ok", from, from + 10)
 }
 
-fn concurrent_swaps(swaps: &[&str]) -> String {
+fn concurrent_cas_history(swaps: &[&str]) -> String {
     let event_pairs = (0..)
         .zip(swaps)
-        .map(|(process, values)| swap(process, values));
+        .map(|(process, values)| concurrent_cas(process, values));
     let lines: Vec<String> = event_pairs
         .flat_map(|text| text.lines().map(ToOwned::to_owned).collect::<Vec<_>>())
         .collect();
@@ -211,12 +211,12 @@ fn concurrent_swaps(swaps: &[&str]) -> String {
 #[test]
 fn message_lists_concurrent_operations_if_no_earlier_operation_conflicts() {
     assert_eq!(
-        verdict_message(&concurrent_swaps(&["[null, 1]", "[null, 2]"])),
+        verdict_message(&concurrent_cas_history(&["[null, 1]", "[null, 2]"])),
         "Not linearizable: the compare-and-set from nil to value 2 by client 1 at 0.012 s succeeded, which conflicts with the compare-and-set from nil to value 1 by client 0 at 0.011 s."
     );
     let to_nil = "[1, null]";
     let from_nil = "[null, 1]";
-    let message = verdict_message(&concurrent_swaps(&[
+    let message = verdict_message(&concurrent_cas_history(&[
         to_nil, to_nil, from_nil, from_nil, from_nil, from_nil,
     ]));
     let expected_parts = [
@@ -232,7 +232,7 @@ fn message_lists_concurrent_operations_if_no_earlier_operation_conflicts() {
 #[test]
 fn message_can_name_a_read_as_the_conflicting_operation() {
     let text = event_pair(0, "write", "1", "ok", 0, 1)
-        + &line(1, "invoke", "write", "2", 2_000_000)
+        + &json_event(1, "invoke", "write", "2", 2_000_000)
         + &event_pair(2, "read", "2", "ok", 3, 4)
         + &event_pair(3, "read", "1", "ok", 5, 6);
     assert_eq!(
@@ -255,7 +255,7 @@ fn message_treats_touching_operations_as_concurrent() {
         operation_in_ms(2, Call::Read, (2, 3), returned(2)),
         operation_in_ms(3, Call::Read, (3, 4), returned(1)),
     ];
-    let says = check(&history(operations), &Options::default())
+    let says = check(&single_key_history(operations), &Options::default())
         .unwrap()
         .says;
     assert_eq!(
@@ -273,16 +273,19 @@ fn timestamps_get_enough_decimals_to_differ() {
         (400_000, "0.003", "0.002400"),
     ] {
         let at_step = |step: u64| 2_000_000 + step * step_nanos;
-        let text = line(0, "invoke", "write", "5", 0)
-            + &line(0, "ok", "write", "5", at_step(1))
-            + &line(1, "invoke", "read", "null", at_step(2))
-            + &line(1, "ok", "read", "null", at_step(3));
+        let text = json_event(0, "invoke", "write", "5", 0)
+            + &json_event(0, "ok", "write", "5", at_step(1))
+            + &json_event(1, "invoke", "read", "null", at_step(2))
+            + &json_event(1, "ok", "read", "null", at_step(3));
         let message = verdict_message(&text);
-        let parts = [
+        let expected_fragments = [
             format!("at {read_time} s returned"),
             format!("at {write_time} s."),
         ];
-        assert!(parts.iter().all(|part| message.contains(part)), "{message}");
+        assert!(
+            expected_fragments.iter().all(|part| message.contains(part)),
+            "{message}"
+        );
     }
 }
 
@@ -363,9 +366,9 @@ fn verdict_evidence_has_request_ids_and_a_time() {
 
 #[test]
 fn evidence_includes_a_concurrent_or_indeterminate_write_of_an_observed_value() {
-    for completion in [String::new(), line(1, "ok", "write", "2", 9_000_000)] {
+    for completion in [String::new(), json_event(1, "ok", "write", "2", 9_000_000)] {
         let text = event_pair(0, "write", "1", "ok", 0, 1)
-            + &line(1, "invoke", "write", "2", 2_000_000)
+            + &json_event(1, "invoke", "write", "2", 2_000_000)
             + &event_pair(2, "read", "2", "ok", 3, 4)
             + &event_pair(3, "read", "1", "ok", 5, 6)
             + &completion;

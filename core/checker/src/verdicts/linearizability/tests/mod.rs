@@ -12,7 +12,7 @@ use crate::history::{Call, Completion, Moment, Operation, Value};
 use random::Rng;
 
 /// A single-key history of these operations.
-fn history(operations: Vec<Operation>) -> History {
+fn single_key_history(operations: Vec<Operation>) -> History {
     let max_process = operations.iter().map(|operation| operation.process).max();
     History {
         clock: Clock::Nanoseconds,
@@ -41,7 +41,7 @@ fn search_within(mut steps: u64, operations: &[Operation]) -> Holds {
     let options = Options::default();
     let operations: Vec<&Operation> = operations.iter().collect();
     let timeline = Timeline::new(&operations);
-    let problem = Problem::new(&options, &timeline, |_| Role::Counts);
+    let problem = SearchProblem::new(&options, &timeline, |_| SearchRole::Counts);
     match search(&problem, &mut steps) {
         SearchResult::Ordered => Holds::Yes,
         SearchResult::Stuck(_) => Holds::No,
@@ -50,7 +50,7 @@ fn search_within(mut steps: u64, operations: &[Operation]) -> Holds {
 }
 
 /// Sequential reads by one process that return `values`, starting at time 200.
-fn read_afterwards(values: [i64; 3]) -> impl Iterator<Item = Operation> {
+fn final_reads(values: [i64; 3]) -> impl Iterator<Item = Operation> {
     let start_times = (200..).step_by(10);
     let read = |(value, from)| {
         let returned = Completion::Returned(Value::Int(value));
@@ -90,33 +90,33 @@ fn fast_path_accepts_only_valid_non_overlapping_operations() {
         let returned = Completion::Returned(Value::Int(value));
         operation(1, Call::Read, from, from + 1, returned)
     };
-    let fits = |operations: &[Operation], options: &Options| {
+    let is_valid_sequence = |operations: &[Operation], options: &Options| {
         let operations: Vec<&Operation> = operations.iter().collect();
-        sequence::fits(&operations, options)
+        sequence::is_valid_sequence(&operations, options)
     };
     let defaults = Options::default();
-    assert!(fits(&[write(1, 2), read(3, 1)], &defaults));
-    let swap = |from, expected, outcome| {
+    assert!(is_valid_sequence(&[write(1, 2), read(3, 1)], &defaults));
+    let cas = |from, expected, outcome| {
         let (expected, new) = (Value::Int(expected), Value::Int(2));
         let call = Call::CompareAndSet { expected, new };
         operation(2, call, from, from + 1, outcome)
     };
     let with_cas = [
         write(1, 2),
-        swap(3, 7, Completion::Mismatch),
-        swap(5, 1, Completion::Done),
-        swap(7, 2, Completion::Failed),
+        cas(3, 7, Completion::Mismatch),
+        cas(5, 1, Completion::Done),
+        cas(7, 2, Completion::Failed),
         read(9, 2),
     ];
-    assert!(fits(&with_cas, &defaults));
-    assert!(!fits(&[write(1, 3), read(3, 1)], &defaults));
-    assert!(!fits(&[write(1, 2), read(3, 2)], &defaults));
+    assert!(is_valid_sequence(&with_cas, &defaults));
+    assert!(!is_valid_sequence(&[write(1, 3), read(3, 1)], &defaults));
+    assert!(!is_valid_sequence(&[write(1, 2), read(3, 2)], &defaults));
     let nil_read = operation(1, Call::Read, 3, 4, Completion::Returned(Value::Nil));
     let options = Options {
         nil: Nil::Unknown,
         ..Options::default()
     };
-    assert!(fits(&[write(1, 2), nil_read], &options));
+    assert!(is_valid_sequence(&[write(1, 2), nil_read], &options));
 }
 
 #[test]
@@ -127,7 +127,7 @@ fn a_small_step_budget_never_gives_a_wrong_verdict() {
         let mut options = random::options(&mut rng);
         let history = random::history(&mut rng, &options);
         let expected = check(&history, &options).unwrap().holds;
-        options.steps = rng.below(12);
+        options.steps = rng.next_below(12);
         let actual = check(&history, &options).unwrap().holds;
         assert!(
             actual == expected || actual == Holds::Undecided,
@@ -147,9 +147,9 @@ fn many_indeterminate_operations_fit_the_step_budget() {
         operations.push(operation(n as u32, write, n as u64, 0, Completion::Unknown));
     }
     for n in 0..400 {
-        let read = Completion::Returned(Value::Int(399 - n));
+        let read_result = Completion::Returned(Value::Int(399 - n));
         let at = 1000 + 10 * n as u64;
-        operations.push(operation(500, Call::Read, at, at + 5, read));
+        operations.push(operation(500, Call::Read, at, at + 5, read_result));
     }
     assert_eq!(search_within(2_000_000, &operations), Holds::Yes);
     let repeated_read = Completion::Returned(Value::Int(7));
@@ -164,10 +164,10 @@ fn alternating_reads() -> Vec<Operation> {
     for n in 0..7 {
         let write = Call::Write(value(n));
         operations.push(operation(2 * n, write, 0, 100, Completion::Done));
-        let read = Completion::Returned(value(n));
-        operations.push(operation(2 * n + 1, Call::Read, 0, 100, read));
+        let read_result = Completion::Returned(value(n));
+        operations.push(operation(2 * n + 1, Call::Read, 0, 100, read_result));
     }
-    operations.extend(read_afterwards([3, 4, 3]));
+    operations.extend(final_reads([3, 4, 3]));
     operations
 }
 
@@ -197,20 +197,20 @@ fn unobserved_append_orders_are_pruned() {
         steps: 200,
         ..Options::default()
     };
-    let finding = check(&history(operations), &options).unwrap();
+    let finding = check(&single_key_history(operations), &options).unwrap();
     assert_eq!(finding.holds, Holds::Yes);
 }
 
 /// The search tracks only how many operations of a class took effect.
 #[test]
 fn identical_indeterminate_operations_are_interchangeable() {
-    let swap = |process, expected, new| {
+    let cas = |process, expected, new| {
         let (expected, new) = (Value::Int(expected), Value::Int(new));
         let call = Call::CompareAndSet { expected, new };
         operation(process, call, 1, 0, Completion::Unknown)
     };
-    let forward = (0..9).map(|process| swap(process, 1, 2));
-    let backward = (20..29).map(|process| swap(process, 2, 1));
+    let forward = (0..9).map(|process| cas(process, 1, 2));
+    let backward = (20..29).map(|process| cas(process, 2, 1));
     let write = Call::Write(Value::Int(1));
     let initial_write = operation(40, write, 0, 1, Completion::Done);
     let mut operations: Vec<_> = [initial_write]
@@ -238,8 +238,8 @@ fn many_concurrent_reads_fit_the_step_budget() {
         } else {
             Value::Int(1)
         };
-        let read = Completion::Returned(value);
-        operations.push(operation(process, Call::Read, 0, 100, read));
+        let read_result = Completion::Returned(value);
+        operations.push(operation(process, Call::Read, 0, 100, read_result));
     }
     let unwritten_value = Completion::Returned(Value::Int(2));
     operations.push(operation(0, Call::Read, 200, 201, unwritten_value));
@@ -257,10 +257,10 @@ fn many_unobserved_writes_fit_the_step_budget() {
     for n in 0..4 {
         let write = Call::Write(Value::Int(n));
         operations.push(operation(30 + n as u32, write, 0, 100, Completion::Done));
-        let read = Completion::Returned(Value::Int(n));
-        operations.push(operation(40 + n as u32, Call::Read, 0, 100, read));
+        let read_result = Completion::Returned(Value::Int(n));
+        operations.push(operation(40 + n as u32, Call::Read, 0, 100, read_result));
     }
-    operations.extend(read_afterwards([1, 2, 1]));
+    operations.extend(final_reads([1, 2, 1]));
     assert_eq!(search_within(20_000, &operations), Holds::No);
 }
 
@@ -274,12 +274,16 @@ fn memo_distinguishes_repeated_rounds() {
         operations.push(operation(0, write(1), at, at + 20, Completion::Done));
         operations.push(operation(1, write(2), at + 10, at + 30, Completion::Done));
         for (process, from) in [(2, at + 40), (3, at + 50)] {
-            let read = Completion::Returned(Value::Int(1));
-            operations.push(operation(process, Call::Read, from, from + 20, read));
+            let read_result = Completion::Returned(Value::Int(1));
+            operations.push(operation(process, Call::Read, from, from + 20, read_result));
         }
     }
     let options = Options::default();
-    let holds = |operations| check(&history(operations), &options).unwrap().holds;
+    let holds = |operations| {
+        check(&single_key_history(operations), &options)
+            .unwrap()
+            .holds
+    };
     assert_eq!(holds(operations.clone()), Holds::Yes);
     operations[255].outcome = Completion::Returned(Value::Int(2));
     assert_eq!(holds(operations), Holds::No);
@@ -293,15 +297,15 @@ fn memo_distinguishes_which_indeterminate_operations_remain() {
         let outcome = Completion::Returned(Value::Int(1));
         operation(process, Call::Read, from, from + 1, outcome)
     };
-    let swap = |process, expected| {
+    let cas = |process, expected| {
         let (expected, new) = (Value::Int(expected), Value::Int(1));
         let call = Call::CompareAndSet { expected, new };
         operation(process, call, 1, 0, Completion::Unknown)
     };
     let operations = vec![
-        swap(4, 9),
+        cas(4, 9),
         operation(0, Call::Write(Value::Int(1)), 1, 0, Completion::Unknown),
-        swap(1, 0),
+        cas(1, 0),
         read(2, 10),
         operation(3, Call::Write(Value::Int(5)), 20, 21, Completion::Done),
         read(2, 30),
@@ -310,7 +314,7 @@ fn memo_distinguishes_which_indeterminate_operations_remain() {
         initial: Value::Int(0),
         ..Options::default()
     };
-    let finding = check(&history(operations), &options).unwrap();
+    let finding = check(&single_key_history(operations), &options).unwrap();
     assert_eq!(finding.holds, Holds::Yes);
 }
 
@@ -318,21 +322,21 @@ fn memo_distinguishes_which_indeterminate_operations_remain() {
 #[test]
 fn memo_distinguishes_how_many_indeterminate_operations_remain() {
     let write = |value| Call::Write(Value::Int(value));
-    let swap = |new| Call::CompareAndSet {
+    let cas = |new| Call::CompareAndSet {
         expected: Value::Int(0),
         new: Value::Int(new),
     };
     let returned = |value| Completion::Returned(Value::Int(value));
     let operations = vec![
         // This operation changes nothing, so an indeterminate operation always remains unused.
-        operation(9, swap(0), 0, 0, Completion::Unknown),
+        operation(9, cas(0), 0, 0, Completion::Unknown),
         operation(0, write(0), 0, 0, Completion::Unknown),
-        operation(1, swap(1), 1, 0, Completion::Unknown),
+        operation(1, cas(1), 1, 0, Completion::Unknown),
         operation(2, write(0), 1, 0, Completion::Unknown),
         operation(3, Call::Read, 2, 6, returned(1)),
         operation(4, write(1), 6, 6, Completion::Done),
-        operation(5, swap(1), 6, 6, Completion::Done),
-        operation(6, swap(1), 7, 10, Completion::Done),
+        operation(5, cas(1), 6, 6, Completion::Done),
+        operation(6, cas(1), 7, 10, Completion::Done),
         operation(7, Call::Read, 8, 8, returned(0)),
         operation(8, Call::Read, 13, 16, returned(0)),
     ];
@@ -341,19 +345,19 @@ fn memo_distinguishes_how_many_indeterminate_operations_remain() {
         ..Options::default()
     };
     assert!(brute::is_linearizable(&operations, &options));
-    let finding = check(&history(operations), &options).unwrap();
+    let finding = check(&single_key_history(operations), &options).unwrap();
     assert_eq!(finding.holds, Holds::Yes);
 }
 
 #[test]
 fn program_order_holds_at_equal_timestamps() {
     let write = |n| Call::Write(Value::Int(n));
-    let read = |n| Completion::Returned(Value::Int(n));
+    let read_result = |n| Completion::Returned(Value::Int(n));
     let history_of = |reader| {
-        history(vec![
+        single_key_history(vec![
             operation(0, write(1), 0, 1, Completion::Done),
             operation(0, write(2), 1, 2, Completion::Done),
-            operation(reader, Call::Read, 2, 3, read(1)),
+            operation(reader, Call::Read, 2, 3, read_result(1)),
         ])
     };
     let holds = |reader| {
@@ -374,7 +378,7 @@ fn operations_outside_the_model_are_rejected() {
         1,
         Completion::Done,
     )];
-    let issue = check(&history(operations), &Options::default()).unwrap_err();
+    let issue = check(&single_key_history(operations), &Options::default()).unwrap_err();
     assert_eq!(
         issue.to_string(),
         "operation 0: expected read, write or compare-and-set for model cas-register, found append of 1"

@@ -3,7 +3,7 @@
 use super::*;
 
 /// The verdict and message for a lock history of `(process, type, function)` events.
-fn verdict_message(events: &[(u32, &str, &str)]) -> (Holds, String) {
+fn verdict_and_message(events: &[(u32, &str, &str)]) -> (Holds, String) {
     let line = |(process, kind, function): &(u32, &str, &str)| {
         format!("{{:process {process}, :type :{kind}, :f :{function}, :value nil}}\n")
     };
@@ -45,12 +45,12 @@ const RELEASE: [(u32, &str, &str); 2] = [(0, "invoke", "release"), (0, "ok", "re
 #[test]
 fn a_lock_handover_is_linearizable() {
     assert_eq!(
-        verdict_message(&[FIRST_ACQUIRE, RELEASE, SECOND_ACQUIRE].concat()).0,
+        verdict_and_message(&[FIRST_ACQUIRE, RELEASE, SECOND_ACQUIRE].concat()).0,
         Holds::Yes
     );
     let failed_acquire = [(1, "invoke", "acquire"), (1, "fail", "acquire")];
     assert_eq!(
-        verdict_message(&[FIRST_ACQUIRE, failed_acquire, RELEASE, SECOND_ACQUIRE].concat()).0,
+        verdict_and_message(&[FIRST_ACQUIRE, failed_acquire, RELEASE, SECOND_ACQUIRE].concat()).0,
         Holds::Yes
     );
     // The release may take effect before its response arrives.
@@ -61,23 +61,23 @@ fn a_lock_handover_is_linearizable() {
         &RELEASE[1..],
     ]
     .concat();
-    assert_eq!(verdict_message(&overlapping).0, Holds::Yes);
+    assert_eq!(verdict_and_message(&overlapping).0, Holds::Yes);
     let indeterminate_release = [(0, "invoke", "release"), (0, "info", "release")];
     assert_eq!(
-        verdict_message(&[FIRST_ACQUIRE, indeterminate_release, SECOND_ACQUIRE].concat()).0,
+        verdict_and_message(&[FIRST_ACQUIRE, indeterminate_release, SECOND_ACQUIRE].concat()).0,
         Holds::Yes
     );
 }
 
 #[test]
 fn violation_message_names_the_lock_holder() {
-    let (holds, text) = verdict_message(&[FIRST_ACQUIRE, SECOND_ACQUIRE].concat());
+    let (holds, text) = verdict_and_message(&[FIRST_ACQUIRE, SECOND_ACQUIRE].concat());
     assert_eq!(holds, Holds::No);
     assert_eq!(
         text,
         "Not linearizable: the acquire by client 1 completed on line 4, but client 0 had acquired the lock on line 2 and did not release it."
     );
-    let (_, text) = verdict_message(&[FIRST_ACQUIRE, SECOND_ACQUIRE, RELEASE].concat());
+    let (_, text) = verdict_and_message(&[FIRST_ACQUIRE, SECOND_ACQUIRE, RELEASE].concat());
     assert!(
         text.ends_with("on line 2; its release was invoked only on line 5."),
         "{text}"
@@ -86,7 +86,7 @@ fn violation_message_names_the_lock_holder() {
 
 #[test]
 fn a_double_release_is_a_violation() {
-    let (holds, text) = verdict_message(&[FIRST_ACQUIRE, RELEASE, RELEASE].concat());
+    let (holds, text) = verdict_and_message(&[FIRST_ACQUIRE, RELEASE, RELEASE].concat());
     assert_eq!(holds, Holds::No);
     assert!(
         text.ends_with(
@@ -94,7 +94,7 @@ fn a_double_release_is_a_violation() {
         ),
         "{text}"
     );
-    let (_, text) = verdict_message(&RELEASE);
+    let (_, text) = verdict_and_message(&RELEASE);
     assert!(
         text.ends_with("but the lock cannot have been held."),
         "{text}"

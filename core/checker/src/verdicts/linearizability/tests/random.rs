@@ -10,7 +10,7 @@ impl Rng {
         Self(seed)
     }
 
-    pub(super) fn below(&mut self, bound: u64) -> u64 {
+    pub(super) fn next_below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut z = self.0;
         z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -18,27 +18,27 @@ impl Rng {
         (z ^ (z >> 31)) % bound
     }
 
-    fn once_in(&mut self, times: u64) -> bool {
-        self.below(times) == 0
+    fn one_in(&mut self, times: u64) -> bool {
+        self.next_below(times) == 0
     }
 }
 
 pub(super) fn options(rng: &mut Rng) -> Options {
     let models = [Model::Register, Model::CasRegister, Model::KeyValue];
-    let model = models[rng.below(3) as usize];
+    let model = models[rng.next_below(3) as usize];
     Options {
         model,
-        initial: if rng.once_in(2) {
+        initial: if rng.one_in(2) {
             Value::Nil
         } else {
-            value(rng, model)
+            random_value(rng, model)
         },
-        nil: if rng.once_in(3) {
+        nil: if rng.one_in(3) {
             Nil::Unknown
         } else {
             Nil::Absent
         },
-        failed_cas: if rng.once_in(3) {
+        failed_cas: if rng.one_in(3) {
             FailedCas::NoEffect
         } else {
             FailedCas::Observed
@@ -47,27 +47,29 @@ pub(super) fn options(rng: &mut Rng) -> Options {
     }
 }
 
-pub(super) fn value(rng: &mut Rng, model: Model) -> Value {
+pub(super) fn random_value(rng: &mut Rng, model: Model) -> Value {
     match model {
-        Model::KeyValue => Value::Text(["a", "b", "ab", "ba"][rng.below(4) as usize].to_owned()),
-        _ => Value::Int(rng.below(3).cast_signed()),
+        Model::KeyValue => {
+            Value::Text(["a", "b", "ab", "ba"][rng.next_below(4) as usize].to_owned())
+        }
+        _ => Value::Int(rng.next_below(3).cast_signed()),
     }
 }
 
 /// Generates a history of two to eight operations by three sequential clients.
 pub(super) fn history(rng: &mut Rng, options: &Options) -> History {
-    let count = 2 + rng.below(7);
+    let operation_count = 2 + rng.next_below(7);
     let mut free_at = [0; 3];
     let mut schedule = Vec::new();
-    for _ in 0..count {
-        let process = rng.below(3) as usize;
-        let from = free_at[process] + rng.below(4);
-        let to = from + rng.below(6);
-        free_at[process] = to;
-        let effect_time = from + rng.below(to - from + 1);
-        let is_indeterminate = rng.once_in(4);
+    for _ in 0..operation_count {
+        let process = rng.next_below(3) as usize;
+        let invoked_at = free_at[process] + rng.next_below(4);
+        let completed_at = invoked_at + rng.next_below(6);
+        free_at[process] = completed_at;
+        let effect_time = invoked_at + rng.next_below(completed_at - invoked_at + 1);
+        let is_indeterminate = rng.one_in(4);
         let effect_time = if is_indeterminate {
-            from + rng.below(20)
+            invoked_at + rng.next_below(20)
         } else {
             effect_time
         };
@@ -76,9 +78,9 @@ pub(super) fn history(rng: &mut Rng, options: &Options) -> History {
             is_indeterminate,
             operation(
                 process as u32,
-                call(rng, options.model),
-                from,
-                to,
+                random_call(rng, options.model),
+                invoked_at,
+                completed_at,
                 Completion::Done,
             ),
         ));
@@ -86,7 +88,7 @@ pub(super) fn history(rng: &mut Rng, options: &Options) -> History {
     schedule.sort_by_key(|(effect_time, ..)| *effect_time);
     let mut state = options.initial.clone();
     for (_, is_indeterminate, operation) in &mut schedule {
-        if *is_indeterminate && rng.once_in(2) {
+        if *is_indeterminate && rng.one_in(2) {
             operation.outcome = Completion::Unknown;
             continue;
         }
@@ -97,7 +99,7 @@ pub(super) fn history(rng: &mut Rng, options: &Options) -> History {
         } else {
             outcome
         };
-        if rng.once_in(8) {
+        if rng.one_in(8) {
             corrupt_outcome(rng, options.model, operation);
         }
     }
@@ -106,12 +108,12 @@ pub(super) fn history(rng: &mut Rng, options: &Options) -> History {
         .map(|(.., operation)| operation)
         .collect();
     operations.sort_by_key(|operation| (operation.invoked, operation.completed));
-    super::history(operations)
+    super::single_key_history(operations)
 }
 
-fn call(rng: &mut Rng, model: Model) -> Call {
-    let (argument, new_value) = (value(rng, model), value(rng, model));
-    match (model, rng.below(4)) {
+fn random_call(rng: &mut Rng, model: Model) -> Call {
+    let (argument, new_value) = (random_value(rng, model), random_value(rng, model));
+    match (model, rng.next_below(4)) {
         (Model::Mutex, 0 | 1) => Call::Acquire,
         (Model::Mutex, _) => Call::Release,
         (_, 0 | 1) => Call::Read,
@@ -126,14 +128,14 @@ fn call(rng: &mut Rng, model: Model) -> Call {
 
 fn corrupt_outcome(rng: &mut Rng, model: Model, operation: &mut Operation) {
     operation.outcome = match operation.outcome.clone() {
-        Completion::Returned(_) if rng.once_in(4) => Completion::Returned(Value::Nil),
-        Completion::Returned(_) => Completion::Returned(value(rng, model)),
+        Completion::Returned(_) if rng.one_in(4) => Completion::Returned(Value::Nil),
+        Completion::Returned(_) => Completion::Returned(random_value(rng, model)),
         Completion::Mismatch => Completion::Done,
         Completion::Failed if model == Model::Mutex => Completion::Done,
         Completion::Done if matches!(operation.call, Call::CompareAndSet { .. }) => {
             Completion::Mismatch
         }
-        Completion::Done if rng.once_in(2) => Completion::Failed,
+        Completion::Done if rng.one_in(2) => Completion::Failed,
         other => other,
     };
 }

@@ -1,18 +1,18 @@
 //! Tests of the zone check, which decides histories with unique written values without a search.
 
 use super::*;
-use crate::verdicts::linearizability::zones::judge;
+use crate::verdicts::linearizability::zones::try_decide;
 
 /// The verdict of the zone check; `None` if it cannot decide.
 fn zone_verdict(history: &History, options: &Options) -> Option<bool> {
     let operations: Vec<&Operation> = history.operations.iter().collect();
-    judge(options, &Timeline::new(&operations), |_| Role::Counts)
+    try_decide(options, &Timeline::new(&operations), |_| SearchRole::Counts)
 }
 
 /// Makes the written values unique, and draws the observed values from them.
 fn make_values_unique(rng: &mut Rng, history: &mut History) {
     let operations = &mut history.operations;
-    let random_value = |rng: &mut Rng| match rng.below(8) {
+    let random_value = |rng: &mut Rng| match rng.next_below(8) {
         0 => Value::Nil,
         value => Value::Int(value.cast_signed()),
     };
@@ -74,14 +74,14 @@ fn read(process: u32, value: i64, from: u64, to: u64) -> Operation {
     operation(process, Call::Read, from, to, returned)
 }
 
-fn swap(process: u32, pair: (i64, i64), from: u64, outcome: Completion) -> Operation {
+fn cas_operation(process: u32, pair: (i64, i64), from: u64, outcome: Completion) -> Operation {
     let (expected, new) = (Value::Int(pair.0), Value::Int(pair.1));
     let call = Call::CompareAndSet { expected, new };
     operation(process, call, from, from + 1, outcome)
 }
 
 fn check_zones(operations: Vec<Operation>) -> Option<bool> {
-    zone_verdict(&history(operations), &Options::default())
+    zone_verdict(&single_key_history(operations), &Options::default())
 }
 
 #[test]
@@ -94,9 +94,12 @@ fn reading_an_overwritten_value_is_a_violation() {
 
 #[test]
 fn two_successful_cas_of_the_same_value_are_a_violation() {
-    let swap = |process, new| swap(process, (1, new), 3, Completion::Done);
-    assert_eq!(check_zones(vec![write(0, 1, 1, 2), swap(1, 2)]), Some(true));
-    let competing_cas = vec![write(0, 1, 1, 2), swap(1, 2), swap(2, 3)];
+    let cas_to = |process, new| cas_operation(process, (1, new), 3, Completion::Done);
+    assert_eq!(
+        check_zones(vec![write(0, 1, 1, 2), cas_to(1, 2)]),
+        Some(true)
+    );
+    let competing_cas = vec![write(0, 1, 1, 2), cas_to(1, 2), cas_to(2, 3)];
     assert_eq!(check_zones(competing_cas), Some(false));
 }
 
@@ -104,7 +107,7 @@ fn two_successful_cas_of_the_same_value_are_a_violation() {
 /// search.
 #[test]
 fn failed_cas_requires_an_overwritten_value() {
-    let failed_cas = |expected| swap(3, (expected, 9), 7, Completion::Mismatch);
+    let failed_cas = |expected| cas_operation(3, (expected, 9), 7, Completion::Mismatch);
     let writes = [write(0, 1, 1, 2), write(1, 2, 3, 4)];
     let after_writes = |cas| [&writes[..], &[cas]].concat();
     assert_eq!(check_zones(after_writes(failed_cas(1))), Some(true));
@@ -136,7 +139,11 @@ fn many_concurrent_writes_need_no_search_steps() {
         steps: 0,
         ..Options::default()
     };
-    let holds = |operations| check(&history(operations), &options).unwrap().holds;
+    let holds = |operations| {
+        check(&single_key_history(operations), &options)
+            .unwrap()
+            .holds
+    };
     assert_eq!(holds(operations.clone()), Holds::Yes);
     operations.push(read(2001, 500, 900_000, 900_001));
     assert_eq!(holds(operations), Holds::No);
