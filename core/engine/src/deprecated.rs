@@ -205,6 +205,6 @@ impl crate::packet::Request {
     #[deprecated(note = "use `forwarded`")]
     pub fn passed_on(&self) -> (crate::vocabulary::Verb, u32) {
         let (verb, payload) = self.forwarded();
-        (verb, payload.split().1)
+        (verb, payload.pack().1)
     }
 }

@@ -29,7 +29,7 @@ pub const GATES: usize = 4;
 pub const BULKHEAD: usize = 1;
 
 /// Index of the circuit breaker among the gates (admission control policies) of a call.
-pub(crate) const BREAKER: usize = 2;
+pub(crate) const BREAKER_GATE: usize = 2;
 
 /// The admission control policies of a call, in the order in which an attempt passes them; `None` for a policy that is not set.
 pub type Gates = [Option<Arc<dyn GateSettings>>; GATES];
@@ -45,14 +45,14 @@ pub struct Ticket(pub u32);
 pub struct Notes<T> {
     slots: Vec<T>,
     /// Released tickets, for reuse.
-    free: Vec<u32>,
+    free_tickets: Vec<u32>,
 }
 
 impl<T> Default for Notes<T> {
     fn default() -> Self {
         Self {
             slots: Vec::new(),
-            free: Vec::new(),
+            free_tickets: Vec::new(),
         }
     }
 }
@@ -60,7 +60,7 @@ impl<T> Default for Notes<T> {
 impl<T: Copy> Notes<T> {
     /// Stores a value and returns its ticket.
     pub fn keep(&mut self, value: T) -> Ticket {
-        if let Some(free_index) = self.free.pop() {
+        if let Some(free_index) = self.free_tickets.pop() {
             self.slots[free_index as usize] = value;
             return Ticket(free_index);
         }
@@ -75,7 +75,7 @@ impl<T: Copy> Notes<T> {
 
     /// Returns the value of a ticket and frees the ticket for reuse.
     pub fn take(&mut self, ticket: Ticket) -> T {
-        self.free.push(ticket.0);
+        self.free_tickets.push(ticket.0);
         self.slots[ticket.0 as usize]
     }
 }

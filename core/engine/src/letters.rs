@@ -22,7 +22,7 @@ new_key_type! {
 #[derive(Clone, Copy, Debug)]
 pub struct Letter {
     key: MessageKey,
-    table: u8,
+    table_index: u8,
 }
 
 /// The payload store for all in-flight protocol messages.
@@ -32,7 +32,7 @@ pub struct Letters {
     /// One table for each message type.
     tables: Vec<(TypeId, Box<dyn MessageTable>)>,
     /// The shared storage of each node.
-    shared: SortedMap<u16, Rc<dyn Any>>,
+    shared_storage: SortedMap<u16, Rc<dyn Any>>,
 }
 
 /// The table of in-flight messages of one type.
@@ -79,27 +79,27 @@ impl Letters {
         let key = messages.map(|messages: &mut SlotMap<MessageKey, M>| messages.insert(message));
         Letter {
             key: key.unwrap_or_default(),
-            table: table as u8,
+            table_index: table as u8,
         }
     }
 
     /// Removes and returns a message; `None` if the handle is stale or the message has another type.
     pub fn open<M: 'static>(&mut self, letter: Letter) -> Option<M> {
-        let (_, table) = self.tables.get_mut(letter.table as usize)?;
+        let (_, table) = self.tables.get_mut(letter.table_index as usize)?;
         let messages: &mut SlotMap<MessageKey, M> = table.as_any().downcast_mut()?;
         messages.remove(letter.key)
     }
 
     /// Duplicates a message and returns the new handle.
     pub fn copy(&mut self, letter: Letter) -> Option<Letter> {
-        let (_, table) = self.tables.get_mut(letter.table as usize)?;
+        let (_, table) = self.tables.get_mut(letter.table_index as usize)?;
         let key = table.copy(letter.key)?;
         Some(Letter { key, ..letter })
     }
 
     /// Drops a message that will not be delivered.
     pub fn discard(&mut self, letter: Letter) {
-        if let Some((_, table)) = self.tables.get_mut(letter.table as usize) {
+        if let Some((_, table)) = self.tables.get_mut(letter.table_index as usize) {
             table.discard(letter.key);
         }
     }
@@ -108,7 +108,7 @@ impl Letters {
     /// same `T` for a node.
     #[doc(hidden)]
     pub fn shared<T: Default + 'static>(&mut self, node: u16) -> Rc<T> {
-        let entry = self.shared.entry(node);
+        let entry = self.shared_storage.entry(node);
         let storage = entry.or_insert_with(|| Rc::new(T::default()));
         Rc::clone(storage).downcast().unwrap_or_default()
     }

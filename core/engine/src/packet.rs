@@ -26,7 +26,7 @@ new_key_type! {
 pub(crate) const CONNECTION_RESET: u32 = 1;
 
 /// The first loopback link number. Numbers at or above it are not in the topology; they identify probes on a process's own host.
-pub(crate) const LOOPBACK: u32 = 1 << 31;
+pub(crate) const FIRST_LOOPBACK_LINK: u32 = 1 << 31;
 
 /// A message between two processes. It is self-contained, because the sender may have given up before it arrives.
 #[derive(Clone, Copy, Debug)]
@@ -264,7 +264,7 @@ impl Request {
     /// True for the request of a readiness or liveness probe, which has no link and no route.
     #[inline]
     pub(crate) fn is_probe(&self) -> bool {
-        self.link >= LOOPBACK
+        self.link >= FIRST_LOOPBACK_LINK
     }
 
     /// Wraps the request in a packet. The simulation adds the session versions when it sends the packet.
@@ -274,7 +274,7 @@ impl Request {
             link: self.link,
             request: self.request,
             attempt: self.attempt,
-            kind: if self.tag.invalidates() {
+            kind: if self.tag.is_invalidation() {
                 MessageKind::Drop
             } else {
                 self.verb.traits().message
@@ -340,7 +340,7 @@ impl Request {
     pub fn written(&self) -> u32 {
         match self.verb {
             Verb::Read | Verb::Write => self.value,
-            Verb::CompareAndSet | Verb::Event => write_value(self.request, self.tag.ordinal()),
+            Verb::CompareAndSet | Verb::Event => write_value(self.request, self.tag.cas_ordinal()),
         }
     }
 

@@ -103,7 +103,7 @@ impl PayloadTag {
 
     /// The index of a compare-and-set among its client request's writes to one store; 0 for any other payload.
     #[inline]
-    pub(crate) fn ordinal(self) -> u8 {
+    pub(crate) fn cas_ordinal(self) -> u8 {
         if let Tag::Expected(ordinal) = self.0 {
             ordinal
         } else {
@@ -129,7 +129,7 @@ impl PayloadTag {
 
     /// True if the request removes a key from a cache.
     #[inline]
-    pub(crate) fn invalidates(self) -> bool {
+    pub(crate) fn is_invalidation(self) -> bool {
         matches!(self.0, Tag::Invalidate)
     }
 }
@@ -140,7 +140,7 @@ impl Payload {
 
     /// Encodes the payload as the tag and value that a packet carries.
     #[inline]
-    pub(crate) fn split(self) -> (PayloadTag, u32) {
+    pub(crate) fn pack(self) -> (PayloadTag, u32) {
         let (tag, value) = match self {
             Self::Value(value) => (Tag::Value, value),
             Self::Loaded(value) => (Tag::Loaded, value),
@@ -163,9 +163,9 @@ impl Payload {
         (PayloadTag(tag), value)
     }
 
-    /// The inverse of [`Self::split`].
+    /// The inverse of [`Self::pack`].
     #[inline]
-    pub(crate) fn join(tag: PayloadTag, value: u32) -> Self {
+    pub(crate) fn unpack(tag: PayloadTag, value: u32) -> Self {
         match tag.0 {
             Tag::Value | Tag::Versioned | Tag::Expected(_) => Self::Value(value),
             Tag::Encoded => Self::Encoded(value),
@@ -189,7 +189,11 @@ impl Payload {
     }
 
     /// Decodes an untagged value. A write is decoded by the callee's settings, because its meaning depends on the callee.
-    pub(crate) fn decode(verb: Verb, value: u32, callee: Option<&dyn MachineSettings>) -> Self {
+    pub(crate) fn decode_untagged(
+        verb: Verb,
+        value: u32,
+        callee: Option<&dyn MachineSettings>,
+    ) -> Self {
         match verb {
             Verb::Read => Self::Session(Token::of(value)),
             Verb::Event => Self::Event(EventId(value)),
@@ -212,7 +216,7 @@ impl Payload {
     }
 
     /// Attaches a session token to the payload of a read. A [`Self::Transaction`] needs no token, because it always goes to the primary.
-    pub(crate) fn in_session(self, token: Token) -> Self {
+    pub(crate) fn with_session_token(self, token: Token) -> Self {
         match self {
             Self::ReadOnly { transaction, .. } => Self::ReadOnly {
                 transaction,
@@ -228,14 +232,14 @@ impl Request {
     /// Decodes the request's typed payload.
     #[inline]
     pub fn payload(&self) -> Payload {
-        Payload::join(self.tag, self.value)
+        Payload::unpack(self.tag, self.value)
     }
 
     /// Returns the request with its payload replaced.
     #[must_use]
     #[inline]
     pub fn with_payload(self, payload: Payload) -> Self {
-        let (tag, value) = payload.split();
+        let (tag, value) = payload.pack();
         Self { value, tag, ..self }
     }
 
@@ -259,7 +263,7 @@ impl Request {
         } else if self.verb == Verb::Write && self.value != DROP {
             Payload::Encoded(self.value)
         } else {
-            Payload::decode(self.verb, self.value, None)
+            Payload::decode_untagged(self.verb, self.value, None)
         }
     }
 
@@ -274,7 +278,7 @@ impl Request {
     }
 
     /// The payload that stores this request's write in a cache.
-    pub(crate) fn written_payload(&self) -> Payload {
+    pub(crate) fn cache_write_payload(&self) -> Payload {
         match self.verb {
             Verb::Write => self.payload(),
             Verb::Read | Verb::CompareAndSet | Verb::Event => Payload::Value(self.written()),
@@ -329,15 +333,15 @@ mod tests {
             Payload::Heartbeat(2),
             Payload::Encoded(u32::MAX),
         ] {
-            let (tag, value) = payload.split();
-            assert_eq!(Payload::join(tag, value), payload);
+            let (tag, value) = payload.pack();
+            assert_eq!(Payload::unpack(tag, value), payload);
         }
     }
 
     #[test]
     fn an_empty_session_token_encodes_as_an_empty_payload() {
         for token in [Token::Nothing, Token::Write(0), Token::Position(0)] {
-            assert_eq!(Payload::Session(token).split(), Payload::NONE.split());
+            assert_eq!(Payload::Session(token).pack(), Payload::NONE.pack());
         }
     }
 }

@@ -545,9 +545,9 @@ impl Observed {
             }
             Self::Repeated { .. } => Some("applies a duplicate write".to_owned()),
             Self::Lost { key, value } => Some(format!("loses the write of {value} to key {key}")),
-            Self::Startup(change) => change.says(),
+            Self::Startup(change) => change.description(),
             Self::Killed(cause) => Some(cause.word().to_owned()),
-            Self::Deployment(change) => change.says(),
+            Self::Deployment(change) => change.description(),
             Self::Configured(members) => {
                 Some(format!("switches to configuration {}", members.says()))
             }

@@ -16,7 +16,7 @@ pub(crate) const fn write_value(request: u32, ordinal: u8) -> u32 {
 }
 
 /// True if a request's id is small enough to be encoded together with an ordinal.
-pub(crate) const fn has_ordinals(request: u32) -> bool {
+pub(crate) const fn can_encode_ordinal(request: u32) -> bool {
     request < ORDINAL_STRIDE - 1
 }
 
@@ -59,7 +59,7 @@ mod tests {
         for request in [0, 7, ORDINAL_STRIDE - 2] {
             for ordinal in [0, 1, MAX_ORDINAL] {
                 let value = write_value(request, ordinal);
-                assert!(has_ordinals(request) && value != DROP);
+                assert!(can_encode_ordinal(request) && value != DROP);
                 assert_eq!(
                     (writer_of(value), ordinal_of(value)),
                     (Some(request), ordinal.into())

@@ -63,7 +63,7 @@ enum RunningJob<M> {
 }
 
 /// The result of a job.
-pub(super) enum Finished<M> {
+pub(super) enum JobResult<M> {
     /// A message to deliver to the state machine, with its sender's index.
     Message(u32, M),
     /// The state machine may apply more log entries.
@@ -74,23 +74,23 @@ pub(super) enum Finished<M> {
 pub(super) struct Backlog<M> {
     running: SortedMap<u32, RunningJob<M>>,
     /// Replicated writes that wait for a job, each with its sender.
-    writes: VecDeque<(u32, M)>,
+    queued_writes: VecDeque<(u32, M)>,
     /// The number of log entries whose work has started.
-    started: u64,
+    started_entries: u64,
     /// The positions of the started entries whose work is not finished.
-    unfinished: SortedSet<u64>,
+    unfinished_entries: SortedSet<u64>,
     /// The number of jobs submitted so far. A crash does not reset it.
-    jobs: u32,
+    submitted_jobs: u32,
 }
 
 impl<M> Default for Backlog<M> {
     fn default() -> Self {
         Self {
             running: SortedMap::new(),
-            writes: VecDeque::new(),
-            started: 0,
-            unfinished: SortedSet::new(),
-            jobs: 0,
+            queued_writes: VecDeque::new(),
+            started_entries: 0,
+            unfinished_entries: SortedSet::new(),
+            submitted_jobs: 0,
         }
     }
 }
@@ -98,7 +98,10 @@ impl<M> Default for Backlog<M> {
 impl<M> Backlog<M> {
     /// The number of log entries that the machine may apply.
     pub(super) fn apply_limit(&self) -> u64 {
-        self.unfinished.first().copied().unwrap_or(self.started)
+        self.unfinished_entries
+            .first()
+            .copied()
+            .unwrap_or(self.started_entries)
     }
 
     /// Queues a message that needs thread pool work. A message that needs none is returned for immediate delivery.
@@ -110,11 +113,11 @@ impl<M> Backlog<M> {
     ) -> Option<M> {
         match incoming {
             Incoming::Request(job, message) if run.job_threads(job) > 0 => {
-                self.start(job, RunningJob::Request(from, message), run);
+                self.start_job(job, RunningJob::Request(from, message), run);
             }
             Incoming::Free(message) | Incoming::Request(_, message) => return Some(message),
             Incoming::Writes(writes) => {
-                self.writes
+                self.queued_writes
                     .extend(writes.into_iter().map(|write| (from, write)));
                 self.start_writes(run);
             }
@@ -124,78 +127,78 @@ impl<M> Backlog<M> {
 
     /// Starts jobs for unapplied log entries. Returns true if applying takes no time, in which case the apply limit has already advanced.
     pub(super) fn start_entries(&mut self, unapplied: Range<u64>, run: &mut dyn Runtime) -> bool {
-        if self.started.max(unapplied.start) >= unapplied.end {
+        if self.started_entries.max(unapplied.start) >= unapplied.end {
             return false;
         }
-        self.started = self.started.max(unapplied.start);
+        self.started_entries = self.started_entries.max(unapplied.start);
         let threads = run.job_threads(Job::Apply) as usize;
         if threads == 0 {
-            self.started = unapplied.end;
+            self.started_entries = unapplied.end;
             return true;
         }
-        while self.started < unapplied.end
-            && self.unfinished.len() < threads.saturating_add(EXTRA_APPLY_JOBS)
+        while self.started_entries < unapplied.end
+            && self.unfinished_entries.len() < threads.saturating_add(EXTRA_APPLY_JOBS)
         {
-            self.unfinished.insert(self.started);
-            self.start(Job::Apply, RunningJob::Entry(self.started), run);
-            self.started += 1;
+            self.unfinished_entries.insert(self.started_entries);
+            self.start_job(Job::Apply, RunningJob::Entry(self.started_entries), run);
+            self.started_entries += 1;
         }
         false
     }
 
     /// Ends a job. A replicated write that was shed is queued again.
-    pub(super) fn finish(
+    pub(super) fn finish_job(
         &mut self,
         job_id: u32,
         completed: bool,
         run: &mut dyn Runtime,
-    ) -> Option<Finished<M>> {
+    ) -> Option<JobResult<M>> {
         match self.running.remove(&job_id)? {
             RunningJob::Request(from, message) => {
-                completed.then_some(Finished::Message(from, message))
+                completed.then_some(JobResult::Message(from, message))
             }
             shed if !completed => {
-                self.start(Job::Apply, shed, run);
+                self.start_job(Job::Apply, shed, run);
                 None
             }
             RunningJob::Write(from, message) => {
                 self.start_writes(run);
-                Some(Finished::Message(from, message))
+                Some(JobResult::Message(from, message))
             }
             RunningJob::Entry(position) => {
-                self.unfinished.remove(&position);
-                Some(Finished::Entries)
+                self.unfinished_entries.remove(&position);
+                Some(JobResult::Entries)
             }
         }
     }
 
     /// Drops all jobs. Entries that were applied stay applied, as after a checkpoint.
     pub(super) fn crash(&mut self) {
-        self.started = self.apply_limit();
+        self.started_entries = self.apply_limit();
         self.running.clear();
-        self.writes.clear();
-        self.unfinished.clear();
+        self.queued_writes.clear();
+        self.unfinished_entries.clear();
     }
 
     /// Resets the apply progress, because a replica with an empty disk must apply every entry again.
     pub(super) fn lose_disk(&mut self) {
         self.crash();
-        self.started = 0;
+        self.started_entries = 0;
     }
 
     fn start_writes(&mut self, run: &mut dyn Runtime) {
         let threads = run.job_threads(Job::Apply) as usize;
         while self.running.len() < threads.saturating_add(EXTRA_APPLY_JOBS)
-            && let Some((from, write)) = self.writes.pop_front()
+            && let Some((from, write)) = self.queued_writes.pop_front()
         {
-            self.start(Job::Apply, RunningJob::Write(from, write), run);
+            self.start_job(Job::Apply, RunningJob::Write(from, write), run);
         }
     }
 
-    fn start(&mut self, job: Job, purpose: RunningJob<M>, run: &mut dyn Runtime) {
-        self.jobs += 1;
-        if run.start_job(self.jobs, job) {
-            self.running.insert(self.jobs, purpose);
+    fn start_job(&mut self, job: Job, purpose: RunningJob<M>, run: &mut dyn Runtime) {
+        self.submitted_jobs += 1;
+        if run.start_job(self.submitted_jobs, job) {
+            self.running.insert(self.submitted_jobs, purpose);
         }
     }
 }

@@ -8,14 +8,14 @@ use std::collections::BTreeMap;
 pub struct Checkpoint<K, R> {
     records: BTreeMap<K, R>,
     /// The number of log records that the checkpoint covers.
-    covered: usize,
+    covered_len: usize,
 }
 
 impl<K, R> Default for Checkpoint<K, R> {
     fn default() -> Self {
         Self {
             records: BTreeMap::new(),
-            covered: 0,
+            covered_len: 0,
         }
     }
 }
@@ -26,10 +26,10 @@ impl<K, R: Copy> Checkpoint<K, R> {
     /// `apply` is called with each record appended since the last call, and updates the map of retained records.
     #[doc(hidden)]
     pub fn compact(&mut self, log: &[R], apply: impl Fn(&mut BTreeMap<K, R>, R)) -> Vec<R> {
-        for record in &log[self.covered..] {
+        for record in &log[self.covered_len..] {
             apply(&mut self.records, *record);
         }
-        self.covered = log.len();
+        self.covered_len = log.len();
         self.records.values().copied().collect()
     }
 }

@@ -16,11 +16,11 @@ pub struct Conversation {
     /// Number of messages sent so far, as `[to participants, from participants]`.
     pub letters: [u32; 2],
     /// The latest command: its step, and true for an action or false for a compensation.
-    last: Option<(u32, bool)>,
+    last_command: Option<(u32, bool)>,
     /// The attempt number, from 1, of the command sent most recently in this transaction; 0 before the first command.
     pub attempt: u16,
     /// The furthest saga phase that a replicated orchestrator has recorded, encoded as a number that increases with each phase.
-    progress: u16,
+    furthest_phase: u16,
 }
 
 impl Conversation {
@@ -30,21 +30,21 @@ impl Conversation {
             fortune,
             traced,
             letters: [0; 2],
-            last: None,
+            last_command: None,
             attempt: 0,
-            progress: 0,
+            furthest_phase: 0,
         }
     }
 
     /// Records a saga's phase. Returns true if the phase is later than every phase recorded before.
-    pub(crate) fn advance(&mut self, phase: Phase) -> bool {
+    pub(crate) fn advance_phase(&mut self, phase: Phase) -> bool {
         let phase_rank = match phase {
             Phase::Acting { step } => step as u16 + 1,
             Phase::Compensating { left } => u16::MAX - left as u16,
             Phase::Ended(_) => u16::MAX,
         };
-        let is_later = phase_rank > self.progress;
-        self.progress = self.progress.max(phase_rank);
+        let is_later = phase_rank > self.furthest_phase;
+        self.furthest_phase = self.furthest_phase.max(phase_rank);
         is_later
     }
 
@@ -52,7 +52,7 @@ impl Conversation {
     ///
     /// Returns the attempt number, which restarts at 1 when `step` or `forward` changes.
     pub fn count_order(&mut self, step: u32, forward: bool) -> u16 {
-        let is_retry = self.last.replace((step, forward)) == Some((step, forward));
+        let is_retry = self.last_command.replace((step, forward)) == Some((step, forward));
         self.attempt = if is_retry {
             self.attempt.saturating_add(1)
         } else {

@@ -41,9 +41,9 @@ pub struct EmbeddedStore {
     driver: Box<dyn Driver>,
     replies: VecDeque<StoreReply>,
     /// The highest log position that the store has reported for an internal request.
-    position: u32,
+    log_position: u32,
     /// The number of internal requests so far.
-    requests: u32,
+    request_count: u32,
 }
 
 impl EmbeddedStore {
@@ -52,8 +52,8 @@ impl EmbeddedStore {
         Self {
             driver,
             replies: VecDeque::new(),
-            position: 0,
-            requests: 0,
+            log_position: 0,
+            request_count: 0,
         }
     }
 
@@ -69,9 +69,9 @@ impl EmbeddedStore {
 
     /// Allocates a task id and a sequence number for an internal request: one that the enclosing driver, not a remote caller, sends to the store.
     pub fn internal_task(&mut self) -> (TaskId, u32) {
-        self.requests += 1;
-        let key_data = KeyData::from_ffi(INTERNAL_TASK_VERSION | u64::from(self.requests));
-        (key_data.into(), self.requests)
+        self.request_count += 1;
+        let key_data = KeyData::from_ffi(INTERNAL_TASK_VERSION | u64::from(self.request_count));
+        (key_data.into(), self.request_count)
     }
 
     /// Calls `act` with the store's driver and a runtime that queues the store's replies for [`Self::next_reply`].
@@ -84,9 +84,9 @@ impl EmbeddedStore {
         act: impl FnOnce(&mut dyn Driver, &mut dyn Runtime),
     ) {
         let mut store_runtime = InnerRuntime {
-            run,
+            outer: run,
             replies: &mut self.replies,
-            position: &mut self.position,
+            log_position: &mut self.log_position,
             label,
         };
         act(&mut *self.driver, &mut store_runtime);
@@ -99,7 +99,7 @@ impl EmbeddedStore {
 
     /// The log position that a session must reach to see all acknowledged internal writes; 0 if the store has no sessions.
     pub fn position(&self) -> u32 {
-        self.position
+        self.log_position
     }
 
     /// Converts the key of an expired timer to the key that the embedded store set; `None` if the timer belongs to the outer driver.
@@ -120,9 +120,9 @@ fn outer_key(key: TimerKey) -> TimerKey {
 
 /// The [`Runtime`] given to the embedded store. It intercepts replies and forwards most other calls to the outer runtime.
 struct InnerRuntime<'a> {
-    run: &'a mut dyn Runtime,
+    outer: &'a mut dyn Runtime,
     replies: &'a mut VecDeque<StoreReply>,
-    position: &'a mut u32,
+    log_position: &'a mut u32,
     label: &'a dyn Fn(u32, u32) -> (u32, u32),
 }
 
@@ -130,12 +130,12 @@ struct InnerRuntime<'a> {
 macro_rules! forward {
     (mut: $($name:ident($($argument:ident: $type:ty),*) $(-> $result:ty)?;)*) => {
         $(fn $name(&mut self, $($argument: $type),*) $(-> $result)? {
-            self.run.$name($($argument),*)
+            self.outer.$name($($argument),*)
         })*
     };
     (shared: $($name:ident($($argument:ident: $type:ty),*) -> $result:ty;)*) => {
         $(fn $name(&self, $($argument: $type),*) -> $result {
-            self.run.$name($($argument),*)
+            self.outer.$name($($argument),*)
         })*
     };
 }
@@ -153,38 +153,38 @@ impl Runtime for InnerRuntime<'_> {
 
     fn note_seen(&mut self, task: TaskId, position: u32) {
         if is_internal(task) {
-            *self.position = position;
+            *self.log_position = position;
         } else {
-            self.run.note_seen(task, position);
+            self.outer.note_seen(task, position);
         }
     }
 
     /// Releases the task's thread, unless the request is internal or the store has already answered it.
     fn park(&mut self, task: TaskId) {
         if !is_internal(task) && self.replies.iter().all(|reply| reply.task != task) {
-            self.run.park(task);
+            self.outer.park(task);
         }
     }
 
     fn set_timer(&mut self, key: TimerKey, min: Span, max: Span) {
-        self.run.set_timer(outer_key(key), min, max);
+        self.outer.set_timer(outer_key(key), min, max);
     }
 
     fn wake_after(&mut self, span: Span, key: TimerKey) {
-        self.run.wake_after(span, outer_key(key));
+        self.outer.wake_after(span, outer_key(key));
     }
 
     fn observe(&mut self, mut observation: Observed) {
         if let Observed::Appended { key, value, .. } = &mut observation {
             (*key, *value) = (self.label)(*key, *value);
         }
-        self.run.observe(observation);
+        self.outer.observe(observation);
     }
 
     /// Omits the key count, because the embedded store's keys are internal.
     fn report(&mut self, parts: &[(ReportName, u64)]) {
         for parts in parts.split(|(name, _)| *name == ReportName::Keys) {
-            self.run.report(parts);
+            self.outer.report(parts);
         }
     }
 

@@ -310,14 +310,18 @@ pub trait Runtime {
 
     /// Like [`Runtime::call`], but sends `payload` instead of `errand.value`. `_endpoint` is the id of the callee's named API endpoint; 0 for none.
     fn call_with(&mut self, errand: &Errand, payload: Payload, _endpoint: u16) {
-        let (_, value) = payload.split();
+        let (_, value) = payload.pack();
         self.call(&Errand { value, ..*errand });
     }
 
     /// Like [`Runtime::call`], for the action or compensation of a saga step. The transactions that the call runs are attributed to that step.
     #[doc(hidden)]
     fn call_step(&mut self, number: u32, call: &StepCall) {
-        self.call_with(&call.errand(number), call.payload(), call.target.endpoint);
+        self.call_with(
+            &call.outbound_call(number),
+            call.payload(),
+            call.target.endpoint,
+        );
     }
 
     /// The saga step or compensation that a request executes, if any. It can be looked up even after the orchestrator has stopped waiting.

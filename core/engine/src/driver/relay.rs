@@ -33,17 +33,17 @@ pub struct Relay {
     lanes: SortedMap<u32, PublishLane>,
     /// The events by id, starting at the oldest unacknowledged event.
     events: SortedMap<u32, PendingEvent>,
-    unacknowledged: u64,
+    unacknowledged_count: u64,
     /// The indices of the event queues in `lanes` that are waiting for the next poll.
-    sleeping: Vec<u32>,
+    lanes_awaiting_poll: Vec<u32>,
     /// The ids of the events that can be published now.
-    ready: SortedSet<u32>,
+    ready_events: SortedSet<u32>,
     /// True from a failed attempt until the next acknowledgement.
     is_failing: bool,
     /// True while the polling timer runs.
     is_polling: bool,
     /// The generation of the polling timer.
-    generation: u32,
+    poll_generation: u32,
 }
 
 #[derive(Debug)]
@@ -58,7 +58,7 @@ struct PendingEvent {
 struct PublishLane {
     outbox: Outbox,
     /// The id of the event that is being published.
-    publishing: Option<u32>,
+    in_flight_event: Option<u32>,
     /// True unless the event in flight is the first of its batch.
     has_previous: bool,
     /// The number of events in the batch after the event in flight.
@@ -77,7 +77,7 @@ impl Relay {
 
     /// Number of unpublished events.
     pub fn waiting(&self) -> u64 {
-        self.unacknowledged
+        self.unacknowledged_count
     }
 
     /// Queues a durably committed event for publication. `number` is the event's id in the outbox, and `poll` is the polling interval.
@@ -88,8 +88,8 @@ impl Relay {
             is_acknowledged: false,
         };
         self.events.insert(number, pending);
-        self.unacknowledged += 1;
-        self.step(
+        self.unacknowledged_count += 1;
+        self.step_lane(
             self.lane_of(event.request.key),
             OutboxInput::Committed(number),
         );
@@ -102,7 +102,10 @@ impl Relay {
     }
 
     fn in_flight_event_id(&self, request: &Request) -> Option<u32> {
-        let event_id = self.lanes.get(&self.lane_of(request.key))?.publishing?;
+        let event_id = self
+            .lanes
+            .get(&self.lane_of(request.key))?
+            .in_flight_event?;
         let pending = self.events.get(&event_id)?;
         ((pending.event.request.fortune, pending.attempts) == (request.fortune, request.attempt))
             .then_some(event_id)
@@ -110,12 +113,12 @@ impl Relay {
 
     /// Handles the expiry of the polling timer.
     pub fn timer(&mut self, key: TimerKey, _poll: Span, run: &mut dyn Runtime) {
-        if key.setting != self.generation {
+        if key.setting != self.poll_generation {
             return;
         }
         self.is_polling = false;
-        for lane in std::mem::take(&mut self.sleeping) {
-            self.step(lane, OutboxInput::Looks);
+        for lane in std::mem::take(&mut self.lanes_awaiting_poll) {
+            self.step_lane(lane, OutboxInput::Looks);
         }
         self.publish_ready(run);
     }
@@ -141,7 +144,7 @@ impl Relay {
     ) -> Option<u32> {
         let (event_id, confirmed) = (self.in_flight_event_id(request)?, outcome.is_success());
         self.is_failing = !confirmed;
-        self.step(
+        self.step_lane(
             self.lane_of(request.key),
             OutboxInput::Published { confirmed },
         );
@@ -171,7 +174,7 @@ impl Relay {
     pub fn crash(&mut self) {
         *self = Self {
             is_batching: self.is_batching,
-            generation: self.generation + 1,
+            poll_generation: self.poll_generation + 1,
             ..Self::default()
         };
     }
@@ -184,11 +187,11 @@ impl Relay {
         }
     }
 
-    fn step(&mut self, lane_index: u32, input: OutboxInput) {
+    fn step_lane(&mut self, lane_index: u32, input: OutboxInput) {
         let (lane, mut outputs) = (self.lanes.entry(lane_index).or_default(), Vec::new());
         lane.outbox.step(input, &mut outputs);
         if let OutboxInput::Published { confirmed } = input {
-            lane.publishing = None;
+            lane.in_flight_event = None;
             lane.remaining_in_batch *= usize::from(confirmed);
         }
         if lane.outbox.waiting() == 0 {
@@ -197,16 +200,16 @@ impl Relay {
         for output in outputs {
             match output {
                 OutboxOutput::Publish(number) => {
-                    self.ready.insert(number);
+                    self.ready_events.insert(number);
                 }
                 OutboxOutput::Forget(number) => self.acknowledge(number),
-                OutboxOutput::LookLater => self.sleeping.push(lane_index),
+                OutboxOutput::LookLater => self.lanes_awaiting_poll.push(lane_index),
             }
         }
     }
 
     fn acknowledge(&mut self, event_id: u32) {
-        self.unacknowledged -= 1;
+        self.unacknowledged_count -= 1;
         if let Some(pending) = self.events.get_mut(&event_id) {
             pending.is_acknowledged = true;
         }
@@ -221,22 +224,22 @@ impl Relay {
     }
 
     fn schedule_poll(&mut self, poll_interval: Span, run: &mut dyn Runtime) {
-        if self.sleeping.is_empty() || std::mem::replace(&mut self.is_polling, true) {
+        if self.lanes_awaiting_poll.is_empty() || std::mem::replace(&mut self.is_polling, true) {
             return;
         }
         let offset_draw = run.lasting_draw(Purpose::Timer, DrawKey::ordinal(u64::MAX));
         let since_last_poll = (run.now().0 + poll_interval.scaled(offset_draw.uniform()).0)
             .checked_rem(poll_interval.0);
-        self.generation += 1;
+        self.poll_generation += 1;
         let key = TimerKey {
             timer: 0,
-            setting: self.generation,
+            setting: self.poll_generation,
         };
         run.wake_after(poll_interval - Span(since_last_poll.unwrap_or(0)), key);
     }
 
     fn publish_ready(&mut self, run: &mut dyn Runtime) {
-        while let Some(event_id) = self.ready.pop_first() {
+        while let Some(event_id) = self.ready_events.pop_first() {
             self.publish(event_id, run);
             if self.is_failing {
                 return;
@@ -254,7 +257,7 @@ impl Relay {
             .lanes
             .entry(self.lane_of(event.request.key))
             .or_default();
-        (lane.publishing, lane.has_previous) = (Some(event_id), lane.remaining_in_batch > 0);
+        (lane.in_flight_event, lane.has_previous) = (Some(event_id), lane.remaining_in_batch > 0);
         lane.remaining_in_batch = match lane.remaining_in_batch {
             0 => lane.outbox.waiting().min(MAX_BATCH_SIZE as usize) - 1,
             remaining_in_batch => remaining_in_batch - 1,

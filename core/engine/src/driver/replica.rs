@@ -6,7 +6,7 @@ use std::ops::Range;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
 
-use super::backlog::{Backlog, Finished, Incoming};
+use super::backlog::{Backlog, Incoming, JobResult};
 use super::{Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync};
 use crate::kernel::Disk;
 use crate::letters::Letter;
@@ -147,11 +147,11 @@ pub struct Replica<P: Protocol> {
     /// The replica's disk. It also holds the outputs that are waiting for earlier records to become durable.
     pub(crate) disk: Disk<P::Record, Vec<Effect<P>>>,
     /// The replica's index among the processes of its node.
-    number: u32,
+    index: u32,
     /// Number of records reported to the state machine as durable since the last restart.
     reported_durable: u64,
     /// The number of messages sent so far.
-    sent: u32,
+    sent_count: u32,
     /// Output buffer, reused between steps.
     output_buffer: Vec<Effect<P>>,
     /// Messages from the replica to itself, delivered after the outputs that precede them.
@@ -165,9 +165,9 @@ impl<P: Protocol> Replica<P> {
         Self {
             protocol,
             disk: Disk::default(),
-            number,
+            index: number,
             reported_durable: 0,
-            sent: 0,
+            sent_count: 0,
             output_buffer: Vec::new(),
             loopback: VecDeque::new(),
             backlog: Backlog::default(),
@@ -202,7 +202,7 @@ impl<P: Protocol> Replica<P> {
             while next_input.is_none()
                 && let Some(message) = self.loopback.pop_front()
             {
-                next_input = self.admit_message(self.number, message, run);
+                next_input = self.admit_message(self.index, message, run);
             }
         }
         if self.backlog.start_entries(self.protocol.unapplied(), run) {
@@ -272,12 +272,12 @@ impl<P: Protocol> Replica<P> {
     fn send_output(&mut self, effect: Effect<P>, run: &mut dyn Runtime) {
         debug_assert!(matches!(effect, Output::Send { .. } | Output::Reply { .. }));
         match effect {
-            Output::Send { to, message } if to == self.number => self.loopback.push_back(message),
+            Output::Send { to, message } if to == self.index => self.loopback.push_back(message),
             Output::Send { to, message } => {
-                self.sent += 1;
+                self.sent_count += 1;
                 let kind = P::kind(&message);
                 let payload_handle = run.letters().post(message);
-                run.send(to, self.sent, kind, payload_handle);
+                run.send(to, self.sent_count, kind, payload_handle);
             }
             Output::Reply { request, answer } => {
                 let (outcome, value) = P::outcome(&answer);
@@ -337,9 +337,9 @@ impl<P: Protocol> Driver for Replica<P> {
     }
 
     fn job_ended(&mut self, number: u32, done: bool, run: &mut dyn Runtime) {
-        match self.backlog.finish(number, done, run) {
-            Some(Finished::Message(from, message)) => self.step(P::received(from, message), run),
-            Some(Finished::Entries) => self.apply_entries(run),
+        match self.backlog.finish_job(number, done, run) {
+            Some(JobResult::Message(from, message)) => self.step(P::received(from, message), run),
+            Some(JobResult::Entries) => self.apply_entries(run),
             None => {}
         }
     }

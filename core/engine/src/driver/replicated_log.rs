@@ -38,9 +38,9 @@ pub const MESSAGES: &[MessageKind] = &[
 pub struct ReplicatedLog<C: Clone + 'static, W> {
     pub replica: Replica<Member<C>>,
     /// The pending effects, each with the log index that must be committed before the effect is released.
-    waiting: VecDeque<(Index, W)>,
+    awaiting_commit: VecDeque<(Index, W)>,
     /// The term in which this replica is the active leader, if any.
-    serves: Option<u64>,
+    leader_term: Option<u64>,
 }
 
 /// A read position in a replicated log: the last committed entry that has been returned.
@@ -66,8 +66,8 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
     pub fn new(number: u32, replicas: u32) -> Self {
         Self {
             replica: Replica::new(number, Member::new(number, replicas)),
-            waiting: VecDeque::new(),
-            serves: None,
+            awaiting_commit: VecDeque::new(),
+            leader_term: None,
         }
     }
 
@@ -82,13 +82,13 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
 
     /// True if this replica is the leader and has committed an entry of its own term, as of the last poll by [`Self::turn`].
     pub fn serves(&self) -> bool {
-        self.serves.is_some()
+        self.leader_term.is_some()
     }
 
     pub fn crash(&mut self, run: &mut dyn Runtime) {
         self.replica.crash(run);
-        self.waiting.clear();
-        self.serves = None;
+        self.awaiting_commit.clear();
+        self.leader_term = None;
     }
 
     /// Appends a command to the leader's log. Returns its index.
@@ -103,17 +103,17 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
 
     /// Holds an effect until the entry at `index` is committed.
     pub fn wait(&mut self, index: Index, effect: W) {
-        self.waiting.push_back((index, effect));
+        self.awaiting_commit.push_back((index, effect));
     }
 
     /// Takes the next effect whose log entry is committed.
     pub fn next_ready(&mut self) -> Option<W> {
         let commit_index = self.raft().commit_index();
         let is_ready = self
-            .waiting
+            .awaiting_commit
             .front()
             .is_some_and(|(index, _)| *index <= commit_index);
-        let ready_entry = is_ready.then(|| self.waiting.pop_front());
+        let ready_entry = is_ready.then(|| self.awaiting_commit.pop_front());
         ready_entry.flatten().map(|(_, effect)| effect)
     }
 
@@ -134,20 +134,20 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
             .get(commit_index)
             .is_some_and(|entry| entry.term == term);
         let leader_term = (raft.role() == Role::Leader && has_committed_in_term).then_some(term);
-        if leader_term == self.serves {
+        if leader_term == self.leader_term {
             return None;
         }
         // A new term starts a new leadership, even on the same process: the previous one must end first.
         let leadership_change = match leader_term {
-            Some(term) if self.serves.is_none() => {
+            Some(term) if self.leader_term.is_none() => {
                 Turn::Serves(term, self.committed_commands(cursor, term))
             }
             Some(_) | None => Turn::Deposed,
         };
-        self.serves = leader_term.filter(|_| matches!(leadership_change, Turn::Serves(..)));
-        if self.serves.is_none() {
+        self.leader_term = leader_term.filter(|_| matches!(leadership_change, Turn::Serves(..)));
+        if self.leader_term.is_none() {
             // The next leader may commit different entries at these indices, which must not release the effects.
-            self.waiting.clear();
+            self.awaiting_commit.clear();
         }
         Some(leadership_change)
     }

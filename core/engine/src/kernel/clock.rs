@@ -5,16 +5,16 @@ use netsplit_base::time::Instant;
 /// A host's clock, with an offset and a drift rate relative to simulation time.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Clock {
-    adjusted: Instant,
-    shown: Instant,
+    adjusted_at: Instant,
+    reading_at_adjustment: Instant,
     rate: f64,
 }
 
 impl Default for Clock {
     fn default() -> Self {
         Self {
-            adjusted: Instant::ZERO,
-            shown: Instant::ZERO,
+            adjusted_at: Instant::ZERO,
+            reading_at_adjustment: Instant::ZERO,
             rate: 1.0,
         }
     }
@@ -24,15 +24,15 @@ impl Clock {
     /// An accurate clock that shows `epoch` at the start of the run.
     pub(crate) fn starting_at(epoch: Instant) -> Self {
         Self {
-            shown: epoch,
+            reading_at_adjustment: epoch,
             ..Self::default()
         }
     }
 
     /// The local time at simulation time `now`.
     pub fn shows(&self, now: Instant) -> Instant {
-        let elapsed = now - self.adjusted;
-        self.shown
+        let elapsed = now - self.adjusted_at;
+        self.reading_at_adjustment
             + if self.rate == 1.0 {
                 elapsed
             } else {
@@ -44,8 +44,8 @@ impl Clock {
     pub fn adjust(&mut self, now: Instant, jump: i64, rate: f64) {
         let local_time = Instant(self.shows(now).0.saturating_add_signed(jump));
         *self = Self {
-            adjusted: now,
-            shown: local_time,
+            adjusted_at: now,
+            reading_at_adjustment: local_time,
             rate,
         };
     }

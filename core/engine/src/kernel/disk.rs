@@ -10,22 +10,22 @@ use std::collections::VecDeque;
 pub struct Disk<R, W> {
     log: Vec<R>,
     /// Number of durable records.
-    durable: usize,
+    durable_len: usize,
     /// The log length that will be durable when the sync in progress completes.
-    syncing: Option<usize>,
+    sync_target_len: Option<usize>,
     /// Number of records that became durable since the process started.
-    synced: usize,
-    waiting: VecDeque<(usize, W)>,
+    synced_since_start: usize,
+    awaiting_sync: VecDeque<(usize, W)>,
 }
 
 impl<R, W> Default for Disk<R, W> {
     fn default() -> Self {
         Self {
             log: Vec::new(),
-            durable: 0,
-            syncing: None,
-            synced: 0,
-            waiting: VecDeque::new(),
+            durable_len: 0,
+            sync_target_len: None,
+            synced_since_start: 0,
+            awaiting_sync: VecDeque::new(),
         }
     }
 }
@@ -39,43 +39,43 @@ impl<R, W> Disk<R, W> {
     /// Queues `waiter` until all records appended so far are durable, and returns `None`. If they are already durable, returns
     /// `Some(waiter)` instead.
     pub fn wait(&mut self, waiter: W) -> Option<W> {
-        if self.log.len() == self.durable {
+        if self.log.len() == self.durable_len {
             return Some(waiter);
         }
-        self.waiting.push_back((self.log.len(), waiter));
+        self.awaiting_sync.push_back((self.log.len(), waiter));
         None
     }
 
     /// Starts a sync if there are unsynced records and none is in progress. If it returns true, call [`Self::end_sync`] later.
     pub fn begin_sync(&mut self) -> bool {
-        let should_sync = self.syncing.is_none() && self.durable < self.log.len();
+        let should_sync = self.sync_target_len.is_none() && self.durable_len < self.log.len();
         if should_sync {
             // Records appended from now on need the next sync, as with a real fsync.
-            self.syncing = Some(self.log.len());
+            self.sync_target_len = Some(self.log.len());
         }
         should_sync
     }
 
     /// Completes the sync in progress. Returns the number of records synced since the last crash.
     pub fn end_sync(&mut self) -> u64 {
-        let synced_len = self.syncing.take().unwrap_or(self.durable);
+        let synced_len = self.sync_target_len.take().unwrap_or(self.durable_len);
         debug_assert!(
-            (self.durable..=self.log.len()).contains(&synced_len),
+            (self.durable_len..=self.log.len()).contains(&synced_len),
             "a sync ends outside the unsynced records"
         );
-        self.synced += synced_len - self.durable;
-        self.durable = synced_len;
-        self.synced as u64
+        self.synced_since_start += synced_len - self.durable_len;
+        self.durable_len = synced_len;
+        self.synced_since_start as u64
     }
 
     /// Removes and returns the next waiter whose records are durable.
     pub fn next_ready(&mut self) -> Option<W> {
         let is_ready = self
-            .waiting
+            .awaiting_sync
             .front()
-            .is_some_and(|(length, _)| *length <= self.durable);
+            .is_some_and(|(length, _)| *length <= self.durable_len);
         if is_ready {
-            self.waiting.pop_front().map(|(_, waiter)| waiter)
+            self.awaiting_sync.pop_front().map(|(_, waiter)| waiter)
         } else {
             None
         }
@@ -83,24 +83,24 @@ impl<R, W> Disk<R, W> {
 
     /// Drops the unsynced records and all waiters.
     pub fn crash(&mut self) {
-        self.log.truncate(self.durable);
-        self.synced = 0;
-        self.syncing = None;
-        self.waiting.clear();
+        self.log.truncate(self.durable_len);
+        self.synced_since_start = 0;
+        self.sync_target_len = None;
+        self.awaiting_sync.clear();
     }
 
     /// Drops the durable records for which `is_needed` returns false. Compaction takes no simulated time.
     pub fn compact(&mut self, is_needed: impl Fn(&R) -> bool) {
-        let (old_len, durable_len) = (self.log.len(), self.durable);
+        let (old_len, durable_len) = (self.log.len(), self.durable_len);
         let mut position = 0;
         self.log.retain(|record| {
             position += 1;
             position > durable_len || is_needed(record)
         });
         let dropped_count = old_len - self.log.len();
-        self.durable -= dropped_count;
-        let awaited_lengths = self.waiting.iter_mut().map(|(length, _)| length);
-        for length in awaited_lengths.chain(&mut self.syncing) {
+        self.durable_len -= dropped_count;
+        let awaited_lengths = self.awaiting_sync.iter_mut().map(|(length, _)| length);
+        for length in awaited_lengths.chain(&mut self.sync_target_len) {
             *length -= dropped_count;
         }
     }
@@ -112,12 +112,12 @@ impl<R, W> Disk<R, W> {
 
     /// Records that are not durable yet, oldest first.
     pub fn fresh(&self) -> &[R] {
-        &self.log[self.durable..]
+        &self.log[self.durable_len..]
     }
 
     /// All durable records, oldest first.
     pub fn durable(&self) -> &[R] {
-        &self.log[..self.durable]
+        &self.log[..self.durable_len]
     }
 }
 

@@ -83,7 +83,7 @@ pub struct Network<M> {
     senders: Vec<u32>,
     /// The messages buffered on partitioned links, oldest first. They are keyed by `(sender, link)`, so healing a link or crashing a process needs no
     /// full scan.
-    held: SortedMap<(u32, u32), Vec<Held<M>>>,
+    held: SortedMap<(u32, u32), Vec<HeldMessage<M>>>,
     /// The total number of messages buffered since the run began.
     total_held: u64,
     /// The number of messages currently buffered.
@@ -99,10 +99,10 @@ struct LinkState {
 
 /// A message that a stream holds during a partition.
 #[derive(Clone, Debug)]
-struct Held<M> {
+struct HeldMessage<M> {
     /// A sequence number that orders all buffered messages.
-    number: u64,
-    sent: Instant,
+    sequence: u64,
+    sent_at: Instant,
     message: M,
 }
 
@@ -149,7 +149,7 @@ impl<M> Network<M> {
             };
         }
         let link_state = &mut self.links[link as usize];
-        let departure_time = link_state.departure(now, profile.bandwidth, size);
+        let departure_time = link_state.reserve_departure(now, profile.bandwidth, size);
         let mut arrival_time = departure_time + condition.extra;
         if is_lossy(profile, condition) {
             let Some(delay) = loss_delay(departure_time, profile, condition, luck) else {
@@ -161,7 +161,7 @@ impl<M> Network<M> {
         if profile.stream {
             Transit::Arrives(arrival_time, None)
         } else {
-            datagram(arrival_time, profile, luck)
+            datagram_transit(arrival_time, profile, luck)
         }
     }
 
@@ -178,7 +178,8 @@ impl<M> Network<M> {
         if condition.cut {
             return None;
         }
-        let departure_time = self.links[link as usize].departure(now, profile.bandwidth, size);
+        let departure_time =
+            self.links[link as usize].reserve_departure(now, profile.bandwidth, size);
         if is_lossy(profile, condition)
             && is_lost(departure_time, profile, condition, luck, try_number)
         {
@@ -192,21 +193,21 @@ impl<M> Network<M> {
     }
 
     /// Reserves a link's bandwidth for a message, and returns the time at which the message's last byte is sent.
-    pub(crate) fn occupy(
+    pub(crate) fn reserve_bandwidth(
         &mut self,
         now: Instant,
         link: u32,
         profile: &LinkProfile,
         size: u64,
     ) -> Instant {
-        self.links[link as usize].departure(now, profile.bandwidth, || size)
+        self.links[link as usize].reserve_departure(now, profile.bandwidth, || size)
     }
 
     /// Buffers a stream message on a partitioned link until the partition heals.
     pub fn hold(&mut self, link: u32, sent: Instant, message: M) {
-        let held_message = Held {
-            number: self.total_held,
-            sent,
+        let held_message = HeldMessage {
+            sequence: self.total_held,
+            sent_at: sent,
             message,
         };
         let held_key = (self.senders[link as usize], link);
@@ -231,12 +232,12 @@ impl<M> Network<M> {
             released_messages.extend(link_messages.into_iter().map(|held| (initial_rto, held)));
         }
         self.currently_held -= released_messages.len();
-        sort::by_key(&mut released_messages, |(_, held)| held.number);
+        sort::by_key(&mut released_messages, |(_, held)| held.sequence);
         released_messages
             .into_iter()
             .map(|(initial_rto, held)| {
                 (
-                    next_retransmission(initial_rto, held.sent, now),
+                    next_retransmission(initial_rto, held.sent_at, now),
                     held.message,
                 )
             })
@@ -252,7 +253,7 @@ impl<M> Network<M> {
             .filter_map(|held_key| self.held.remove(held_key));
         let mut dropped_messages: Vec<_> = dropped_by_link.flatten().collect();
         self.currently_held -= dropped_messages.len();
-        sort::by_key(&mut dropped_messages, |held| held.number);
+        sort::by_key(&mut dropped_messages, |held| held.sequence);
         dropped_messages.into_iter().map(|held| held.message)
     }
 
@@ -264,7 +265,7 @@ impl<M> Network<M> {
 
 impl LinkState {
     /// The time at which a message's last byte leaves the sender.
-    fn departure(
+    fn reserve_departure(
         &mut self,
         now: Instant,
         bandwidth: Option<u64>,
@@ -312,7 +313,7 @@ fn loss_delay(
     rng: MessageLuck,
 ) -> Option<Span> {
     let max_transmissions = if profile.stream { MAX_TRANSMISSIONS } else { 1 };
-    let mut schedule = (0..max_transmissions).zip(transmissions(profile.retransmit));
+    let mut schedule = (0..max_transmissions).zip(transmission_offsets(profile.retransmit));
     let (_, delay) = schedule.find(|(transmission, delay)| {
         !is_lost(
             departure_time + *delay,
@@ -326,26 +327,28 @@ fn loss_delay(
 }
 
 /// The retransmission timeout (RTO) after `timeouts` consecutive expiries, with exponential backoff.
-pub(super) fn backed_off(initial_rto: Span, timeouts: u32) -> Span {
+pub(super) fn backoff_rto(initial_rto: Span, timeouts: u32) -> Span {
     Span(initial_rto.0.saturating_mul(1 << timeouts)).min(MAX_RTO.max(initial_rto))
 }
 
 /// The send times of all transmissions of one message, as offsets from the first transmission, until the sender gives up.
-pub(super) fn transmissions(initial_rto: Span) -> impl Iterator<Item = Span> {
+pub(super) fn transmission_offsets(initial_rto: Span) -> impl Iterator<Item = Span> {
     (0..MAX_TRANSMISSIONS).scan(Span::ZERO, move |next_offset, timeouts| {
         let delay = *next_offset;
-        *next_offset = delay + backed_off(initial_rto, timeouts);
+        *next_offset = delay + backoff_rto(initial_rto, timeouts);
         (delay < RETRANSMISSION_LIMIT).then_some(delay)
     })
 }
 
 /// The next retransmission of a message first sent at `sent`; `None` if the stream has given up.
 fn next_retransmission(initial_rto: Span, sent: Instant, now: Instant) -> Option<Instant> {
-    let mut retransmissions = transmissions(initial_rto).skip(1).map(|delay| sent + delay);
+    let mut retransmissions = transmission_offsets(initial_rto)
+        .skip(1)
+        .map(|delay| sent + delay);
     retransmissions.find(|time| *time >= now)
 }
 
-fn datagram(arrival_time: Instant, profile: &LinkProfile, rng: MessageLuck) -> Transit {
+fn datagram_transit(arrival_time: Instant, profile: &LinkProfile, rng: MessageLuck) -> Transit {
     let is_reordered =
         profile.reorder > 0.0 && rng.draw(Purpose::Reorder, 0).chance(profile.reorder);
     let arrival_time = if is_reordered {
@@ -380,19 +383,19 @@ mod tests {
         }
     }
 
-    fn luck(ordinal: u32) -> MessageLuck {
+    fn message_rng(ordinal: u32) -> MessageLuck {
         let entity = Entity::named("a->b");
-        let fortune = Fortune::of_request(entity, 0, ordinal);
+        let stream_key = Fortune::of_request(entity, 0, ordinal);
         MessageLuck {
             luck: Luck::new(Seed(1)),
             entity,
-            fortune,
+            fortune: stream_key,
             attempt: 1,
             answer: false,
         }
     }
 
-    fn arrivals(profile: &LinkProfile, count: u32) -> Vec<Transit> {
+    fn send_messages(profile: &LinkProfile, count: u32) -> Vec<Transit> {
         let mut network = Network::<()>::new(vec![0]);
         let no_faults = LinkCondition::default();
         (0..count)
@@ -403,7 +406,7 @@ mod tests {
                     profile,
                     no_faults,
                     || 1000,
-                    luck(key),
+                    message_rng(key),
                 )
             })
             .collect()
@@ -422,7 +425,7 @@ mod tests {
             loss: 0.2,
             ..profile("1ms")
         };
-        let arrival_times: Vec<_> = arrivals(&lossy_link, 20_000)
+        let arrival_times: Vec<_> = send_messages(&lossy_link, 20_000)
             .iter()
             .filter_map(first_arrival)
             .collect();
@@ -446,7 +449,7 @@ mod tests {
             stream: false,
             ..profile("1ms")
         };
-        let transits = arrivals(&datagram_link, 20_000);
+        let transits = send_messages(&datagram_link, 20_000);
         let fraction = |count: usize| count as f64 / 20_000.0;
         let lost_count = transits
             .iter()
@@ -467,7 +470,7 @@ mod tests {
             bandwidth: Some(1_000_000),
             ..profile("5ms")
         };
-        let arrival_times: Vec<_> = arrivals(&slow_link, 3)
+        let arrival_times: Vec<_> = send_messages(&slow_link, 3)
             .iter()
             .filter_map(first_arrival)
             .collect();
@@ -486,7 +489,7 @@ mod tests {
         };
         let stream = profile("1ms");
         assert_eq!(
-            network.send(Instant(0), 0, &stream, partition, || 0, luck(0)),
+            network.send(Instant(0), 0, &stream, partition, || 0, message_rng(0)),
             Transit::Held
         );
         let datagram = LinkProfile {
@@ -494,7 +497,7 @@ mod tests {
             ..stream
         };
         assert_eq!(
-            network.send(Instant(0), 0, &datagram, partition, || 0, luck(0)),
+            network.send(Instant(0), 0, &datagram, partition, || 0, message_rng(0)),
             Transit::Lost
         );
         network.hold(0, Instant(0), "kept");
@@ -549,7 +552,7 @@ mod tests {
             loss: 1.0,
             ..profile("1ms")
         };
-        assert_eq!(arrivals(&dead_link, 1), [Transit::Lost]);
+        assert_eq!(send_messages(&dead_link, 1), [Transit::Lost]);
     }
 
     #[test]
@@ -561,7 +564,7 @@ mod tests {
             ..LinkCondition::default()
         };
         let profile = profile("1ms");
-        let transit = network.send(Instant::ZERO, 0, &profile, total_loss, || 0, luck(1));
+        let transit = network.send(Instant::ZERO, 0, &profile, total_loss, || 0, message_rng(1));
         let expected_arrival = Instant::from_secs(0.201);
         assert_eq!(transit, Transit::Arrives(expected_arrival, None));
     }

@@ -34,17 +34,17 @@ pub enum Class {
 #[derive(Clone, Debug)]
 pub struct Queue<E> {
     /// The sort keys of the earliest events, in descending order, so that the next event is at the end.
-    soon: Vec<Key>,
+    sorted_keys: Vec<EventKey>,
     /// The sort keys of the events that are in neither `soon` nor `wheel`.
-    later: BinaryHeap<Reverse<Key>>,
+    heap: BinaryHeap<Reverse<EventKey>>,
     wheel: Wheel,
     /// The work wasted by a poorly chosen bucket width: the number of empty buckets visited, plus the keys in overfull buckets.
-    wasted: usize,
+    wasted_wheel_work: usize,
     /// The slab that stores the events.
     events: Vec<E>,
     /// Free indices in `events`.
-    free: Vec<u32>,
-    scheduled: u64,
+    free_slots: Vec<u32>,
+    scheduled_count: u64,
 }
 
 /// The position of an event in the order of scheduling.
@@ -56,7 +56,7 @@ pub(crate) struct Sequence(u64);
 /// The fields, from the highest bit down, are time, class, sequence number and slab index. Sequence numbers are unique, so the slab index never
 /// affects the order. Packing the fields into one integer makes comparisons branchless.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) struct Key(u128);
+pub(super) struct EventKey(u128);
 
 /// The width of the slab index in bits, enough for 134 million pending events.
 const SLOT_BITS: u32 = 27;
@@ -79,7 +79,7 @@ const KEYS_PER_BUCKET: u64 = 8;
 /// The timing wheel is rebuilt once its wasted work exceeds the cost of a rebuild by this margin.
 const TOLERATED_WASTE: usize = 8192;
 
-impl Key {
+impl EventKey {
     #[inline]
     fn new(at: Instant, class: Class, sequence: u64, slot: u32) -> Self {
         assert!(slot >> SLOT_BITS == 0 && sequence >> SEQUENCE_BITS == 0);
@@ -108,13 +108,13 @@ impl<E: Copy> Queue<E> {
     /// Creates an empty queue.
     pub fn new() -> Self {
         Self {
-            soon: Vec::with_capacity(MAX_SORTED_KEYS),
-            later: BinaryHeap::new(),
+            sorted_keys: Vec::with_capacity(MAX_SORTED_KEYS),
+            heap: BinaryHeap::new(),
             wheel: Wheel::stopped(),
-            wasted: 0,
+            wasted_wheel_work: 0,
             events: Vec::new(),
-            free: Vec::new(),
-            scheduled: 0,
+            free_slots: Vec::new(),
+            scheduled_count: 0,
         }
     }
 
@@ -127,71 +127,71 @@ impl<E: Copy> Queue<E> {
             return;
         }
         let slot = self.store_event(event);
-        let key = Key::new(at, class, self.scheduled, slot);
-        self.scheduled += 1;
+        let key = EventKey::new(at, class, self.scheduled_count, slot);
+        self.scheduled_count += 1;
         self.insert(key);
     }
 
     /// Reserves a position in the order of scheduling, for an event that is queued later.
     #[inline]
-    pub(crate) fn reserve(&mut self) -> Sequence {
-        self.scheduled += 1;
-        Sequence(self.scheduled - 1)
+    pub(crate) fn reserve_sequence(&mut self) -> Sequence {
+        self.scheduled_count += 1;
+        Sequence(self.scheduled_count - 1)
     }
 
-    /// Schedules a [`Class::Normal`] event with a sequence number from [`Self::reserve`], which orders it among simultaneous events.
+    /// Schedules a [`Class::Normal`] event with a sequence number from [`Self::reserve_sequence`], which orders it among simultaneous events.
     pub(crate) fn schedule_reserved(&mut self, at: Instant, sequence: Sequence, event: E) {
         let slot = self.store_event(event);
-        self.insert(Key::new(at, Class::Normal, sequence.0, slot));
+        self.insert(EventKey::new(at, Class::Normal, sequence.0, slot));
     }
 
     /// Time of the next event.
     #[inline]
     pub fn next_at(&self) -> Option<Instant> {
-        self.soon.last().map(|key| key.at())
+        self.sorted_keys.last().map(|key| key.at())
     }
 
     /// The next event, with its position in the order of scheduling.
     pub(crate) fn peek(&self) -> Option<(u64, E)> {
-        let key = self.soon.last()?;
+        let key = self.sorted_keys.last()?;
         let sequence = (key.0 as u64 >> SLOT_BITS) & ((1 << SEQUENCE_BITS) - 1);
         Some((sequence, self.events[key.slot() as usize]))
     }
 
     /// The number of sequence numbers assigned so far, including reserved ones.
-    pub(crate) fn scheduled(&self) -> u64 {
-        self.scheduled
+    pub(crate) fn scheduled_count(&self) -> u64 {
+        self.scheduled_count
     }
 
     /// Takes the next event.
     #[inline]
     pub fn pop(&mut self) -> Option<(Instant, E)> {
-        let key = self.soon.pop()?;
-        if self.soon.is_empty() && self.later.len() + self.wheel.len() > 0 {
+        let key = self.sorted_keys.pop()?;
+        if self.sorted_keys.is_empty() && self.heap.len() + self.wheel.len() > 0 {
             self.refill();
         }
         debug_assert!(
-            self.soon.last().is_none_or(|next| *next > key),
+            self.sorted_keys.last().is_none_or(|next| *next > key),
             "events leave the queue out of order"
         );
-        self.free.push(key.slot());
+        self.free_slots.push(key.slot());
         Some((key.at(), self.events[key.slot() as usize]))
     }
 
     /// Number of pending events.
     pub fn len(&self) -> usize {
-        self.soon.len() + self.later.len() + self.wheel.len()
+        self.sorted_keys.len() + self.heap.len() + self.wheel.len()
     }
 
     /// True if no event is pending.
     pub fn is_empty(&self) -> bool {
-        self.soon.is_empty()
+        self.sorted_keys.is_empty()
     }
 
     /// Stores an event in the slab and returns its index.
     #[inline]
     fn store_event(&mut self, event: E) -> u32 {
-        if let Some(slot) = self.free.pop() {
+        if let Some(slot) = self.free_slots.pop() {
             self.events[slot as usize] = event;
             return slot;
         }
@@ -200,10 +200,10 @@ impl<E: Copy> Queue<E> {
     }
 
     #[inline]
-    fn insert(&mut self, key: Key) {
-        if self.later.is_empty()
+    fn insert(&mut self, key: EventKey) {
+        if self.heap.is_empty()
             && key.at() < self.wheel.earliest()
-            && self.soon.len() < MAX_SORTED_KEYS
+            && self.sorted_keys.len() < MAX_SORTED_KEYS
         {
             self.insert_in_order(key);
         } else {
@@ -212,34 +212,34 @@ impl<E: Copy> Queue<E> {
     }
 
     #[inline(never)]
-    fn insert_into_large_queue(&mut self, key: Key) {
+    fn insert_into_large_queue(&mut self, key: EventKey) {
         if key.at() >= self.wheel.earliest() {
             if !self.wheel.insert(key) {
-                self.later.push(Reverse(key));
+                self.heap.push(Reverse(key));
             }
-            if self.soon.is_empty() {
+            if self.sorted_keys.is_empty() {
                 self.refill();
             }
             return;
         }
-        if self.soon.len() == MAX_SORTED_KEYS {
+        if self.sorted_keys.len() == MAX_SORTED_KEYS {
             self.spill_to_heap();
         }
         let belongs_in_heap = self
-            .later
+            .heap
             .peek()
             .is_some_and(|Reverse(heap_min)| *heap_min < key);
         if belongs_in_heap {
-            return self.later.push(Reverse(key));
+            return self.heap.push(Reverse(key));
         }
         self.insert_in_order(key);
     }
 
     /// Inserts a key into the sorted list. It scans the earliest few keys linearly, then falls back to binary search.
     #[inline(never)]
-    fn insert_in_order(&mut self, key: Key) {
-        self.soon.push(key);
-        let cells = Cell::from_mut(&mut self.soon[..]).as_slice_of_cells();
+    fn insert_in_order(&mut self, key: EventKey) {
+        self.sorted_keys.push(key);
+        let cells = Cell::from_mut(&mut self.sorted_keys[..]).as_slice_of_cells();
         for neighbours in cells.windows(2).rev().take(LINEAR_SCAN_LIMIT) {
             let neighbour_key = neighbours[0].get();
             if neighbour_key > key {
@@ -247,18 +247,18 @@ impl<E: Copy> Queue<E> {
             }
             neighbours[1].set(neighbour_key);
         }
-        let unscanned_len = self.soon.len().saturating_sub(LINEAR_SCAN_LIMIT + 1);
-        let insert_index = self.soon[..unscanned_len].partition_point(|other| *other > key);
-        self.soon
+        let unscanned_len = self.sorted_keys.len().saturating_sub(LINEAR_SCAN_LIMIT + 1);
+        let insert_index = self.sorted_keys[..unscanned_len].partition_point(|other| *other > key);
+        self.sorted_keys
             .copy_within(insert_index..unscanned_len, insert_index + 1);
-        self.soon[insert_index] = key;
+        self.sorted_keys[insert_index] = key;
     }
 
     /// Moves the later half of the sorted keys to the heap.
     #[cold]
     fn spill_to_heap(&mut self) {
-        self.later
-            .extend(self.soon.drain(..MAX_SORTED_KEYS / 2).map(Reverse));
+        self.heap
+            .extend(self.sorted_keys.drain(..MAX_SORTED_KEYS / 2).map(Reverse));
     }
 
     /// Refills the sorted keys from the heap or the wheel. The queue must not be empty.
@@ -266,19 +266,20 @@ impl<E: Copy> Queue<E> {
     fn refill(&mut self) {
         while !self.wheel.is_stopped() && !self.heap_precedes_wheel() {
             self.take_bucket();
-            if !self.soon.is_empty() {
+            if !self.sorted_keys.is_empty() {
                 return;
             }
         }
-        while self.soon.len() < MAX_SORTED_KEYS / 2 && self.heap_precedes_wheel() {
-            self.soon.extend(self.later.pop().map(|Reverse(key)| key));
+        while self.sorted_keys.len() < MAX_SORTED_KEYS / 2 && self.heap_precedes_wheel() {
+            self.sorted_keys
+                .extend(self.heap.pop().map(|Reverse(key)| key));
         }
-        self.soon.reverse();
-        if let [last, .., first] = self.soon[..]
+        self.sorted_keys.reverse();
+        if let [last, .., first] = self.sorted_keys[..]
             && self.wheel.is_stopped()
-            && self.later.len() >= WHEEL_THRESHOLD
+            && self.heap.len() >= WHEEL_THRESHOLD
         {
-            let mean_gap = (last.at() - first.at()).0 / self.soon.len() as u64;
+            let mean_gap = (last.at() - first.at()).0 / self.sorted_keys.len() as u64;
             self.wheel
                 .start(last.at(), Span(mean_gap * KEYS_PER_BUCKET));
         }
@@ -286,28 +287,30 @@ impl<E: Copy> Queue<E> {
 
     /// True if the heap has a key before the wheel's next bucket.
     fn heap_precedes_wheel(&self) -> bool {
-        let heap_min = self.later.peek();
+        let heap_min = self.heap.peek();
         heap_min.is_some_and(|Reverse(key)| key.at() < self.wheel.earliest())
     }
 
     /// Moves the timing wheel's next bucket to the sorted list, or to the heap if the bucket is overfull. Stops the wheel if its bucket width wastes
     /// too much work.
     fn take_bucket(&mut self) {
-        self.wheel.drain_next_bucket(|key| self.soon.push(key));
-        while self.soon.len() <= MAX_SORTED_KEYS / 2 && self.heap_precedes_wheel() {
-            self.soon.extend(self.later.pop().map(|Reverse(key)| key));
+        self.wheel
+            .drain_next_bucket(|key| self.sorted_keys.push(key));
+        while self.sorted_keys.len() <= MAX_SORTED_KEYS / 2 && self.heap_precedes_wheel() {
+            self.sorted_keys
+                .extend(self.heap.pop().map(|Reverse(key)| key));
         }
-        match self.soon.len() {
-            0 => self.wasted += 1,
+        match self.sorted_keys.len() {
+            0 => self.wasted_wheel_work += 1,
             count if count > MAX_SORTED_KEYS / 2 => {
-                self.wasted += count;
-                self.later.extend(self.soon.drain(..).map(Reverse));
+                self.wasted_wheel_work += count;
+                self.heap.extend(self.sorted_keys.drain(..).map(Reverse));
             }
-            _ => return self.soon.sort_unstable_by_key(|key| Reverse(*key)),
+            _ => return self.sorted_keys.sort_unstable_by_key(|key| Reverse(*key)),
         }
-        if self.wasted > TOLERATED_WASTE + self.wheel.len() {
-            self.wasted = 0;
-            self.wheel.stop(|key| self.later.push(Reverse(key)));
+        if self.wasted_wheel_work > TOLERATED_WASTE + self.wheel.len() {
+            self.wasted_wheel_work = 0;
+            self.wheel.stop(|key| self.heap.push(Reverse(key)));
         }
     }
 }
@@ -410,12 +413,12 @@ mod tests {
                     oracle.push(Reverse((at, class, event_id)));
                     event_id += 1;
                 }
-                let wasted_before = queue.wasted;
+                let wasted_before = queue.wasted_wheel_work;
                 let Reverse((at, _, expected)) = oracle.pop().unwrap();
                 assert_eq!(queue.next_at(), Some(at));
                 assert_eq!(queue.pop(), Some((at, expected)));
                 assert_eq!(queue.len(), oracle.len());
-                rebuilds += usize::from(queue.wasted < wasted_before);
+                rebuilds += usize::from(queue.wasted_wheel_work < wasted_before);
                 now = at;
             }
         }
@@ -425,7 +428,7 @@ mod tests {
     #[test]
     fn a_reserved_position_decides_among_simultaneous_events() {
         let mut queue = Queue::new();
-        let reserved_sequence = queue.reserve();
+        let reserved_sequence = queue.reserve_sequence();
         queue.schedule(Instant(5), Class::Normal, "second");
         queue.schedule_reserved(Instant(5), reserved_sequence, "first");
         assert_eq!(queue.pop(), Some((Instant(5), "first")));

@@ -12,7 +12,7 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::{Instant, Span};
 
-use super::network::{backed_off, transmissions};
+use super::network::{backoff_rto, transmission_offsets};
 
 /// The base sequence number of new messages. Lower numbers are reserved for in-flight messages that are reinserted ahead of the backlog.
 const FIRST_SEQUENCE: u64 = 1 << 63;
@@ -36,7 +36,7 @@ pub(crate) struct SegmentId {
 
 impl SegmentId {
     /// A placeholder id for messages sent to a host that is down. Such messages are in no backlog, and the connection closes when their timer expires.
-    pub(crate) fn none(stream: StreamId) -> Self {
+    pub(crate) fn placeholder(stream: StreamId) -> Self {
         Self {
             stream,
             sequence: u64::MAX,
@@ -75,7 +75,7 @@ struct Segment<M> {
 struct Backlog<M> {
     segments: SortedMap<u64, Segment<M>>,
     /// The sequence numbers of the segments lost since the last successful transmission.
-    undetected: Vec<u64>,
+    undetected_losses: Vec<u64>,
 }
 
 /// The state of every ordered stream. `M` is a message.
@@ -86,7 +86,7 @@ pub(crate) struct Streams<M> {
     last_on_connection: SortedMap<StreamId, Instant>,
     backlogs: SortedMap<StreamId, Backlog<M>>,
     /// The number of segments ever created.
-    created: u64,
+    segments_created: u64,
     /// The number of segments in all backlogs.
     len: usize,
 }
@@ -97,7 +97,7 @@ impl<M: Copy> Streams<M> {
             last_on_link: vec![Instant::ZERO; links],
             last_on_connection: SortedMap::new(),
             backlogs: SortedMap::new(),
-            created: 0,
+            segments_created: 0,
             len: 0,
         }
     }
@@ -114,7 +114,11 @@ impl<M: Copy> Streams<M> {
 
     /// The delivery time of a stream's next message, which cannot overtake the previous one.
     #[inline]
-    pub(crate) fn in_order(&mut self, stream: StreamId, arrival_time: Instant) -> Instant {
+    pub(crate) fn reserve_delivery_time(
+        &mut self,
+        stream: StreamId,
+        arrival_time: Instant,
+    ) -> Instant {
         let last_delivery = match stream.connection {
             0 => &mut self.last_on_link[stream.link as usize],
             _ => self.last_on_connection.entry(stream).or_default(),
@@ -123,7 +127,7 @@ impl<M: Copy> Streams<M> {
         *last_delivery
     }
 
-    /// Appends a message to the backlog. [`Self::lose`] or [`Self::arrive`] must follow.
+    /// Appends a message to the backlog. [`Self::mark_lost`] or [`Self::record_arrival`] must follow.
     pub(crate) fn push(&mut self, stream: StreamId, message: M) -> SegmentId {
         self.insert(stream, FIRST_SEQUENCE, message)
     }
@@ -136,7 +140,7 @@ impl<M: Copy> Streams<M> {
     fn insert(&mut self, stream: StreamId, base_sequence: u64, message: M) -> SegmentId {
         let backlog = self.backlogs.entry(stream).or_insert_with(|| Backlog {
             segments: SortedMap::new(),
-            undetected: Vec::new(),
+            undetected_losses: Vec::new(),
         });
         let segment = Segment {
             message,
@@ -145,29 +149,34 @@ impl<M: Copy> Streams<M> {
             timeouts: 0,
             is_last_try: false,
         };
-        let sequence = base_sequence + self.created;
+        let sequence = base_sequence + self.segments_created;
         backlog.segments.insert(sequence, segment);
-        self.created += 1;
+        self.segments_created += 1;
         self.len += 1;
         SegmentId { stream, sequence }
     }
 
     /// Marks a transmission as lost. Returns the time at which its retransmission timer expires.
-    pub(crate) fn lose(&mut self, id: SegmentId, now: Instant, timeout: Span) -> Option<Instant> {
+    pub(crate) fn mark_lost(
+        &mut self,
+        id: SegmentId,
+        now: Instant,
+        timeout: Span,
+    ) -> Option<Instant> {
         let backlog = self.backlogs.get_mut(&id.stream)?;
         let segment = backlog.segments.get_mut(&id.sequence)?;
-        let expires_at = now + backed_off(timeout, segment.timeouts);
-        segment.is_last_try = transmissions(timeout)
+        let expires_at = now + backoff_rto(timeout, segment.timeouts);
+        segment.is_last_try = transmission_offsets(timeout)
             .nth(segment.timeouts as usize + 1)
             .is_none();
         segment.status = SegmentStatus::TimesOut(expires_at);
         segment.losses += 1;
-        backlog.undetected.push(id.sequence);
+        backlog.undetected_losses.push(id.sequence);
         Some(expires_at)
     }
 
     /// Records that a transmission arrives. Returns the lost segments that its acknowledgement reveals; their retransmission moves up to `acked_at`.
-    pub(crate) fn arrive(
+    pub(crate) fn record_arrival(
         &mut self,
         id: SegmentId,
         arrival_time: Instant,
@@ -180,7 +189,7 @@ impl<M: Copy> Streams<M> {
             segment.status = SegmentStatus::Arrives(arrival_time);
         }
         let mut detected_losses = Vec::new();
-        for sequence in backlog.undetected.drain(..) {
+        for sequence in backlog.undetected_losses.drain(..) {
             if let Some(lost_segment) = backlog.segments.get_mut(&sequence)
                 && matches!(lost_segment.status, SegmentStatus::TimesOut(at) if acked_at < at)
             {
@@ -192,7 +201,7 @@ impl<M: Copy> Streams<M> {
     }
 
     /// Handles an expired retransmission timer. Returns `None` if another timer has replaced it.
-    pub(crate) fn expire(&mut self, id: SegmentId, now: Instant) -> Option<Expiry<M>> {
+    pub(crate) fn expire_timer(&mut self, id: SegmentId, now: Instant) -> Option<Expiry<M>> {
         let backlog = self.backlogs.get_mut(&id.stream)?;
         let segment = backlog.segments.get_mut(&id.sequence)?;
         if segment.status == SegmentStatus::TimesOut(now) {
@@ -219,13 +228,17 @@ impl<M: Copy> Streams<M> {
     }
 
     /// Removes and returns the first message of a backlog with its delivery time; `None` while that message awaits retransmission.
-    pub(crate) fn pop(&mut self, stream: StreamId, now: Instant) -> Option<(Instant, M)> {
+    pub(crate) fn pop_deliverable(
+        &mut self,
+        stream: StreamId,
+        now: Instant,
+    ) -> Option<(Instant, M)> {
         let (&sequence, head_segment) = self.backlogs.get(&stream)?.segments.first_key_value()?;
         let SegmentStatus::Arrives(at) = head_segment.status else {
             return None;
         };
         let message = self.remove(SegmentId { stream, sequence })?;
-        Some((self.in_order(stream, at.max(now)), message))
+        Some((self.reserve_delivery_time(stream, at.max(now)), message))
     }
 
     /// Frees the state of a closed connection. Its backlog still drains.
@@ -234,7 +247,7 @@ impl<M: Copy> Streams<M> {
     }
 
     /// Removes and returns all backlogged messages of a crashed process.
-    pub(crate) fn forget(&mut self, sender: u32) -> Vec<M> {
+    pub(crate) fn drain_sender(&mut self, sender: u32) -> Vec<M> {
         let first_stream = |sender| StreamId {
             sender,
             ..StreamId::default()
@@ -273,7 +286,7 @@ mod tests {
         let mut streams = Streams::new(1);
         let lost_segment = streams.push(STREAM, 'a');
         assert_eq!(
-            streams.lose(lost_segment, Instant(0), TIMEOUT),
+            streams.mark_lost(lost_segment, Instant(0), TIMEOUT),
             Some(Instant(200))
         );
         (streams, lost_segment)
@@ -284,32 +297,43 @@ mod tests {
         let (mut streams, lost_segment) = with_lost_message();
         let later_segment = streams.push(STREAM, 'b');
         assert_eq!(
-            streams.arrive(later_segment, Instant(11), Instant(21)),
+            streams.record_arrival(later_segment, Instant(11), Instant(21)),
             [lost_segment]
         );
-        assert_eq!(streams.pop(STREAM, Instant(1)), None);
+        assert_eq!(streams.pop_deliverable(STREAM, Instant(1)), None);
         let now = Instant(21);
         assert_eq!(
-            streams.expire(lost_segment, now),
+            streams.expire_timer(lost_segment, now),
             Some(Expiry::Retransmit('a', 1))
         );
-        assert_eq!(streams.arrive(lost_segment, Instant(31), Instant(41)), []);
-        assert_eq!(streams.pop(STREAM, now), Some((Instant(31), 'a')));
-        assert_eq!(streams.pop(STREAM, now), Some((Instant(31), 'b')));
+        assert_eq!(
+            streams.record_arrival(lost_segment, Instant(31), Instant(41)),
+            []
+        );
+        assert_eq!(
+            streams.pop_deliverable(STREAM, now),
+            Some((Instant(31), 'a'))
+        );
+        assert_eq!(
+            streams.pop_deliverable(STREAM, now),
+            Some((Instant(31), 'b'))
+        );
         assert!(!streams.is_blocked(STREAM));
-        assert_eq!(streams.expire(lost_segment, Instant(200)), None);
+        assert_eq!(streams.expire_timer(lost_segment, Instant(200)), None);
     }
 
     #[test]
     fn without_traffic_the_timeout_doubles_until_the_stream_gives_up() {
         let (mut streams, timeout) = (Streams::new(1), Span::from_millis(200));
         let lost_segment = streams.push(STREAM, 'a');
-        let mut now = streams.lose(lost_segment, Instant::ZERO, timeout).unwrap();
+        let mut now = streams
+            .mark_lost(lost_segment, Instant::ZERO, timeout)
+            .unwrap();
         // As in Linux: 15 retransmissions, of which the last five are 120 s apart.
         for losses in 1..=15 {
-            let expiry = streams.expire(lost_segment, now);
+            let expiry = streams.expire_timer(lost_segment, now);
             assert_eq!(expiry, Some(Expiry::Retransmit('a', losses)));
-            let next_expiry = streams.lose(lost_segment, now, timeout).unwrap();
+            let next_expiry = streams.mark_lost(lost_segment, now, timeout).unwrap();
             assert_eq!(
                 next_expiry - now,
                 Span::from_millis(120_000.min(200 << losses))
@@ -317,7 +341,10 @@ mod tests {
             now = next_expiry;
         }
         assert_eq!(now, Instant::ZERO + Span::from_millis(924_600));
-        assert_eq!(streams.expire(lost_segment, now), Some(Expiry::GiveUp));
+        assert_eq!(
+            streams.expire_timer(lost_segment, now),
+            Some(Expiry::GiveUp)
+        );
     }
 
     #[test]
@@ -328,9 +355,18 @@ mod tests {
             ..STREAM
         };
         assert!(streams.is_blocked(STREAM) && !streams.is_blocked(other_stream));
-        assert_eq!(streams.in_order(STREAM, Instant(50)), Instant(50));
-        assert_eq!(streams.in_order(other_stream, Instant(20)), Instant(20));
-        assert_eq!(streams.in_order(other_stream, Instant(10)), Instant(20));
+        assert_eq!(
+            streams.reserve_delivery_time(STREAM, Instant(50)),
+            Instant(50)
+        );
+        assert_eq!(
+            streams.reserve_delivery_time(other_stream, Instant(20)),
+            Instant(20)
+        );
+        assert_eq!(
+            streams.reserve_delivery_time(other_stream, Instant(10)),
+            Instant(20)
+        );
     }
 
     #[test]
@@ -338,8 +374,8 @@ mod tests {
         let (mut streams, _) = with_lost_message();
         streams.reinsert(STREAM, 'x');
         streams.reinsert(STREAM, 'y');
-        assert_eq!(streams.forget(2), []);
-        assert_eq!(streams.forget(3), ['x', 'y', 'a']);
+        assert_eq!(streams.drain_sender(2), []);
+        assert_eq!(streams.drain_sender(3), ['x', 'y', 'a']);
         assert_eq!(streams.len(), 0);
     }
 }

@@ -23,7 +23,7 @@ pub struct Facts<'a> {
     pub recording: &'a Recording,
     /// Requests that arrived after this time may not have had time to complete.
     known_until: Instant,
-    derived: RefCell<Vec<(TypeId, Rc<dyn Any>)>>,
+    derived_cache: RefCell<Vec<(TypeId, Rc<dyn Any>)>>,
 }
 
 /// Data that is computed from a run once, however many metrics need it.
@@ -44,27 +44,27 @@ impl<'a> Facts<'a> {
         Self {
             plan,
             recording,
-            known_until: known_until(recording),
-            derived: RefCell::default(),
+            known_until: measurable_until(recording),
+            derived_cache: RefCell::default(),
         }
     }
 
     /// Derived data of the run, computed on first use.
     pub fn get<T: Derived>(&self) -> Rc<T> {
-        let cached_value = self.known::<T>();
+        let cached_value = self.cached::<T>();
         cached_value.unwrap_or_else(|| {
             // Compute without borrowing the cache, because `T::of` may request other derived values.
             let value = Rc::new(T::of(self));
             let cache_entry: Rc<dyn Any> = value.clone();
-            self.derived
+            self.derived_cache
                 .borrow_mut()
                 .push((TypeId::of::<T>(), cache_entry));
             value
         })
     }
 
-    fn known<T: Derived>(&self) -> Option<Rc<T>> {
-        let cache = self.derived.borrow();
+    fn cached<T: Derived>(&self) -> Option<Rc<T>> {
+        let cache = self.derived_cache.borrow();
         let mut entries = cache.iter();
         let (_, cached) = entries.find(|(id, _)| *id == TypeId::of::<T>())?;
         Rc::clone(cached).downcast().ok()
@@ -145,7 +145,7 @@ impl<'a> Facts<'a> {
 
 /// The latest arrival time that can be measured. In a truncated run this is the end minus the highest latency, because later arrivals may not have had
 /// time to complete. Complete runs (which have a cool-down) and sampled runs (which have already counted those arrivals) have no cutoff.
-fn known_until(recording: &Recording) -> Instant {
+fn measurable_until(recording: &Recording) -> Instant {
     if recording.truncated.is_none() || recording.sampled > 0 {
         return Instant::NEVER;
     }

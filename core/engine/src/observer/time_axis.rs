@@ -21,7 +21,7 @@ const MAX_WINDOW_BINS: u64 = 5;
 #[doc(alias = "TimeAxis")]
 #[derive(Clone, Copy, Debug)]
 pub struct Course {
-    bin: Span,
+    bin_width: Span,
     end: Instant,
     /// Number of bins in the run.
     bins: usize,
@@ -34,7 +34,7 @@ impl Course {
     pub fn of(recording: &Recording) -> Self {
         let bin = Span(recording.bin.0.max(1));
         Self {
-            bin,
+            bin_width: bin,
             end: recording.end,
             bins: (recording.end.0.div_ceil(bin.0) as usize).max(1),
             window_bins: (SECOND / bin.0).clamp(1, MAX_WINDOW_BINS) as usize,
@@ -43,7 +43,7 @@ impl Course {
 
     /// The length of the sliding window: one second, clamped to between one and five time bins.
     pub fn window(&self) -> Span {
-        Span(self.bin.0 * self.window_bins as u64)
+        Span(self.bin_width.0 * self.window_bins as u64)
     }
 
     /// Number of time bins in the run; at least one, even if the run was truncated at time zero.
@@ -61,14 +61,14 @@ impl Course {
         if at >= self.end {
             self.bins()
         } else {
-            (at.0 / self.bin.0) as usize
+            (at.0 / self.bin_width.0) as usize
         }
     }
 
     /// Index of the time bin that contains `at`. A boundary belongs to the later bin, and times past the end belong to the last bin.
     #[inline]
     pub fn bin_of(&self, at: Instant) -> usize {
-        ((at.0 / self.bin.0) as usize).min(self.bins() - 1)
+        ((at.0 / self.bin_width.0) as usize).min(self.bins() - 1)
     }
 
     /// The indices of the time bins in the sliding window that ends at sample point `moment`. Near the start of the run the window has fewer bins.
@@ -85,8 +85,8 @@ impl Course {
     /// The time range of the window that ends at a sample point.
     #[doc(hidden)]
     pub fn range_before(&self, moment: usize) -> (Instant, Instant) {
-        let until = (moment as u64 * self.bin.0).min(self.end.0);
-        let from = moment.saturating_sub(self.window_bins) as u64 * self.bin.0;
+        let until = (moment as u64 * self.bin_width.0).min(self.end.0);
+        let from = moment.saturating_sub(self.window_bins) as u64 * self.bin_width.0;
         (Instant(from), Instant(until))
     }
 

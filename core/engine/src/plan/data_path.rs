@@ -43,7 +43,7 @@ impl DataPath {
             if traits.takes_events && !any_handler && shape.endpoints.is_empty() {
                 let handler = settings.nodes[node as usize].handlers.of(verb, kind);
                 pending_routes
-                    .extend(Self::routes(handler.ops(), verb).map(|route| (route, false)));
+                    .extend(Self::called_routes(handler.ops(), verb).map(|route| (route, false)));
             } else {
                 let any_handler = any_handler || traits.calls_later;
                 let routes = shape.routes_of[node as usize].iter();
@@ -54,7 +54,7 @@ impl DataPath {
     }
 
     /// The routes that the instructions call. For a read, asynchronous calls and publishes are excluded, because they cannot affect the response.
-    pub(crate) fn routes<'a>(
+    pub(crate) fn called_routes<'a>(
         ops: impl IntoIterator<Item = &'a Op>,
         verb: Verb,
     ) -> impl Iterator<Item = u16> {

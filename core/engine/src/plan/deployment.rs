@@ -70,17 +70,18 @@ impl Plan {
 
     /// The processes of a node that exist at the start of the run.
     pub fn initial_processes(&self, node: u16) -> Range<u32> {
-        let shape = &self.shape.topology.nodes[node as usize];
+        let node_info = &self.shape.topology.nodes[node as usize];
         let deployment = self.deployment_of(node);
-        shape.first
-            ..shape.first + deployment.map_or(shape.replicas, |deployment| deployment.replicas)
+        node_info.first
+            ..node_info.first
+                + deployment.map_or(node_info.replicas, |deployment| deployment.replicas)
     }
 
     /// The processes that do not exist at the start of the run.
     pub fn absent_processes(&self) -> impl Iterator<Item = u32> {
         self.deployments.iter().flat_map(|deployment| {
-            let shape = &self.shape.topology.nodes[deployment.node as usize];
-            shape.processes().skip(deployment.replicas as usize)
+            let node_info = &self.shape.topology.nodes[deployment.node as usize];
+            node_info.processes().skip(deployment.replicas as usize)
         })
     }
 }

@@ -29,7 +29,7 @@ impl Catalogue {
     }
 
     /// The id and unit of a metric that is named by its id, its title or an alias. A title may itself contain " of ".
-    fn metric(&self, name: &str) -> Option<(String, Unit)> {
+    fn resolve_metric(&self, name: &str) -> Option<(String, Unit)> {
         let id_of = |name| result_id(name, self.metrics.iter().map(|(id, _)| *id));
         let id = if let Some(id) = id_of(name) {
             id.to_owned()
@@ -95,7 +95,7 @@ impl Goal {
         let Some(operator_start) = text.find(COMPARISON_SIGNS) else {
             let (name, ids) = (text.trim(), catalogue.verdicts.iter().copied());
             let id = result_id(name, ids.clone()).ok_or_else(|| {
-                let problem = unknown_result("verdict", name, ids);
+                let problem = unknown_result_message("verdict", name, ids);
                 format!("{problem} (an SLO on a metric looks like \"p99 <= 250ms\")")
             });
             return id.map(|id| Self::Verdict(id.to_owned()));
@@ -110,15 +110,16 @@ impl Goal {
             .map(|_| &name[metric.len()..]);
         let availability_name = error_rate_suffix.map(|rest| format!("availability{rest}"));
         let (id, unit) = catalogue
-            .metric(availability_name.as_deref().unwrap_or(name))
+            .resolve_metric(availability_name.as_deref().unwrap_or(name))
             .ok_or_else(|| {
-                unknown_result("metric", name, catalogue.metrics.iter().map(|(id, _)| *id))
+                unknown_result_message("metric", name, catalogue.metrics.iter().map(|(id, _)| *id))
             })?;
         let bound = parse_bound(bound_text, unit).ok_or_else(|| {
-            let (name, example, input) = (shorten(name), example(unit), shorten(bound_text));
+            let (name, example, input) =
+                (shorten(name), example_threshold(unit), shorten(bound_text));
             format!("expected a threshold for {name} such as {example}, found \"{input}\"")
         })?;
-        let (comparison, is_strict) = comparison(operator, bound, unit).ok_or_else(|| {
+        let (comparison, is_strict) = parse_comparison(operator, bound, unit).ok_or_else(|| {
             let input = shorten(text.trim());
             format!("expected a comparison with <, <=, > or >=, such as \"p99 <= 250ms\", found \"{input}\"")
         })?;
@@ -142,7 +143,7 @@ impl Goal {
 }
 
 /// Parses a comparison operator into `(comparison, is_strict)`. Equality is accepted only for a bound of 0 or 100%.
-fn comparison(operator: &str, bound: f64, unit: Unit) -> Option<(Comparison, bool)> {
+fn parse_comparison(operator: &str, bound: f64, unit: Unit) -> Option<(Comparison, bool)> {
     match (operator, bound) {
         ("<" | "<=" | "≤", _) | ("=" | "==", 0.0) => Some((Comparison::AtMost, operator == "<")),
         (">" | ">=" | "≥", _) => Some((Comparison::AtLeast, operator == ">")),
@@ -157,7 +158,11 @@ fn complement(ratio: f64) -> f64 {
 }
 
 /// Builds the error message for an unknown metric or verdict. Aliases are also candidates for the suggestion.
-fn unknown_result<'a>(noun: &str, name: &str, ids: impl Iterator<Item = &'a str>) -> String {
+fn unknown_result_message<'a>(
+    noun: &str,
+    name: &str,
+    ids: impl Iterator<Item = &'a str>,
+) -> String {
     let mut known_names: Vec<_> = ids.collect();
     for (alias, id) in result_names() {
         if alias != id && known_names.contains(&id) {
@@ -168,7 +173,7 @@ fn unknown_result<'a>(noun: &str, name: &str, ids: impl Iterator<Item = &'a str>
 }
 
 /// An example threshold for a metric with this unit, for error messages.
-fn example(unit: Unit) -> &'static str {
+fn example_threshold(unit: Unit) -> &'static str {
     match unit {
         Unit::Share => "99.9%",
         Unit::Seconds => "250ms",

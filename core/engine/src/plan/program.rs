@@ -252,9 +252,9 @@ impl Op {
 pub struct Program {
     ops: Vec<Op>,
     /// Each instruction's jump target on failure; with `None`, the handler fails.
-    handlers: Vec<Option<u16>>,
+    failure_targets: Vec<Option<u16>>,
     /// The instruction ranges of the `try` blocks whose fallback gives a degraded response.
-    tried: Vec<Range<u16>>,
+    degrading_try_blocks: Vec<Range<u16>>,
     /// The execution counts of each instruction; empty if all have the default.
     usage: Vec<Usage>,
 }
@@ -293,11 +293,11 @@ pub struct Alternative {
 impl Program {
     /// Creates a program without fallback paths.
     pub fn of(ops: Vec<Op>) -> Self {
-        let handlers = vec![None; ops.len()];
+        let failure_targets = vec![None; ops.len()];
         Self {
             ops,
-            handlers,
-            tried: Vec::new(),
+            failure_targets,
+            degrading_try_blocks: Vec::new(),
             usage: Vec::new(),
         }
     }
@@ -305,7 +305,7 @@ impl Program {
     /// Makes the instruction at index `index` jump to `alternative` if it fails.
     #[must_use]
     pub fn with_alternative(mut self, index: u16, alternative: u16) -> Self {
-        self.handlers[index as usize] = Some(alternative);
+        self.failure_targets[index as usize] = Some(alternative);
         self
     }
 
@@ -317,8 +317,12 @@ impl Program {
 
     /// The fallback path of the instruction at index `index`, if it has one.
     pub fn on_failure(&self, index: u16) -> Option<Alternative> {
-        let next = self.handlers.get(index as usize).copied().flatten()?;
-        let mut try_blocks = self.tried.iter();
+        let next = self
+            .failure_targets
+            .get(index as usize)
+            .copied()
+            .flatten()?;
+        let mut try_blocks = self.degrading_try_blocks.iter();
         // A `try` block's fallback starts after the block and the jump that skips the fallback.
         let is_partial = try_blocks.any(|block| block.contains(&index) && block.end + 1 == next);
         Some(Alternative { next, is_partial })
@@ -326,7 +330,7 @@ impl Program {
 
     /// The fallback path if the call at `index` ends with `outcome`. A cache miss is not an error, so it skips an [`Op::Raise`] at the
     /// start of the alternative.
-    pub(crate) fn on_outcome(&self, index: u16, outcome: Outcome) -> Option<Alternative> {
+    pub(crate) fn fallback_for(&self, index: u16, outcome: Outcome) -> Option<Alternative> {
         let mut alternative = self.on_failure(index)?;
         if outcome == Outcome::Miss && matches!(self.op(alternative.next), Some(Op::Raise)) {
             alternative.next += 1;
@@ -352,8 +356,8 @@ impl Program {
     pub fn compiled(ops: Vec<Op>, handlers: Vec<Option<u16>>, tried: Vec<Range<u16>>) -> Self {
         Self {
             ops,
-            handlers,
-            tried,
+            failure_targets: handlers,
+            degrading_try_blocks: tried,
             usage: Vec::new(),
         }
     }
@@ -382,15 +386,15 @@ impl Program {
 /// The compiled request handlers of a node, selected by operation, request type or API endpoint.
 #[derive(Clone, Debug, Default)]
 pub struct Handlers {
-    verbs: [Program; Verb::COUNT],
+    by_verb: [Program; Verb::COUNT],
     /// The background handlers, which the node's driver (stateful component) starts without an incoming request.
     pub background: Vec<Program>,
     /// The programs of the request types that have their own handler.
-    types: BTreeMap<RequestKind, Program>,
+    by_request_type: BTreeMap<RequestKind, Program>,
     /// The read and write handlers of each endpoint, by id.
     endpoints: BTreeMap<u16, [Program; 2]>,
     /// The request types that the node rejects. They run their type's handler instead of any endpoint handler.
-    rejected: Vec<RequestKind>,
+    rejected_types: Vec<RequestKind>,
     pub(super) options: Option<std::sync::Arc<super::options::PlanOptions>>,
     pub(crate) extensions: super::Extensions,
 }
@@ -399,11 +403,11 @@ impl Handlers {
     /// Creates the default handlers by calling `handler_for` for each operation (read, write and so on).
     pub fn each(handler_for: impl FnMut(Verb) -> Program) -> Self {
         Self {
-            verbs: Verb::ALL.map(handler_for),
+            by_verb: Verb::ALL.map(handler_for),
             background: Vec::new(),
-            types: BTreeMap::new(),
+            by_request_type: BTreeMap::new(),
             endpoints: BTreeMap::new(),
-            rejected: Vec::new(),
+            rejected_types: Vec::new(),
             options: None,
             extensions: super::Extensions::default(),
         }
@@ -412,7 +416,10 @@ impl Handlers {
     /// Sets the handlers of specific request types, which override the default handlers.
     #[must_use]
     pub fn with_types(self, types: BTreeMap<RequestKind, Program>) -> Self {
-        Self { types, ..self }
+        Self {
+            by_request_type: types,
+            ..self
+        }
     }
 
     /// Sets the `[read, write]` handlers of named API endpoints, by endpoint id.
@@ -426,7 +433,7 @@ impl Handlers {
     ) -> Self {
         Self {
             endpoints,
-            rejected,
+            rejected_types: rejected,
             ..self
         }
     }
@@ -444,7 +451,7 @@ impl Handlers {
     #[inline(never)]
     fn of_endpoint(&self, endpoint: u16, verb: Verb, kind: RequestKind) -> &Program {
         match self.endpoints.get(&endpoint) {
-            Some(programs) if !self.rejected.contains(&kind) => {
+            Some(programs) if !self.rejected_types.contains(&kind) => {
                 &programs[usize::from(verb.mutates())]
             }
             Some(_) | None => self.of(verb, kind),
@@ -452,9 +459,9 @@ impl Handlers {
     }
 
     /// The programs that calls to an endpoint may run, and the background programs.
-    pub(crate) fn all_at(&self, endpoint: u16) -> impl Iterator<Item = &Program> {
+    pub(crate) fn endpoint_programs(&self, endpoint: u16) -> impl Iterator<Item = &Program> {
         let endpoint_handlers = self.endpoints.get(&endpoint);
-        let default_handlers = self.verbs.iter().chain(self.types.values());
+        let default_handlers = self.by_verb.iter().chain(self.by_request_type.values());
         let default_handlers = default_handlers.filter(move |_| endpoint_handlers.is_none());
         let endpoint_handlers = endpoint_handlers.into_iter().flatten();
         endpoint_handlers
@@ -473,28 +480,31 @@ impl Handlers {
     #[must_use]
     pub fn with_all_verbs(self, program: &Program) -> Self {
         let verbs = Verb::ALL.map(|_| program.clone());
-        Self { verbs, ..self }
+        Self {
+            by_verb: verbs,
+            ..self
+        }
     }
 
     /// Sets the handler of a request type.
     pub fn add_type(&mut self, kind: RequestKind, program: Program) {
-        self.types.insert(kind, program);
+        self.by_request_type.insert(kind, program);
     }
 
     /// The handler specific to a request type, if there is one.
     pub fn of_type(&self, kind: RequestKind) -> Option<&Program> {
-        self.types.get(&kind)
+        self.by_request_type.get(&kind)
     }
 
     /// The handler for a request: the one specific to its type `kind`, or else the default handler for `verb`.
     #[inline]
     pub fn of(&self, verb: Verb, kind: RequestKind) -> &Program {
-        let type_handler = if self.types.is_empty() {
+        let type_handler = if self.by_request_type.is_empty() {
             None
         } else {
-            self.types.get(&kind)
+            self.by_request_type.get(&kind)
         };
-        type_handler.unwrap_or(&self.verbs[verb as usize])
+        type_handler.unwrap_or(&self.by_verb[verb as usize])
     }
 
     /// True if any handler has a poison-message instruction, which can crash the process.
@@ -505,7 +515,7 @@ impl Handlers {
 
     /// Iterates over all handlers, including background and endpoint handlers.
     pub fn all(&self) -> impl Iterator<Item = &Program> {
-        let request_handlers = self.verbs.iter().chain(self.types.values());
+        let request_handlers = self.by_verb.iter().chain(self.by_request_type.values());
         request_handlers
             .chain(&self.background)
             .chain(self.endpoints.values().flatten())

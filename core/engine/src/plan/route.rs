@@ -171,7 +171,7 @@ impl FromIterator<Outcome> for Outcomes {
 impl RouteSettings {
     /// Picks a callee instance with the route's load-balancing algorithm, and increments that instance's request count.
     #[inline]
-    pub(crate) fn balance(
+    pub(crate) fn pick_instance(
         &self,
         balancer: &mut LoadBalancer,
         key: u32,
@@ -192,7 +192,7 @@ impl RouteSettings {
 
     /// True if no policy restricts the processes that the load balancer may pick for a first attempt.
     #[inline]
-    pub(crate) fn only_balances(&self) -> bool {
+    pub(crate) fn has_unrestricted_balancing(&self) -> bool {
         !self.binds
             && !self.leaves_out()
             && self.hosts.is_none()

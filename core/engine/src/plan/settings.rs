@@ -147,7 +147,11 @@ pub enum Load {
 
 impl Settings {
     /// The settings of the database that runs the transactions sent to `node`: the node itself, or its first shard if the node is a router.
-    pub(crate) fn database(&self, shape: &Shape, node: u16) -> Option<&dyn MachineSettings> {
+    pub(crate) fn database_settings(
+        &self,
+        shape: &Shape,
+        node: u16,
+    ) -> Option<&dyn MachineSettings> {
         let routes = &shape.routes_of[node as usize];
         let mut callees = routes.iter().map(|route| shape.routes[*route as usize].to);
         let shard = callees.find(|callee| shape.traits[node as usize].is_router && *callee != node);
@@ -189,7 +193,7 @@ impl Settings {
             let requests = workload.expected_requests(end);
             estimate.requests += requests;
             estimate.events +=
-                requests * (1.0 + self.events_of_call(shape, (*route, 0), &mut memo));
+                requests * (1.0 + self.estimate_call_events(shape, (*route, 0), &mut memo));
         }
         estimate
     }
@@ -197,7 +201,7 @@ impl Settings {
     /// Estimates the events of one call to an endpoint: two messages, its work and its nested calls.
     ///
     /// Results are cached in `memo`, because the number of paths can grow exponentially.
-    fn events_of_call(
+    fn estimate_call_events(
         &self,
         shape: &Shape,
         (route, endpoint): (u16, u16),
@@ -213,11 +217,12 @@ impl Settings {
         let forwarded_endpoint = if is_service { 0 } else { endpoint };
         let machine = node.machine.as_ref();
         let mut handler_events = 0.0_f64;
-        for program in node.handlers.all_at(endpoint) {
+        for program in node.handlers.endpoint_programs(endpoint) {
             let mut events_of_op = |op: &Op| {
                 let endpoint = op.endpoint().unwrap_or(forwarded_endpoint);
                 let calls = op.routes().iter();
-                let calls = calls.map(|route| self.events_of_call(shape, (*route, endpoint), memo));
+                let calls =
+                    calls.map(|route| self.estimate_call_events(shape, (*route, endpoint), memo));
                 match op {
                     Op::Work(_) | Op::Timed { .. } => 1.0,
                     Op::Act | Op::Consult(_) => {

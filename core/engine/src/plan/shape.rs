@@ -179,19 +179,21 @@ impl Shape {
     ///
     /// For an in-process cache, it is 0 for the caller's own instance and 1 for the others.
     pub fn distances(&self, route: u16, caller: u32) -> Vec<u8> {
-        let plan = &self.routes[route as usize];
+        let route_plan = &self.routes[route as usize];
         let distance = |callee| {
             if self.is_in_process(route) {
                 return u8::from(callee != caller);
             }
-            let profile = self.link_profiles[plan.link(caller, callee) as usize];
+            let profile = self.link_profiles[route_plan.link(caller, callee) as usize];
             match &self.distances[profile as usize].1 {
                 Distance::Zone => 0,
                 Distance::Region => 1,
                 Distance::Wide(..) => 2,
             }
         };
-        (plan.endpoints.0..plan.endpoints.1).map(distance).collect()
+        (route_plan.endpoints.0..route_plan.endpoints.1)
+            .map(distance)
+            .collect()
     }
 
     /// True if a route (caller-to-callee edge) leads to an in-process cache, and so uses no network.

@@ -47,7 +47,7 @@ struct BreakerGate {
 struct AdmittedAttempt {
     permit: Permit,
     /// Index of the attempt's record in the recording's breaker calls.
-    number: u32,
+    record_index: u32,
 }
 
 impl BreakerGate {
@@ -77,9 +77,12 @@ impl Gate for BreakerGate {
         let decision = self.breaker.allow(run.local_now());
         // `allow` may have ended the open period. That transition must be recorded before the probe that it admits.
         self.record_transitions(run);
-        let number = run.asked(decision.is_ok());
+        let record_index = run.asked(decision.is_ok());
         match decision {
-            Ok(permit) => Admission::Passes(self.admitted.keep(AdmittedAttempt { permit, number })),
+            Ok(permit) => Admission::Passes(self.admitted.keep(AdmittedAttempt {
+                permit,
+                record_index,
+            })),
             Err(Rejected { .. }) => Admission::Refused(Outcome::BreakerOpen),
         }
     }
@@ -91,7 +94,7 @@ impl Gate for BreakerGate {
             // The outcome is unknown, so the attempt counts as neither a success nor a failure.
             // The permit is still returned, or a half-open breaker would run out of probes.
             self.breaker.release(now, attempt.permit);
-            run.told(attempt.number, Feedback::Nothing);
+            run.told(attempt.record_index, Feedback::Nothing);
             return self.record_transitions(run);
         }
         // A redirect comes from a healthy follower, so it must not open the breaker.
@@ -102,7 +105,7 @@ impl Gate for BreakerGate {
             self.breaker.failure(now, attempt.permit);
         }
         run.told(
-            attempt.number,
+            attempt.record_index,
             if is_success {
                 Feedback::Success
             } else {

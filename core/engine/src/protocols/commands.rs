@@ -43,7 +43,7 @@ pub(super) fn outcome_of(reply: &ClientReply<CommandResult>) -> (Outcome, u32) {
 }
 
 /// The `(key, value)` that a log entry writes; `(0, 0)` for a no-op entry.
-pub(super) fn written_by(payload: &Payload<Command>) -> (u32, u32) {
+pub(super) fn written_key_value(payload: &Payload<Command>) -> (u32, u32) {
     match payload {
         Payload::Noop => (0, 0),
         Payload::Command {

@@ -18,7 +18,7 @@ use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName, Verb};
 /// One process of a leader-follower store: either a replica or the failover monitor.
 pub(super) struct LeaderFollowerProcess {
     machine: LeaderFollower<TaskId>,
-    me: u32,
+    process_index: u32,
     settings: LeaderFollowerSettings,
     min_in_sync: u32,
     timers: Timers<4>,
@@ -29,7 +29,7 @@ impl LeaderFollowerProcess {
     pub(super) fn new(me: u32, settings: LeaderFollowerSettings, min_in_sync: u32) -> Self {
         Self {
             machine: LeaderFollower::recover(settings, me, &[], &mut Vec::new()),
-            me,
+            process_index: me,
             settings,
             min_in_sync,
             timers: Timers::default(),
@@ -51,7 +51,7 @@ impl Protocol for LeaderFollowerProcess {
         if let LeaderFollower::Replica(replica) = &mut self.machine {
             replica.restart(log);
         } else {
-            self.machine = LeaderFollower::recover(self.settings, self.me, log, outputs);
+            self.machine = LeaderFollower::recover(self.settings, self.process_index, log, outputs);
         }
         self.machine.set_min_in_sync(self.min_in_sync);
     }
@@ -67,13 +67,14 @@ impl Protocol for LeaderFollowerProcess {
             let durable_suffix = replica.entries()[unchanged_len as usize..]
                 .iter()
                 .map(log_entry);
-            self.observer.crashed(unchanged_len, durable_suffix, run);
+            self.observer
+                .record_crash(unchanged_len, durable_suffix, run);
         }
     }
 
     fn requested(request: TaskId, incoming: &Request, _: u64) -> Result<Self::Input, Outcome> {
         let (key, value) = (incoming.key, incoming.written());
-        let what = match incoming.verb {
+        let store_request = match incoming.verb {
             Verb::Read => machine::Request::Read {
                 key,
                 seen: incoming.payload().session().position(),
@@ -85,7 +86,10 @@ impl Protocol for LeaderFollowerProcess {
                 value,
             },
         };
-        Ok(Input::Request { request, what })
+        Ok(Input::Request {
+            request,
+            what: store_request,
+        })
     }
 
     fn received(from: u32, message: Message) -> Self::Input {
@@ -170,7 +174,7 @@ impl Protocol for LeaderFollowerProcess {
     fn observe_step(&mut self, run: &mut dyn Runtime) {
         if let LeaderFollower::Replica(replica) = &self.machine {
             self.observer
-                .role(role(replica), replica.term() as u32, run);
+                .record_role(role(replica), replica.term() as u32, run);
         }
     }
 
@@ -180,8 +184,8 @@ impl Protocol for LeaderFollowerProcess {
         }
         match record {
             Record::Appointed { .. } => {}
-            Record::Appended(entry) => self.observer.appended(log_entry(entry), run),
-            Record::Truncated(after) => self.observer.truncated(*after as u32, run),
+            Record::Appended(entry) => self.observer.record_append(log_entry(entry), run),
+            Record::Truncated(after) => self.observer.record_truncation(*after as u32, run),
         }
     }
 
@@ -189,7 +193,7 @@ impl Protocol for LeaderFollowerProcess {
         let LeaderFollower::Replica(replica) = &self.machine else {
             return;
         };
-        self.observer.applied(replica.applied() as u32, run);
+        self.observer.record_applied(replica.applied() as u32, run);
         run.report(&[
             (ReportName::Role, role(replica) as u64),
             (ReportName::Term, replica.term()),

@@ -16,7 +16,7 @@ pub struct LogEntry {
 
 impl LogEntry {
     /// The observation of this entry being appended at `index`.
-    pub(super) fn appended(self, index: u32) -> Observed {
+    pub(super) fn append_observation(self, index: u32) -> Observed {
         let Self { term, key, value } = self;
         Observed::Appended {
             index,
@@ -39,51 +39,51 @@ impl LogEntry {
 #[derive(Default)]
 pub(super) struct LogObserver {
     /// The replica's role and term; `None` while it is down.
-    role: Option<(ReplicaRole, u32)>,
+    role_and_term: Option<(ReplicaRole, u32)>,
     /// The last index of the replica's log.
-    length: u32,
+    log_len: u32,
     /// The last applied index.
-    applied: u32,
+    applied_index: u32,
 }
 
 impl LogObserver {
     /// Records the role and term if they have changed.
-    pub(super) fn role(&mut self, role: ReplicaRole, term: u32, run: &mut dyn Runtime) {
-        if self.role.replace((role, term)) != Some((role, term)) {
+    pub(super) fn record_role(&mut self, role: ReplicaRole, term: u32, run: &mut dyn Runtime) {
+        if self.role_and_term.replace((role, term)) != Some((role, term)) {
             run.observe(Observed::Became { role, term });
         }
     }
 
     /// Records that the log entries after index `after` were removed, if there were any.
-    pub(super) fn truncated(&mut self, after: u32, run: &mut dyn Runtime) {
-        if std::mem::replace(&mut self.length, after) > after {
+    pub(super) fn record_truncation(&mut self, after: u32, run: &mut dyn Runtime) {
+        if std::mem::replace(&mut self.log_len, after) > after {
             run.observe(Observed::Truncated { after });
         }
     }
 
     /// Records that an entry was appended to the log.
-    pub(super) fn appended(&mut self, entry: LogEntry, run: &mut dyn Runtime) {
-        self.length += 1;
-        run.observe(entry.appended(self.length));
+    pub(super) fn record_append(&mut self, entry: LogEntry, run: &mut dyn Runtime) {
+        self.log_len += 1;
+        run.observe(entry.append_observation(self.log_len));
     }
 
     /// Records a snapshot installation if the snapshot extends past the end of the log.
-    pub(super) fn installed_snapshot(&mut self, index: u32, term: u32, run: &mut dyn Runtime) {
-        if self.length < index {
-            self.length = index;
+    pub(super) fn record_snapshot(&mut self, index: u32, term: u32, run: &mut dyn Runtime) {
+        if self.log_len < index {
+            self.log_len = index;
             run.observe(Observed::Installed { index, term });
         }
     }
 
     /// Records the applied index if it has changed.
-    pub(super) fn applied(&mut self, index: u32, run: &mut dyn Runtime) {
-        if std::mem::replace(&mut self.applied, index) != index {
+    pub(super) fn record_applied(&mut self, index: u32, run: &mut dyn Runtime) {
+        if std::mem::replace(&mut self.applied_index, index) != index {
             run.observe(Observed::Applied { index });
         }
     }
 
     /// Records a crash. The surviving log consists of the first `unchanged_len` entries, followed by `durable_suffix`.
-    pub(super) fn crashed(
+    pub(super) fn record_crash(
         &mut self,
         unchanged_len: u32,
         durable_suffix: impl Iterator<Item = LogEntry>,
@@ -95,17 +95,17 @@ impl LogObserver {
         let mut length = unchanged_len;
         for entry in durable_suffix {
             length += 1;
-            run.observe(entry.appended(length));
+            run.observe(entry.append_observation(length));
         }
         *self = Self {
-            length,
+            log_len: length,
             ..Self::default()
         };
     }
 }
 
 /// The length of the common prefix of two logs.
-pub(super) fn shared<E: PartialEq>(
+pub(super) fn common_prefix_len<E: PartialEq>(
     left: impl Iterator<Item = E>,
     right: impl Iterator<Item = E>,
 ) -> u32 {

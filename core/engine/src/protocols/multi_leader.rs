@@ -16,14 +16,14 @@ use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
 /// One replica of a multi-leader store, with its timer state.
 pub(super) struct MultiLeaderReplica {
     machine: MultiLeader<TaskId>,
-    me: u32,
+    replica_index: u32,
     settings: MultiLeaderSettings,
     /// Number of crashes so far. Send timers from before a crash are ignored; anti-entropy delivers those writes.
     incarnation: u32,
     /// The generation of the anti-entropy timer.
     anti_entropy_generation: u32,
     /// Writes that the replica has applied or queued. Anti-entropy sends queued writes again, and they must not be applied twice.
-    received: SortedSet<Dot>,
+    received_writes: SortedSet<Dot>,
 }
 
 /// The id of the anti-entropy timer. Delayed-write timers use the id `incarnation + 1`, so they never collide with it.
@@ -36,11 +36,11 @@ impl MultiLeaderReplica {
     pub(super) fn new(me: u32, settings: MultiLeaderSettings) -> Self {
         Self {
             machine: MultiLeader::recover(settings, me, &[], &mut Vec::new()),
-            me,
+            replica_index: me,
             settings,
             incarnation: 0,
             anti_entropy_generation: 0,
-            received: SortedSet::new(),
+            received_writes: SortedSet::new(),
         }
     }
 }
@@ -55,8 +55,8 @@ impl Protocol for MultiLeaderReplica {
     /// Replays the log without recording its writes as new observations.
     fn recover(&mut self, incarnation: u32, log: &[Write], outputs: &mut Vec<Effect<Self>>) {
         self.incarnation = incarnation;
-        self.received = log.iter().map(|write| write.dot).collect();
-        self.machine = MultiLeader::recover(self.settings, self.me, log, outputs);
+        self.received_writes = log.iter().map(|write| write.dot).collect();
+        self.machine = MultiLeader::recover(self.settings, self.replica_index, log, outputs);
         self.machine.changes().for_each(drop);
     }
 
@@ -96,7 +96,7 @@ impl Protocol for MultiLeaderReplica {
             Message::Writes(writes) if run.job_threads(Job::Apply) > 0 => {
                 let unseen_writes = writes
                     .iter()
-                    .filter(|write| self.received.insert(write.dot));
+                    .filter(|write| self.received_writes.insert(write.dot));
                 Incoming::Writes(
                     unseen_writes
                         .map(|write| Message::Writes([*write].into()))
@@ -194,7 +194,7 @@ impl Protocol for MultiLeaderReplica {
 
     /// Records a local write at the moment it is accepted, because that moment determines its causal dependencies.
     fn observe_record(&mut self, write: &Write, run: &mut dyn Runtime) {
-        if write.dot.replica == self.me {
+        if write.dot.replica == self.replica_index {
             run.observe(Observed::Written {
                 key: write.key,
                 value: write.value,

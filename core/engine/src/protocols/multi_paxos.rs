@@ -14,8 +14,8 @@ use netsplit_machines::consensus::{ClientCommand, ClientReply};
 use crate::driver::{Driver, Leadership, MachineSettings, ReadPromise, Replica};
 use crate::driver::{Effect, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
-use crate::protocols::commands::{command_of, outcome_of, written_by};
-use crate::protocols::log_observer::{LogEntry, LogObserver, shared};
+use crate::protocols::commands::{command_of, outcome_of, written_key_value};
+use crate::protocols::log_observer::{LogEntry, LogObserver, common_prefix_len};
 use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName};
 
 /// One replica of a Multi-Paxos group, with its timers.
@@ -25,7 +25,7 @@ pub(super) struct MultiPaxosReplica {
     timers: Timers<2>,
     observer: LogObserver,
     /// The log as last observed.
-    log: Vec<LogEntry>,
+    observed_log: Vec<LogEntry>,
 }
 
 impl MultiPaxosReplica {
@@ -35,19 +35,19 @@ impl MultiPaxosReplica {
             parameters,
             timers: Timers::default(),
             observer: LogObserver::default(),
-            log: Vec::new(),
+            observed_log: Vec::new(),
         }
     }
 
     /// Maps each ballot to a distinct term number.
-    fn term(&self, ballot: Ballot) -> u32 {
+    fn ballot_term(&self, ballot: Ballot) -> u32 {
         ballot.round as u32 * self.parameters.replicas + ballot.proposer
     }
 
-    fn entry(&self, slot: &Slot<Command>) -> LogEntry {
-        let (key, value) = written_by(&slot.value.payload);
+    fn log_entry(&self, slot: &Slot<Command>) -> LogEntry {
+        let (key, value) = written_key_value(&slot.value.payload);
         LogEntry {
-            term: self.term(slot.value.proposed),
+            term: self.ballot_term(slot.value.proposed),
             key,
             value,
         }
@@ -62,23 +62,27 @@ impl MultiPaxosReplica {
     }
 
     fn observe_role(&mut self, run: &mut dyn Runtime) {
-        let (role, term) = (self.observed_role(), self.term(self.replica.promised()));
-        self.observer.role(role, term, run);
+        let (role, term) = (
+            self.observed_role(),
+            self.ballot_term(self.replica.promised()),
+        );
+        self.observer.record_role(role, term, run);
     }
 
     /// Records that `count` log entries were written after index `after`. The log is recorded again from the first entry that differs.
     fn observe_entries(&mut self, after: usize, count: usize, run: &mut dyn Runtime) {
         let end = after + count;
         let written_slots = self.replica.log()[..end].iter().skip(after);
-        let new_entries: Vec<_> = written_slots.map(|slot| self.entry(slot)).collect();
-        let old_entries = self.log.get(after..).unwrap_or_default();
-        let unchanged_len = after + shared(old_entries.iter(), new_entries.iter()) as usize;
+        let new_entries: Vec<_> = written_slots.map(|slot| self.log_entry(slot)).collect();
+        let old_entries = self.observed_log.get(after..).unwrap_or_default();
+        let unchanged_len =
+            after + common_prefix_len(old_entries.iter(), new_entries.iter()) as usize;
         if unchanged_len < end {
-            let replaced_range = after..end.min(self.log.len());
-            self.log.splice(replaced_range, new_entries);
-            self.observer.truncated(unchanged_len as u32, run);
-            for entry in &self.log[unchanged_len..] {
-                self.observer.appended(*entry, run);
+            let replaced_range = after..end.min(self.observed_log.len());
+            self.observed_log.splice(replaced_range, new_entries);
+            self.observer.record_truncation(unchanged_len as u32, run);
+            for entry in &self.observed_log[unchanged_len..] {
+                self.observer.record_append(*entry, run);
             }
         }
     }
@@ -103,13 +107,16 @@ impl Protocol for MultiPaxosReplica {
         self.timers.stop();
         let unchanged_len = self.replica.crash(log) as usize;
         let durable_slots = self.replica.log()[unchanged_len..].iter();
-        let durable_entries: Vec<_> = durable_slots.map(|slot| self.entry(slot)).collect();
-        let matching_len = shared(self.log[unchanged_len..].iter(), durable_entries.iter());
+        let durable_entries: Vec<_> = durable_slots.map(|slot| self.log_entry(slot)).collect();
+        let matching_len = common_prefix_len(
+            self.observed_log[unchanged_len..].iter(),
+            durable_entries.iter(),
+        );
         let differing_entries = durable_entries.iter().skip(matching_len as usize).copied();
         self.observer
-            .crashed(unchanged_len as u32 + matching_len, differing_entries, run);
-        self.log.truncate(unchanged_len);
-        self.log.extend(durable_entries);
+            .record_crash(unchanged_len as u32 + matching_len, differing_entries, run);
+        self.observed_log.truncate(unchanged_len);
+        self.observed_log.extend(durable_entries);
     }
 
     fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
@@ -176,7 +183,7 @@ impl Protocol for MultiPaxosReplica {
 
     fn leads(&self) -> Option<u64> {
         let is_leader = self.replica.role() == Role::Leader;
-        is_leader.then(|| self.term(self.replica.promised()).into())
+        is_leader.then(|| self.ballot_term(self.replica.promised()).into())
     }
 
     fn outcome(reply: &Self::Reply) -> (Outcome, u32) {
@@ -207,10 +214,14 @@ impl Protocol for MultiPaxosReplica {
     }
 
     fn report(&mut self, run: &mut dyn Runtime) {
-        self.observer.applied(self.replica.chosen() as u32, run);
+        self.observer
+            .record_applied(self.replica.chosen() as u32, run);
         run.report(&[
             (ReportName::Role, self.observed_role() as u64),
-            (ReportName::Term, self.term(self.replica.promised()).into()),
+            (
+                ReportName::Term,
+                self.ballot_term(self.replica.promised()).into(),
+            ),
             (ReportName::LogLength, self.replica.log().len() as u64),
             (ReportName::CommitIndex, self.replica.chosen()),
         ]);

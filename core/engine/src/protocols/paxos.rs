@@ -12,7 +12,7 @@ use netsplit_machines::consensus::paxos::{
 use crate::driver::{Driver, Replica};
 use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey};
 use crate::packet::Request;
-use crate::protocols::commands::{command_of, outcome_of, written_by};
+use crate::protocols::commands::{command_of, outcome_of, written_key_value};
 use crate::vocabulary::{
     BallotId, DecreeChange, DecreeValue, MessageKind, Observed, Outcome, ReportName,
 };
@@ -20,22 +20,22 @@ use crate::vocabulary::{
 /// A Paxos process: an acceptor that also proposes, or a non-voting proposer. Non-voting proposers are numbered after the acceptors.
 pub(super) struct PaxosProcess {
     paxos: Paxos<Command, KeyValue, TaskId>,
-    me: u32,
+    process_index: u32,
     parameters: Parameters,
     /// The current generation of the ballot timer. Expiries of earlier generations are ignored.
-    timer: u32,
+    timer_generation: u32,
     /// Number of records observed so far.
-    observed: usize,
+    observed_count: usize,
 }
 
 impl PaxosProcess {
     pub(super) fn new(me: u32, parameters: Parameters) -> Self {
         Self {
             paxos: Paxos::recover(me, parameters, &[]),
-            me,
+            process_index: me,
             parameters,
-            timer: 0,
-            observed: 0,
+            timer_generation: 0,
+            observed_count: 0,
         }
     }
 }
@@ -50,8 +50,8 @@ impl Protocol for PaxosProcess {
 
     fn recover(&mut self, _: u32, log: &[Self::Record], _: &mut Vec<Effect<Self>>) {
         // An acceptor that forgot a promise or an accepted value could let a second value be chosen.
-        self.paxos = Paxos::recover(self.me, self.parameters, log);
-        self.observed = log.len();
+        self.paxos = Paxos::recover(self.process_index, self.parameters, log);
+        self.observed_count = log.len();
     }
 
     fn step(&mut self, _: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
@@ -66,7 +66,7 @@ impl Protocol for PaxosProcess {
     }
 
     fn stop(&mut self, _: &[Self::Record], _: &mut dyn Runtime) {
-        self.timer += 1;
+        self.timer_generation += 1;
     }
 
     fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
@@ -85,15 +85,15 @@ impl Protocol for PaxosProcess {
     }
 
     fn setting(&mut self, _: Timer) -> TimerKey {
-        self.timer += 1;
+        self.timer_generation += 1;
         TimerKey {
             timer: 0,
-            setting: self.timer,
+            setting: self.timer_generation,
         }
     }
 
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
-        (self.timer == key.setting).then_some(Some(Input::Timer(Timer::Ballot)))
+        (self.timer_generation == key.setting).then_some(Some(Input::Timer(Timer::Ballot)))
     }
 
     fn kind(message: &Self::Message) -> MessageKind {
@@ -126,10 +126,10 @@ impl Protocol for PaxosProcess {
 
     fn observe_durable(&mut self, log: &[Self::Record], run: &mut dyn Runtime) {
         // Only durable records are observed: an acceptance that a crash can undo must not count towards a chosen value.
-        for record in &log[self.observed..] {
-            run.observe(observed(self.me, record));
+        for record in &log[self.observed_count..] {
+            run.observe(observation_of(self.process_index, record));
         }
-        self.observed = log.len();
+        self.observed_count = log.len();
     }
 
     fn report(&mut self, run: &mut dyn Runtime) {
@@ -142,7 +142,7 @@ impl Protocol for PaxosProcess {
 }
 
 /// Converts a process's log record to an observation.
-fn observed(me: u32, record: &Record<Command>) -> Observed {
+fn observation_of(me: u32, record: &Record<Command>) -> Observed {
     let (decree, ballot, change) = match record {
         Record::Promised { decree, ballot } if ballot.proposer == me => {
             (decree, *ballot, DecreeChange::Begun)
@@ -170,7 +170,10 @@ fn ballot_id(ballot: Ballot) -> BallotId {
 }
 
 fn value_of(value: &Proposal<Command>) -> DecreeValue {
-    let written_values = value.commands.iter().map(|payload| written_by(payload).1);
+    let written_values = value
+        .commands
+        .iter()
+        .map(|payload| written_key_value(payload).1);
     DecreeValue {
         proposed: ballot_id(value.ballot),
         writes: written_values

@@ -26,13 +26,13 @@ const TIMER_KINDS: u32 = 4;
 /// One process of a quorum store: a replica, a spare or a dedicated coordinator. Replicas have the lowest indices.
 pub(super) struct QuorumReplica {
     quorum: Quorum<TaskId>,
-    me: u32,
+    process_index: u32,
     /// The incarnation: the number of crashes so far.
     life: u32,
     settings: QuorumSettings,
     variants: QuorumVariants,
     /// Number of durable records observed so far, across restarts.
-    observed: usize,
+    observed_count: usize,
     checkpoint: Checkpoint<RecordKey, Record>,
 }
 
@@ -65,11 +65,11 @@ impl QuorumReplica {
     pub(super) fn new(me: u32, settings: QuorumSettings, variants: QuorumVariants) -> Self {
         Self {
             quorum: Quorum::recover(settings, me, 0, &[]).with_variants(variants),
-            me,
+            process_index: me,
             life: 0,
             settings,
             variants,
-            observed: 0,
+            observed_count: 0,
             checkpoint: Checkpoint::default(),
         }
     }
@@ -86,8 +86,8 @@ impl Protocol for QuorumReplica {
         self.life = incarnation;
         let log = self.checkpoint.compact(log, compact_record);
         // Round ids include the incarnation, so a late response from before the crash cannot count towards a new quorum.
-        self.quorum =
-            Quorum::recover(self.settings, self.me, incarnation, &log).with_variants(self.variants);
+        self.quorum = Quorum::recover(self.settings, self.process_index, incarnation, &log)
+            .with_variants(self.variants);
         self.quorum.start(outputs);
     }
 
@@ -233,7 +233,7 @@ impl Protocol for QuorumReplica {
 
     fn report(&mut self, run: &mut dyn Runtime) {
         let (replicas, spares) = (self.settings.replicas, self.settings.spares);
-        if (replicas..replicas + spares).contains(&self.me) {
+        if (replicas..replicas + spares).contains(&self.process_index) {
             return run.report(&[(ReportName::Hints, self.quorum.hints())]);
         }
         let report_values = [
@@ -245,15 +245,15 @@ impl Protocol for QuorumReplica {
     }
 
     fn observe_durable(&mut self, log: &[Record], run: &mut dyn Runtime) {
-        for record in &log[self.observed..] {
-            run.observe(observed(record));
+        for record in &log[self.observed_count..] {
+            run.observe(observation_of(record));
         }
-        self.observed = log.len();
+        self.observed_count = log.len();
     }
 }
 
 /// Converts a record to an observation. Indices fit a byte: a store has at most 18 processes.
-fn observed(record: &Record) -> Observed {
+fn observation_of(record: &Record) -> Observed {
     match *record {
         Record::Copy { key, copy } => Observed::Stored {
             key,

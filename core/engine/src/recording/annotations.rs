@@ -30,12 +30,12 @@ impl Recorder {
     }
 
     #[inline]
-    pub(crate) fn follows(&self, request: u32) -> bool {
-        self.followed.get(request as usize) == Some(&true)
+    pub(crate) fn traces_in_detail(&self, request: u32) -> bool {
+        self.detailed_requests.get(request as usize) == Some(&true)
     }
 
-    pub(crate) fn follows_any(&self) -> bool {
-        !self.followed.is_empty()
+    pub(crate) fn has_detailed_traces(&self) -> bool {
+        !self.detailed_requests.is_empty()
     }
 }
 

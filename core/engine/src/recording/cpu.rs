@@ -30,7 +30,7 @@ pub struct CpuUsage {
 
 impl Recorder {
     /// Records that a process of `node` kept `busy` cores busy in a time range, and could have sustained `capacity` cores.
-    pub(crate) fn cpu_used(
+    pub(crate) fn record_cpu_usage(
         &mut self,
         node: u16,
         (from, to): (Instant, Instant),
@@ -46,13 +46,13 @@ impl Recorder {
             &mut series.window,
             Span(overlap_nanos(self.window, from, to)),
         );
-        for (index, from, to) in self.bins.parts(from, to) {
-            add_usage(series.bin(index), to - from);
+        for (index, from, to) in self.bin_cursor.split_by_bin(from, to) {
+            add_usage(series.ensure_bin(index), to - from);
         }
     }
 
     /// Records that the current quota period of a process of `node` has become active, throttled, or both.
-    pub(crate) fn cpu_period(
+    pub(crate) fn record_cpu_period(
         &mut self,
         node: u16,
         now: Instant,
@@ -65,9 +65,9 @@ impl Recorder {
             usage.periods += u64::from(active);
             usage.throttled += u64::from(throttled);
         };
-        let (bin_index, is_measured) = (self.bins.at(now), self.is_in_window(now));
+        let (bin_index, is_measured) = (self.bin_cursor.seek(now), self.is_in_window(now));
         let series = self.recording.cpus.entry(node).or_default();
-        count_period(series.bin(bin_index));
+        count_period(series.ensure_bin(bin_index));
         if is_measured {
             count_period(&mut series.window);
         }
@@ -75,7 +75,7 @@ impl Recorder {
 }
 
 impl CpuSeries {
-    fn bin(&mut self, index: usize) -> &mut CpuUsage {
+    fn ensure_bin(&mut self, index: usize) -> &mut CpuUsage {
         if self.bins.len() <= index {
             self.bins.resize(index + 1, CpuUsage::default());
         }

@@ -26,11 +26,11 @@ struct ListHasher(u64);
 impl Digest {
     /// Adds a list of values.
     pub(super) fn add_all<T: Hash>(&mut self, values: impl IntoIterator<Item = T>) {
-        let mut fold = ListHasher(GOLDEN_RATIO);
+        let mut hasher = ListHasher(GOLDEN_RATIO);
         for value in values {
-            value.hash(&mut fold);
+            value.hash(&mut hasher);
         }
-        self.write_u64(fold.0);
+        self.write_u64(hasher.0);
     }
 }
 

@@ -9,7 +9,7 @@ const STALL_THRESHOLD: Span = Span::from_millis(50);
 
 impl Recorder {
     #[inline]
-    pub(crate) fn note_sync(&mut self, node: u16, duration: Span) {
+    pub(crate) fn record_if_stalled(&mut self, node: u16, duration: Span) {
         if duration >= STALL_THRESHOLD {
             let stalls = &mut self.recording.unfinished.disk_stalls;
             let node = usize::from(node);

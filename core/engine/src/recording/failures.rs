@@ -28,7 +28,7 @@ pub struct TracedFailure {
 
 impl Recorder {
     #[cold]
-    pub(crate) fn failed(
+    pub(crate) fn record_failure(
         &mut self,
         at: Instant,
         request: u32,

@@ -4,8 +4,8 @@ use netsplit_base::time::{Instant, Span};
 
 use super::entry::{Entry, What};
 use super::memory::{ENTRY_BYTES, OPERATION_BYTES};
-use super::series::{Bins, NodeTotals, NodeWindow, ProcessSeries, RouteSeries};
-use super::unsampled::Sampled;
+use super::series::{BinCursor, NodeTotals, NodeWindow, ProcessSeries, RouteSeries};
+use super::unsampled::SampledRequests;
 use super::{
     Asked, Budget, ClientRequest, Guarded, Level, Observation, Recording, StoreCall, Told,
 };
@@ -26,29 +26,29 @@ pub struct Recorder {
     pub(super) recording: Recording,
     pub(super) level: Level,
     /// The number of trace entries omitted because the level is [`Level::Totals`].
-    untraced: u64,
+    omitted_entries: u64,
     /// Number of requests sent.
-    sent: u32,
+    request_count: u32,
     /// The request tracker of a sampled run; `None` otherwise.
-    pub(super) sampled: Option<Box<Sampled>>,
+    pub(super) sampled_requests: Option<Box<SampledRequests>>,
     /// The start and end of the measurement window.
     pub(super) window: (Instant, Instant),
     /// The current queue length of each node.
     queues: Vec<NodeQueue>,
     /// The current load of each process.
-    loads: Vec<Load>,
+    loads: Vec<ProcessLoad>,
     /// The time that probes have spent in each process, in nanoseconds.
     probe_time: Vec<u128>,
     /// The node index of each process.
-    nodes: Vec<u16>,
-    pub(super) bins: Bins,
+    node_by_process: Vec<u16>,
+    pub(super) bin_cursor: BinCursor,
     load_gap: Span,
     /// The sequence counter for circuit breaker events.
-    turn: u32,
+    breaker_sequence: u32,
     /// The last recorded `(time, value)` of each state value, by process and [`ReportName`].
-    reports: Vec<[Option<(Instant, u64)>; ReportName::COUNT]>,
+    last_reports: Vec<[Option<(Instant, u64)>; ReportName::COUNT]>,
     /// Whether each request, by id, is selected for detailed tracing.
-    pub(super) followed: Vec<bool>,
+    pub(super) detailed_requests: Vec<bool>,
 }
 
 /// The total queue length of a node, and the time of its last change.
@@ -60,12 +60,12 @@ struct NodeQueue {
 
 /// The current load of a process, and the time of its last change.
 #[derive(Clone, Copy, Debug, Default)]
-struct Load {
+struct ProcessLoad {
     since: Instant,
     busy: u32,
     queued: u32,
     /// Number of busy requests that hold a thread.
-    slots: u32,
+    busy_threads: u32,
     /// When the load was last written to the trace.
     last_traced: Option<Instant>,
 }
@@ -74,21 +74,24 @@ impl Recorder {
     /// Creates a recorder for a run of `plan`, at the given level of detail.
     pub fn new(plan: &Plan, level: Level) -> Self {
         let (bin_count, shape) = (plan.bins(), &plan.shape);
-        let entries = match level {
+        let expected_entries = match level {
             Level::Full => plan.expected.events * plan.tracing.share * ENTRIES_PER_EVENT,
             Level::Totals | Level::Sample(_) => 0.0,
         };
-        let sampled = match level {
+        let sampling_factor = match level {
             Level::Full | Level::Totals => 0,
             Level::Sample(factor) => factor.max(1),
         };
-        let requests = plan.expected.requests / f64::from(sampled.max(1));
+        let expected_requests = plan.expected.requests / f64::from(sampling_factor.max(1));
         Self {
             recording: Recording {
                 bin: plan.bin,
-                sampled,
-                operations: Vec::with_capacity(initial_capacity(requests, OPERATION_BYTES)),
-                entries: Vec::with_capacity(initial_capacity(entries, ENTRY_BYTES)),
+                sampled: sampling_factor,
+                operations: Vec::with_capacity(initial_capacity(
+                    expected_requests,
+                    OPERATION_BYTES,
+                )),
+                entries: Vec::with_capacity(initial_capacity(expected_entries, ENTRY_BYTES)),
                 processes: vec![ProcessSeries::new(bin_count); shape.processes.len()],
                 nodes: vec![NodeTotals::default(); shape.traits.len()],
                 windows: vec![NodeWindow::default(); shape.traits.len()],
@@ -96,19 +99,19 @@ impl Recorder {
                 ..Recording::default()
             },
             level,
-            untraced: 0,
+            omitted_entries: 0,
             probe_time: vec![0; shape.processes.len()],
-            sent: 0,
-            sampled: (sampled > 0).then(|| Box::new(Sampled::new(plan))),
+            request_count: 0,
+            sampled_requests: (sampling_factor > 0).then(|| Box::new(SampledRequests::new(plan))),
             window: plan.window,
             queues: vec![NodeQueue::default(); shape.traits.len()],
-            loads: vec![Load::default(); shape.processes.len()],
-            nodes: shape.processes.iter().map(|process| process.node).collect(),
-            bins: Bins::new(plan.bin, bin_count, plan.window),
+            loads: vec![ProcessLoad::default(); shape.processes.len()],
+            node_by_process: shape.processes.iter().map(|process| process.node).collect(),
+            bin_cursor: BinCursor::new(plan.bin, bin_count, plan.window),
             load_gap: plan.tracing.load_gap,
-            turn: 0,
-            reports: vec![[None; ReportName::COUNT]; shape.processes.len()],
-            followed: Vec::new(),
+            breaker_sequence: 0,
+            last_reports: vec![[None; ReportName::COUNT]; shape.processes.len()],
+            detailed_requests: Vec::new(),
         }
     }
 
@@ -126,8 +129,8 @@ impl Recorder {
         kind: Verb,
         key: u32,
     ) -> u32 {
-        let request = self.sent;
-        self.sent += 1;
+        let request = self.request_count;
+        self.request_count += 1;
         let value = match kind {
             Verb::Read => 0,
             Verb::Write | Verb::CompareAndSet | Verb::Event => written_by(request),
@@ -143,7 +146,7 @@ impl Recorder {
             outcome: None,
             endings: 0,
         };
-        if let Some(sampled) = &mut self.sampled {
+        if let Some(sampled) = &mut self.sampled_requests {
             sampled.add(request, operation, request_type);
         }
         if self.keeps_all() || request.is_multiple_of(self.recording.sampled) {
@@ -156,7 +159,7 @@ impl Recorder {
     /// Looks up a request; `None` if a sampled run has already discarded it.
     #[inline]
     fn request(&self, request: u32) -> Option<&ClientRequest> {
-        match &self.sampled {
+        match &self.sampled_requests {
             Some(sampled) => sampled.get(request),
             None => self.recording.operations.get(request as usize),
         }
@@ -175,7 +178,7 @@ impl Recorder {
     /// The request type of the client request with this id; type 0 if the request is untyped.
     #[inline]
     pub fn kind_of(&self, request: u32) -> RequestKind {
-        if let Some(sampled) = &self.sampled {
+        if let Some(sampled) = &self.sampled_requests {
             return sampled.kind_of(request);
         }
         let kind = self.recording.kinds.get(request as usize);
@@ -198,7 +201,7 @@ impl Recorder {
             }
         };
         let (operations, factor) = (&mut self.recording.operations, self.recording.sampled);
-        let Some(sampled) = &mut self.sampled else {
+        let Some(sampled) = &mut self.sampled_requests else {
             return operations
                 .get_mut(request as usize)
                 .map_or((), mark_completed);
@@ -248,7 +251,7 @@ impl Recorder {
     pub fn trace(&mut self, now: Instant, what: What) {
         match self.level {
             Level::Full => self.recording.entries.push(Entry { at: now, what }),
-            Level::Totals => self.untraced += 1,
+            Level::Totals => self.omitted_entries += 1,
             Level::Sample(_) => {}
         }
     }
@@ -279,8 +282,8 @@ impl Recorder {
 
     /// Allocates the next sequence number for a circuit breaker event.
     pub fn next_turn(&mut self) -> u32 {
-        self.turn += 1;
-        self.turn
+        self.breaker_sequence += 1;
+        self.breaker_sequence
     }
 
     /// Records a circuit breaker's admission decision. Returns the index for [`Self::told`].
@@ -327,7 +330,7 @@ impl Recorder {
     pub fn report(&mut self, now: Instant, process: u32, parts: &[(ReportName, u64)]) {
         let min_interval = self.load_gap;
         for (name, value) in parts.iter().copied() {
-            let last_report = &mut self.reports[process as usize][name as usize];
+            let last_report = &mut self.last_reports[process as usize][name as usize];
             if last_report.is_some_and(|(last_traced, last_value)| {
                 last_value == value || now - last_traced < min_interval
             }) {
@@ -348,12 +351,12 @@ impl Recorder {
     /// Records the new numbers of busy and queued requests of a process.
     #[inline]
     pub fn load(&mut self, now: Instant, process: u32, busy: u32, queued: u32) {
-        self.load_with_slots(now, process, busy, queued, busy);
+        self.record_thread_load(now, process, busy, queued, busy);
     }
 
     /// Like [`Self::load`], but only `slots` of the busy requests hold a thread.
     #[inline]
-    pub(crate) fn load_with_slots(
+    pub(crate) fn record_thread_load(
         &mut self,
         now: Instant,
         process: u32,
@@ -364,16 +367,16 @@ impl Recorder {
         let load = &mut self.loads[process as usize];
         let old_load = *load;
         let has_changed = (old_load.busy, old_load.queued) != (busy, queued);
-        if !has_changed && old_load.slots == slots {
+        if !has_changed && old_load.busy_threads == slots {
             return;
         }
         let has_interval_passed = |last_traced| now - last_traced >= self.load_gap;
         let should_trace = has_changed && old_load.last_traced.is_none_or(has_interval_passed);
-        *load = Load {
+        *load = ProcessLoad {
             since: now,
             busy,
             queued,
-            slots,
+            busy_threads: slots,
             last_traced: if should_trace {
                 Some(now)
             } else {
@@ -397,22 +400,29 @@ impl Recorder {
     }
 
     /// The time that the threads of a process have been busy since the start of the run.
-    pub(crate) fn thread_time(&self, now: Instant, process: u32) -> Span {
+    pub(crate) fn busy_thread_time(&self, now: Instant, process: u32) -> Span {
         let load = self.loads[process as usize];
         let bins = self.recording.processes[process as usize].bins.iter();
-        Span(bins.map(|bin| bin.slot_area).sum()) + (now - load.since) * u64::from(load.slots)
+        Span(bins.map(|bin| bin.slot_area).sum())
+            + (now - load.since) * u64::from(load.busy_threads)
     }
 
     /// Adds a period of constant load, ending now, to the time series.
     #[inline(always)]
-    fn accumulate_load(&mut self, now: Instant, process: u32, load: Load) {
+    fn accumulate_load(&mut self, now: Instant, process: u32, load: ProcessLoad) {
         if load.since == now || load.busy + load.queued == 0 {
             return;
         }
-        let index = self.bins.at(now);
-        if self.bins.fits_current_bin(load.since) {
+        let index = self.bin_cursor.seek(now);
+        if self.bin_cursor.fits_current_bin(load.since) {
             let series = &mut self.recording.processes[process as usize];
-            series.add(index, now - load.since, load.busy, load.queued, load.slots);
+            series.add_load(
+                index,
+                now - load.since,
+                load.busy,
+                load.queued,
+                load.busy_threads,
+            );
         } else {
             self.split_over_bins(now, process, load);
         }
@@ -421,16 +431,16 @@ impl Recorder {
     /// Adds a period of constant load to each time bin that it overlaps. Bins that partly overlap the measurement window update the window totals
     /// here. [`Self::close`] adds the bins that are fully inside.
     #[cold]
-    fn split_over_bins(&mut self, now: Instant, process: u32, load: Load) {
-        let node = self.nodes[process as usize];
+    fn split_over_bins(&mut self, now: Instant, process: u32, load: ProcessLoad) {
+        let node = self.node_by_process[process as usize];
         let window = &mut self.recording.windows[node as usize];
         let series = &mut self.recording.processes[process as usize];
-        for (index, from, to) in self.bins.parts(load.since, now) {
-            series.add(index, to - from, load.busy, load.queued, load.slots);
-            if !self.bins.measured().contains(&index) {
+        for (index, from, to) in self.bin_cursor.split_by_bin(load.since, now) {
+            series.add_load(index, to - from, load.busy, load.queued, load.busy_threads);
+            if !self.bin_cursor.measured_bins().contains(&index) {
                 let nanos_in_window = u128::from(overlap_nanos(self.window, from, to));
                 window.busy_area += nanos_in_window * u128::from(load.busy);
-                window.slot_area += nanos_in_window * u128::from(load.slots);
+                window.slot_area += nanos_in_window * u128::from(load.busy_threads);
                 window.queue_area += nanos_in_window * u128::from(load.queued);
             }
         }
@@ -442,7 +452,7 @@ impl Recorder {
 
     /// Updates a node's total queue length when the queue of one process changes.
     fn update_queue_length(&mut self, now: Instant, process: u32, old_len: u32, new_len: u32) {
-        let node = self.nodes[process as usize] as usize;
+        let node = self.node_by_process[process as usize] as usize;
         let NodeQueue { since, length } = self.queues[node];
         if overlap_nanos(self.window, since, now) > 0 {
             let window = &mut self.recording.windows[node];
@@ -456,7 +466,7 @@ impl Recorder {
 
     /// Counts a request that a process admitted.
     pub fn entered(&mut self, process: u32) {
-        let node = self.nodes[process as usize];
+        let node = self.node_by_process[process as usize];
         self.recording.nodes[node as usize].arrived += 1;
     }
 
@@ -465,21 +475,21 @@ impl Recorder {
     pub fn left(&mut self, now: Instant, process: u32, arrived: Instant) {
         let (left_in_window, arrived_in_window) =
             (self.is_in_window(now), self.is_in_window(arrived));
-        let index = self.nodes[process as usize] as usize;
+        let index = self.node_by_process[process as usize] as usize;
         let node = &mut self.recording.nodes[index];
         node.left += 1;
         node.time_inside += u128::from((now - arrived).0);
         let window = &mut self.recording.windows[index];
         window.left += u64::from(left_in_window);
         if arrived_in_window {
-            window.leave(now - arrived);
+            window.record_departure(now - arrived);
         }
     }
 
     /// Accounts for a request that was admitted at `arrived` and is still in the process when the run ends.
     pub fn still_inside(&mut self, end: Instant, process: u32, arrived: Instant) {
         let arrived_in_window = self.is_in_window(arrived);
-        let index = self.nodes[process as usize] as usize;
+        let index = self.node_by_process[process as usize] as usize;
         self.recording.nodes[index].time_inside += u128::from((end - arrived).0);
         if arrived_in_window {
             self.recording.windows[index].count_unfinished(end - arrived);
@@ -489,13 +499,13 @@ impl Recorder {
     /// Removes a probe from the node's request totals, when the probe finishes or the run ends.
     #[cold]
     pub(crate) fn discount_probe(&mut self, now: Instant, process: u32, arrived: Instant) {
-        self.recording.nodes[self.nodes[process as usize] as usize].arrived -= 1;
+        self.recording.nodes[self.node_by_process[process as usize] as usize].arrived -= 1;
         self.probe_time[process as usize] += u128::from((now - arrived).0);
     }
 
     /// Adds the service time `work` to the total of the process's node. If the caller has given up, it also counts as wasted work.
     pub fn worked(&mut self, process: u32, work: Span, is_awaited: bool) {
-        let node = &mut self.recording.nodes[self.nodes[process as usize] as usize];
+        let node = &mut self.recording.nodes[self.node_by_process[process as usize] as usize];
         node.worked += u128::from(work.0);
         node.wasted += if is_awaited { 0 } else { u128::from(work.0) };
     }
@@ -508,7 +518,7 @@ impl Recorder {
 
     /// Counts the start of an attempt. `original` is true if it is neither a retry nor caused by one.
     pub fn attempt(&mut self, now: Instant, route: u16, original: bool) {
-        let bin = self.bins.at(now);
+        let bin = self.bin_cursor.seek(now);
         let is_measured = self.is_in_window(now);
         let series = &mut self.recording.routes[route as usize];
         series.attempts[bin] += 1;
@@ -521,7 +531,7 @@ impl Recorder {
 
     /// Counts an attempt that client-side admission control, such as a circuit breaker, rejected before it was sent.
     pub fn refused(&mut self, now: Instant, route: u16, original: bool) {
-        let bin = self.bins.at(now);
+        let bin = self.bin_cursor.seek(now);
         let series = &mut self.recording.routes[route as usize];
         series.attempts[bin] += 1;
         series.refused[bin] += 1;
@@ -531,7 +541,7 @@ impl Recorder {
     /// Counts the outcome of an attempt.
     #[inline]
     pub fn attempt_ended(&mut self, now: Instant, route: u16, outcome: Outcome) {
-        let bin = self.bins.at(now);
+        let bin = self.bin_cursor.seek(now);
         let series = &mut self.recording.routes[route as usize];
         series.count_outcome(outcome);
         series.ended[bin] += 1;
@@ -542,10 +552,12 @@ impl Recorder {
     /// its trace.
     pub fn memory(&self) -> u64 {
         let tracked_requests = self
-            .sampled
+            .sampled_requests
             .as_ref()
             .map_or(0, |sampled| sampled.count() as u64);
-        self.recording.memory() + self.untraced * ENTRY_BYTES + tracked_requests * OPERATION_BYTES
+        self.recording.memory()
+            + self.omitted_entries * ENTRY_BYTES
+            + tracked_requests * OPERATION_BYTES
     }
 
     /// Closes the time series at `end` and returns the finished recording.
@@ -560,11 +572,12 @@ impl Recorder {
             self.accumulate_load(end, process, self.loads[process as usize]);
             // This no-op update accounts for the time since the queue length last changed.
             self.update_queue_length(end, process, 0, 0);
-            let node = self.nodes[process as usize] as usize;
+            let node = self.node_by_process[process as usize] as usize;
             let series = &self.recording.processes[process as usize];
-            self.recording.nodes[node].area += series.area() - self.probe_time[process as usize];
+            self.recording.nodes[node].area +=
+                series.request_nanos() - self.probe_time[process as usize];
             let window = &mut self.recording.windows[node];
-            for bin in &series.bins[self.bins.measured()] {
+            for bin in &series.bins[self.bin_cursor.measured_bins()] {
                 window.busy_area += u128::from(bin.busy_area);
                 window.slot_area += u128::from(bin.slot_area);
                 window.queue_area += u128::from(bin.queue_area);
@@ -577,7 +590,9 @@ impl Recorder {
             in_flight,
             ..self.recording
         };
-        recording.unfinished.totals = self.sampled.map(|sampled| sampled.close(&recording));
+        recording.unfinished.totals = self
+            .sampled_requests
+            .map(|sampled| sampled.finish(&recording));
         recording
     }
 }

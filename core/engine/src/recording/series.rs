@@ -92,7 +92,7 @@ impl NodeWindow {
         (count > 0).then(|| time as f64 / count as f64 / 1e9)
     }
 
-    pub(super) fn leave(&mut self, residence_time: Span) {
+    pub(super) fn record_departure(&mut self, residence_time: Span) {
         self.stays = (
             self.stays.0 + 1,
             self.stays.1 + u128::from(residence_time.0),
@@ -127,20 +127,20 @@ pub struct NodeTotals {
 
 /// A cursor on the current time bin. Time never goes back, so most lookups need no division.
 #[derive(Clone, Debug)]
-pub(super) struct Bins {
+pub(super) struct BinCursor {
     width: Span,
-    last: usize,
+    last_index: usize,
     /// The start and end of the measurement window.
     window: (Instant, Instant),
     /// The bins that lie entirely in the measured window.
-    measured: Range<usize>,
+    measured_bins: Range<usize>,
     index: usize,
     /// The start of the current bin; [`Instant::NEVER`] if it straddles an edge of the window.
-    from: Instant,
-    until: Instant,
+    current_start: Instant,
+    current_end: Instant,
 }
 
-impl Bins {
+impl BinCursor {
     /// Creates a cursor on the first of `count` bins.
     pub(super) fn new(width: Span, count: usize, window: (Instant, Instant)) -> Self {
         let last = count.saturating_sub(1);
@@ -149,12 +149,12 @@ impl Bins {
         let measured_end = (window.1.0 / width.0).min(last as u64) as usize;
         let mut bins = Self {
             width,
-            last,
+            last_index: last,
             window,
-            measured: first_measured..measured_end.max(first_measured),
+            measured_bins: first_measured..measured_end.max(first_measured),
             index: 0,
-            from: Instant::ZERO,
-            until: Instant::ZERO,
+            current_start: Instant::ZERO,
+            current_end: Instant::ZERO,
         };
         bins.advance_to(Instant::ZERO);
         bins
@@ -162,8 +162,8 @@ impl Bins {
 
     /// Returns the index of the bin that contains `now`. Time must not go backwards between calls.
     #[inline]
-    pub(super) fn at(&mut self, now: Instant) -> usize {
-        if now >= self.until {
+    pub(super) fn seek(&mut self, now: Instant) -> usize {
+        if now >= self.current_end {
             self.advance_to(now);
         }
         self.index
@@ -172,20 +172,20 @@ impl Bins {
     /// True if `from` is in the current bin, and that bin does not straddle an edge of the window.
     #[inline]
     pub(super) fn fits_current_bin(&self, from: Instant) -> bool {
-        from >= self.from
+        from >= self.current_start
     }
 
     /// The bins that lie entirely in the measured window.
-    pub(super) fn measured(&self) -> Range<usize> {
-        self.measured.clone()
+    pub(super) fn measured_bins(&self) -> Range<usize> {
+        self.measured_bins.clone()
     }
 
     #[cold]
     fn advance_to(&mut self, now: Instant) {
-        (self.index, self.until) = self.bin_containing(now);
+        (self.index, self.current_end) = self.bin_containing(now);
         let bin_start = Instant(self.index as u64 * self.width.0);
-        let is_outside_window = self.until <= self.window.0 || self.window.1 <= bin_start;
-        self.from = if is_outside_window || self.measured.contains(&self.index) {
+        let is_outside_window = self.current_end <= self.window.0 || self.window.1 <= bin_start;
+        self.current_start = if is_outside_window || self.measured_bins.contains(&self.index) {
             bin_start
         } else {
             Instant::NEVER
@@ -193,7 +193,7 @@ impl Bins {
     }
 
     /// Splits a time range at the bin boundaries.
-    pub(super) fn parts(
+    pub(super) fn split_by_bin(
         &self,
         mut from: Instant,
         to: Instant,
@@ -209,8 +209,8 @@ impl Bins {
     /// The bin that contains `moment`, and its end. The last bin is open-ended.
     fn bin_containing(&self, moment: Instant) -> (usize, Instant) {
         let index = moment.0 / self.width.0;
-        if index >= self.last as u64 {
-            (self.last, Instant::NEVER)
+        if index >= self.last_index as u64 {
+            (self.last_index, Instant::NEVER)
         } else {
             (index as usize, Instant((index + 1) * self.width.0))
         }
@@ -226,7 +226,7 @@ impl ProcessSeries {
 
     /// Adds a period of constant load within one bin.
     #[inline]
-    pub(super) fn add(
+    pub(super) fn add_load(
         &mut self,
         index: usize,
         duration: Span,
@@ -242,7 +242,7 @@ impl ProcessSeries {
     }
 
     /// The integral of the number of requests in the process over the run, in request-nanoseconds.
-    pub(super) fn area(&self) -> u128 {
+    pub(super) fn request_nanos(&self) -> u128 {
         let area = |bin: &ProcessBin| u128::from(bin.busy_area) + u128::from(bin.queue_area);
         self.bins.iter().map(area).sum()
     }
@@ -303,9 +303,9 @@ mod tests {
 
     #[test]
     fn a_time_range_is_split_across_bins() {
-        let bins = Bins::new(Span(10), 3, (Instant(0), Instant(30)));
+        let bins = BinCursor::new(Span(10), 3, (Instant(0), Instant(30)));
         let parts = |from, to| -> Vec<_> {
-            let parts = bins.parts(Instant(from), Instant(to));
+            let parts = bins.split_by_bin(Instant(from), Instant(to));
             parts
                 .map(|(index, from, to)| (index, from.0, to.0))
                 .collect()
@@ -318,7 +318,8 @@ mod tests {
 
     #[test]
     fn only_bins_entirely_in_the_window_are_measured() {
-        let measured = |from, to| Bins::new(Span(10), 6, (Instant(from), Instant(to))).measured();
+        let measured =
+            |from, to| BinCursor::new(Span(10), 6, (Instant(from), Instant(to))).measured_bins();
         assert_eq!(measured(0, 60), 0..5, "the last bin has no end");
         assert_eq!(measured(10, 40), 1..4);
         assert_eq!(measured(11, 39), 2..3);

@@ -99,22 +99,22 @@ impl Recorder {
     /// Selects client requests, by id, for detailed tracing: each of their [`Step`]s is recorded.
     pub fn follow(&mut self, requests: &[u32]) {
         for request in requests {
-            let count = self.followed.len().max(*request as usize + 1);
-            self.followed.resize(count, false);
-            self.followed[*request as usize] = true;
+            let count = self.detailed_requests.len().max(*request as usize + 1);
+            self.detailed_requests.resize(count, false);
+            self.detailed_requests[*request as usize] = true;
         }
     }
 
     /// Records an event of a request, if [`Self::follow`] has selected that request.
     #[inline]
     pub fn step(&mut self, at: Instant, request: u32, what: Stepped) {
-        if self.follows(request) {
+        if self.traces_in_detail(request) {
             self.record_step(Step { at, request, what });
         }
     }
 
     /// The number of steps and observations so far.
-    pub(crate) fn records(&self) -> usize {
+    pub(crate) fn record_count(&self) -> usize {
         self.recording.steps.len() + self.recording.observations.len()
     }
 

@@ -51,7 +51,7 @@ pub struct Second {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RequestTotals {
     window: (Instant, Instant),
-    bin: Span,
+    bin_width: Span,
     first_fault: Instant,
     /// Whether each node, by index, is a closed-loop client.
     is_closed: Vec<bool>,
@@ -82,11 +82,11 @@ impl RequestTotals {
         let mut totals = Self::new(facts.plan, facts.window(), bins, false);
         for (index, request) in recording.operations.iter().enumerate() {
             let kind = recording.kinds.get(index).copied().unwrap_or_default();
-            totals.arrive(request.arrived);
+            totals.count_arrival(request.arrived);
             if request.outcome.is_some() {
-                totals.complete(request, kind);
+                totals.count_completion(request, kind);
             } else {
-                totals.abandon(request, kind, recording.end);
+                totals.count_unfinished(request, kind, recording.end);
             }
         }
         totals
@@ -111,7 +111,7 @@ impl RequestTotals {
         let first_fault = faults.map(|fault| fault.from).min();
         Self {
             window,
-            bin: plan.bin,
+            bin_width: plan.bin,
             first_fault: first_fault.unwrap_or(Instant::NEVER),
             is_closed: loads
                 .map(|load| matches!(load, Some(Load::Closed { .. })))
@@ -128,7 +128,7 @@ impl RequestTotals {
 
     #[inline]
     fn bin_of(&self, at: Instant) -> usize {
-        ((at.0 / self.bin.0) as usize).min(self.offered.len() - 1)
+        ((at.0 / self.bin_width.0) as usize).min(self.offered.len() - 1)
     }
 
     #[inline]
@@ -138,7 +138,7 @@ impl RequestTotals {
 
     /// Counts a request's arrival. Calls must be in time order.
     #[inline]
-    pub(super) fn arrive(&mut self, at: Instant) {
+    pub(super) fn count_arrival(&mut self, at: Instant) {
         let bin = self.bin_of(at);
         self.offered[bin] += 1;
         if !self.is_measured(at) {
@@ -155,7 +155,7 @@ impl RequestTotals {
     }
 
     /// Counts a completed request.
-    pub(super) fn complete(&mut self, request: &ClientRequest, kind: RequestKind) {
+    pub(super) fn count_completion(&mut self, request: &ClientRequest, kind: RequestKind) {
         let (latency, is_success) = (request.completed - request.arrived, request.is_success());
         let (bin, is_measured) = (
             self.bin_of(request.completed),
@@ -197,7 +197,12 @@ impl RequestTotals {
     }
 
     /// Counts a request that is in flight at the end of the run.
-    pub(super) fn abandon(&mut self, request: &ClientRequest, kind: RequestKind, end: Instant) {
+    pub(super) fn count_unfinished(
+        &mut self,
+        request: &ClientRequest,
+        kind: RequestKind,
+        end: Instant,
+    ) {
         if self.is_measured(request.arrived) {
             self.types[usize::from(kind.0)].unfinished.push(*request);
         }

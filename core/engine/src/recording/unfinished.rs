@@ -22,9 +22,9 @@ pub struct Unfinished {
     /// A `(request id, node index)` pair for each node that still has work for a client request.
     work: SortedSet<(u32, u16)>,
     /// Processes that are down or still restoring their state.
-    unready: SortedSet<u32>,
+    unready_processes: SortedSet<u32>,
     /// The sorted `(route, event number)` pairs that each process stores.
-    events: SortedMap<u32, Vec<(u16, u32)>>,
+    stored_events: SortedMap<u32, Vec<(u16, u32)>>,
     pub(crate) retried_writes: Vec<RetriedWrite>,
     /// See [`stored_commits`].
     pub(crate) commits: SortedMap<u16, Vec<(u32, u32, u32)>>,
@@ -58,20 +58,20 @@ impl Unfinished {
     }
 
     pub(crate) fn add_unready(&mut self, process: u32) {
-        self.unready.insert(process);
+        self.unready_processes.insert(process);
     }
 
     pub(crate) fn add_events(&mut self, process: u32, mut events: Vec<(u16, u32)>) {
         if !events.is_empty() {
             sort::ascending(&mut events);
-            self.events.insert(process, events);
+            self.stored_events.insert(process, events);
         }
     }
 
     /// True if the process stores the event; see [`Driver::stored_events`](crate::driver::Driver::stored_events).
     #[doc(hidden)]
     pub fn stores_event(&self, process: u32, route: u16, event: u32) -> bool {
-        let events = self.events.get(&process);
+        let events = self.stored_events.get(&process);
         events.is_some_and(|events| events.binary_search(&(route, event)).is_ok())
     }
 
@@ -97,6 +97,6 @@ impl Unfinished {
     /// True if the process was down or still recovering when the run ended.
     #[doc(hidden)]
     pub fn is_unready(&self, process: u32) -> bool {
-        self.unready.contains(&process)
+        self.unready_processes.contains(&process)
     }
 }

@@ -18,9 +18,9 @@ const MIN_RETAINED_TYPES: usize = 1 << 20;
 
 /// The requests of a sampled run.
 #[derive(Clone, Debug)]
-pub(super) struct Sampled {
+pub(super) struct SampledRequests {
     /// The id of the first request in `recent`.
-    first: u32,
+    first_recent_id: u32,
     recent: VecDeque<ClientRequest>,
     /// The requests that are older than those in `recent` and still in flight.
     stragglers: SortedMap<u32, ClientRequest>,
@@ -33,10 +33,10 @@ pub(super) struct Sampled {
     totals: RequestTotals,
 }
 
-impl Sampled {
+impl SampledRequests {
     pub(super) fn new(plan: &Plan) -> Self {
         Self {
-            first: 0,
+            first_recent_id: 0,
             recent: VecDeque::new(),
             stragglers: SortedMap::new(),
             first_kind: 0,
@@ -52,13 +52,14 @@ impl Sampled {
             && (oldest_request.endings > 0 || self.recent.len() >= MAX_RECENT_REQUESTS)
         {
             if oldest_request.endings == 0 {
-                self.stragglers.insert(self.first, *oldest_request);
+                self.stragglers
+                    .insert(self.first_recent_id, *oldest_request);
             }
             self.recent.pop_front();
-            self.first += 1;
+            self.first_recent_id += 1;
         }
         self.recent.push_back(request);
-        self.totals.arrive(request.arrived);
+        self.totals.count_arrival(request.arrived);
         if kind != RequestKind::default() {
             // Requests of clients without types get the default type.
             let index = (id - self.first_kind) as usize;
@@ -75,7 +76,7 @@ impl Sampled {
     /// Looks up a request; `None` if it has completed and was discarded.
     #[inline]
     pub(super) fn get(&self, id: u32) -> Option<&ClientRequest> {
-        match id.checked_sub(self.first) {
+        match id.checked_sub(self.first_recent_id) {
             Some(index) => self.recent.get(index as usize),
             None => self.stragglers.get(&id),
         }
@@ -89,7 +90,7 @@ impl Sampled {
         mark_completed: impl Fn(&mut ClientRequest),
     ) -> Option<ClientRequest> {
         let mut straggler;
-        let request = if let Some(index) = id.checked_sub(self.first) {
+        let request = if let Some(index) = id.checked_sub(self.first_recent_id) {
             self.recent.get_mut(index as usize)?
         } else {
             straggler = self.stragglers.remove(&id)?;
@@ -97,7 +98,7 @@ impl Sampled {
         };
         mark_completed(request);
         let request = *request;
-        self.totals.complete(&request, self.kind_of(id));
+        self.totals.count_completion(&request, self.kind_of(id));
         Some(request)
     }
 
@@ -109,16 +110,16 @@ impl Sampled {
     }
 
     /// Returns the totals at the end of the run.
-    pub(super) fn close(self, recording: &Recording) -> RequestTotals {
+    pub(super) fn finish(self, recording: &Recording) -> RequestTotals {
         let stragglers = self.stragglers.iter().map(|(id, request)| (*id, request));
-        let tracked_requests = stragglers.chain((self.first..).zip(&self.recent));
+        let tracked_requests = stragglers.chain((self.first_recent_id..).zip(&self.recent));
         let in_flight = tracked_requests.filter(|(_, request)| request.endings == 0);
         let in_flight: Vec<_> = in_flight
             .map(|(id, request)| (*request, self.kind_of(id)))
             .collect();
         let mut totals = self.totals;
         for (request, kind) in in_flight {
-            totals.abandon(&request, kind, recording.end);
+            totals.count_unfinished(&request, kind, recording.end);
         }
         totals.truncate(Course::of(recording).bins());
         totals
@@ -128,13 +129,13 @@ impl Sampled {
 impl Recorder {
     /// True if a sampled run should call [`Self::forget_kinds`].
     pub(crate) fn has_old_kinds(&self) -> bool {
-        let sampled = self.sampled.as_ref();
+        let sampled = self.sampled_requests.as_ref();
         sampled.is_some_and(|sampled| sampled.kinds.len() >= sampled.max_kinds)
     }
 
     /// Discards the stored types of requests older than `oldest_active`, the oldest request that still has work.
     pub(crate) fn forget_kinds(&mut self, oldest_active: u32) {
-        if let Some(sampled) = &mut self.sampled {
+        if let Some(sampled) = &mut self.sampled_requests {
             let unused_count = oldest_active.saturating_sub(sampled.first_kind) as usize;
             let drop_count =
                 unused_count.min(sampled.kinds.len().saturating_sub(MIN_RETAINED_TYPES));

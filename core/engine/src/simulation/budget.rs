@@ -40,19 +40,19 @@ impl Simulation {
     }
 
     /// Returns the resource limit that the run has exceeded, if any. Memory is checked at fixed event counts, to keep runs deterministic.
-    pub(super) fn over_budget(&mut self) -> Option<Budget> {
-        if self.events >= self.budget {
-            self.truncated = Some(Budget::Events);
-        } else if self.events >= self.next_memory_check {
-            self.next_memory_check = (self.events + 1).next_multiple_of(MEMORY_CHECK_INTERVAL);
+    pub(super) fn exceeded_budget(&mut self) -> Option<Budget> {
+        if self.event_count >= self.event_budget {
+            self.truncated_by = Some(Budget::Events);
+        } else if self.event_count >= self.next_memory_check {
+            self.next_memory_check = (self.event_count + 1).next_multiple_of(MEMORY_CHECK_INTERVAL);
             if self.recorder.has_old_kinds() {
                 self.recorder.forget_kinds(self.oldest_request());
             }
             if self.memory() > self.plan.limits.memory.0 {
-                self.truncated = Some(Budget::Memory);
+                self.truncated_by = Some(Budget::Memory);
             }
         }
-        self.truncated
+        self.truncated_by
     }
 
     /// The lowest id of a client request that may still cause work. Returns 0 if deferred work or buffered messages make that id unknown.
@@ -72,20 +72,22 @@ impl Simulation {
 
     #[doc(hidden)]
     pub fn memory(&self) -> u64 {
-        let (vectors, payloads) = self.clients.versions.counts();
+        let (vectors, payloads) = self.clients.versions.interned_counts();
         self.recorder.memory()
             + vectors * VERSION_VECTOR_BYTES
             + payloads * VERSIONED_PAYLOAD_BYTES
             + self.tasks.len() as u64 * TASK_BYTES
             + self.calls.len() as u64 * CALL_BYTES
-            + self.calls.writes.memory()
+            + self.calls.write_ordinals.memory_bytes()
             + self.saga_steps.len() * STEP_CALL_BYTES
             + self.calls.ended_lineage_count() * LINEAGE_BYTES
-            + (self.queue.len() as u64 + self.attempt_timers.waiting() + self.faults.held_count())
+            + (self.queue.len() as u64
+                + self.attempt_timers.unqueued_count()
+                + self.faults.held_count())
                 * EVENT_BYTES
             + self.transport.held_count() * HELD_PACKET_BYTES
             + self.transport.payload_count() * MESSAGE_BYTES
-            + self.processes.records() * RECORD_BYTES
+            + self.processes.disk_records() * RECORD_BYTES
     }
 }
 

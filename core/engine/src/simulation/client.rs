@@ -40,7 +40,7 @@ impl Simulation {
 
     /// Schedules the next request of an open loop.
     fn schedule_arrival(&mut self, client: u16, ordinal: u32) {
-        let arrival_gap = self.clients.next_gap(client);
+        let arrival_gap = self.clients.next_arrival_gap(client);
         let Some(WorkloadSettings {
             load: Load::Open { curve, poisson, .. },
             ..
@@ -53,8 +53,8 @@ impl Simulation {
     }
 
     /// Sends an open-loop request and schedules the next arrival.
-    pub(super) fn open_arrival(&mut self, client: u16, ordinal: u32) {
-        self.invoke(client, 0, ordinal);
+    pub(super) fn on_open_loop_arrival(&mut self, client: u16, ordinal: u32) {
+        self.send_client_request(client, 0, ordinal);
         self.schedule_arrival(client, ordinal + 1);
     }
 
@@ -62,7 +62,7 @@ impl Simulation {
     fn schedule_after_think_time(&mut self, client: u16, user: u32, ordinal: u32) {
         let key = DrawKey::ordinal(u64::from(user) << 32 | u64::from(ordinal));
         let draw = self
-            .luck
+            .rng
             .draw(self.shape.entities[client as usize], Purpose::Think, key);
         let Some(WorkloadSettings {
             load: Load::Closed { think, .. },
@@ -83,10 +83,13 @@ impl Simulation {
     }
 
     /// Sends a client request.
-    pub(super) fn invoke(&mut self, client: u16, user: u32, ordinal: u32) {
+    pub(super) fn send_client_request(&mut self, client: u16, user: u32, ordinal: u32) {
         let entity = self.shape.entities[client as usize];
-        let fortune = Fortune::of_request(entity, user, ordinal);
-        let draw = |purpose| self.luck.draw(entity, purpose, DrawKey::leg(fortune, 0, 0));
+        let stream_key = Fortune::of_request(entity, user, ordinal);
+        let draw = |purpose| {
+            self.rng
+                .draw(entity, purpose, DrawKey::leg(stream_key, 0, 0))
+        };
         let (Some(workload), Some(route)) = (
             self.workload(client),
             self.shape.client_routes[client as usize],
@@ -110,7 +113,7 @@ impl Simulation {
         };
         let verb = workload.load.verb(ordinal).unwrap_or(verb);
         let key = workload.first + keys.sample(draw(Purpose::Key).uniform());
-        let traced = self.is_traced(entity, DrawKey::leg(fortune, 0, 0));
+        let traced = self.is_traced(entity, DrawKey::leg(stream_key, 0, 0));
         let user = match &workload.load {
             Load::Open { users: 0, .. } => ordinal,
             Load::Open { users, .. } => draw(Purpose::User).below(*users),
@@ -123,20 +126,20 @@ impl Simulation {
         let payload = match verb {
             Verb::Read => {
                 let load = self.workload(client).map(|workload| &workload.load);
-                Payload::Session(self.clients.token(client, user, load))
+                Payload::Session(self.clients.session_token(client, user, load))
             }
             Verb::Write | Verb::CompareAndSet | Verb::Event => {
                 Payload::Value(self.recorder.value_of(request))
             }
         };
-        let (tag, value) = payload.split();
+        let (tag, value) = payload.pack();
         if traced {
             self.recorder.trace(self.now, What::Invoked { request });
         }
-        self.count_open(client, 1);
+        self.adjust_in_flight(client, 1);
         let context = CallContext {
-            fortune,
-            lineage: fortune,
+            stream_key,
+            lineage: stream_key,
             request,
             key,
             value,
@@ -144,18 +147,24 @@ impl Simulation {
             versions,
             endpoint: 0,
             verb,
-            original: true,
+            is_original: true,
             traced,
         };
         let process = self.shape.topology.nodes[client as usize].first;
         self.recorder.entered(process);
-        self.call(Caller::Client, process, route, 0, context);
+        self.start_call(Caller::Client, process, route, 0, context);
     }
 
     /// Completes a client request.
-    pub(super) fn complete(&mut self, context: CallContext, outcome: Outcome, value: u32) {
+    pub(super) fn complete_client_request(
+        &mut self,
+        context: CallContext,
+        outcome: Outcome,
+        value: u32,
+    ) {
         // A client sees all writes of one request as a single write, so their values map to the first write's value.
-        let needs_first_value = self.calls.writes.has_later_writes() && outcome.is_success();
+        let needs_first_value =
+            self.calls.write_ordinals.has_multi_write_request() && outcome.is_success();
         let value = if needs_first_value {
             first_value(value)
         } else {
@@ -175,12 +184,14 @@ impl Simulation {
         }
         if context.versions.is_some() && outcome.is_success() {
             let versions = &mut self.clients.versions;
-            versions.remember((client, user), context.key, context.versions, value);
+            versions.record_response((client, user), context.key, context.versions, value);
         }
         let process = self.shape.topology.nodes[client as usize].first;
         self.recorder.left(self.now, process, arrived);
-        self.count_open(client, -1);
-        if let Some(ordinal) = self.clients.complete((client, user), &context, outcome)
+        self.adjust_in_flight(client, -1);
+        if let Some(ordinal) = self
+            .clients
+            .complete_request((client, user), &context, outcome)
             && self.has_more_requests(client, ordinal)
         {
             self.schedule_after_think_time(client, user, ordinal);
@@ -196,8 +207,8 @@ impl Simulation {
         }
     }
 
-    fn count_open(&mut self, client: u16, change: i32) {
-        let in_flight = self.clients.count_open(client, change);
+    fn adjust_in_flight(&mut self, client: u16, change: i32) {
+        let in_flight = self.clients.adjust_in_flight(client, change);
         let process = self.shape.topology.nodes[client as usize].first;
         self.recorder.load(self.now, process, in_flight, 0);
     }

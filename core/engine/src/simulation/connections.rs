@@ -13,12 +13,12 @@ impl Simulation {
     /// Handles one round trip of a connection handshake at the callee.
     pub(super) fn accept_connection(&mut self, request: &Request) {
         // Ignore the handshake if the caller has given up. The caller resets the connection, and its close message may already have arrived.
-        if !self.calls.awaits(request) {
+        if !self.calls.is_awaited(request) {
             return;
         }
         let process = self.receiver(request.link);
         let is_accepted = if request.attempt == 1 {
-            self.accepts(request.call, request.link)
+            self.try_accept(request.call, request.link)
         } else {
             // A process that restarted during the handshake does not know the connection.
             self.processes[process].connections.is_open(request.call)
@@ -27,8 +27,8 @@ impl Simulation {
             return self.send(request.response(Outcome::Refused, 0));
         }
         let node = self.processes[process].node;
-        let route = &self.settings.routes[self.route_of(request.link) as usize];
-        let is_last_round_trip = request.attempt >= route.connect_round_trips;
+        let route_settings = &self.settings.routes[self.route_of(request.link) as usize];
+        let is_last_round_trip = request.attempt >= route_settings.connect_round_trips;
         if is_last_round_trip && self.settings.nodes[node as usize].accepts.is_some() {
             self.queue_handshake(*request);
         } else {
@@ -45,7 +45,7 @@ impl Simulation {
     }
 
     /// Accepts a connection at its callee. Returns false at the connection limit.
-    pub(super) fn accepts(&mut self, call: CallId, link: u32) -> bool {
+    pub(super) fn try_accept(&mut self, call: CallId, link: u32) -> bool {
         let process = self.receiver(link);
         let node = self.processes[process].node;
         let max_connections = self.settings.nodes[node as usize].accepts;
@@ -65,9 +65,9 @@ impl Simulation {
 
     /// Handles a close message. It comes from the caller if `link` carries requests, and from the callee if `link` carries responses.
     pub(super) fn close_connection(&mut self, process: u32, link: u32, call: CallId) {
-        self.transport.close(link, call);
+        self.transport.close_streams(link, call);
         if !link.is_multiple_of(2) {
-            return self.disconnected(process, self.route_of(link), call);
+            return self.on_disconnect(process, self.route_of(link), call);
         }
         if self.processes[process].connections.close(call) {
             self.record_connection_change(process, ConnectionChange::Closed);
@@ -77,28 +77,28 @@ impl Simulation {
     /// Drops the accepted connections of a crashed process. If its host is up, the callers are notified.
     pub(super) fn drop_connections_of(&mut self, process: u32, host_is_up: bool) {
         let connections = &mut self.processes[process].connections;
-        if connections.open() == 0 {
+        if connections.open_count() == 0 {
             return;
         }
         let closed_connections = connections.crash(host_is_up);
         self.record_connection_change(process, ConnectionChange::Closed);
-        self.close_all(closed_connections);
+        self.close_connections(closed_connections);
     }
 
     /// Resets the connections that were lost in a host failure, once the process is back.
     pub(super) fn close_lost_connections(&mut self, process: u32) {
         let lost_connections = self.processes[process].connections.take_lost();
-        self.close_all(lost_connections);
+        self.close_connections(lost_connections);
     }
 
-    fn close_all(&mut self, connections: SortedMap<CallId, u32>) {
+    fn close_connections(&mut self, connections: SortedMap<CallId, u32>) {
         for (call, link) in connections {
             self.send_close(link ^ 1, call);
         }
     }
 
     fn record_connection_change(&mut self, process: u32, change: ConnectionChange) {
-        let open = self.processes[process].connections.open();
+        let open = self.processes[process].connections.open_count();
         let observation = Observed::Connections { open, change };
         self.recorder.observe(self.now, process, observation);
         let report = (ReportName::Connections, u64::from(open));

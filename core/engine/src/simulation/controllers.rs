@@ -15,10 +15,10 @@ use crate::plan::{Plan, Rollout};
 use crate::vocabulary::{Observed, Outcome, ReportName};
 
 /// Schedules the first step of each autoscaler.
-pub(super) fn start(run: &mut Simulation) {
+pub(super) fn start_autoscalers(run: &mut Simulation) {
     for index in 0..run.plan.deployments.len() {
         if let Some(settings) = run.plan.deployments[index].autoscale {
-            schedule(
+            schedule_timer(
                 run,
                 index as u32,
                 settings.period,
@@ -29,7 +29,7 @@ pub(super) fn start(run: &mut Simulation) {
 }
 
 /// Converts a scaling or release fault to `(controller index, controller input)`; `None` for any other fault.
-pub(super) fn input_of(plan: &Plan, fault: u32) -> Option<(u32, Input<'static>)> {
+pub(super) fn input_for_fault(plan: &Plan, fault: u32) -> Option<(u32, Input<'static>)> {
     (0..)
         .zip(&plan.deployments)
         .find_map(|(index, deployment)| {
@@ -56,7 +56,12 @@ pub(super) fn input_of(plan: &Plan, fault: u32) -> Option<(u32, Input<'static>)>
 }
 
 /// Starts a controller for the rollout of a target that is not a whole service.
-pub(super) fn adopt(run: &mut Simulation, fault: u32, rollout: Rollout, target: &[u32]) {
+pub(super) fn start_target_rollout(
+    run: &mut Simulation,
+    fault: u32,
+    rollout: Rollout,
+    target: &[u32],
+) {
     let mut processes = run.plan.settings[0].without_monitors(&run.shape, target);
     processes.retain(|process| run.processes.replica(*process).is_live());
     let mut controller = Controller::new(&processes, None);
@@ -75,7 +80,7 @@ pub(super) fn adopt(run: &mut Simulation, fault: u32, rollout: Rollout, target: 
 
 /// Passes an expired timer to its controller or replica.
 #[inline(never)]
-pub(super) fn wake(run: &mut Simulation, event: DeploymentEvent) {
+pub(super) fn on_timer(run: &mut Simulation, event: DeploymentEvent) {
     match event {
         DeploymentEvent::Replica(process, timer) => {
             replicas::step(run, process, replica::Input::Timer(timer));
@@ -99,12 +104,12 @@ pub(super) fn step(run: &mut Simulation, index: u32, input: Input<'_>) {
     };
     run.deployments.controllers[index as usize].step(input, &mut context);
     for position in first_effect..run.deployments.effects.len() {
-        execute(run, index, run.deployments.effects[position]);
+        execute_effect(run, index, run.deployments.effects[position]);
     }
     run.deployments.effects.truncate(first_effect);
 }
 
-fn execute(run: &mut Simulation, index: u32, effect: Effect) {
+fn execute_effect(run: &mut Simulation, index: u32, effect: Effect) {
     match effect {
         Effect::Command(process, input) => {
             if let replica::Input::Create { version, .. } = input
@@ -115,18 +120,18 @@ fn execute(run: &mut Simulation, index: u32, effect: Effect) {
             }
             replicas::step(run, process, input);
         }
-        Effect::Schedule(wait, timer) => schedule(run, index, wait, timer),
+        Effect::Schedule(wait, timer) => schedule_timer(run, index, wait, timer),
         Effect::Observe(change) => {
             let node = run.plan.deployments[index as usize].node;
             let first_process = run.shape.topology.nodes[node as usize].first;
             run.recorder
                 .observe(run.now, first_process, Observed::Deployment(change));
         }
-        Effect::Retire => run.deployments.retire(index),
+        Effect::Retire => run.deployments.stop_notifying(index),
     }
 }
 
-fn schedule(run: &mut Simulation, index: u32, delay: Span, timer: ControllerTimer) {
+fn schedule_timer(run: &mut Simulation, index: u32, delay: Span, timer: ControllerTimer) {
     let event = DeploymentEvent::Controller(index, timer);
     run.schedule(run.now + delay, Event::Deployment(event));
 }
@@ -148,25 +153,33 @@ fn sample_autoscaler_metric(run: &mut Simulation, index: u32) {
     } else {
         let node = &run.settings.nodes[deployment.node as usize];
         let threads = f64::from(node.pool.slots.unwrap_or(1));
-        let requested = node.cpu.map_or(threads, |cpu| cpu.request) * period.as_secs();
+        let requested_cpu_secs = node.cpu.map_or(threads, |cpu| cpu.request) * period.as_secs();
         let processes = plan.shape.topology.nodes[deployment.node as usize].processes();
-        let totals: &Vec<_> = &processes.map(|process| run.cpu_time(process)).collect();
-        step(run, index, Input::Usage { totals, requested });
+        let cpu_times: &Vec<_> = &processes.map(|process| run.cpu_time(process)).collect();
+        step(
+            run,
+            index,
+            Input::Usage {
+                totals: cpu_times,
+                requested: requested_cpu_secs,
+            },
+        );
     }
-    schedule(run, index, period, ControllerTimer::Autoscale);
+    schedule_timer(run, index, period, ControllerTimer::Autoscale);
 }
 
 impl Simulation {
     /// Counts a finished attempt towards a rollout's error-rate analysis. Outcomes are taken at the caller, so they include timeouts and refused
     /// connections.
     #[inline(never)]
-    pub(super) fn record_for_analysis(&mut self, route: u16, callee: u32, outcome: Outcome) {
+    pub(super) fn record_rollout_outcome(&mut self, route: u16, callee: u32, outcome: Outcome) {
         let node = self.shape.routes[route as usize].to;
         let process = self.shape.topology.nodes[node as usize].first + callee;
         if let Some(&controller) = self.deployments.watchers(process).first()
             && let Some(version) = self.processes.replica(process).serving_version()
         {
-            self.deployments.controllers[controller as usize].record(version, !outcome.is_sound());
+            self.deployments.controllers[controller as usize]
+                .record_attempt(version, !outcome.is_sound());
         }
     }
 }

@@ -7,7 +7,7 @@ use slotmap::KeyData;
 use super::event::TimerOwner;
 use super::run::Simulation;
 use super::state::call::{Attempt, Call};
-use super::state::transport::{Output, Path, Sharing};
+use super::state::transport::{ConnectionSharing, DeliverySink, LinkContext};
 use crate::kernel::{RETRANSMISSION_LIMIT, SegmentId, StreamId};
 use crate::letters::Letter;
 use crate::packet::{Body, Packet, Request};
@@ -30,22 +30,26 @@ impl Simulation {
         let sample_rate = self.plan.tracing.share;
         sample_rate >= 1.0
             || self
-                .luck
+                .rng
                 .draw(entity, Purpose::Sample, key)
                 .chance(sample_rate)
     }
 
     /// Sends or retransmits a packet.
     pub(super) fn send(&mut self, packet: Packet) {
-        if self.faults.find_link(packet.link).is_none() {
+        if self.faults.find_link_condition(packet.link).is_none() {
             return self.receive_probe_response(packet);
         }
         if !self.shape.topics.is_empty() && self.is_inside_batch(&packet) {
-            let path = Path::new(self.luck, &self.settings, self.faults.link(packet.link));
-            let out = Output::new(self.now, &mut self.queue, &mut self.recorder);
+            let path = LinkContext::new(
+                self.rng,
+                &self.settings,
+                self.faults.link_condition(packet.link),
+            );
+            let out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
             return self.transport.send_batched(packet, path, out);
         }
-        self.send_on(self.stream_of(&packet), packet);
+        self.send_on_stream(self.stream_of(&packet), packet);
     }
 
     /// True if the packet is part of an event batch, but is neither its first request nor its last response. Only those two messages pay for the
@@ -71,9 +75,13 @@ impl Simulation {
 
     /// Sends a packet on an ordered stream, or else on a connection of its own.
     #[inline(always)]
-    pub(super) fn send_on(&mut self, stream: Option<StreamId>, packet: Packet) {
-        let path = Path::new(self.luck, &self.settings, self.faults.link(packet.link));
-        let out = Output::new(self.now, &mut self.queue, &mut self.recorder);
+    pub(super) fn send_on_stream(&mut self, stream: Option<StreamId>, packet: Packet) {
+        let path = LinkContext::new(
+            self.rng,
+            &self.settings,
+            self.faults.link_condition(packet.link),
+        );
+        let out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
         match stream {
             None => self.transport.send(packet, path, out),
             Some(stream) => self.transport.send_ordered(stream, packet, path, out),
@@ -83,10 +91,10 @@ impl Simulation {
     /// The ordered stream of a packet; `None` if it shares its connection with no other message.
     #[inline(always)]
     fn stream_of(&self, packet: &Packet) -> Option<StreamId> {
-        match self.transport.sharing(packet.link) {
-            Sharing::Exclusive => None,
-            Sharing::Replication => Some(self.transport.stream(packet.link, None)),
-            Sharing::Multiplexed => self.stream_of_call(packet),
+        match self.transport.connection_sharing(packet.link) {
+            ConnectionSharing::Exclusive => None,
+            ConnectionSharing::Replication => Some(self.transport.stream_id(packet.link, None)),
+            ConnectionSharing::Multiplexed => self.stream_of_call(packet),
         }
     }
 
@@ -109,20 +117,24 @@ impl Simulation {
         call: &Call,
         attempt: &Attempt,
     ) -> Option<StreamId> {
-        if self.transport.sharing(link) != Sharing::Multiplexed {
+        if self.transport.connection_sharing(link) != ConnectionSharing::Multiplexed {
             return None;
         }
         let policies = &self.policies;
         let connection = policies.connection_of(call.process, call.route, attempt.tickets)?;
-        Some(self.transport.stream(link, Some(connection)))
+        Some(self.transport.stream_id(link, Some(connection)))
     }
 
     /// Handles an expired retransmission timer on an ordered stream.
     #[cold]
     pub(super) fn retransmit(&mut self, id: SegmentId) {
-        let path = Path::new(self.luck, &self.settings, self.faults.link(id.stream.link));
-        let out = Output::new(self.now, &mut self.queue, &mut self.recorder);
-        if id == SegmentId::none(id.stream) || self.transport.retransmit(id, path, out) {
+        let path = LinkContext::new(
+            self.rng,
+            &self.settings,
+            self.faults.link_condition(id.stream.link),
+        );
+        let out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
+        if id == SegmentId::placeholder(id.stream) || self.transport.retransmit(id, path, out) {
             self.abort_connection(id.stream);
         }
     }
@@ -144,20 +156,22 @@ impl Simulation {
             .filter(|stream| stream.connection != 0);
         let give_up_at = self.now + RETRANSMISSION_LIMIT;
         if let Some(stream) = stream.filter(|_| give_up_at < Instant::ZERO + self.plan.duration) {
-            let id = SegmentId::none(stream);
+            let id = SegmentId::placeholder(stream);
             self.schedule(give_up_at, TimerOwner::Segment(id).into());
         }
-        let out = Output::new(self.now, &mut self.queue, &mut self.recorder);
+        let out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
         self.transport.drop_permanently(packet, &self.settings, out);
     }
 
     /// Handles a packet that was in flight when a network partition began.
     #[cold]
-    fn block(&mut self, packet: Packet) {
+    fn block_at_partition(&mut self, packet: Packet) {
         let stream = self.stream_of(&packet);
-        let out = Output::new(self.now, &mut self.queue, &mut self.recorder);
+        let out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
         match stream {
-            None => self.transport.block(packet, &self.settings, out),
+            None => self
+                .transport
+                .block_at_partition(packet, &self.settings, out),
             Some(stream) => self
                 .transport
                 .block_ordered(stream, packet, &self.settings, out),
@@ -166,14 +180,14 @@ impl Simulation {
 
     /// Delivers a packet that has reached the end of its link. Faults are checked again, because they may have changed since it was sent.
     pub(super) fn deliver(&mut self, packet: Packet) {
-        if self.faults.link(packet.link).cut {
-            return self.block(packet);
+        if self.faults.link_condition(packet.link).cut {
+            return self.block_at_partition(packet);
         }
         let process = self.receiver(packet.link);
-        let mut out = Output::new(self.now, &mut self.queue, &mut self.recorder);
-        let condition = *self.faults.process(process);
+        let mut out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
+        let condition = *self.faults.process_condition(process);
         match packet.body {
-            Body::Letter(_) if !condition.is_running() => self.transport.lose(packet, out),
+            Body::Letter(_) if !condition.is_running() => self.transport.drop_packet(packet, out),
             Body::Letter(letter) => {
                 out.record_received(&packet);
                 self.receive_payload(process, &packet, letter);
@@ -212,11 +226,11 @@ impl Simulation {
             _ if condition.crashed => out.record_received(&packet),
             Body::Cancel { call } => {
                 out.record_received(&packet);
-                self.cancelled(process, call, packet.attempt);
+                self.on_cancellation(process, call, packet.attempt);
             }
             Body::Begun { call } => {
                 out.record_received(&packet);
-                self.begun(call, packet.attempt);
+                self.on_tied_request_start(call, packet.attempt);
             }
             Body::Close { call } => {
                 out.record_received(&packet);
@@ -245,13 +259,13 @@ impl Simulation {
         kind: MessageKind,
         request: Request,
     ) {
-        if crashed || self.processes.refuses(process) {
+        if crashed || self.processes.refuses_connections(process) {
             return self.send(request.response(Outcome::Refused, 0));
         }
         match kind {
             MessageKind::Connect => self.accept_connection(&request),
             MessageKind::Ping => self.receive_health_check(process, request),
-            _ => self.accept(request),
+            _ => self.accept_request(request),
         }
     }
 
@@ -260,7 +274,7 @@ impl Simulation {
     fn receive_payload(&mut self, process: u32, packet: &Packet, letter: Letter) {
         let sender = self.shape.topology.links[packet.link as usize].from;
         let from = self.shape.processes[sender as usize].replica;
-        self.drive(process, |driver, run| {
+        self.with_driver(process, |driver, run| {
             driver.receive(from, packet, letter, run);
         });
     }

@@ -200,12 +200,12 @@ pub(crate) enum AttemptTimer {
 }
 
 impl AttemptTimer {
-    pub(super) fn of(self, route: u16) -> RouteTimers {
+    pub(super) fn for_route(self, route: u16) -> RouteTimers {
         RouteTimers { route, kind: self }
     }
 
     /// The event of an expired timer.
-    pub(super) fn event(self, call: CallId, attempt: u16) -> Event {
+    pub(super) fn expiry_event(self, call: CallId, attempt: u16) -> Event {
         match self {
             Self::Timeout => Event::TimedOut { call, attempt },
             Self::Hedge => Event::Hedge { call, attempt },
@@ -221,7 +221,7 @@ pub struct HealthCheck {
     /// The index of the checked replica within the callee.
     pub(super) callee: u32,
     /// The caller's count of starts and stops at scheduling time, to detect a stale event.
-    pub(super) starts: u32,
+    pub(super) start_stop_count: u32,
 }
 
 /// One check of a readiness or liveness probe.

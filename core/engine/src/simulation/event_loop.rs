@@ -48,7 +48,7 @@ impl Simulation {
         let luck = Luck::new(seed);
         let mut simulation = Self {
             settings: Arc::clone(&plan.settings[0]),
-            luck,
+            rng: luck,
             initial_rng: luck,
             seed: Some(seed),
             now: Instant::ZERO,
@@ -64,23 +64,23 @@ impl Simulation {
             tasks: Tasks::new(&plan),
             processes: Processes::new(&plan),
             replica_effects: Vec::new(),
-            sequences: Sequences::default(),
+            event_sequences: Sequences::default(),
             saga_steps: SagaSteps::default(),
             recorder: Recorder::new(&plan, level),
             end: Instant::ZERO + plan.duration,
-            events: 0,
-            budget: plan.limits.events,
+            event_count: 0,
+            event_budget: plan.limits.events,
             next_memory_check: 0,
-            truncated: None,
+            truncated_by: None,
             shape,
             plan,
         };
         // Simultaneous events run in scheduling order, so reordering these calls changes digests.
         simulation.schedule_changes();
-        replicas::remove_absent(&mut simulation);
-        controllers::start(&mut simulation);
+        replicas::mark_absent_down(&mut simulation);
+        controllers::start_autoscalers(&mut simulation);
         simulation.start_drivers();
-        replicas::resume(&mut simulation);
+        replicas::resume_initial(&mut simulation);
         simulation.start_clients();
         simulation
     }
@@ -88,7 +88,7 @@ impl Simulation {
     /// Limits the run to this number of events.
     #[must_use]
     pub fn with_budget(mut self, events: u64) -> Self {
-        self.budget = events;
+        self.event_budget = events;
         self
     }
 
@@ -102,9 +102,9 @@ impl Simulation {
         while self.queue.next_at().is_some_and(|next| next < moment)
             && self.advance(1) == Progress::Running
         {}
-        self.luck = Luck::new(seed);
+        self.rng = Luck::new(seed);
         self.seed = None;
-        self.clients.reseed(self.luck);
+        self.clients.reseed(self.rng);
         self
     }
 
@@ -118,15 +118,15 @@ impl Simulation {
     /// Simulates up to `events` more events, and reports whether the run has ended.
     pub fn advance(&mut self, events: u32) -> Progress {
         for _ in 0..events {
-            let is_over_budget = self.over_budget().is_some();
+            let is_over_budget = self.exceeded_budget().is_some();
             if is_over_budget || self.queue.next_at().is_none_or(|next| next > self.end) {
                 return Progress::Ended;
             }
             if let Some((at, event)) = self.queue.pop() {
                 debug_assert!(at >= self.now, "simulated time runs backwards");
                 self.now = at;
-                self.events += 1;
-                self.handle(event);
+                self.event_count += 1;
+                self.handle_event(event);
                 // Work that the event unblocked belongs to this instant, so it runs before the clock moves.
                 self.run_ready_work();
             }
@@ -148,14 +148,14 @@ impl Simulation {
     /// Truncates the run because a wall-clock limit has expired. The point of truncation depends on the computer's speed, so the result is
     /// not reproducible.
     pub fn cut_short(&mut self) {
-        self.truncated = Some(Budget::Time);
+        self.truncated_by = Some(Budget::Time);
     }
 
     /// A copy of the recording so far, for replay; the run continues. Its totals leave out the work in flight.
     #[doc(hidden)]
     pub fn snapshot(&self) -> Recording {
         let recorder = self.recorder.clone();
-        recorder.close(self.now, self.events, 0, Some(Budget::Time))
+        recorder.close(self.now, self.event_count, 0, Some(Budget::Time))
     }
 
     /// Returns the recording without simulating any more events.
@@ -163,7 +163,7 @@ impl Simulation {
     /// The recording ends at the planned end of the run, or at the current time if the run was truncated. To stop early, call
     /// [`Self::cut_short`] first.
     pub fn finish(mut self) -> Recording {
-        let end = if self.truncated.is_some() {
+        let end = if self.truncated_by.is_some() {
             self.now
         } else {
             self.end
@@ -179,14 +179,15 @@ impl Simulation {
         for task in self.tasks.values().filter(|task| !task.is_background()) {
             if task.is_health_check() {
                 self.recorder
-                    .discount_probe(end, task.process, task.arrived);
+                    .discount_probe(end, task.process, task.arrived_at);
             } else {
-                self.recorder.still_inside(end, task.process, task.arrived);
+                self.recorder
+                    .still_inside(end, task.process, task.arrived_at);
             }
         }
-        self.close_cpus(end);
+        self.record_final_cpu_usage(end);
         self.processes.record_open_work(end, &mut self.recorder);
-        let mut unfinished = self.processes.unfinished(&self.tasks, &self.faults);
+        let mut unfinished = self.processes.collect_unfinished(&self.tasks, &self.faults);
         for call in self.calls.values().filter(|call| call.is_in_transit(end)) {
             unfinished.add_work(call.request(), self.processes[call.process].node);
         }
@@ -195,7 +196,7 @@ impl Simulation {
         unfinished.seed = self.seed;
         let recording = self
             .recorder
-            .close(end, self.events, in_flight, self.truncated);
+            .close(end, self.event_count, in_flight, self.truncated_by);
         unfinished.annotations = recording.unfinished.annotations;
         unfinished.failures = recording.unfinished.failures;
         unfinished.disk_stalls = recording.unfinished.disk_stalls;
@@ -213,32 +214,32 @@ impl Simulation {
     }
 
     #[inline(always)]
-    fn handle(&mut self, event: Event) {
+    fn handle_event(&mut self, event: Event) {
         // A paused process loses nothing: it handles its messages and timers late, as after a GC pause.
-        if self.faults.any_paused() && self.hold(event) {
+        if self.faults.any_paused() && self.hold_if_paused(event) {
             return;
         }
         match event {
-            Event::Arrival { client, ordinal } => self.open_arrival(client, ordinal),
+            Event::Arrival { client, ordinal } => self.on_open_loop_arrival(client, ordinal),
             Event::Thought {
                 client,
                 user,
                 ordinal,
-            } => self.invoke(client, user, ordinal),
+            } => self.send_client_request(client, user, ordinal),
             Event::Resend(packet) => self.send(packet),
             Event::Deliver(packet) => self.deliver(packet),
-            Event::Worked(task) => self.worked(task),
+            Event::Worked(task) => self.finish_instruction(task),
             Event::WakeCpu { process } => self.wake_cpu(process),
-            Event::CpuDeadline(task) => self.cpu_deadline(task),
+            Event::CpuDeadline(task) => self.on_cpu_deadline(task),
             Event::WaitedForAll { task, place } => self.gather_timed_out(task, place),
-            Event::TimedOut { call, attempt } => self.timed_out(call, attempt),
-            Event::Retry { call } => self.attempt(call),
-            Event::Hedge { call, attempt } => self.hedge(call, attempt),
-            Event::FailedFast { call, outcome } => self.failed_fast(call, outcome),
-            Event::Admitted { call } => self.admitted(call),
+            Event::TimedOut { call, attempt } => self.time_out_attempt(call, attempt),
+            Event::Retry { call } => self.start_attempt(call),
+            Event::Hedge { call, attempt } => self.send_hedge(call, attempt),
+            Event::FailedFast { call, outcome } => self.on_fast_failure(call, outcome),
+            Event::Admitted { call } => self.resume_admitted(call),
             Event::WaitedEnough { call, attempt } => self.admission_timed_out(call, attempt),
-            Event::Synced { process, life } => self.synced(process, life),
-            Event::Timer { process, key } => self.timer(process, key),
+            Event::Synced { process, life } => self.finish_sync(process, life),
+            Event::Timer { process, key } => self.fire_driver_timer(process, key),
             Event::Local {
                 process,
                 number,
@@ -268,22 +269,22 @@ impl Simulation {
                 starts,
                 cause,
             } => replicas::step(self, process, Input::Crash { starts, cause }),
-            Event::Deployment(event) => controllers::wake(self, event),
+            Event::Deployment(event) => controllers::on_timer(self, event),
             Event::FirstTimer(list) => self.handle_first_timer(list),
             Event::RollOn { .. } => {}
-            Event::Change(change) => self.change(change),
+            Event::Change(change) => self.apply_change(change),
             Event::Outage(outage) => self.toggle_outage(outage),
         }
     }
 
     /// Holds an event for a paused process. Returns false if the event can be handled now.
     #[cold]
-    fn hold(&mut self, event: Event) -> bool {
+    fn hold_if_paused(&mut self, event: Event) -> bool {
         let paused_process = self.process_of(&event).filter(|&process| {
-            self.faults.process(process).stands_still() || self.is_throttled(process)
+            self.faults.process_condition(process).stands_still() || self.is_throttled(process)
         });
         if let Some(process) = paused_process {
-            self.faults.hold(process, event);
+            self.faults.hold_event(process, event);
         }
         paused_process.is_some()
     }
@@ -294,8 +295,8 @@ impl Simulation {
             TimerOwner::Segment(id) => return self.retransmit(id),
         };
         // All callers on a route share the list. Only the expired timer is held, so one paused caller cannot delay the others.
-        if let Some(event) = self.expire_first(list)
-            && !(self.faults.any_paused() && self.hold(event))
+        if let Some(event) = self.pop_first_timer(list)
+            && !(self.faults.any_paused() && self.hold_if_paused(event))
         {
             self.handle_timer(event);
         }
@@ -304,13 +305,13 @@ impl Simulation {
     /// Dispatches a timer that was kept outside the event queue: in an attempt timer list, or on a drifting clock.
     fn handle_timer(&mut self, event: Event) {
         match event {
-            Event::TimedOut { call, attempt } => self.timed_out(call, attempt),
-            Event::Retry { call } => self.attempt(call),
+            Event::TimedOut { call, attempt } => self.time_out_attempt(call, attempt),
+            Event::Retry { call } => self.start_attempt(call),
             Event::WaitedEnough { call, attempt } => self.admission_timed_out(call, attempt),
-            Event::Hedge { call, attempt } => self.hedge(call, attempt),
-            Event::Admitted { call } => self.admitted(call),
+            Event::Hedge { call, attempt } => self.send_hedge(call, attempt),
+            Event::Admitted { call } => self.resume_admitted(call),
             Event::WaitedForAll { task, place } => self.gather_timed_out(task, place),
-            Event::Timer { process, key } => self.timer(process, key),
+            Event::Timer { process, key } => self.fire_driver_timer(process, key),
             Event::WakeGate {
                 process,
                 route,
@@ -385,12 +386,15 @@ impl Simulation {
     }
 
     /// Records the load of a process after it changed.
-    pub(super) fn note_load(&mut self, process: u32) {
+    pub(super) fn record_load(&mut self, process: u32) {
         let state = &self.processes[process];
-        let driver_operations = state.machine.as_ref().map_or(0, |machine| machine.working);
-        let (busy_threads, queued, parked) = self.tasks.load(process);
+        let driver_operations = state
+            .driver_state
+            .as_ref()
+            .map_or(0, |machine| machine.active_work_items);
+        let (busy_threads, queued, parked) = self.tasks.load_counts(process);
         let busy = busy_threads + parked + driver_operations;
         self.recorder
-            .load_with_slots(self.now, process, busy, queued, busy_threads);
+            .record_thread_load(self.now, process, busy, queued, busy_threads);
     }
 }

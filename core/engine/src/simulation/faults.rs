@@ -6,7 +6,7 @@ use super::event::Event;
 use super::run::Simulation;
 use super::state::faults::Targets;
 use super::state::replica::Input;
-use super::state::transport::Output;
+use super::state::transport::DeliverySink;
 use super::{controllers, replicas};
 use crate::kernel::{Class, Effect, ProcessCondition};
 use crate::plan::{Change, Turns};
@@ -22,7 +22,7 @@ impl Simulation {
     }
 
     /// Applies a scheduled change.
-    pub(super) fn change(&mut self, change: Change) {
+    pub(super) fn apply_change(&mut self, change: Change) {
         match change {
             Change::Begin(fault) => self.begin_fault(fault),
             Change::End(fault) => self.end_fault(fault),
@@ -32,7 +32,7 @@ impl Simulation {
 
     fn begin_fault(&mut self, fault: u32) {
         self.record_fault(fault, true);
-        if let Some((index, input)) = controllers::input_of(&self.plan, fault) {
+        if let Some((index, input)) = controllers::input_for_fault(&self.plan, fault) {
             return controllers::step(self, index, input);
         }
         let targets = self.resolve_targets(fault);
@@ -41,22 +41,22 @@ impl Simulation {
             match schedule {
                 Turns::Outages(_) => self.begin_outages(fault, &targets.processes),
                 Turns::Rollout(settings) => {
-                    controllers::adopt(self, fault, settings, &targets.processes);
+                    controllers::start_target_rollout(self, fault, settings, &targets.processes);
                 }
             }
         } else if let Some(effect) = planned_fault.effect {
             self.faults.apply(fault, effect, &targets);
             self.recompute_conditions(&targets.processes, &targets.links);
             if effect == Effect::Flush {
-                self.flush(&targets.processes);
+                self.flush_drivers(&targets.processes);
             }
         }
         self.faults.activate(fault, targets);
     }
 
-    fn flush(&mut self, processes: &[u32]) {
+    fn flush_drivers(&mut self, processes: &[u32]) {
         for process in processes {
-            self.drive(*process, |driver, _| driver.flush());
+            self.with_driver(*process, |driver, _| driver.flush());
         }
     }
 
@@ -69,7 +69,7 @@ impl Simulation {
             let node = shape.routes[*route as usize].to;
             let cache = shape.topology.nodes[node as usize].first + owner.replica;
             self.drop_tasks_of(cache, false);
-            self.drive(cache, |driver, run| driver.crash(run));
+            self.with_driver(cache, |driver, run| driver.crash(run));
         }
     }
 
@@ -118,9 +118,9 @@ impl Simulation {
     /// Starts queued tasks, in case new settings have added threads.
     fn start_queued_tasks(&mut self) {
         for process in self.processes.ids() {
-            let is_paused = self.faults.process(process).stands_still();
+            let is_paused = self.faults.process_condition(process).stands_still();
             if !is_paused && !self.shape.is_client(self.processes[process].node) {
-                self.start_waiting(process);
+                self.assign_free_threads(process);
             }
         }
     }
@@ -136,20 +136,25 @@ impl Simulation {
             if replica.status(&old, node) != status && replica.is_launched() {
                 self.recorder.status(self.now, process, status);
             }
-            self.change_process(process, old, new);
+            self.apply_condition_change(process, old, new);
         }
-        let mut out = Output::new(self.now, &mut self.queue, &mut self.recorder);
+        let mut out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
         self.transport
             .release_held(&healed_links, &self.settings, &mut out);
     }
 
-    fn change_process(&mut self, process: u32, old: ProcessCondition, new: ProcessCondition) {
+    fn apply_condition_change(
+        &mut self,
+        process: u32,
+        old: ProcessCondition,
+        new: ProcessCondition,
+    ) {
         self.apply_to_cpu(process, &new);
         if old.is_running() != new.is_running() {
             self.flush_in_process_caches(process);
         }
         match (old.is_running(), new.is_running()) {
-            (true, false) => self.stop(process, !new.host_down),
+            (true, false) => self.crash_process(process, !new.host_down),
             (false, true) => {
                 self.processes[process].up_since = self.now;
                 self.recover_driver(process);
@@ -164,7 +169,7 @@ impl Simulation {
                 .adjust(self.now, clock_step, new.clock_rate);
         }
         if old.clock_rate != new.clock_rate {
-            self.change_rate(process, new.clock_rate);
+            self.change_clock_rate(process, new.clock_rate);
         }
         match (old.stands_still(), new.stands_still()) {
             (false, true) => self.faults.count_pause(),
@@ -179,18 +184,18 @@ impl Simulation {
             self.schedule(self.now, event);
         }
         if !self.shape.is_client(self.processes[process].node) {
-            self.start_waiting(process);
+            self.assign_free_threads(process);
         }
     }
 
     /// Crashes a process, dropping its volatile state.
-    fn stop(&mut self, process: u32, host_is_up: bool) {
+    fn crash_process(&mut self, process: u32, host_is_up: bool) {
         self.drop_tasks_of(process, host_is_up);
         self.drop_calls_of(process);
         self.crash_driver(process);
         self.drop_connections_of(process, host_is_up);
         replicas::step(self, process, Input::Exited);
         // Drop the buffered packets last, because the steps above may send more, and a crashed process must not retransmit them.
-        self.transport.forget_held_by(process);
+        self.transport.drop_held_by(process);
     }
 }

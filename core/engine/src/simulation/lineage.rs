@@ -70,7 +70,8 @@ impl Lineage {
             let Some((sequence, event)) = next_event else {
                 return run.advance(events - handled_count);
             };
-            let (first_child, records_before) = (run.queue.scheduled(), run.recorder.records());
+            let (first_child, records_before) =
+                (run.queue.scheduled_count(), run.recorder.record_count());
             let process = run.process_of(&event).unwrap_or(u32::MAX);
             if run.advance(1) == Progress::Ended {
                 return Progress::Ended;
@@ -79,9 +80,9 @@ impl Lineage {
                 at: run.now,
                 sequence,
                 first_child,
-                trigger: trigger(&event),
+                trigger: trigger_of(&event),
                 process,
-                has_record: run.recorder.records() > records_before,
+                has_record: run.recorder.record_count() > records_before,
             });
         }
         Progress::Running
@@ -111,7 +112,7 @@ impl Lineage {
     }
 }
 
-fn trigger(event: &Event) -> Trigger {
+fn trigger_of(event: &Event) -> Trigger {
     match event {
         Event::Deliver(packet) => Trigger::Message(packet.link),
         Event::Resend(packet) => Trigger::Retransmission(packet.link),

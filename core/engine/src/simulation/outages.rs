@@ -41,7 +41,7 @@ impl Simulation {
 
     fn schedule_outage(&mut self, outage: Outage) {
         if let Some(Turns::Outages(outages)) = self.plan.faults[outage.fault as usize].turns {
-            let at = self.now + transition_delay(&self.plan, self.luck, outage, outages);
+            let at = self.now + transition_delay(&self.plan, self.rng, outage, outages);
             self.queue.schedule(at, Class::Fault, Event::Outage(outage));
         }
     }
@@ -51,7 +51,7 @@ impl Simulation {
 fn transition_delay(plan: &Plan, rng: Luck, outage: Outage, outages: Outages) -> Span {
     let entity = plan.shape.processes[outage.process as usize].entity;
     let key = DrawKey::ordinal(u64::from(outages.place) << 32 | u64::from(outage.number));
-    outage.after(outages, rng.draw(entity, Purpose::Outage, key).uniform())
+    outage.sample_delay(outages, rng.draw(entity, Purpose::Outage, key).uniform())
 }
 
 /// The total downtime, in seconds, that a fault's random outages cause within the measurement window. It is summed over the fault's fixed targets.

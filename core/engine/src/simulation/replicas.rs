@@ -14,7 +14,7 @@ use crate::packet::Packet;
 use crate::vocabulary::CrashCause;
 
 /// Marks the replicas that do not exist yet as down, before the run begins.
-pub(super) fn remove_absent(run: &mut Simulation) {
+pub(super) fn mark_absent_down(run: &mut Simulation) {
     let plan = Arc::clone(&run.plan);
     for process in plan.absent_processes() {
         run.faults.remove_process(process);
@@ -23,17 +23,17 @@ pub(super) fn remove_absent(run: &mut Simulation) {
         }
         run.set_listed(process, Unlisted::Absent, false);
         // Skip incarnation 0, in which a driver assumes that it was already running before the run began.
-        if let Some(machine) = run.processes.machine(process) {
+        if let Some(machine) = run.processes.driver_state(process) {
             machine.life = 1;
         }
     }
 }
 
 /// Resumes the replicas that were up before the run began.
-pub(super) fn resume(run: &mut Simulation) {
+pub(super) fn resume_initial(run: &mut Simulation) {
     for process in run.processes.ids() {
         if run.processes.replica(process).is_launched() {
-            let connected = run.resume_gates(process);
+            let connected = run.prewarm_pools(process);
             step(run, process, Input::Resume { connected });
         }
     }
@@ -42,44 +42,44 @@ pub(super) fn resume(run: &mut Simulation) {
 /// Runs a startup probe.
 #[inline(never)]
 pub(super) fn probe_startup(run: &mut Simulation, process: u32, starts: u32) {
-    let connected = run.is_complete(process);
+    let connected = run.has_required_connections(process);
     step(run, process, Input::StartupProbe { starts, connected });
 }
 
 /// Runs one step of a replica.
 #[inline(never)]
 pub(super) fn step(run: &mut Simulation, process: u32, input: Input) {
-    let (running, queued, parked) = run.tasks.load(process);
+    let (running, queued, parked) = run.tasks.load_counts(process);
     let process_plan = run.shape.processes[process as usize];
     let first_effect = run.replica_effects.len();
     let mut context = Context {
         now: run.now,
         node: &run.settings.nodes[process_plan.node as usize],
-        condition: run.faults.process(process),
+        condition: run.faults.process_condition(process),
         up_since: run.processes[process].up_since,
-        requests: running + queued + parked,
+        active_requests: running + queued + parked,
         must_hand_over: run
             .processes
             .driver(process)
             .and_then(Driver::must_hand_over),
-        luck: run.luck,
+        rng: run.rng,
         entity: process_plan.entity,
         effects: &mut run.replica_effects,
     };
     run.processes.replicas[process as usize].step(input, &mut context);
     for index in first_effect..run.replica_effects.len() {
-        execute(run, process, run.replica_effects[index]);
+        execute_effect(run, process, run.replica_effects[index]);
     }
     run.replica_effects.truncate(first_effect);
 }
 
-fn execute(run: &mut Simulation, process: u32, effect: Effect) {
+fn execute_effect(run: &mut Simulation, process: u32, effect: Effect) {
     match effect {
         Effect::Schedule(wait, event) => run.schedule(run.now + wait, event),
         Effect::Observe(what) => run.recorder.observe(run.now, process, what),
         Effect::Status(status) => run.recorder.status(run.now, process, status),
         Effect::Publish => {
-            for (reason, applies) in run.processes.replica(process).published() {
+            for (reason, applies) in run.processes.replica(process).published_reasons() {
                 run.set_listed(process, reason, !applies);
             }
         }
@@ -101,14 +101,14 @@ fn execute(run: &mut Simulation, process: u32, effect: Effect) {
             run.close_lost_connections(process);
             run.start_health_checks(process);
         }
-        Effect::OpenConnections => run.start_gates(process),
+        Effect::OpenConnections => run.start_pools(process),
         Effect::CloseConnections => run.drop_connections_of(process, true),
-        Effect::Register => run.drive(process, |driver, run| driver.ready(run)),
-        Effect::Deregister => run.drive(process, |driver, run| driver.deregister(run)),
-        Effect::LeaveGroup => run.drive(process, |driver, run| driver.exit(run)),
+        Effect::Register => run.with_driver(process, |driver, run| driver.ready(run)),
+        Effect::Deregister => run.with_driver(process, |driver, run| driver.deregister(run)),
+        Effect::LeaveGroup => run.with_driver(process, |driver, run| driver.exit(run)),
         Effect::SendProbe(id, endpoint) => {
             let request = id.request(run.shape.processes[process as usize].entity);
-            run.accept_check(process, request, endpoint);
+            run.accept_health_check(process, request, endpoint);
         }
         Effect::NotifyControllers => {
             for position in 0..run.deployments.watchers(process).len() {
@@ -127,7 +127,7 @@ fn launch(run: &mut Simulation, process: u32) {
         .map(|(deployment, index)| &deployment.releases[index as usize]);
     run.faults.add_process(process, release);
     run.recompute_conditions(&[process], &[]);
-    let condition = run.faults.process(process);
+    let condition = run.faults.process_condition(process);
     if !condition.is_running() {
         run.recorder.status(run.now, process, condition.status());
     }
@@ -136,7 +136,7 @@ fn launch(run: &mut Simulation, process: u32) {
 impl Simulation {
     /// Crashes a process at this instant, once the current event has been handled.
     pub(super) fn schedule_crash(&mut self, process: u32, cause: CrashCause) {
-        let starts = self.processes.replica(process).starts();
+        let starts = self.processes.replica(process).start_stop_count();
         let crash = Event::Crash {
             process,
             starts,
@@ -148,7 +148,7 @@ impl Simulation {
     /// Handles the response to an HTTP probe. The result is deferred to an event, so that a process is never killed in the middle of finishing a task.
     #[cold]
     pub(super) fn receive_probe_response(&mut self, packet: Packet) {
-        if let Some(result) = ProbeId::result(&packet, &self.processes.replicas) {
+        if let Some(result) = ProbeId::result_event(&packet, &self.processes.replicas) {
             self.schedule(self.now, result);
         }
     }

@@ -28,7 +28,7 @@ pub struct Simulation {
     pub(super) plan: Arc<Plan>,
     pub(super) shape: Arc<Shape>,
     pub(super) settings: Arc<Settings>,
-    pub(super) luck: Luck,
+    pub(super) rng: Luck,
     /// The run's original random number generator, which reseeding does not replace.
     pub(super) initial_rng: Luck,
     /// The run's seed; `None` once the run has been reseeded.
@@ -48,13 +48,13 @@ pub struct Simulation {
     /// A stack of the replica lifecycle effects being executed. A nested step pushes its effects and pops them when it finishes.
     pub(super) replica_effects: Vec<replica::Effect>,
     /// The sequence numbers of published events, for consumers that restore event order.
-    pub(super) sequences: Sequences,
+    pub(super) event_sequences: Sequences,
     pub(super) saga_steps: SagaSteps,
     pub(super) recorder: Recorder,
     pub(super) end: Instant,
-    pub(super) events: u64,
-    pub(super) budget: u64,
+    pub(super) event_count: u64,
+    pub(super) event_budget: u64,
     /// The event count at which memory use is next checked.
     pub(super) next_memory_check: u64,
-    pub(super) truncated: Option<Budget>,
+    pub(super) truncated_by: Option<Budget>,
 }

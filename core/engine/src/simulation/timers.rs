@@ -10,18 +10,18 @@ use super::run::Simulation;
 
 impl Simulation {
     /// Schedules an event after `span` on the process's local clock.
-    pub(super) fn schedule_locally(&mut self, process: u32, span: Span, event: Event) {
-        let expires_at = self.now + self.faults.process(process).true_span(span);
+    pub(super) fn schedule_on_local_clock(&mut self, process: u32, span: Span, event: Event) {
+        let expires_at = self.now + self.faults.process_condition(process).true_span(span);
         if self.processes[process].timers.is_none() {
             self.schedule(expires_at, event);
         } else {
-            self.start_timer(process, span, event, expires_at);
+            self.start_drift_timer(process, span, event, expires_at);
         }
     }
 
     /// Starts a timer on a clock that may drift. `at` is its expiry at the current rate.
     #[cold]
-    fn start_timer(&mut self, process: u32, span: Span, event: Event, at: Instant) {
+    fn start_drift_timer(&mut self, process: u32, span: Span, event: Event, at: Instant) {
         let local_expiry = self.local_now(process) + span;
         if let Some(timers) = &mut self.processes[process].timers {
             let (number, version) = timers.start(local_expiry, event);
@@ -46,7 +46,7 @@ impl Simulation {
     }
 
     /// Changes the rate of a process's clock and reschedules its timers.
-    pub(super) fn change_rate(&mut self, process: u32, rate: f64) {
+    pub(super) fn change_clock_rate(&mut self, process: u32, rate: f64) {
         let (now, local_now) = (self.now, self.local_now(process));
         self.processes[process].monotonic_clock.adjust(now, 0, rate);
         let Some(timers) = self.processes[process].timers.as_mut() else {
@@ -54,7 +54,10 @@ impl Simulation {
         };
         let (version, running_timers) = timers.change_rate(local_now);
         for (number, local_remaining) in running_timers {
-            let remaining = self.faults.process(process).true_span(local_remaining);
+            let remaining = self
+                .faults
+                .process_condition(process)
+                .true_span(local_remaining);
             let event = Event::Local {
                 process,
                 number,

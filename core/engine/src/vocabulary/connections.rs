@@ -54,7 +54,7 @@ words! {
 
 impl StartupChange {
     /// A short description, if the event is notable.
-    pub(super) fn says(self) -> Option<String> {
+    pub(super) fn description(self) -> Option<String> {
         matches!(self, Self::Done | Self::GivenUp).then(|| self.word().to_owned())
     }
 }

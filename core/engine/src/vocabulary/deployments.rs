@@ -59,7 +59,7 @@ pub enum DeploymentChange {
 
 impl DeploymentChange {
     /// A short description, if the event is notable.
-    pub(super) fn says(self) -> Option<String> {
+    pub(super) fn description(self) -> Option<String> {
         Some(match self {
             Self::Created { version } => format!("is created with version {}", version + 1),
             Self::Terminating

@@ -28,7 +28,7 @@ pub(super) struct RaftReplica {
     timers: Timers<3>,
     pub(super) observer: LogObserver,
     /// The last observed membership.
-    pub(super) members: GroupMembers,
+    pub(super) observed_members: GroupMembers,
     parameters: Parameters,
     options: RaftOptions,
     /// True if the configured membership has changed and Raft has not been told yet.
@@ -54,7 +54,7 @@ impl RaftReplica {
             ),
             timers: Timers::default(),
             observer: LogObserver::default(),
-            members: GroupMembers::first(replicas),
+            observed_members: GroupMembers::first(replicas),
             parameters,
             options,
             has_new_membership: false,
@@ -202,7 +202,7 @@ impl Protocol for RaftReplica {
 
     fn observe_step(&mut self, run: &mut dyn Runtime) {
         let (role, term) = (raft::role(self.raft.role()), self.raft.term() as u32);
-        self.observer.role(role, term, run);
+        self.observer.record_role(role, term, run);
         self.observe_members(run);
     }
 
@@ -211,7 +211,8 @@ impl Protocol for RaftReplica {
     }
 
     fn report(&mut self, run: &mut dyn Runtime) {
-        self.observer.applied(self.raft.last_applied() as u32, run);
+        self.observer
+            .record_applied(self.raft.last_applied() as u32, run);
         let vote = self.raft.voted_for().map_or(0, |replica| replica + 1);
         run.report(&[
             (ReportName::Role, raft::role(self.raft.role()) as u64),

@@ -5,7 +5,7 @@ use netsplit_machines::consensus::raft::{Configuration, Content, Entry, Members,
 
 use super::RaftReplica;
 use crate::driver::Runtime;
-use crate::protocols::commands::written_by;
+use crate::protocols::commands::written_key_value;
 use crate::protocols::log_observer::LogEntry;
 use crate::vocabulary::{GroupMembers, Observed, ReportName};
 
@@ -17,14 +17,14 @@ impl RaftReplica {
         run: &mut dyn Runtime,
     ) {
         if let Some(suffix) = &record.suffix {
-            self.observer.truncated(suffix.after as u32, run);
+            self.observer.record_truncation(suffix.after as u32, run);
             for entry in suffix.entries.iter() {
-                self.observer.appended(log_entry(entry), run);
+                self.observer.record_append(log_entry(entry), run);
             }
         }
         if let Some(snapshot) = &record.snapshot {
             let last_included = snapshot.last;
-            self.observer.installed_snapshot(
+            self.observer.record_snapshot(
                 last_included.index as u32,
                 last_included.term as u32,
                 run,
@@ -37,18 +37,18 @@ impl RaftReplica {
         let log = self.raft.log();
         let durable_suffix = (unchanged_len + 1..).map_while(|index| log.get(index));
         self.observer
-            .crashed(unchanged_len as u32, durable_suffix.map(log_entry), run);
+            .record_crash(unchanged_len as u32, durable_suffix.map(log_entry), run);
     }
 
     /// Observes this replica's view of the membership.
     pub(super) fn observe_members(&mut self, run: &mut dyn Runtime) {
         let Configuration { members, outgoing } = self.raft.configuration();
         let membership = GroupMembers {
-            members: bits(members),
-            outgoing: bits(outgoing),
-            learners: bits(self.raft.learners()),
+            members: member_mask(members),
+            outgoing: member_mask(outgoing),
+            learners: member_mask(self.raft.learners()),
         };
-        if std::mem::replace(&mut self.members, membership) != membership {
+        if std::mem::replace(&mut self.observed_members, membership) != membership {
             run.observe(Observed::Configured(membership));
             run.report(&[(ReportName::Group, membership.packed())]);
         }
@@ -56,13 +56,13 @@ impl RaftReplica {
 }
 
 /// Converts a member set to a bit mask. Sixteen bits suffice, because a store has at most nine replicas.
-fn bits(members: Members) -> u16 {
+fn member_mask(members: Members) -> u16 {
     members.bits() as u16
 }
 
 fn log_entry(entry: &Entry<Command>) -> LogEntry {
     let (key, value) = match &entry.content {
-        Content::Payload(payload) => written_by(payload),
+        Content::Payload(payload) => written_key_value(payload),
         Content::Configuration(_) => (0, 0),
     };
     LogEntry {

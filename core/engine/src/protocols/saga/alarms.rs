@@ -8,7 +8,7 @@ use crate::driver::TimerKey;
 #[doc(alias = "KeyedTimers")]
 pub struct Alarms<K> {
     /// The timer id shared by all timers in this set. It distinguishes them from the process's other timers.
-    timer: u32,
+    timer_id: u32,
     generation: u32,
     keys_by_generation: SortedMap<u32, K>,
     running: SortedMap<K, u32>,
@@ -18,7 +18,7 @@ impl<K: Copy + Ord> Alarms<K> {
     /// Creates an empty set of timers. Every [`TimerKey`] that it issues has the timer id `timer`.
     pub fn new(timer: u32) -> Self {
         Self {
-            timer,
+            timer_id: timer,
             generation: 0,
             keys_by_generation: SortedMap::new(),
             running: SortedMap::new(),
@@ -37,7 +37,7 @@ impl<K: Copy + Ord> Alarms<K> {
             "a key has two timers"
         );
         TimerKey {
-            timer: self.timer,
+            timer: self.timer_id,
             setting: self.generation,
         }
     }

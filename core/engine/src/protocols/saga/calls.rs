@@ -53,7 +53,7 @@ pub struct StepCall {
 }
 
 impl StepCall {
-    pub(crate) fn errand(&self, number: u32) -> Errand {
+    pub(crate) fn outbound_call(&self, number: u32) -> Errand {
         Errand {
             number,
             route: self.target.route,
@@ -76,7 +76,7 @@ impl StepCall {
     }
 
     /// The report that the state machine receives if this call succeeds.
-    pub(super) fn success(&self) -> Report {
+    pub(super) fn success_report(&self) -> Report {
         if self.compensates {
             Report::Compensated(self.key)
         } else {
@@ -102,26 +102,26 @@ pub(crate) fn is_rejection(outcome: Outcome) -> bool {
 pub(super) struct PendingCalls {
     by_number: SortedMap<u32, StepCall>,
     /// The id of each step's latest in-flight call.
-    latest: SortedMap<Key, u32>,
+    latest_by_step: SortedMap<Key, u32>,
     /// The sagas whose command timeout has expired, but that are waiting for a call that has its own timeout.
-    pub(super) overdue: SortedSet<u64>,
+    pub(super) overdue_sagas: SortedSet<u64>,
     /// Number of calls so far, across restarts.
-    count: u32,
+    started_count: u32,
 }
 
 impl PendingCalls {
     /// Registers a call and returns its id.
     pub(super) fn start(&mut self, call: StepCall) -> u32 {
-        self.count += 1;
-        self.by_number.insert(self.count, call);
-        self.latest.insert(call.key, self.count);
-        self.count
+        self.started_count += 1;
+        self.by_number.insert(self.started_count, call);
+        self.latest_by_step.insert(call.key, self.started_count);
+        self.started_count
     }
 
     pub(super) fn finish(&mut self, call_id: u32) -> Option<StepCall> {
         let call = self.by_number.remove(&call_id)?;
-        if self.latest.get(&call.key) == Some(&call_id) {
-            self.latest.remove(&call.key);
+        if self.latest_by_step.get(&call.key) == Some(&call_id) {
+            self.latest_by_step.remove(&call.key);
         }
         Some(call)
     }
@@ -129,13 +129,13 @@ impl PendingCalls {
     /// The latest call in flight of each step of a saga.
     pub(super) fn of_saga(&self, saga: u64) -> impl Iterator<Item = &StepCall> {
         let key = |step| Key { saga, step };
-        let call_ids = self.latest.range(key(0)..=key(u32::MAX));
+        let call_ids = self.latest_by_step.range(key(0)..=key(u32::MAX));
         call_ids.filter_map(|(_, call_id)| self.by_number.get(call_id))
     }
 
     pub(super) fn clear(&mut self) {
         *self = Self {
-            count: self.count,
+            started_count: self.started_count,
             ..Self::default()
         };
     }

@@ -107,14 +107,14 @@ pub struct InService<C> {
     /// The commands by id, each with its arrival time.
     commands: SortedMap<u32, (Instant, C)>,
     /// Number of commands so far, across restarts.
-    count: u32,
+    started_count: u32,
 }
 
 impl<C> Default for InService<C> {
     fn default() -> Self {
         Self {
             commands: SortedMap::new(),
-            count: 0,
+            started_count: 0,
         }
     }
 }
@@ -125,10 +125,16 @@ impl<C> InService<C> {
     /// When that time has elapsed, the driver's timer with id 0 expires. Its [`TimerKey::setting`] holds the command id to pass to [`Self::finish`].
     pub fn start(&mut self, command: C, packet: &Packet, work: &Sampler, run: &mut dyn Runtime) {
         let service_time = run.work(draw_key(packet), work);
-        self.count += 1;
-        let setting = self.count;
-        self.commands.insert(setting, (run.now(), command));
-        run.wake_after(service_time, TimerKey { timer: 0, setting });
+        self.started_count += 1;
+        let command_id = self.started_count;
+        self.commands.insert(command_id, (run.now(), command));
+        run.wake_after(
+            service_time,
+            TimerKey {
+                timer: 0,
+                setting: command_id,
+            },
+        );
         run.entered();
         run.note_load();
     }

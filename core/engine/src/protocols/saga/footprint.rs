@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::CallTarget;
-use super::pairing::{Procedure, changes};
+use super::pairing::{Procedure, column_changes};
 use crate::plan::{Op, Plan};
 use crate::vocabulary::{RequestKind, Verb};
 
@@ -25,7 +25,7 @@ impl Footprint {
         let mut footprint = Self::walk_call_graph(plan, (node, target.endpoint), Verb::Write, kind);
         if let Some(index) = target.transaction {
             footprint.stores.clear();
-            footprint.add(plan, Procedure { node, index });
+            footprint.add_if_writing(plan, Procedure { node, index });
         }
         footprint
     }
@@ -61,7 +61,7 @@ impl Footprint {
                 .map(|settings| &settings.nodes[node as usize]);
             for op in node_versions.flat_map(|node| node.handlers.at(endpoint, verb, kind).ops()) {
                 if let Op::Transaction { route, number, .. } = *op {
-                    footprint.add(
+                    footprint.add_if_writing(
                         plan,
                         Procedure {
                             node: callee(route),
@@ -82,8 +82,8 @@ impl Footprint {
         footprint
     }
 
-    fn add(&mut self, plan: &Plan, procedure: Procedure) {
-        if !changes(plan, procedure).is_empty() {
+    fn add_if_writing(&mut self, plan: &Plan, procedure: Procedure) {
+        if !column_changes(plan, procedure).is_empty() {
             self.procedures.insert(procedure);
         }
     }
@@ -91,8 +91,8 @@ impl Footprint {
 
 /// True if a compensating transaction repeats the action's change instead of undoing it.
 pub fn repeats(plan: &Plan, compensation: Procedure, action: Procedure) -> bool {
-    let action_changes = changes(plan, action);
+    let action_changes = column_changes(plan, action);
     compensation.node == action.node
         && action_changes.iter().any(|(_, delta)| *delta != 0)
-        && action_changes == changes(plan, compensation)
+        && action_changes == column_changes(plan, compensation)
 }

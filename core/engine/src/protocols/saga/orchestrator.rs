@@ -41,21 +41,21 @@ pub(super) struct OrchestratorDriver {
     id_prefix: u32,
     machine: Orchestrator<Command, TaskId>,
     /// This process's index among the replicas of the orchestrator.
-    number: u32,
+    replica_index: u32,
     log: TransactionLog<Record<Command>, SagaOutput>,
     archive: Archive<Record<Command>>,
     /// The requests that are waiting for their saga to finish.
-    requests: SortedSet<TaskId>,
+    waiting_requests: SortedSet<TaskId>,
     calls: PendingCalls,
     /// Steps without a compensation, which count as compensated once the current outputs are handled.
-    skipped: VecDeque<Key>,
+    skipped_compensations: VecDeque<Key>,
     timers: Alarms<Timeout>,
-    unanswered: Unanswered<Key>,
+    pending_commands: Unanswered<Key>,
     in_progress: BTreeSet<u64>,
 }
 
 /// The steps of the saga that a request with this key starts.
-fn steps(settings: &OrchestratorSettings, key: u32) -> Arc<[Step<Command>]> {
+fn saga_steps(settings: &OrchestratorSettings, key: u32) -> Arc<[Step<Command>]> {
     let amount = settings.amount;
     let steps = settings.steps.iter().enumerate();
     let step = |(index, step_plan): (usize, &OrderPlan)| Step {
@@ -74,15 +74,15 @@ impl OrchestratorDriver {
         Self {
             id_prefix: u32::from(settings.node),
             machine: Orchestrator::recover(SagaSettings::default(), &[], &mut Vec::new()),
-            number,
+            replica_index: number,
             log,
             archive: Archive::default(),
             settings,
-            requests: SortedSet::new(),
+            waiting_requests: SortedSet::new(),
             calls: PendingCalls::default(),
-            skipped: VecDeque::new(),
+            skipped_compensations: VecDeque::new(),
             timers: Alarms::new(timer),
-            unanswered: Unanswered::default(),
+            pending_commands: Unanswered::default(),
             in_progress: BTreeSet::new(),
         }
     }
@@ -105,8 +105,13 @@ impl OrchestratorDriver {
     }
 
     /// Restarts the command timer of a saga.
-    fn set_timer(&mut self, saga: u64, (min, max): (Span, Span), run: &mut dyn Runtime) {
-        self.calls.overdue.remove(&saga);
+    fn restart_command_timer(
+        &mut self,
+        saga: u64,
+        (min, max): (Span, Span),
+        run: &mut dyn Runtime,
+    ) {
+        self.calls.overdue_sagas.remove(&saga);
         run.set_timer(self.timers.set(Timeout::Commands(saga)), min, max);
     }
 
@@ -118,7 +123,7 @@ impl OrchestratorDriver {
     }
 
     fn cancel_timer(&mut self, saga: u64) {
-        self.calls.overdue.remove(&saga);
+        self.calls.overdue_sagas.remove(&saga);
         self.timers.cancel(Timeout::Commands(saga));
     }
 
@@ -164,16 +169,18 @@ impl OrchestratorDriver {
             self.execute_output(&output, run);
         }
         self.log.begin_sync(run);
-        self.report(run);
+        self.report_active_sagas(run);
     }
 
     fn execute_output(&mut self, output: &SagaOutput, run: &mut dyn Runtime) {
         match *output {
             Output::Send { to, message } => match self.settings.call(message.key().step) {
-                Some(step) => self.call(step, message, run),
+                Some(step) => self.start_step_call(step, message, run),
                 None => self.send_command(to as u16, message, run),
             },
-            Output::SetTimer { timer, min, max } => self.set_timer(timer, (min, max), run),
+            Output::SetTimer { timer, min, max } => {
+                self.restart_command_timer(timer, (min, max), run)
+            }
             Output::CancelTimer(saga) => self.cancel_timer(saga),
             Output::Reply { request, answer } => {
                 let outcome = match answer {
@@ -181,7 +188,7 @@ impl OrchestratorDriver {
                     SagaReply::Ended(saga::SagaOutcome::Compensated) => Outcome::Compensated,
                     SagaReply::GivenUp => Outcome::Error,
                 };
-                self.requests.remove(&request);
+                self.waiting_requests.remove(&request);
                 run.reply(request, outcome, 0);
             }
             Output::Persist(_) => {}
@@ -190,7 +197,7 @@ impl OrchestratorDriver {
 
     fn send_command(&mut self, route: u16, command: Order<Command>, run: &mut dyn Runtime) {
         let (key, saga) = (command.key(), command.key().saga);
-        self.unanswered.end(key, Outcome::Timeout, run);
+        self.pending_commands.end(key, Outcome::Timeout, run);
         let (is_action, kind) = match command {
             Order::Act { .. } => (true, MessageKind::Act),
             Order::Compensate { .. } => (false, MessageKind::Compensate),
@@ -198,24 +205,25 @@ impl OrchestratorDriver {
         let attempt = run
             .conversation(saga)
             .map(|saga| saga.count_order(command.key().step, is_action));
-        self.unanswered.start(key, route, attempt == Some(1), run);
+        self.pending_commands
+            .start(key, route, attempt == Some(1), run);
         let address = Way {
             route,
             back: false,
-            caller: self.number,
+            caller: self.replica_index,
         };
         let payload_handle = run.letters().post(command);
         run.converse(saga, address, kind, payload_handle);
     }
 
-    fn report(&self, run: &mut dyn Runtime) {
+    fn report_active_sagas(&self, run: &mut dyn Runtime) {
         run.report(&[(ReportName::Sagas, self.in_progress.len() as u64)]);
     }
 }
 
 /// Saga steps that call a service or a database.
 impl OrchestratorDriver {
-    fn call(&mut self, step: CallStep, order: Order<Command>, run: &mut dyn Runtime) {
+    fn start_step_call(&mut self, step: CallStep, order: Order<Command>, run: &mut dyn Runtime) {
         let (key, command, compensates) = match order {
             Order::Act { key, command } => (key, command, false),
             Order::Compensate { key, command } => (key, command, true),
@@ -223,7 +231,7 @@ impl OrchestratorDriver {
         let target = match (compensates, step.compensation) {
             (false, _) => step.action,
             (true, Some(target)) => target,
-            (true, None) => return self.skipped.push_back(key),
+            (true, None) => return self.skipped_compensations.push_back(key),
         };
         // Do not duplicate a call that is still in flight, unless it is a compensation that has no timeout.
         let is_same_call = |call: &StepCall| (call.key, call.compensates) == (key, compensates);
@@ -240,26 +248,26 @@ impl OrchestratorDriver {
             request_key: command.change().0,
         };
         // The saga may have moved on while this output waited for the log.
-        if self.machine.awaits(call.success()) {
+        if self.machine.awaits(call.success_report()) {
             run.call_step(self.calls.start(call), &call);
         }
     }
 
     /// Handles a saga's command timeout. A call that has its own timeout may finish first. An action without a timeout is treated as failed.
-    fn time_out(&mut self, saga: u64, run: &mut dyn Runtime) {
+    fn on_command_timeout(&mut self, saga: u64, run: &mut dyn Runtime) {
         let (mut must_wait, mut has_failed) = (false, false);
         for call in self.calls.of_saga(saga) {
-            if self.machine.awaits(call.success()) {
+            if self.machine.awaits(call.success_report()) {
                 must_wait |= call.target.limit.is_some();
                 has_failed |= call.target.limit.is_none() && !call.compensates;
             }
         }
         if must_wait && !has_failed {
-            self.calls.overdue.insert(saga);
+            self.calls.overdue_sagas.insert(saga);
             return;
         }
         let key = |step| Key { saga, step };
-        self.unanswered.time_out(key(0)..=key(u32::MAX), run);
+        self.pending_commands.time_out(key(0)..=key(u32::MAX), run);
         let input = if has_failed {
             Input::Overdue(saga)
         } else {
@@ -275,10 +283,10 @@ impl OrchestratorDriver {
     fn handle_log_events(&mut self, run: &mut dyn Runtime) {
         loop {
             match self.log.next_event_from(&mut self.archive.cursor, run) {
-                Some(LogEvent::Leading(_, records)) => self.resume(records, run),
+                Some(LogEvent::Leading(_, records)) => self.resume_sagas(records, run),
                 Some(LogEvent::Deposed) => {
                     // The next leader may still complete these sagas, so their outcome is unknown, not failed.
-                    for request in std::mem::take(&mut self.requests) {
+                    for request in std::mem::take(&mut self.waiting_requests) {
                         run.reply(request, Outcome::Deposed, 0);
                     }
                     self.drop_volatile_state(run);
@@ -289,7 +297,7 @@ impl OrchestratorDriver {
                 Some(LogEvent::Durable(observation)) => run.observe(observation),
                 Some(LogEvent::Ready(output)) => self.execute_output(&output, run),
                 None => {
-                    let Some(key) = self.skipped.pop_front() else {
+                    let Some(key) = self.skipped_compensations.pop_front() else {
                         return;
                     };
                     self.step(key.saga, Input::Received(Report::Compensated(key)), run);
@@ -299,7 +307,7 @@ impl OrchestratorDriver {
     }
 
     /// Resumes every unfinished saga from its last log record.
-    fn resume(&mut self, new_records: Vec<Record<Command>>, run: &mut dyn Runtime) {
+    fn resume_sagas(&mut self, new_records: Vec<Record<Command>>, run: &mut dyn Runtime) {
         let records = self.archive.catch_up(new_records, |record| match record {
             Record::Begun { saga, .. }
             | Record::Done { saga, .. }
@@ -328,11 +336,11 @@ impl OrchestratorDriver {
     fn drop_volatile_state(&mut self, run: &mut dyn Runtime) {
         self.timers.clear();
         self.in_progress.clear();
-        self.requests.clear();
+        self.waiting_requests.clear();
         self.calls.clear();
-        self.skipped.clear();
-        self.unanswered.clear(run);
-        self.report(run);
+        self.skipped_compensations.clear();
+        self.pending_commands.clear(run);
+        self.report_active_sagas(run);
     }
 }
 
@@ -344,7 +352,7 @@ fn observe_once(observation: Observed, run: &mut dyn Runtime) {
     } = observation
         && run
             .conversation(saga)
-            .is_some_and(|conversation| conversation.advance(phase))
+            .is_some_and(|conversation| conversation.advance_phase(phase))
     {
         run.observe(observation);
     }
@@ -373,9 +381,9 @@ impl Driver for OrchestratorDriver {
         let begin_input = Input::Begin {
             request: task,
             saga,
-            steps: steps(&self.settings, request.key),
+            steps: saga_steps(&self.settings, request.key),
         };
-        self.requests.insert(task);
+        self.waiting_requests.insert(task);
         self.step(saga, begin_input, run);
         self.handle_log_events(run);
     }
@@ -387,15 +395,15 @@ impl Driver for OrchestratorDriver {
         };
         let saga = call.key.saga;
         if outcome.is_success() {
-            self.step(saga, Input::Received(call.success()), run);
+            self.step(saga, Input::Received(call.success_report()), run);
         } else if !call.compensates && is_rejection(outcome) {
             self.step(saga, Input::Received(Report::Refused(call.key)), run);
-        } else if !call.compensates && self.machine.awaits(call.success()) {
+        } else if !call.compensates && self.machine.awaits(call.success_report()) {
             // Unlike a rejected action, a failed one may have taken effect, so it is compensated too.
             self.step(saga, Input::Overdue(saga), run);
         }
-        if self.calls.overdue.remove(&saga) {
-            self.time_out(saga, run);
+        if self.calls.overdue_sagas.remove(&saga) {
+            self.on_command_timeout(saga, run);
         }
         self.handle_log_events(run);
     }
@@ -418,7 +426,7 @@ impl Driver for OrchestratorDriver {
                 Report::Acted(_) | Report::Compensated(_) => Outcome::Success,
                 Report::Refused(_) => Outcome::Error,
             };
-            self.unanswered.end(key, outcome, run);
+            self.pending_commands.end(key, outcome, run);
         }
         self.handle_log_events(run);
     }
@@ -429,7 +437,7 @@ impl Driver for OrchestratorDriver {
         }
         match self.timers.ran_out(key) {
             Some(Timeout::Saga(saga)) => self.step(saga, Input::Overdue(saga), run),
-            Some(Timeout::Commands(saga)) => self.time_out(saga, run),
+            Some(Timeout::Commands(saga)) => self.on_command_timeout(saga, run),
             None => {}
         }
         self.handle_log_events(run);

@@ -71,7 +71,7 @@ impl Pairings {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Affinity {
+enum CompensationMatch {
     Unrelated,
     SameDatabase,
     SameColumn,
@@ -88,18 +88,19 @@ impl Pairing {
         let with_best_affinity = |action: &Procedure| {
             let best_affinity = compensation_txns
                 .iter()
-                .map(|compensation| affinity(plan, *compensation, *action))
+                .map(|compensation| compensation_match(plan, *compensation, *action))
                 .max();
             Some((*action, best_affinity?))
         };
         let scored_actions: Vec<_> = actions.iter().filter_map(with_best_affinity).collect();
         let undo_of = |compensation: Procedure| {
             let mut matched_actions = scored_actions.clone();
-            matched_actions.retain(|(action, best)| affinity(plan, compensation, *action) == *best);
+            matched_actions
+                .retain(|(action, best)| compensation_match(plan, compensation, *action) == *best);
             let best_affinity = matched_actions.iter().map(|(_, best)| *best).max();
             matched_actions.retain(|(_, score)| Some(*score) == best_affinity);
             let (undone_actions, scope) = match best_affinity {
-                Some(Affinity::Inverse) => (&matched_actions, Scope::Commit),
+                Some(CompensationMatch::Inverse) => (&matched_actions, Scope::Commit),
                 None if !actions.is_empty() => (&scored_actions, Scope::Auxiliary),
                 Some(_) | None => (&matched_actions, Scope::Action),
             };
@@ -116,19 +117,25 @@ impl Pairing {
     }
 }
 
-pub(super) fn changes(plan: &Plan, procedure: Procedure) -> Vec<(u32, i64)> {
-    let database = plan.settings[0].database(&plan.shape, procedure.node);
+pub(super) fn column_changes(plan: &Plan, procedure: Procedure) -> Vec<(u32, i64)> {
+    let database = plan.settings[0].database_settings(&plan.shape, procedure.node);
     database.map_or_else(Vec::new, |database| {
         database.column_changes(procedure.index)
     })
 }
 
-fn affinity(plan: &Plan, compensation: Procedure, action: Procedure) -> Affinity {
+fn compensation_match(
+    plan: &Plan,
+    compensation: Procedure,
+    action: Procedure,
+) -> CompensationMatch {
     if compensation.node != action.node {
-        return Affinity::Unrelated;
+        return CompensationMatch::Unrelated;
     }
-    let (compensation_changes, action_changes) =
-        (changes(plan, compensation), changes(plan, action));
+    let (compensation_changes, action_changes) = (
+        column_changes(plan, compensation),
+        column_changes(plan, action),
+    );
     let inverse = action_changes
         .iter()
         .map(|&(column, delta)| (column, delta.wrapping_neg()));
@@ -138,11 +145,11 @@ fn affinity(plan: &Plan, compensation: Procedure, action: Procedure) -> Affinity
             .any(|(undone_column, _)| undone_column == column)
     };
     if inverse.eq(compensation_changes.iter().copied()) {
-        Affinity::Inverse
+        CompensationMatch::Inverse
     } else if action_changes.iter().any(is_undone) {
-        Affinity::SameColumn
+        CompensationMatch::SameColumn
     } else {
-        Affinity::SameDatabase
+        CompensationMatch::SameDatabase
     }
 }
 

@@ -7,7 +7,7 @@ use netsplit_machines::transactions::saga::{
 };
 
 use super::commands::{InService, Sender, accepts};
-use super::settings::{ParticipantSettings, StoredParticipant};
+use super::settings::{ParticipantSettings, RemoteLogSettings};
 use super::stored::{AGAIN, Completed, StoredLog};
 use super::waiting::{Waiting, next_output, part};
 use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
@@ -22,11 +22,11 @@ pub(super) struct ParticipantDriver {
     machine: Participant,
     disk: Disk<Entry, Waiting<ParticipantOutput>>,
     /// The log in a remote store, if one is configured, and the retry delay for calls to that store.
-    stored: Option<(StoredLog, Span)>,
+    remote_log: Option<(StoredLog, Span)>,
     /// True while recovery reads the log from the remote store.
     is_recovering: bool,
     /// The total balance of the participant's bank accounts, in dollars.
-    total: i64,
+    total_balance: i64,
     in_service: InService<(Sender, Order<Command>)>,
 }
 
@@ -36,14 +36,14 @@ impl ParticipantDriver {
             settings,
             machine: Participant::default(),
             disk: Disk::default(),
-            stored,
+            remote_log: stored,
             is_recovering: false,
-            total: 0,
+            total_balance: 0,
             in_service: InService::default(),
         }
     }
 
-    fn step(&mut self, from: Sender, command: Order<Command>, run: &mut dyn Runtime) {
+    fn execute_command(&mut self, from: Sender, command: Order<Command>, run: &mut dyn Runtime) {
         debug_assert!(
             !self.is_recovering,
             "a command runs before the log is replayed"
@@ -61,7 +61,7 @@ impl ParticipantDriver {
             | Output::CancelTimer(())
             | Output::Reply { .. } => None,
         });
-        self.total += entry.map_or(0, |entry| entry.change);
+        self.total_balance += entry.map_or(0, |entry| entry.change);
         // Record every balance change, so that the verdicts can check that a duplicate command changes nothing.
         let mut observation = entry
             .filter(|entry| previous_effect != Some(entry.effect) || entry.change != 0)
@@ -69,14 +69,14 @@ impl ParticipantDriver {
         for output in part(&mut self.disk, outputs, |_| observation.take()) {
             send_report(&output, run);
         }
-        self.sync(run);
-        self.report(run);
+        self.start_sync(run);
+        self.report_balance(run);
     }
 
     /// Starts making the new records durable, unless a sync is in progress.
-    fn sync(&mut self, run: &mut dyn Runtime) {
+    fn start_sync(&mut self, run: &mut dyn Runtime) {
         if self.disk.begin_sync() {
-            match &mut self.stored {
+            match &mut self.remote_log {
                 Some((log, _)) => log.write(&self.disk, self.disk.fresh()[0].key.saga as u32, run),
                 None => run.sync(),
             }
@@ -87,7 +87,7 @@ impl ParticipantDriver {
     fn replay(&mut self, run: &mut dyn Runtime) {
         let durable_entries = self.disk.durable();
         let store_entries = self
-            .stored
+            .remote_log
             .as_mut()
             .map(|(log, _)| log.returned(durable_entries));
         let (kept_entries, lost_entries) = store_entries
@@ -101,12 +101,12 @@ impl ParticipantDriver {
                 ..*entry
             }));
         }
-        (self.total, self.is_recovering) = (self.machine.total(), false);
-        self.report(run);
+        (self.total_balance, self.is_recovering) = (self.machine.total(), false);
+        self.report_balance(run);
     }
 
-    fn report(&self, run: &mut dyn Runtime) {
-        run.report(&[(ReportName::Balance, self.total.cast_unsigned())]);
+    fn report_balance(&self, run: &mut dyn Runtime) {
+        run.report(&[(ReportName::Balance, self.total_balance.cast_unsigned())]);
     }
 }
 
@@ -135,7 +135,10 @@ fn send_report(output: &ParticipantOutput, run: &mut dyn Runtime) {
 
 impl Driver for ParticipantDriver {
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        self.is_recovering = self.stored.as_mut().is_some_and(|(log, _)| log.read(run));
+        self.is_recovering = self
+            .remote_log
+            .as_mut()
+            .is_some_and(|(log, _)| log.read(run));
         if !self.is_recovering {
             self.replay(run);
         }
@@ -160,16 +163,16 @@ impl Driver for ParticipantDriver {
 
     /// Retries a store call, or executes a command after its service time unless a crash has dropped it.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        if let (AGAIN, Some((log, _))) = (key.timer, &mut self.stored) {
+        if let (AGAIN, Some((log, _))) = (key.timer, &mut self.remote_log) {
             log.call_again(key.setting, run);
         } else if let Some((from, command)) = self.in_service.finish(key.setting, run) {
-            self.step(from, command, run);
+            self.execute_command(from, command, run);
         }
     }
 
     /// Handles the result of a log read or write at the remote store.
     fn called(&mut self, call_id: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
-        let remote_log = self.stored.as_mut();
+        let remote_log = self.remote_log.as_mut();
         match remote_log
             .and_then(|(log, retry_delay)| log.called(call_id, (outcome, value), *retry_delay, run))
         {
@@ -185,20 +188,20 @@ impl Driver for ParticipantDriver {
         while let Some(output) = next_output(&mut self.disk, run) {
             send_report(&output, run);
         }
-        self.sync(run);
+        self.start_sync(run);
     }
 
     /// Drops the commands in progress and the unsynced records.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.disk.crash();
-        if let Some((log, _)) = &mut self.stored {
+        if let Some((log, _)) = &mut self.remote_log {
             log.crash();
         }
         self.in_service.crash(run);
     }
 
     fn lose_disk(&mut self) {
-        if self.stored.is_none() {
+        if self.remote_log.is_none() {
             self.disk = Disk::default();
         }
     }
@@ -214,10 +217,10 @@ impl Driver for ParticipantDriver {
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref::<ParticipantSettings>() {
             self.settings = settings.clone();
-        } else if let Some(settings) = settings.as_any().downcast_ref::<StoredParticipant>()
-            && let Some((_, retry_delay)) = &mut self.stored
+        } else if let Some(settings) = settings.as_any().downcast_ref::<RemoteLogSettings>()
+            && let Some((_, retry_delay)) = &mut self.remote_log
         {
-            (self.settings, *retry_delay) = (settings.base.clone(), settings.pause);
+            (self.settings, *retry_delay) = (settings.base.clone(), settings.retry_delay);
         }
     }
 

@@ -149,7 +149,11 @@ impl ParticipantSettings {
     #[doc(hidden)]
     pub fn with_store(self, route: u16, pause: Span) -> impl MachineSettings {
         let base = self;
-        StoredParticipant { base, route, pause }
+        RemoteLogSettings {
+            base,
+            route,
+            retry_delay: pause,
+        }
     }
 
     /// The initial state of the participant's bank accounts, as `(account index, opening balance)` pairs.
@@ -179,15 +183,15 @@ impl MachineSettings for ParticipantSettings {
 
 /// The settings of a participant whose log is in a remote store; see [`ParticipantSettings::with_store`].
 #[derive(Debug)]
-pub(super) struct StoredParticipant {
+pub(super) struct RemoteLogSettings {
     pub(super) base: ParticipantSettings,
     route: u16,
-    pub(super) pause: Span,
+    pub(super) retry_delay: Span,
 }
 
-impl MachineSettings for StoredParticipant {
+impl MachineSettings for RemoteLogSettings {
     fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
-        let remote_log = Some((StoredLog::new(self.route), self.pause));
+        let remote_log = Some((StoredLog::new(self.route), self.retry_delay));
         Box::new(ParticipantDriver::new(self.base.clone(), remote_log))
     }
 

@@ -36,9 +36,9 @@ pub struct StoredLog {
     /// The acknowledged segments, in key order.
     segments: Vec<Segment>,
     /// The records of the segment that is being written.
-    writing: Range<usize>,
+    records_in_flight: Range<usize>,
     /// Indices of the segments that have not been requested yet.
-    unread: Range<usize>,
+    unread_segments: Range<usize>,
     /// The calls that are in flight or awaiting a retry, by call id.
     calls: SortedMap<u32, Errand>,
     /// Number of calls so far, across restarts.
@@ -73,13 +73,13 @@ impl StoredLog {
 
     /// Writes the unsynced records of `disk` to the store as one segment, on behalf of the client request `request`.
     pub fn write<R, W>(&mut self, disk: &Disk<R, W>, request: u32, run: &mut dyn Runtime) {
-        self.writing = disk.durable().len()..disk.records() as usize;
-        self.call(Verb::Write, self.call_count, written_by(request), run);
+        self.records_in_flight = disk.durable().len()..disk.records() as usize;
+        self.call_store(Verb::Write, self.call_count, written_by(request), run);
     }
 
     /// Starts reading the log back from the remote store, for recovery. Returns false if there is nothing to read.
     pub fn read(&mut self, run: &mut dyn Runtime) -> bool {
-        self.unread = 0..self.segments.len();
+        self.unread_segments = 0..self.segments.len();
         for _ in 0..MAX_CONCURRENT_READS {
             self.read_next(run);
         }
@@ -87,12 +87,12 @@ impl StoredLog {
     }
 
     fn read_next(&mut self, run: &mut dyn Runtime) {
-        if let Some(index) = self.unread.next() {
-            self.call(Verb::Read, self.segments[index].key, 0, run);
+        if let Some(index) = self.unread_segments.next() {
+            self.call_store(Verb::Read, self.segments[index].key, 0, run);
         }
     }
 
-    fn call(&mut self, verb: Verb, key: u32, value: u32, run: &mut dyn Runtime) {
+    fn call_store(&mut self, verb: Verb, key: u32, value: u32, run: &mut dyn Runtime) {
         self.call_count += 1;
         let store_call = Errand {
             number: STORE_CALL_ID_BASE + self.call_count,
@@ -126,7 +126,7 @@ impl StoredLog {
         if verb.mutates() {
             self.segments.push(Segment {
                 key,
-                records: self.writing.clone(),
+                records: self.records_in_flight.clone(),
                 is_lost: false,
             });
             return Some(Completed::Write);
@@ -140,7 +140,7 @@ impl StoredLog {
     /// Retries the failed store call with the id `number`. Call it when the retry timer expires.
     pub fn call_again(&mut self, number: u32, run: &mut dyn Runtime) {
         if let Some(failed_call) = self.calls.remove(&number) {
-            self.call(failed_call.verb, failed_call.key, failed_call.value, run);
+            self.call_store(failed_call.verb, failed_call.key, failed_call.value, run);
         }
     }
 

@@ -40,15 +40,15 @@ impl Simulation {
     /// Starts a round trip of a handshake. Each round trip is one attempt of the call.
     fn send_connect(&mut self, id: CallId, call: &Call) {
         let (process, route, context) = (call.process, call.route, call.context);
-        let caller = self.shape.processes[process as usize].replica;
+        let caller_replica = self.shape.processes[process as usize].replica;
         let request = Request {
             call: id,
-            link: self.shape.routes[route as usize].link(caller, call.callee),
+            link: self.shape.routes[route as usize].link(caller_replica, call.callee),
             attempt: call.attempt,
             verb: context.verb,
             original: false,
             traced: context.traced,
-            ..Request::internal(context.fortune)
+            ..Request::internal(context.stream_key)
         };
         self.send(Packet {
             kind: MessageKind::Connect,
@@ -56,7 +56,7 @@ impl Simulation {
         });
         if let Some(timeout) = self.settings.routes[route as usize].connect_timeout {
             let attempt = call.attempt;
-            self.schedule_locally(process, timeout, Event::TimedOut { call: id, attempt });
+            self.schedule_on_local_clock(process, timeout, Event::TimedOut { call: id, attempt });
         }
     }
 
@@ -68,17 +68,17 @@ impl Simulation {
         gate: u8,
         instance: Option<u32>,
     ) -> (CallId, Call, bool) {
-        let connection_number = self.processes[process].connections.next_number();
+        let connection_number = self.processes[process].connections.next_sequence();
         let (entity, route_entity) = (
             self.shape.processes[process as usize].entity,
             self.shape.routes[route as usize].entity,
         );
         // `u64::MAX` keeps these random draws separate from those of a driver's calls on this route.
-        let fortune = Fortune::of_request(entity, u32::from(route), connection_number)
+        let stream_key = Fortune::of_request(entity, u32::from(route), connection_number)
             .call(route_entity, u64::MAX);
-        let key = DrawKey::leg(fortune, 0, 0);
-        let draw = self.luck.draw(route_entity, Purpose::Balance, key);
-        let excluded = self.excluded(process, route);
+        let key = DrawKey::leg(stream_key, 0, 0);
+        let draw = self.rng.draw(route_entity, Purpose::Balance, key);
+        let excluded = self.excluded_replicas(process, route);
         let load_balancer = self.policies.load_balancer(process, route);
         let callee = if let Some(instance) = instance {
             load_balancer.bind(instance);
@@ -86,11 +86,11 @@ impl Simulation {
         } else {
             // The data key is unused here: consistent hashing uses per-instance pools, which always specify the instance.
             let avoid = excluded.as_deref().unwrap_or_default();
-            self.settings.routes[route as usize].balance(load_balancer, 0, draw, avoid)
+            self.settings.routes[route as usize].pick_instance(load_balancer, 0, draw, avoid)
         };
         let context = CallContext {
-            fortune,
-            lineage: fortune,
+            stream_key,
+            lineage: stream_key,
             request: NO_REQUEST,
             key: 0,
             value: 0,
@@ -98,7 +98,7 @@ impl Simulation {
             versions: SessionVersions::NONE,
             endpoint: 0,
             verb: Verb::Read,
-            original: false,
+            is_original: false,
             traced: self.is_traced(entity, key),
         };
         let mut call = Call::new(Caller::Gate(gate), process, route, callee, context);
@@ -117,7 +117,7 @@ impl Simulation {
         };
         let round_trips = self.settings.routes[call.route as usize].connect_round_trips;
         if !outcome.is_success() || call.attempt >= round_trips {
-            return self.connected(id, outcome);
+            return self.finish_handshake(id, outcome);
         }
         call.start_attempt(call.callee, Tickets::default(), self.now);
         let call = *call;
@@ -125,7 +125,7 @@ impl Simulation {
     }
 
     /// Ends a handshake that succeeded, was refused or timed out.
-    fn connected(&mut self, id: CallId, outcome: Outcome) {
+    fn finish_handshake(&mut self, id: CallId, outcome: Outcome) {
         let Some(call) = self.calls.remove(id) else {
             return;
         };
@@ -175,7 +175,7 @@ impl Simulation {
     }
 
     /// Creates a pre-warmed connection, treated as opened before the run began. Fails if the callee is at its connection limit.
-    pub(super) fn connected_before(
+    pub(super) fn prewarm_connection(
         &mut self,
         (process, route): (u32, u16),
         gate: u8,
@@ -184,9 +184,9 @@ impl Simulation {
         let (id, call, has_endpoint) = self.new_connection((process, route), gate, instance);
         self.calls.remove(id);
         self.report_handshake_end(&call, Outcome::Success);
-        let caller = self.shape.processes[process as usize].replica;
-        let link = self.shape.routes[route as usize].link(caller, call.callee);
-        (has_endpoint && self.accepts(id, link)).then_some(Connection {
+        let caller_replica = self.shape.processes[process as usize].replica;
+        let link = self.shape.routes[route as usize].link(caller_replica, call.callee);
+        (has_endpoint && self.try_accept(id, link)).then_some(Connection {
             call: id,
             callee: call.callee,
         })
@@ -194,11 +194,11 @@ impl Simulation {
 
     /// Tells the callee that a connection is closed. Nothing is sent if the caller's host is down.
     pub(super) fn disconnect(&mut self, process: u32, route: u16, connection: Connection) {
-        if self.faults.process(process).host_down {
+        if self.faults.process_condition(process).host_down {
             return;
         }
-        let caller = self.shape.processes[process as usize].replica;
-        let link = self.shape.routes[route as usize].link(caller, connection.callee);
+        let caller_replica = self.shape.processes[process as usize].replica;
+        let link = self.shape.routes[route as usize].link(caller_replica, connection.callee);
         self.send_close(link, connection.call);
     }
 
@@ -206,21 +206,21 @@ impl Simulation {
     pub(in crate::simulation) fn send_close(&mut self, link: u32, call: CallId) {
         let sender = self.shape.topology.links[link as usize].from;
         let entity = self.shape.processes[sender as usize].entity;
-        let sequence = self.processes[sender].connections.next_number();
-        let fortune = Fortune::of_request(entity, link, sequence);
+        let sequence = self.processes[sender].connections.next_sequence();
+        let stream_key = Fortune::of_request(entity, link, sequence);
         self.send(Packet {
-            fortune,
+            fortune: stream_key,
             link,
             request: NO_REQUEST,
             attempt: 0,
             kind: MessageKind::Close,
-            traced: self.is_traced(entity, DrawKey::leg(fortune, 0, 0)),
+            traced: self.is_traced(entity, DrawKey::leg(stream_key, 0, 0)),
             body: Body::Close { call },
         });
     }
 
     /// Handles a connection that the callee has closed.
-    pub(in crate::simulation) fn disconnected(&mut self, process: u32, route: u16, call: CallId) {
+    pub(in crate::simulation) fn on_disconnect(&mut self, process: u32, route: u16, call: CallId) {
         for gate in 0..GATES {
             let caller = (process, route, NO_REQUEST);
             self.with_gate(caller, gate, |pool, run| pool.disconnected(call, run));
@@ -228,18 +228,18 @@ impl Simulation {
     }
 
     /// Starts the connection pools of a process.
-    pub(in crate::simulation) fn start_gates(&mut self, process: u32) {
+    pub(in crate::simulation) fn start_pools(&mut self, process: u32) {
         self.for_each_pool(process, |pool, run| pool.start(run));
     }
 
     /// Pre-opens a process's connections at the start of the run. Returns false if any required connection is missing.
-    pub(in crate::simulation) fn resume_gates(&mut self, process: u32) -> bool {
+    pub(in crate::simulation) fn prewarm_pools(&mut self, process: u32) -> bool {
         self.for_each_pool(process, |pool, run| pool.resume(run));
-        self.is_complete(process)
+        self.has_required_connections(process)
     }
 
     /// True if a process has the connections that it needs before it can serve.
-    pub(in crate::simulation) fn is_complete(&mut self, process: u32) -> bool {
+    pub(in crate::simulation) fn has_required_connections(&mut self, process: u32) -> bool {
         let mut all_pools_ready = true;
         self.for_each_pool(process, |pool, _| all_pools_ready &= pool.is_complete());
         all_pools_ready

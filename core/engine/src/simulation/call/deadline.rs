@@ -32,7 +32,7 @@ impl Simulation {
     }
 
     /// True if the deadline has passed on the process's clock.
-    pub(in crate::simulation) fn is_over(&self, process: u32, deadline: Deadline) -> bool {
+    pub(in crate::simulation) fn is_past_deadline(&self, process: u32, deadline: Deadline) -> bool {
         deadline != Deadline::NONE && deadline.is_over(self.local_now(process))
     }
 }

@@ -30,7 +30,7 @@ impl Simulation {
             value: 0,
         };
         let context = self.background_context(process, &lookup);
-        self.call(Caller::Lookup { route }, process, lookup.route, 0, context);
+        self.start_call(Caller::Lookup { route }, process, lookup.route, 0, context);
     }
 
     /// The deadline of a registry lookup, which is one refresh interval from now.
@@ -70,7 +70,8 @@ impl Simulation {
     fn record_if_down(&mut self, process: u32, route: u16, callee: u32) {
         let node = self.shape.routes[route as usize].to;
         let callee = self.shape.topology.nodes[node as usize].first + callee;
-        if !self.faults.process(callee).is_running() || self.processes.is_starting(callee) {
+        if !self.faults.process_condition(callee).is_running() || self.processes.is_starting(callee)
+        {
             let observation = Observed::Misdirected { callee };
             self.recorder.observe(self.now, process, observation);
         }

@@ -14,7 +14,10 @@ impl Simulation {
         let Some(ttl) = self.settings.routes[route as usize].dns_ttl else {
             return;
         };
-        let (now, cached_record) = (self.local_now(process), self.policies.dns(process, route));
+        let (now, cached_record) = (
+            self.local_now(process),
+            self.policies.cached_dns(process, route),
+        );
         if let Some(record) = cached_record.filter(|record| now < record.expires) {
             // A record cached before the first election has no primary, so it is refreshed as soon as a primary exists.
             if record.primary.is_some() || self.current_primary(route).is_none() {
@@ -31,7 +34,7 @@ impl Simulation {
             primary,
         };
         if let Some(old_record) = self.policies.cache_dns(process, route, record.clone()) {
-            for (replica, change) in changes(&old_record, &record) {
+            for (replica, change) in endpoint_changes(&old_record, &record) {
                 self.record_endpoint_change(process, route, replica, change);
             }
         }
@@ -50,7 +53,7 @@ impl Simulation {
 
     /// The primary in the caller's cached DNS record. A caller that uses DNS does not follow leader redirects.
     pub(super) fn resolved_primary(&self, process: u32, route: u16) -> Option<u32> {
-        self.policies.dns(process, route)?.primary
+        self.policies.cached_dns(process, route)?.primary
     }
 
     /// The primary replica to exclude from load balancing, if the call is a read that should go to followers.
@@ -82,7 +85,7 @@ impl Simulation {
     }
 }
 
-fn changes(old: &DnsRecord, new: &DnsRecord) -> Vec<(u32, EndpointChange)> {
+fn endpoint_changes(old: &DnsRecord, new: &DnsRecord) -> Vec<(u32, EndpointChange)> {
     let mut changes = Vec::new();
     for (listed_in, unlisted_in, change) in [
         (new, old, EndpointChange::Added),

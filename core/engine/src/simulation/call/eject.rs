@@ -11,11 +11,11 @@ impl Simulation {
         let is_healthy = !self.settings.routes[route as usize]
             .eject_on
             .contain(outcome);
-        let lasts = self
+        let ejection_duration = self
             .policies
-            .ejection((&self.settings, &self.listings), process, route)
+            .outlier_detector((&self.settings, &self.listings), process, route)
             .and_then(|detector| detector.ended(now, callee, is_healthy));
-        if let Some(lasts) = lasts {
+        if let Some(lasts) = ejection_duration {
             let node = self.shape.routes[route as usize].to;
             let callee = self.shape.topology.nodes[node as usize].first + callee;
             let observation = Observed::Ejected { callee, lasts };

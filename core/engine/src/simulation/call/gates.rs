@@ -7,8 +7,8 @@ use std::sync::Arc;
 use netsplit_base::luck::{Draw, DrawKey, Purpose};
 use netsplit_base::time::{Instant, Span};
 
-use super::held::POOL;
-use crate::gate::{Admission, Assignment, BREAKER, Caller, Connection, GATES, Gate};
+use super::held::POOL_GATE;
+use crate::gate::{Admission, Assignment, BREAKER_GATE, Caller, Connection, GATES, Gate};
 use crate::packet::CallId;
 use crate::plan::Load;
 use crate::recording::Asked;
@@ -21,8 +21,8 @@ use crate::vocabulary::{
 };
 
 /// The [`Caller`] implementation that an admission policy (gate) receives. It is bound to one calling process and one route.
-pub(super) struct Context<'a> {
-    run: &'a mut Simulation,
+pub(super) struct GateContext<'a> {
+    simulation: &'a mut Simulation,
     process: u32,
     route: u16,
     /// The index of the policy among the route's admission policies.
@@ -32,27 +32,27 @@ pub(super) struct Context<'a> {
     /// The call that is requesting admission, if any.
     pub(super) call: CallId,
     /// The callee instance for which the attempt holds a bulkhead permit, if any.
-    assigned: Option<u32>,
+    assigned_instance: Option<u32>,
 }
 
-impl Caller for Context<'_> {
+impl Caller for GateContext<'_> {
     fn local_now(&self) -> Instant {
-        self.run.local_now(self.process)
+        self.simulation.local_now(self.process)
     }
 
     fn time_left(&self) -> Span {
-        let call = self.run.calls.get(self.call);
+        let call = self.simulation.calls.get(self.call);
         let remaining = call.and_then(|call| call.deadline.left(self.local_now()));
         remaining.unwrap_or(Span(u64::MAX))
     }
 
     fn draw(&self) -> Draw {
-        let call = self.run.calls.get(self.call);
+        let call = self.simulation.calls.get(self.call);
         let key = call.map_or(DrawKey::ordinal(0), |call| {
-            DrawKey::leg(call.context.fortune, call.attempt, 0)
+            DrawKey::leg(call.context.stream_key, call.attempt, 0)
         });
-        let entity = self.run.shape.routes[self.route as usize].entity;
-        self.run.luck.draw(entity, Purpose::Limit, key)
+        let entity = self.simulation.shape.routes[self.route as usize].entity;
+        self.simulation.rng.draw(entity, Purpose::Limit, key)
     }
 
     fn asked(&mut self, passed: bool) -> u32 {
@@ -60,32 +60,33 @@ impl Caller for Context<'_> {
             process: self.process,
             route: self.route,
             request: self.request,
-            at: self.run.now,
+            at: self.simulation.now,
             local: self.local_now(),
             passed,
         };
-        self.run.recorder.asked(decision)
+        self.simulation.recorder.asked(decision)
     }
 
     fn told(&mut self, record_index: u32, feedback: Feedback) {
         let local_time = self.local_now();
-        self.run
+        self.simulation
             .recorder
-            .told(record_index, self.run.now, local_time, feedback);
+            .told(record_index, self.simulation.now, local_time, feedback);
     }
 
     fn connect(&mut self) {
-        self.run
+        self.simulation
             .connect((self.process, self.route), self.gate, None);
     }
 
     fn connected_before(&mut self) -> Option<Connection> {
-        self.run
-            .connected_before((self.process, self.route), self.gate, None)
+        self.simulation
+            .prewarm_connection((self.process, self.route), self.gate, None)
     }
 
     fn disconnect(&mut self, connection: Connection) {
-        self.run.disconnect(self.process, self.route, connection);
+        self.simulation
+            .disconnect(self.process, self.route, connection);
     }
 
     fn wake_after(&mut self, span: Span, number: u32) {
@@ -95,12 +96,13 @@ impl Caller for Context<'_> {
             gate: self.gate,
             number,
         };
-        self.run.schedule_locally(self.process, span, event);
+        self.simulation
+            .schedule_on_local_clock(self.process, span, event);
     }
 
     fn breaker_changed(&mut self, to: BreakerState, at: Instant, cause: Cause) {
-        let (now, process, route) = (self.run.now, self.process, self.route);
-        let turn = self.run.recorder.next_turn();
+        let (now, process, route) = (self.simulation.now, self.process, self.route);
+        let turn = self.simulation.recorder.next_turn();
         let observation = Observed::Breaker {
             route,
             to,
@@ -108,32 +110,34 @@ impl Caller for Context<'_> {
             local: at,
             turn,
         };
-        self.run.recorder.observe(now, process, observation);
-        self.run.recorder.breaker(now, process, route, to);
+        self.simulation.recorder.observe(now, process, observation);
+        self.simulation.recorder.breaker(now, process, route, to);
     }
 
     fn instances(&self) -> Range<u32> {
-        let (first, end) = self.run.shape.routes[self.route as usize].endpoints;
+        let (first, end) = self.simulation.shape.routes[self.route as usize].endpoints;
         first..end
     }
 
     fn excluded(&mut self) -> Vec<u32> {
-        if self.run.calls.get(self.call).is_some() {
-            self.run.refresh_endpoints(self.process, self.route);
+        if self.simulation.calls.get(self.call).is_some() {
+            self.simulation.refresh_endpoints(self.process, self.route);
         }
-        let excluded = self.run.excluded(self.process, self.route);
+        let excluded = self.simulation.excluded_replicas(self.process, self.route);
         excluded.unwrap_or_else(|| self.instances().collect())
     }
 
     fn choose(&mut self, broken: &[u32]) -> Option<u32> {
-        self.assigned
-            .or_else(|| self.run.choose_for_pool(self.call, broken))
+        self.assigned_instance
+            .or_else(|| self.simulation.choose_for_pool(self.call, broken))
     }
 
     fn assign(&mut self, call: CallId, saturated: &[u32], may_wait: bool) -> Assignment {
         let caller = (self.process, self.route, self.request);
-        let broken_instances = self.run.with_gate(caller, POOL, |pool, _| pool.broken());
-        self.run
+        let broken_instances = self
+            .simulation
+            .with_gate(caller, POOL_GATE, |pool, _| pool.broken());
+        self.simulation
             .assign_host(
                 call,
                 saturated,
@@ -145,46 +149,50 @@ impl Caller for Context<'_> {
 
     fn returning_user(&self) -> Option<(u16, u32)> {
         let request = Some(self.request).filter(|request| *request != NO_REQUEST)?;
-        let (client, user, _) = self.run.recorder.sender_of(request);
-        let workload = self.run.settings.nodes[client as usize].workload.as_ref()?;
+        let (client, user, _) = self.simulation.recorder.sender_of(request);
+        let workload = self.simulation.settings.nodes[client as usize]
+            .workload
+            .as_ref()?;
         (!matches!(workload.load, Load::Open { users: 0, .. })).then_some((client, user))
     }
 
     fn is_repeat(&self) -> bool {
-        let call = self.run.calls.get(self.call);
+        let call = self.simulation.calls.get(self.call);
         call.is_some_and(|call| call.attempt > 0)
     }
 
     fn connect_to(&mut self, instance: u32) -> CallId {
-        self.run
+        self.simulation
             .connect((self.process, self.route), self.gate, Some(instance))
     }
 
     fn connected_before_to(&mut self, instance: u32) -> Option<Connection> {
-        self.run
-            .connected_before((self.process, self.route), self.gate, Some(instance))
+        self.simulation
+            .prewarm_connection((self.process, self.route), self.gate, Some(instance))
     }
 
     fn primary(&mut self) -> Option<u32> {
-        self.run.resolve_name(self.process, self.route);
-        self.run.resolved_primary(self.process, self.route)
+        self.simulation.resolve_name(self.process, self.route);
+        self.simulation.resolved_primary(self.process, self.route)
     }
 
     fn needs_primary(&self) -> bool {
-        let settings = &self.run.settings.routes[self.route as usize];
-        let call = self.run.calls.get(self.call);
+        let settings = &self.simulation.settings.routes[self.route as usize];
+        let call = self.simulation.calls.get(self.call);
         call.is_none_or(|call| settings.needs_leader(call.context.verb))
     }
 
     fn jitter(&mut self) -> Draw {
-        let sequence = self.run.processes[self.process].connections.next_number();
-        let entity = self.run.shape.processes[self.process as usize].entity;
+        let sequence = self.simulation.processes[self.process]
+            .connections
+            .next_sequence();
+        let entity = self.simulation.shape.processes[self.process as usize].entity;
         let key = DrawKey::ordinal(u64::from(sequence));
-        self.run.luck.draw(entity, Purpose::Jitter, key)
+        self.simulation.rng.draw(entity, Purpose::Jitter, key)
     }
 
     fn endpoint_changed(&mut self, instance: u32, change: EndpointChange) {
-        self.run
+        self.simulation
             .record_endpoint_change(self.process, self.route, instance, change);
     }
 }
@@ -196,7 +204,7 @@ impl Simulation {
         &mut self,
         (process, route, request): (u32, u16, u32),
         gate: usize,
-        action: impl FnOnce(&mut dyn Gate, &mut Context<'_>) -> R,
+        action: impl FnOnce(&mut dyn Gate, &mut GateContext<'_>) -> R,
     ) -> Option<R> {
         let existing_policy = self.policies.take_gate(process, route, gate);
         let settings = self.settings.routes[route as usize].gates[gate].as_deref();
@@ -211,14 +219,14 @@ impl Simulation {
         let run = self;
         let result = action(
             &mut *policy,
-            &mut Context {
-                run,
+            &mut GateContext {
+                simulation: run,
                 process,
                 route,
                 gate: gate as u8,
                 request,
                 call: CallId::default(),
-                assigned: None,
+                assigned_instance: None,
             },
         );
         run.policies.put_gate(process, route, gate, policy);
@@ -229,7 +237,7 @@ impl Simulation {
     pub(super) fn for_each_pool(
         &mut self,
         process: u32,
-        mut action: impl FnMut(&mut dyn Gate, &mut Context<'_>),
+        mut action: impl FnMut(&mut dyn Gate, &mut GateContext<'_>),
     ) {
         let shape = Arc::clone(&self.shape);
         let node = self.processes[process].node;
@@ -266,15 +274,15 @@ impl Simulation {
         let caller = (call.process, call.route, call.request());
         let has_passed_breaker = call.breaker_ticket.is_some();
         for gate in first_gate..GATES {
-            let route = &self.settings.routes[caller.1 as usize];
-            if route.gates[gate].is_none()
-                || gate == BREAKER && has_passed_breaker
+            let route_settings = &self.settings.routes[caller.1 as usize];
+            if route_settings.gates[gate].is_none()
+                || gate == BREAKER_GATE && has_passed_breaker
                 || tickets.get(gate).is_some()
             {
                 continue;
             }
-            let is_per_call_breaker = gate == BREAKER && route.breaker_counts_calls;
-            let assigned = if gate == POOL {
+            let is_per_call_breaker = gate == BREAKER_GATE && route_settings.breaker_counts_calls;
+            let assigned = if gate == POOL_GATE {
                 self.assigned_instance(caller, tickets)
             } else {
                 None
@@ -284,7 +292,7 @@ impl Simulation {
                 continue;
             }
             let admission = self.with_gate(caller, gate, |policy, run| {
-                (run.call, run.assigned) = (id, assigned);
+                (run.call, run.assigned_instance) = (id, assigned);
                 policy.admit(id, run)
             });
             match admission {
@@ -297,7 +305,7 @@ impl Simulation {
                 Some(Admission::Passes(ticket)) => tickets.set(gate, ticket),
                 Some(Admission::PassesAfter(wait, ticket)) => {
                     tickets.set(gate, ticket);
-                    return self.pass_after(id, gate, tickets, wait);
+                    return self.delay_admission(id, gate, tickets, wait);
                 }
                 Some(Admission::Waits(wait)) => return self.queue_at_gate(id, gate, tickets, wait),
                 Some(Admission::Refused(outcome)) => {
@@ -310,10 +318,10 @@ impl Simulation {
     }
 
     /// Delays an admitted attempt by `wait`.
-    fn pass_after(&mut self, id: CallId, gate: usize, tickets: Tickets, wait: Span) {
+    fn delay_admission(&mut self, id: CallId, gate: usize, tickets: Tickets, wait: Span) {
         if let Some(call) = self.calls.wait_at_gate(id, gate, tickets) {
             let process = call.process;
-            self.schedule_locally(process, wait, Event::Admitted { call: id });
+            self.schedule_on_local_clock(process, wait, Event::Admitted { call: id });
         }
     }
 
@@ -324,12 +332,12 @@ impl Simulation {
         let (process, attempt, deadline) = (call.process, call.attempt, call.deadline);
         let wait = deadline.limit(self.local_now(process), Some(max_wait));
         if let Some(wait) = wait {
-            self.schedule_locally(process, wait, Event::WaitedEnough { call: id, attempt });
+            self.schedule_on_local_clock(process, wait, Event::WaitedEnough { call: id, attempt });
         }
     }
 
     /// Resumes an attempt that an admission policy had queued or delayed.
-    pub(in crate::simulation) fn admitted(&mut self, id: CallId) {
+    pub(in crate::simulation) fn resume_admitted(&mut self, id: CallId) {
         if let Some(call) = self.calls.get_mut(id)
             && let Some(gate_wait) = call.at_gate.take()
         {
@@ -355,7 +363,7 @@ impl Simulation {
         if let Some(call) = self.calls.get_mut(id) {
             call.at_gate = None;
         }
-        let outcome = if self.is_over(caller.0, deadline) {
+        let outcome = if self.is_past_deadline(caller.0, deadline) {
             Outcome::Timeout
         } else {
             rejection
@@ -371,7 +379,7 @@ impl Simulation {
         tickets: Tickets,
         outcome: Outcome,
     ) {
-        for (gate, ticket) in tickets.all() {
+        for (gate, ticket) in tickets.by_gate() {
             self.with_gate(caller, gate, |policy, run| {
                 policy.ended(ticket, outcome, run);
             });
@@ -382,7 +390,7 @@ impl Simulation {
     /// Reports the outcome of a call to a circuit breaker that counts whole calls.
     pub(super) fn report_to_breaker(&mut self, call: &Call, outcome: Outcome) {
         if let Some(ticket) = call.breaker_ticket {
-            self.with_gate(call.origin(), BREAKER, |breaker, run| {
+            self.with_gate(call.origin(), BREAKER_GATE, |breaker, run| {
                 breaker.ended(ticket, outcome, run);
             });
         }
@@ -410,7 +418,7 @@ impl Simulation {
         let (request, attempt) = (call.request(), call.attempt);
         if call.context.traced {
             self.recorder
-                .failed(self.now, request, FailureSource::Policy(route), outcome);
+                .record_failure(self.now, request, FailureSource::Policy(route), outcome);
         }
         self.record_attempt_end(id, request, attempt, outcome);
         self.recorder.refused(self.now, route, original);
@@ -420,7 +428,7 @@ impl Simulation {
     }
 
     /// Retries or finishes a call after admission control rejected its attempt.
-    pub(in crate::simulation) fn failed_fast(&mut self, id: CallId, outcome: Outcome) {
+    pub(in crate::simulation) fn on_fast_failure(&mut self, id: CallId, outcome: Outcome) {
         if let Some(call) = self.calls.get(id)
             && let crate::simulation::state::call::Caller::Gate(_) = call.caller
         {
@@ -443,23 +451,26 @@ impl Simulation {
     }
 
     /// Resets the admission policies and retry budgets of a crashed process. Only its endpoint lists survive.
-    pub(in crate::simulation) fn forget_policies_of(&mut self, process: u32) {
+    pub(in crate::simulation) fn reset_policies_of(&mut self, process: u32) {
         let (shape, node) = (Arc::clone(&self.shape), self.processes[process].node);
         for &route in &shape.routes_of[node as usize] {
             let now = self.local_now(process);
-            let gates = self.policies.crash(process, route, now).into_iter();
+            let gates = self
+                .policies
+                .reset_after_crash(process, route, now)
+                .into_iter();
             for (index, mut gate) in gates
                 .enumerate()
                 .filter_map(|(index, gate)| Some((index, gate?)))
             {
-                gate.crash(&mut Context {
-                    run: self,
+                gate.crash(&mut GateContext {
+                    simulation: self,
                     process,
                     route,
                     gate: index as u8,
                     request: NO_REQUEST,
                     call: CallId::default(),
-                    assigned: None,
+                    assigned_instance: None,
                 });
             }
         }

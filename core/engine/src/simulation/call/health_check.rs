@@ -30,23 +30,26 @@ impl Simulation {
     /// Schedules a starting process's first health check of each callee instance, at a random offset within the interval.
     pub(in crate::simulation) fn start_health_checks(&mut self, process: u32) {
         let shape = Arc::clone(&self.shape);
-        let starts = self.processes.replica(process).starts();
+        let starts = self.processes.replica(process).start_stop_count();
         for &route in &shape.routes_of[self.processes[process].node as usize] {
             let Some(settings) = self.health_check_settings(route) else {
                 continue;
             };
-            let plan = &shape.routes[route as usize];
-            for callee in plan.endpoints.0..plan.endpoints.1 {
+            let route_plan = &shape.routes[route as usize];
+            for callee in route_plan.endpoints.0..route_plan.endpoints.1 {
                 let check = HealthCheck {
                     process,
                     route,
                     callee,
-                    starts,
+                    start_stop_count: starts,
                 };
                 let key = DrawKey::leg(self.health_check_stream_key(check, 0), 0, 0);
-                let interval_fraction = self.luck.draw(plan.entity, Purpose::Probe, key).uniform();
+                let interval_fraction = self
+                    .rng
+                    .draw(route_plan.entity, Purpose::Probe, key)
+                    .uniform();
                 let initial_delay = settings.interval.scaled(interval_fraction);
-                self.schedule_locally(process, initial_delay, Event::HealthCheck(check, 0));
+                self.schedule_on_local_clock(process, initial_delay, Event::HealthCheck(check, 0));
             }
         }
     }
@@ -55,7 +58,7 @@ impl Simulation {
         let caller = self.shape.processes[check.process as usize].entity;
         let route = self.shape.routes[check.route as usize].entity;
         Fortune::of_request(caller, check.callee, sequence)
-            .call(route, u64::MAX - 1 - u64::from(check.starts))
+            .call(route, u64::MAX - 1 - u64::from(check.start_stop_count))
     }
 
     /// Sends a scheduled health check, unless the caller has stopped in the meantime. Callee replicas that do not exist are skipped.
@@ -64,29 +67,29 @@ impl Simulation {
             process,
             route,
             callee,
-            starts,
+            start_stop_count: starts,
         } = check;
-        let is_same_incarnation = self.processes.replica(process).starts() == starts;
+        let is_same_incarnation = self.processes.replica(process).start_stop_count() == starts;
         let Some(settings) = self
             .health_check_settings(route)
             .filter(|_| is_same_incarnation)
         else {
             return;
         };
-        let plan = self.shape.routes[route as usize];
-        let target = self.shape.topology.nodes[plan.to as usize].first + callee;
-        if self.listings.applies(target, Unlisted::Absent)
+        let route_plan = self.shape.routes[route as usize];
+        let target = self.shape.topology.nodes[route_plan.to as usize].first + callee;
+        if self.listings.is_unlisted_for(target, Unlisted::Absent)
             || !self.processes.replica(target).is_launched()
         {
             self.policies.health_checks(process, route).reset(callee);
             let next_check = Event::HealthCheck(check, sequence + 1);
-            return self.schedule_locally(process, settings.interval, next_check);
+            return self.schedule_on_local_clock(process, settings.interval, next_check);
         }
-        let fortune = self.health_check_stream_key(check, sequence);
-        let traced = self.is_traced(plan.entity, DrawKey::leg(fortune, 0, 0));
+        let stream_key = self.health_check_stream_key(check, sequence);
+        let traced = self.is_traced(route_plan.entity, DrawKey::leg(stream_key, 0, 0));
         let context = CallContext {
-            fortune,
-            lineage: fortune,
+            stream_key,
+            lineage: stream_key,
             request: NO_REQUEST,
             key: 0,
             value: 0,
@@ -94,7 +97,7 @@ impl Simulation {
             versions: SessionVersions::NONE,
             endpoint: 0,
             verb: Verb::Read,
-            original: true,
+            is_original: true,
             traced,
         };
         let mut call = Call::new(
@@ -106,20 +109,20 @@ impl Simulation {
         );
         call.start_attempt(callee, Tickets::default(), self.now);
         let (id, attempt) = (self.calls.insert(call), call.attempt);
-        let link = plan.link(self.shape.processes[process as usize].replica, callee);
+        let link = route_plan.link(self.shape.processes[process as usize].replica, callee);
         let request = Request {
             call: id,
             traced,
             link,
             attempt,
-            ..Request::internal(fortune)
+            ..Request::internal(stream_key)
         };
         self.send(Packet {
             kind: MessageKind::Ping,
             ..request.packet()
         });
         let timeout = Event::TimedOut { call: id, attempt };
-        self.schedule_locally(process, settings.probe.timeout, timeout);
+        self.schedule_on_local_clock(process, settings.probe.timeout, timeout);
     }
 
     /// True for a TCP check, which the host answers even while the process is paused.
@@ -135,7 +138,7 @@ impl Simulation {
     pub(in crate::simulation) fn receive_health_check(&mut self, process: u32, request: Request) {
         let check = self.health_check_settings(self.route_of(request.link));
         match check.and_then(|check| check.endpoint) {
-            Some(endpoint) => self.accept_check(process, request, endpoint),
+            Some(endpoint) => self.accept_health_check(process, request, endpoint),
             None => self.send(request.response(Outcome::Success, 0)),
         }
     }
@@ -178,9 +181,9 @@ impl Simulation {
             process,
             route,
             callee,
-            starts: self.processes.replica(process).starts(),
+            start_stop_count: self.processes.replica(process).start_stop_count(),
         };
         let next_check = Event::HealthCheck(check, sequence + 1);
-        self.schedule_locally(process, settings.interval, next_check);
+        self.schedule_on_local_clock(process, settings.interval, next_check);
     }
 }

@@ -20,13 +20,13 @@ impl Simulation {
                 .hedging(&self.settings, call.process, call.route)
         {
             let hedge_delay = hedging.delay(now);
-            let hedge_timers = AttemptTimer::Hedge.of(call.route);
+            let hedge_timers = AttemptTimer::Hedge.for_route(call.route);
             self.start_attempt_timer(call.process, hedge_timers, hedge_delay, (id, call.attempt));
         }
     }
 
     /// Sends a hedged attempt, if the original is still the only one in flight.
-    pub(in crate::simulation) fn hedge(&mut self, id: CallId, attempt: u16) {
+    pub(in crate::simulation) fn send_hedge(&mut self, id: CallId, attempt: u16) {
         let Some(&call) = self.calls.get(id) else {
             return;
         };
@@ -47,8 +47,8 @@ impl Simulation {
     }
 
     /// Handles the callee starting work on one of two tied requests, by cancelling the other attempt.
-    pub(in crate::simulation) fn begun(&mut self, id: CallId, attempt: u16) {
-        if let Some(other_attempts) = self.calls.keep_only(id, attempt) {
+    pub(in crate::simulation) fn on_tied_request_start(&mut self, id: CallId, attempt: u16) {
+        if let Some(other_attempts) = self.calls.keep_started_attempt(id, attempt) {
             self.abandon_remaining_attempts(id, &other_attempts);
         }
     }

@@ -9,7 +9,7 @@ use crate::simulation::state::call::{Call, Tickets};
 use crate::vocabulary::{NO_REQUEST, Outcome};
 
 /// The index of the connection pool, which is the last admission policy (gate) that an attempt passes.
-pub(super) const POOL: usize = GATES - 1;
+pub(super) const POOL_GATE: usize = GATES - 1;
 
 impl Simulation {
     /// The task that holds a call's connection. Subtasks share the connection of their request.
@@ -22,21 +22,21 @@ impl Simulation {
 
     /// Lets a request keep the connection of a finished attempt, unless the attempt timed out, was refused or was redirected.
     pub(super) fn hold_connection(&mut self, id: CallId, tickets: &mut Tickets, outcome: Outcome) {
-        if tickets.get(POOL).is_some()
+        if tickets.get(POOL_GATE).is_some()
             && !matches!(
                 outcome,
                 Outcome::Timeout | Outcome::Refused | Outcome::NotLeader
             )
             && let Some(call) = self.calls.get(id)
             && let (route, Some(task)) = (call.route, self.connection_holder(call))
-            && let Some(entry) = self.calls.held.entry(task)
+            && let Some(entry) = self.calls.held_connections.entry(task)
         {
             let held_connections = entry.or_default();
             if held_connections
                 .iter()
                 .all(|(held_route, _)| *held_route != route)
             {
-                held_connections.push((route, tickets.split_off(POOL)));
+                held_connections.push((route, tickets.split_off(POOL_GATE)));
             }
         }
     }
@@ -49,19 +49,19 @@ impl Simulation {
         gate: usize,
         assigned: Option<u32>,
     ) -> Option<Ticket> {
-        if gate != POOL || self.calls.held.is_empty() {
+        if gate != POOL_GATE || self.calls.held_connections.is_empty() {
             return None;
         }
         let call = self.calls.get(id)?;
         let (caller, task) = (call.origin(), self.connection_holder(call)?);
-        let held_connections = self.calls.held.get_mut(task)?;
+        let held_connections = self.calls.held_connections.get_mut(task)?;
         let (_, tickets) = held_connections.remove(
             held_connections
                 .iter()
                 .position(|(route, _)| *route == caller.1)?,
         );
-        let ticket = tickets.get(POOL)?;
-        let can_reuse = self.with_gate(caller, POOL, |pool, run| {
+        let ticket = tickets.get(POOL_GATE)?;
+        let can_reuse = self.with_gate(caller, POOL_GATE, |pool, run| {
             run.call = id;
             pool.can_reuse(ticket, run) && (assigned.is_none() || assigned == pool.bound_to(ticket))
         })?;
@@ -74,7 +74,7 @@ impl Simulation {
     /// Returns the connections of a finished task to their pools.
     #[cold]
     pub(in crate::simulation) fn release_connections(&mut self, task: TaskId, process: u32) {
-        for (route, tickets) in self.calls.held.remove(task).unwrap_or_default() {
+        for (route, tickets) in self.calls.held_connections.remove(task).unwrap_or_default() {
             self.return_tickets((process, route, NO_REQUEST), tickets, Outcome::Success);
         }
     }

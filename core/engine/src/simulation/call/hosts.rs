@@ -5,7 +5,7 @@ use crate::packet::CallId;
 use crate::plan::{HostRules, RetryHost};
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{Attempt, Call};
-use crate::simulation::state::listings::restrict;
+use crate::simulation::state::listings::merge_exclusions;
 use crate::vocabulary::Outcome;
 
 impl Simulation {
@@ -22,13 +22,13 @@ impl Simulation {
 
     /// True if the next retry goes to the instance that just failed. An instance that is known to be down causes an early redispatch.
     pub(super) fn retries_same_host(&mut self, id: CallId, call: &Call, rules: HostRules) -> bool {
-        if self.policies.tried(id).is_empty() {
+        if self.policies.tried_instances(id).is_empty() {
             return false;
         }
         rules.retry == RetryHost::Same
             || u32::from(call.attempts_made()) % rules.redispatch.max(1) > 0
                 && self
-                    .excluded(call.process, call.route)
+                    .excluded_replicas(call.process, call.route)
                     .is_some_and(|excluded_hosts| !excluded_hosts.contains(&call.callee))
     }
 
@@ -50,7 +50,7 @@ impl Simulation {
         let settings = &self.settings.routes[call.route as usize];
         let entity = self.shape.routes[call.route as usize].entity;
         let is_retried = call
-            .wait_before_retry((outcome, value), settings, self.luck, entity)
+            .retry_backoff((outcome, value), settings, self.rng, entity)
             .is_some();
         let is_response = !matches!(outcome, Outcome::Refused | Outcome::Timeout);
         failed_attempt.is_exempt_from_ejection =
@@ -79,13 +79,13 @@ impl Simulation {
             return self.choose_for_pool(id, broken).map(Assignment::Instance);
         }
         let rules = settings.hosts.filter(|_| may_wait);
-        let mut unusable_hosts = self.excluded(process, route)?;
+        let mut unusable_hosts = self.excluded_replicas(process, route)?;
         if let Some(rules) = rules {
             unusable_hosts = self.apply_host_rules(id, rules, unusable_hosts)?;
         }
         let (first, end) = self.shape.routes[route as usize].endpoints;
-        let avoid = restrict(&unusable_hosts, usize::MAX, saturated, None)?;
-        let avoid = restrict(&avoid, usize::MAX, broken, None)?;
+        let avoid = merge_exclusions(&unusable_hosts, usize::MAX, saturated, None)?;
+        let avoid = merge_exclusions(&avoid, usize::MAX, broken, None)?;
         if avoid.len() >= (end - first) as usize {
             return Some(Assignment::Saturated);
         }
@@ -106,13 +106,13 @@ impl Simulation {
         let (process, route) = (call.process, call.route);
         let (first, end) = self.shape.routes[route as usize].endpoints;
         if rules.retry == RetryHost::Untried {
-            avoid.extend(self.policies.tried(id));
+            avoid.extend(self.policies.tried_instances(id));
         }
         if self.settings.routes[route as usize].eject_rules.panic == Some(0) {
             let now = self.local_now(process);
             if let Some(ejection) =
                 self.policies
-                    .ejection((&self.settings, &self.listings), process, route)
+                    .outlier_detector((&self.settings, &self.listings), process, route)
             {
                 avoid.extend(ejection.out(now));
             }
@@ -149,9 +149,9 @@ impl Simulation {
         let listed_count =
             (end - first) as usize - self.listings.unlisted(&self.shape, route).len();
         let now = self.local_now(process);
-        let ejection = self
-            .policies
-            .ejection((&self.settings, &self.listings), process, route);
+        let ejection =
+            self.policies
+                .outlier_detector((&self.settings, &self.listings), process, route);
         ejection.is_some_and(|detector| detector.avoided(now).len() == listed_count.max(1))
     }
 
@@ -166,7 +166,7 @@ impl Simulation {
         let now = self.local_now(process);
         if let Some(ejection) =
             self.policies
-                .ejection((&self.settings, &self.listings), process, route)
+                .outlier_detector((&self.settings, &self.listings), process, route)
         {
             ejection.sent(now, callee);
         }

@@ -5,7 +5,7 @@
 use crate::packet::CallId;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::Tickets;
-use crate::simulation::state::listings::{Unlisted, restrict};
+use crate::simulation::state::listings::{Unlisted, merge_exclusions};
 use crate::vocabulary::Outcome;
 
 impl Simulation {
@@ -13,8 +13,9 @@ impl Simulation {
     /// excluded while any reason remains.
     #[doc(hidden)]
     pub fn set_listed(&mut self, process: u32, reason: Unlisted, listed: bool) {
-        let plan = self.shape.processes[process as usize];
-        self.listings.set(process, plan, reason, listed);
+        let process_info = self.shape.processes[process as usize];
+        self.listings
+            .set_listed(process, process_info, reason, listed);
     }
 
     /// Extends `avoid` with the replicas that the caller believes are unlisted or down. Replicas in `broken` are added too, unless that would leave
@@ -28,22 +29,25 @@ impl Simulation {
         previous_callee: Option<u32>,
     ) -> Option<Vec<u32>> {
         self.resolve_name(process, route);
-        let unlisted = match self.policies.dns(process, route) {
+        let unlisted = match self.policies.cached_dns(process, route) {
             Some(record) => &record.unlisted[..],
             None => self.listings.unlisted(&self.shape, route),
         };
         let (first, end) = self.shape.routes[route as usize].endpoints;
         let endpoint_count = (end - first) as usize;
         let unusable_replicas;
-        let unlisted = match self.policies.health(&self.settings, process, route) {
+        let unlisted = match self
+            .policies
+            .health_and_threshold(&self.settings, process, route)
+        {
             Some((checks, threshold)) => {
                 unusable_replicas = checks.avoided(unlisted, endpoint_count as u32, threshold);
                 &unusable_replicas[..]
             }
             None => unlisted,
         };
-        restrict(
-            &restrict(unlisted, endpoint_count, broken, None)?,
+        merge_exclusions(
+            &merge_exclusions(unlisted, endpoint_count, broken, None)?,
             endpoint_count,
             avoid,
             previous_callee,
@@ -51,14 +55,14 @@ impl Simulation {
     }
 
     /// The replicas that a caller must currently exclude from load balancing; `None` if no usable replica remains.
-    pub(super) fn excluded(&mut self, process: u32, route: u16) -> Option<Vec<u32>> {
+    pub(super) fn excluded_replicas(&mut self, process: u32, route: u16) -> Option<Vec<u32>> {
         let mut excluded_replicas = Vec::new();
         if self.settings.routes[route as usize].leaves_out() {
             if self.ejects_all(process, route) {
                 return None;
             }
             let now = self.local_now(process);
-            excluded_replicas = self.policies.excluded(
+            excluded_replicas = self.policies.excluded_replicas(
                 (&self.settings, &self.listings),
                 (process, route),
                 None,

@@ -40,7 +40,7 @@ const MAX_REDIRECTS: u16 = 3;
 
 impl Simulation {
     /// Starts a call on a route. `call_site` distinguishes the calls of one handler.
-    pub(super) fn call(
+    pub(super) fn start_call(
         &mut self,
         caller: Caller,
         process: u32,
@@ -48,8 +48,8 @@ impl Simulation {
         call_site: u64,
         mut context: CallContext,
     ) -> CallId {
-        let fortune = context
-            .fortune
+        let stream_key = context
+            .stream_key
             .call(self.shape.routes[route as usize].entity, call_site);
         // The upper 32 bits of `call_site` hold the attempt number.
         let lineage = if self.calls.may_repeat() {
@@ -58,20 +58,20 @@ impl Simulation {
                 .lineage
                 .call(entity, call_site & u64::from(u32::MAX))
         } else {
-            fortune
+            stream_key
         };
         let callee = self.shape.routes[route as usize].endpoints.0;
         if context.tag.is_encoded() {
-            context.tag = self.decode_at(route, context.value);
+            context.tag = self.decode_payload_tag(route, context.value);
         }
         let record_index = self.record_store_call(caller, route, call_site, &mut context);
-        (context.fortune, context.lineage) = (fortune, lineage);
+        (context.stream_key, context.lineage) = (stream_key, lineage);
         let mut call = Call::new(caller, process, route, callee, context);
-        call.number = record_index;
+        call.store_call_index = record_index;
         call.deadline = self.deadline_of_call(caller, process, route);
         let id = self.calls.insert(call);
         if let Some(task) = caller.task()
-            && self.cancels(route)
+            && self.propagates_cancellation(route)
         {
             self.calls.track_cancellable(task, id);
         }
@@ -87,22 +87,22 @@ impl Simulation {
                 limits.call_begins(now);
             }
         }
-        self.attempt(id);
+        self.start_attempt(id);
         id
     }
 
     /// Starts the next attempt of a call, subject to admission control.
-    pub(super) fn attempt(&mut self, id: CallId) {
+    pub(super) fn start_attempt(&mut self, id: CallId) {
         let Some(call) = self.calls.get(id) else {
             return;
         };
         let (process, route, request) = call.origin();
-        let is_past_deadline = self.is_over(process, call.deadline);
+        let is_past_deadline = self.is_past_deadline(process, call.deadline);
         self.recorder
             .step(self.now, request, Stepped::Due { call: id });
         // The deadline can have passed only during a backoff or a queue wait, because no call starts after its deadline.
         if is_past_deadline {
-            return self.end(id, Outcome::Timeout, 0);
+            return self.finish_call(id, Outcome::Timeout, 0);
         }
         if call.attempt > 0
             && let Some(tickets) = self.policies.release_slot(id, call)
@@ -122,14 +122,17 @@ impl Simulation {
             return;
         };
         let settings = &self.settings.routes[call.route as usize];
-        if call.attempt == 0 && settings.only_balances() && !self.listings.any_unlisted() {
-            let callee = self.policies.balance(call, settings, self.luck, &[]);
+        if call.attempt == 0
+            && settings.has_unrestricted_balancing()
+            && !self.listings.any_unlisted()
+        {
+            let callee = self.policies.pick_instance(call, settings, self.rng, &[]);
             return self.send_attempt(id, callee, tickets);
         }
-        if settings.binds && self.send_bound(id, tickets) {
+        if settings.binds && self.send_if_pinned(id, tickets) {
             return;
         }
-        match self.choose(id, &[]) {
+        match self.choose_instance(id, &[]) {
             Some(callee) => self.send_attempt(id, callee, tickets),
             None => self.fail_unavailable(id, tickets),
         }
@@ -138,7 +141,7 @@ impl Simulation {
     /// Picks the instance for the next attempt and increments its request count. Avoids the previous instance and those in `broken` if possible.
     /// Returns `None` if no instance is available.
     #[inline(never)]
-    fn choose(&mut self, id: CallId, broken: &[u32]) -> Option<u32> {
+    fn choose_instance(&mut self, id: CallId, broken: &[u32]) -> Option<u32> {
         let call = self.calls.get(id)?;
         let previous_callee = (call.attempt > 0).then_some(call.callee);
         let (process, route) = (call.process, call.route);
@@ -153,7 +156,7 @@ impl Simulation {
         let avoid = if self.settings.routes[route as usize].leaves_out() {
             self.refresh_endpoints(process, route);
             let now = self.local_now(process);
-            policy_exclusions = self.policies.excluded(
+            policy_exclusions = self.policies.excluded_replicas(
                 (&self.settings, &self.listings),
                 (process, route),
                 previous_callee,
@@ -189,7 +192,7 @@ impl Simulation {
             }
             _ => self
                 .policies
-                .balance(self.calls.get(id)?, settings, self.luck, avoid),
+                .pick_instance(self.calls.get(id)?, settings, self.rng, avoid),
         };
         if let Some(rules) = rules {
             self.record_chosen_host(id, rules, callee);
@@ -222,11 +225,11 @@ impl Simulation {
         self.recorder.step(self.now, context.request, trace_step);
         let settings = &self.settings.routes[route as usize];
         let timeout = deadline.limit(self.local_now(process), settings.timeout);
-        let caller = self.shape.processes[process as usize].replica;
+        let caller_replica = self.shape.processes[process as usize].replica;
         let request = Request {
-            fortune: context.fortune,
+            fortune: context.stream_key,
             call: id,
-            link: self.shape.routes[route as usize].link(caller, callee),
+            link: self.shape.routes[route as usize].link(caller_replica, callee),
             request: context.request,
             key: context.key,
             value: context.value,
@@ -245,7 +248,7 @@ impl Simulation {
         }
         self.send(packet);
         if let Some(timeout) = timeout {
-            let timeouts = AttemptTimer::Timeout.of(route);
+            let timeouts = AttemptTimer::Timeout.for_route(route);
             self.start_attempt_timer(process, timeouts, timeout, (id, attempt));
         }
         if self.settings.routes[route as usize].hedge.is_some() {
@@ -265,13 +268,13 @@ impl Simulation {
     }
 
     /// Times out an attempt, unless it has already ended.
-    pub(super) fn timed_out(&mut self, id: CallId, attempt: u16) {
+    pub(super) fn time_out_attempt(&mut self, id: CallId, attempt: u16) {
         if let Some(call) = self.calls.get(id)
-            && self.cancels(call.route)
+            && self.propagates_cancellation(call.route)
             && let Some(&attempt) = call.in_flight.get(attempt)
         {
             let call = *call;
-            self.cancel(id, &call, &attempt);
+            self.send_cancellation(id, &call, &attempt);
         }
         self.finish_attempt(id, attempt, Outcome::Timeout, 0);
     }
@@ -299,7 +302,7 @@ impl Simulation {
         let verb = call.context.verb;
         self.record_attempt_end(id, caller.2, attempt, outcome);
         if !self.deployments.is_empty() {
-            self.record_for_analysis(caller.1, ended.callee, outcome);
+            self.record_rollout_outcome(caller.1, ended.callee, outcome);
         }
         if !ended.tickets.is_empty() {
             self.hold_connection(id, &mut ended.tickets, outcome);
@@ -311,20 +314,20 @@ impl Simulation {
         {
             // The redirected attempt inherits the admission permits (tickets) and returns them when it ends.
             let tickets = Tickets::default();
-            self.forget_attempt(caller, Attempt { tickets, ..ended }, outcome);
-            return self.redirect(id, value - 1, ended.tickets);
+            self.release_attempt(caller, Attempt { tickets, ..ended }, outcome);
+            return self.follow_redirect(id, value - 1, ended.tickets);
         }
         if outcome != Outcome::Success
             && let Some(rules) = self.settings.routes[caller.1 as usize].hosts
         {
             ended = self.prepare_retry(id, rules, ended, (outcome, value));
         }
-        self.forget_attempt(caller, ended, outcome);
+        self.release_attempt(caller, ended, outcome);
         let settings = &self.settings.routes[caller.1 as usize];
         let (hedges, limits) = (settings.hedge.is_some(), settings.retry_limits.is_some());
         if settings.has_primary {
             let (balancer, contact) = self.policies.leader_contact(caller.0, caller.1);
-            contact.record(
+            contact.record_outcome(
                 balancer,
                 (verb, settings.needs_leader(verb)),
                 &ended,
@@ -333,7 +336,7 @@ impl Simulation {
             );
         }
         if hedges && outcome.is_sound() && !ended.is_hedge {
-            self.record_hedge_latency(caller, self.now - ended.sent);
+            self.record_hedge_latency(caller, self.now - ended.sent_at);
         }
         if limits {
             self.update_retry_budgets(id, outcome);
@@ -345,17 +348,17 @@ impl Simulation {
     #[inline(always)]
     fn retry_or_finish(&mut self, id: CallId, outcome: Outcome, value: u32) {
         if outcome.is_settled() {
-            return self.end(id, outcome, value);
+            return self.finish_call(id, outcome, value);
         }
         let has_other_attempts = self.calls.get(id).is_some_and(Call::is_pending);
-        if !has_other_attempts && !self.retry(id, outcome, value) {
+        if !has_other_attempts && !self.try_retry(id, outcome, value) {
             // Clear the connection reset flag, which is meant only for the retry rules.
             let value = if outcome == Outcome::Refused {
                 0
             } else {
                 value
             };
-            self.end(id, outcome, value);
+            self.finish_call(id, outcome, value);
         }
     }
 
@@ -364,7 +367,7 @@ impl Simulation {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
-        let was_retry = call.take_retry();
+        let was_retry = call.take_retry_flag();
         let (process, route) = (call.process, call.route);
         if let Some(limits) = self.policies.retry_limits(&self.settings, process, route) {
             limits.attempt_ended(outcome.is_sound(), was_retry);
@@ -387,7 +390,7 @@ impl Simulation {
     }
 
     /// Ends a call and passes its result, or a fallback, to the caller.
-    fn end(&mut self, id: CallId, outcome: Outcome, value: u32) {
+    fn finish_call(&mut self, id: CallId, outcome: Outcome, value: u32) {
         let Some(call) = self.remove_call(id, outcome) else {
             return;
         };
@@ -409,7 +412,7 @@ impl Simulation {
                 limits.retry_abandoned();
             }
         }
-        if let Some(record_index) = call.number {
+        if let Some(record_index) = call.store_call_index {
             self.recorder.store_answered(
                 self.now,
                 record_index,
@@ -425,13 +428,13 @@ impl Simulation {
             (outcome, value)
         };
         match call.caller {
-            Caller::Client => self.complete(call.context, outcome, value),
+            Caller::Client => self.complete_client_request(call.context, outcome, value),
             Caller::Detached | Caller::Gate(_) | Caller::HealthCheck(_) => {}
             Caller::Lookup { route } => self.finish_endpoint_lookup(&call, route, outcome, value),
-            Caller::Task { task, place } => self.resume(task, place, outcome, value),
+            Caller::Task { task, place } => self.on_call_result(task, place, outcome, value),
             Caller::Machine { number, .. } => self.calls.push_result(OutboundResult {
                 process: call.process,
-                number,
+                correlation_id: number,
                 outcome,
                 value,
             }),
@@ -441,24 +444,24 @@ impl Simulation {
     /// Abandons a call's attempts that are in flight or queued in admission control.
     fn abandon_remaining_attempts(&mut self, id: CallId, call: &Call) {
         for attempt in call.in_flight.attempts() {
-            self.abandon(id, call, attempt);
+            self.abandon_attempt(id, call, attempt);
         }
         self.leave_gate(id, call);
     }
 
     /// Abandons an attempt in flight.
-    fn abandon(&mut self, id: CallId, call: &Call, attempt: Attempt) {
+    fn abandon_attempt(&mut self, id: CallId, call: &Call, attempt: Attempt) {
         self.record_attempt_end(id, call.request(), attempt.number, Outcome::Cancelled);
-        self.cancel(id, call, &attempt);
+        self.send_cancellation(id, call, &attempt);
         if !attempt.is_hedge {
             // The true latency is unknown, but this lower bound already exceeds the hedge delay.
-            self.record_hedge_latency(call.origin(), self.now - attempt.sent);
+            self.record_hedge_latency(call.origin(), self.now - attempt.sent_at);
         }
-        self.forget_attempt(call.origin(), attempt, Outcome::Cancelled);
+        self.release_attempt(call.origin(), attempt, Outcome::Cancelled);
     }
 
     /// Follows a redirect to the leader. It does not count as a retry, because no work was done.
-    fn redirect(&mut self, id: CallId, leader: u32, tickets: Tickets) {
+    fn follow_redirect(&mut self, id: CallId, leader: u32, tickets: Tickets) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
@@ -466,13 +469,13 @@ impl Simulation {
         if self.settings.routes[route as usize].has_pool {
             return self.redirect_pooled(id, leader, tickets);
         }
-        call.redirect();
+        call.plan_redirect();
         self.policies.load_balancer(process, route).prefer(leader);
         self.send_attempt(id, leader, tickets);
     }
 
     #[inline(always)]
-    fn forget_attempt(&mut self, caller: (u32, u16, u32), attempt: Attempt, outcome: Outcome) {
+    fn release_attempt(&mut self, caller: (u32, u16, u32), attempt: Attempt, outcome: Outcome) {
         let (process, route, _) = caller;
         // If the callee has a leader, `LeaderContact` decides which failures count against it.
         let is_healthy = outcome.is_sound() || self.settings.routes[route as usize].has_primary;
@@ -511,9 +514,9 @@ impl Simulation {
                 // The crash destroyed the admission policies, so there are no permits to return.
                 let tickets = Tickets::default();
                 let attempt = Attempt { tickets, ..attempt };
-                self.forget_attempt(call.origin(), attempt, Outcome::Refused);
+                self.release_attempt(call.origin(), attempt, Outcome::Refused);
             }
         }
-        self.forget_policies_of(process);
+        self.reset_policies_of(process);
     }
 }

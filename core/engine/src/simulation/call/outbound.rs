@@ -31,13 +31,18 @@ impl Simulation {
         let is_forwarded = task_context.is_some()
             && (outbound_call.verb, outbound_call.value) == (context.verb, context.value);
         let ((tag, value), endpoint) = match content {
-            Some((payload, endpoint)) => (payload.split(), endpoint),
+            Some((payload, endpoint)) => (payload.pack(), endpoint),
             None if is_forwarded => ((context.tag, context.value), context.endpoint),
             None => {
                 let callee = self.shape.routes[outbound_call.route as usize].to;
-                let callee = self.settings.nodes[callee as usize].machine.as_deref();
+                let callee_settings = self.settings.nodes[callee as usize].machine.as_deref();
                 (
-                    Payload::decode(outbound_call.verb, outbound_call.value, callee).split(),
+                    Payload::decode_untagged(
+                        outbound_call.verb,
+                        outbound_call.value,
+                        callee_settings,
+                    )
+                    .pack(),
                     0,
                 )
             }
@@ -52,7 +57,7 @@ impl Simulation {
         };
         // Each retry of the incoming request gets its own random draws downstream.
         let call_site = u64::from(attempt) << 32;
-        let id = self.call(caller, process, outbound_call.route, call_site, context);
+        let id = self.start_call(caller, process, outbound_call.route, call_site, context);
         if let Some(task) = outbound_call.task.filter(|_| !self.saga_steps.is_empty()) {
             self.propagate_step(task, id);
         }
@@ -60,13 +65,13 @@ impl Simulation {
 
     /// Determines the tag of a [`Payload::Encoded`] value from the route's callee. The value stays encoded if the callee has no driver.
     #[cold]
-    pub(super) fn decode_at(&self, route: u16, value: u32) -> PayloadTag {
+    pub(super) fn decode_payload_tag(&self, route: u16, value: u32) -> PayloadTag {
         let callee = self.shape.routes[route as usize].to;
-        let callee = self.settings.nodes[callee as usize].machine.as_deref();
-        let payload = callee.map_or(Payload::Encoded(value), |settings| {
+        let callee_settings = self.settings.nodes[callee as usize].machine.as_deref();
+        let payload = callee_settings.map_or(Payload::Encoded(value), |settings| {
             settings.decode_write(value)
         });
-        payload.split().0
+        payload.pack().0
     }
 
     /// Starts the call of a saga step. Its random draws derive from the saga, whichever replica makes the call.
@@ -79,22 +84,22 @@ impl Simulation {
         let Some(&mut saga) = self.transport.conversation(call.key.saga) else {
             return;
         };
-        let previous_calls = self.saga_steps.count(call);
-        let (tag, value) = call.payload().split();
+        let previous_calls = self.saga_steps.count_call(call);
+        let (tag, value) = call.payload().pack();
         let context = CallContext {
-            fortune: saga.fortune,
+            stream_key: saga.fortune,
             lineage: saga.fortune,
             tag,
             value,
             endpoint: call.target.endpoint,
-            original: previous_calls == 0,
+            is_original: previous_calls == 0,
             traced: saga.traced,
-            ..self.background_context(process, &call.errand(number))
+            ..self.background_context(process, &call.outbound_call(number))
         };
         let operation = call.key.step * 2 + u32::from(call.compensates);
         let call_site = u64::from(previous_calls) << 32 | u64::from(operation);
         let caller = Caller::Machine { number, task: None };
-        let id = self.call(caller, process, call.target.route, call_site, context);
+        let id = self.start_call(caller, process, call.target.route, call_site, context);
         self.saga_steps.insert(id, *call);
         self.record_step_transaction(id);
     }
@@ -105,11 +110,11 @@ impl Simulation {
         let writer = writer_of(outbound_call.value);
         let writer = writer.filter(|_| outbound_call.verb.mutates());
         let entity = self.shape.processes[process as usize].entity;
-        let fortune =
+        let stream_key =
             Fortune::of_request(entity, u32::from(outbound_call.route), outbound_call.number);
         CallContext {
-            fortune,
-            lineage: fortune,
+            stream_key,
+            lineage: stream_key,
             request: outbound_call.writer.or(writer).unwrap_or(NO_REQUEST),
             key: outbound_call.key,
             value: outbound_call.value,
@@ -117,15 +122,15 @@ impl Simulation {
             versions: SessionVersions::NONE,
             endpoint: 0,
             verb: outbound_call.verb,
-            original: true,
-            traced: self.is_traced(entity, DrawKey::leg(fortune, 0, 0)),
+            is_original: true,
+            traced: self.is_traced(entity, DrawKey::leg(stream_key, 0, 0)),
         }
     }
 
     /// Passes the result of a call to the driver that made it.
     pub(in crate::simulation) fn deliver_outbound_result(&mut self, result: OutboundResult) {
-        self.drive(result.process, |driver, run| {
-            driver.called(result.number, result.outcome, result.value, run);
+        self.with_driver(result.process, |driver, run| {
+            driver.called(result.correlation_id, result.outcome, result.value, run);
         });
     }
 }

@@ -25,7 +25,7 @@ impl Simulation {
             {
                 avoid.insert(position, primary);
             }
-            let callee = self.choose(id, &avoid)?;
+            let callee = self.choose_instance(id, &avoid)?;
             self.policies
                 .load_balancer(process, route)
                 .done(callee, true);
@@ -52,11 +52,11 @@ impl Simulation {
     }
 
     /// Sends an attempt to the instance that it is pinned to. Returns false if the attempt is not pinned.
-    pub(super) fn send_bound(&mut self, id: CallId, tickets: Tickets) -> bool {
+    pub(super) fn send_if_pinned(&mut self, id: CallId, tickets: Tickets) -> bool {
         let Some(caller) = self.calls.get(id).map(super::Call::origin) else {
             return false;
         };
-        let pinned_target = tickets.all().find_map(|(gate, ticket)| {
+        let pinned_target = tickets.by_gate().find_map(|(gate, ticket)| {
             self.with_gate(caller, gate, |policy, _| {
                 Some((policy.bound_to(ticket)?, policy.is_connected(ticket)))
             })?
@@ -109,7 +109,7 @@ impl Simulation {
             // Only one attempt per call can wait in admission control, so this attempt ends and the waiting hedge continues.
             return self.return_tickets(caller, tickets, Outcome::NotLeader);
         }
-        call.redirect();
+        call.plan_redirect();
         (call.callee, call.is_redirected) = (leader, true);
         let mut gates = self.settings.routes[caller.1 as usize].gates.iter();
         let pool_index =

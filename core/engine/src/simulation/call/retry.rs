@@ -10,14 +10,13 @@ use crate::vocabulary::Outcome;
 
 impl Simulation {
     /// Retries a failed call, now or after a backoff. `hint` is the value in the failed response. Returns false if the call gives up.
-    pub(super) fn retry(&mut self, id: CallId, outcome: Outcome, hint: u32) -> bool {
+    pub(super) fn try_retry(&mut self, id: CallId, outcome: Outcome, hint: u32) -> bool {
         let Some(&call) = self.calls.get(id) else {
             return false;
         };
         let settings = &self.settings.routes[call.route as usize];
         let entity = self.shape.routes[call.route as usize].entity;
-        let Some(mut backoff) =
-            call.wait_before_retry((outcome, hint), settings, self.luck, entity)
+        let Some(mut backoff) = call.retry_backoff((outcome, hint), settings, self.rng, entity)
         else {
             return false;
         };
@@ -58,10 +57,10 @@ impl Simulation {
             call.plan_retry(backoff);
         }
         if backoff == Span::ZERO {
-            self.attempt(id);
+            self.start_attempt(id);
             return true;
         }
-        self.schedule_locally(call.process, backoff, Event::Retry { call: id });
+        self.schedule_on_local_clock(call.process, backoff, Event::Retry { call: id });
         true
     }
 }

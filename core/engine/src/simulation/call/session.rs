@@ -24,7 +24,7 @@ impl Simulation {
         versions: SessionVersions,
     ) {
         if log_position.position() > 0 {
-            self.note_seen(call, attempt, log_position.position());
+            self.advance_session(call, attempt, log_position.position());
         }
         if versions.is_some() {
             self.receive_versions(call, versions);
@@ -32,7 +32,7 @@ impl Simulation {
     }
 
     /// Advances the session to the log position in a response. Responses to abandoned attempts are ignored.
-    fn note_seen(&mut self, call: CallId, attempt: u16, position: u32) {
+    fn advance_session(&mut self, call: CallId, attempt: u16, position: u32) {
         let call = self
             .calls
             .get(call)
@@ -75,7 +75,12 @@ impl Simulation {
     }
 
     /// Attaches a store's key version to a task's response, if the request has a session.
-    pub(in crate::simulation) fn note_version(&mut self, process: u32, task: TaskId, version: u64) {
+    pub(in crate::simulation) fn attach_version(
+        &mut self,
+        process: u32,
+        task: TaskId,
+        version: u64,
+    ) {
         let store = self.processes[process].node;
         if let Some(task) = self.tasks.get_mut(task)
             && task.request.versions.is_some()
@@ -84,16 +89,18 @@ impl Simulation {
             *task_versions = self
                 .clients
                 .versions
-                .raised(*task_versions, [(store, version)]);
+                .with_minimums(*task_versions, [(store, version)]);
         }
     }
 
     /// The version that the request of a task carries for a store; 0 if none.
-    pub(in crate::simulation) fn version_seen(&self, process: u32, task: TaskId) -> u64 {
+    pub(in crate::simulation) fn session_version(&self, process: u32, task: TaskId) -> u64 {
         let store = self.processes[process].node;
         let task = self.tasks.get(task);
         task.map_or(0, |task| {
-            self.clients.versions.at(task.request.versions, store)
+            self.clients
+                .versions
+                .version_for_store(task.request.versions, store)
         })
     }
 }

@@ -27,26 +27,29 @@ impl Simulation {
         if !self.shape.traits[store as usize].is_store || context.request == NO_REQUEST {
             return None;
         }
-        let kind = context.verb;
+        let verb = context.verb;
         // Only handlers can write several times per request. A client makes one call, and a driver forwards its caller's write.
-        if kind.mutates()
+        if verb.mutates()
             && matches!(caller, Caller::Task { .. } | Caller::Detached)
             && self.recorder.keeps_all()
         {
             // The parallel calls of one step have no order, so they count as one write.
             let step_id = context.lineage.as_u64() ^ (call_site & STEP_MASK);
-            let ordinal = self.calls.writes.ordinal(context.request, store, step_id);
+            let ordinal = self
+                .calls
+                .write_ordinals
+                .assign_ordinal(context.request, store, step_id);
             if ordinal > 0 {
-                set_ordinal(context, ordinal);
+                set_write_ordinal(context, ordinal);
             }
         }
-        let (value, expected) = match kind {
+        let (value, expected) = match verb {
             Verb::Read => (0, 0),
             // A transaction writes a new version of its key.
             Verb::Write if context.tag.is_transaction() => (written_by(context.request), 0),
             Verb::Write | Verb::Event => (context.value, 0),
             Verb::CompareAndSet => (
-                write_value(context.request, context.tag.ordinal()),
+                write_value(context.request, context.tag.cas_ordinal()),
                 context.value,
             ),
         };
@@ -54,7 +57,7 @@ impl Simulation {
             store,
             attempts: 0,
             request: context.request,
-            kind,
+            kind: verb,
             key: context.key,
             value,
             expected,
@@ -67,7 +70,7 @@ impl Simulation {
 
 /// Marks a write as the request's write number `ordinal`. Transactions are left unchanged, because their commits distinguish them.
 #[inline(always)]
-fn set_ordinal(context: &mut CallContext, ordinal: u8) {
+fn set_write_ordinal(context: &mut CallContext, ordinal: u8) {
     if context.verb == Verb::CompareAndSet {
         context.tag = PayloadTag::compare_and_set(ordinal);
     } else if (context.tag, context.value) == (PayloadTag::VALUE, written_by(context.request)) {

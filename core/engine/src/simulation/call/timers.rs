@@ -18,20 +18,24 @@ impl Simulation {
         delay: Span,
         (call, attempt): (CallId, u16),
     ) {
-        let at = self.now + self.faults.process(process).true_span(delay);
-        let timers = self.attempt_timers.list(list);
-        let is_out_of_order = timers.back().is_some_and(|last| at < last.at);
+        let at = self.now + self.faults.process_condition(process).true_span(delay);
+        let timers = self.attempt_timers.list_mut(list);
+        let is_out_of_order = timers.back().is_some_and(|last| at < last.expires_at);
         if is_out_of_order || at > self.end || self.processes[process].timers.is_some() {
-            return self.schedule_locally(process, delay, list.kind.event(call, attempt));
+            return self.schedule_on_local_clock(
+                process,
+                delay,
+                list.kind.expiry_event(call, attempt),
+            );
         }
         // The reservation orders the timer among simultaneous events as if it had been queued now.
-        let sequence = self.queue.reserve();
+        let sequence = self.queue.reserve_sequence();
         if timers.is_empty() {
             self.queue
                 .schedule_reserved(at, sequence, TimerOwner::Attempts(list).into());
         }
         timers.push_back(Timer {
-            at,
+            expires_at: at,
             sequence,
             call,
             attempt,
@@ -39,26 +43,29 @@ impl Simulation {
     }
 
     /// Removes the first timer of a list and returns its event. Schedules the next timer whose call is still in flight.
-    pub(in crate::simulation) fn expire_first(&mut self, list: RouteTimers) -> Option<Event> {
-        let timers = self.attempt_timers.list(list);
+    pub(in crate::simulation) fn pop_first_timer(&mut self, list: RouteTimers) -> Option<Event> {
+        let timers = self.attempt_timers.list_mut(list);
         let expired_timer = timers.pop_front()?;
         debug_assert_eq!(
-            expired_timer.at, self.now,
+            expired_timer.expires_at, self.now,
             "a timer expires at the wrong time"
         );
         while let Some(next_timer) = timers.front() {
-            if self.calls.get(next_timer.call).is_some() || self.events >= self.budget {
+            if self.calls.get(next_timer.call).is_some() || self.event_count >= self.event_budget {
                 self.queue.schedule_reserved(
-                    next_timer.at,
+                    next_timer.expires_at,
                     next_timer.sequence,
                     TimerOwner::Attempts(list).into(),
                 );
                 break;
             }
             // Count the skipped timer as an event, as it would have been in the event queue.
-            self.events += 1;
+            self.event_count += 1;
             timers.pop_front();
         }
-        Some(list.kind.event(expired_timer.call, expired_timer.attempt))
+        Some(
+            list.kind
+                .expiry_event(expired_timer.call, expired_timer.attempt),
+        )
     }
 }

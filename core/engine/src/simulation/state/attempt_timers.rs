@@ -15,7 +15,7 @@ use crate::simulation::event::{AttemptTimer, RouteTimers};
 /// A running timer.
 #[derive(Clone, Copy)]
 pub(crate) struct Timer {
-    pub(crate) at: Instant,
+    pub(crate) expires_at: Instant,
     /// The timer's order among events of the same instant.
     pub(crate) sequence: Sequence,
     pub(crate) call: CallId,
@@ -32,12 +32,12 @@ impl AttemptTimers {
 
     /// The timers of a list, in the order in which they expire.
     #[inline]
-    pub(crate) fn list(&mut self, list: RouteTimers) -> &mut VecDeque<Timer> {
+    pub(crate) fn list_mut(&mut self, list: RouteTimers) -> &mut VecDeque<Timer> {
         &mut self.0[list.route as usize][usize::from(list.kind == AttemptTimer::Hedge)]
     }
 
     /// The number of timers that are not in the event queue.
-    pub(crate) fn waiting(&self) -> u64 {
+    pub(crate) fn unqueued_count(&self) -> u64 {
         let lists = self.0.iter().flatten();
         lists.map(|list| list.len().saturating_sub(1) as u64).sum()
     }

@@ -36,9 +36,9 @@ pub(crate) struct Call {
     /// The permit from a circuit breaker that counts whole calls instead of attempts. It covers every attempt of the call.
     pub(crate) breaker_ticket: Option<Ticket>,
     /// The backoff before the current attempt.
-    waited: Span,
+    last_backoff: Span,
     /// The call's index among the recorded store calls, if it calls a store.
-    pub(crate) number: Option<u32>,
+    pub(crate) store_call_index: Option<u32>,
     /// The call's deadline, on the caller's clock.
     pub(crate) deadline: Deadline,
     /// True if the current attempt is a retry.
@@ -56,7 +56,7 @@ pub(crate) struct Attempt {
     /// The callee instance that the attempt was sent to.
     pub(crate) callee: u32,
     pub(crate) tickets: Tickets,
-    pub(crate) sent: Instant,
+    pub(crate) sent_at: Instant,
     /// True for a hedged attempt.
     pub(crate) is_hedge: bool,
     /// True if the callee has reported that it started this attempt.
@@ -86,7 +86,7 @@ impl Tickets {
     }
 
     /// Iterates over the permits, as `(admission policy index, permit)` pairs.
-    pub(crate) fn all(self) -> impl Iterator<Item = (usize, Ticket)> {
+    pub(crate) fn by_gate(self) -> impl Iterator<Item = (usize, Ticket)> {
         (0..GATES).filter_map(move |gate| Some((gate, self.get(gate)?)))
     }
 
@@ -136,7 +136,7 @@ impl InFlightAttempts {
     }
 
     /// Marks an attempt as started by its callee, then removes and returns the other attempts. Returns `None` if the attempt is not in flight.
-    pub(crate) fn begin(&mut self, number: u16) -> Option<Self> {
+    pub(crate) fn start_and_take_others(&mut self, number: u16) -> Option<Self> {
         let has_number = |attempt: &Attempt| attempt.number == number;
         let started_attempt = self
             .0
@@ -212,7 +212,7 @@ impl Caller {
 /// The request context that propagates from call to call.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct CallContext {
-    pub(crate) fortune: Fortune,
+    pub(crate) stream_key: Fortune,
     /// The random key that all retries of the operation share, which identifies duplicate writes.
     pub(crate) lineage: Fortune,
     pub(crate) request: u32,
@@ -225,7 +225,7 @@ pub(crate) struct CallContext {
     pub(crate) endpoint: u16,
     pub(crate) verb: Verb,
     /// True if the call is not a retry and no upstream retry caused it.
-    pub(crate) original: bool,
+    pub(crate) is_original: bool,
     pub(crate) traced: bool,
 }
 
@@ -250,8 +250,8 @@ impl Call {
             in_flight: InFlightAttempts::default(),
             at_gate: None,
             breaker_ticket: None,
-            waited: Span::ZERO,
-            number: None,
+            last_backoff: Span::ZERO,
+            store_call_index: None,
             deadline: Deadline::NONE,
             is_retry: false,
             is_redirected: false,
@@ -260,7 +260,7 @@ impl Call {
     }
 
     /// Marks the next attempt as one that follows a redirect.
-    pub(crate) fn redirect(&mut self) {
+    pub(crate) fn plan_redirect(&mut self) {
         self.redirections += 1;
         self.redirected_attempt = self.attempt + 1;
     }
@@ -275,7 +275,7 @@ impl Call {
             number: self.attempt,
             callee,
             tickets,
-            sent: now,
+            sent_at: now,
             is_hedge,
             has_begun: false,
             is_exempt_from_ejection: false,
@@ -306,7 +306,7 @@ impl Call {
     pub(crate) fn is_in_transit(&self, now: Instant) -> bool {
         let mut attempts = self.in_flight.attempts();
         matches!(self.caller, Caller::Detached)
-            && attempts.any(|attempt| now - attempt.sent < IN_TRANSIT)
+            && attempts.any(|attempt| now - attempt.sent_at < IN_TRANSIT)
     }
 
     /// The calling process, the route, and the client's request.
@@ -321,11 +321,11 @@ impl Call {
 
     /// True if the current attempt is the first of a call that no retry caused.
     pub(crate) fn is_original(&self) -> bool {
-        self.context.original && self.attempts_made() == 1
+        self.context.is_original && self.attempts_made() == 1
     }
 
     /// The backoff before retrying after a response with this outcome and value; `None` if the retry policy allows no retry.
-    pub(crate) fn wait_before_retry(
+    pub(crate) fn retry_backoff(
         &self,
         (outcome, value): (Outcome, u32),
         settings: &RouteSettings,
@@ -360,17 +360,17 @@ impl Call {
         let draw = rng.draw(
             entity,
             Purpose::Jitter,
-            DrawKey::leg(self.context.fortune, self.attempt, 0),
+            DrawKey::leg(self.context.stream_key, self.attempt, 0),
         );
         let attempts_made = u32::from(self.attempts_made());
         settings
             .retry
-            .next(attempts_made, self.waited, failure, operation, draw)
+            .next(attempts_made, self.last_backoff, failure, operation, draw)
     }
 
     /// Marks the next attempt as a retry that follows a backoff of `wait`.
     pub(crate) fn plan_retry(&mut self, wait: Span) {
-        (self.waited, self.is_retry) = (wait, true);
+        (self.last_backoff, self.is_retry) = (wait, true);
     }
 
     /// True while a retry waits for its backoff or is in flight.
@@ -379,7 +379,7 @@ impl Call {
     }
 
     /// Returns whether the attempt that has ended was a retry, and clears that mark.
-    pub(crate) fn take_retry(&mut self) -> bool {
+    pub(crate) fn take_retry_flag(&mut self) -> bool {
         std::mem::take(&mut self.is_retry)
     }
 

@@ -9,7 +9,7 @@ use slotmap::{SecondaryMap, SlotMap};
 use super::call::{Call, Caller, QueuedAttempt, Tickets};
 use super::process_index::ProcessIndex;
 use super::tasks::Tasks;
-use super::writes::Writes;
+use super::writes::WriteOrdinals;
 use crate::driver::TaskId;
 use crate::gate::Ticket;
 use crate::packet::{CallId, Request};
@@ -22,24 +22,24 @@ pub(crate) struct OutboundResult {
     /// The calling process.
     pub(crate) process: u32,
     /// The correlation id that the driver chose for the call.
-    pub(crate) number: u32,
+    pub(crate) correlation_id: u32,
     pub(crate) outcome: Outcome,
     pub(crate) value: u32,
 }
 
 /// All calls in flight, indexed by process and by the task that can cancel them.
 pub(crate) struct Calls {
-    all: SlotMap<CallId, Call>,
+    by_id: SlotMap<CallId, Call>,
     by_process: ProcessIndex<CallId>,
     /// The calls of each task on routes with `cancel`, including finished calls.
     cancellable: SortedMap<TaskId, Vec<CallId>>,
     /// Results that drivers have not received yet.
-    results: VecDeque<OutboundResult>,
+    undelivered_results: VecDeque<OutboundResult>,
     /// The lineage (retry identity) of each ended call whose request may still arrive. It is kept here because it does not fit in a packet.
     ended_lineages: SortedMap<CallId, Fortune>,
     /// The connections that each task holds between its calls, with their routes. A crash leaves stale entries, which are never read.
-    pub(crate) held: SecondaryMap<TaskId, Vec<(u16, Tickets)>>,
-    pub(crate) writes: Writes,
+    pub(crate) held_connections: SecondaryMap<TaskId, Vec<(u16, Tickets)>>,
+    pub(crate) write_ordinals: WriteOrdinals,
     may_repeat: bool,
     /// True if any link delivers packets twice.
     may_duplicate: bool,
@@ -49,12 +49,12 @@ impl Calls {
     pub(crate) fn new(plan: &Plan) -> Self {
         let mut profiles = plan.settings.iter().flat_map(|settings| &settings.profiles);
         Self {
-            all: SlotMap::with_key(),
+            by_id: SlotMap::with_key(),
             by_process: ProcessIndex::new(plan),
             cancellable: SortedMap::new(),
-            held: SecondaryMap::new(),
-            writes: Writes::new(plan),
-            results: VecDeque::new(),
+            held_connections: SecondaryMap::new(),
+            write_ordinals: WriteOrdinals::new(plan),
+            undelivered_results: VecDeque::new(),
             ended_lineages: SortedMap::new(),
             may_repeat: plan.settings.iter().any(|settings| settings.may_repeat()),
             may_duplicate: profiles.any(|profile| profile.duplicate > 0.0),
@@ -64,44 +64,44 @@ impl Calls {
     #[inline(always)]
     pub(crate) fn insert(&mut self, call: Call) -> CallId {
         let process = call.process;
-        let id = self.all.insert(call);
-        self.by_process.add(process, id, &self.all);
+        let id = self.by_id.insert(call);
+        self.by_process.add(process, id, &self.by_id);
         id
     }
 
     #[inline]
     pub(crate) fn get(&self, id: CallId) -> Option<&Call> {
-        self.all.get(id)
+        self.by_id.get(id)
     }
 
     #[inline]
     pub(crate) fn get_mut(&mut self, id: CallId) -> Option<&mut Call> {
-        self.all.get_mut(id)
+        self.by_id.get_mut(id)
     }
 
     #[inline]
     pub(crate) fn remove(&mut self, id: CallId) -> Option<Call> {
-        self.all.remove(id)
+        self.by_id.remove(id)
     }
 
     pub(crate) fn len(&self) -> usize {
-        self.all.len()
+        self.by_id.len()
     }
 
     pub(crate) fn values(&self) -> impl Iterator<Item = &Call> {
-        self.all.values()
+        self.by_id.values()
     }
 
     /// Returns the calls of a crashed process, in key order, and clears its index.
     pub(crate) fn take_ids_of(&mut self, process: u32) -> Vec<CallId> {
-        self.by_process.take(process, &self.all)
+        self.by_process.take(process, &self.by_id)
     }
 
     /// Finds the in-flight attempts from `process` to one callee instance, by scanning all calls.
     pub(crate) fn attempts_to(&self, process: u32, route: u16, callee: u32) -> Vec<(CallId, u16)> {
         let mut matching_attempts = Vec::new();
         for (id, call) in self
-            .all
+            .by_id
             .iter()
             .filter(|(_, call)| (call.process, call.route) == (process, route))
         {
@@ -132,7 +132,7 @@ impl Calls {
         if !self.may_repeat {
             return request.fortune;
         }
-        let lineage = self.all.get(request.call).map(Call::lineage);
+        let lineage = self.by_id.get(request.call).map(Call::lineage);
         let lineage = lineage.or_else(|| self.ended_lineages.get(&request.call).copied());
         lineage.unwrap_or(request.fortune)
     }
@@ -141,7 +141,7 @@ impl Calls {
     #[inline]
     pub(crate) fn keep_lineage(&mut self, id: CallId, call: &Call, outcome: Outcome) {
         let has_arrived = call.attempt == 1 && outcome.is_settled() && !self.may_duplicate;
-        if call.attempt > 0 && !has_arrived && call.lineage() != call.context.fortune {
+        if call.attempt > 0 && !has_arrived && call.lineage() != call.context.stream_key {
             self.ended_lineages.insert(id, call.lineage());
         }
     }
@@ -152,8 +152,8 @@ impl Calls {
 
     /// True if the caller still waits for the attempt that sent this request.
     #[inline]
-    pub(crate) fn awaits(&self, request: &Request) -> bool {
-        self.all
+    pub(crate) fn is_awaited(&self, request: &Request) -> bool {
+        self.by_id
             .get(request.call)
             .is_some_and(|call| call.has_attempt_in_flight(request.attempt))
     }
@@ -161,7 +161,7 @@ impl Calls {
     /// True if a call is part of asynchronous work, which never counts as wasted.
     pub(crate) fn is_detached(&self, call: CallId, tasks: &Tasks) -> bool {
         let mut next_call = Some(call);
-        while let Some(call) = next_call.and_then(|id| self.all.get(id)) {
+        while let Some(call) = next_call.and_then(|id| self.by_id.get(id)) {
             next_call = match call.caller {
                 Caller::Detached
                 | Caller::Gate(_)
@@ -203,7 +203,7 @@ impl Calls {
     pub(crate) fn detach_from(&mut self, task: TaskId) -> Vec<CallId> {
         let calls = self.take_cancellable(task);
         for id in &calls {
-            if let Some(call) = self.all.get_mut(*id) {
+            if let Some(call) = self.by_id.get_mut(*id) {
                 call.caller = Caller::Detached;
             }
         }
@@ -217,7 +217,7 @@ impl Calls {
         gate: usize,
         tickets: Tickets,
     ) -> Option<&Call> {
-        let call = self.all.get_mut(id)?;
+        let call = self.by_id.get_mut(id)?;
         let gate = gate as u8;
         call.at_gate = Some(QueuedAttempt { gate, tickets });
         Some(call)
@@ -225,7 +225,10 @@ impl Calls {
 
     /// Gives a queued call its admission permit. Returns false if the call is no longer queued.
     pub(crate) fn grant_ticket(&mut self, id: CallId, gate: usize, ticket: Ticket) -> bool {
-        let Some(queued_attempt) = self.all.get_mut(id).and_then(|call| call.at_gate.as_mut())
+        let Some(queued_attempt) = self
+            .by_id
+            .get_mut(id)
+            .and_then(|call| call.at_gate.as_mut())
         else {
             return false;
         };
@@ -235,9 +238,9 @@ impl Calls {
 
     /// Of a call's tied attempts, keeps only the attempt that the callee has started. Returns a copy of the call that holds the other attempts, if
     /// any.
-    pub(crate) fn keep_only(&mut self, id: CallId, attempt: u16) -> Option<Call> {
-        let call = self.all.get_mut(id)?;
-        let in_flight = call.in_flight.begin(attempt)?;
+    pub(crate) fn keep_started_attempt(&mut self, id: CallId, attempt: u16) -> Option<Call> {
+        let call = self.by_id.get_mut(id)?;
+        let in_flight = call.in_flight.start_and_take_others(attempt)?;
         let mut other_attempts = *call;
         other_attempts.in_flight = in_flight;
         call.at_gate = None;
@@ -245,11 +248,11 @@ impl Calls {
     }
 
     pub(crate) fn push_result(&mut self, result: OutboundResult) {
-        self.results.push_back(result);
+        self.undelivered_results.push_back(result);
     }
 
     #[inline]
     pub(crate) fn pop_result(&mut self) -> Option<OutboundResult> {
-        self.results.pop_front()
+        self.undelivered_results.pop_front()
     }
 }

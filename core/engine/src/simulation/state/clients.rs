@@ -4,7 +4,7 @@ use netsplit_base::luck::Luck;
 use netsplit_machines::traffic::Gaps;
 
 use super::call::CallContext;
-use super::versions::Versions;
+use super::versions::VersionTable;
 use crate::packet::Token;
 use crate::payload::SessionVersions;
 use crate::plan::{Load, Plan};
@@ -14,29 +14,29 @@ use crate::vocabulary::Outcome;
 #[derive(Clone, Copy, Debug, Default)]
 struct User {
     /// Number of completed requests.
-    sent: u32,
+    completed_requests: u32,
     /// The value of the last write that was acknowledged; 0 if there is none.
-    written: u32,
+    last_written: u32,
     /// The log position that the user's later reads must include; 0 if none.
-    seen: u32,
+    session_position: u32,
 }
 
 /// The state of all clients. Each vector is indexed by node.
 pub(crate) struct Clients {
-    gaps: Vec<Gaps>,
+    arrival_gaps: Vec<Gaps>,
     open_requests: Vec<u32>,
     users: Vec<Vec<User>>,
-    pub(crate) versions: Versions,
+    pub(crate) versions: VersionTable,
 }
 
 impl Clients {
     pub(crate) fn new(plan: &Plan, rng: Luck) -> Self {
         let (entities, node_count) = (plan.shape.entities.iter(), plan.shape.traits.len());
         Self {
-            gaps: entities.map(|entity| Gaps::new(rng, *entity)).collect(),
+            arrival_gaps: entities.map(|entity| Gaps::new(rng, *entity)).collect(),
             open_requests: vec![0; node_count],
             users: vec![Vec::new(); node_count],
-            versions: Versions::new(plan),
+            versions: VersionTable::new(plan),
         }
     }
 
@@ -46,19 +46,19 @@ impl Clients {
 
     /// Switches to a new random number generator for all later inter-arrival times.
     pub(crate) fn reseed(&mut self, rng: Luck) {
-        for gaps in &mut self.gaps {
+        for gaps in &mut self.arrival_gaps {
             gaps.go_on_with(rng);
         }
     }
 
     #[inline]
-    pub(crate) fn next_gap(&mut self, client: u16) -> f64 {
-        self.gaps[client as usize].take()
+    pub(crate) fn next_arrival_gap(&mut self, client: u16) -> f64 {
+        self.arrival_gaps[client as usize].take()
     }
 
     /// Adjusts a client's count of in-flight requests, and returns the new count.
     #[inline]
-    pub(crate) fn count_open(&mut self, client: u16, change: i32) -> u32 {
+    pub(crate) fn adjust_in_flight(&mut self, client: u16, change: i32) -> u32 {
         let in_flight = &mut self.open_requests[client as usize];
         *in_flight = in_flight.saturating_add_signed(change);
         *in_flight
@@ -66,10 +66,12 @@ impl Clients {
 
     /// The session token of a read: the oldest state that the user may see.
     #[inline]
-    pub(crate) fn token(&self, client: u16, user: u32, load: Option<&Load>) -> Token {
+    pub(crate) fn session_token(&self, client: u16, user: u32, load: Option<&Load>) -> Token {
         match (load, self.users[client as usize].get(user as usize)) {
-            (Some(Load::Closed { tokens: true, .. }), Some(user)) => Token::Write(user.written),
-            (_, Some(user)) => Token::Position(user.seen),
+            (Some(Load::Closed { tokens: true, .. }), Some(user)) => {
+                Token::Write(user.last_written)
+            }
+            (_, Some(user)) => Token::Position(user.session_position),
             (_, None) => Token::Nothing,
         }
     }
@@ -77,24 +79,24 @@ impl Clients {
     /// Raises the log position that later reads of a user must include.
     pub(crate) fn advance_session(&mut self, client: u16, user: u32, position: u32) {
         if let Some(user) = self.users[client as usize].get_mut(user as usize) {
-            user.seen = user.seen.max(position);
+            user.session_position = user.session_position.max(position);
         }
     }
 
     /// Counts a finished request. Returns the user's total, or `None` for a one-time user.
     #[inline]
-    pub(crate) fn complete(
+    pub(crate) fn complete_request(
         &mut self,
         (client, user): (u16, u32),
         context: &CallContext,
         outcome: Outcome,
     ) -> Option<u32> {
         let user = self.users[client as usize].get_mut(user as usize)?;
-        user.sent += 1;
+        user.completed_requests += 1;
         if context.verb.mutates() && outcome.is_success() {
-            user.written = context.value;
+            user.last_written = context.value;
         }
-        Some(user.sent)
+        Some(user.completed_requests)
     }
 
     /// The versions that a user sends with a new request. Only a returning user has a session.
@@ -106,7 +108,7 @@ impl Clients {
         key: u32,
     ) -> SessionVersions {
         if self.versions.is_enabled() && self.users[user.0 as usize].len() > user.1 as usize {
-            self.versions.begin(request, user, key)
+            self.versions.begin_request(request, user, key)
         } else {
             SessionVersions::NONE
         }

@@ -84,14 +84,14 @@ struct SerialRestart {
 }
 
 pub(crate) struct Controller {
-    serial: Option<SerialRestart>,
+    serial_restart: Option<SerialRestart>,
     members: Vec<Member>,
     /// True if the controller creates and removes replicas; false if it only replaces them in place.
     is_owner: bool,
-    goal: Deployment,
+    deployment: Deployment,
     autoscaler: Option<Autoscaler>,
     /// Boot time of the replicas that the latest rollout creates.
-    boot: Span,
+    boot_time: Span,
     /// True if the latest rollout starts a replica only after its predecessor has exited.
     is_in_place: bool,
     /// True while a reconciliation is scheduled.
@@ -107,19 +107,19 @@ impl Controller {
             cpu_time: Span::ZERO,
         };
         Self {
-            serial: None,
+            serial_restart: None,
             members: processes.iter().map(member).collect(),
             is_owner: plan.is_some(),
-            goal: Deployment::new(plan.map_or(0, |plan| plan.replicas)),
+            deployment: Deployment::new(plan.map_or(0, |plan| plan.replicas)),
             autoscaler: plan.and_then(|plan| plan.autoscale).map(Autoscaler::new),
-            boot: Span::ZERO,
+            boot_time: Span::ZERO,
             is_in_place: false,
             is_dirty: false,
         }
     }
 
     pub(crate) fn restart_serially(&mut self) {
-        self.serial = Some(SerialRestart { current: None });
+        self.serial_restart = Some(SerialRestart { current: None });
     }
 
     pub(crate) fn processes(&self) -> impl Iterator<Item = u32> {
@@ -127,8 +127,8 @@ impl Controller {
     }
 
     /// Counts a finished attempt for the analysis of a rollout.
-    pub(crate) fn record(&mut self, version: u32, failed: bool) {
-        self.goal.record(version, failed);
+    pub(crate) fn record_attempt(&mut self, version: u32, failed: bool) {
+        self.deployment.record(version, failed);
     }
 
     /// Handles an input, and appends the resulting effects to the context.
@@ -140,24 +140,30 @@ impl Controller {
                 settings,
                 boot,
             } => {
-                self.goal.release(version, settings);
-                (self.boot, self.is_in_place) = (boot, settings.waits_for_exit);
+                self.deployment.release(version, settings);
+                (self.boot_time, self.is_in_place) = (boot, settings.waits_for_exit);
                 self.record_change(DeploymentChange::Released { version }, cx);
                 self.reconcile_later(cx);
             }
             Input::ReplicaChanged => self.reconcile_later(cx),
             Input::Reconcile => self.reconcile(cx),
-            Input::Analyse(version) if version == self.goal.target() => self.analyse(cx),
+            Input::Analyse(version) if version == self.deployment.target() => {
+                self.analyse_rollout(cx)
+            }
             Input::Analyse(_) => {}
             Input::Usage { totals, requested } => {
-                let (pods, replica_count) = (self.pods(totals, requested, cx), self.goal.desired());
+                let (pods, replica_count) = (
+                    self.sample_pods(totals, requested, cx),
+                    self.deployment.desired(),
+                );
                 let autoscaler = self.autoscaler.as_mut();
                 let decision =
                     autoscaler.map(|autoscaler| autoscaler.step(cx.now, replica_count, &pods));
                 self.autoscale(decision, cx);
             }
             Input::Lag(demand) => {
-                let (autoscaler, replica_count) = (self.autoscaler.as_mut(), self.goal.desired());
+                let (autoscaler, replica_count) =
+                    (self.autoscaler.as_mut(), self.deployment.desired());
                 let decision = autoscaler
                     .map(|autoscaler| autoscaler.step_external(cx.now, replica_count, demand));
                 self.autoscale(decision, cx);
@@ -172,9 +178,9 @@ impl Controller {
     }
 
     fn scale(&mut self, to: u32, cx: &mut Context<'_>) {
-        let from = self.goal.desired();
+        let from = self.deployment.desired();
         if from != to {
-            self.goal.scale(to);
+            self.deployment.scale(to);
             self.record_change(DeploymentChange::Scaled { from, to }, cx);
             self.reconcile_later(cx);
         }
@@ -188,13 +194,13 @@ impl Controller {
         }
     }
 
-    fn census(&self, replicas: &[Replica]) -> Census {
+    fn count_replicas(&self, replicas: &[Replica]) -> Census {
         let mut census = Census::default();
         for member in &self.members {
             let replica = &replicas[member.process as usize];
             if !replica.is_live() {
                 census.terminating += u32::from(!replica.is_absent());
-            } else if member.version == self.goal.target() {
+            } else if member.version == self.deployment.target() {
                 census.new += 1;
                 census.new_ready += u32::from(replica.is_ready());
             } else {
@@ -206,21 +212,21 @@ impl Controller {
 
     fn reconcile(&mut self, cx: &mut Context<'_>) {
         self.is_dirty = false;
-        let census = self.census(cx.replicas);
+        let census = self.count_replicas(cx.replicas);
         if !self.is_owner {
             if census.old == 0 {
                 return cx.effects.push(Effect::Retire);
             }
-            if let Some(SerialRestart { current }) = self.serial {
+            if let Some(SerialRestart { current }) = self.serial_restart {
                 if current.is_none_or(|process| cx.replicas[process as usize].is_ready()) {
                     self.restart_next(cx);
                 }
                 return;
             }
-            self.goal.scale(census.new + census.old);
+            self.deployment.scale(census.new + census.old);
         }
-        let adjustment = self.goal.reconcile(census);
-        let version = self.goal.target();
+        let adjustment = self.deployment.reconcile(census);
+        let version = self.deployment.target();
         if adjustment.starts_analysis {
             self.schedule_analysis(cx);
         }
@@ -228,14 +234,14 @@ impl Controller {
             self.record_change(DeploymentChange::Completed { version }, cx);
         }
         self.switch_traffic(cx);
-        self.shrink(-adjustment.new, true, cx);
-        self.shrink(-adjustment.old, false, cx);
-        self.grow([adjustment.new, adjustment.old], cx);
+        self.stop_replicas(-adjustment.new, true, cx);
+        self.stop_replicas(-adjustment.old, false, cx);
+        self.create_replicas([adjustment.new, adjustment.old], cx);
     }
 
     /// Restarts the highest-indexed replica that still runs the old version. If that replica is not ready, the rollout does not wait for it.
     fn restart_next(&mut self, cx: &mut Context<'_>) {
-        let target = self.goal.target();
+        let target = self.deployment.target();
         let Some(member) = self
             .members
             .iter_mut()
@@ -246,8 +252,10 @@ impl Controller {
         member.version = target;
         let process = member.process;
         let current = cx.replicas[process as usize].is_ready().then_some(process);
-        self.serial = Some(SerialRestart { current });
-        let input = replica::Input::Replace { boot: self.boot };
+        self.serial_restart = Some(SerialRestart { current });
+        let input = replica::Input::Replace {
+            boot: self.boot_time,
+        };
         cx.effects.push(Effect::Command(process, input));
         self.reconcile_later(cx);
     }
@@ -256,7 +264,7 @@ impl Controller {
     fn switch_traffic(&self, cx: &mut Context<'_>) {
         for member in self.members.iter().filter(|_| self.is_owner) {
             let replica = &cx.replicas[member.process as usize];
-            let is_idle = !self.goal.is_active(member.version);
+            let is_idle = !self.deployment.is_active(member.version);
             if replica.is_live() && replica.is_idle() != is_idle {
                 let input = replica::Input::SetIdle(is_idle);
                 cx.effects.push(Effect::Command(member.process, input));
@@ -265,11 +273,11 @@ impl Controller {
     }
 
     /// Stops up to `count` replicas of the new or the old version. Unready replicas go first, then the newest, then the highest-indexed.
-    fn shrink(&mut self, count: i64, is_new_version: bool, cx: &mut Context<'_>) {
+    fn stop_replicas(&mut self, count: i64, is_new_version: bool, cx: &mut Context<'_>) {
         if count <= 0 {
             return;
         }
-        let (target, replicas) = (self.goal.target(), cx.replicas);
+        let (target, replicas) = (self.deployment.target(), cx.replicas);
         let replica = |index: usize| &replicas[self.members[index].process as usize];
         let mut candidates: Vec<_> = (0..self.members.len()).collect();
         candidates.retain(|&index| {
@@ -277,7 +285,10 @@ impl Controller {
         });
         sort::by_key(&mut candidates, |&index| {
             let candidate = replica(index);
-            (candidate.is_ready(), Reverse((candidate.created(), index)))
+            (
+                candidate.is_ready(),
+                Reverse((candidate.created_at(), index)),
+            )
         });
         for index in candidates.into_iter().take(count as usize) {
             let member = &mut self.members[index];
@@ -285,7 +296,9 @@ impl Controller {
                 replica::Input::Terminate
             } else {
                 member.version = target;
-                replica::Input::Replace { boot: self.boot }
+                replica::Input::Replace {
+                    boot: self.boot_time,
+                }
             };
             cx.effects.push(Effect::Command(member.process, input));
         }
@@ -293,7 +306,7 @@ impl Controller {
     }
 
     /// Creates `[new version, old version]` replicas. Prefers processes whose host is up and that have left the callers' endpoint lists.
-    fn grow(&mut self, counts: [i64; 2], cx: &mut Context<'_>) {
+    fn create_replicas(&mut self, counts: [i64; 2], cx: &mut Context<'_>) {
         let [new_count, old_count] = counts.map(|count| count.max(0) as usize);
         if new_count + old_count == 0 {
             return;
@@ -304,30 +317,34 @@ impl Controller {
         sort::by_key(&mut absent_members, |&index| {
             let is_listed = cx.replicas[process(index) as usize].is_listed();
             (
-                cx.faults.process(process(index)).host_down,
+                cx.faults.process_condition(process(index)).host_down,
                 is_listed,
                 index,
             )
         });
-        let is_rolling = self.goal.is_rolling();
+        let is_rolling = self.deployment.is_rolling();
         let is_delay_expected = self.is_dirty || is_rolling && self.is_in_place;
         if absent_members.len() < new_count + old_count && !is_delay_expected {
             self.record_change(DeploymentChange::Postponed, cx);
         }
-        let boot = if is_rolling { self.boot } else { Span::ZERO };
+        let boot = if is_rolling {
+            self.boot_time
+        } else {
+            Span::ZERO
+        };
         for (position, index) in absent_members
             .into_iter()
             .take(new_count + old_count)
             .enumerate()
         {
             let version = if position < new_count {
-                self.goal.target()
+                self.deployment.target()
             } else {
-                self.goal.stable()
+                self.deployment.stable()
             };
             let member = &mut self.members[index];
             member.version = version;
-            let set_idle = replica::Input::SetIdle(!self.goal.is_active(version));
+            let set_idle = replica::Input::SetIdle(!self.deployment.is_active(version));
             for input in [replica::Input::Create { version, boot }, set_idle] {
                 cx.effects.push(Effect::Command(member.process, input));
             }
@@ -335,13 +352,13 @@ impl Controller {
     }
 
     /// The live replicas, with their usage since the last sample.
-    fn pods(&mut self, totals: &[Span], requested_secs: f64, cx: &Context<'_>) -> Vec<Pod> {
+    fn sample_pods(&mut self, totals: &[Span], requested_secs: f64, cx: &Context<'_>) -> Vec<Pod> {
         let mut pods = Vec::new();
         for (member, &total) in self.members.iter_mut().zip(totals) {
             let cpu_used = total - std::mem::replace(&mut member.cpu_time, total);
             let replica = &cx.replicas[member.process as usize];
             if replica.is_live() {
-                pods.push(replica.pod(cx.now, cpu_used.as_secs() / requested_secs));
+                pods.push(replica.autoscaler_view(cx.now, cpu_used.as_secs() / requested_secs));
             }
         }
         pods
@@ -358,14 +375,14 @@ impl Controller {
     }
 
     fn schedule_analysis(&self, cx: &mut Context<'_>) {
-        if let Some(analysis) = self.goal.analysis() {
-            let timer = ControllerTimer::Analyse(self.goal.target());
+        if let Some(analysis) = self.deployment.analysis() {
+            let timer = ControllerTimer::Analyse(self.deployment.target());
             cx.effects.push(Effect::Schedule(analysis.interval, timer));
         }
     }
 
-    fn analyse(&mut self, cx: &mut Context<'_>) {
-        let check = self.goal.check();
+    fn analyse_rollout(&mut self, cx: &mut Context<'_>) {
+        let check = self.deployment.check();
         self.schedule_analysis(cx);
         if let Some(check) = check {
             let change = DeploymentChange::Checked {

@@ -18,13 +18,13 @@ pub(crate) struct Cpu {
     pub(crate) holds_events: bool,
     /// The time of the pending wake-up. Wake-ups for other times are stale.
     pub(crate) wake_at: Instant,
-    updated: Instant,
+    updated_at: Instant,
     /// The CPU time that a thread would have received if it had always been runnable.
-    service: Span,
+    virtual_time: Span,
     by_finish: SortedSet<(Span, TaskId)>,
-    finishes: SortedMap<TaskId, Span>,
+    finish_by_task: SortedMap<TaskId, Span>,
     /// CPU time since the start of the run.
-    used: Span,
+    used_time: Span,
     period: QuotaPeriod,
 }
 
@@ -32,7 +32,7 @@ pub(crate) struct Cpu {
 #[derive(Default)]
 struct QuotaPeriod {
     end: Instant,
-    spent: Span,
+    spent_quota: Span,
     was_active: bool,
     was_throttled: bool,
 }
@@ -44,11 +44,11 @@ impl Cpu {
             is_frozen: false,
             holds_events: false,
             wake_at: Instant::NEVER,
-            updated: Instant::ZERO,
-            service: Span::ZERO,
+            updated_at: Instant::ZERO,
+            virtual_time: Span::ZERO,
             by_finish: SortedSet::new(),
-            finishes: SortedMap::new(),
-            used: Span::ZERO,
+            finish_by_task: SortedMap::new(),
+            used_time: Span::ZERO,
             period: QuotaPeriod::default(),
         }
     }
@@ -64,7 +64,7 @@ impl Cpu {
     /// True if threads are runnable and the quota is spent.
     pub(crate) fn is_throttled(&self) -> bool {
         let quota = self.settings.quota;
-        self.is_active() && quota.is_some_and(|quota| self.period.spent >= quota)
+        self.is_active() && quota.is_some_and(|quota| self.period.spent_quota >= quota)
     }
 
     pub(crate) fn busy_cores(&self) -> u64 {
@@ -75,16 +75,16 @@ impl Cpu {
     }
 
     /// CPU time from the start of the run to `now`.
-    pub(crate) fn used(&self, now: Instant) -> Span {
-        self.used + (now - self.updated) * self.busy_cores()
+    pub(crate) fn used_time(&self, now: Instant) -> Span {
+        self.used_time + (now - self.updated_at) * self.busy_cores()
     }
 
     /// Runs the threads until `now`. Returns the time of the previous update.
     pub(crate) fn advance(&mut self, now: Instant) -> Instant {
-        let used = (now - self.updated) * self.busy_cores();
-        self.service = self.service + Span(used.0 / self.runnable_threads().max(1));
-        self.used = self.used + used;
-        self.period.spent = self.period.spent + used;
+        let used = (now - self.updated_at) * self.busy_cores();
+        self.virtual_time = self.virtual_time + Span(used.0 / self.runnable_threads().max(1));
+        self.used_time = self.used_time + used;
+        self.period.spent_quota = self.period.spent_quota + used;
         if now >= self.period.end {
             let period_nanos = self.settings.period.0;
             self.period = QuotaPeriod {
@@ -92,11 +92,11 @@ impl Cpu {
                 ..QuotaPeriod::default()
             };
         }
-        std::mem::replace(&mut self.updated, now)
+        std::mem::replace(&mut self.updated_at, now)
     }
 
     /// Returns whether the current period has become active, and whether it has become throttled, since the last call.
-    pub(crate) fn count_period(&mut self) -> (bool, bool) {
+    pub(crate) fn take_period_changes(&mut self) -> (bool, bool) {
         let became_active =
             self.is_active() && self.settings.quota.is_some() && !self.period.was_active;
         let became_throttled = self.is_throttled() && !self.period.was_throttled;
@@ -110,41 +110,41 @@ impl Cpu {
         let (Some((finish, _)), false) = (self.by_finish.first(), self.is_frozen) else {
             return Instant::NEVER;
         };
-        let remaining_demand = finish.0.saturating_sub(self.service.0);
+        let remaining_demand = finish.0.saturating_sub(self.virtual_time.0);
         let cores = self.busy_cores();
         if cores == 0 {
             return if remaining_demand == 0 {
-                self.updated
+                self.updated_at
             } else {
                 self.period.end
             };
         }
-        let time_after = |cpu_time: u64| self.updated + Span(cpu_time.div_ceil(cores));
+        let time_after = |cpu_time: u64| self.updated_at + Span(cpu_time.div_ceil(cores));
         let finishes_at = time_after(remaining_demand.saturating_mul(self.runnable_threads()));
         self.settings.quota.map_or(finishes_at, |quota| {
-            let quota_spent_at = time_after(quota.0 - self.period.spent.0);
+            let quota_spent_at = time_after(quota.0 - self.period.spent_quota.0);
             finishes_at.min(quota_spent_at).min(self.period.end)
         })
     }
 
-    pub(crate) fn add(&mut self, task: TaskId, demand: Span) {
-        let finish = self.service + demand;
+    pub(crate) fn add_thread(&mut self, task: TaskId, demand: Span) {
+        let finish = self.virtual_time + demand;
         self.by_finish.insert((finish, task));
-        self.finishes.insert(task, finish);
+        self.finish_by_task.insert(task, finish);
     }
 
     /// Removes a thread. Returns its remaining demand if it was runnable.
-    pub(crate) fn remove(&mut self, task: TaskId) -> Option<Span> {
-        let finish = self.finishes.remove(&task)?;
+    pub(crate) fn remove_thread(&mut self, task: TaskId) -> Option<Span> {
+        let finish = self.finish_by_task.remove(&task)?;
         self.by_finish.remove(&(finish, task));
-        Some(Span(finish.0.saturating_sub(self.service.0)))
+        Some(Span(finish.0.saturating_sub(self.virtual_time.0)))
     }
 
     /// Removes a thread that has finished.
     pub(crate) fn pop_finished(&mut self) -> Option<TaskId> {
         let &(finish, task) = self.by_finish.first()?;
-        (finish <= self.service && !self.is_frozen).then(|| {
-            self.remove(task);
+        (finish <= self.virtual_time && !self.is_frozen).then(|| {
+            self.remove_thread(task);
             task
         })
     }
@@ -152,7 +152,7 @@ impl Cpu {
     /// Drops the threads of a crashed process and resets its quota.
     pub(crate) fn clear(&mut self) {
         self.by_finish.clear();
-        self.finishes.clear();
-        self.period.spent = Span::ZERO;
+        self.finish_by_task.clear();
+        self.period.spent_quota = Span::ZERO;
     }
 }

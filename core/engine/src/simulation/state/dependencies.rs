@@ -19,13 +19,13 @@ use std::collections::BTreeMap;
 
 use crate::vocabulary::written_by;
 
-type User = (u16, u32);
+type UserId = (u16, u32);
 
 /// The maximum number of causal contexts per client.
 const MAX_CONTEXTS: u32 = 256;
 
 /// Maps a user to the causal context that it shares.
-fn causal_context((client, user): User) -> User {
+fn causal_context((client, user): UserId) -> UserId {
     (client, user % MAX_CONTEXTS)
 }
 
@@ -34,25 +34,30 @@ type VersionHistory = Vec<(u32, u64)>;
 
 /// The causal dependencies of all users' writes. The maps are B-trees, because they grow throughout the run and receive inserts in random order.
 #[derive(Default)]
-pub(super) struct Dependencies {
+pub(super) struct CausalDependencies {
     /// The user of each request.
-    users: BTreeMap<u32, User>,
+    user_by_request: BTreeMap<u32, UserId>,
     /// The version history of each user, key and store.
-    histories: BTreeMap<(User, u32, u16), VersionHistory>,
+    histories: BTreeMap<(UserId, u32, u16), VersionHistory>,
     /// For each reader and author, the request id of the author's newest write that the reader depends on, directly or transitively.
-    read: BTreeMap<User, BTreeMap<User, u32>>,
+    dependencies_by_reader: BTreeMap<UserId, BTreeMap<UserId, u32>>,
     /// The writes that each reader has come to depend on, as `(id of the newest request at that time, write)`.
-    dependency_log: BTreeMap<User, Vec<(u32, u32)>>,
+    dependency_log: BTreeMap<UserId, Vec<(u32, u32)>>,
 }
 
-impl Dependencies {
+impl CausalDependencies {
     /// Starts a request. Returns the minimum version of its key at each store that its user's dependencies require.
     #[inline(never)]
-    pub(super) fn begin(&mut self, request: u32, user: User, key: u32) -> Vec<(u16, u64)> {
+    pub(super) fn begin_request(
+        &mut self,
+        request: u32,
+        user: UserId,
+        key: u32,
+    ) -> Vec<(u16, u64)> {
         let user = causal_context(user);
-        self.users.insert(request, user);
+        self.user_by_request.insert(request, user);
         let mut required_versions = Vec::new();
-        for (author, write) in self.read.get(&user).into_iter().flatten() {
+        for (author, write) in self.dependencies_by_reader.get(&user).into_iter().flatten() {
             let key_range = (*author, key, 0)..=(*author, key, u16::MAX);
             for ((.., store), history) in self.histories.range(key_range) {
                 let prior_versions =
@@ -68,13 +73,13 @@ impl Dependencies {
     #[inline(never)]
     pub(super) fn advance_session(
         &mut self,
-        (user, key, store): (User, u32, u16),
+        (user, key, store): (UserId, u32, u16),
         version: u64,
         value: u32,
     ) {
         let user = causal_context(user);
         let newest_request = self
-            .users
+            .user_by_request
             .last_key_value()
             .map_or(0, |(request, _)| *request);
         let history = self.histories.entry((user, key, store)).or_default();
@@ -98,10 +103,10 @@ impl Dependencies {
     }
 
     /// Makes a reader depend on a write. If the dependency is new, returns the transitive dependencies that it adds.
-    fn add_dependency(&mut self, reader: User, write: u32) -> Option<Vec<u32>> {
-        let author = self.users.get(&write)?;
+    fn add_dependency(&mut self, reader: UserId, write: u32) -> Option<Vec<u32>> {
+        let author = self.user_by_request.get(&write)?;
         let newest_write = self
-            .read
+            .dependencies_by_reader
             .entry(reader)
             .or_default()
             .entry(*author)
@@ -129,10 +134,10 @@ mod tests {
 
     /// Replays `(user, key, write that is read)` requests, and returns the versions that the last request requires. Each write's version equals its
     /// value.
-    fn needed(requests: &[(u32, u32, Option<u32>)]) -> Vec<(u16, u64)> {
-        let (mut dependencies, mut needed) = (Dependencies::default(), Vec::new());
+    fn last_required_versions(requests: &[(u32, u32, Option<u32>)]) -> Vec<(u16, u64)> {
+        let (mut dependencies, mut needed) = (CausalDependencies::default(), Vec::new());
         for (request, &(user, key, read)) in (0..).zip(requests) {
-            needed = dependencies.begin(request, (0, user), key);
+            needed = dependencies.begin_request(request, (0, user), key);
             let version = written_by(read.unwrap_or(request)).into();
             dependencies.advance_session(((0, user), key, 0), version, read.map_or(0, written_by));
         }
@@ -144,7 +149,7 @@ mod tests {
         for user in [2, 1000] {
             let (read, write) = ((user, 8, Some(1)), (user, 9, None));
             let chain = |first, second, observed_write| {
-                needed(&[
+                last_required_versions(&[
                     (1, 7, None),
                     (1, 8, None),
                     first,

@@ -42,7 +42,7 @@ impl Deployments {
     }
 
     /// Stops notifying a controller.
-    pub(crate) fn retire(&mut self, index: u32) {
+    pub(crate) fn stop_notifying(&mut self, index: u32) {
         for process in self.controllers[index as usize].processes() {
             self.watchers[process as usize].retain(|watcher| *watcher != index);
         }

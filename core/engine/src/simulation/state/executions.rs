@@ -9,7 +9,7 @@ use crate::recording::RetriedWrite;
 
 /// A write that a replicated store has received.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Submission {
+struct SubmittedWrite {
     request: u32,
     store: u16,
     write: (Fortune, u32),
@@ -18,25 +18,25 @@ struct Submission {
 }
 
 #[derive(Default)]
-pub(crate) struct Executions {
+pub(crate) struct WriteExecutions {
     /// Acknowledged writes, by lineage and key.
-    writes: SortedSet<(Fortune, u32)>,
+    acked_writes: SortedSet<(Fortune, u32)>,
     /// The acknowledged calls to stores that deduplicate the attempts of one call.
-    calls: SortedSet<(Fortune, u32)>,
-    submissions: Vec<Submission>,
+    acked_calls: SortedSet<(Fortune, u32)>,
+    submissions: Vec<SubmittedWrite>,
 }
 
-impl Executions {
+impl WriteExecutions {
     /// Records an acknowledged write. Returns true if it is a duplicate.
-    pub(crate) fn acknowledge(&mut self, task: &Task, once_per_call: bool) -> bool {
+    pub(crate) fn record_ack(&mut self, task: &Task, once_per_call: bool) -> bool {
         let key = task.request.key;
-        (!once_per_call || self.calls.insert((task.request.fortune, key)))
-            && !self.writes.insert((task.lineage, key))
+        (!once_per_call || self.acked_calls.insert((task.request.fortune, key)))
+            && !self.acked_writes.insert((task.lineage, key))
     }
 
     /// Records a write that a replicated store may apply without ever acknowledging it.
-    pub(crate) fn submit(&mut self, store: u16, task: &Task, once_per_call: bool) {
-        self.submissions.push(Submission {
+    pub(crate) fn record_submission(&mut self, store: u16, task: &Task, once_per_call: bool) {
+        self.submissions.push(SubmittedWrite {
             request: task.request.request,
             store,
             write: (task.lineage, task.request.key),

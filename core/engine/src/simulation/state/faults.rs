@@ -28,11 +28,11 @@ pub(crate) struct Faults {
     conditions: Conditions,
     effects: ActiveEffects,
     /// The targets of each fault while it is active.
-    active: Vec<Option<Targets>>,
+    active_targets: Vec<Option<Targets>>,
     /// The number of paused processes.
-    paused: u32,
+    paused_count: u32,
     /// The events that arrived for each process while it was paused.
-    held: Vec<Vec<Event>>,
+    held_events: Vec<Vec<Event>>,
     held_count: u64,
 }
 
@@ -42,26 +42,26 @@ impl Faults {
         Self {
             conditions: Conditions::usual(processes, links),
             effects: ActiveEffects::none(processes, links),
-            active: vec![None; plan.faults.len()],
-            paused: 0,
-            held: vec![Vec::new(); processes],
+            active_targets: vec![None; plan.faults.len()],
+            paused_count: 0,
+            held_events: vec![Vec::new(); processes],
             held_count: 0,
         }
     }
 
     #[inline]
-    pub(crate) fn process(&self, process: u32) -> &ProcessCondition {
+    pub(crate) fn process_condition(&self, process: u32) -> &ProcessCondition {
         &self.conditions.processes[process as usize]
     }
 
     #[inline]
-    pub(crate) fn link(&self, link: u32) -> LinkCondition {
+    pub(crate) fn link_condition(&self, link: u32) -> LinkCondition {
         self.conditions.links[link as usize]
     }
 
     /// The condition of a link; `None` for a loopback link.
     #[inline]
-    pub(crate) fn find_link(&self, link: u32) -> Option<LinkCondition> {
+    pub(crate) fn find_link_condition(&self, link: u32) -> Option<LinkCondition> {
         self.conditions.links.get(link as usize).copied()
     }
 
@@ -78,12 +78,12 @@ impl Faults {
 
     /// Marks a fault as active until [`Self::end`].
     pub(crate) fn activate(&mut self, fault: u32, targets: Targets) {
-        self.active[fault as usize] = Some(targets);
+        self.active_targets[fault as usize] = Some(targets);
     }
 
     /// Removes the effect of a fault. Returns its targets if it was active.
     pub(crate) fn end(&mut self, fault: u32) -> Option<Targets> {
-        let targets = self.active[fault as usize].take()?;
+        let targets = self.active_targets[fault as usize].take()?;
         self.effects.end(fault, &targets.processes, &targets.links);
         Some(targets)
     }
@@ -91,7 +91,8 @@ impl Faults {
     /// Takes a process down or brings it back. Returns false if the fault has ended.
     pub(crate) fn apply_outage(&mut self, outage: Outage, plan: &Plan) -> bool {
         let fault = outage.fault as usize;
-        let (Some(_), Some(effect)) = (&self.active[fault], plan.faults[fault].effect) else {
+        let (Some(_), Some(effect)) = (&self.active_targets[fault], plan.faults[fault].effect)
+        else {
             return false;
         };
         let process = [outage.process];
@@ -170,24 +171,24 @@ impl Faults {
     /// True if any process is paused. Otherwise the event loop skips the check for held events.
     #[inline]
     pub(crate) fn any_paused(&self) -> bool {
-        self.paused > 0
+        self.paused_count > 0
     }
 
     pub(crate) fn count_pause(&mut self) {
-        self.paused += 1;
+        self.paused_count += 1;
     }
 
     /// Keeps an event until its process resumes.
     #[inline]
-    pub(crate) fn hold(&mut self, process: u32, event: Event) {
-        self.held[process as usize].push(event);
+    pub(crate) fn hold_event(&mut self, process: u32, event: Event) {
+        self.held_events[process as usize].push(event);
         self.held_count += 1;
     }
 
     /// Ends the pause of a process and returns its held events.
     pub(crate) fn resume(&mut self, process: u32) -> Vec<Event> {
-        self.paused -= 1;
-        let held_events = std::mem::take(&mut self.held[process as usize]);
+        self.paused_count -= 1;
+        let held_events = std::mem::take(&mut self.held_events[process as usize]);
         self.held_count -= held_events.len() as u64;
         held_events
     }
@@ -242,7 +243,7 @@ impl Outage {
     }
 
     /// Samples the exponentially distributed time until the process next fails or recovers.
-    pub(crate) fn after(self, outages: Outages, uniform: f64) -> Span {
+    pub(crate) fn sample_delay(self, outages: Outages, uniform: f64) -> Span {
         let mean = if self.is_failure() {
             outages.mttf
         } else {

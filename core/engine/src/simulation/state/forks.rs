@@ -25,7 +25,7 @@ impl Forks {
         self.progress.insert(parent, ForkProgress::default());
     }
 
-    pub(crate) fn add(&mut self, parent: TaskId, subtask: TaskId, is_cancellable: bool) {
+    pub(crate) fn add_subtask(&mut self, parent: TaskId, subtask: TaskId, is_cancellable: bool) {
         self.parents.insert(subtask, parent);
         if let Some(progress) = self.progress.get_mut(parent) {
             progress.started += 1;
@@ -44,7 +44,7 @@ impl Forks {
     }
 
     /// Removes a finished subtask. Returns its parent, and the parent's numbers of started and of running subtasks.
-    pub(crate) fn finish(&mut self, subtask: TaskId) -> Option<(TaskId, u32, u32)> {
+    pub(crate) fn finish_subtask(&mut self, subtask: TaskId) -> Option<(TaskId, u32, u32)> {
         let parent = self.parents.remove(subtask)?;
         let progress = self.progress.get_mut(parent)?;
         progress.running -= 1;

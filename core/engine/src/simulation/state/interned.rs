@@ -6,12 +6,12 @@ use netsplit_base::internal::SortedMap;
 ///
 /// The index holds a clone of each value, so a value that owns heap memory belongs in an `Rc`.
 #[derive(Default)]
-pub(crate) struct Interned<T> {
+pub(crate) struct Interner<T> {
     values: Vec<T>,
     handles: SortedMap<T, u32>,
 }
 
-impl<T: Clone + Ord> Interned<T> {
+impl<T: Clone + Ord> Interner<T> {
     /// Returns the 1-based handle of a value, inserting the value if it is new.
     pub(crate) fn intern(&mut self, value: T) -> u32 {
         *self.handles.entry(value).or_insert_with_key(|value| {

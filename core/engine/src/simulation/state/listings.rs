@@ -19,42 +19,42 @@ pub enum Unlisted {
 /// The unlisted processes of every node: those that are removed from load balancing.
 pub(crate) struct Listings {
     /// For each process, a bit mask of the [`Unlisted`] reasons that apply.
-    reasons: Vec<u8>,
+    reason_masks: Vec<u8>,
     /// The unlisted replicas of each node, in ascending order, as seen by callers `[without, with]` service discovery.
     unlisted: Vec<[Vec<u32>; 2]>,
     /// Whether each route, by index, uses service discovery.
-    discovers: Vec<bool>,
+    uses_discovery: Vec<bool>,
     /// The number of unlisted processes.
-    count: u32,
+    unlisted_count: u32,
 }
 
 impl Listings {
     pub(crate) fn new(plan: &Plan) -> Self {
         let (shape, routes) = (&plan.shape, &plan.settings[0].routes);
         Self {
-            reasons: vec![0; shape.processes.len()],
+            reason_masks: vec![0; shape.processes.len()],
             unlisted: vec![Default::default(); shape.traits.len()],
-            discovers: routes
+            uses_discovery: routes
                 .iter()
                 .map(|route| route.discovery.is_some())
                 .collect(),
-            count: 0,
+            unlisted_count: 0,
         }
     }
 
     /// True if any process is unlisted. Otherwise calls skip the lookup.
     #[inline]
     pub(crate) fn any_unlisted(&self) -> bool {
-        self.count > 0
+        self.unlisted_count > 0
     }
 
-    pub(crate) fn applies(&self, process: u32, reason: Unlisted) -> bool {
-        self.reasons[process as usize] & 1 << reason as u8 != 0
+    pub(crate) fn is_unlisted_for(&self, process: u32, reason: Unlisted) -> bool {
+        self.reason_masks[process as usize] & 1 << reason as u8 != 0
     }
 
     /// The endpoints of a route that are removed from load balancing, in ascending order.
     pub(crate) fn unlisted(&self, shape: &Shape, route: u16) -> &[u32] {
-        let view = usize::from(self.discovers[route as usize]);
+        let view = usize::from(self.uses_discovery[route as usize]);
         let route = &shape.routes[route as usize];
         let unlisted = &self.unlisted[route.to as usize][view];
         let count_below = |limit: u32| unlisted.partition_point(|replica| *replica < limit);
@@ -62,15 +62,21 @@ impl Listings {
     }
 
     /// Sets or clears one reason to exclude a process from load balancing.
-    pub(crate) fn set(&mut self, process: u32, plan: ProcessPlan, reason: Unlisted, listed: bool) {
-        let (reasons, bit) = (&mut self.reasons[process as usize], 1 << reason as u8);
-        self.count -= u32::from(*reasons != 0);
+    pub(crate) fn set_listed(
+        &mut self,
+        process: u32,
+        plan: ProcessPlan,
+        reason: Unlisted,
+        listed: bool,
+    ) {
+        let (reasons, bit) = (&mut self.reason_masks[process as usize], 1 << reason as u8);
+        self.unlisted_count -= u32::from(*reasons != 0);
         *reasons = if listed {
             *reasons & !bit
         } else {
             *reasons | bit
         };
-        self.count += u32::from(*reasons != 0);
+        self.unlisted_count += u32::from(*reasons != 0);
         let views = [*reasons, *reasons & !(1 << Unlisted::Terminating as u8)];
         for (unlisted, reasons) in self.unlisted[plan.node as usize].iter_mut().zip(views) {
             match (unlisted.binary_search(&plan.replica), reasons == 0) {
@@ -86,7 +92,7 @@ impl Listings {
 
 /// Returns the replicas to exclude, out of `count`: the union of `unlisted` and `avoid`. If that excludes every replica, `previous_callee` is allowed
 /// again, and failing that, all of `avoid`. Returns `None` if every replica is unlisted.
-pub(crate) fn restrict(
+pub(crate) fn merge_exclusions(
     unlisted: &[u32],
     count: usize,
     avoid: &[u32],

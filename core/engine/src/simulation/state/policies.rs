@@ -11,7 +11,7 @@ use netsplit_machines::resilience::{Ejection, Hedging, RetryLimits};
 use netsplit_machines::traffic::{Endpoints, InstanceSet, LoadBalancer, Policy};
 
 use super::call::{Call, Tickets};
-use super::interned::Interned;
+use super::interned::Interner;
 use super::leader_contact::LeaderContact;
 use super::listings::Listings;
 use crate::gate::{GATES, Gate};
@@ -24,7 +24,7 @@ struct RouteState {
     /// The retry budgets.
     retry_limits: Option<Box<RetryLimits>>,
     /// The outlier detector.
-    ejection: Option<Box<Ejection>>,
+    outlier_detector: Option<Box<Ejection>>,
     /// The results of the caller's health checks.
     health: Option<Box<HealthChecks>>,
     /// The hedging state, including recent latencies.
@@ -32,8 +32,8 @@ struct RouteState {
     /// The endpoint list from service discovery.
     endpoints: Option<Endpoints>,
     /// The cached DNS response, if the caller resolves the callee's name.
-    dns: Option<Box<DnsRecord>>,
-    leader: LeaderContact,
+    cached_dns: Option<Box<DnsRecord>>,
+    leader_contact: LeaderContact,
 }
 
 /// The instances that a call has already tried.
@@ -41,7 +41,7 @@ struct RouteState {
 struct AttemptHistory {
     processes: Vec<u32>,
     /// The permits that the call keeps during a backoff, while it holds its connection slot for a retry on the same instance.
-    slot: Option<Tickets>,
+    kept_tickets: Option<Tickets>,
 }
 
 /// A DNS response for the name of a callee.
@@ -64,11 +64,11 @@ pub(crate) struct CallPolicies {
     /// The admission policies, each created on first use.
     gates: Vec<[Option<Box<dyn Gate>>; GATES]>,
     /// Whether each admission policy has received the current settings.
-    configured: Vec<[bool; GATES]>,
+    gates_configured: Vec<[bool; GATES]>,
     routes: Vec<RouteState>,
     /// The instances that each call has tried. Tracked only if the call's retry rules need them.
-    tried: SortedMap<CallId, AttemptHistory>,
-    pub(crate) lists: Interned<Rc<InstanceSet>>,
+    attempt_histories: SortedMap<CallId, AttemptHistory>,
+    pub(crate) endpoint_lists: Interner<Rc<InstanceSet>>,
 }
 
 impl CallPolicies {
@@ -76,15 +76,15 @@ impl CallPolicies {
         let shape = &plan.shape;
         let mut policies = Self {
             shape: Arc::clone(shape),
-            lists: Interned::default(),
+            endpoint_lists: Interner::default(),
             load_balancers: load_balancers(plan),
             gates: shape.load_balancers().map(|_| Default::default()).collect(),
-            configured: shape.load_balancers().map(|_| [false; GATES]).collect(),
+            gates_configured: shape.load_balancers().map(|_| [false; GATES]).collect(),
             routes: shape
                 .load_balancers()
                 .map(|_| RouteState::default())
                 .collect(),
-            tried: SortedMap::new(),
+            attempt_histories: SortedMap::new(),
         };
         policies.set_distances(plan);
         policies
@@ -121,13 +121,13 @@ impl CallPolicies {
         route: u16,
     ) -> (&mut LoadBalancer, &mut LeaderContact) {
         let caller_index = self.shape.load_balancer(process, route);
-        let contact = &mut self.routes[caller_index].leader;
+        let contact = &mut self.routes[caller_index].leader_contact;
         (&mut self.load_balancers[caller_index], contact)
     }
 
     /// Picks the known leader, or else an instance by the route's load-balancing algorithm, and increments its request count.
     #[inline(always)]
-    pub(crate) fn balance(
+    pub(crate) fn pick_instance(
         &mut self,
         call: &Call,
         settings: &RouteSettings,
@@ -137,14 +137,14 @@ impl CallPolicies {
         let entity = self.shape.routes[call.route as usize].entity;
         if settings.needs_leader(call.context.verb) {
             let (load_balancer, contact) = self.leader_contact(call.process, call.route);
-            if let Some(leader) = contact.choose(load_balancer, call.context.verb, avoid) {
+            if let Some(leader) = contact.pick_leader(load_balancer, call.context.verb, avoid) {
                 return leader;
             }
         }
         let load_balancer = self.load_balancer(call.process, call.route);
-        let key = DrawKey::leg(call.context.fortune, call.attempt, 0);
+        let key = DrawKey::leg(call.context.stream_key, call.attempt, 0);
         let draw = rng.draw(entity, Purpose::Balance, key);
-        settings.balance(load_balancer, call.context.key, draw, avoid)
+        settings.pick_instance(load_balancer, call.context.key, draw, avoid)
     }
 
     /// The retry limits of a caller, if the route has any.
@@ -170,7 +170,7 @@ impl CallPolicies {
     }
 
     /// A caller's health check results and panic threshold; `None` if it has no results yet.
-    pub(crate) fn health(
+    pub(crate) fn health_and_threshold(
         &self,
         settings: &Settings,
         process: u32,
@@ -201,7 +201,7 @@ impl CallPolicies {
 
     /// The outlier detector of a caller, if the route has one.
     #[inline]
-    pub(crate) fn ejection(
+    pub(crate) fn outlier_detector(
         &mut self,
         (settings, listings): (&Settings, &Listings),
         process: u32,
@@ -210,7 +210,7 @@ impl CallPolicies {
         let rules = settings.routes[route as usize].eject_rules;
         let settings = settings.routes[route as usize].eject?;
         let (first, end) = self.shape.routes[route as usize].endpoints;
-        let state = &mut self.routes[self.shape.load_balancer(process, route)].ejection;
+        let state = &mut self.routes[self.shape.load_balancer(process, route)].outlier_detector;
         let state = state.get_or_insert_with(|| Ejection::new(settings, first, end - first).into());
         state.configure(settings);
         state.set_rules(rules);
@@ -219,25 +219,31 @@ impl CallPolicies {
     }
 
     /// The instances that a call has tried; empty unless its retry rules need them.
-    pub(crate) fn tried(&self, call: CallId) -> &[u32] {
-        self.tried.get(&call).map_or(&[], |tried| &tried.processes)
+    pub(crate) fn tried_instances(&self, call: CallId) -> &[u32] {
+        self.attempt_histories
+            .get(&call)
+            .map_or(&[], |tried| &tried.processes)
     }
 
     pub(crate) fn record_tried(&mut self, call: CallId, callee: u32) {
-        self.tried.entry(call).or_default().processes.push(callee);
+        self.attempt_histories
+            .entry(call)
+            .or_default()
+            .processes
+            .push(callee);
     }
 
     /// Keeps a call counted as outstanding at the instance that it last tried, until [`Self::release_slot`].
     pub(crate) fn keep_slot(&mut self, id: CallId, call: &Call, tickets: Tickets) {
         self.load_balancer(call.process, call.route)
             .bind(call.callee);
-        self.tried.entry(id).or_default().slot = Some(tickets);
+        self.attempt_histories.entry(id).or_default().kept_tickets = Some(tickets);
     }
 
     /// Undoes [`Self::keep_slot`], and returns the permits that the call kept, if any.
     #[inline(never)]
     pub(crate) fn release_slot(&mut self, id: CallId, call: &Call) -> Option<Tickets> {
-        let tickets = self.tried.get_mut(&id)?.slot.take()?;
+        let tickets = self.attempt_histories.get_mut(&id)?.kept_tickets.take()?;
         self.load_balancer(call.process, call.route)
             .done(call.callee, true);
         Some(tickets)
@@ -246,11 +252,11 @@ impl CallPolicies {
     /// Drops the attempt history of a finished call, and returns any permits that it kept for a retry.
     #[inline]
     pub(crate) fn forget_tried(&mut self, id: CallId, call: &Call) -> Option<Tickets> {
-        if self.tried.is_empty() {
+        if self.attempt_histories.is_empty() {
             return None;
         }
         let tickets = self.release_slot(id, call);
-        self.tried.remove(&id);
+        self.attempt_histories.remove(&id);
         tickets
     }
 
@@ -270,7 +276,7 @@ impl CallPolicies {
         handle: Option<u32>,
         expires: Instant,
     ) {
-        let instances = handle.and_then(|handle| self.lists.get(handle));
+        let instances = handle.and_then(|handle| self.endpoint_lists.get(handle));
         let instances = instances.map(Rc::as_ref).cloned();
         if let Some(endpoints) = &mut self.route_mut(process, route).endpoints {
             endpoints.update(instances, expires);
@@ -278,7 +284,7 @@ impl CallPolicies {
     }
 
     /// The callee's replicas that are missing from the caller's endpoint list, in order.
-    fn unlisted(&self, process: u32, route: u16) -> Vec<u32> {
+    fn undiscovered_replicas(&self, process: u32, route: u16) -> Vec<u32> {
         let (first, end) = self.shape.routes[route as usize].endpoints;
         let endpoints = &self.routes[self.shape.load_balancer(process, route)].endpoints;
         let is_missing = |position: &u32| {
@@ -290,9 +296,9 @@ impl CallPolicies {
     }
 
     /// A caller's cached DNS response.
-    pub(crate) fn dns(&self, process: u32, route: u16) -> Option<&DnsRecord> {
+    pub(crate) fn cached_dns(&self, process: u32, route: u16) -> Option<&DnsRecord> {
         self.routes[self.shape.load_balancer(process, route)]
-            .dns
+            .cached_dns
             .as_deref()
     }
 
@@ -303,7 +309,9 @@ impl CallPolicies {
         route: u16,
         record: DnsRecord,
     ) -> Option<Box<DnsRecord>> {
-        self.route_mut(process, route).dns.replace(Box::new(record))
+        self.route_mut(process, route)
+            .cached_dns
+            .replace(Box::new(record))
     }
 
     pub(crate) fn has_gate(&self, process: u32, route: u16, gate: usize) -> bool {
@@ -312,7 +320,7 @@ impl CallPolicies {
 
     /// Marks every admission policy for reconfiguration on its next use, and drops the state of retry limits that are now disabled.
     pub(crate) fn reconfigure(&mut self, settings: &Settings) {
-        self.configured.fill([false; GATES]);
+        self.gates_configured.fill([false; GATES]);
         let routes = self.shape.routes.iter().zip(&settings.routes);
         for (route, _) in routes.filter(|(_, settings)| settings.retry_limits.is_none()) {
             for caller in 0..self.shape.replicas(route.from) {
@@ -329,7 +337,7 @@ impl CallPolicies {
         tickets: Tickets,
     ) -> Option<CallId> {
         let gates = &self.gates[self.shape.load_balancer(process, route)];
-        let mut tickets = tickets.all();
+        let mut tickets = tickets.by_gate();
         tickets.find_map(|(gate, ticket)| gates[gate].as_ref()?.connection_of(ticket))
     }
 
@@ -343,7 +351,7 @@ impl CallPolicies {
         gate: usize,
     ) -> Option<(Box<dyn Gate>, bool)> {
         let caller_index = self.shape.load_balancer(process, route);
-        let is_configured = std::mem::replace(&mut self.configured[caller_index][gate], true);
+        let is_configured = std::mem::replace(&mut self.gates_configured[caller_index][gate], true);
         Some((self.gates[caller_index][gate].take()?, is_configured))
     }
 
@@ -353,7 +361,7 @@ impl CallPolicies {
     }
 
     /// Resets a crashed caller's policy state for a route, and returns its admission policies. Only the endpoint list survives.
-    pub(crate) fn crash(
+    pub(crate) fn reset_after_crash(
         &mut self,
         process: u32,
         route: u16,
@@ -369,7 +377,7 @@ impl CallPolicies {
     }
 
     /// The replicas that load balancing should avoid: the previous attempt's replica, ejected replicas, and replicas missing from service discovery.
-    pub(crate) fn excluded(
+    pub(crate) fn excluded_replicas(
         &mut self,
         (settings, listings): (&Settings, &Listings),
         (process, route): (u32, u16),
@@ -378,12 +386,12 @@ impl CallPolicies {
     ) -> Vec<u32> {
         let uses_discovery = settings.routes[route as usize].discovery.is_some();
         let unlisted = if uses_discovery {
-            self.unlisted(process, route)
+            self.undiscovered_replicas(process, route)
         } else {
             Vec::new()
         };
         let mut excluded = unlisted.clone();
-        let ejection = self.ejection((settings, listings), process, route);
+        let ejection = self.outlier_detector((settings, listings), process, route);
         for replica in ejection
             .map_or(&[][..], |detector| detector.avoided(now))
             .iter()

@@ -16,13 +16,13 @@ pub(crate) struct Process {
     /// The time at which the process last started.
     pub(crate) up_since: Instant,
     /// The process's driver state, if it has a driver.
-    pub(crate) machine: Option<Machine>,
+    pub(crate) driver_state: Option<DriverState>,
     /// The host's wall clock, used for timestamps and for the expiry of stored data.
     pub(crate) wall_clock: Clock,
     /// The host's monotonic clock, used for durations. It may drift, but never jumps.
     pub(crate) monotonic_clock: Clock,
     /// The process's timers, if a fault may change its clock rate.
-    pub(crate) timers: Option<Timers>,
+    pub(crate) timers: Option<DriftTimers>,
     /// The process's connections.
     pub(crate) connections: Connections,
     /// The CPU that the process's threads share, if it has `cpu` settings.
@@ -36,10 +36,10 @@ impl Process {
         Self {
             node: process.node,
             up_since: Instant::ZERO,
-            machine: Machine::of(plan, process),
+            driver_state: DriverState::of(plan, process),
             wall_clock: Clock::starting_at(epoch),
             monotonic_clock: Clock::default(),
-            timers: plan.clock_may_drift(index).then(Timers::default),
+            timers: plan.clock_may_drift(index).then(DriftTimers::default),
             connections: Connections::default(),
             cpu: cpu.map(|settings| Box::new(Cpu::new(settings))),
         }
@@ -47,31 +47,31 @@ impl Process {
 }
 
 /// A process's driver and its counters.
-pub(crate) struct Machine {
+pub(crate) struct DriverState {
     /// The driver; `None` while it is running a step.
     pub(crate) driver: Option<Box<dyn Driver>>,
     /// The incarnation: the number of crashes so far. Work from earlier incarnations is ignored.
     pub(crate) life: u32,
     /// Number of syncs so far, across restarts.
-    pub(crate) syncs: u64,
+    pub(crate) sync_count: u64,
     /// Number of work items in progress that hold no thread.
-    pub(crate) working: u32,
+    pub(crate) active_work_items: u32,
     /// The number of records on the process's disk.
-    pub(crate) records: u64,
+    pub(crate) disk_records: u64,
 }
 
-impl Machine {
+impl DriverState {
     /// Creates the driver state of a process, if its plan has a driver.
     pub(crate) fn of(plan: &Plan, process: &ProcessPlan) -> Option<Self> {
         let node = process.node as usize;
-        let processes = plan.shape.topology.nodes[node].replicas;
+        let replica_count = plan.shape.topology.nodes[node].replicas;
         let machine = plan.settings[0].nodes[node].machine.as_ref()?;
         Some(Self {
-            driver: Some(machine.driver(process.replica, processes)),
+            driver: Some(machine.driver(process.replica, replica_count)),
             life: 0,
-            syncs: 0,
-            working: 0,
-            records: 0,
+            sync_count: 0,
+            active_work_items: 0,
+            disk_records: 0,
         })
     }
 }
@@ -90,7 +90,7 @@ pub(crate) struct Connections {
 impl Connections {
     /// Accepts a connection unless `max` are open.
     pub(crate) fn accept(&mut self, call: CallId, link: u32, max: Option<u32>) -> bool {
-        let has_room = max.is_none_or(|max| self.open() < max);
+        let has_room = max.is_none_or(|max| self.open_count() < max);
         if has_room {
             self.accepted.insert(call, link);
         }
@@ -106,7 +106,7 @@ impl Connections {
         self.accepted.remove(&call).is_some()
     }
 
-    pub(crate) fn open(&self) -> u32 {
+    pub(crate) fn open_count(&self) -> u32 {
         self.accepted.len() as u32
     }
 
@@ -123,7 +123,7 @@ impl Connections {
     }
 
     /// Returns the next sequence number for a connection operation, from which its random numbers derive.
-    pub(crate) fn next_number(&mut self) -> u32 {
+    pub(crate) fn next_sequence(&mut self) -> u32 {
         self.operation_count += 1;
         self.operation_count
     }
@@ -131,26 +131,26 @@ impl Connections {
 
 /// The timers of a process whose clock may change its rate.
 #[derive(Default)]
-pub(crate) struct Timers {
+pub(crate) struct DriftTimers {
     /// The running timers by id, each with its expiry on the monotonic clock and the event to fire.
     running: SortedMap<u32, (Instant, Event)>,
     /// Number of timers started so far.
-    count: u32,
+    started_count: u32,
     /// The number of clock rate changes so far. A timer event scheduled before the latest change is stale.
-    version: u32,
+    rate_version: u32,
 }
 
-impl Timers {
+impl DriftTimers {
     /// Starts a timer. Returns its number and the current version.
     pub(crate) fn start(&mut self, expires_at: Instant, event: Event) -> (u32, u32) {
-        self.count += 1;
-        self.running.insert(self.count, (expires_at, event));
-        (self.count, self.version)
+        self.started_count += 1;
+        self.running.insert(self.started_count, (expires_at, event));
+        (self.started_count, self.rate_version)
     }
 
     /// The event of an expired timer, unless the clock rate changed after it was scheduled.
     pub(crate) fn expire(&mut self, timer_id: u32, version: u32) -> Option<Event> {
-        if self.version != version {
+        if self.rate_version != version {
             return None;
         }
         self.running.remove(&timer_id).map(|(_, event)| event)
@@ -158,11 +158,11 @@ impl Timers {
 
     /// Notes a change of the clock rate. Returns the new version and the remaining local time of each timer.
     pub(crate) fn change_rate(&mut self, local_now: Instant) -> (u32, Vec<(u32, Span)>) {
-        self.version += 1;
+        self.rate_version += 1;
         let timers = self.running.iter();
         let remaining_times =
             timers.map(|(timer_id, (expires_at, _))| (*timer_id, *expires_at - local_now));
-        (self.version, remaining_times.collect())
+        (self.rate_version, remaining_times.collect())
     }
 }
 

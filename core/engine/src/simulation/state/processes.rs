@@ -5,7 +5,7 @@ use std::ops::{Index, IndexMut, Range};
 use netsplit_base::time::Instant;
 
 use super::faults::Faults;
-use super::process::{Machine, Process};
+use super::process::{DriverState, Process};
 use super::replica::Replica;
 use super::tasks::Tasks;
 use crate::driver::Driver;
@@ -14,11 +14,11 @@ use crate::recording::{Recorder, Unfinished};
 
 /// The processes, indexed by their number.
 pub(crate) struct Processes {
-    all: Vec<Process>,
+    by_id: Vec<Process>,
     /// The lifecycle of each process.
     pub(crate) replicas: Vec<Replica>,
     /// Total number of records on all disks.
-    records: u64,
+    disk_records: u64,
 }
 
 impl Processes {
@@ -26,21 +26,21 @@ impl Processes {
         let ids = 0..plan.shape.processes.len() as u32;
         let epoch = plan.clock_epoch();
         Self {
-            all: ids
+            by_id: ids
                 .clone()
                 .map(|id| Process::new(plan, id, epoch))
                 .collect(),
             replicas: ids.map(|id| Replica::new(plan, id)).collect(),
-            records: 0,
+            disk_records: 0,
         }
     }
 
     pub(crate) fn ids(&self) -> Range<u32> {
-        0..self.all.len() as u32
+        0..self.by_id.len() as u32
     }
 
-    pub(crate) fn records(&self) -> u64 {
-        self.records
+    pub(crate) fn disk_records(&self) -> u64 {
+        self.disk_records
     }
 
     /// The time on the monotonic clock of a process's host.
@@ -62,42 +62,42 @@ impl Processes {
 
     /// True if a process runs but does not listen, because it is starting or draining.
     #[inline]
-    pub(crate) fn refuses(&self, process: u32) -> bool {
-        self.replica(process).refuses()
+    pub(crate) fn refuses_connections(&self, process: u32) -> bool {
+        self.replica(process).refuses_connections()
     }
 
     #[inline]
-    pub(crate) fn machine(&mut self, process: u32) -> Option<&mut Machine> {
-        self[process].machine.as_mut()
+    pub(crate) fn driver_state(&mut self, process: u32) -> Option<&mut DriverState> {
+        self[process].driver_state.as_mut()
     }
 
     pub(crate) fn driver(&self, process: u32) -> Option<&dyn Driver> {
-        self[process].machine.as_ref()?.driver.as_deref()
+        self[process].driver_state.as_ref()?.driver.as_deref()
     }
 
     /// Temporarily removes a process's driver so that it can run a step. Restore it with [`Self::put_driver`].
     #[inline]
     pub(crate) fn take_driver(&mut self, process: u32) -> Option<Box<dyn Driver>> {
-        self.machine(process)?.driver.take()
+        self.driver_state(process)?.driver.take()
     }
 
     /// Restores a driver after a step, and updates the total count of disk records.
     #[inline]
     pub(crate) fn put_driver(&mut self, process: u32, driver: Box<dyn Driver>) {
-        if let Some(machine) = &mut self.all[process as usize].machine {
-            self.records -= machine.records;
-            machine.records = driver.records();
-            self.records += machine.records;
+        if let Some(machine) = &mut self.by_id[process as usize].driver_state {
+            self.disk_records -= machine.disk_records;
+            machine.disk_records = driver.records();
+            self.disk_records += machine.disk_records;
             machine.driver = Some(driver);
         }
     }
 
     /// Passes new settings to the drivers.
     pub(crate) fn configure(&mut self, settings: &Settings) {
-        for process in &mut self.all {
+        for process in &mut self.by_id {
             let settings = &settings.nodes[process.node as usize];
             let driver = process
-                .machine
+                .driver_state
                 .as_mut()
                 .and_then(|machine| machine.driver.as_mut());
             if let (Some(driver), Some(machine)) = (driver, &settings.machine) {
@@ -123,7 +123,8 @@ impl Processes {
         replicas: impl Iterator<Item = u32>,
         faults: &Faults,
     ) -> Option<u32> {
-        let running_replicas = replicas.filter(|process| faults.process(*process).is_running());
+        let running_replicas =
+            replicas.filter(|process| faults.process_condition(*process).is_running());
         let leaders =
             running_replicas.filter_map(|process| Some((self.driver(process)?.leads()?, process)));
         leaders.max().map(|(_, process)| process)
@@ -158,7 +159,7 @@ impl Processes {
     }
 
     /// Collects the unfinished work and the processes that are not ready when the run ends.
-    pub(crate) fn unfinished(&self, tasks: &Tasks, faults: &Faults) -> Unfinished {
+    pub(crate) fn collect_unfinished(&self, tasks: &Tasks, faults: &Faults) -> Unfinished {
         let mut unfinished = Unfinished::default();
         for task in tasks.values() {
             unfinished.add_work(task.request.request, self[task.process].node);
@@ -176,7 +177,9 @@ impl Processes {
                     .commits
                     .extend(commits.map(|commits| (node, commits)));
             }
-            if !faults.process(process).is_running() || driver.is_some_and(Driver::is_recovering) {
+            if !faults.process_condition(process).is_running()
+                || driver.is_some_and(Driver::is_recovering)
+            {
                 unfinished.add_unready(process);
             }
         }
@@ -189,13 +192,13 @@ impl Index<u32> for Processes {
 
     #[inline]
     fn index(&self, process: u32) -> &Process {
-        &self.all[process as usize]
+        &self.by_id[process as usize]
     }
 }
 
 impl IndexMut<u32> for Processes {
     #[inline]
     fn index_mut(&mut self, process: u32) -> &mut Process {
-        &mut self.all[process as usize]
+        &mut self.by_id[process as usize]
     }
 }

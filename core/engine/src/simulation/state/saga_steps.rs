@@ -30,7 +30,7 @@ use crate::vocabulary::Outcome;
 #[derive(Default)]
 pub(crate) struct SagaSteps {
     /// The saga step of each call. Includes ended calls, whose requests may still arrive.
-    calls: SortedMap<CallId, StepContext>,
+    context_by_call: SortedMap<CallId, StepContext>,
     steps: SortedMap<Key, StepState>,
     pairings: Pairings,
     /// The newest timeline (leadership epoch) of each database, by node index.
@@ -51,9 +51,9 @@ struct StepContext {
 #[derive(Default)]
 pub(crate) struct StepState {
     /// The number of calls so far, as `[action, compensation]`.
-    calls: [u32; 2],
+    call_counts: [u32; 2],
     /// The tasks that have started and not finished, including those lost in a crash.
-    pub(crate) running: Vec<TaskId>,
+    pub(crate) running_tasks: Vec<TaskId>,
     /// Whether the `[action, compensation]` has started.
     started: [bool; 2],
     /// Whether the `[action, compensation]` has succeeded.
@@ -65,16 +65,16 @@ pub(crate) struct StepState {
 impl SagaSteps {
     #[inline]
     pub(crate) fn is_empty(&self) -> bool {
-        self.calls.is_empty()
+        self.context_by_call.is_empty()
     }
 
     pub(crate) fn len(&self) -> u64 {
-        self.calls.len() as u64
+        self.context_by_call.len() as u64
     }
 
     /// Counts a call, and returns the number of earlier calls of the same action or compensation.
-    pub(crate) fn count(&mut self, call: &StepCall) -> u32 {
-        let calls = &mut self.steps.entry(call.key).or_default().calls;
+    pub(crate) fn count_call(&mut self, call: &StepCall) -> u32 {
+        let calls = &mut self.steps.entry(call.key).or_default().call_counts;
         let count = &mut calls[usize::from(call.compensates)];
         *count += 1;
         *count - 1
@@ -87,29 +87,29 @@ impl SagaSteps {
             execution: None,
             write: None,
         };
-        self.calls.insert(id, context);
+        self.context_by_call.insert(id, context);
     }
 
     /// Passes the step of a request, if it has one, to a call that the request causes.
     pub(crate) fn propagate(&mut self, request: &Request, id: CallId, is_forwarded: bool) {
-        if let Some(mut context) = self.calls.get(&request.call).copied() {
+        if let Some(mut context) = self.context_by_call.get(&request.call).copied() {
             if !is_forwarded {
                 let attempt = (request.call, request.attempt);
                 context.execution.get_or_insert(attempt);
             }
-            self.calls.insert(id, context);
+            self.context_by_call.insert(id, context);
         }
     }
 
     /// The saga step that a call belongs to, directly or as a downstream call.
-    pub(crate) fn call(&self, id: CallId) -> Option<StepCall> {
-        self.calls.get(&id).map(|context| context.step)
+    pub(crate) fn step_of(&self, id: CallId) -> Option<StepCall> {
+        self.context_by_call.get(&id).map(|context| context.step)
     }
 
     /// The saga step that a call executes directly, with its state; `None` for downstream calls made by the step's handler.
-    pub(crate) fn get_mut(&mut self, id: CallId) -> Option<(StepCall, &mut StepState)> {
+    pub(crate) fn direct_step_mut(&mut self, id: CallId) -> Option<(StepCall, &mut StepState)> {
         let context = self
-            .calls
+            .context_by_call
             .get(&id)
             .filter(|context| context.execution.is_none())?;
         Some((context.step, self.steps.get_mut(&context.step.key)?))
@@ -129,7 +129,7 @@ impl StepState {
         {
             return Some(response);
         }
-        self.running.push(task);
+        self.running_tasks.push(task);
         self.started[usize::from(call.compensates)] = true;
         None
     }
@@ -140,17 +140,17 @@ impl StepState {
     }
 
     /// True if the action may no longer take effect.
-    fn is_closed(&self) -> bool {
+    fn is_action_blocked(&self) -> bool {
         self.succeeded[1] || self.started[1] || self.is_rejected
     }
 
     fn deduplicate(&mut self, call: &StepCall) -> Option<(Outcome, Option<Effect>)> {
         let [is_applied, is_compensated] = self.succeeded;
-        if !self.running.is_empty() {
+        if !self.running_tasks.is_empty() {
             return Some((Outcome::Conflict, None));
         }
         if !call.compensates {
-            let is_closed = self.is_closed();
+            let is_closed = self.is_action_blocked();
             let outcome = if is_closed {
                 Outcome::Declined
             } else {
@@ -177,8 +177,8 @@ impl StepState {
         outcome: Outcome,
         deduplicates: bool,
     ) -> Option<Effect> {
-        let index = self.running.iter().position(|other| *other == task)?;
-        self.running.swap_remove(index);
+        let index = self.running_tasks.iter().position(|other| *other == task)?;
+        self.running_tasks.swap_remove(index);
         if outcome.is_success() {
             let succeeded = &mut self.succeeded[usize::from(call.compensates)];
             let is_replay = std::mem::replace(succeeded, true) && deduplicates;

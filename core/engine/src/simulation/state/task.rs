@@ -16,15 +16,15 @@ pub(crate) struct Task {
     /// The process that handles the request.
     pub(crate) process: u32,
     /// The request's arrival time at the process.
-    pub(crate) arrived: Instant,
+    pub(crate) arrived_at: Instant,
     /// The request as received.
     pub(crate) request: Request,
     /// The request type.
     pub(crate) kind: RequestKind,
     /// The program counter.
-    pub(crate) place: u16,
+    pub(crate) op_index: u16,
     /// Number of outstanding calls.
-    waiting: u16,
+    outstanding_calls: u16,
     /// The combined failure of the current instruction's calls, if any.
     failure: Option<Outcome>,
     /// True if any call used a fallback.
@@ -32,24 +32,24 @@ pub(crate) struct Task {
     /// The propagated deadline, on the local clock.
     pub(crate) deadline: Deadline,
     /// Number of successful calls of the current scatter-gather.
-    answered: u16,
+    successful_calls: u16,
     /// True once the scatter-gather has stopped waiting for all responses.
     accepts_partial_result: bool,
     /// The duration of the current or last work step.
-    work: Span,
-    began: Instant,
+    work_duration: Span,
+    work_started_at: Instant,
     /// True if the deadline ends the current work step early.
     ends_at_deadline: bool,
     /// The value that the calls have read; 0 if none.
-    pub(crate) value: u32,
+    pub(crate) read_value: u32,
     /// Topics of the events attached to the task's acknowledgement, one byte each.
-    enclosed: u32,
+    attached_topics: u32,
     /// The fencing token of the task's lock; 0 if none.
-    token: u32,
+    fencing_token: u32,
     /// The highest log position that the task's calls have returned; 0 if none.
-    pub(crate) seen: u32,
+    pub(crate) session_position: u32,
     /// The most recent failure that a fallback path caught.
-    raised: Option<Outcome>,
+    caught_failure: Option<Outcome>,
     /// How the task is scheduled in its process.
     pub(crate) placement: Placement,
     /// The random key that all retries of the operation share, which identifies duplicate writes.
@@ -84,24 +84,24 @@ impl Task {
     ) -> Self {
         Self {
             process,
-            arrived,
+            arrived_at: arrived,
             request,
             kind,
-            place: 0,
-            waiting: 0,
+            op_index: 0,
+            outstanding_calls: 0,
             failure: None,
             used_fallback: false,
             deadline: Deadline::NONE,
-            answered: 0,
+            successful_calls: 0,
             accepts_partial_result: false,
-            work: Span::ZERO,
-            began: Instant::ZERO,
+            work_duration: Span::ZERO,
+            work_started_at: Instant::ZERO,
             ends_at_deadline: false,
-            value: 0,
-            enclosed: 0,
-            token: 0,
-            seen: 0,
-            raised: None,
+            read_value: 0,
+            attached_topics: 0,
+            fencing_token: 0,
+            session_position: 0,
+            caught_failure: None,
             placement: Placement::Worker,
             lineage,
         }
@@ -126,7 +126,7 @@ impl Task {
     /// Creates subtask `index` of the fork at the current instruction. Each subtask has its own random stream.
     pub(crate) fn subtask(&self, fork: &Fork, index: u32) -> Self {
         const SUBTASK_ENTITY: Entity = Entity::named("subtask");
-        let key = u64::from(self.place) << 32 | u64::from(index);
+        let key = u64::from(self.op_index) << 32 | u64::from(index);
         let request = Request {
             fortune: self.request.fortune.call(SUBTASK_ENTITY, key),
             ..self.request
@@ -134,26 +134,26 @@ impl Task {
         let lineage = self.lineage.call(SUBTASK_ENTITY, key);
         let is_awaited = fork.waits && !self.is_detached();
         Self {
-            place: fork.bodies[index as usize % fork.bodies.len()],
+            op_index: fork.bodies[index as usize % fork.bodies.len()],
             placement: Placement::Subtask { is_awaited },
             deadline: if fork.waits {
                 self.deadline
             } else {
                 Deadline::NONE
             },
-            value: self.value,
-            token: self.token,
-            seen: self.seen,
-            ..Self::new(self.process, request, self.kind, lineage, self.arrived)
+            read_value: self.read_value,
+            fencing_token: self.fencing_token,
+            session_position: self.session_position,
+            ..Self::new(self.process, request, self.kind, lineage, self.arrived_at)
         }
     }
 
     /// Merges a finished subtask's result into this task. Returns false once any subtask has failed.
-    pub(crate) fn take_subtask(&mut self, subtask: &Self, outcome: Outcome) -> bool {
+    pub(crate) fn merge_subtask(&mut self, subtask: &Self, outcome: Outcome) -> bool {
         self.used_fallback |= subtask.used_fallback;
-        self.seen = self.seen.max(subtask.seen);
-        if subtask.value != 0 {
-            self.value = subtask.value;
+        self.session_position = self.session_position.max(subtask.session_position);
+        if subtask.read_value != 0 {
+            self.read_value = subtask.read_value;
         }
         if !outcome.is_success() {
             self.add_failure(outcome);
@@ -163,7 +163,7 @@ impl Task {
 
     /// Stops waiting for subtasks. Returns their combined failure, if any.
     pub(crate) fn end_fork(&mut self) -> Option<Outcome> {
-        self.waiting = 0;
+        self.outstanding_calls = 0;
         self.failure.take()
     }
 
@@ -183,7 +183,7 @@ impl Task {
     }
 
     /// Builds the context for an instruction's calls. The calls forward the request's operation, unless the instruction specifies another.
-    pub(crate) fn context(&self, op: &Op) -> CallContext {
+    pub(crate) fn call_context(&self, op: &Op) -> CallContext {
         let request = &self.request;
         let (verb, payload) = match op {
             Op::Work(_)
@@ -209,21 +209,23 @@ impl Task {
             // Forward the payload, which may hold a session token.
             Op::Read(_) if request.verb == Verb::Read => (Verb::Read, request.payload()),
             Op::Read(_) => (Verb::Read, Payload::NONE),
-            Op::CompareAndSet(_) => (Verb::CompareAndSet, Payload::Value(self.value)),
-            Op::Transaction { number, verb, .. } => (*verb, self.transaction(*number, *verb)),
+            Op::CompareAndSet(_) => (Verb::CompareAndSet, Payload::Value(self.read_value)),
+            Op::Transaction { number, verb, .. } => {
+                (*verb, self.transaction_payload(*number, *verb))
+            }
             Op::Lock(_) => (Verb::Write, Payload::NONE),
-            Op::Unlock(_) => (Verb::Write, Payload::Unlock(self.token)),
+            Op::Unlock(_) => (Verb::Write, Payload::Unlock(self.fencing_token)),
             Op::Put { what, .. } => (Verb::Write, self.cache_payload(*what)),
         };
-        let (tag, value) = if verb == Verb::Read && self.seen > 0 {
+        let (tag, value) = if verb == Verb::Read && self.session_position > 0 {
             payload
-                .in_session(payload.session().after(self.seen))
-                .split()
+                .with_session_token(payload.session().after(self.session_position))
+                .pack()
         } else {
-            payload.split()
+            payload.pack()
         };
         CallContext {
-            fortune: request.fortune,
+            stream_key: request.fortune,
             lineage: self.lineage,
             request: request.request,
             key: request.key,
@@ -232,14 +234,14 @@ impl Task {
             versions: request.versions,
             endpoint: 0,
             verb,
-            original: request.original,
+            is_original: request.original,
             traced: request.traced,
         }
     }
 
     /// The payload that calls a transaction.
-    fn transaction(&self, transaction: u32, verb: Verb) -> Payload {
-        let token = self.token;
+    fn transaction_payload(&self, transaction: u32, verb: Verb) -> Payload {
+        let token = self.fencing_token;
         if verb.mutates() || token > 0 {
             return Payload::Transaction(Order { transaction, token });
         }
@@ -247,7 +249,7 @@ impl Task {
             transaction,
             position: 0,
         };
-        read_payload.in_session(self.request.payload().session())
+        read_payload.with_session_token(self.request.payload().session())
     }
 
     /// The payload to put into a cache; its value is 0 if none was loaded.
@@ -255,46 +257,46 @@ impl Task {
         match source {
             Put::Found => match self.request.payload() {
                 loaded @ Payload::Loaded(_) => loaded,
-                _ => Payload::Value(self.value),
+                _ => Payload::Value(self.read_value),
             },
-            Put::Written => self.request.written_payload(),
+            Put::Written => self.request.cache_write_payload(),
             Put::Nothing => Payload::Invalidate,
         }
     }
 
     /// Records the value or the failure of a completed call.
     fn apply_response(&mut self, outcome: Outcome, value: u32, is_read: bool) {
-        self.waiting = self.waiting.saturating_sub(1);
+        self.outstanding_calls = self.outstanding_calls.saturating_sub(1);
         self.used_fallback |= outcome == Outcome::Fallback;
         // The value of an HTTP 429 response is its `Retry-After` delay, not data.
         if (value != 0 || is_read) && outcome != Outcome::TooManyRequests {
-            self.value = value;
+            self.read_value = value;
         }
         if outcome.is_success() {
-            self.answered += 1;
+            self.successful_calls += 1;
         } else {
-            self.fail(outcome);
+            self.record_failed_call(outcome);
         }
     }
 
     /// Completes a scatter-gather that has `need` successes, unless it is still waiting for all responses.
     fn complete_if_quorum(&mut self, need: u16, at_once: bool) {
-        let can_continue = at_once || self.accepts_partial_result || self.waiting == 0;
-        if can_continue && self.answered >= need {
-            self.used_fallback |= self.waiting > 0 || self.failure.is_some();
-            (self.waiting, self.failure) = (0, None);
+        let can_continue = at_once || self.accepts_partial_result || self.outstanding_calls == 0;
+        if can_continue && self.successful_calls >= need {
+            self.used_fallback |= self.outstanding_calls > 0 || self.failure.is_some();
+            (self.outstanding_calls, self.failure) = (0, None);
         }
     }
 
     /// Records that a failed instruction takes its fallback path.
     pub(crate) fn take_fallback(&mut self, alternative: Alternative, failure: Outcome) {
         self.used_fallback |= alternative.is_partial;
-        self.raised = Some(failure);
+        self.caught_failure = Some(failure);
     }
 
     /// Records a failed call. Client errors pass through and other failures become errors, except in background tasks, which keep the
     /// outcome.
-    fn fail(&mut self, outcome: Outcome) {
+    fn record_failed_call(&mut self, outcome: Outcome) {
         let keeps_outcome =
             outcome.is_of_asker() || matches!(self.placement, Placement::Background(_));
         self.add_failure(if keeps_outcome {
@@ -328,14 +330,14 @@ impl Task {
     /// Starts a work step that needs `needed_time`. The deadline cuts it short if `allowed_time` is less.
     #[inline]
     pub(crate) fn start_work(&mut self, now: Instant, needed_time: Span, allowed_time: Span) {
-        (self.work, self.began) = (allowed_time, now);
+        (self.work_duration, self.work_started_at) = (allowed_time, now);
         self.ends_at_deadline = allowed_time < needed_time;
     }
 
     /// Ends the current work step, deducting the `remaining` time that was not worked. Returns the step's start time.
     pub(crate) fn shorten_work(&mut self, remaining: Span) -> Instant {
-        self.work = Span(self.work.0.saturating_sub(remaining.0));
-        self.began
+        self.work_duration = Span(self.work_duration.0.saturating_sub(remaining.0));
+        self.work_started_at
     }
 
     /// True if the current work stops at the deadline, before it is done.
@@ -346,44 +348,44 @@ impl Task {
 
     /// Takes the duration of the work that has not been recorded yet.
     #[inline]
-    pub(crate) fn take_work(&mut self) -> Span {
-        std::mem::replace(&mut self.work, Span::ZERO)
+    pub(crate) fn take_unrecorded_work(&mut self) -> Span {
+        std::mem::replace(&mut self.work_duration, Span::ZERO)
     }
 
     /// Stops the current work at `now`. Returns false if the task neither works nor waits for calls.
     pub(crate) fn interrupt(&mut self, now: Instant) -> bool {
-        if self.work == Span::ZERO && self.waiting == 0 {
+        if self.work_duration == Span::ZERO && self.outstanding_calls == 0 {
             return false;
         }
-        self.work = self.work.min(now - self.began);
+        self.work_duration = self.work_duration.min(now - self.work_started_at);
         true
     }
 
     /// Starts waiting for `count` calls.
     #[inline]
     pub(crate) fn await_calls(&mut self, count: u16) {
-        (self.waiting, self.answered) = (count, 0);
+        (self.outstanding_calls, self.successful_calls) = (count, 0);
         self.accepts_partial_result = false;
     }
 
     /// Starts waiting for the driver's reply.
     pub(crate) fn await_reply(&mut self) {
-        self.waiting = 1;
+        self.outstanding_calls = 1;
     }
 
     /// Applies the driver's reply. On success the task moves to the next instruction. On failure it moves to the fallback path, or ends if there is
     /// none.
-    pub(crate) fn take_reply(
+    pub(crate) fn apply_reply(
         &mut self,
         outcome: Outcome,
         value: u32,
         alternative: Option<Alternative>,
     ) {
         self.apply_response(outcome, value, false);
-        self.place = match (self.failure, alternative) {
+        self.op_index = match (self.failure, alternative) {
             (Some(_), Some(alternative)) => alternative.next,
             (Some(_), None) => u16::MAX,
-            (None, _) => self.place + 1,
+            (None, _) => self.op_index + 1,
         };
         if let Some(alternative) = alternative
             && let Some(failure) = self.failure.take()
@@ -394,14 +396,14 @@ impl Task {
 
     /// Applies the result of one call. Returns the instruction's result once it needs no more responses.
     #[inline]
-    pub(crate) fn take_result(
+    pub(crate) fn apply_call_result(
         &mut self,
         join_policy: JoinPolicy,
         outcome: Outcome,
         value: u32,
     ) -> Option<Result<(), Outcome>> {
         let value = if matches!(join_policy, JoinPolicy::Lock) {
-            self.token = if outcome.is_success() { value } else { 0 };
+            self.fencing_token = if outcome.is_success() { value } else { 0 };
             0
         } else {
             value
@@ -410,44 +412,44 @@ impl Task {
         if let JoinPolicy::Quorum { need, at_once } = join_policy {
             self.complete_if_quorum(need, at_once);
         }
-        (self.waiting == 0).then(|| self.failure.take().map_or(Ok(()), Err))
+        (self.outstanding_calls == 0).then(|| self.failure.take().map_or(Ok(()), Err))
     }
 
     /// Makes the scatter-gather at instruction `place` settle for `need` successes. Returns true if it already has them.
     pub(crate) fn accept_partial(&mut self, place: u16, need: u16) -> bool {
-        if self.place != place || self.waiting == 0 {
+        if self.op_index != place || self.outstanding_calls == 0 {
             return false;
         }
         self.accepts_partial_result = true;
         self.complete_if_quorum(need, false);
-        self.waiting == 0
+        self.outstanding_calls == 0
     }
 
     /// True if the task or its parent holds a lock.
     #[inline]
     pub(crate) fn has_lock_token(&self) -> bool {
-        self.token != 0
+        self.fencing_token != 0
     }
 
     pub(crate) fn release_lock(&mut self) {
-        self.token = 0;
+        self.fencing_token = 0;
     }
 
     /// Adds an event to the acknowledgement of the event that the task handles.
-    pub(crate) fn enclose(&mut self, topic: RequestKind) {
-        self.enclosed = self.enclosed << 8 | u32::from(topic.0);
+    pub(crate) fn attach_event(&mut self, topic: RequestKind) {
+        self.attached_topics = self.attached_topics << 8 | u32::from(topic.0);
     }
 
     /// The response to the task's request.
     #[inline]
     pub(crate) fn response(&self, outcome: Outcome, value: u32) -> Packet {
-        let value = self.request.event().map_or(value, |_| self.enclosed);
-        self.request.answer(outcome, value, self.seen)
+        let value = self.request.event().map_or(value, |_| self.attached_topics);
+        self.request.answer(outcome, value, self.session_position)
     }
 
     /// The most recent failure that a fallback path caught.
-    pub(crate) fn raised(&self) -> Option<Outcome> {
-        self.raised
+    pub(crate) fn caught_failure(&self) -> Option<Outcome> {
+        self.caught_failure
     }
 }
 

@@ -8,7 +8,7 @@ use netsplit_machines::traffic::{Admission, Next, Pool, PoolSettings};
 use slotmap::SlotMap;
 
 use super::call::CallContext;
-use super::executions::Executions;
+use super::executions::WriteExecutions;
 use super::forks::Forks;
 use super::process_index::ProcessIndex;
 use super::task::{Placement, Task};
@@ -26,7 +26,7 @@ struct Workers {
 
 /// All tasks, their worker pools and the run queue.
 pub(crate) struct Tasks {
-    all: SlotMap<TaskId, Task>,
+    by_id: SlotMap<TaskId, Task>,
     by_process: ProcessIndex<TaskId>,
     /// The worker pool of each process.
     workers: Vec<Workers>,
@@ -35,7 +35,7 @@ pub(crate) struct Tasks {
     /// The task of each attempt on a route with `cancel`.
     cancellable: SortedMap<(CallId, u16), TaskId>,
     /// The executed writes, tracked only if the scenario can repeat a write.
-    pub(crate) executions: Executions,
+    pub(crate) executions: WriteExecutions,
     may_be_tied: bool,
     pub(crate) forks: Forks,
     /// The tasks inside a `locked` step, by `(lock service, key)`. May include tasks whose process has since crashed.
@@ -46,13 +46,13 @@ impl Tasks {
     pub(crate) fn new(plan: &Plan) -> Self {
         let processes = plan.shape.processes.iter();
         Self {
-            all: SlotMap::with_key(),
+            by_id: SlotMap::with_key(),
             by_process: ProcessIndex::new(plan),
             workers: processes.map(|_| Workers::default()).collect(),
             lock_holders: SortedMap::new(),
             ready: VecDeque::new(),
             cancellable: SortedMap::new(),
-            executions: Executions::default(),
+            executions: WriteExecutions::default(),
             forks: Forks::default(),
             may_be_tied: plan.settings.iter().any(|settings| settings.may_tie()),
         }
@@ -61,37 +61,37 @@ impl Tasks {
     #[inline(always)]
     pub(crate) fn insert(&mut self, task: Task) -> TaskId {
         let process = task.process;
-        let id = self.all.insert(task);
-        self.by_process.add(process, id, &self.all);
+        let id = self.by_id.insert(task);
+        self.by_process.add(process, id, &self.by_id);
         id
     }
 
     #[inline]
     pub(crate) fn get(&self, id: TaskId) -> Option<&Task> {
-        self.all.get(id)
+        self.by_id.get(id)
     }
 
     #[inline]
     pub(crate) fn get_mut(&mut self, id: TaskId) -> Option<&mut Task> {
-        self.all.get_mut(id)
+        self.by_id.get_mut(id)
     }
 
     #[inline]
     pub(crate) fn remove(&mut self, id: TaskId) -> Option<Task> {
-        self.all.remove(id)
+        self.by_id.remove(id)
     }
 
     pub(crate) fn len(&self) -> usize {
-        self.all.len()
+        self.by_id.len()
     }
 
     pub(crate) fn values(&self) -> impl Iterator<Item = &Task> {
-        self.all.values()
+        self.by_id.values()
     }
 
     /// Returns the tasks of a crashed process, in key order, and clears its index.
     pub(crate) fn take_ids_of(&mut self, process: u32) -> Vec<TaskId> {
-        self.by_process.take(process, &self.all)
+        self.by_process.take(process, &self.by_id)
     }
 
     /// True if any route ties its hedged requests, so that callees report when they start work.
@@ -115,7 +115,7 @@ impl Tasks {
             .pool
             .arrive(id, now, priority, settings);
         if matches!(admission, Admission::Rejected) {
-            self.all.remove(id);
+            self.by_id.remove(id);
         }
         (id, admission)
     }
@@ -134,7 +134,7 @@ impl Tasks {
     /// Removes a running task and frees its worker.
     #[inline]
     pub(crate) fn finish(&mut self, id: TaskId) -> Option<Task> {
-        let task = self.all.remove(id)?;
+        let task = self.by_id.remove(id)?;
         let workers = &mut self.workers[task.process as usize];
         match task.placement {
             Placement::Worker => workers.pool.leave(),
@@ -146,7 +146,7 @@ impl Tasks {
 
     /// Parks a task, so that it waits without holding a worker. Returns its process if a worker was freed.
     pub(crate) fn park(&mut self, id: TaskId) -> Option<u32> {
-        let task = self.all.get_mut(id)?;
+        let task = self.by_id.get_mut(id)?;
         if std::mem::replace(&mut task.placement, Placement::Parked) != Placement::Worker {
             return None;
         }
@@ -158,7 +158,7 @@ impl Tasks {
 
     /// Parks a task that has left the queue without getting a worker.
     pub(crate) fn park_dequeued(&mut self, id: TaskId) {
-        if let Some(task) = self.all.get_mut(id) {
+        if let Some(task) = self.by_id.get_mut(id) {
             task.placement = Placement::Parked;
             self.workers[task.process as usize].parked += 1;
         }
@@ -171,7 +171,7 @@ impl Tasks {
 
     /// The numbers of busy workers, queued tasks and parked tasks of a process.
     #[inline]
-    pub(crate) fn load(&self, process: u32) -> (u32, u32, u32) {
+    pub(crate) fn load_counts(&self, process: u32) -> (u32, u32, u32) {
         let Workers { pool, parked } = &self.workers[process as usize];
         (pool.busy(), pool.queued(), *parked)
     }
@@ -204,19 +204,19 @@ impl Tasks {
 
     /// Raises the log position that the response of a task reports.
     pub(crate) fn advance_session(&mut self, id: TaskId, position: u32) {
-        if let Some(task) = self.all.get_mut(id) {
-            task.seen = task.seen.max(position);
+        if let Some(task) = self.by_id.get_mut(id) {
+            task.session_position = task.session_position.max(position);
         }
     }
 
     /// Adds a holder of a lock. Returns the latest other holder, if there is one.
-    pub(crate) fn enter_lock(&mut self, lock: (u16, u32), id: TaskId) -> Option<Task> {
+    pub(crate) fn add_lock_holder(&mut self, lock: (u16, u32), id: TaskId) -> Option<Task> {
         let holders = self.lock_holders.entry(lock).or_default();
         while holders
-            .pop_if(|holder| !self.all.contains_key(*holder))
+            .pop_if(|holder| !self.by_id.contains_key(*holder))
             .is_some()
         {}
-        let previous_holder = holders.last().map(|holder| self.all[*holder]);
+        let previous_holder = holders.last().map(|holder| self.by_id[*holder]);
         holders.push(id);
         previous_holder
     }
@@ -227,7 +227,7 @@ impl Tasks {
             .is_some_and(|holders| holders.contains(&id))
     }
 
-    pub(crate) fn leave_lock(&mut self, lock: (u16, u32), id: TaskId) {
+    pub(crate) fn remove_lock_holder(&mut self, lock: (u16, u32), id: TaskId) {
         if let Some(holders) = self.lock_holders.get_mut(&lock) {
             holders.retain(|holder| *holder != id);
             if holders.is_empty() {
@@ -240,9 +240,9 @@ impl Tasks {
     pub(crate) fn call_context(&self, id: TaskId) -> Option<(u16, CallContext)> {
         let Task {
             request, lineage, ..
-        } = self.all.get(id)?;
+        } = self.by_id.get(id)?;
         let context = CallContext {
-            fortune: request.fortune,
+            stream_key: request.fortune,
             lineage: *lineage,
             request: request.request,
             key: request.key,
@@ -251,7 +251,7 @@ impl Tasks {
             versions: request.versions,
             endpoint: request.endpoint,
             verb: request.verb,
-            original: request.original,
+            is_original: request.original,
             traced: request.traced,
         };
         Some((request.attempt, context))

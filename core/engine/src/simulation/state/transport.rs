@@ -2,7 +2,7 @@
 
 mod ordered;
 
-pub(crate) use ordered::Sharing;
+pub(crate) use ordered::ConnectionSharing;
 
 use std::sync::Arc;
 
@@ -27,7 +27,7 @@ use crate::vocabulary::MessageKind;
 const PEER_MESSAGE_BYTES: u64 = 500;
 
 impl Packet {
-    fn note(&self) -> MessageNote {
+    fn trace_note(&self) -> MessageNote {
         MessageNote {
             link: self.link,
             request: self.request,
@@ -37,7 +37,7 @@ impl Packet {
     }
 
     /// The part of the draw key that separates the attempts of a call. Protocol messages already have distinct keys.
-    fn leg(&self) -> u16 {
+    fn attempt_key(&self) -> u16 {
         match self.body {
             Body::Request { .. }
             | Body::Response { .. }
@@ -51,17 +51,17 @@ impl Packet {
 
 /// The inputs that decide whether and when a packet arrives.
 #[derive(Clone, Copy)]
-pub(crate) struct Path<'a> {
-    luck: Luck,
+pub(crate) struct LinkContext<'a> {
+    rng: Luck,
     settings: &'a Settings,
     condition: LinkCondition,
 }
 
-impl<'a> Path<'a> {
+impl<'a> LinkContext<'a> {
     #[inline]
     pub(crate) fn new(luck: Luck, settings: &'a Settings, condition: LinkCondition) -> Self {
         Self {
-            luck,
+            rng: luck,
             settings,
             condition,
         }
@@ -69,31 +69,32 @@ impl<'a> Path<'a> {
 
     /// Returns the packet's source of randomness and the link's condition, including any extra latency configured for the message type.
     #[inline(always)]
-    fn of(&self, packet: &Packet, shape: &Shape) -> (MessageLuck, LinkCondition) {
+    fn rng_and_condition(&self, packet: &Packet, shape: &Shape) -> (MessageLuck, LinkCondition) {
         let route = shape.topology.links[packet.link as usize].route as usize;
-        let luck = MessageLuck {
-            luck: self.luck,
+        let message_rng = MessageLuck {
+            luck: self.rng,
             entity: shape.routes[route].entity,
             fortune: packet.fortune,
-            attempt: packet.leg(),
+            attempt: packet.attempt_key(),
             answer: packet.kind.is_response(),
         };
         let mut condition = self.condition;
         if let Some(extra_delay) = self.settings.message_times[route].of(packet.kind) {
-            condition.extra = condition.extra + extra_delay.sample(luck.draw(Purpose::Kind, 0));
+            condition.extra =
+                condition.extra + extra_delay.sample(message_rng.draw(Purpose::Kind, 0));
         }
-        (luck, condition)
+        (message_rng, condition)
     }
 }
 
 /// The event queue and recorder through which the transport schedules and traces deliveries.
-pub(crate) struct Output<'a> {
+pub(crate) struct DeliverySink<'a> {
     now: Instant,
     queue: &'a mut Queue<Event>,
     recorder: &'a mut Recorder,
 }
 
-impl<'a> Output<'a> {
+impl<'a> DeliverySink<'a> {
     #[inline]
     pub(crate) fn new(
         now: Instant,
@@ -121,14 +122,15 @@ impl<'a> Output<'a> {
     #[inline(always)]
     fn record_sent(&mut self, packet: &Packet, arrival_time: Instant) {
         if packet.traced {
-            self.recorder.sent(self.now, packet.note(), arrival_time);
+            self.recorder
+                .sent(self.now, packet.trace_note(), arrival_time);
             self.record_failure(packet);
         }
     }
 
     fn record_lost(&mut self, packet: &Packet) {
         if packet.traced {
-            self.recorder.lost(self.now, packet.note());
+            self.recorder.lost(self.now, packet.trace_note());
             self.record_failure(packet);
         }
     }
@@ -140,14 +142,14 @@ impl<'a> Output<'a> {
         {
             let source = FailureSource::Response(packet.link);
             self.recorder
-                .failed(self.now, packet.request, source, outcome);
+                .record_failure(self.now, packet.request, source, outcome);
         }
     }
 
     #[inline(always)]
     pub(crate) fn record_received(&mut self, packet: &Packet) {
         if packet.traced {
-            self.recorder.received(self.now, packet.note());
+            self.recorder.received(self.now, packet.trace_note());
         }
     }
 }
@@ -158,11 +160,11 @@ pub(crate) struct Transport {
     network: Network<Packet>,
     streams: Streams<Packet>,
     /// How each link shares connections.
-    sharing: Vec<Sharing>,
+    connection_sharing: Vec<ConnectionSharing>,
     payloads: Letters,
     conversations: SortedMap<u64, Conversation>,
     /// The end of the run.
-    end: Instant,
+    run_end: Instant,
 }
 
 impl Transport {
@@ -172,19 +174,24 @@ impl Transport {
         Self {
             shape: Arc::clone(shape),
             streams: Streams::new(links.len()),
-            sharing: Sharing::of_links(plan),
+            connection_sharing: ConnectionSharing::of_links(plan),
             network: Network::new(links.map(|link| link.from).collect()),
             payloads: Letters::default(),
             conversations: SortedMap::new(),
-            end: Instant::ZERO + plan.duration,
+            run_end: Instant::ZERO + plan.duration,
         }
     }
 
     /// Sends or retransmits a datagram, or a packet that has a connection to itself.
     #[inline]
-    pub(crate) fn send(&mut self, packet: Packet, path: Path<'_>, mut out: Output<'_>) {
+    pub(crate) fn send(
+        &mut self,
+        packet: Packet,
+        path: LinkContext<'_>,
+        mut out: DeliverySink<'_>,
+    ) {
         let (shape, link) = (&self.shape, packet.link);
-        let (rng, condition) = path.of(&packet, shape);
+        let (rng, condition) = path.rng_and_condition(&packet, shape);
         let profile = profile_of(shape, path.settings, link);
         let size = || message_size(shape, path.settings, link);
         let network = &mut self.network;
@@ -196,34 +203,47 @@ impl Transport {
                 }
             }
             Transit::Lost => self.drop_permanently(packet, path.settings, out),
-            Transit::Held => self.hold(packet, out),
+            Transit::Held => self.hold_for_retransmission(packet, out),
         }
     }
 
     /// Sends a packet as part of a batch, so that it uses bandwidth but adds no latency. Datagrams are not batched.
     #[cold]
-    pub(crate) fn send_batched(&mut self, packet: Packet, path: Path<'_>, mut out: Output<'_>) {
+    pub(crate) fn send_batched(
+        &mut self,
+        packet: Packet,
+        path: LinkContext<'_>,
+        mut out: DeliverySink<'_>,
+    ) {
         let (shape, link) = (&self.shape, packet.link);
         let profile = profile_of(shape, path.settings, link);
         if path.condition.cut || !profile.stream {
             return self.send(packet, path, out);
         }
         let size = message_size(shape, path.settings, link);
-        out.schedule_delivery(packet, self.network.occupy(out.now, link, profile, size));
+        out.schedule_delivery(
+            packet,
+            self.network.reserve_bandwidth(out.now, link, profile, size),
+        );
     }
 
     /// Handles a packet on a partitioned link: a stream keeps it for retransmission, other links lose it.
-    pub(crate) fn block(&mut self, packet: Packet, settings: &Settings, out: Output<'_>) {
+    pub(crate) fn block_at_partition(
+        &mut self,
+        packet: Packet,
+        settings: &Settings,
+        out: DeliverySink<'_>,
+    ) {
         if profile_of(&self.shape, settings, packet.link).stream {
-            self.hold(packet, out);
+            self.hold_for_retransmission(packet, out);
         } else {
-            self.lose(packet, out);
+            self.drop_packet(packet, out);
         }
     }
 
     /// Schedules a duplicate of a packet, with a copy of its payload.
     #[cold]
-    fn duplicate(&mut self, packet: Packet, arrival_time: Instant, mut out: Output<'_>) {
+    fn duplicate(&mut self, packet: Packet, arrival_time: Instant, mut out: DeliverySink<'_>) {
         let body = match packet.body {
             Body::Letter(letter) => self.payloads.copy(letter).map(Body::Letter),
             Body::Request { .. }
@@ -237,9 +257,9 @@ impl Transport {
         }
     }
 
-    pub(crate) fn lose(&mut self, packet: Packet, mut out: Output<'_>) {
+    pub(crate) fn drop_packet(&mut self, packet: Packet, mut out: DeliverySink<'_>) {
         out.record_lost(&packet);
-        self.discard(&packet);
+        self.free_payload(&packet);
     }
 
     /// Drops a packet that no retransmission can deliver. On a stream, its attempt times out at the retransmission limit.
@@ -248,18 +268,18 @@ impl Transport {
         &mut self,
         packet: Packet,
         settings: &Settings,
-        mut out: Output<'_>,
+        mut out: DeliverySink<'_>,
     ) {
         if profile_of(&self.shape, settings, packet.link).stream {
             self.time_out_attempt(&packet, out.now + RETRANSMISSION_LIMIT, &mut out);
         }
-        self.lose(packet, out);
+        self.drop_packet(packet, out);
     }
 
     /// Schedules a timeout of the packet's attempt for time `at`, when its connection stops retransmitting.
-    fn time_out_attempt(&self, packet: &Packet, at: Instant, out: &mut Output<'_>) {
+    fn time_out_attempt(&self, packet: &Packet, at: Instant, out: &mut DeliverySink<'_>) {
         if let Body::Request { call, .. } | Body::Response { call, .. } = packet.body
-            && at < self.end
+            && at < self.run_end
         {
             let attempt = packet.attempt;
             out.schedule(at, Event::TimedOut { call, attempt });
@@ -267,25 +287,25 @@ impl Transport {
     }
 
     /// Buffers an undeliverable stream packet for retransmission.
-    fn hold(&mut self, packet: Packet, mut out: Output<'_>) {
+    fn hold_for_retransmission(&mut self, packet: Packet, mut out: DeliverySink<'_>) {
         self.time_out_attempt(&packet, out.now + RETRANSMISSION_LIMIT, &mut out);
         out.record_lost(&packet);
         self.network.hold(packet.link, out.now, packet);
     }
 
     /// Frees the payload of a packet that will not be delivered.
-    fn discard(&mut self, packet: &Packet) {
+    fn free_payload(&mut self, packet: &Packet) {
         if let Body::Letter(letter) = packet.body {
             self.payloads.discard(letter);
         }
     }
 
     /// Drops the packets that a crashed process was retransmitting.
-    pub(crate) fn forget_held_by(&mut self, process: u32) {
-        let mut dropped_packets = self.streams.forget(process);
+    pub(crate) fn drop_held_by(&mut self, process: u32) {
+        let mut dropped_packets = self.streams.drain_sender(process);
         dropped_packets.extend(self.network.forget(process));
         for packet in &dropped_packets {
-            self.discard(packet);
+            self.free_payload(packet);
         }
     }
 
@@ -294,7 +314,7 @@ impl Transport {
         &mut self,
         healed: &[u32],
         settings: &Settings,
-        out: &mut Output<'_>,
+        out: &mut DeliverySink<'_>,
     ) {
         let shape = &self.shape;
         let with_initial_rto = |link: &u32| (*link, profile_of(shape, settings, *link).retransmit);
@@ -302,7 +322,7 @@ impl Transport {
         for (resend_at, packet) in self.network.release(out.now, healed) {
             match resend_at {
                 Some(next) => out.schedule(next, Event::Resend(packet)),
-                None => self.discard(&packet),
+                None => self.free_payload(&packet),
             }
         }
     }

@@ -4,28 +4,28 @@ use std::rc::Rc;
 
 use netsplit_base::internal::SortedMap;
 
-use super::dependencies::Dependencies;
-use super::interned::Interned;
+use super::dependencies::CausalDependencies;
+use super::interned::Interner;
 use crate::driver::ReadPromise;
 use crate::packet::{Body, Packet};
 use crate::payload::{PayloadTag, SessionVersions};
 use crate::plan::Plan;
 
 /// Identifies a user as `(client node index, user index)`.
-type User = (u16, u32);
+type UserId = (u16, u32);
 
 /// The version vectors of sessions. Empty unless a store gives session guarantees by key version.
 #[derive(Default)]
-pub(crate) struct Versions {
+pub(crate) struct VersionTable {
     is_enabled: bool,
     /// The interned version vectors, each of which maps a store to a version.
-    vectors: Interned<Rc<SortedMap<u16, u64>>>,
+    vectors: Interner<Rc<SortedMap<u16, u64>>>,
     /// The payloads of requests that carry versions.
-    payloads: Interned<(PayloadTag, u32, SessionVersions)>,
+    payloads: Interner<(PayloadTag, u32, SessionVersions)>,
     /// For each user and key, the newest versions seen in any successful response.
-    remembered: SortedMap<(User, u32), SessionVersions>,
+    latest_seen: SortedMap<(UserId, u32), SessionVersions>,
     /// The causal dependency tracker; `None` unless a store tracks dependencies.
-    dependencies: Option<Dependencies>,
+    dependencies: Option<CausalDependencies>,
 }
 
 /// True if any store offers this read guarantee at some time in the run.
@@ -35,10 +35,10 @@ fn has_guarantee(plan: &Plan, guarantee: ReadPromise) -> bool {
     machines.any(|machine| machine.read_promise() == guarantee)
 }
 
-impl Versions {
+impl VersionTable {
     pub(crate) fn new(plan: &Plan) -> Self {
         let dependencies =
-            has_guarantee(plan, ReadPromise::Dependencies).then(Dependencies::default);
+            has_guarantee(plan, ReadPromise::Dependencies).then(CausalDependencies::default);
         Self {
             is_enabled: dependencies.is_some() || has_guarantee(plan, ReadPromise::Session),
             dependencies,
@@ -47,7 +47,7 @@ impl Versions {
     }
 
     /// The numbers of stored version vectors and payloads. Both only grow.
-    pub(crate) fn counts(&self) -> (u64, u64) {
+    pub(crate) fn interned_counts(&self) -> (u64, u64) {
         (self.vectors.count(), self.payloads.count())
     }
 
@@ -57,7 +57,7 @@ impl Versions {
     }
 
     /// The version that the vector `versions` holds for `store`; 0 if it holds none.
-    pub(crate) fn at(&self, versions: SessionVersions, store: u16) -> u64 {
+    pub(crate) fn version_for_store(&self, versions: SessionVersions, store: u16) -> u64 {
         let vector = self.vectors.get(versions.0);
         vector
             .and_then(|vector| vector.get(&store))
@@ -65,7 +65,7 @@ impl Versions {
     }
 
     /// Returns a copy of the vector `versions`, raised to at least each `(store, version)` in `minimums`.
-    pub(crate) fn raised(
+    pub(crate) fn with_minimums(
         &mut self,
         versions: SessionVersions,
         minimums: impl IntoIterator<Item = (u16, u64)>,
@@ -89,7 +89,7 @@ impl Versions {
             return left;
         }
         let right_vector = self.vectors.get(right.0).map(Rc::clone).unwrap_or_default();
-        self.raised(
+        self.with_minimums(
             left,
             right_vector
                 .iter()
@@ -99,11 +99,17 @@ impl Versions {
 
     /// The versions that a returning user sends with a new request.
     #[inline(never)]
-    pub(crate) fn begin(&mut self, request: u32, user: User, key: u32) -> SessionVersions {
-        let seen_versions = self.remembered.get(&(user, key)).copied();
+    pub(crate) fn begin_request(
+        &mut self,
+        request: u32,
+        user: UserId,
+        key: u32,
+    ) -> SessionVersions {
+        let seen_versions = self.latest_seen.get(&(user, key)).copied();
         let tracker = self.dependencies.as_mut();
-        let required_versions = tracker.map(|dependencies| dependencies.begin(request, user, key));
-        self.raised(
+        let required_versions =
+            tracker.map(|dependencies| dependencies.begin_request(request, user, key));
+        self.with_minimums(
             seen_versions.unwrap_or_default(),
             required_versions.unwrap_or_default(),
         )
@@ -111,7 +117,13 @@ impl Versions {
 
     /// Records the versions and value of a successful response in the user's session.
     #[inline(never)]
-    pub(crate) fn remember(&mut self, user: User, key: u32, versions: SessionVersions, value: u32) {
+    pub(crate) fn record_response(
+        &mut self,
+        user: UserId,
+        key: u32,
+        versions: SessionVersions,
+        value: u32,
+    ) {
         if let Some(dependencies) = &mut self.dependencies
             && let Some(vector) = self.vectors.get(versions.0)
         {
@@ -119,9 +131,9 @@ impl Versions {
                 dependencies.advance_session((user, key, *store), *version, value);
             }
         }
-        let previous_versions = self.remembered.get(&(user, key)).copied();
+        let previous_versions = self.latest_seen.get(&(user, key)).copied();
         let merged = self.merged(previous_versions.unwrap_or_default(), versions);
-        self.remembered.insert((user, key), merged);
+        self.latest_seen.insert((user, key), merged);
     }
 
     /// Replaces the payload of a request by a handle to that payload and the versions.
@@ -154,23 +166,27 @@ mod tests {
 
     #[test]
     fn a_packet_carries_the_versions_of_several_stores_beside_its_payload() {
-        let mut table = Versions::default();
-        let left = table.raised(SessionVersions::NONE, [(1, u64::MAX), (2, 5)]);
-        let right = table.raised(SessionVersions::NONE, [(1, 3), (2, 7)]);
+        let mut table = VersionTable::default();
+        let left = table.with_minimums(SessionVersions::NONE, [(1, u64::MAX), (2, 5)]);
+        let right = table.with_minimums(SessionVersions::NONE, [(1, 3), (2, 7)]);
         let merged = table.merged(left, right);
-        let fortune = Fortune::of_request(Entity::named("users"), 0, 0);
-        let request = Request::internal(fortune).with_payload(Payload::Unlock(9));
+        let stream_key = Fortune::of_request(Entity::named("users"), 0, 0);
+        let request = Request::internal(stream_key).with_payload(Payload::Unlock(9));
         let mut packet = request.packet();
         table.pack(&mut packet, merged);
         let Body::Request { tag, value, .. } = packet.body else {
             panic!("expected a request");
         };
         let (tag, value, received_versions) = table.unpack(tag, value);
-        assert_eq!(Payload::join(tag, value), Payload::Unlock(9));
+        assert_eq!(Payload::unpack(tag, value), Payload::Unlock(9));
         assert_eq!(
-            [1, 2, 3].map(|store| table.at(received_versions, store)),
+            [1, 2, 3].map(|store| table.version_for_store(received_versions, store)),
             [u64::MAX, 7, 0]
         );
-        assert_eq!(table.at(left, 2), 5, "messages in flight do not change");
+        assert_eq!(
+            table.version_for_store(left, 2),
+            5,
+            "messages in flight do not change"
+        );
     }
 }

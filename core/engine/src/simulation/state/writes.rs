@@ -1,7 +1,7 @@
 //! Assigns each write an ordinal: its index among its client request's writes to the same store. All retries of a write share one ordinal.
 
 use crate::plan::Plan;
-use crate::write_values::{MAX_ORDINAL, has_idempotency_keys, has_ordinals};
+use crate::write_values::{MAX_ORDINAL, can_encode_ordinal, has_idempotency_keys};
 
 /// The sentinel index that ends a request's linked list of writes.
 const END_OF_LIST: u32 = u32::MAX;
@@ -15,39 +15,39 @@ struct Write {
     ordinal: u8,
 }
 
-pub(crate) struct Writes {
+pub(crate) struct WriteOrdinals {
     /// Whether each node has idempotency keys.
     has_keys: Vec<bool>,
     /// The index in `all` of each request's latest write.
-    last: Vec<u32>,
-    all: Vec<Write>,
+    latest_by_request: Vec<u32>,
+    entries: Vec<Write>,
     has_several: bool,
 }
 
-impl Writes {
+impl WriteOrdinals {
     pub(crate) fn new(plan: &Plan) -> Self {
         let nodes = 0..plan.shape.traits.len();
         Self {
             has_keys: nodes.map(|node| has_idempotency_keys(plan, node)).collect(),
-            last: Vec::new(),
-            all: Vec::new(),
+            latest_by_request: Vec::new(),
+            entries: Vec::new(),
             has_several: false,
         }
     }
 
     /// Returns the 0-based ordinal of a write, capped at [`MAX_ORDINAL`].
-    pub(crate) fn ordinal(&mut self, request: u32, store: u16, step: u64) -> u8 {
-        if self.has_keys[usize::from(store)] || !has_ordinals(request) {
+    pub(crate) fn assign_ordinal(&mut self, request: u32, store: u16, step: u64) -> u8 {
+        if self.has_keys[usize::from(store)] || !can_encode_ordinal(request) {
             return 0;
         }
         let request = request as usize;
-        if request >= self.last.len() {
-            self.last
+        if request >= self.latest_by_request.len() {
+            self.latest_by_request
                 .resize((request + 1).next_multiple_of(256), END_OF_LIST);
         }
-        let previous = self.last[request];
+        let previous = self.latest_by_request[request];
         let (mut cursor, mut ordinal) = (previous, 0);
-        while let Some(write) = self.all.get(cursor as usize) {
+        while let Some(write) = self.entries.get(cursor as usize) {
             if (write.store, write.step) == (store, step) {
                 return write.ordinal;
             }
@@ -55,8 +55,8 @@ impl Writes {
             cursor = write.previous;
         }
         if ordinal < MAX_ORDINAL {
-            self.last[request] = self.all.len() as u32;
-            self.all.push(Write {
+            self.latest_by_request[request] = self.entries.len() as u32;
+            self.entries.push(Write {
                 step,
                 previous,
                 store,
@@ -69,12 +69,12 @@ impl Writes {
 
     /// True if any request has written to a store twice.
     #[inline]
-    pub(crate) fn has_later_writes(&self) -> bool {
+    pub(crate) fn has_multi_write_request(&self) -> bool {
         self.has_several
     }
 
     /// The memory in use, in bytes.
-    pub(crate) fn memory(&self) -> u64 {
-        self.all.len() as u64 * 16 + self.last.len() as u64 * 4
+    pub(crate) fn memory_bytes(&self) -> u64 {
+        self.entries.len() as u64 * 16 + self.latest_by_request.len() as u64 * 4
     }
 }

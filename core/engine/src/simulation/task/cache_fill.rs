@@ -14,24 +14,24 @@ impl Simulation {
     /// Puts the result of the load steps into the cache that the route `cache` leads to.
     pub(super) fn fill_cache(&mut self, id: TaskId, task: &Task, cache: u16) {
         let request = task.request.request;
-        if task.value != 0 || request == NO_REQUEST || self.loads_values(task, cache) {
-            return self.call_all(id, task);
+        if task.read_value != 0 || request == NO_REQUEST || self.loads_values(task, cache) {
+            return self.start_calls(id, task);
         }
         let value = written_by(request);
         if let Some(task) = self.tasks.get_mut(id) {
-            task.value = value;
+            task.read_value = value;
         }
         let mut fill_task = *task;
         fill_task.request = task.request.with_payload(Payload::Loaded(value));
-        self.call_all(id, &fill_task);
+        self.start_calls(id, &fill_task);
     }
 
     /// True if the load steps read from a node that returns stored values. An empty result then means that the key was never written.
     fn loads_values(&self, task: &Task, cache: u16) -> bool {
-        let earlier_ops = &self.program_of(task).ops()[..usize::from(task.place)];
+        let earlier_ops = &self.program_of(task).ops()[..usize::from(task.op_index)];
         let is_lookup = |op: &Op| matches!(op, Op::Read(route) if *route == cache);
         let load_ops = earlier_ops.iter().rev().take_while(|op| !is_lookup(op));
-        let routes = DataPath::routes(load_ops, Verb::Read);
+        let routes = DataPath::called_routes(load_ops, Verb::Read);
         DataPath::new(&self.shape, &self.settings, routes, Verb::Read, task.kind).has_values()
     }
 }

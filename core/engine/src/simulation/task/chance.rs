@@ -14,27 +14,27 @@ impl Simulation {
     /// Picks a branch arm at random, and returns the index of its first instruction.
     pub(super) fn choose_arm(&self, task: &Task, arms: &[(f64, u16)]) -> u16 {
         let draw = self
-            .luck
+            .rng
             .draw(self.entity_of(task), Purpose::Branch, task.draw_key());
         let uniform = draw.uniform();
         let arm = arms
             .iter()
             .find(|(cumulative_weight, _)| uniform < *cumulative_weight);
-        arm.or(arms.last()).map_or(task.place + 1, |arm| arm.1)
+        arm.or(arms.last()).map_or(task.op_index + 1, |arm| arm.1)
     }
 
     /// Samples the duration of a `wait` step or a correlated step, scaled by any slowdown fault on the process.
-    pub(super) fn duration(&self, task: &Task, time: &Sampler, correlation: f64) -> Span {
+    pub(super) fn sample_duration(&self, task: &Task, time: &Sampler, correlation: f64) -> Span {
         if correlation == 0.0 {
             return self.sample_service_time(task.process, task.draw_key(), time);
         }
         let independent_draw = self
-            .luck
+            .rng
             .draw(self.entity_of(task), Purpose::Work, task.draw_key());
         let common_draw = self
-            .luck
+            .rng
             .draw(COMMON_FACTOR, Purpose::Work, task.origin_key());
-        let slowness = self.faults.process(task.process).slowness;
+        let slowness = self.faults.process_condition(task.process).slowness;
         time.sample_correlated(independent_draw, common_draw, correlation)
             .scaled(slowness)
     }
@@ -42,7 +42,7 @@ impl Simulation {
     /// True if the task's client request is a poison message for this node. Probes are never poison messages.
     pub(super) fn is_poison(&self, task: &Task, ratio: f64) -> bool {
         let draw = self
-            .luck
+            .rng
             .draw(self.entity_of(task), Purpose::Poison, task.origin_key());
         !task.request.is_probe() && draw.chance(ratio)
     }
@@ -56,7 +56,7 @@ impl Task {
     /// The key for a draw of this attempt at the current instruction.
     #[inline]
     pub(super) fn draw_key(&self) -> DrawKey {
-        DrawKey::leg(self.request.fortune, self.request.attempt, self.place)
+        DrawKey::leg(self.request.fortune, self.request.attempt, self.op_index)
     }
 
     /// A key that is the same for all calls, retries, events and redeliveries that one client request causes.

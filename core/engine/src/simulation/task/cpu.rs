@@ -16,8 +16,8 @@ impl Simulation {
     /// The CPU time that a process has used since the start of the run. For a process without `cpu` settings, this is its threads' total busy time.
     pub fn cpu_time(&self, process: u32) -> Span {
         match &self.processes[process].cpu {
-            Some(cpu) => cpu.used(self.now),
-            None => self.recorder.thread_time(self.now, process),
+            Some(cpu) => cpu.used_time(self.now),
+            None => self.recorder.busy_thread_time(self.now, process),
         }
     }
 
@@ -34,7 +34,7 @@ impl Simulation {
         if let Some(remaining) = self.time_left(task) {
             self.schedule(self.now + remaining, Event::CpuDeadline(id));
         }
-        self.change_cpu(task.process, |cpu| cpu.add(id, demand));
+        self.change_cpu(task.process, |cpu| cpu.add_thread(id, demand));
     }
 
     /// Takes a task off the CPU before its work is done. Returns false if it was not runnable.
@@ -42,7 +42,10 @@ impl Simulation {
         let Some(process) = self.tasks.get(id).map(|task| task.process) else {
             return false;
         };
-        let Some(remaining) = self.change_cpu(process, |cpu| cpu.remove(id)).flatten() else {
+        let Some(remaining) = self
+            .change_cpu(process, |cpu| cpu.remove_thread(id))
+            .flatten()
+        else {
             return false;
         };
         self.end_cpu_work(id, remaining);
@@ -59,9 +62,9 @@ impl Simulation {
         self.recorder.step(started_at, task.request.request, step);
     }
 
-    pub(in crate::simulation) fn cpu_deadline(&mut self, id: TaskId) {
+    pub(in crate::simulation) fn on_cpu_deadline(&mut self, id: TaskId) {
         if self.leave_cpu(id) {
-            self.note_work(id);
+            self.record_step_work(id);
             self.finish_task(id, Outcome::Timeout, 0);
         }
     }
@@ -76,7 +79,7 @@ impl Simulation {
         self.advance_cpu(process, now);
         while let Some(id) = self.cpu(process).and_then(Cpu::pop_finished) {
             self.end_cpu_work(id, Span::ZERO);
-            self.worked(id);
+            self.finish_instruction(id);
         }
         if let Some(cpu) = self.cpu(process) {
             cpu.wake_at = Instant::NEVER;
@@ -109,7 +112,7 @@ impl Simulation {
     }
 
     /// Records the CPU usage up to the end of the run.
-    pub(in crate::simulation) fn close_cpus(&mut self, end: Instant) {
+    pub(in crate::simulation) fn record_final_cpu_usage(&mut self, end: Instant) {
         for process in self.processes.ids() {
             self.advance_cpu(process, end);
         }
@@ -137,7 +140,7 @@ impl Simulation {
         if !cpu.is_frozen {
             let capacity = cpu.settings.capacity();
             self.recorder
-                .cpu_used(node, (last_update, now), busy_cores, capacity);
+                .record_cpu_usage(node, (last_update, now), busy_cores, capacity);
         }
     }
 
@@ -158,12 +161,12 @@ impl Simulation {
             return;
         }
         let was_throttled = std::mem::replace(&mut cpu.holds_events, is_throttled);
-        let period_changes = cpu.count_period();
-        self.recorder.cpu_period(node, now, period_changes);
+        let period_changes = cpu.take_period_changes();
+        self.recorder.record_cpu_period(node, now, period_changes);
         if is_earlier {
             self.schedule(next_change, Event::WakeCpu { process });
         }
-        if was_throttled != is_throttled && self.recorder.follows_any() {
+        if was_throttled != is_throttled && self.recorder.has_detailed_traces() {
             let change = Annotation::Throttled(process, is_throttled);
             self.recorder.annotate(now, change);
         }

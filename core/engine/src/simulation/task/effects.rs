@@ -56,7 +56,9 @@ impl Simulation {
             && self.takes_effect_at(node, task)
         {
             let once_per_call = self.settings.deduplicates_attempts(node);
-            self.tasks.executions.submit(store, task, once_per_call);
+            self.tasks
+                .executions
+                .record_submission(store, task, once_per_call);
         }
     }
 
@@ -70,7 +72,7 @@ impl Simulation {
         let once_per_call = self.settings.deduplicates_attempts(node);
         if (once_per_call || !self.shape.traits[node].remembers_requests)
             && self.takes_effect_at(node, task)
-            && self.tasks.executions.acknowledge(task, once_per_call)
+            && self.tasks.executions.record_ack(task, once_per_call)
         {
             let request = task.request.request;
             self.recorder
@@ -79,24 +81,24 @@ impl Simulation {
     }
 
     /// Attaches an outgoing event to the acknowledgement of the current event.
-    pub(super) fn enclose(&mut self, id: TaskId, topic: RequestKind) {
+    pub(super) fn attach_event(&mut self, id: TaskId, topic: RequestKind) {
         let Some(task) = self.tasks.get_mut(id) else {
             return;
         };
-        task.enclose(topic);
-        let next_op = task.place + 1;
+        task.attach_event(topic);
+        let next_op = task.op_index + 1;
         self.jump_to(id, next_op);
     }
 
     /// Records the work of a task's current step.
-    pub(super) fn note_work(&mut self, id: TaskId) {
-        if let Some(work) = self.tasks.get_mut(id).map(Task::take_work) {
-            self.count_work(id, work);
+    pub(super) fn record_step_work(&mut self, id: TaskId) {
+        if let Some(work) = self.tasks.get_mut(id).map(Task::take_unrecorded_work) {
+            self.record_work(id, work);
         }
     }
 
     /// Records completed work, and whether a caller still waits for its request.
-    pub(in crate::simulation) fn count_work(&mut self, id: TaskId, work: Span) {
+    pub(in crate::simulation) fn record_work(&mut self, id: TaskId, work: Span) {
         let Some(task) = self.tasks.get(id) else {
             return;
         };
@@ -109,7 +111,7 @@ impl Simulation {
             return self.recorder.worked(process, work, true);
         }
         let is_useful = is_async
-            || self.calls.awaits(&request)
+            || self.calls.is_awaited(&request)
                 && (!self.recorder.has_ended(request.request)
                     || self.calls.is_detached(request.call, &self.tasks));
         self.recorder.worked(process, work, is_useful);

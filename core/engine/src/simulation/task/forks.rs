@@ -13,14 +13,14 @@ use crate::vocabulary::Outcome;
 impl Simulation {
     /// The fork at the current instruction of a task.
     fn fork_of(&self, task: &Task) -> Option<&Fork> {
-        match self.program_of(task).op(task.place) {
+        match self.program_of(task).op(task.op_index) {
             Some(Op::Fork(fork)) => Some(fork),
             _ => None,
         }
     }
 
     /// Starts the first subtasks of a fork.
-    pub(super) fn fork(&mut self, id: TaskId, task: &Task) {
+    pub(super) fn start_fork(&mut self, id: TaskId, task: &Task) {
         let Some(fork) = self.fork_of(task) else {
             return;
         };
@@ -48,8 +48,9 @@ impl Simulation {
         self.tasks.push_ready(id);
         if is_awaited {
             let request = &task.request;
-            let is_cancellable = !request.is_probe() && self.cancels(self.route_of(request.link));
-            self.tasks.forks.add(parent, id, is_cancellable);
+            let is_cancellable =
+                !request.is_probe() && self.propagates_cancellation(self.route_of(request.link));
+            self.tasks.forks.add_subtask(parent, id, is_cancellable);
             let trace_step = Stepped::Forked { task: id, parent };
             self.recorder.step(self.now, request.request, trace_step);
         }
@@ -57,9 +58,10 @@ impl Simulation {
     }
 
     /// Handles the end of a subtask. The parent starts another subtask, keeps waiting, or continues its handler.
-    pub(super) fn join(&mut self, id: TaskId, subtask: &Task, outcome: Outcome) {
+    pub(super) fn join_subtask(&mut self, id: TaskId, subtask: &Task, outcome: Outcome) {
         self.calls.forget_cancellable(id);
-        let Some((parent, started_count, running_count)) = self.tasks.forks.finish(id) else {
+        let Some((parent, started_count, running_count)) = self.tasks.forks.finish_subtask(id)
+        else {
             return;
         };
         if subtask.request.versions.is_some() {
@@ -68,7 +70,7 @@ impl Simulation {
         let Some(task) = self.tasks.get_mut(parent) else {
             return;
         };
-        let may_continue = task.take_subtask(subtask, outcome);
+        let may_continue = task.merge_subtask(subtask, outcome);
         let task = *task;
         if (may_continue && self.start_subtask(parent, &task, started_count)) || running_count > 0 {
             return;
@@ -88,7 +90,7 @@ impl Simulation {
                 continue;
             };
             task.interrupt(self.now);
-            self.note_work(id);
+            self.record_step_work(id);
             self.tasks.remove(id);
             self.cancel_subtasks(id);
             self.cancel_outstanding(id);

@@ -24,14 +24,14 @@ impl Simulation {
     /// See [`crate::driver::Runtime::start_job`].
     pub(in crate::simulation) fn start_job(&mut self, process: u32, job_id: u32, job: Job) -> bool {
         let entity = self.shape.processes[process as usize].entity;
-        let fortune = Fortune::of_request(entity, NO_REQUEST - 1, job_id);
+        let stream_key = Fortune::of_request(entity, NO_REQUEST - 1, job_id);
         let request = Request {
             key: job_id,
-            ..Request::internal(fortune)
+            ..Request::internal(stream_key)
         };
         let mut pool = self.settings.nodes[self.processes[process].node as usize].pool;
         pool.queue = pool.queue.filter(|_| job != Job::Apply);
-        let task = Task::new(process, request, job.kind(), fortune, self.now);
+        let task = Task::new(process, request, job.kind(), stream_key, self.now);
         let priority = self.settings.priorities[0];
         match self.tasks.admit(task, self.now, priority, &pool) {
             (id, Admission::Started) => self.tasks.push_ready(id),
@@ -40,14 +40,14 @@ impl Simulation {
             (_, Admission::Rejected) => return false,
         }
         self.recorder.entered(process);
-        self.note_load(process);
+        self.record_load(process);
         true
     }
 
     /// Fails a job that load shedding removed from the queue. The job ends via the run queue, because its driver may be in the middle of a step.
     pub(super) fn shed_job(&mut self, id: TaskId) {
         if let Some(task) = self.tasks.get_mut(id) {
-            task.take_reply(Outcome::Rejected, 0, None);
+            task.apply_reply(Outcome::Rejected, 0, None);
         }
         self.tasks.park_dequeued(id);
         self.tasks.push_ready(id);
@@ -55,7 +55,7 @@ impl Simulation {
 
     /// Tells the driver that a job has ended.
     pub(super) fn end_job(&mut self, task: &Task, outcome: Outcome) {
-        self.drive(task.process, |driver, run| {
+        self.with_driver(task.process, |driver, run| {
             driver.job_ended(task.request.key, outcome.is_success(), run);
         });
     }

@@ -13,11 +13,11 @@ impl Simulation {
         let Some(&task) = self.tasks.get(id) else {
             return;
         };
-        let Some(&Op::Lock(route)) = self.program_of(&task).op(task.place) else {
+        let Some(&Op::Lock(route)) = self.program_of(&task).op(task.op_index) else {
             return;
         };
         let lock = (self.shape.routes[route as usize].to, task.request.key);
-        if let Some(previous_holder) = self.tasks.enter_lock(lock, id)
+        if let Some(previous_holder) = self.tasks.add_lock_holder(lock, id)
             && !(self.is_fenced(&task) && self.is_fenced(&previous_holder))
         {
             let overlap = Observed::Outdated {
@@ -34,7 +34,7 @@ impl Simulation {
         if let Some(task) = self.tasks.get_mut(id) {
             task.release_lock();
             let lock = (self.shape.routes[route as usize].to, task.request.key);
-            self.tasks.leave_lock(lock, id);
+            self.tasks.remove_lock_holder(lock, id);
         }
     }
 
@@ -46,7 +46,7 @@ impl Simulation {
             .ops()
             .iter()
             .enumerate()
-            .skip(usize::from(task.place));
+            .skip(usize::from(task.op_index));
         let Some((op_index, &Op::Unlock(route))) =
             remaining_ops.find(|(_, op)| matches!(op, Op::Unlock(_)))
         else {
@@ -55,17 +55,17 @@ impl Simulation {
         let lock = (self.shape.routes[route as usize].to, task.request.key);
         // A subtask inherits its parent's fencing token, but does not hold the lock.
         if self.tasks.holds_lock(lock, id) {
-            self.tasks.leave_lock(lock, id);
+            self.tasks.remove_lock_holder(lock, id);
             let call_site = u64::from(task.request.attempt) << 32 | (op_index as u64) << 16;
-            let context = task.context(&Op::Unlock(route));
-            self.call(Caller::Detached, task.process, route, call_site, context);
+            let context = task.call_context(&Op::Unlock(route));
+            self.start_call(Caller::Detached, task.process, route, call_site, context);
         }
     }
 
     /// True if the task's `locked` step writes, and only through transactions whose database checks fencing tokens.
     fn is_fenced(&self, task: &Task) -> bool {
         let ops = self.program_of(task).ops();
-        let mut ops_so_far = ops.iter().take(usize::from(task.place) + 1);
+        let mut ops_so_far = ops.iter().take(usize::from(task.op_index) + 1);
         let lock_index = ops_so_far.rposition(|op| matches!(op, Op::Lock(_)));
         let body = ops.iter().skip(lock_index.map_or(0, |lock| lock + 1));
         let callee = |route: &u16| self.shape.routes[*route as usize].to;
@@ -73,7 +73,7 @@ impl Simulation {
         let mut is_fenced = false;
         for op in body.take_while(|op| !matches!(op, Op::Unlock(_))) {
             if let Op::Transaction { route, verb, .. } = op {
-                let database = self.settings.database(&self.shape, callee(route));
+                let database = self.settings.database_settings(&self.shape, callee(route));
                 let checks_tokens = database.is_some_and(MachineSettings::fences);
                 if verb.mutates() && !checks_tokens {
                     return false;

@@ -36,7 +36,7 @@ use crate::vocabulary::{CrashCause, EventId, Outcome};
 impl Simulation {
     /// Creates the task for an arriving request.
     #[inline(always)]
-    fn task(&self, process: u32, request: Request) -> Task {
+    fn new_task(&self, process: u32, request: Request) -> Task {
         let kind = request.event().map(EventId::topic);
         let kind = kind.unwrap_or_else(|| self.recorder.kind_of(request.request));
         Task::new(
@@ -50,7 +50,7 @@ impl Simulation {
 
     /// Starts a background program for a driver.
     pub(super) fn start_background(&mut self, process: u32, program: u16, request: Request) {
-        let mut task = self.task(process, request);
+        let mut task = self.new_task(process, request);
         task.placement = Placement::Background(program);
         let id = self.tasks.insert(task);
         self.tasks.push_ready(id);
@@ -58,14 +58,14 @@ impl Simulation {
 
     /// Decides at random whether an operation fails, given the node's error rate and any injected errors. `key` selects the random number.
     #[inline(always)]
-    pub(super) fn errs(&self, process: u32, key: DrawKey) -> bool {
+    pub(super) fn should_fail(&self, process: u32, key: DrawKey) -> bool {
         let ProcessPlan { node, entity, .. } = self.shape.processes[process as usize];
         let base_rate = self.settings.nodes[node as usize].error_rate;
-        let injected_rate = self.faults.process(process).errors;
+        let injected_rate = self.faults.process_condition(process).errors;
         let error_rate = injected_rate + base_rate - injected_rate * base_rate;
         error_rate > 0.0
             && self
-                .luck
+                .rng
                 .draw(entity, Purpose::Error, key)
                 .chance(error_rate)
     }
@@ -88,7 +88,7 @@ impl Simulation {
         let Some(&task) = self.tasks.get(id) else {
             return;
         };
-        if task.place == 0 {
+        if task.op_index == 0 {
             let trace_step = Stepped::Begun { task: id };
             self.recorder
                 .step(self.now, task.request.request, trace_step);
@@ -96,25 +96,25 @@ impl Simulation {
                 return;
             }
         }
-        let Some(op) = self.program_of(&task).op(task.place) else {
-            return self.finish_task(id, task.outcome(), task.value);
+        let Some(op) = self.program_of(&task).op(task.op_index) else {
+            return self.finish_task(id, task.outcome(), task.read_value);
         };
         // Start no further work after the deadline.
-        if self.is_over(task.process, task.deadline) {
+        if self.is_past_deadline(task.process, task.deadline) {
             return self.finish_task(id, Outcome::Timeout, 0);
         }
         match op {
             Op::Work(sampler) => {
                 let demand = self.sample_service_time(task.process, task.draw_key(), sampler);
-                self.compute(id, &task, demand);
+                self.start_compute(id, &task, demand);
             }
             Op::Timed {
                 time,
                 correlation,
                 uses_cpu,
-            } => match (self.duration(&task, time, *correlation), *uses_cpu) {
-                (demand, true) => self.compute(id, &task, demand),
-                (span, false) => self.work(id, &task, span),
+            } => match (self.sample_duration(&task, time, *correlation), *uses_cpu) {
+                (demand, true) => self.start_compute(id, &task, demand),
+                (span, false) => self.start_work(id, &task, span),
             },
             Op::Put {
                 what: Put::Found,
@@ -132,65 +132,67 @@ impl Simulation {
             | Op::Publish { .. }
             | Op::HandOn(_)
             | Op::Endpoint { .. }
-            | Op::Put { .. } => self.call_all(id, &task),
+            | Op::Put { .. } => self.start_calls(id, &task),
             Op::Fail(failures) => {
                 let failure = self.draw_failure(&task, failures);
                 self.continue_or_fail(id, failure);
             }
-            Op::Raise => self.continue_or_fail(id, task.raised()),
-            Op::Act => self.submit(id, &task),
-            Op::Pass { reach, .. } => self.pass_on(task.process, id, *reach, &task.request),
-            Op::Consult(deed) => self.consult(id, &task, *deed),
+            Op::Raise => self.continue_or_fail(id, task.caught_failure()),
+            Op::Act => self.submit_to_driver(id, &task),
+            Op::Pass { reach, .. } => {
+                self.forward_via_driver(task.process, id, *reach, &task.request)
+            }
+            Op::Consult(deed) => self.send_cache_op(id, &task, *deed),
             Op::Jump(place) | Op::EndArm(place) => self.jump_to(id, *place),
-            Op::Enclose(topic) => self.enclose(id, *topic),
+            Op::Enclose(topic) => self.attach_event(id, *topic),
             Op::Branch(arms) => self.jump_to(id, self.choose_arm(&task, arms)),
-            Op::Fork(_) => self.fork(id, &task),
-            Op::EndSubtask => self.finish_task(id, Outcome::Success, task.value),
+            Op::Fork(_) => self.start_fork(id, &task),
+            Op::EndSubtask => self.finish_task(id, Outcome::Success, task.read_value),
             Op::Poison(ratio) if self.is_poison(&task, *ratio) => {
                 self.schedule_crash(task.process, CrashCause::Poison);
             }
-            Op::Poison(_) => self.jump_to(id, task.place + 1),
+            Op::Poison(_) => self.jump_to(id, task.op_index + 1),
         }
     }
 
     /// Hands a request to the driver of its process.
     #[inline(always)]
-    fn submit(&mut self, id: TaskId, task: &Task) {
+    fn submit_to_driver(&mut self, id: TaskId, task: &Task) {
         if self.may_be_duplicate(task) {
             self.record_submission(task);
         }
-        self.act(task.process, id, &task.request);
+        self.dispatch_to_driver(task.process, id, &task.request);
     }
 
     /// Sends a cache operation to the process's driver and waits for its reply.
-    fn consult(&mut self, id: TaskId, task: &Task, cache_op: Deed) {
+    fn send_cache_op(&mut self, id: TaskId, task: &Task, cache_op: Deed) {
         let request = task.request.with_payload(if task.request.verb.mutates() {
-            task.request.written_payload()
+            task.request.cache_write_payload()
         } else {
-            Payload::Value(task.value)
+            Payload::Value(task.read_value)
         });
         if let Some(task) = self.tasks.get_mut(id) {
             task.await_reply();
         }
-        self.drive(task.process, |driver, run| {
+        self.with_driver(task.process, |driver, run| {
             driver.consult(id, cache_op, &request, run);
         });
     }
 
     /// Handles a driver's reply. After a cache operation, the handler resumes only once the driver has returned.
-    pub(super) fn replied(&mut self, id: TaskId, outcome: Outcome, value: u32) {
+    pub(super) fn on_driver_reply(&mut self, id: TaskId, outcome: Outcome, value: u32) {
         let Some(task) = self.tasks.get(id) else {
             return;
         };
         let program = self.program_of(task);
-        if !matches!(program.op(task.place), Some(Op::Consult(_))) {
+        if !matches!(program.op(task.op_index), Some(Op::Consult(_))) {
             return self.finish_task(id, outcome, value);
         }
-        let alternative = program.on_failure(task.place);
+        let alternative = program.on_failure(task.op_index);
         let Some(task) = self.tasks.get_mut(id) else {
             return;
         };
-        task.take_reply(outcome, value, alternative);
+        task.apply_reply(outcome, value, alternative);
         self.tasks.push_ready(id);
     }
 
@@ -198,9 +200,9 @@ impl Simulation {
     fn draw_failure(&self, task: &Task, failures: &Failures) -> Option<Outcome> {
         let node = self.processes[task.process].node;
         let draw_outcome = |outcomes: &[(Outcome, f64)], fortune, attempt| {
-            let key = DrawKey::leg(fortune, attempt, task.place);
+            let key = DrawKey::leg(fortune, attempt, task.op_index);
             let entity = self.shape.entities[node as usize];
-            let uniform = self.luck.draw(entity, Purpose::Fail, key).uniform();
+            let uniform = self.rng.draw(entity, Purpose::Fail, key).uniform();
             let selected_entry = outcomes.iter().find(|(_, threshold)| uniform < *threshold);
             selected_entry.map(|(outcome, _)| *outcome)
         };
@@ -216,9 +218,9 @@ impl Simulation {
         let Some(task) = self.tasks.get(id) else {
             return;
         };
-        let alternative = self.program_of(task).on_failure(task.place);
+        let alternative = self.program_of(task).on_failure(task.op_index);
         match (failure, alternative) {
-            (None, _) => self.jump_to(id, task.place + 1),
+            (None, _) => self.jump_to(id, task.op_index + 1),
             (Some(failure), Some(alternative)) => self.take_fallback(id, alternative, failure),
             (Some(failure), None) => self.finish_task(id, failure, 0),
         }
@@ -227,14 +229,14 @@ impl Simulation {
     /// Jumps to another instruction.
     fn jump_to(&mut self, id: TaskId, op_index: u16) {
         if let Some(task) = self.tasks.get_mut(id) {
-            task.place = op_index;
+            task.op_index = op_index;
             self.advance_task(id);
         }
     }
 
     /// Works for `span`, or until the request's deadline.
     #[inline(always)]
-    fn work(&mut self, id: TaskId, task: &Task, span: Span) {
+    fn start_work(&mut self, id: TaskId, task: &Task, span: Span) {
         let work_time = self
             .time_left(task)
             .map_or(span, |remaining| remaining.min(span));
@@ -253,22 +255,26 @@ impl Simulation {
             return None;
         }
         let remaining = task.deadline.left(self.local_now(task.process))?;
-        Some(self.faults.process(task.process).true_span(remaining))
+        Some(
+            self.faults
+                .process_condition(task.process)
+                .true_span(remaining),
+        )
     }
 
     /// Starts CPU work, slowed by contention and warm-up.
     #[inline(always)]
-    fn compute(&mut self, id: TaskId, task: &Task, work: Span) {
+    fn start_compute(&mut self, id: TaskId, task: &Task, work: Span) {
         let process_state = &self.processes[task.process];
         let pace = self.settings.nodes[process_state.node as usize].pace;
         let work = pace.map_or(work, |pace| {
-            let (busy, ..) = self.tasks.load(task.process);
+            let (busy, ..) = self.tasks.load_counts(task.process);
             work.scaled(pace.factor(busy, self.now - process_state.up_since))
         });
         if process_state.cpu.is_some() {
             self.start_on_cpu(id, task, work);
         } else {
-            self.work(id, task, work);
+            self.start_work(id, task, work);
         }
     }
 
@@ -282,9 +288,9 @@ impl Simulation {
     ) -> Span {
         let node = self.processes[process].node;
         let draw = self
-            .luck
+            .rng
             .draw(self.shape.entities[node as usize], Purpose::Work, key);
-        let slowness = self.faults.process(process).slowness;
+        let slowness = self.faults.process_condition(process).slowness;
         let work = sampler.sample(draw);
         if slowness == 1.0 {
             work
@@ -294,15 +300,15 @@ impl Simulation {
     }
 
     /// Advances a task whose work is done or whose calls have all succeeded.
-    pub(super) fn worked(&mut self, id: TaskId) {
-        self.note_work(id);
+    pub(super) fn finish_instruction(&mut self, id: TaskId) {
+        self.record_step_work(id);
         let Some(task) = self.tasks.get(id) else {
             return;
         };
         if task.ends_at_deadline() {
             self.finish_task(id, Outcome::Timeout, 0);
         } else {
-            self.jump_to(id, task.place + 1);
+            self.jump_to(id, task.op_index + 1);
         }
     }
 
@@ -318,11 +324,11 @@ impl Simulation {
     }
 
     /// Makes the calls of an instruction.
-    fn call_all(&mut self, id: TaskId, task: &Task) {
-        let Some(op) = self.program_of(task).op(task.place) else {
+    fn start_calls(&mut self, id: TaskId, task: &Task) {
+        let Some(op) = self.program_of(task).op(task.op_index) else {
             return;
         };
-        let (count, mut context) = (op.routes().len(), task.context(op));
+        let (count, mut context) = (op.routes().len(), task.call_context(op));
         if !self.shape.endpoints.is_empty() {
             context.endpoint = self.endpoint_of_call(task, op);
         }
@@ -346,18 +352,18 @@ impl Simulation {
             self.leave_locked_step(id, route);
         }
         // Each retry of the incoming request gets its own random draws downstream.
-        let call_site = u64::from(task.request.attempt) << 32 | u64::from(task.place) << 16;
+        let call_site = u64::from(task.request.attempt) << 32 | u64::from(task.op_index) << 16;
         let mut index = 0;
         while let Some(route) = next_route {
             let caller = if is_awaited {
                 Caller::Task {
                     task: id,
-                    place: task.place,
+                    place: task.op_index,
                 }
             } else {
                 Caller::Detached
             };
-            let call = self.call(
+            let call = self.start_call(
                 caller,
                 task.process,
                 route,
@@ -370,7 +376,7 @@ impl Simulation {
             index += 1;
             // Most instructions make one call, and so skip this second program lookup.
             next_route = if index < count {
-                let op = self.program_of(task).op(task.place);
+                let op = self.program_of(task).op(task.op_index);
                 op.map(|op| op.routes()[index])
             } else {
                 None
@@ -379,27 +385,33 @@ impl Simulation {
         if let Some(timeout) = gather_timeout {
             let event = Event::WaitedForAll {
                 task: id,
-                place: task.place,
+                place: task.op_index,
             };
-            self.schedule_locally(task.process, timeout, event);
+            self.schedule_on_local_clock(task.process, timeout, event);
         }
         if count == 0 || !is_awaited {
-            self.worked(id);
+            self.finish_instruction(id);
         }
     }
 
     /// Handles the result of a task's call. The handler resumes once enough calls of its instruction have ended.
-    pub(super) fn resume(&mut self, id: TaskId, op_index: u16, outcome: Outcome, value: u32) {
-        let Some(task) = self.tasks.get(id).filter(|task| task.place == op_index) else {
+    pub(super) fn on_call_result(
+        &mut self,
+        id: TaskId,
+        op_index: u16,
+        outcome: Outcome,
+        value: u32,
+    ) {
+        let Some(task) = self.tasks.get(id).filter(|task| task.op_index == op_index) else {
             return;
         };
         let program = self.program_of(task);
         let join_policy = JoinPolicy::of(program.op(op_index));
-        let alternative = program.on_outcome(op_index, outcome);
+        let alternative = program.fallback_for(op_index, outcome);
         let Some(task) = self.tasks.get_mut(id) else {
             return;
         };
-        let Some(result) = task.take_result(join_policy, outcome, value) else {
+        let Some(result) = task.apply_call_result(join_policy, outcome, value) else {
             return;
         };
         match join_policy {
@@ -408,7 +420,7 @@ impl Simulation {
             JoinPolicy::Lock | JoinPolicy::All | JoinPolicy::Read => {}
         }
         match (result, alternative) {
-            (Ok(()), _) => self.worked(id),
+            (Ok(()), _) => self.finish_instruction(id),
             (Err(failure), Some(alternative)) => self.take_fallback(id, alternative, failure),
             (Err(failure), None) => self.finish_task(id, failure, 0),
         }
@@ -427,7 +439,7 @@ impl Simulation {
             && task.accept_partial(op_index, need)
         {
             self.cancel_outstanding(id);
-            self.worked(id);
+            self.finish_instruction(id);
         }
     }
 

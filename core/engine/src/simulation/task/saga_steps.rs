@@ -15,17 +15,17 @@ impl Simulation {
     /// Checks a saga step's idempotency key before its task starts. Returns true if the task was answered without running.
     #[cold]
     pub(super) fn deduplicate_step(&mut self, id: TaskId, task: &Task) -> bool {
-        if self.forwards(task) {
+        if self.is_at_forwarder(task) {
             return false;
         }
-        let Some((call, state)) = self.saga_steps.get_mut(task.request.call) else {
+        let Some((call, state)) = self.saga_steps.direct_step_mut(task.request.call) else {
             return false;
         };
-        if task.placement != Placement::Worker || state.running.contains(&id) {
+        if task.placement != Placement::Worker || state.running_tasks.contains(&id) {
             return false;
         }
         state
-            .running
+            .running_tasks
             .retain(|other| self.tasks.get(*other).is_some());
         let Some((outcome, effect)) = state.start(id, &call) else {
             return false;
@@ -43,11 +43,11 @@ impl Simulation {
         if self.saga_steps.was_skipped(task.request.call)
             && let Some(call) = self.calls.get_mut(task.request.call)
         {
-            call.number = None;
+            call.store_call_index = None;
         }
     }
 
-    fn forwards(&self, task: &Task) -> bool {
+    fn is_at_forwarder(&self, task: &Task) -> bool {
         let traits = &self.shape.traits[self.processes[task.process].node as usize];
         traits.forwards || traits.is_router
     }
@@ -58,7 +58,7 @@ impl Simulation {
         if let (Some(task), Some(call)) = (self.tasks.get(task), self.calls.get(id))
             && call.context.verb != Verb::Event
         {
-            let is_forwarded = self.forwards(task);
+            let is_forwarded = self.is_at_forwarder(task);
             self.saga_steps.propagate(&task.request, id, is_forwarded);
             self.record_step_transaction(id);
         }
@@ -67,26 +67,39 @@ impl Simulation {
     /// Registers a call of a saga step if it runs a transaction.
     pub(in crate::simulation) fn record_step_transaction(&mut self, id: CallId) {
         if let Some(call) = self.calls.get(id)
-            && let Payload::Transaction(order) = Payload::join(call.context.tag, call.context.value)
+            && let Payload::Transaction(order) =
+                Payload::unpack(call.context.tag, call.context.value)
         {
             let procedure = Procedure {
                 node: self.shape.routes[call.route as usize].to,
                 index: order.transaction,
             };
             let kind = self.recorder.kind_of(call.request());
-            self.saga_steps
-                .call_transaction((id, call.lineage()), procedure, (&self.plan, kind));
+            self.saga_steps.register_transaction(
+                (id, call.lineage()),
+                procedure,
+                (&self.plan, kind),
+            );
         }
     }
 
     /// Records the effect of a finished task, if it executed a saga step. Returns the outcome to respond with.
     #[cold]
-    pub(super) fn finish_step(&mut self, id: TaskId, task: &Task, outcome: Outcome) -> Outcome {
+    pub(super) fn finish_saga_step(
+        &mut self,
+        id: TaskId,
+        task: &Task,
+        outcome: Outcome,
+    ) -> Outcome {
         let call_id = task.request.call;
         self.saga_steps.end_transaction(call_id, id, outcome);
         self.hide_skipped_write(task);
-        let is_forwarded = self.forwards(task);
-        let Some((call, _)) = self.saga_steps.get_mut(call_id).filter(|_| !is_forwarded) else {
+        let is_forwarded = self.is_at_forwarder(task);
+        let Some((call, _)) = self
+            .saga_steps
+            .direct_step_mut(call_id)
+            .filter(|_| !is_forwarded)
+        else {
             return outcome;
         };
         // A rejection tells the orchestrator that nothing needs compensating. If the step may have committed, report an error instead.
@@ -101,7 +114,7 @@ impl Simulation {
         };
         let node = self.processes[task.process].node;
         let deduplicates = self.shape.traits[node as usize].remembers_requests;
-        if let Some((_, state)) = self.saga_steps.get_mut(call_id) {
+        if let Some((_, state)) = self.saga_steps.direct_step_mut(call_id) {
             let effect = state.finish(id, &call, outcome, deduplicates);
             self.observe_step(&call, effect);
         }

@@ -15,13 +15,14 @@ use crate::vocabulary::{CrashCause, Outcome, RequestKind};
 
 impl Simulation {
     /// Accepts a request at a running process.
-    pub(in crate::simulation) fn accept(&mut self, request: Request) {
+    pub(in crate::simulation) fn accept_request(&mut self, request: Request) {
         let process = self.receiver(request.link);
         let key = DrawKey::leg(request.fortune, request.attempt, 0);
-        if self.errs(process, key) && !self.is_exempt_from_error_rate(process, &request, key) {
+        if self.should_fail(process, key) && !self.is_exempt_from_error_rate(process, &request, key)
+        {
             return self.send(request.response(Outcome::Error, 0));
         }
-        let mut task = self.task(process, request);
+        let mut task = self.new_task(process, request);
         task.deadline = self.deadline_of_request(process, &request);
         let priority = self.settings.priorities[usize::from(task.kind.0)];
         self.queue_task(task, priority);
@@ -33,29 +34,29 @@ impl Simulation {
     fn is_exempt_from_error_rate(&self, process: u32, request: &Request, key: DrawKey) -> bool {
         let call = self.calls.get(request.call);
         let entity = self.shape.processes[process as usize].entity;
-        let draw = self.luck.draw(entity, Purpose::Error, key);
+        let draw = self.rng.draw(entity, Purpose::Error, key);
         call.is_some_and(|call| call.redirected_attempt == request.attempt)
-            && !draw.chance(self.faults.process(process).errors)
+            && !draw.chance(self.faults.process_condition(process).errors)
     }
 
     /// Queues a connection handshake like a request.
     pub(in crate::simulation) fn queue_handshake(&mut self, request: Request) {
-        let mut task = self.task(self.receiver(request.link), request);
+        let mut task = self.new_task(self.receiver(request.link), request);
         task.kind = RequestKind::CONNECTION;
         self.queue_task(task, 0);
     }
 
     /// Accepts an HTTP health check or probe like an ordinary request.
-    pub(in crate::simulation) fn accept_check(
+    pub(in crate::simulation) fn accept_health_check(
         &mut self,
         process: u32,
         request: Request,
         endpoint: u16,
     ) {
-        if self.errs(process, DrawKey::leg(request.fortune, request.attempt, 0)) {
+        if self.should_fail(process, DrawKey::leg(request.fortune, request.attempt, 0)) {
             return self.send(request.response(Outcome::Error, 0));
         }
-        let mut task = self.task(
+        let mut task = self.new_task(
             process,
             Request {
                 endpoint,
@@ -73,12 +74,12 @@ impl Simulation {
         let settings = self.settings.nodes[self.processes[process].node as usize].pool;
         let (id, admission) = self.tasks.admit(task, self.now, priority, &settings);
         match admission {
-            Admission::Started => self.begin(id),
+            Admission::Started => self.start_task(id),
             Admission::Queued => {}
             Admission::Displaced(displaced) => self.shed(displaced),
             Admission::Rejected => return self.send(request.response(Outcome::Rejected, 0)),
         }
-        if !request.is_probe() && self.cancels(self.route_of(request.link)) {
+        if !request.is_probe() && self.propagates_cancellation(self.route_of(request.link)) {
             self.tasks.track_cancellable(id, &request);
         }
         let trace_step = Stepped::Entered {
@@ -86,7 +87,7 @@ impl Simulation {
             call: request.call,
             attempt: request.attempt,
         };
-        if self.recorder.follows(request.request) {
+        if self.recorder.traces_in_detail(request.request) {
             self.recorder.step(self.now, request.request, trace_step);
             let annotation = Annotation::Received(id, request.verb, request.payload());
             self.recorder.annotate(self.now, annotation);
@@ -95,17 +96,17 @@ impl Simulation {
         if let Some(max_requests) =
             self.settings.nodes[self.processes[process].node as usize].max_requests
         {
-            let (busy, queued, parked) = self.tasks.load(process);
+            let (busy, queued, parked) = self.tasks.load_counts(process);
             if busy + queued + parked > max_requests {
                 self.schedule_crash(process, CrashCause::OutOfMemory);
             }
         }
-        self.note_load(process);
+        self.record_load(process);
     }
 
     /// Starts a task that has a thread. For tied requests, it notifies a caller that is still waiting.
     #[inline]
-    fn begin(&mut self, id: TaskId) {
+    fn start_task(&mut self, id: TaskId) {
         self.tasks.push_ready(id);
         if self.tasks.may_be_tied() {
             self.notify_tied_caller(id);
@@ -123,7 +124,7 @@ impl Simulation {
         let (request, deadline) = (task.request, task.deadline);
         let route = self.route_of(request.link);
         let hedge = self.settings.routes[route as usize].hedge;
-        if hedge.is_some_and(|hedge| hedge.tied) && !self.is_over(task.process, deadline) {
+        if hedge.is_some_and(|hedge| hedge.tied) && !self.is_past_deadline(task.process, deadline) {
             self.send(request.begun());
         }
     }
@@ -136,7 +137,7 @@ impl Simulation {
         let Some(task) = self.tasks.remove(id) else {
             return;
         };
-        self.forget_task(id, &task.request);
+        self.unindex_task(id, &task.request);
         self.record_response(id, &task);
         self.record_departure(&task);
         self.send(task.request.response(Outcome::Rejected, 0));
@@ -146,9 +147,9 @@ impl Simulation {
     fn record_departure(&mut self, task: &Task) {
         if task.is_health_check() {
             self.recorder
-                .discount_probe(self.now, task.process, task.arrived);
+                .discount_probe(self.now, task.process, task.arrived_at);
         } else {
-            self.recorder.left(self.now, task.process, task.arrived);
+            self.recorder.left(self.now, task.process, task.arrived_at);
         }
     }
 
@@ -165,9 +166,9 @@ impl Simulation {
             return;
         };
         if let Placement::Subtask { .. } = task.placement {
-            return self.join(id, &task, outcome);
+            return self.join_subtask(id, &task, outcome);
         }
-        if self.recorder.follows(task.request.request) {
+        if self.recorder.traces_in_detail(task.request.request) {
             self.record_response(id, &task);
             let annotation = Annotation::Responded(id, outcome, value);
             self.recorder.annotate(self.now, annotation);
@@ -179,7 +180,7 @@ impl Simulation {
             return self.end_job(&task, outcome);
         }
         if let Placement::Background(program) = task.placement {
-            return self.drive(task.process, |driver, run| {
+            return self.with_driver(task.process, |driver, run| {
                 driver.finished(program, &task.request, outcome, value, run);
             });
         }
@@ -189,7 +190,7 @@ impl Simulation {
         let outcome = if self.saga_steps.is_empty() {
             outcome
         } else {
-            self.finish_step(id, &task, outcome)
+            self.finish_saga_step(id, &task, outcome)
         };
         if outcome == Outcome::Success {
             self.record_forged_request(&task);
@@ -204,15 +205,15 @@ impl Simulation {
         if task.has_lock_token() {
             self.abort_locked_step(id, task);
         }
-        if !self.calls.held.is_empty() {
+        if !self.calls.held_connections.is_empty() {
             self.release_connections(id, task.process);
         }
         if task.is_background() {
             return Some(task);
         }
-        self.forget_task(id, &task.request);
+        self.unindex_task(id, &task.request);
         self.record_departure(&task);
-        self.start_waiting(task.process);
+        self.assign_free_threads(task.process);
         Some(task)
     }
 
@@ -227,7 +228,7 @@ impl Simulation {
                 Deadline::NONE.within(self.processes.local_now(task.process, self.now), Span::ZERO);
             return;
         }
-        self.note_work(id);
+        self.record_step_work(id);
         self.cancel_subtasks(id);
         self.remove_task(id);
     }
@@ -235,21 +236,21 @@ impl Simulation {
     /// Releases the thread of a waiting task to the next task.
     pub(in crate::simulation) fn park(&mut self, id: TaskId) {
         if let Some(process) = self.tasks.park(id) {
-            self.start_waiting(process);
+            self.assign_free_threads(process);
         }
     }
 
     /// Assigns the free threads of a process to queued tasks.
-    pub(in crate::simulation) fn start_waiting(&mut self, process: u32) {
+    pub(in crate::simulation) fn assign_free_threads(&mut self, process: u32) {
         let node = self.processes[process].node;
         let settings = self.settings.nodes[node as usize].pool;
         while let Some(next) = self.tasks.dequeue(process, self.now, &settings) {
             match next {
-                Next::Starts(next) => self.begin(next),
+                Next::Starts(next) => self.start_task(next),
                 Next::Shed(next) => self.shed(next),
             }
         }
-        self.note_load(process);
+        self.record_load(process);
     }
 
     /// Drops the tasks of a crashed process. If its host is up, their callers see a connection reset.
@@ -262,13 +263,13 @@ impl Simulation {
                 self.calls.forget_cancellable(id);
                 continue;
             }
-            self.forget_task(id, &task.request);
+            self.unindex_task(id, &task.request);
             self.record_departure(&task);
             if host_is_up && !task.is_job() {
                 self.send(task.request.response(Outcome::Refused, CONNECTION_RESET));
             }
         }
         self.tasks.reset_workers(process);
-        self.note_load(process);
+        self.record_load(process);
     }
 }

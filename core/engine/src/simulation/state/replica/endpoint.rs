@@ -23,16 +23,16 @@ const NO_REASONS: ReasonFlags = [false; 4];
 
 pub(super) struct Endpoint {
     /// The reasons for removal that have propagated to the callers.
-    published: ReasonFlags,
+    published_reasons: ReasonFlags,
     /// The time at which a removal in progress reaches the callers.
-    removal: Instant,
+    removal_visible_at: Instant,
 }
 
 impl Endpoint {
     pub(super) fn new(exists: bool) -> Self {
         Self {
-            published: UNLIST_REASONS.map(|reason| !exists && reason == Unlisted::Absent),
-            removal: Instant::NEVER,
+            published_reasons: UNLIST_REASONS.map(|reason| !exists && reason == Unlisted::Absent),
+            removal_visible_at: Instant::NEVER,
         }
     }
 }
@@ -40,12 +40,14 @@ impl Endpoint {
 impl Replica {
     /// True while callers send the replica requests.
     pub(crate) fn is_listed(&self) -> bool {
-        self.endpoint.published == NO_REASONS
+        self.endpoint.published_reasons == NO_REASONS
     }
 
     /// Iterates over the reasons for removal from load balancing, each with whether callers currently see it as applying.
-    pub(crate) fn published(&self) -> impl Iterator<Item = (Unlisted, bool)> + use<> {
-        UNLIST_REASONS.into_iter().zip(self.endpoint.published)
+    pub(crate) fn published_reasons(&self) -> impl Iterator<Item = (Unlisted, bool)> + use<> {
+        UNLIST_REASONS
+            .into_iter()
+            .zip(self.endpoint.published_reasons)
     }
 
     pub(super) fn update_endpoint(&mut self, cx: &mut Context<'_>) {
@@ -71,11 +73,11 @@ impl Replica {
                 NODE_GRACE_PERIOD
             };
             let removal_delay = detection_delay + self.settings.endpoint_delay;
-            if cx.now + removal_delay < self.endpoint.removal {
-                self.endpoint.removal = cx.now + removal_delay;
+            if cx.now + removal_delay < self.endpoint.removal_visible_at {
+                self.endpoint.removal_visible_at = cx.now + removal_delay;
                 self.set_timer(removal_delay, ReplicaTimer::Unlist, cx);
             }
-            if cx.now < self.endpoint.removal {
+            if cx.now < self.endpoint.removal_visible_at {
                 return;
             }
         }
@@ -83,8 +85,8 @@ impl Replica {
     }
 
     fn publish(&mut self, reasons: ReasonFlags, cx: &mut Context<'_>) {
-        self.endpoint.removal = Instant::NEVER;
-        let previous_reasons = std::mem::replace(&mut self.endpoint.published, reasons);
+        self.endpoint.removal_visible_at = Instant::NEVER;
+        let previous_reasons = std::mem::replace(&mut self.endpoint.published_reasons, reasons);
         if previous_reasons == reasons {
             return;
         }

@@ -37,7 +37,7 @@ enum Phase {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Container {
+enum ContainerState {
     Down,
     Serving,
     Booting,
@@ -128,10 +128,10 @@ pub(crate) struct Context<'a> {
     pub(crate) condition: &'a ProcessCondition,
     pub(crate) up_since: Instant,
     /// The number of requests that are running or queued.
-    pub(crate) requests: u32,
+    pub(crate) active_requests: u32,
     /// See [`Driver::must_hand_over`](crate::driver::Driver::must_hand_over).
     pub(crate) must_hand_over: Option<bool>,
-    pub(crate) luck: Luck,
+    pub(crate) rng: Luck,
     pub(crate) entity: Entity,
     pub(crate) effects: &'a mut Vec<Effect>,
 }
@@ -142,7 +142,7 @@ impl Context<'_> {
         self.effects.push(effect);
     }
 
-    fn note(&mut self, change: DeploymentChange) {
+    fn record_change(&mut self, change: DeploymentChange) {
         self.emit(Effect::Observe(Observed::Deployment(change)));
     }
 }
@@ -152,23 +152,23 @@ pub(crate) struct Replica {
     process: u32,
     settings: LifecycleSettings,
     /// The preStop delay and the grace period.
-    shutdown: Option<(Span, Span)>,
+    shutdown_timing: Option<(Span, Span)>,
     phase: Phase,
-    container: Container,
+    container: ContainerState,
     version: u32,
     /// The number of completed shutdowns. Timers set in an earlier generation are ignored.
-    generation: u32,
+    shutdown_count: u32,
     /// The number of starts and stops of the process.
-    starts: u32,
+    start_stop_count: u32,
     /// True from the replica's creation or replacement until its first completed startup.
     is_new: bool,
     is_idle: bool,
     /// The boot time of the replacement, if the replica is shutting down to be replaced in place.
-    replacement: Option<Span>,
+    replacement_boot_time: Option<Span>,
     /// The replica's creation time; `None` if that was before the run.
-    created: Option<Instant>,
+    created_at: Option<Instant>,
     /// The time at which the replica's readiness last changed; `None` if that was before the run.
-    changed: Option<Instant>,
+    readiness_changed_at: Option<Instant>,
     startup: StartupProbe,
     probers: [Prober; 2],
     endpoint: Endpoint,
@@ -181,24 +181,24 @@ impl Replica {
         let deployment = plan.deployment_of(process_plan.node);
         let exists = deployment.is_none_or(|deployment| process_plan.replica < deployment.replicas);
         let (phase, container) = if exists {
-            (Phase::Running, Container::Serving)
+            (Phase::Running, ContainerState::Serving)
         } else {
-            (Phase::Absent, Container::Down)
+            (Phase::Absent, ContainerState::Down)
         };
         Self {
             process,
             settings: plan.settings[0].lifecycle(process_plan.node),
-            shutdown: deployment.and_then(|deployment| deployment.shutdown),
+            shutdown_timing: deployment.and_then(|deployment| deployment.shutdown),
             phase,
             container,
             version: 0,
-            generation: 0,
-            starts: 0,
+            shutdown_count: 0,
+            start_stop_count: 0,
             is_new: !exists,
             is_idle: false,
-            replacement: None,
-            created: None,
-            changed: None,
+            replacement_boot_time: None,
+            created_at: None,
+            readiness_changed_at: None,
             startup: StartupProbe::default(),
             probers: [Prober::new(); 2],
             endpoint: Endpoint::new(exists),
@@ -213,17 +213,17 @@ impl Replica {
             | Input::StartupProbe { starts, .. }
             | Input::Restart { starts }
             | Input::Crash { starts, .. }
-                if starts != self.starts => {}
+                if starts != self.start_stop_count => {}
             Input::Timer(ReplicaTimer::Launch(generation) | ReplicaTimer::Drain(generation))
-                if generation != self.generation => {}
+                if generation != self.shutdown_count => {}
             Input::Resume { connected } => self.resume(connected, cx),
             Input::Create { version, boot } => self.create(version, boot, cx),
             Input::Terminate => self.terminate(None, cx),
             Input::Replace { boot } => self.terminate(Some(boot), cx),
             Input::SetIdle(is_idle) => self.is_idle = is_idle,
-            Input::Started => self.started(cx),
-            Input::Exited => self.exited(cx),
-            Input::Booted { .. } => self.booted(cx),
+            Input::Started => self.on_start(cx),
+            Input::Exited => self.on_exit(cx),
+            Input::Booted { .. } => self.on_boot(cx),
             Input::StartupProbe { connected, .. } => self.probe_startup(connected, cx),
             Input::Restart { .. } => cx.emit(Effect::Start),
             Input::Crash { cause, .. } => {
@@ -240,7 +240,7 @@ impl Replica {
         }
         self.update_endpoint(cx);
         if was_ready != self.is_ready() {
-            self.changed = Some(cx.now);
+            self.readiness_changed_at = Some(cx.now);
         }
         if (phase, was_ready) != (self.phase, self.is_ready()) {
             cx.emit(Effect::NotifyControllers);
@@ -249,10 +249,10 @@ impl Replica {
 
     fn create(&mut self, version: u32, boot: Span, cx: &mut Context<'_>) {
         (self.phase, self.version, self.is_new) = (Phase::Pending, version, true);
-        (self.created, self.changed) = (Some(cx.now), Some(cx.now));
-        cx.note(DeploymentChange::Created { version });
+        (self.created_at, self.readiness_changed_at) = (Some(cx.now), Some(cx.now));
+        cx.record_change(DeploymentChange::Created { version });
         cx.emit(Effect::Status(Status::Starting));
-        self.set_timer(boot, ReplicaTimer::Launch(self.generation), cx);
+        self.set_timer(boot, ReplicaTimer::Launch(self.shutdown_count), cx);
     }
 
     fn set_timer(&self, delay: Span, timer: ReplicaTimer, cx: &mut Context<'_>) {
@@ -270,12 +270,12 @@ impl Replica {
         (!self.is_new).then_some(self.version)
     }
 
-    pub(crate) fn starts(&self) -> u32 {
-        self.starts
+    pub(crate) fn start_stop_count(&self) -> u32 {
+        self.start_stop_count
     }
 
-    pub(crate) fn created(&self) -> Option<Instant> {
-        self.created
+    pub(crate) fn created_at(&self) -> Option<Instant> {
+        self.created_at
     }
 
     pub(crate) fn is_idle(&self) -> bool {
@@ -297,24 +297,32 @@ impl Replica {
 
     /// True if the replica exists and is not being removed.
     pub(crate) fn is_live(&self) -> bool {
-        matches!(self.phase, Phase::Pending | Phase::Running) || self.replacement.is_some()
+        matches!(self.phase, Phase::Pending | Phase::Running)
+            || self.replacement_boot_time.is_some()
     }
 
     /// True if the replica's process runs but does not listen yet.
     #[inline]
     pub(crate) fn is_starting(&self) -> bool {
-        matches!(self.container, Container::Booting | Container::Connecting)
+        matches!(
+            self.container,
+            ContainerState::Booting | ContainerState::Connecting
+        )
     }
 
     /// True if the replica's process runs but does not listen, because it is starting or draining.
     #[inline]
-    pub(crate) fn refuses(&self) -> bool {
-        !matches!(self.container, Container::Down | Container::Serving)
+    pub(crate) fn refuses_connections(&self) -> bool {
+        !matches!(
+            self.container,
+            ContainerState::Down | ContainerState::Serving
+        )
     }
 
     /// True if the replica's process runs and awaits no startup probe.
     fn has_started(&self) -> bool {
-        self.container != Container::Down && !(self.is_starting() && self.settings.startup_probe)
+        self.container != ContainerState::Down
+            && !(self.is_starting() && self.settings.startup_probe)
     }
 
     /// True if a controller counts the replica as available.
@@ -327,7 +335,7 @@ impl Replica {
 
     /// The status to display, given the faults on the replica's process.
     pub(crate) fn status(&self, condition: &ProcessCondition, node: &NodeSettings) -> Status {
-        let will_boot = self.container == Container::Down && node.startup.is_some();
+        let will_boot = self.container == ContainerState::Down && node.startup.is_some();
         match condition.status() {
             Status::Up if self.is_terminating() => Status::Terminating,
             Status::Up if self.is_starting() || will_boot => Status::Starting,
@@ -336,12 +344,12 @@ impl Replica {
     }
 
     /// The replica as the autoscaler sees it.
-    pub(crate) fn pod(&self, now: Instant, usage: f64) -> Pod {
+    pub(crate) fn autoscaler_view(&self, now: Instant, usage: f64) -> Pod {
         let elapsed_since = |time: Option<Instant>| time.map_or(Span(u64::MAX), |time| now - time);
-        let mut pod = Pod::ready((self.container != Container::Down).then_some(usage));
-        pod.age = self.is_launched().then(|| elapsed_since(self.created));
+        let mut pod = Pod::ready((self.container != ContainerState::Down).then_some(usage));
+        pod.age = self.is_launched().then(|| elapsed_since(self.created_at));
         pod.is_ready = self.is_ready();
-        pod.unchanged_for = elapsed_since(self.changed);
+        pod.unchanged_for = elapsed_since(self.readiness_changed_at);
         pod
     }
 }

@@ -12,8 +12,8 @@ use netsplit_base::luck::{DrawKey, Entity, Fortune, Purpose};
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::detection::Probe;
 
-use super::{Container, Context, Effect, Replica};
-use crate::packet::{Body, LOOPBACK, Packet, Request};
+use super::{ContainerState, Context, Effect, Replica};
+use crate::packet::{Body, FIRST_LOOPBACK_LINK, Packet, Request};
 use crate::plan::CheckSettings;
 use crate::simulation::event::{Event, ProbeId, ProbeKind, ProbeStage};
 use crate::vocabulary::{HealthChange, Observed};
@@ -25,17 +25,17 @@ const PROBE_KINDS: [ProbeKind; 2] = [ProbeKind::Readiness, ProbeKind::Liveness];
 pub(super) struct Prober {
     state: Probe,
     /// The sequence number of the scheduled or in-flight check. Events with any other number are stale.
-    number: u32,
+    sequence: u32,
     /// When the latest check started.
-    started: Instant,
+    started_at: Instant,
 }
 
 impl Prober {
     pub(super) fn new() -> Self {
         Self {
             state: Probe::new(true),
-            number: 0,
-            started: Instant::ZERO,
+            sequence: 0,
+            started_at: Instant::ZERO,
         }
     }
 }
@@ -43,17 +43,18 @@ impl Prober {
 impl ProbeId {
     /// The request of an HTTP probe.
     pub(crate) fn request(self, entity: Entity) -> Request {
-        let fortune = Fortune::of_request(entity, LOOPBACK + self.kind as u32, self.number);
+        let stream_key =
+            Fortune::of_request(entity, FIRST_LOOPBACK_LINK + self.kind as u32, self.number);
         Request {
-            link: LOOPBACK + (self.process * 2 + self.kind as u32) * 2,
+            link: FIRST_LOOPBACK_LINK + (self.process * 2 + self.kind as u32) * 2,
             attempt: self.number as u16,
-            ..Request::internal(fortune)
+            ..Request::internal(stream_key)
         }
     }
 
     /// Converts the response to an HTTP probe into a result event; `None` if that check has already ended.
-    pub(crate) fn result(packet: &Packet, replicas: &[Replica]) -> Option<Event> {
-        let index = ((packet.link - LOOPBACK) / 2) as usize;
+    pub(crate) fn result_event(packet: &Packet, replicas: &[Replica]) -> Option<Event> {
+        let index = ((packet.link - FIRST_LOOPBACK_LINK) / 2) as usize;
         let id = replicas[index / 2].current_probe(PROBE_KINDS[index % 2]);
         let stage = match packet.body {
             Body::Response { outcome, .. } if outcome.is_success() => ProbeStage::Passed,
@@ -64,7 +65,7 @@ impl ProbeId {
     }
 }
 
-fn settings(kind: ProbeKind, cx: &Context<'_>) -> Option<CheckSettings> {
+fn settings_for_probe(kind: ProbeKind, cx: &Context<'_>) -> Option<CheckSettings> {
     match kind {
         ProbeKind::Readiness => cx.node.readiness,
         ProbeKind::Liveness => cx.node.liveness,
@@ -80,21 +81,21 @@ impl Replica {
         ProbeId {
             process: self.process,
             kind,
-            number: self.probers[kind as usize].number,
+            number: self.probers[kind as usize].sequence,
         }
     }
 
     /// Starts the probes of a process that was running before the run began. The process begins as ready, and each probe starts at a random offset.
     pub(super) fn resume_probes(&mut self, cx: &mut Context<'_>) {
         for kind in PROBE_KINDS {
-            let Some(settings) = settings(kind, cx) else {
+            let Some(settings) = settings_for_probe(kind, cx) else {
                 continue;
             };
             if kind == ProbeKind::Readiness {
                 self.record_health(HealthChange::Ready, cx);
             }
             let key = DrawKey::ordinal(kind as u64);
-            let interval_fraction = cx.luck.draw(cx.entity, Purpose::Probe, key).uniform();
+            let interval_fraction = cx.rng.draw(cx.entity, Purpose::Probe, key).uniform();
             self.schedule_probe(
                 kind,
                 cx.now + settings.interval.scaled(interval_fraction),
@@ -106,7 +107,7 @@ impl Replica {
     /// Starts the probes. The initial delay counts from the start of the process.
     pub(super) fn start_probes(&mut self, cx: &mut Context<'_>) {
         for kind in PROBE_KINDS {
-            if let Some(settings) = settings(kind, cx) {
+            if let Some(settings) = settings_for_probe(kind, cx) {
                 self.probers[kind as usize].state = Probe::new(kind == ProbeKind::Liveness);
                 self.schedule_probe(kind, cx.up_since + settings.delay, cx);
             }
@@ -117,13 +118,13 @@ impl Replica {
     ///
     /// If the host is down, so is the kubelet. No exit is reported in that case, and the last readiness result stays in effect.
     pub(super) fn stop_probes(&mut self, cx: &mut Context<'_>) {
-        self.probers[ProbeKind::Liveness as usize].number += 1;
+        self.probers[ProbeKind::Liveness as usize].sequence += 1;
         if cx.node.readiness.is_none() {
             return;
         }
         let prober = &mut self.probers[ProbeKind::Readiness as usize];
-        let was_ready = prober.number > 0 && prober.state.is_ready();
-        prober.number += 1;
+        let was_ready = prober.sequence > 0 && prober.state.is_ready();
+        prober.sequence += 1;
         if cx.condition.host_down {
             return;
         }
@@ -134,20 +135,20 @@ impl Replica {
     }
 
     fn schedule_probe(&mut self, kind: ProbeKind, probe_at: Instant, cx: &mut Context<'_>) {
-        self.probers[kind as usize].number += 1;
+        self.probers[kind as usize].sequence += 1;
         let event = Event::Kubelet(self.current_probe(kind), ProbeStage::Due);
         cx.emit(Effect::Schedule(probe_at.max(cx.now) - cx.now, event));
     }
 
     /// Moves a probe check to its next stage, unless the check has already ended.
     pub(super) fn advance_probe(&mut self, id: ProbeId, stage: ProbeStage, cx: &mut Context<'_>) {
-        let is_current = self.probers[id.kind as usize].number == id.number;
-        let Some(settings) = settings(id.kind, cx).filter(|_| is_current) else {
+        let is_current = self.probers[id.kind as usize].sequence == id.number;
+        let Some(settings) = settings_for_probe(id.kind, cx).filter(|_| is_current) else {
             return;
         };
         match (stage, settings.endpoint) {
             (ProbeStage::Due, _) => self.begin_probe(id, &settings, cx),
-            (ProbeStage::Arrived, Some(endpoint)) if self.container != Container::Down => {
+            (ProbeStage::Arrived, Some(endpoint)) if self.container != ContainerState::Down => {
                 cx.emit(Effect::SendProbe(id, endpoint));
             }
             (ProbeStage::Arrived, _) => {}
@@ -157,11 +158,11 @@ impl Replica {
     }
 
     fn begin_probe(&mut self, id: ProbeId, settings: &CheckSettings, cx: &mut Context<'_>) {
-        if self.is_early(settings.delay, cx) {
+        if self.is_in_initial_delay(settings.delay, cx) {
             return self.schedule_probe(id.kind, cx.now + settings.interval, cx);
         }
-        self.probers[id.kind as usize].started = cx.now;
-        if self.container != Container::Down {
+        self.probers[id.kind as usize].started_at = cx.now;
+        if self.container != ContainerState::Down {
             if self.is_starting() || settings.endpoint.is_none() {
                 return self.finish_probe(id.kind, settings, !self.is_starting(), cx);
             }
@@ -182,7 +183,7 @@ impl Replica {
     ) {
         let prober = &mut self.probers[kind as usize];
         let has_changed = prober.state.ended(settings.probe, passed);
-        let next_probe_at = prober.started + settings.interval;
+        let next_probe_at = prober.started_at + settings.interval;
         self.schedule_probe(kind, next_probe_at, cx);
         if !has_changed {
             return;

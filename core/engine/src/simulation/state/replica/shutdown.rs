@@ -7,7 +7,7 @@
 use netsplit_base::time::Span;
 use netsplit_machines::resilience::StartupProbe;
 
-use super::{Container, Context, Effect, Phase, Replica};
+use super::{ContainerState, Context, Effect, Phase, Replica};
 use crate::simulation::event::ReplicaTimer;
 use crate::vocabulary::{DeploymentChange, Status};
 
@@ -23,7 +23,7 @@ const HANDOVER_SHUTDOWN: (Span, Span) = (Span::from_millis(1_000), Span::from_mi
 impl Replica {
     /// The times from the start of a graceful shutdown to SIGTERM and to SIGKILL.
     fn signal_delays(&self) -> Option<(Span, Span)> {
-        let (delay, grace) = self.shutdown?;
+        let (delay, grace) = self.shutdown_timing?;
         let sigterm = delay.min(grace);
         Some((sigterm, grace.max(sigterm + MIN_DRAIN_TIME.min(grace))))
     }
@@ -33,24 +33,24 @@ impl Replica {
         if replacement.is_some() && self.phase != Phase::Running {
             return;
         }
-        self.replacement = replacement;
+        self.replacement_boot_time = replacement;
         if self.is_terminating() {
             return;
         }
         if cx.must_hand_over.is_some() {
-            self.shutdown.get_or_insert(HANDOVER_SHUTDOWN);
+            self.shutdown_timing.get_or_insert(HANDOVER_SHUTDOWN);
         }
-        let is_serving = self.container == Container::Serving;
+        let is_serving = self.container == ContainerState::Serving;
         let Some((sigterm, _)) = self.signal_delays().filter(|_| is_serving) else {
             return self.finish_shutdown(cx);
         };
         self.phase = Phase::Terminating(cx.now);
-        cx.note(DeploymentChange::Terminating);
+        cx.record_change(DeploymentChange::Terminating);
         if !cx.condition.stands_still() {
             cx.emit(Effect::Status(Status::Terminating));
             cx.emit(Effect::Deregister);
         }
-        self.set_timer(sigterm, ReplicaTimer::Drain(self.generation), cx);
+        self.set_timer(sigterm, ReplicaTimer::Drain(self.shutdown_count), cx);
     }
 
     /// Refuses new requests, and ends the shutdown once the process is idle, has crashed or has used up its grace period.
@@ -60,16 +60,21 @@ impl Replica {
         else {
             return;
         };
-        if !matches!(self.container, Container::Serving | Container::Draining) {
+        if !matches!(
+            self.container,
+            ContainerState::Serving | ContainerState::Draining
+        ) {
             return self.finish_shutdown(cx);
         }
         if cx.must_hand_over == Some(true) && !cx.condition.stands_still() {
             cx.emit(Effect::Deregister);
         } else if !cx.condition.stands_still() {
-            if std::mem::replace(&mut self.container, Container::Draining) == Container::Serving {
+            if std::mem::replace(&mut self.container, ContainerState::Draining)
+                == ContainerState::Serving
+            {
                 cx.emit(Effect::CloseConnections);
             }
-            if cx.requests == 0 {
+            if cx.active_requests == 0 {
                 cx.emit(Effect::LeaveGroup);
                 return self.finish_shutdown(cx);
             }
@@ -83,20 +88,20 @@ impl Replica {
             Some(false) | None => (elapsed - sigterm).clamp(DRAIN_POLL_RANGE.0, DRAIN_POLL_RANGE.1),
         };
         let poll_delay = poll_delay.min(sigkill - elapsed);
-        self.set_timer(poll_delay, ReplicaTimer::Drain(self.generation), cx);
+        self.set_timer(poll_delay, ReplicaTimer::Drain(self.shutdown_count), cx);
     }
 
     fn finish_shutdown(&mut self, cx: &mut Context<'_>) {
-        self.generation += 1;
+        self.shutdown_count += 1;
         self.startup = StartupProbe::default();
-        let aborted = cx.requests;
-        if let Some(boot) = self.replacement.take() {
-            (self.phase, self.is_new, self.created) = (Phase::Running, true, Some(cx.now));
-            cx.note(DeploymentChange::Replaced { aborted });
+        let aborted = cx.active_requests;
+        if let Some(boot) = self.replacement_boot_time.take() {
+            (self.phase, self.is_new, self.created_at) = (Phase::Running, true, Some(cx.now));
+            cx.record_change(DeploymentChange::Replaced { aborted });
             return self.restart_after(boot, cx);
         }
         self.phase = Phase::Absent;
-        cx.note(DeploymentChange::Removed { aborted });
+        cx.record_change(DeploymentChange::Removed { aborted });
         cx.emit(Effect::Status(Status::Absent));
         cx.emit(Effect::Remove);
     }

@@ -6,7 +6,7 @@ use netsplit_base::luck::{DrawKey, Purpose};
 use netsplit_base::time::Span;
 use netsplit_machines::resilience::{ProbeSettings, Probed};
 
-use super::{Container, Context, Effect, Replica};
+use super::{ContainerState, Context, Effect, Replica};
 use crate::simulation::event::{Event, ReplicaTimer};
 use crate::vocabulary::{Observed, StartupChange};
 
@@ -30,24 +30,24 @@ impl Replica {
         }
     }
 
-    pub(super) fn started(&mut self, cx: &mut Context<'_>) {
-        self.starts += 1;
+    pub(super) fn on_start(&mut self, cx: &mut Context<'_>) {
+        self.start_stop_count += 1;
         self.stop_probes(cx);
         let Some(startup) = &cx.node.startup else {
-            self.container = Container::Serving;
+            self.container = ContainerState::Serving;
             cx.emit(Effect::Register);
             cx.emit(Effect::Initialise);
             cx.emit(Effect::OpenConnections);
             return self.finish_startup(cx);
         };
-        self.container = Container::Booting;
+        self.container = ContainerState::Booting;
         cx.emit(Effect::Initialise);
         record_startup(StartupChange::Begun, cx);
-        let (process, starts) = (self.process, self.starts);
+        let (process, starts) = (self.process, self.start_stop_count);
         let key = DrawKey::ordinal(u64::from(starts));
         let boot_time = startup
             .takes
-            .sample(cx.luck.draw(cx.entity, Purpose::Boot, key));
+            .sample(cx.rng.draw(cx.entity, Purpose::Boot, key));
         cx.emit(Effect::Schedule(
             boot_time,
             Event::Booted { process, starts },
@@ -60,18 +60,18 @@ impl Replica {
         }
     }
 
-    pub(super) fn exited(&mut self, cx: &mut Context<'_>) {
-        self.starts += 1;
-        self.container = Container::Down;
+    pub(super) fn on_exit(&mut self, cx: &mut Context<'_>) {
+        self.start_stop_count += 1;
+        self.container = ContainerState::Down;
         record_startup(StartupChange::Stopped, cx);
         self.stop_probes(cx);
         if self.is_terminating() {
-            self.set_timer(Span::ZERO, ReplicaTimer::Drain(self.generation), cx);
+            self.set_timer(Span::ZERO, ReplicaTimer::Drain(self.shutdown_count), cx);
         }
     }
 
-    pub(super) fn booted(&mut self, cx: &mut Context<'_>) {
-        self.container = Container::Connecting;
+    pub(super) fn on_boot(&mut self, cx: &mut Context<'_>) {
+        self.container = ContainerState::Connecting;
         cx.emit(Effect::OpenConnections);
         if !self.settings.startup_probe {
             self.listen(cx);
@@ -79,22 +79,23 @@ impl Replica {
     }
 
     fn schedule_startup_probe(&self, delay: Span, cx: &mut Context<'_>) {
-        let (process, starts) = (self.process, self.starts);
+        let (process, starts) = (self.process, self.start_stop_count);
         cx.emit(Effect::Schedule(delay, Event::Probe { process, starts }));
     }
 
     /// True if the process is booting and is still within the probe's initial delay. Such a probe does not count as a failure, so a boot may take
     /// `delay + period x failures`, the limit that the Kubernetes documentation states.
-    pub(super) fn is_early(&self, delay: Span, cx: &Context<'_>) -> bool {
-        self.container == Container::Booting && cx.now <= cx.up_since + delay
+    pub(super) fn is_in_initial_delay(&self, delay: Span, cx: &Context<'_>) -> bool {
+        self.container == ContainerState::Booting && cx.now <= cx.up_since + delay
     }
 
     pub(super) fn probe_startup(&mut self, connected: bool, cx: &mut Context<'_>) {
         let settings = probe_settings(cx);
-        if self.is_early(settings.delay, cx) {
+        if self.is_in_initial_delay(settings.delay, cx) {
             return self.schedule_startup_probe(settings.period, cx);
         }
-        let is_responsive = self.container == Container::Connecting && !cx.condition.stands_still();
+        let is_responsive =
+            self.container == ContainerState::Connecting && !cx.condition.stands_still();
         match self
             .startup
             .probed(is_responsive && connected, cx.now, &settings)
@@ -119,7 +120,7 @@ impl Replica {
     }
 
     fn listen(&mut self, cx: &mut Context<'_>) {
-        self.container = Container::Serving;
+        self.container = ContainerState::Serving;
         cx.emit(Effect::Status(cx.condition.status()));
         record_startup(StartupChange::Done, cx);
         cx.emit(Effect::Register);
@@ -136,9 +137,9 @@ impl Replica {
 
     pub(super) fn restart_after(&mut self, delay: Span, cx: &mut Context<'_>) {
         // The coming exit will increment `starts`. If the process is already down, increment it here, which cancels any earlier restart.
-        let (process, starts) = (self.process, self.starts + 1);
-        if self.container == Container::Down {
-            self.starts = starts;
+        let (process, starts) = (self.process, self.start_stop_count + 1);
+        if self.container == ContainerState::Down {
+            self.start_stop_count = starts;
         }
         cx.emit(Effect::Stop);
         cx.emit(Effect::Schedule(delay, Event::Restart { process, starts }));

@@ -41,7 +41,7 @@ struct InDoubtAttempt {
 struct WriteState {
     /// The `(database node index, commit number)` of each commit.
     commits: Vec<(u16, u32)>,
-    lost: usize,
+    lost_commits: usize,
     in_doubt: Vec<InDoubtAttempt>,
     /// True once an attempt has been answered with a success without running the transaction.
     was_skipped: bool,
@@ -51,7 +51,7 @@ type Timelines = SortedMap<u16, u32>;
 
 impl WriteState {
     fn is_committed(&self) -> bool {
-        self.commits.len() > self.lost
+        self.commits.len() > self.lost_commits
     }
 
     /// True if the transaction has not committed, but still may.
@@ -75,7 +75,11 @@ pub(super) struct Barrier {
 
 impl Barrier {
     /// Counts the transactions that match `select`, as `(committed, in doubt)`.
-    fn count(&self, timelines: &Timelines, select: impl Fn(&WriteId) -> bool) -> (usize, usize) {
+    fn count_transactions(
+        &self,
+        timelines: &Timelines,
+        select: impl Fn(&WriteId) -> bool,
+    ) -> (usize, usize) {
         let matching_writes = self.writes.iter().filter(|(id, _)| select(id));
         matching_writes.fold((0, 0), |(committed, in_doubt), (_, write)| {
             (
@@ -88,7 +92,12 @@ impl Barrier {
 
 impl StepState {
     /// Returns the response for a transaction that must be skipped, or `None` if it may run.
-    fn check(&self, id: WriteId, pairing: &Pairing, timelines: &Timelines) -> Option<Outcome> {
+    fn skip_outcome(
+        &self,
+        id: WriteId,
+        pairing: &Pairing,
+        timelines: &Timelines,
+    ) -> Option<Outcome> {
         let write = self.barrier.writes.get(&id)?;
         if write.is_committed() {
             Some(Outcome::Success)
@@ -97,7 +106,7 @@ impl StepState {
         } else if id.compensates {
             self.check_compensation(id.procedure, pairing, timelines)
         } else {
-            self.is_closed().then_some(Outcome::Declined)
+            self.is_action_blocked().then_some(Outcome::Declined)
         }
     }
 
@@ -107,17 +116,20 @@ impl StepState {
         pairing: &Pairing,
         timelines: &Timelines,
     ) -> Option<Outcome> {
-        let undo = pairing.compensations.get(&procedure)?;
-        if undo.actions.is_empty() {
+        let compensation = pairing.compensations.get(&procedure)?;
+        if compensation.actions.is_empty() {
             return (!self.succeeded[0]).then_some(Outcome::Success);
         }
-        let is_action = |id: &WriteId| !id.compensates && undo.actions.contains(&id.procedure);
+        let is_action =
+            |id: &WriteId| !id.compensates && compensation.actions.contains(&id.procedure);
         let is_equivalent = |id: &WriteId| {
-            let is_inverse = id.compensates && undo.scope == Scope::Commit;
-            is_inverse && pairing.compensations.get(&id.procedure) == Some(undo)
+            let is_inverse = id.compensates && compensation.scope == Scope::Commit;
+            is_inverse && pairing.compensations.get(&id.procedure) == Some(compensation)
         };
-        let (committed_actions, pending_actions) = self.barrier.count(timelines, is_action);
-        let (committed_undos, pending_undos) = self.barrier.count(timelines, is_equivalent);
+        let (committed_actions, pending_actions) =
+            self.barrier.count_transactions(timelines, is_action);
+        let (committed_undos, pending_undos) =
+            self.barrier.count_transactions(timelines, is_equivalent);
         if pending_actions == 0 && committed_actions <= committed_undos {
             Some(Outcome::Success)
         } else {
@@ -129,14 +141,14 @@ impl StepState {
 
 impl SagaSteps {
     /// Registers a transaction call, if it belongs to a saga step and writes data.
-    pub(crate) fn call_transaction(
+    pub(crate) fn register_transaction(
         &mut self,
         (id, lineage): (CallId, Fortune),
         procedure: Procedure,
         (plan, kind): (&Plan, RequestKind),
     ) {
         let Some(context) = self
-            .calls
+            .context_by_call
             .get_mut(&id)
             .filter(|context| context.write.is_none())
         else {
@@ -169,7 +181,7 @@ impl SagaSteps {
     }
 
     fn write_mut(&mut self, id: CallId) -> Option<&mut WriteState> {
-        let context = self.calls.get(&id)?;
+        let context = self.context_by_call.get(&id)?;
         let barrier = &mut self.steps.get_mut(&context.step.key)?.barrier;
         barrier.writes.get_mut(&context.write?)
     }
@@ -182,12 +194,12 @@ impl SagaSteps {
         (plan, kind): (&Plan, RequestKind),
     ) -> Option<Outcome> {
         let context = self
-            .calls
+            .context_by_call
             .get(&id)
             .filter(|context| context.step.step.idempotent)?;
         let pairing = self.pairings.get(plan, context.step.key, kind);
         let state = self.steps.get(&context.step.key)?;
-        let response = state.check(context.write?, pairing, &self.timelines);
+        let response = state.skip_outcome(context.write?, pairing, &self.timelines);
         let write = self.write_mut(id)?;
         write.was_skipped |= response == Some(Outcome::Success);
         if response.is_none() {
@@ -207,11 +219,11 @@ impl SagaSteps {
         }
     }
 
-    pub(crate) fn commit(&mut self, id: CallId, node: u16, commit: u32) {
+    pub(crate) fn record_commit(&mut self, id: CallId, node: u16, commit: u32) {
         match self.write_mut(id) {
             // A second failover has restored a commit that the first failover lost.
             Some(write) if commit > 0 && write.commits.contains(&(node, commit)) => {
-                write.lost = write.lost.saturating_sub(1);
+                write.lost_commits = write.lost_commits.saturating_sub(1);
             }
             Some(write) => write.commits.push((node, commit)),
             None => {}
@@ -223,8 +235,8 @@ impl SagaSteps {
         let Some(write) = self.write_mut(id) else {
             return;
         };
-        write.lost += 1;
-        if let Some(call) = self.call(id)
+        write.lost_commits += 1;
+        if let Some(call) = self.step_of(id)
             && let Some(state) = self.steps.get_mut(&call.key)
         {
             state.succeeded[usize::from(call.compensates)] = false;
@@ -237,7 +249,7 @@ impl SagaSteps {
 
     /// True if a call may have been answered with a success although its write was skipped.
     pub(crate) fn was_skipped(&mut self, id: CallId) -> bool {
-        let step = self.get_mut(id);
+        let step = self.direct_step_mut(id);
         step.is_some_and(|(call, state)| call.compensates && state.has_skipped_compensation())
             || self.write_mut(id).is_some_and(|write| write.was_skipped)
     }
@@ -246,7 +258,10 @@ impl SagaSteps {
     pub(crate) fn may_have_written(&self, call: &StepCall) -> bool {
         let state = self.steps.get(&call.key);
         state.is_some_and(|state| {
-            state.barrier.count(&self.timelines, |id| !id.compensates) != (0, 0)
+            state
+                .barrier
+                .count_transactions(&self.timelines, |id| !id.compensates)
+                != (0, 0)
         })
     }
 

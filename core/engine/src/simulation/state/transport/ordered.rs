@@ -5,7 +5,7 @@ use netsplit_base::luck::Purpose;
 use netsplit_base::time::Instant;
 use slotmap::Key;
 
-use super::{Output, Path, Transport, message_size, profile_of};
+use super::{DeliverySink, LinkContext, Transport, message_size, profile_of};
 use crate::kernel::{Expiry, SegmentId, StreamId};
 use crate::packet::{CallId, Packet};
 use crate::plan::{Plan, Settings};
@@ -13,7 +13,7 @@ use crate::simulation::event::{Event, TimerOwner};
 
 /// How the messages of a link share connections.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Sharing {
+pub(crate) enum ConnectionSharing {
     /// No sharing: the messages are datagrams, or each attempt has a dedicated connection.
     Exclusive,
     /// Each connection of the caller's pool carries several attempts.
@@ -23,7 +23,7 @@ pub(crate) enum Sharing {
     Replication,
 }
 
-impl Sharing {
+impl ConnectionSharing {
     pub(super) fn of_links(plan: &Plan) -> Vec<Self> {
         let shape = &plan.shape;
         let sharing_of = |(profile, &(route, _)): (usize, &(u16, _))| {
@@ -50,13 +50,13 @@ impl Sharing {
 
 impl Transport {
     #[inline]
-    pub(crate) fn sharing(&self, link: u32) -> Sharing {
-        self.sharing[link as usize]
+    pub(crate) fn connection_sharing(&self, link: u32) -> ConnectionSharing {
+        self.connection_sharing[link as usize]
     }
 
     /// The stream id of a pooled `connection` on a link, or of the link's only stream if `connection` is `None`.
     #[inline]
-    pub(crate) fn stream(&self, link: u32, connection: Option<CallId>) -> StreamId {
+    pub(crate) fn stream_id(&self, link: u32, connection: Option<CallId>) -> StreamId {
         StreamId {
             sender: self.shape.topology.links[link as usize].from,
             link,
@@ -65,9 +65,9 @@ impl Transport {
     }
 
     /// Frees both streams of a pool's connection.
-    pub(crate) fn close(&mut self, link: u32, connection: CallId) {
+    pub(crate) fn close_streams(&mut self, link: u32, connection: CallId) {
         for link in [link, link ^ 1] {
-            self.streams.close(self.stream(link, Some(connection)));
+            self.streams.close(self.stream_id(link, Some(connection)));
         }
     }
 
@@ -77,14 +77,14 @@ impl Transport {
         &mut self,
         stream: StreamId,
         packet: Packet,
-        path: Path<'_>,
-        mut out: Output<'_>,
+        path: LinkContext<'_>,
+        mut out: DeliverySink<'_>,
     ) {
         match self.transmit(&packet, 0, path, out.now) {
             Some(at) if !self.streams.is_blocked(stream) => {
-                out.schedule_delivery(packet, self.streams.in_order(stream, at));
+                out.schedule_delivery(packet, self.streams.reserve_delivery_time(stream, at));
             }
-            None if self.is_broken(stream, path) => self.lose(packet, out),
+            None if self.is_replication_partitioned(stream, path) => self.drop_packet(packet, out),
             arrives => {
                 let id = self.streams.push(stream, packet);
                 self.track_transmission(id, &packet, arrives, path, &mut out);
@@ -96,19 +96,21 @@ impl Transport {
     pub(crate) fn retransmit(
         &mut self,
         id: SegmentId,
-        path: Path<'_>,
-        mut out: Output<'_>,
+        path: LinkContext<'_>,
+        mut out: DeliverySink<'_>,
     ) -> bool {
-        match self.streams.expire(id, out.now) {
+        match self.streams.expire_timer(id, out.now) {
             None => {}
-            Some(Expiry::Retransmit(packet, losses)) if !self.is_broken(id.stream, path) => {
+            Some(Expiry::Retransmit(packet, losses))
+                if !self.is_replication_partitioned(id.stream, path) =>
+            {
                 let arrival_time = self.transmit(&packet, losses, path, out.now);
                 self.track_transmission(id, &packet, arrival_time, path, &mut out);
             }
             Some(Expiry::Retransmit(..) | Expiry::GiveUp) => {
                 if let Some(packet) = self.streams.remove(id) {
                     self.time_out_attempt(&packet, out.now, &mut out);
-                    self.discard(&packet);
+                    self.free_payload(&packet);
                 }
                 self.deliver_unblocked(id.stream, &mut out);
                 return true;
@@ -123,17 +125,17 @@ impl Transport {
         stream: StreamId,
         packet: Packet,
         settings: &Settings,
-        mut out: Output<'_>,
+        mut out: DeliverySink<'_>,
     ) {
-        if self.sharing(stream.link) == Sharing::Replication {
-            return self.lose(packet, out);
+        if self.connection_sharing(stream.link) == ConnectionSharing::Replication {
+            return self.drop_packet(packet, out);
         }
         let id = self.streams.reinsert(stream, packet);
         self.start_timeout(id, &packet, settings, &mut out);
     }
 
-    fn is_broken(&self, stream: StreamId, path: Path<'_>) -> bool {
-        path.condition.cut && self.sharing(stream.link) == Sharing::Replication
+    fn is_replication_partitioned(&self, stream: StreamId, path: LinkContext<'_>) -> bool {
+        path.condition.cut && self.connection_sharing(stream.link) == ConnectionSharing::Replication
     }
 
     /// The arrival time of one transmission; `None` if it is lost.
@@ -142,11 +144,11 @@ impl Transport {
         &mut self,
         packet: &Packet,
         losses: u32,
-        path: Path<'_>,
+        path: LinkContext<'_>,
         now: Instant,
     ) -> Option<Instant> {
         let (shape, link) = (&self.shape, packet.link);
-        let (rng, condition) = path.of(packet, shape);
+        let (rng, condition) = path.rng_and_condition(packet, shape);
         let profile = profile_of(shape, path.settings, link);
         let size = || message_size(shape, path.settings, link);
         self.network
@@ -160,17 +162,20 @@ impl Transport {
         id: SegmentId,
         packet: &Packet,
         arrival: Option<Instant>,
-        path: Path<'_>,
-        out: &mut Output<'_>,
+        path: LinkContext<'_>,
+        out: &mut DeliverySink<'_>,
     ) {
         let Some(arrival_time) = arrival else {
             return self.start_timeout(id, packet, path.settings, out);
         };
         out.record_sent(packet, arrival_time);
-        let draw = path.of(packet, &self.shape).0.draw(Purpose::Latency, 1);
+        let draw = path
+            .rng_and_condition(packet, &self.shape)
+            .0
+            .draw(Purpose::Latency, 1);
         let latency = &profile_of(&self.shape, path.settings, packet.link).latency;
         let acked_at = arrival_time + path.condition.extra + latency.sample(draw);
-        for lost_segment in self.streams.arrive(id, arrival_time, acked_at) {
+        for lost_segment in self.streams.record_arrival(id, arrival_time, acked_at) {
             out.schedule(acked_at, TimerOwner::Segment(lost_segment).into());
         }
         self.deliver_unblocked(id.stream, out);
@@ -181,17 +186,17 @@ impl Transport {
         id: SegmentId,
         packet: &Packet,
         settings: &Settings,
-        out: &mut Output<'_>,
+        out: &mut DeliverySink<'_>,
     ) {
         out.record_lost(packet);
         let timeout = profile_of(&self.shape, settings, packet.link).retransmit;
-        if let Some(expires_at) = self.streams.lose(id, out.now, timeout) {
+        if let Some(expires_at) = self.streams.mark_lost(id, out.now, timeout) {
             out.schedule(expires_at, TimerOwner::Segment(id).into());
         }
     }
 
-    fn deliver_unblocked(&mut self, stream: StreamId, out: &mut Output<'_>) {
-        while let Some((at, packet)) = self.streams.pop(stream, out.now) {
+    fn deliver_unblocked(&mut self, stream: StreamId, out: &mut DeliverySink<'_>) {
+        while let Some((at, packet)) = self.streams.pop_deliverable(stream, out.now) {
             out.schedule(at, Event::Deliver(packet));
         }
     }
