@@ -19,7 +19,7 @@ impl Derived for WorstCase {
 }
 
 /// The time at which unfinished work is taken to end. [`Derived`] data must not depend on it.
-pub(crate) fn cut_off(facts: &Facts<'_>) -> Instant {
+pub(crate) fn censoring_time(facts: &Facts<'_>) -> Instant {
     facts.recording.end + FOREVER * u64::from(is_worst_case(facts))
 }
 

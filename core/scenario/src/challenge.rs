@@ -6,15 +6,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::node_kinds::{self, contract::Site};
-use crate::scenario::challenge::validate::declaration;
-use crate::scenario::challenge::{Editable, KEY, contains, matches};
-use crate::scenario::document::get;
+use crate::scenario::challenge::validate::first_matching_param;
+use crate::scenario::challenge::{CHALLENGE_KEY, Editable, matches_ancestor, matches_path};
+use crate::scenario::document::value_at;
 use crate::scenario::extension::WholeCall;
-use crate::scenario::typed::typed;
+use crate::scenario::typed::input_text;
 use crate::scenario::{Document, Kind, Scenario};
 
 /// Settings that never change a result, as the path of their parent and their key.
-const PRESENTATION: [(&str, &str); 8] = [
+const PRESENTATION_KEYS: [(&str, &str); 8] = [
     ("", "title"),
     ("", "family"),
     ("", "story"),
@@ -63,8 +63,14 @@ impl Locks {
 
     /// True if a solution may not change `name`, which is a control's name or a setting's dotted path.
     pub fn is_locked(&self, name: &str) -> bool {
-        !self.settings.iter().any(|pattern| matches(pattern, name))
-            && !self.groups.iter().any(|pattern| contains(pattern, name))
+        !self
+            .settings
+            .iter()
+            .any(|pattern| matches_path(pattern, name))
+            && !self
+                .groups
+                .iter()
+                .any(|pattern| matches_ancestor(pattern, name))
     }
 }
 
@@ -79,9 +85,9 @@ impl Document {
             return Ok(());
         };
         let (mut changes, mut limits) = (Issues::default(), Issues::default());
-        let before = locked_part(self, &challenge.editable, None)?;
-        let after = locked_part(solution, &challenge.editable, Some(&mut limits))?;
-        compare(&before, &after, "", &mut changes);
+        let original_locked = locked_part(self, &challenge.editable, None)?;
+        let solution_locked = locked_part(solution, &challenge.editable, Some(&mut limits))?;
+        report_differences(&original_locked, &solution_locked, "", &mut changes);
         changes.or(()).and(limits.or(()))
     }
 
@@ -100,7 +106,7 @@ fn locked_part(
     issues: Option<&mut Issues>,
 ) -> Result<Value, Issues> {
     let scenario = &*document.scenario()?;
-    let mask = Mask {
+    let mask = EditableMask {
         document,
         scenario,
         rules,
@@ -115,38 +121,41 @@ fn locked_part(
             }
         }
     }
-    mask.apply(&mut full, "", issues);
+    mask.remove_editable(&mut full, "", issues);
     mask.drop_default_calls(&mut full["calls"], &default_call);
-    full[KEY] = document.challenge().write();
+    full[CHALLENGE_KEY] = document.challenge().write();
     Ok(full)
 }
 
-struct Mask<'a> {
+struct EditableMask<'a> {
     document: &'a Document,
     scenario: &'a Scenario,
     rules: &'a [Editable],
 }
 
-impl Mask<'_> {
+impl EditableMask<'_> {
     /// Removes the presentation and the editable settings below a path, innermost first.
-    fn apply(&self, value: &mut Value, path: &str, mut issues: Option<&mut Issues>) {
+    fn remove_editable(&self, value: &mut Value, path: &str, mut issues: Option<&mut Issues>) {
         let Value::Object(map) = value else { return };
         for (key, inner) in map.iter_mut().filter(|(_, inner)| inner.is_object()) {
-            self.apply(inner, &join(path, key), issues.as_deref_mut());
+            self.remove_editable(inner, &join_path(path, key), issues.as_deref_mut());
         }
-        let mut removed = PRESENTATION.to_vec();
+        let mut removed_keys = PRESENTATION_KEYS.to_vec();
         for rule in self.rules {
             let (parent, key) = rule.path.rsplit_once('.').unwrap_or_default();
-            removed.push((parent, key));
-            if let Some(issues) = issues.as_mut().filter(|_| matches(parent, path)) {
-                let (path, found) = (join(path, key), map.get(key).unwrap_or(&Value::Null));
-                let checked = self.check_range(rule, &path, found);
-                if let Err(problem) = checked.and_then(|()| self.check_values(rule, found)) {
+            removed_keys.push((parent, key));
+            if let Some(issues) = issues.as_mut().filter(|_| matches_path(parent, path)) {
+                let (path, found) = (join_path(path, key), map.get(key).unwrap_or(&Value::Null));
+                let check_result = self.check_range(rule, &path, found);
+                if let Err(problem) = check_result.and_then(|()| self.check_values(rule, found)) {
                     issues.0.push(Issue { path, problem });
                 }
             }
         }
-        for (_, key) in removed.iter().filter(|(parent, _)| matches(parent, path)) {
+        for (_, key) in removed_keys
+            .iter()
+            .filter(|(parent, _)| matches_path(parent, path))
+        {
             map.remove(*key);
         }
     }
@@ -157,7 +166,7 @@ impl Mask<'_> {
         calls.retain(|name, call| {
             let caller = name.split("->").next().unwrap_or_default();
             let mut default = unmasked.clone();
-            self.apply(&mut default, &join("calls", name), None);
+            self.remove_editable(&mut default, &join_path("calls", name), None);
             let kind = self.scenario.nodes.get(caller).map(|node| &node.kind);
             *call != default || matches!(kind, Some(Kind::Balancer(_)))
         });
@@ -165,15 +174,15 @@ impl Mask<'_> {
 
     fn check_range(&self, rule: &Editable, path: &str, found: &Value) -> Result<(), String> {
         let is_limited = rule.min.is_some() || rule.max.is_some();
-        let Some(param) = declaration(self.scenario, path).filter(|_| is_limited) else {
+        let Some(param) = first_matching_param(self.scenario, path).filter(|_| is_limited) else {
             return Ok(());
         };
-        let (min, max) = rule.range(param.kind)?;
+        let (min, max) = rule.numeric_range(param.kind)?;
         // A timeout or queue that is left out is unlimited.
         if (min..=max).contains(&param.kind.magnitude(found).unwrap_or(f64::INFINITY)) {
             return Ok(());
         }
-        let (range, found) = (rule.range_text(), typed(found));
+        let (range, found) = (rule.range_text(), input_text(found));
         Err(format!("expected {range} in this challenge, found {found}"))
     }
 
@@ -184,7 +193,7 @@ impl Mask<'_> {
         if values.is_empty() || names.is_some_and(|names| names.iter().all(is_listed)) {
             return Ok(());
         }
-        let is_found = |value| self.full_form(&rule.path, value).as_ref() == Some(found);
+        let is_found = |value| self.normalised_value(&rule.path, value).as_ref() == Some(found);
         if values.contains(found) || values.iter().any(is_found) {
             return Ok(());
         }
@@ -197,10 +206,10 @@ impl Mask<'_> {
                 rule.path
             ));
         }
-        let texts: Vec<_> = values.iter().map(typed).collect();
+        let texts: Vec<_> = values.iter().map(input_text).collect();
         let (allowed, found) = (
             listed(texts.iter().map(String::as_str)),
-            shorten(&typed(found)),
+            shorten(&input_text(found)),
         );
         Err(format!(
             "expected one of {allowed} in this challenge, found {found}"
@@ -208,17 +217,17 @@ impl Mask<'_> {
     }
 
     /// A listed value with its defaults, and without the settings inside it that are editable themselves.
-    fn full_form(&self, path: &str, value: &Value) -> Option<Value> {
+    fn normalised_value(&self, path: &str, value: &Value) -> Option<Value> {
         let mut document = self.document.clone();
-        document.set(KEY, Value::Null).ok()?;
+        document.set(CHALLENGE_KEY, Value::Null).ok()?;
         document.set(path, value.clone()).ok()?;
-        let mut full = get(&document.scenario().ok()?.write(), path)?.clone();
-        self.apply(&mut full, path, None);
+        let mut full = value_at(&document.scenario().ok()?.write(), path)?.clone();
+        self.remove_editable(&mut full, path, None);
         Some(full)
     }
 }
 
-fn join(path: &str, key: &str) -> String {
+fn join_path(path: &str, key: &str) -> String {
     if path.is_empty() {
         key.to_owned()
     } else {
@@ -227,14 +236,14 @@ fn join(path: &str, key: &str) -> String {
 }
 
 /// Reports each path at which two locked parts differ.
-fn compare(before: &Value, after: &Value, path: &str, issues: &mut Issues) {
+fn report_differences(before: &Value, after: &Value, path: &str, issues: &mut Issues) {
     if before == after || issues.room() == 0 {
         return;
     }
     if let (Value::Object(old), Value::Object(new)) = (before, after) {
-        let added = new.keys().filter(|key| !old.contains_key(*key));
-        for key in old.keys().chain(added) {
-            compare(&before[key], &after[key], &join(path, key), issues);
+        let added_keys = new.keys().filter(|key| !old.contains_key(*key));
+        for key in old.keys().chain(added_keys) {
+            report_differences(&before[key], &after[key], &join_path(path, key), issues);
         }
         return;
     }

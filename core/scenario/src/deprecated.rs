@@ -12,7 +12,7 @@ use crate::scenario::extension::WholeCall;
 use crate::scenario::{Call, Document, Node, Place, Replication, Scenario, Step};
 use crate::{node_kinds, planner, runner, stores};
 
-fn coordinators(auxiliaries: &Auxiliaries) -> u32 {
+fn coordinator_count(auxiliaries: &Auxiliaries) -> u32 {
     if auxiliaries.role == "coordinator" {
         auxiliaries.count
     } else {
@@ -29,7 +29,7 @@ impl Node {
 
     #[deprecated = "use `node_kinds::of(node).hosting().auxiliaries`"]
     pub fn coordinators(&self) -> u32 {
-        coordinators(&node_kinds::of(self).hosting().auxiliaries)
+        coordinator_count(&node_kinds::of(self).hosting().auxiliaries)
     }
 
     #[deprecated = "use `node_kinds::of(node).hosting().zones`"]
@@ -62,7 +62,7 @@ impl Replication {
 
     #[deprecated = "use `stores::of(replication).auxiliaries()`"]
     pub fn coordinators(&self) -> u32 {
-        coordinators(&stores::of(self).auxiliaries())
+        coordinator_count(&stores::of(self).auxiliaries())
     }
 }
 

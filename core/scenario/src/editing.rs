@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use netsplit_base::params::{Issue, Issues};
 use serde_json::Value;
 
-use crate::scenario::typed::typed;
-use crate::scenario::{Document, assign};
+use crate::scenario::typed::input_text;
+use crate::scenario::{Document, assign_text};
 use crate::{planner, runner};
 
 /// Parses `text` and assigns it to `name`, which is a control's name or a parameter's dotted path. Missing parent objects are created.
@@ -16,17 +16,19 @@ use crate::{planner, runner};
 /// # Errors
 /// If there is no such control or path, or the value is invalid. The error gives the expected and found values.
 pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
-    let path = document.by_names(name);
+    let path = document.path_with_fault_names(name);
     if !(path.starts_with("objectives.") && path.rsplit('.').next() == Some("want")) {
-        return assign(document, name, text);
+        return assign_text(document, name, text);
     }
     let mut changed = document.clone();
-    assign(&mut changed, name, text)?;
+    assign_text(&mut changed, name, text)?;
     if let Ok(scenario) = changed.scenario() {
-        planner::goals::of_scenario(text, &scenario, &runner::catalogue()).map_err(|problem| {
-            let path = name.to_owned();
-            Issue { path, problem }
-        })?;
+        planner::goals::parse_objective(text, &scenario, &runner::catalogue()).map_err(
+            |problem| {
+                let path = name.to_owned();
+                Issue { path, problem }
+            },
+        )?;
     }
     *document = changed;
     Ok(())
@@ -39,7 +41,7 @@ pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issu
 pub fn changed(document: &Document, set: &BTreeMap<String, Value>) -> Result<Document, Issues> {
     let settings: Vec<_> = set
         .iter()
-        .map(|(name, value)| (name.clone(), typed(value)))
+        .map(|(name, value)| (name.clone(), input_text(value)))
         .collect();
     let mut changed = document.clone();
     change(&mut changed, &settings)?;
@@ -55,15 +57,15 @@ pub fn change(document: &mut Document, settings: &[(String, String)]) -> Result<
     document.scenario()?;
     let mut pending: Vec<_> = settings.iter().collect();
     loop {
-        let before = pending.len();
+        let pending_before = pending.len();
         let mut issues = Issues::default();
         pending.retain(|(name, value)| {
-            let refused = apply(document, name, value).err();
-            let is_refused = refused.is_some();
-            issues.0.extend(refused);
+            let error = apply(document, name, value).err();
+            let is_refused = error.is_some();
+            issues.0.extend(error);
             is_refused
         });
-        if pending.is_empty() || pending.len() == before {
+        if pending.is_empty() || pending.len() == pending_before {
             return issues.or(());
         }
     }

@@ -37,13 +37,13 @@ pub(super) fn caveat(
                 .max(1),
         );
         let recorded_replicas = recorded.replicas.get(name);
-        let factor = recorded_replicas.map_or(load_factor, |count| {
+        let load_per_replica = recorded_replicas.map_or(load_factor, |count| {
             load_factor * f64::from(*count) / replicas
         });
-        if factor > MAX_LOAD_FACTOR
-            && let Some(path) = assumed_limit(document, scenario, name)
+        if load_per_replica > MAX_LOAD_FACTOR
+            && let Some(path) = assumed_capacity_path(document, scenario, name)
         {
-            max_factor = max_factor.max(factor);
+            max_factor = max_factor.max(load_per_replica);
             paths.push(path);
         }
     }
@@ -86,7 +86,7 @@ fn peak_rate(plan: &Plan) -> f64 {
 
 /// Returns the path of an assumed value that determines the node's capacity. The capacity counts as known if the work time and either the thread count
 /// or the core count are known.
-fn assumed_limit(document: &Document, scenario: &Scenario, name: &str) -> Option<String> {
+fn assumed_capacity_path(document: &Document, scenario: &Scenario, name: &str) -> Option<String> {
     scenario.find(&["nodes", name, "concurrency"])?;
     let path = |key: &str| format!("nodes.{name}.{key}");
     let mut assumed_work = document.assumed_values(&path("handlers"));

@@ -17,11 +17,11 @@ use crate::node_kinds;
 use crate::scenario::recorded::Fit;
 use crate::scenario::{Document, Scenario};
 
-const FAILED_FIT: &str = "This model failed its fit: it does not match the traces that it was built from, so its results may be wrong. See the fit report of `netsplit model`.";
+const FAILED_FIT_WARNING: &str = "This model failed its fit: it does not match the traces that it was built from, so its results may be wrong. See the fit report of `netsplit model`.";
 
 /// Downgrades a passing result to inconclusive if it relies on assumed capacity, and returns a caveat that says so. Also adds a note to the result if
 /// the SLO itself is assumed.
-pub(crate) fn qualify(
+pub(crate) fn downgrade_assumed_pass(
     assumptions: &Assumptions,
     goal: &Goal,
     result: &mut ObjectiveResult,
@@ -46,7 +46,7 @@ fn prevents_pass(assumptions: &Assumptions, goal: &Goal) -> bool {
 }
 
 /// Labels the cost metrics that use placeholder prices. The label goes in the metric's name, which every table, tile and chart shows.
-pub(crate) fn mark_costs(plan: &Plan, metrics: &mut [Metric]) {
+pub(crate) fn mark_placeholder_costs(plan: &Plan, metrics: &mut [Metric]) {
     let options = PlanOptions::of(&plan.settings[0]);
     let prices = &options.assumptions.prices;
     // A lab describes no real system, so its cost metrics keep their names.
@@ -73,12 +73,13 @@ pub(crate) fn document_of(plan: &Plan) -> Option<&Document> {
 }
 
 /// Stores a document's assumptions in its plan.
-pub(crate) fn attach(document: &Document, scenario: &Scenario, plan: &mut Plan) {
+pub(crate) fn attach_to_plan(document: &Document, scenario: &Scenario, plan: &mut Plan) {
     let (mut assumptions, mut slos) = (Assumptions::default(), Vec::new());
-    assumptions.prices = prices(document, scenario);
+    assumptions.prices = placeholder_price_caveat(document, scenario);
     if document.has_provenance() || document.value().get("recorded").is_some() {
-        let recorded = document.recorded();
-        assumptions.fit = (recorded.fit == Some(Fit::Failed)).then(|| FAILED_FIT.to_owned());
+        let recorded = document.recorded_section();
+        assumptions.fit =
+            (recorded.fit == Some(Fit::Failed)).then(|| FAILED_FIT_WARNING.to_owned());
         assumptions.capacity = capacity::caveat(document, scenario, &recorded, plan);
         slos = document.assumed_slos();
         assumptions.slos = (!slos.is_empty()).then(|| {
@@ -101,17 +102,17 @@ pub(crate) fn attach(document: &Document, scenario: &Scenario, plan: &mut Plan) 
     });
 }
 
-fn prices(document: &Document, scenario: &Scenario) -> Option<String> {
-    let mut names = Vec::new();
+fn placeholder_price_caveat(document: &Document, scenario: &Scenario) -> Option<String> {
+    let mut unpriced_nodes = Vec::new();
     for (name, node) in &scenario.nodes {
         let lacks_price = document.value()["nodes"][name]["price"].is_null();
         if lacks_price && node_kinds::of(node).monthly_cost() > 0.0 {
-            names.push(name.as_str());
+            unpriced_nodes.push(name.as_str());
         }
     }
-    let first_name = *names.first()?;
+    let first_name = *unpriced_nodes.first()?;
     Some(format!(
         "The cost uses placeholder prices for {}. Set each node's monthly price, such as `nodes.{first_name}.price`.",
-        listed(names)
+        listed(unpriced_nodes)
     ))
 }

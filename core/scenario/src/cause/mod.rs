@@ -363,7 +363,7 @@ impl Part {
 }
 
 /// Converts occurrences to parts of a ratio with this denominator.
-pub(crate) fn out_of(total: usize, mut parts: Vec<Part>) -> Vec<Part> {
+pub(crate) fn divide_by_total(total: usize, mut parts: Vec<Part>) -> Vec<Part> {
     for part in &mut parts {
         part.amount /= total as f64;
     }

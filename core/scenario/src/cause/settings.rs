@@ -15,13 +15,16 @@ impl Mechanism {
             };
             (path, pattern.ends_with('!'))
         };
-        patterns(self).split_terminator(' ').map(resolve).collect()
+        setting_patterns(self)
+            .split_terminator(' ')
+            .map(resolve)
+            .collect()
     }
 }
 
 /// `@` is the node, `^` is the call, and `!` marks a default that can decide a result.
 #[rustfmt::skip]
-fn patterns(mechanism: Mechanism) -> &'static str {
+fn setting_patterns(mechanism: Mechanism) -> &'static str {
     use Mechanism as M;
     match (mechanism, mechanism.delay()) {
         (M::DisjointQuorums, _) => "@.replication.read! @.replication.replicas @.replication.write!",

@@ -232,7 +232,7 @@ fn general_predicate(mechanism: Mechanism) -> String {
         Mechanism::TimedOut(delay) => return format!("time out {}", activity(delay)),
         Mechanism::Unfinished(delay) => return format!("end the run {}", activity(delay)),
         Mechanism::NoLeader(reason) => return format!("fail for lack of a leader at @ {}", vacancy(reason)),
-        Mechanism::Failed(outcome) => return failure(outcome),
+        Mechanism::Failed(outcome) => return failure_phrase(outcome),
         Mechanism::Minority => "fail at a replica of @ that a partition cuts off from the majority",
         Mechanism::Shed => "get shed after waiting in @'s queue",
         Mechanism::Down => "get refused by * while it is down",
@@ -298,7 +298,7 @@ pub fn tag(mechanism: Mechanism) -> &'static str {
     }
 }
 
-fn failure(outcome: Outcome) -> String {
+fn failure_phrase(outcome: Outcome) -> String {
     let phrase = match outcome {
         Outcome::Rejected => "get turned away from @'s queue",
         Outcome::Refused => "get refused by #",

@@ -30,20 +30,20 @@ const MIN_INCREASE: f64 = 10.0;
 const DRAINING_RATIO: f64 = 0.8;
 
 /// A queue overflows if it rejects this ratio of the asynchronous calls to it.
-const MIN_REJECTED: f64 = 0.05;
+const MIN_REJECTED_RATIO: f64 = 0.05;
 
 /// A backlog that keeps growing, or that would if its queue were unbounded.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Backlog {
     /// The label of the node, `all` for the only subscription, or the name of the call that overflows.
     name: String,
-    kind: Kind,
+    kind: BacklogKind,
     /// The growth per second in the second half of the run or since a later onset, or the rejected calls per second.
     pub growth: f64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Kind {
+enum BacklogKind {
     Queue,
     ConsumerLag,
     /// Work in a node that waits outside its queue: for a connection, a lock, the CPU or delivery.
@@ -60,19 +60,21 @@ impl fmt::Display for Backlog {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = &self.name;
         match self.kind {
-            Kind::Queue => write!(f, "the backlog in the queue of {name}")?,
-            Kind::ConsumerLag if name == TOTAL_LINE => f.write_str("the backlog (consumer lag)")?,
-            Kind::ConsumerLag => write!(f, "the backlog (consumer lag) of {name}")?,
-            Kind::InFlight => write!(f, "the backlog of unfinished work in {name}")?,
-            Kind::Named => f.write_str(name)?,
-            Kind::ReplicationLag => {
+            BacklogKind::Queue => write!(f, "the backlog in the queue of {name}")?,
+            BacklogKind::ConsumerLag if name == TOTAL_LINE => {
+                f.write_str("the backlog (consumer lag)")?
+            }
+            BacklogKind::ConsumerLag => write!(f, "the backlog (consumer lag) of {name}")?,
+            BacklogKind::InFlight => write!(f, "the backlog of unfinished work in {name}")?,
+            BacklogKind::Named => f.write_str(name)?,
+            BacklogKind::ReplicationLag => {
                 let growth = Unit::Seconds.print(self.growth);
                 return write!(
                     f,
                     "the replication lag keeps growing, by {growth} per second"
                 );
             }
-            Kind::Overflow(calls) => {
+            BacklogKind::Overflow(calls) => {
                 return write!(
                     f,
                     "{calls} asynchronous calls on {name} are rejected and lost"
@@ -90,7 +92,7 @@ impl fmt::Display for Backlog {
 impl Backlog {
     /// True if the backlog is an overflowing queue. Its count of rejected calls covers the whole run.
     pub fn is_overflow(&self) -> bool {
-        matches!(self.kind, Kind::Overflow(_))
+        matches!(self.kind, BacklogKind::Overflow(_))
     }
 }
 
@@ -102,10 +104,12 @@ pub fn overflowing(plan: &Plan, recording: &Recording) -> Option<Backlog> {
             [Outcome::Rejected, Outcome::Success].map(|outcome| series.outcomes[outcome as usize]);
         // A retry may still deliver a rejected call.
         let lost = rejected.min(series.originals.saturating_sub(served));
-        (lost as f64 > MIN_INCREASE.max(MIN_REJECTED * series.originals as f64)).then(|| Backlog {
-            name: plan.shape.topology.routes[usize::from(route)].name.clone(),
-            kind: Kind::Overflow(lost),
-            growth: lost as f64 / plan.duration.as_secs(),
+        (lost as f64 > MIN_INCREASE.max(MIN_REJECTED_RATIO * series.originals as f64)).then(|| {
+            Backlog {
+                name: plan.shape.topology.routes[usize::from(route)].name.clone(),
+                kind: BacklogKind::Overflow(lost),
+                growth: lost as f64 / plan.duration.as_secs(),
+            }
         })
     };
     async_routes(plan).into_iter().find_map(overflow)
@@ -138,12 +142,16 @@ pub fn growing(charts: &[Chart]) -> Option<Backlog> {
         let lines = chart.lines.iter().skip(usize::from(has_total));
         lines.filter_map(move |line| {
             Some(Backlog {
-                growth: growth(chart, &line.values, is_consumer_lag && is_saturated)?,
+                growth: sustained_growth_rate(
+                    chart,
+                    &line.values,
+                    is_consumer_lag && is_saturated,
+                )?,
                 name: line.name.clone(),
                 kind: if is_consumer_lag {
-                    Kind::ConsumerLag
+                    BacklogKind::ConsumerLag
                 } else {
-                    Kind::Queue
+                    BacklogKind::Queue
                 },
             })
         })
@@ -153,15 +161,15 @@ pub fn growing(charts: &[Chart]) -> Option<Backlog> {
 
 /// The growth of a line per second, if it exceeds the drift of a random walk with the same steps, and has not stopped.
 /// Behind a saturated node, slower growth counts too.
-fn growth(chart: &Chart, values: &[f64], is_saturated: bool) -> Option<f64> {
+fn sustained_growth_rate(chart: &Chart, values: &[f64], is_saturated: bool) -> Option<f64> {
     let values: Vec<_> = values.iter().map(|value| value.max(0.0)).collect();
-    let [first, second, third, fourth] = quarters(&values)?;
+    let [first, second, third, fourth] = quarter_means(&values)?;
     // Values within one window are smoothed, so steps are a window apart.
     let stride = ((chart.window / chart.bin).round() as usize).max(1);
-    let steps = values
+    let increments = values
         .windows(stride + 1)
         .map(|part| part[stride] - part[0]);
-    let drift = (steps.map(|step| step * step).sum::<f64>() / stride as f64).sqrt();
+    let drift = (increments.map(|step| step * step).sum::<f64>() / stride as f64).sqrt();
     let (last, peak) = (*values.last()?, values.iter().copied().fold(0.0, f64::max));
     let increase = last - first.min(second);
     let has_stopped =
@@ -183,7 +191,7 @@ fn late_slope(values: &[f64], low: f64) -> Option<f64> {
 }
 
 /// The mean of each quarter of a series.
-fn quarters(values: &[f64]) -> Option<[f64; 4]> {
+fn quarter_means(values: &[f64]) -> Option<[f64; 4]> {
     let length = Some(values.len() / 4).filter(|length| *length > 1)?;
     let mean = |part: &[f64]| part.iter().map(|value| value.max(0.0)).sum::<f64>() / length as f64;
     let mut means = values.rchunks_exact(length).map(mean);
@@ -191,13 +199,13 @@ fn quarters(values: &[f64]) -> Option<[f64; 4]> {
     Some([means.next()?, second, third, fourth])
 }
 
-/// True for the charts that [`unsteady`] reads.
-pub(super) fn is_needed(id: &str) -> bool {
+/// True for the charts that [`find_unsteady`] reads.
+pub(super) fn needs_chart(id: &str) -> bool {
     CHARTS.contains(&id) || ["projections", "lag"].contains(&id)
 }
 
 /// Any backlog that shows that a run has not reached a steady state.
-pub(super) fn unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backlog> {
+pub(super) fn find_unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backlog> {
     let chart = |id| charts.iter().find(|chart| chart.id == id);
     let queues = chart(CHARTS[1])?;
     let values = |id| chart(id).and_then(|chart| Some(chart.lines.first()?.values.clone()));
@@ -206,7 +214,7 @@ pub(super) fn unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backlog> {
         for value in &mut values {
             *value /= step;
         }
-        let growth = growth(queues, &values, false)? * step;
+        let growth = sustained_growth_rate(queues, &values, false)? * step;
         let name = name.to_owned();
         Some(Backlog { name, kind, growth })
     };
@@ -215,7 +223,7 @@ pub(super) fn unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backlog> {
         .or_else(|| {
             backlog_of(
                 "the outbox backlog",
-                Kind::Named,
+                BacklogKind::Named,
                 outbox_backlog(facts),
                 1.0,
             )
@@ -223,13 +231,13 @@ pub(super) fn unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backlog> {
         .or_else(|| {
             backlog_of(
                 "the projection backlog",
-                Kind::Named,
+                BacklogKind::Named,
                 values("projections")?,
                 1.0,
             )
         })
-        .or_else(|| backlog_of("", Kind::ReplicationLag, values("lag")?, 0.05))
-        .or_else(|| in_flight(facts, queues))
+        .or_else(|| backlog_of("", BacklogKind::ReplicationLag, values("lag")?, 0.05))
+        .or_else(|| in_flight_backlog(facts, queues))
         .or_else(|| overflowing(facts.plan, facts.recording))
 }
 
@@ -241,26 +249,26 @@ fn saturated_queue(facts: &Facts<'_>, queues: &Chart, utilisation: &Chart) -> Op
     loads.find(|workload| matches!(workload.load, Load::Open { .. }))?;
     let mut lines = queues.lines.iter().zip(&utilisation.lines);
     lines.find_map(|(queue, threads)| {
-        let [.., late, last] = quarters(&threads.values)?;
-        let [first, second, _, fourth] = quarters(&queue.values)?;
+        let [.., late, last] = quarter_means(&threads.values)?;
+        let [first, second, _, fourth] = quarter_means(&queue.values)?;
         let peak = queue.values.iter().copied().fold(0.0, f64::max);
         let is_growing = fourth > MIN_RISE * f64::midpoint(first, second) + MIN_INCREASE
             && *queue.values.last()? > peak / 2.0;
         let seconds = 0.75 * queue.values.len() as f64 * queues.bin;
         (late.min(last) > SATURATION_THRESHOLD && is_growing && fourth > first).then(|| Backlog {
             name: queue.name.clone(),
-            kind: Kind::Queue,
+            kind: BacklogKind::Queue,
             growth: (fourth - first) / seconds,
         })
     })
 }
 
 /// The node whose unfinished work grows faster than the load. Its callers' work grows with it, so the last such node is the cause.
-fn in_flight(facts: &Facts<'_>, axis: &Chart) -> Option<Backlog> {
+fn in_flight_backlog(facts: &Facts<'_>, axis: &Chart) -> Option<Backlog> {
     const MIN_RISE: f64 = 1.5;
     let (shape, time_axis) = (&facts.plan.shape, Course::of(facts.recording));
-    let offered = quarters(&time_axis.rates(&facts.get::<Totals>().0.offered))?;
-    let rise = MIN_RISE * (offered[3] / offered[1]).max(1.0);
+    let offered = quarter_means(&time_axis.rates(&facts.get::<Totals>().0.offered))?;
+    let min_rise = MIN_RISE * (offered[3] / offered[1]).max(1.0);
     let growth_rate = |node: &NodeShape| {
         let mut areas = vec![0; time_axis.bins()];
         for process in node.processes() {
@@ -269,28 +277,29 @@ fn in_flight(facts: &Facts<'_>, axis: &Chart) -> Option<Backlog> {
                 *sum += bin.busy_area + bin.queue_area;
             }
         }
-        let level = |(bin, area): (usize, &u64)| {
-            let width = facts.recording.bin.0;
-            let time = width.min(facts.recording.end.0.saturating_sub(bin as u64 * width));
-            ratio(*area as f64, time as f64)
+        let mean_concurrency = |(bin, area): (usize, &u64)| {
+            let bin_nanos = facts.recording.bin.0;
+            let covered_nanos =
+                bin_nanos.min(facts.recording.end.0.saturating_sub(bin as u64 * bin_nanos));
+            ratio(*area as f64, covered_nanos as f64)
         };
-        let values: Vec<_> = areas.iter().enumerate().map(level).collect();
-        quarters(&values).filter(|means| means[3] > rise * means[1].max(MIN_INCREASE))?;
-        growth(axis, &values, false)
+        let values: Vec<_> = areas.iter().enumerate().map(mean_concurrency).collect();
+        quarter_means(&values).filter(|means| means[3] > min_rise * means[1].max(MIN_INCREASE))?;
+        sustained_growth_rate(axis, &values, false)
     };
-    let rates: Vec<_> = shape.topology.nodes.iter().map(growth_rate).collect();
+    let growth_rates: Vec<_> = shape.topology.nodes.iter().map(growth_rate).collect();
     let has_growing_callee = |node: usize| {
-        let mut callees = shape.routes_of[node].iter();
-        callees.any(|route| {
+        let mut outbound_routes = shape.routes_of[node].iter();
+        outbound_routes.any(|route| {
             let callee = usize::from(shape.routes[*route as usize].to);
-            callee != node && rates[callee].is_some()
+            callee != node && growth_rates[callee].is_some()
         })
     };
-    let growing = (0..rates.len()).filter(|node| rates[*node].is_some());
-    let node = growing.min_by_key(|node| has_growing_callee(*node))?;
+    let growing_nodes = (0..growth_rates.len()).filter(|node| growth_rates[*node].is_some());
+    let node = growing_nodes.min_by_key(|node| has_growing_callee(*node))?;
     Some(Backlog {
         name: shape.topology.nodes[node].label.clone(),
-        kind: Kind::InFlight,
-        growth: rates[node]?,
+        kind: BacklogKind::InFlight,
+        growth: growth_rates[node]?,
     })
 }

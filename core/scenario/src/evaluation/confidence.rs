@@ -6,7 +6,7 @@
 const ALPHA: f64 = 0.05;
 
 /// Binomial terms below this ratio of their sum are left out.
-const NEGLIGIBLE: f64 = 1e-12;
+const NEGLIGIBLE_TERM_RATIO: f64 = 1e-12;
 
 /// The largest sample size that a warning may recommend.
 const MAX_REQUESTS: f64 = 4e9;
@@ -25,7 +25,7 @@ pub fn binomial_test_rejects(trials: u64, events: u64, ratio: f64, alpha: f64) -
     for count in (1..=events).rev() {
         term *= count as f64 / ((total - count as f64 + 1.0) * odds);
         lower_tail += term;
-        if term < NEGLIGIBLE * lower_tail {
+        if term < NEGLIGIBLE_TERM_RATIO * lower_tail {
             break;
         }
     }
@@ -33,7 +33,7 @@ pub fn binomial_test_rejects(trials: u64, events: u64, ratio: f64, alpha: f64) -
     for count in events..trials {
         term *= (total - count as f64) / (count as f64 + 1.0) * odds;
         upper_tail += term;
-        if upper_tail >= min_tail_ratio * lower_tail || term < NEGLIGIBLE * upper_tail {
+        if upper_tail >= min_tail_ratio * lower_tail || term < NEGLIGIBLE_TERM_RATIO * upper_tail {
             break;
         }
     }
@@ -68,8 +68,8 @@ pub fn upper_bound(requests: u64, misses: u64) -> f64 {
 
 /// The number of requests that would confirm `allowed`, at the observed miss ratio; `None` if no run is long enough.
 pub fn needed(requests: u64, misses: u64, allowed: f64) -> Option<f64> {
-    let observed = misses as f64 / requests as f64;
-    let confirms = |count: f64| excludes(count as u64, (count * observed).ceil() as u64, allowed);
+    let miss_ratio = misses as f64 / requests as f64;
+    let confirms = |count: f64| excludes(count as u64, (count * miss_ratio).ceil() as u64, allowed);
     let mut high = requests as f64;
     while !confirms(high) {
         high *= 2.0;

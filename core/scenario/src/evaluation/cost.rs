@@ -4,7 +4,7 @@ use netsplit_base::summary::Better;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{Facts, MetricDefinition, Observer, Shown, always, no_note};
 
-use super::replica_counts::price;
+use super::replica_counts::mean_monthly_price;
 
 /// The cost of the running instances.
 pub(super) const COST: Observer = Observer {
@@ -22,7 +22,7 @@ const METRICS: [MetricDefinition; 2] = [
         line: None,
         text: "Total monthly price of all instances. If the number of replicas changes, the monthly cost is averaged over the measurement window.",
         applies: always,
-        measure: |facts| Some(price(facts)),
+        measure: |facts| Some(mean_monthly_price(facts)),
         note: no_note,
     },
     MetricDefinition {
@@ -34,13 +34,13 @@ const METRICS: [MetricDefinition; 2] = [
         line: None,
         text: "Cost of serving one million successful requests, based on this run's monthly cost and goodput.",
         applies: always,
-        measure: per_million,
+        measure: cost_per_million,
         note: no_note,
     },
 ];
 
-fn per_million(facts: &Facts<'_>) -> Option<f64> {
-    const SECONDS_A_MONTH: f64 = 730.0 * 3600.0;
+fn cost_per_million(facts: &Facts<'_>) -> Option<f64> {
+    const SECONDS_PER_MONTH: f64 = 730.0 * 3600.0;
     let goodput = super::requests::goodput(facts).filter(|goodput| *goodput > 0.0)?;
-    Some(price(facts) / (goodput * SECONDS_A_MONTH) * 1e6)
+    Some(mean_monthly_price(facts) / (goodput * SECONDS_PER_MONTH) * 1e6)
 }

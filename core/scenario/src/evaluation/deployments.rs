@@ -12,7 +12,7 @@ use netsplit_engine::plan::{DeploymentPlan, Notice, Plan};
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{DeploymentChange, Observed, ReportName, Status};
 
-use super::replica_counts::{ReplicaCounts, Steps};
+use super::replica_counts::{ReplicaCounts, StepSeries};
 
 /// Services whose replicas change during the run.
 pub(super) const DEPLOYMENTS: Observer = Observer {
@@ -49,9 +49,13 @@ const METRICS: [MetricDefinition; 7] = [
         text: "The highest number of replicas in the measurement window, including replicas that are starting or terminating. Each service that scales or rolls out a new version adds its own peak.",
         applies: has_deployments,
         measure: |facts| {
-            let counts = facts.get::<ReplicaCounts>();
-            let peak = |steps: &Steps| steps.parts(facts.window()).map(|(_, count)| count).max();
-            let peaks = counts.0.values().map(|replicas| peak(&replicas.all));
+            let replica_counts = facts.get::<ReplicaCounts>();
+            let peak =
+                |steps: &StepSeries| steps.segments(facts.window()).map(|(_, count)| count).max();
+            let peaks = replica_counts
+                .0
+                .values()
+                .map(|replicas| peak(&replicas.all));
             peaks.sum::<Option<u32>>().map(f64::from)
         },
         note: no_note,
@@ -66,9 +70,9 @@ const METRICS: [MetricDefinition; 7] = [
         text: "The total number of replicas at the end of the run, over all services that scale or roll out a new version.",
         applies: has_deployments,
         measure: |facts| {
-            let counts = facts.get::<ReplicaCounts>();
+            let replica_counts = facts.get::<ReplicaCounts>();
             Some(
-                counts
+                replica_counts
                     .0
                     .values()
                     .map(|replicas| f64::from(replicas.all.last()))
@@ -90,7 +94,7 @@ const METRICS: [MetricDefinition; 7] = [
             let deployments = facts.plan.deployments.iter();
             Some(
                 deployments
-                    .map(|deployment| reversals(facts, deployment))
+                    .map(|deployment| scaling_reversals(facts, deployment))
                     .sum::<usize>() as f64,
             )
         },
@@ -106,7 +110,7 @@ const METRICS: [MetricDefinition; 7] = [
         text: "Number of requests that were aborted because their replica was removed before they finished, over the whole run.",
         applies: has_deployments,
         measure: |facts| {
-            Some(total(facts, |change| match change {
+            Some(sum_over_changes(facts, |change| match change {
                 DeploymentChange::Removed { aborted } | DeploymentChange::Replaced { aborted } => {
                     aborted
                 }
@@ -125,12 +129,12 @@ const METRICS: [MetricDefinition; 7] = [
         text: "The number of replicas that run a newly deployed version at the end of the run.",
         applies: has_releases,
         measure: |facts| {
-            let counts = facts.get::<ReplicaCounts>();
+            let replica_counts = facts.get::<ReplicaCounts>();
             Some(
-                counts
+                replica_counts
                     .0
                     .values()
-                    .map(|replicas| f64::from(replicas.updated.last()))
+                    .map(|replicas| f64::from(replicas.new_version.last()))
                     .sum(),
             )
         },
@@ -146,7 +150,7 @@ const METRICS: [MetricDefinition; 7] = [
         text: "The number of rollouts that were rolled back because the new version's error rate was too high.",
         applies: has_releases,
         measure: |facts| {
-            Some(total(facts, |change| {
+            Some(sum_over_changes(facts, |change| {
                 matches!(change, DeploymentChange::Checked { passed: false, .. }).into()
             }))
         },
@@ -163,8 +167,9 @@ const METRICS: [MetricDefinition; 7] = [
         applies: has_releases,
         measure: |facts| {
             let deployments = facts.plan.deployments.iter();
-            let times = deployments.filter_map(|deployment| longest_rollout(facts, deployment));
-            times.max().map(Span::as_secs)
+            let rollout_durations =
+                deployments.filter_map(|deployment| longest_rollout(facts, deployment));
+            rollout_durations.max().map(Span::as_secs)
         },
         note: no_note,
     },
@@ -197,7 +202,7 @@ fn changes(facts: &Facts<'_>, deployment: &DeploymentPlan) -> Vec<(Instant, Depl
     changes.collect()
 }
 
-fn total(facts: &Facts<'_>, count: fn(DeploymentChange) -> u32) -> f64 {
+fn sum_over_changes(facts: &Facts<'_>, count: fn(DeploymentChange) -> u32) -> f64 {
     let deployments = facts.plan.deployments.iter();
     let all_changes = deployments.flat_map(|deployment| changes(facts, deployment));
     all_changes
@@ -205,7 +210,7 @@ fn total(facts: &Facts<'_>, count: fn(DeploymentChange) -> u32) -> f64 {
         .sum::<u64>() as f64
 }
 
-fn reversals(facts: &Facts<'_>, deployment: &DeploymentPlan) -> usize {
+fn scaling_reversals(facts: &Facts<'_>, deployment: &DeploymentPlan) -> usize {
     let mut directions = Vec::new();
     for (_, change) in changes(facts, deployment) {
         if let DeploymentChange::Scaled { from, to } = change {
@@ -231,7 +236,7 @@ fn longest_rollout(facts: &Facts<'_>, deployment: &DeploymentPlan) -> Option<Spa
 }
 
 /// A chart line that samples `value` at each point of the time axis.
-fn line(facts: &Facts<'_>, name: String, value: impl Fn(Instant) -> f64) -> Line {
+fn sampled_line(facts: &Facts<'_>, name: String, value: impl Fn(Instant) -> f64) -> Line {
     let time_axis = Course::of(facts.recording);
     let times = time_axis
         .moments()
@@ -240,14 +245,18 @@ fn line(facts: &Facts<'_>, name: String, value: impl Fn(Instant) -> f64) -> Line
 }
 
 fn replica_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let counts = facts.get::<ReplicaCounts>();
+    let replica_counts = facts.get::<ReplicaCounts>();
     let mut lines = Vec::new();
-    for (deployment, counts) in facts.plan.deployments.iter().zip(counts.0.values()) {
+    for (deployment, counts) in facts.plan.deployments.iter().zip(replica_counts.0.values()) {
         let label = &facts.plan.shape.topology.nodes[deployment.node as usize].label;
-        lines.push(line(facts, label.clone(), |at| counts.all.at(at).into()));
+        lines.push(sampled_line(facts, label.clone(), |at| {
+            counts.all.at(at).into()
+        }));
         if !deployment.releases.is_empty() {
             let name = format!("{label}, new version");
-            lines.push(line(facts, name, |at| counts.updated.at(at).into()));
+            lines.push(sampled_line(facts, name, |at| {
+                counts.new_version.at(at).into()
+            }));
         }
     }
     lines
@@ -265,17 +274,23 @@ fn autoscaler_lines(facts: &Facts<'_>) -> Vec<Line> {
                 samples.push((at, f64::from(percent) / 100.0));
             }
         }
-        let latest = |time| samples[samples.partition_point(|(at, _)| *at <= time) - 1].1;
+        let sample_at = |time| samples[samples.partition_point(|(at, _)| *at <= time) - 1].1;
         let label = &facts.plan.shape.topology.nodes[deployment.node as usize].label;
-        let metric = deployment.target_lag.map_or("", |_| ", consumer lag");
-        lines.push(line(facts, format!("{label}{metric}"), latest));
-        lines.push(line(facts, format!("{label}, target"), |_| settings.target));
+        let metric_suffix = deployment.target_lag.map_or("", |_| ", consumer lag");
+        lines.push(sampled_line(
+            facts,
+            format!("{label}{metric_suffix}"),
+            sample_at,
+        ));
+        lines.push(sampled_line(facts, format!("{label}, target"), |_| {
+            settings.target
+        }));
     }
     lines
 }
 
 /// The notice of a run in which the limit on terminating replicas delayed a new replica.
-pub(crate) fn postponed_replicas(plan: &Plan, recording: &Recording) -> Option<Notice> {
+pub(crate) fn postponed_replica_notice(plan: &Plan, recording: &Recording) -> Option<Notice> {
     if !has_deployments(plan) {
         return None;
     }

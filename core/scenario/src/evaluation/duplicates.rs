@@ -13,12 +13,12 @@ use crate::cause::{Mechanism, Part};
 use crate::stores::leadership::final_log;
 
 pub(super) fn count(facts: &Facts<'_>) -> u32 {
-    by_request(facts).values().sum()
+    counts_by_request(facts).values().sum()
 }
 
-pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
+pub(super) fn attribute_duplicates(facts: &Facts<'_>) -> Vec<Part> {
     let mut parts = Vec::new();
-    for ((node, request), count) in by_request(facts) {
+    for ((node, request), count) in counts_by_request(facts) {
         let cause = Mechanism::Unknown.at(facts.plan.shape.topology.nodes[usize::from(node)].first);
         let operation = facts.recording.operations.get(request as usize);
         let at = operation.map_or(facts.recording.end, |operation| operation.arrived);
@@ -28,7 +28,7 @@ pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// The number of duplicates by node and request.
-fn by_request(facts: &Facts<'_>) -> SortedMap<(u16, u32), u32> {
+fn counts_by_request(facts: &Facts<'_>) -> SortedMap<(u16, u32), u32> {
     let shape = &facts.plan.shape;
     let mut duplicates: SortedMap<_, u32> = SortedMap::new();
     for observation in &facts.recording.observations {
@@ -37,10 +37,10 @@ fn by_request(facts: &Facts<'_>) -> SortedMap<(u16, u32), u32> {
             *duplicates.entry((node, request)).or_default() += 1;
         }
     }
-    let mut stores = SortedMap::new();
+    let mut versions_by_store = SortedMap::new();
     for write in facts.recording.unfinished.retried_writes() {
         let node = &shape.topology.nodes[usize::from(write.store)];
-        let versions = stores
+        let versions = versions_by_store
             .entry(write.store)
             .or_insert_with(|| Versions::of(facts, node));
         let applied = versions

@@ -17,7 +17,7 @@ use netsplit_engine::vocabulary::Observed;
 use super::{duplicates, recovery, replica_counts};
 
 /// The observer of the secondary effects of faults.
-pub(super) const EFFECTS: Observer = Observer {
+pub(super) const FAULT_EFFECTS: Observer = Observer {
     metrics: &[
         MetricDefinition {
             id: "recovery",
@@ -28,7 +28,7 @@ pub(super) const EFFECTS: Observer = Observer {
             line: Some(("availability", "availability")),
             text: "Time from the end of the last fault until availability recovers. For a permanent fault, recovery time is measured from the start of the fault. The system counts as recovered once its availability stays at or above 95 % of the pre-fault level, allowing for sampling error. Recovery time is not reported if the system never recovers.",
             applies: |plan| recovery::is_observable(plan) || plan.wants("recovery"),
-            measure: recovery::time,
+            measure: recovery::recovery_seconds,
             note: recovery::note,
         },
         MetricDefinition {
@@ -99,31 +99,36 @@ const EXHAUSTED_UTILISATION: f64 = 0.99;
 /// The end of the first bin in which a node's threads are exhausted.
 fn exhausted_at(facts: &Facts<'_>, node: u16) -> Option<Instant> {
     let (recording, node) = (facts.recording, usize::from(node));
-    let shape = &facts.plan.shape.topology.nodes[node];
+    let node_info = &facts.plan.shape.topology.nodes[node];
     let capacity = Capacity::of(facts.plan, node)?;
-    let processes = &recording.processes[shape.first as usize..][..shape.endpoints().len()];
+    let processes = &recording.processes[node_info.first as usize..][..node_info.endpoints().len()];
     (0..recording.end.0 / recording.bin.0.max(1)).find_map(|bin| {
-        let busy: u64 = processes
+        let busy_thread_nanos: u64 = processes
             .iter()
             .map(|process| process.bins[bin as usize].slot_area)
             .sum();
         let [from, to] = [bin, bin + 1].map(|bin| Instant(bin * recording.bin.0));
-        let used = replica_counts::utilisation(facts, (node, &capacity), busy as f64, (from, to))?;
-        (used >= EXHAUSTED_UTILISATION).then_some(to)
+        let utilisation = replica_counts::utilisation(
+            facts,
+            (node, &capacity),
+            busy_thread_nanos as f64,
+            (from, to),
+        )?;
+        (utilisation >= EXHAUSTED_UTILISATION).then_some(to)
     })
 }
 
 /// A healthy node that has called a faulty one, directly or through other nodes.
 #[derive(Clone, Copy)]
-struct Exposure {
+struct ExposedNode {
     node: u16,
     faulty_node: u16,
     /// The start of the fault.
-    from: Instant,
+    fault_start: Instant,
 }
 
 /// Every exposed node, with its earliest fault.
-fn exposures(facts: &Facts<'_>) -> Vec<Exposure> {
+fn exposed_nodes(facts: &Facts<'_>) -> Vec<ExposedNode> {
     let shape = &facts.plan.shape;
     let mut fault_starts = faulted_nodes(facts.plan);
     fault_starts.retain(|(_, from)| *from < facts.recording.end);
@@ -140,10 +145,10 @@ fn exposures(facts: &Facts<'_>) -> Vec<Exposure> {
                     && !shape.is_client(node)
                     && visited.insert(node)
                 {
-                    exposures.push(Exposure {
+                    exposures.push(ExposedNode {
                         node,
                         faulty_node,
-                        from,
+                        fault_start: from,
                     });
                     callees.push(node);
                 }
@@ -154,14 +159,14 @@ fn exposures(facts: &Facts<'_>) -> Vec<Exposure> {
 }
 
 fn check_cascade(facts: &Facts<'_>) -> Judgement {
-    let exposed = exposures(facts);
+    let exposed = exposed_nodes(facts);
     let exhausted = exposed
         .iter()
         .filter_map(|exposure| Some((*exposure, exhausted_at(facts, exposure.node)?)));
     let (before_fault, after_fault): (Vec<_>, Vec<_>) =
-        exhausted.partition(|(exposure, at)| *at <= exposure.from);
+        exhausted.partition(|(exposure, at)| *at <= exposure.fault_start);
     let Some((
-        Exposure {
+        ExposedNode {
             node, faulty_node, ..
         },
         at,
@@ -173,13 +178,13 @@ fn check_cascade(facts: &Facts<'_>) -> Judgement {
                 "Fault containment cannot be checked, because {label} had exhausted its thread pool before the fault."
             ));
         }
-        let says = "No cascading failure: no node exhausted its thread pool because of a fault in a dependency.";
+        let message = "No cascading failure: no node exhausted its thread pool because of a fault in a dependency.";
         let cases = "calls from a healthy service to a faulty node";
-        return Judgement::checked(exposed.len(), cases, says.to_owned(), None);
+        return Judgement::checked(exposed.len(), cases, message.to_owned(), None);
     };
     let nodes = &facts.plan.shape.topology.nodes;
     let (victim, faulty) = (&nodes[node as usize], &nodes[faulty_node as usize]);
-    let says = format!(
+    let message = format!(
         "Cascading failure at {:.3} s: all threads of {} are blocked because of a fault in {}.",
         at.as_secs(),
         victim.label,
@@ -192,7 +197,7 @@ fn check_cascade(facts: &Facts<'_>) -> Judgement {
             .endpoints()
             .map(|own_number| victim.first + own_number)
             .collect(),
-        says: says.clone(),
+        says: message.clone(),
     };
-    Judgement::failed(says, evidence)
+    Judgement::failed(message, evidence)
 }

@@ -9,29 +9,29 @@ use netsplit_engine::plan::{Change, Plan, PlannedFault};
 use netsplit_engine::recording::Level;
 use netsplit_engine::simulation::Simulation;
 
-use super::defaults::start_up;
+use super::defaults::first_election_end;
 use super::incident::is_incident_metric;
-use super::requests::{Counts, Totals, allowed_failures};
-use crate::planner::faults::disabled;
+use super::requests::{MeasuredRequests, Totals, allowed_failure_ratio};
+use crate::planner::faults::disabled_fault;
 
 /// The event count above which the fault-free run is skipped, unless an SLO needs it.
 const MAX_EVENTS: u64 = 5_000_000;
 
 /// Failures within this time after a fault may still be its effect.
-const AFTERMATH: Span = Span(SECOND);
+const FAULT_EFFECT_WINDOW: Span = Span(SECOND);
 
 /// The failure ratios of the fault-free run.
 #[derive(Clone, Copy, Default)]
 pub(super) struct FailureRatios {
     pub(super) measured: f64,
     /// The failure ratio after the first election, which a running system does not repeat.
-    pub(super) steady: f64,
+    pub(super) steady_state: f64,
 }
 
 /// The failure ratios of the fault-free run; `None` if they are unknown.
-pub(super) struct FaultFree(pub(super) Option<FailureRatios>);
+pub(super) struct FaultFreeRatios(pub(super) Option<FailureRatios>);
 
-impl Derived for FaultFree {
+impl Derived for FaultFreeRatios {
     fn of(facts: &Facts<'_>) -> Self {
         Self(if facts.recording.truncated.is_some() {
             None
@@ -74,8 +74,8 @@ fn fails_only_in_incident(facts: &Facts<'_>) -> bool {
     });
     let (mut requests, mut successes, mut peaks) = (0, 0, [0, 0]);
     for second in &facts.get::<Totals>().0.seconds {
-        let is_outside =
-            second.end + AFTERMATH < from || second.end.since(to) > AFTERMATH + Span(SECOND);
+        let is_outside = second.end + FAULT_EFFECT_WINDOW < from
+            || second.end.since(to) > FAULT_EFFECT_WINDOW + Span(SECOND);
         let peak = &mut peaks[usize::from(is_outside)];
         *peak = second.requests.max(*peak);
         if is_outside {
@@ -84,9 +84,9 @@ fn fails_only_in_incident(facts: &Facts<'_>) -> bool {
     }
     // The rule of three gives the 95 % bound of a ratio that was never observed.
     let is_confirmed =
-        allowed_failures(facts.plan).is_some_and(|allowed| allowed * requests as f64 >= 3.0);
-    let starts_clean = from.since(facts.window().0) > AFTERMATH + Span(2 * SECOND);
-    facts.get::<Counts>().failed() == Some(0.0)
+        allowed_failure_ratio(facts.plan).is_some_and(|allowed| allowed * requests as f64 >= 3.0);
+    let starts_clean = from.since(facts.window().0) > FAULT_EFFECT_WINDOW + Span(2 * SECOND);
+    facts.get::<MeasuredRequests>().failure_ratio() == Some(0.0)
         || requests == successes && is_confirmed && starts_clean && 4 * peaks[0] <= 5 * peaks[1]
 }
 
@@ -107,7 +107,7 @@ fn simulate(facts: &Facts<'_>) -> Option<FailureRatios> {
         .iter_mut()
         .filter(|fault| is_incident(facts.plan, fault))
     {
-        *fault = disabled(fault.origin as usize, fault.path.clone(), String::new());
+        *fault = disabled_fault(fault.origin as usize, fault.path.clone(), String::new());
     }
     let level = match facts.recording.sampled {
         0 => Level::Totals,
@@ -118,18 +118,17 @@ fn simulate(facts: &Facts<'_>) -> Option<FailureRatios> {
     recording
         .truncated
         .is_none()
-        .then(|| ratios(&Facts::new(&plan, &recording)))?
+        .then(|| failure_ratios(&Facts::new(&plan, &recording)))?
 }
 
-fn ratios(facts: &Facts<'_>) -> Option<FailureRatios> {
-    let (counts, totals) = (facts.get::<Counts>(), facts.get::<Totals>());
-    let (mut requests, mut successes) = (counts.judged, counts.successes);
-    if let Some(elected_at) = start_up(facts) {
-        for second in totals
-            .0
-            .seconds
-            .iter()
-            .take_while(|second| second.end.since(elected_at) < AFTERMATH + Span(SECOND))
+fn failure_ratios(facts: &Facts<'_>) -> Option<FailureRatios> {
+    let (counts, totals) = (facts.get::<MeasuredRequests>(), facts.get::<Totals>());
+    let (mut requests, mut successes) = (counts.known_outcomes, counts.successes);
+    if let Some(elected_at) = first_election_end(facts) {
+        for second in
+            totals.0.seconds.iter().take_while(|second| {
+                second.end.since(elected_at) < FAULT_EFFECT_WINDOW + Span(SECOND)
+            })
         {
             (requests, successes) = (
                 requests.saturating_sub(second.requests),
@@ -138,7 +137,7 @@ fn ratios(facts: &Facts<'_>) -> Option<FailureRatios> {
         }
     }
     Some(FailureRatios {
-        measured: counts.failed()?,
-        steady: share(requests.saturating_sub(successes), requests)?,
+        measured: counts.failure_ratio()?,
+        steady_state: share(requests.saturating_sub(successes), requests)?,
     })
 }

@@ -40,7 +40,9 @@ fn forged_types(plan: &Plan) -> &[RequestKind] {
 }
 
 /// Each execution of a forged request, with the request.
-fn executions<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u32)> + use<'a> {
+fn forged_executions<'a>(
+    facts: &Facts<'a>,
+) -> impl Iterator<Item = (&'a Observation, u32)> + use<'a> {
     let observations = facts.recording.observations.iter();
     observations.filter_map(|seen| match seen.what {
         Observed::Forged { request } => Some((seen, request)),
@@ -49,24 +51,24 @@ fn executions<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u
 }
 
 fn accepted_count(facts: &Facts<'_>) -> usize {
-    let requests = executions(facts).map(|(_, request)| request);
+    let requests = forged_executions(facts).map(|(_, request)| request);
     requests.collect::<SortedSet<_>>().len()
 }
 
 /// A pass needs a forged request that was rejected as unauthorised: one that merely failed proves nothing.
 fn check(facts: &Facts<'_>) -> Judgement {
     let types = forged_types(facts.plan);
-    let requests = facts.recording.kinds.iter();
-    let requests = requests.zip(&facts.recording.operations);
+    let request_kinds = facts.recording.kinds.iter();
+    let requests = request_kinds.zip(&facts.recording.operations);
     let forged = requests.filter(|(kind, _)| types.contains(kind));
     let sent = forged.clone().count();
-    let Some((execution, request)) = executions(facts).next() else {
+    let Some((execution, request)) = forged_executions(facts).next() else {
         let rejected = forged.filter(|(_, request)| request.outcome == Some(Outcome::Unauthorized));
         let rejected = rejected.count();
-        let says = format!(
+        let message = format!(
             "No forged request was executed ({sent} sent, {rejected} rejected with HTTP 401)."
         );
-        return Judgement::checked(rejected, "rejected forged requests", says, None);
+        return Judgement::checked(rejected, "rejected forged requests", message, None);
     };
     let evidence = Evidence {
         at: execution.at.as_secs(),
@@ -78,11 +80,11 @@ fn check(facts: &Facts<'_>) -> Judgement {
             facts.plan.process_label(execution.process),
         ),
     };
-    let says = format!(
+    let message = format!(
         "{} of {sent} forged requests were executed as if they were genuine.",
         accepted_count(facts)
     );
-    Judgement::failed(says, evidence)
+    Judgement::failed(message, evidence)
 }
 
 fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {

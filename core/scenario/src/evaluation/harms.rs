@@ -4,9 +4,9 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::{Observed, Outcome};
 
-use super::requests::{Counts, Grace};
+use super::requests::{GracePeriods, MeasuredRequests};
 use super::{duplicates, losses, stores};
-use crate::cause::{Harm, Mechanism, Part, out_of};
+use crate::cause::{Harm, Mechanism, Part, divide_by_total};
 use crate::node_kinds::parts;
 use crate::stores::leadership::vacancies;
 use crate::stores::parts as store_parts;
@@ -16,30 +16,30 @@ impl Harm {
     pub fn parts(self, facts: &Facts<'_>) -> Vec<Part> {
         match self {
             Self::StaleHolders => stale_holders(facts),
-            Self::LostWrites => losses::parts(facts),
-            Self::StaleReads => stores::stale_causes::parts(facts),
-            Self::StaleResponses => stores::answers::parts(facts),
-            Self::Duplicates => duplicates::parts(facts),
+            Self::LostWrites => losses::attribute_lost_writes(facts),
+            Self::StaleReads => stores::stale_causes::attribute_stale_reads(facts),
+            Self::StaleResponses => stores::answers::attribute_stale_responses(facts),
+            Self::Duplicates => duplicates::attribute_duplicates(facts),
             Self::Anomalies => parts::anomalies(facts),
             Self::LostEvents => parts::lost_events(facts),
             Self::Failures => harmed_requests(facts, &|request| match request.outcome {
                 Some(_) => !request.is_success(),
                 None => !facts
-                    .get::<Grace>()
+                    .get::<GracePeriods>()
                     .covers(facts.recording.end - request.arrived),
             }),
             Self::Fallbacks => {
                 harmed_requests(facts, &|request| request.outcome == Some(Outcome::Fallback))
             }
-            Self::Leaderless => vacancies::parts(facts),
+            Self::Leaderless => vacancies::attribute_leaderless_time(facts),
             Self::Compensations => parts::compensations(facts),
-            Self::CommitAborts => parts::commit_aborts(facts),
+            Self::CommitAborts => parts::aborted_transactions(facts),
             Self::Aborts => parts::aborts(facts),
             Self::Backlog => parts::peak_backlog(facts),
-            Self::InDoubt => Vec::from_iter(parts::longest_doubt(facts)),
-            Self::SagaDuration => Vec::from_iter(parts::slow_saga(facts)),
-            Self::SplitMajorities => store_parts::split_majorities(facts),
-            Self::ReadInversions => stores::stale_causes::inversions(facts),
+            Self::InDoubt => Vec::from_iter(parts::longest_in_doubt(facts)),
+            Self::SagaDuration => Vec::from_iter(parts::p99_saga(facts)),
+            Self::SplitMajorities => store_parts::attribute_splits(facts),
+            Self::ReadInversions => stores::stale_causes::read_inversions(facts),
             Self::PartialRequests => parts::partial_requests(facts),
             Self::AbandonedSagas => parts::abandoned_sagas(facts),
             Self::UnpublishedRows => parts::unpublished_rows(facts),
@@ -52,10 +52,10 @@ impl Harm {
             Self::WrongReads => parts::wrong_reads(facts),
             Self::ReleasedReservations => parts::released_reservations(facts),
             Self::WrongStates => parts::wrong_states(facts),
-            Self::StaleCost => stores::answers::cost_parts(facts),
+            Self::StaleCost => stores::answers::attribute_stale_cost(facts),
             Self::Conflicts => store_parts::conflicting_writes(facts),
-            Self::Elections => vacancies::elections(facts),
-            Self::LockWait => parts::slow_lock_wait(facts),
+            Self::Elections => vacancies::attribute_elections(facts),
+            Self::LockWait => parts::p99_lock_wait(facts),
             Self::ExpiredLeases => parts::expired_leases(facts),
         }
     }
@@ -70,7 +70,10 @@ fn harmed_requests(facts: &Facts<'_>, is_harmed: &dyn Fn(&ClientRequest) -> bool
         let client = nodes[usize::from(request.client)].first;
         Mechanism::Unknown.at(client).hits(id, request.arrived)
     });
-    out_of(facts.get::<Counts>().judged as usize, parts.collect())
+    divide_by_total(
+        facts.get::<MeasuredRequests>().known_outcomes as usize,
+        parts.collect(),
+    )
 }
 
 fn stale_holders(facts: &Facts<'_>) -> Vec<Part> {

@@ -33,7 +33,7 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Number of times that health checks took an instance out of load balancing, over the whole run. If several callers mark the same instance unhealthy, the removal is counted once per caller.",
         applies: has_health_checks,
-        measure: |facts| Some(count(facts, HealthChange::MarkedDown)),
+        measure: |facts| Some(count_changes(facts, HealthChange::MarkedDown)),
         note: no_note,
     },
     MetricDefinition {
@@ -45,7 +45,7 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Number of times that a replica stopped receiving traffic because it failed its readiness probe, over the whole run.",
         applies: has_readiness,
-        measure: |facts| Some(count(facts, HealthChange::NotReady)),
+        measure: |facts| Some(count_changes(facts, HealthChange::NotReady)),
         note: no_note,
     },
     MetricDefinition {
@@ -57,7 +57,7 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Number of restarts caused by failed liveness probes, over the whole run.",
         applies: has_liveness,
-        measure: |facts| Some(count(facts, HealthChange::Killed)),
+        measure: |facts| Some(count_changes(facts, HealthChange::Killed)),
         note: no_note,
     },
 ];
@@ -87,7 +87,7 @@ fn changes<'a>(
     })
 }
 
-fn count(facts: &Facts<'_>, wanted: HealthChange) -> f64 {
+fn count_changes(facts: &Facts<'_>, wanted: HealthChange) -> f64 {
     let matching = changes(facts).filter(|(_, change)| *change == wanted);
     matching.count() as f64
 }

@@ -12,11 +12,11 @@ use netsplit_engine::observer::{Course, Facts, MetricDefinition, Observer, Shown
 use netsplit_engine::plan::{Load, Plan};
 use serde::Serialize;
 
-use super::fault_free::{FaultFree, is_incident};
-use super::requests::{Counts, Ends, Totals, allowed_failures};
+use super::fault_free::{FaultFreeRatios, is_incident};
+use super::requests::{CompletionCounts, MeasuredRequests, Totals, allowed_failure_ratio};
 
 /// 365 days, in seconds.
-const YEAR: f64 = 31_536_000.0;
+const SECONDS_PER_YEAR: f64 = 31_536_000.0;
 
 pub(super) const INCIDENT: Observer = Observer {
     metrics: &[
@@ -54,7 +54,7 @@ pub fn is_incident_metric(id: &str) -> bool {
 }
 
 fn applies(plan: &Plan) -> bool {
-    allowed_failures(plan).is_some()
+    allowed_failure_ratio(plan).is_some()
         && plan
             .faults
             .iter()
@@ -80,7 +80,7 @@ impl Incident {
     /// Computes the cost from three failure ratios: without faults, in a run that measures `seconds`, and as the SLO allows.
     pub fn new([usual, failed, allowed]: [f64; 3], seconds: f64, is_lower_bound: bool) -> Self {
         let outage_seconds = (failed - usual).max(0.0) * seconds;
-        let budget = (allowed - usual) * YEAR;
+        let budget = (allowed - usual) * SECONDS_PER_YEAR;
         Self {
             outage_seconds,
             incidents_per_year: if budget <= 0.0 {
@@ -93,11 +93,12 @@ impl Incident {
     }
 
     fn of(facts: &Facts<'_>) -> Option<Self> {
-        let baseline = facts.get::<FaultFree>().0?;
+        let baseline = facts.get::<FaultFreeRatios>().0?;
         let ratios = [
-            baseline.steady,
-            facts.get::<Counts>().failed()? - baseline.measured + baseline.steady,
-            allowed_failures(facts.plan)?,
+            baseline.steady_state,
+            facts.get::<MeasuredRequests>().failure_ratio()? - baseline.measured
+                + baseline.steady_state,
+            allowed_failure_ratio(facts.plan)?,
         ];
         Some(Self::new(ratios, facts.seconds(), may_cost_more(facts)))
     }
@@ -129,16 +130,16 @@ pub fn may_cost_more(facts: &Facts<'_>) -> bool {
     let nodes = facts.plan.settings[0].nodes.iter();
     let mut loads = nodes.filter_map(|node| node.workload.as_ref());
     let (ends, last_second) = (
-        facts.get::<Ends>(),
+        facts.get::<CompletionCounts>(),
         facts.window().1.0.saturating_sub(SECOND),
     );
     let first_bin = Course::of(facts.recording).bin_of(Instant(last_second));
-    let overdue = facts.get::<Counts>().overdue.len() as u64;
+    let overdue = facts.get::<MeasuredRequests>().overdue_ages.len() as u64;
     let failures = ends.failures().skip(first_bin).sum::<u64>() + overdue;
     let before_faults = facts.get::<Totals>().0.before_faults;
-    let expected = share(before_faults.failures, before_faults.requests).unwrap_or(0.0)
-        * ends.all[first_bin..].iter().sum::<u64>() as f64;
-    failures as f64 > expected + 3.0 * expected.sqrt()
+    let expected_failures = share(before_faults.failures, before_faults.requests).unwrap_or(0.0)
+        * ends.completed[first_bin..].iter().sum::<u64>() as f64;
+    failures as f64 > expected_failures + 3.0 * expected_failures.sqrt()
         || facts.recording.truncated.is_some()
         || loads.any(|workload| matches!(workload.load, Load::Closed { .. }))
 }

@@ -16,7 +16,7 @@ use netsplit_machines::replication::quorum::QuorumSettings;
 use crate::cause::{Mechanism, Part};
 use crate::censoring::is_worst_case;
 use crate::node_kinds::{self, unconfirmed_flushes};
-use crate::stores::losses::{StoreLosses, unreplicated};
+use crate::stores::losses::{StoreLosses, unreplicated_stores};
 use crate::stores::parts::OutrankedWrites;
 use crate::stores::{is_acknowledged_write, stranded_writes};
 
@@ -33,7 +33,7 @@ pub(super) const LOSSES: Observer = Observer {
         applies: may_lose_writes,
         measure: |facts| {
             let at_risk = if is_worst_case(facts) {
-                stranded(facts)
+                stranded_write_count(facts)
             } else {
                 0
             };
@@ -63,29 +63,29 @@ impl Derived for AllLosses {
     fn of(facts: &Facts<'_>) -> Self {
         // If any node makes the check apply, the losses of all nodes count.
         let mut losses = facts.get::<StoreLosses>().0.clone();
-        let others = node_kinds::OBSERVERS
+        let other_loss_sources = node_kinds::OBSERVERS
             .iter()
             .flat_map(|observer| observer.losses);
-        losses.extend(others.flat_map(|detector| (detector.find)(facts)));
+        losses.extend(other_loss_sources.flat_map(|detector| (detector.find)(facts)));
         sort::by_key(&mut losses, |loss| (loss.at, loss.value));
         Self(losses)
     }
 }
 
 /// The number of acknowledged writes to unreplicated stores that are down at the end of the run.
-fn on_lost_hosts(facts: &Facts<'_>) -> usize {
-    let stores = unreplicated(facts.plan);
+fn writes_on_lost_hosts(facts: &Facts<'_>) -> usize {
+    let stores = unreplicated_stores(facts.plan);
     let down_stores = stores.filter(|(_, node)| facts.recording.unfinished.is_unready(node.first));
     let calls = down_stores.flat_map(|(index, _)| facts.calls_of(index));
     calls.filter(|call| is_acknowledged_write(call)).count()
 }
 
 /// The number of acknowledged writes that are lost unless a replica returns.
-fn stranded(facts: &Facts<'_>) -> usize {
-    stranded_writes(facts) + on_lost_hosts(facts)
+fn stranded_write_count(facts: &Facts<'_>) -> usize {
+    stranded_writes(facts) + writes_on_lost_hosts(facts)
 }
 
-fn confirmed_writes(facts: &Facts<'_>) -> usize {
+fn acknowledged_write_count(facts: &Facts<'_>) -> usize {
     let calls = facts.recording.store_calls.iter();
     let calls = calls.map(|call| (call.kind, call.outcome));
     let requests = facts.recording.operations.iter();
@@ -98,17 +98,17 @@ fn confirmed_writes(facts: &Facts<'_>) -> usize {
 fn check(facts: &Facts<'_>) -> Judgement {
     let losses = facts.get::<AllLosses>();
     let Some(first_loss) = losses.0.first() else {
-        let stranded = stranded(facts);
+        let stranded = stranded_write_count(facts);
         if stranded > 0 {
             return Judgement::inconclusive(format!(
                 "Some acknowledged writes exist only on replicas that are down or unreachable at the end of the run (writes: {stranded}). The writes are lost unless those replicas return."
             ));
         }
-        let says = "No acknowledged write was lost.";
+        let message = "No acknowledged write was lost.";
         return Judgement::checked(
-            confirmed_writes(facts),
+            acknowledged_write_count(facts),
             "acknowledged writes",
-            says.to_owned(),
+            message.to_owned(),
             None,
         )
         .unless_unfinished(unconfirmed_flushes(facts), "write-behind flushes");
@@ -118,26 +118,26 @@ fn check(facts: &Facts<'_>) -> Judgement {
         (Some(request), ordinal @ 1..) => format!("Write {} of request #{request}", ordinal + 1),
         _ => format!("The write of value {}", first_loss.value),
     };
-    let says = format!(
+    let message = format!(
         "{write} to key {} was acknowledged, but was lost at {:.3} s: the write is missing from {name}.",
         first_loss.key,
         first_loss.at.as_secs()
     );
     let summary = match losses.0.len() {
-        1 => says.clone(),
-        count => format!("{count} writes were lost. {says}"),
+        1 => message.clone(),
+        count => format!("{count} writes were lost. {message}"),
     };
     let evidence = Evidence {
         at: first_loss.at.as_secs(),
         requests: losses.0.iter().filter_map(Loss::request).take(20).collect(),
         processes: vec![first_loss.process],
-        says,
+        says: message,
     };
     Judgement::failed(summary, evidence)
 }
 
 /// The lost writes, each at the first process of its node. A kind of node has one detector, which finds one mechanism.
-pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
+pub(super) fn attribute_lost_writes(facts: &Facts<'_>) -> Vec<Part> {
     let (plan, shape) = (facts.plan, &facts.plan.shape);
     let part = |loss: &Loss| {
         let node = usize::from(shape.processes[loss.process as usize].node);
@@ -146,7 +146,7 @@ pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
             .machine_as::<QuorumSettings>()
             .is_some()
         {
-            inversion(facts, node)
+            timestamp_inversion_cause(facts, node)
         } else if shape.traits[node].is_cache || shape.topology.nodes[node].members() == 1 {
             Mechanism::Unflushed
         } else if plan
@@ -155,7 +155,7 @@ pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
         {
             Mechanism::UnreplicatedTail
         } else if facts.get::<OutrankedWrites>().0.contains(&loss.value) {
-            inversion(facts, node)
+            timestamp_inversion_cause(facts, node)
         } else if facts.get::<DiscardedValues>().0.contains(&loss.value) {
             Mechanism::Overwritten
         } else {
@@ -170,13 +170,13 @@ pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
         let at_risk = Mechanism::Unknown
             .at(0)
             .hits(NO_REQUEST, facts.recording.end);
-        parts.extend(std::iter::repeat_n(at_risk, stranded(facts)));
+        parts.extend(std::iter::repeat_n(at_risk, stranded_write_count(facts)));
     }
     parts
 }
 
 /// The mechanism by which a later write to a store gets the older timestamp. Without clock skew, a delayed retry can do that too.
-pub(super) fn inversion(facts: &Facts<'_>, store: usize) -> Mechanism {
+pub(super) fn timestamp_inversion_cause(facts: &Facts<'_>, store: usize) -> Mechanism {
     let processes = facts.plan.shape.topology.nodes[store].processes();
     let mut clock_faults = facts.plan.faults.iter().filter(|fault| {
         matches!(fault.effect, Some(Effect::Clock { .. }))

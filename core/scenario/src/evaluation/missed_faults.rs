@@ -14,7 +14,7 @@ pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
     if plan.deployments.is_empty() || recording.truncated.is_some() {
         return Vec::new();
     }
-    let absences = absences(plan, recording);
+    let absences = absent_periods(plan, recording);
     let is_absent = |fault: &PlannedFault, process: &u32| {
         let periods = absences.get(process).map_or(&[][..], Vec::as_slice);
         let started = periods.partition_point(|(from, _)| *from <= fault.from);
@@ -22,7 +22,7 @@ pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
             .last()
             .is_some_and(|(_, to)| fault.to <= *to)
     };
-    let misses = |fault: &PlannedFault| {
+    let misses_all_targets = |fault: &PlannedFault| {
         let has_fixed_targets = fault.dynamic_target.is_none() && !fault.processes.is_empty();
         let mut targets = fault.processes.iter();
         fault.effect.is_some()
@@ -32,7 +32,7 @@ pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
     let faults = plan
         .faults
         .chunk_by(|fault, next| fault.origin == next.origin);
-    let missed = faults.filter(|parts| parts.iter().all(misses));
+    let missed = faults.filter(|parts| parts.iter().all(misses_all_targets));
     let notice = |parts: &[PlannedFault]| {
         let problem = "no target of the fault existed while it was active, so it had no effect";
         let advice = "target an instance that always exists, or the whole node";
@@ -42,7 +42,7 @@ pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
 }
 
 /// The periods in which each process did not exist, in time order.
-fn absences(plan: &Plan, recording: &Recording) -> SortedMap<u32, Vec<(Instant, Instant)>> {
+fn absent_periods(plan: &Plan, recording: &Recording) -> SortedMap<u32, Vec<(Instant, Instant)>> {
     let from_start = |process| (process, vec![(Instant::ZERO, Instant::NEVER)]);
     let mut absences: SortedMap<_, _> = plan.absent_processes().map(from_start).collect();
     for observation in &recording.observations {

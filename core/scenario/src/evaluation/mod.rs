@@ -27,9 +27,9 @@ pub(crate) mod unexercised;
 pub(crate) mod warnings;
 
 #[doc(hidden)]
-pub(crate) use deployments::postponed_replicas;
+pub(crate) use deployments::postponed_replica_notice;
 pub use missed_faults::missed_faults;
-pub(crate) use proportion::InFlight;
+pub(crate) use proportion::InFlightEffect;
 #[doc(hidden)]
 pub use stores::{completion, deciding_history, session_history, users_of};
 pub use totals::{node_summaries, route_summaries};
@@ -46,7 +46,7 @@ use crate::node_kinds;
 use crate::policies;
 
 /// Observers that need only client requests and totals.
-const REQUESTS: &[Observer] = &[
+const REQUEST_OBSERVERS: &[Observer] = &[
     processes::PROCESSES,
     requests::REQUESTS,
     requests::ERROR_BUDGET,
@@ -54,24 +54,24 @@ const REQUESTS: &[Observer] = &[
 ];
 
 /// Observers of prices and replica counts.
-const PRICES: &[Observer] = &[cost::COST, deployments::DEPLOYMENTS];
+const COST_OBSERVERS: &[Observer] = &[cost::COST, deployments::DEPLOYMENTS];
 
 /// Observers of request totals and prices, which sampling leaves exact.
-const EXACT_WHEN_SAMPLED: [&[Observer]; 2] = [REQUESTS, PRICES];
+const EXACT_WHEN_SAMPLED: [&[Observer]; 2] = [REQUEST_OBSERVERS, COST_OBSERVERS];
 
 /// Every observer (a set of metric, check and chart definitions), in groups and in display order.
 #[doc(hidden)]
 pub const ALL: [&[Observer]; 8] = [
-    REQUESTS,
+    REQUEST_OBSERVERS,
     &[stores::STORES],
-    PRICES,
+    COST_OBSERVERS,
     &[losses::LOSSES],
     crate::stores::OBSERVERS,
     node_kinds::OBSERVERS,
     policies::OBSERVERS,
     &[
         accounting::ACCOUNTING,
-        effects::EFFECTS,
+        effects::FAULT_EFFECTS,
         health::HEALTH,
         forgery::FORGERY,
     ],
@@ -83,7 +83,7 @@ pub fn all() -> impl Iterator<Item = &'static Observer> + Clone {
 }
 
 /// The observers that the recording's level of detail supports.
-fn of(recording: &Recording) -> impl Iterator<Item = &'static Observer> + Clone {
+fn supported_observers(recording: &Recording) -> impl Iterator<Item = &'static Observer> + Clone {
     let groups = if recording.sampled == 0 {
         &ALL[..]
     } else {
@@ -96,7 +96,9 @@ fn of(recording: &Recording) -> impl Iterator<Item = &'static Observer> + Clone 
 pub(crate) fn needs_all_requests(facts: &Facts<'_>, id: &str) -> bool {
     let metrics = metrics().map(|metric| (metric.id, metric.applies));
     let mut definitions = metrics.chain(verdicts().map(|verdict| (verdict.id, verdict.applies)));
-    let mut exact_metrics = REQUESTS.iter().flat_map(|observer| observer.metrics);
+    let mut exact_metrics = REQUEST_OBSERVERS
+        .iter()
+        .flat_map(|observer| observer.metrics);
     facts.recording.sampled > 0
         && definitions.any(|(known_id, applies)| known_id == id && applies(facts.plan))
         && !exact_metrics.any(|metric| metric.id == id)
@@ -144,7 +146,8 @@ pub fn measure(facts: &Facts<'_>) -> Vec<Metric> {
 #[doc(hidden)]
 pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
     let is_asked = |id: &str| ids.is_none_or(|ids| ids.contains(&id));
-    let selected = metrics_of(of(facts.recording)).filter(|metric| is_asked(metric.id));
+    let selected =
+        metrics_of(supported_observers(facts.recording)).filter(|metric| is_asked(metric.id));
     let mut measured: Vec<_> = selected.filter_map(|metric| metric.of(facts)).collect();
     let is_missing = |id: &&str| measured.iter().all(|metric| metric.id != *id);
     if ids.is_none_or(|ids| ids.iter().any(is_missing)) {
@@ -156,7 +159,7 @@ pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
         .partition(|metric| facts.plan.wants(&metric.id));
     metrics.extend(others);
     incident::mark_bounds(facts, &mut metrics);
-    assumptions::mark_costs(facts.plan, &mut metrics);
+    assumptions::mark_placeholder_costs(facts.plan, &mut metrics);
     metrics
 }
 
@@ -168,7 +171,7 @@ pub fn check(facts: &Facts<'_>) -> Vec<Verdict> {
 /// Like [`check`], but evaluates only the checks whose id satisfies `is_asked`.
 #[doc(hidden)]
 pub fn check_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
-    let verdicts = of(facts.recording).flat_map(|observer| observer.verdicts);
+    let verdicts = supported_observers(facts.recording).flat_map(|observer| observer.verdicts);
     let selected = verdicts.filter(|verdict| is_asked(verdict.id));
     selected.filter_map(|verdict| verdict.of(facts)).collect()
 }
@@ -181,7 +184,7 @@ pub fn charts(facts: &Facts<'_>) -> Vec<Chart> {
 /// Like [`charts`], but computes only the charts whose id satisfies `is_asked`.
 #[doc(hidden)]
 pub fn charts_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Chart> {
-    let charts = of(facts.recording).flat_map(|observer| observer.charts);
+    let charts = supported_observers(facts.recording).flat_map(|observer| observer.charts);
     let applicable = charts.filter(|chart| is_asked(chart.id) && (chart.applies)(facts.plan));
     let time_axis = Course::of(facts.recording);
     let chart = applicable.map(|chart| Chart {
@@ -197,9 +200,9 @@ pub fn charts_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Ch
 
 /// Computes the curves of a run: plots whose x axis is not simulated time, such as read freshness.
 pub fn curves(facts: &Facts<'_>) -> Vec<Curve> {
-    let curves = of(facts.recording).flat_map(|observer| observer.curves);
+    let curves = supported_observers(facts.recording).flat_map(|observer| observer.curves);
     let mut curves: Vec<Curve> = curves.filter_map(|curve| curve.of(facts)).collect();
-    for model in of(facts.recording).flat_map(|observer| observer.expectations) {
+    for model in supported_observers(facts.recording).flat_map(|observer| observer.expectations) {
         for curve in &mut curves {
             model.add_to(curve, facts);
         }
@@ -209,7 +212,7 @@ pub fn curves(facts: &Facts<'_>) -> Vec<Curve> {
 
 /// Computes a run's state timelines, which show how the states of components change over time.
 pub fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
-    let definitions = of(facts.recording).flat_map(|observer| observer.timelines);
+    let definitions = supported_observers(facts.recording).flat_map(|observer| observer.timelines);
     let applicable = definitions.filter(|timelines| (timelines.applies)(facts.plan));
     applicable
         .flat_map(|timelines| (timelines.find)(facts))

@@ -7,7 +7,7 @@ use netsplit_engine::vocabulary::{ReportName, Status};
 
 /// Conditions and reports of processes.
 pub(super) const PROCESSES: Observer = Observer {
-    rows: &[conditions, reports],
+    rows: &[condition_rows, report_rows],
     marks: &[auxiliary_badge],
     ..Observer::NONE
 };
@@ -18,14 +18,14 @@ fn auxiliary_badge(moment: &Moment<'_>, process: u32) -> Option<Mark> {
     let node = &moment.plan.shape.topology.nodes[instance.node as usize];
     let is_auxiliary = instance.replica >= node.members();
     let monitors = &moment.plan.shape.multi_zone_monitors;
-    let says = if monitors.binary_search(&process).is_ok() {
+    let description = if monitors.binary_search(&process).is_ok() {
         "spans the replicas' zones and fails only if a majority of those zones fail"
     } else {
         "stores no data"
     };
     (is_auxiliary && moment.status(process) == Status::Up).then(|| Mark {
         letter: node.auxiliaries.letter().to_ascii_uppercase(),
-        says: format!("{}: {says}", node.auxiliaries.role),
+        says: format!("{}: {description}", node.auxiliaries.role),
         tone: Tone::Plain,
     })
 }
@@ -37,36 +37,36 @@ fn row(label: &str, value: String) -> Row {
     }
 }
 
-fn conditions(moment: &Moment<'_>, process: u32) -> Vec<Row> {
+fn condition_rows(moment: &Moment<'_>, process: u32) -> Vec<Row> {
     let condition = moment.condition(process);
     let mut rows = Vec::new();
     if condition.slowness != 1.0 {
-        let says = format!("{}x processing time", condition.slowness);
-        rows.push(row("slowdown", says));
+        let text = format!("{}x processing time", condition.slowness);
+        rows.push(row("slowdown", text));
     }
     if condition.errors > 0.0 {
-        let says = format!("{} % of requests", condition.errors * 100.0);
-        rows.push(row("error rate", says));
+        let text = format!("{} % of requests", condition.errors * 100.0);
+        rows.push(row("error rate", text));
     }
     if condition.clock_offset != 0 || condition.clock_rate != 1.0 {
         let offset = condition.clock_offset as f64 / 1e9;
-        let says = format!("offset {offset:+} s, rate {}x", condition.clock_rate);
-        rows.push(row("clock skew", says));
+        let text = format!("offset {offset:+} s, rate {}x", condition.clock_rate);
+        rows.push(row("clock skew", text));
     }
     rows
 }
 
-fn reports(moment: &Moment<'_>, process: u32) -> Vec<Row> {
+fn report_rows(moment: &Moment<'_>, process: u32) -> Vec<Row> {
     let names = ReportName::ALL.into_iter();
     let reported = names.filter_map(|name| Some((name, moment.report(process, name)?)));
     let first_process = process - moment.plan.shape.processes[process as usize].replica;
-    let print = |name: ReportName, value: u64| match name {
+    let format_report = |name: ReportName, value: u64| match name {
         ReportName::Vote | ReportName::Leader if value > 0 => {
             moment.name(first_process + value as u32 - 1).to_owned()
         }
         _ => name.print(value),
     };
     reported
-        .map(|(name, value)| row(name.word(), print(name, value)))
+        .map(|(name, value)| row(name.word(), format_report(name, value)))
         .collect()
 }

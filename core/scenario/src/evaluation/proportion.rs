@@ -6,21 +6,24 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Comparison, Goal};
 
 use super::confidence;
-use super::requests::{Counts, Grace, PERCENTILES, UsualLatency, allowed_failures, select};
+use super::requests::{
+    GracePeriods, MeasuredRequests, PERCENTILES, UsualLatency, allowed_failure_ratio,
+    resolve_metric_id,
+};
 
 /// The measured requests of one or more runs, against one SLO.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Proportion {
+pub(super) struct SloSample {
     requests: u64,
     /// The requests that miss the SLO, or may still do so.
     misses: u64,
     /// The ratio of requests that may miss the SLO.
-    pub(super) allowed: f64,
+    pub(super) allowed_miss_ratio: f64,
     /// For a percentile SLO, the latency above which a request misses it.
-    limit: Option<f64>,
+    latency_limit: Option<f64>,
 }
 
-impl Proportion {
+impl SloSample {
     pub(super) fn of(facts: &Facts<'_>, goal: &Goal) -> Option<Self> {
         let Goal::Metric {
             id,
@@ -30,50 +33,58 @@ impl Proportion {
         else {
             return None;
         };
-        let (metric, counts) = select(facts, id)?;
-        let failures = counts.judged - counts.successes;
+        let (metric, counts) = resolve_metric_id(facts, id)?;
+        let failures = counts.known_outcomes - counts.successes;
         let (misses, allowed) = match (metric, comparison) {
             ("availability", Comparison::AtLeast) => (failures, 1.0 - bound),
             ("error_budget", Comparison::AtMost) => {
-                (failures, bound * allowed_failures(facts.plan)?)
+                (failures, bound * allowed_failure_ratio(facts.plan)?)
             }
             ("fallbacks", Comparison::AtMost) => (counts.fallbacks, *bound),
             (_, Comparison::AtMost) => return Self::of_percentile(facts, metric, &counts, *bound),
             (_, Comparison::AtLeast) => return None,
         };
         Some(Self {
-            requests: counts.judged,
+            requests: counts.known_outcomes,
             misses,
-            allowed,
-            limit: None,
+            allowed_miss_ratio: allowed,
+            latency_limit: None,
         })
     }
 
-    fn of_percentile(facts: &Facts<'_>, metric: &str, counts: &Counts, bound: f64) -> Option<Self> {
+    fn of_percentile(
+        facts: &Facts<'_>,
+        metric: &str,
+        counts: &MeasuredRequests,
+        bound: f64,
+    ) -> Option<Self> {
         let of_successes = metric.strip_suffix("_success");
         let mut percentiles = PERCENTILES.iter();
         let (_, share) = percentiles.find(|&&(id, _)| id == of_successes.unwrap_or(metric))?;
-        let limit = Span::from_secs(bound.max(0.0));
-        let is_usual = || facts.get::<UsualLatency>().0 <= limit;
+        let latency_limit = Span::from_secs(bound.max(0.0));
+        let is_usual = || facts.get::<UsualLatency>().0 <= latency_limit;
         let pending = counts
-            .pending
+            .pending_ages
             .iter()
-            .filter(|age| **age > limit || !is_usual());
-        let unfinished = counts.overdue.iter().chain(pending);
+            .filter(|age| **age > latency_limit || !is_usual());
+        let unfinished = counts.overdue_ages.iter().chain(pending);
         // An unfinished request is among the latencies with its age, but not among those of the successes.
         let (requests, misses) = if of_successes.is_some() {
             let unfinished = unfinished.count() as u64;
-            let slow = counts.success_latencies.above(limit).0;
-            (counts.successes + unfinished, slow + unfinished)
+            let slow_count = counts.success_latencies.above(latency_limit).0;
+            (counts.successes + unfinished, slow_count + unfinished)
         } else {
-            let within_limit = unfinished.filter(|age| **age <= limit).count() as u64;
-            (counts.all, counts.latencies.above(limit).0 + within_limit)
+            let within_limit = unfinished.filter(|age| **age <= latency_limit).count() as u64;
+            (
+                counts.total,
+                counts.latencies.above(latency_limit).0 + within_limit,
+            )
         };
         Some(Self {
             requests,
             misses,
-            allowed: 1.0 - share,
-            limit: Some(bound),
+            allowed_miss_ratio: 1.0 - share,
+            latency_limit: Some(bound),
         })
     }
 
@@ -81,11 +92,11 @@ impl Proportion {
     fn is_met_without(&self, excused: usize) -> bool {
         let [misses, requests] =
             [self.misses, self.requests].map(|count| count.saturating_sub(excused as u64) as f64);
-        misses <= self.allowed * requests + 1e-9
+        misses <= self.allowed_miss_ratio * requests + 1e-9
     }
 
     /// Adds the requests of another run.
-    pub(super) fn pooled(self, other: Self) -> Self {
+    pub(super) fn pooled_with(self, other: Self) -> Self {
         Self {
             requests: self.requests + other.requests,
             misses: self.misses + other.misses,
@@ -96,8 +107,8 @@ impl Proportion {
     /// A warning if the sample is too small to confirm the SLO. `advice` says how to get a given multiple of the requests.
     ///
     /// An SLO that allows no miss is a statement about the simulated requests only.
-    pub(super) fn warning(&self, advice: &dyn Fn(f64) -> String) -> Option<String> {
-        let (requests, misses, allowed) = (self.requests, self.misses, self.allowed);
+    pub(super) fn small_sample_warning(&self, advice: &dyn Fn(f64) -> String) -> Option<String> {
+        let (requests, misses, allowed) = (self.requests, self.misses, self.allowed_miss_ratio);
         let is_testable = requests > 0 && allowed > 0.0 && allowed < 1.0;
         if !is_testable || confidence::excludes(requests, misses, allowed) {
             return None;
@@ -111,14 +122,14 @@ impl Proportion {
             .next()
             .unwrap_or(1e3);
         let confirmed_ratio = Unit::Share.print(1.0 - (bound * scale).ceil() / scale);
-        let criterion = self.limit.map_or_else(
+        let criterion = self.latency_limit.map_or_else(
             || "meet it".to_owned(),
             |limit| format!("take {} or less", Unit::Seconds.print(limit)),
         );
         let remedy = confidence::needed(requests, misses, allowed).map_or_else(
             || "The result is too close to the SLO for a larger sample to decide it.".to_owned(),
             |needed| {
-                let (count, factor) = (round_up(needed), needed / requests as f64);
+                let (count, factor) = (format_rounded_up(needed), needed / requests as f64);
                 format!(
                     "About {count} requests would decide it: {}.",
                     advice(factor)
@@ -133,7 +144,7 @@ impl Proportion {
 }
 
 /// Prints a number, rounded up to two significant digits.
-pub(super) fn round_up(value: f64) -> String {
+pub(super) fn format_rounded_up(value: f64) -> String {
     let mut step = 1.0;
     while value > 100.0 * step {
         step *= 10.0;
@@ -142,7 +153,7 @@ pub(super) fn round_up(value: f64) -> String {
 }
 
 /// How the requests that are in flight at the end of a run affect an SLO.
-pub(crate) enum InFlight {
+pub(crate) enum InFlightEffect {
     /// The requests in flight cannot change the SLO's result.
     Irrelevant,
     /// The requests in flight can change the SLO's result.
@@ -151,7 +162,7 @@ pub(crate) enum InFlight {
     Overdue,
 }
 
-impl InFlight {
+impl InFlightEffect {
     /// Classifies an SLO on a request metric, given whether it has passed.
     pub(crate) fn of(facts: &Facts<'_>, goal: &Goal, has_passed: bool) -> Self {
         let Goal::Metric {
@@ -162,28 +173,29 @@ impl InFlight {
         else {
             return Self::Irrelevant;
         };
-        let selected = select(facts, id).filter(|(_, counts)| counts.ended < counts.all);
+        let selected =
+            resolve_metric_id(facts, id).filter(|(_, counts)| counts.ended < counts.total);
         let Some((metric, counts)) = selected else {
             return Self::Irrelevant;
         };
-        let is_young = |age: &&Span| **age < facts.get::<Grace>().possible;
-        let may_succeed = counts.overdue.iter().filter(is_young).count();
+        let is_young = |age: &&Span| **age < facts.get::<GracePeriods>().max_success_age;
+        let may_succeed = counts.overdue_ages.iter().filter(is_young).count();
         let counts_failures = matches!(metric, "availability" | "error_budget");
-        match (Proportion::of(facts, goal), has_passed) {
-            (Some(sample), true) if sample.limit.is_some() && !sample.is_met_without(0) => {
+        match (SloSample::of(facts, goal), has_passed) {
+            (Some(sample), true) if sample.latency_limit.is_some() && !sample.is_met_without(0) => {
                 Self::Decisive
             }
             (Some(sample), false) if counts_failures && sample.is_met_without(may_succeed) => {
                 Self::Decisive
             }
             (Some(sample), false)
-                if counts_failures && sample.is_met_without(counts.overdue.len()) =>
+                if counts_failures && sample.is_met_without(counts.overdue_ages.len()) =>
             {
                 Self::Overdue
             }
             (None, true)
                 if *comparison == Comparison::AtMost
-                    && worst_mean(facts, metric, &counts) > *bound =>
+                    && worst_case_mean(facts, metric, &counts) > *bound =>
             {
                 Self::Decisive
             }
@@ -193,15 +205,15 @@ impl InFlight {
 }
 
 /// The mean latency if pending requests take as long as the slowest usual one, and overdue requests never end; 0 for other metrics.
-fn worst_mean(facts: &Facts<'_>, metric: &str, counts: &Counts) -> f64 {
+fn worst_case_mean(facts: &Facts<'_>, metric: &str, counts: &MeasuredRequests) -> f64 {
     let (mean, usual) = (counts.latencies.mean(), facts.get::<UsualLatency>().0);
     let remaining_times = counts
-        .pending
+        .pending_ages
         .iter()
         .map(|age| usual.as_secs() - age.as_secs());
     match metric {
-        "mean" | "mean_success" if !counts.overdue.is_empty() => f64::INFINITY,
-        "mean" => mean.unwrap_or(0.0) + remaining_times.sum::<f64>().max(0.0) / counts.all as f64,
+        "mean" | "mean_success" if !counts.overdue_ages.is_empty() => f64::INFINITY,
+        "mean" => mean.unwrap_or(0.0) + remaining_times.sum::<f64>().max(0.0) / counts.total as f64,
         _ => 0.0,
     }
 }

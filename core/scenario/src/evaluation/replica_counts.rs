@@ -9,9 +9,9 @@ use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
 /// A count that changes in steps: each value with the time from which it applies, starting at time zero.
 #[derive(Clone, Debug)]
-pub(super) struct Steps(Vec<(Instant, u32)>);
+pub(super) struct StepSeries(Vec<(Instant, u32)>);
 
-impl Steps {
+impl StepSeries {
     fn new(initial: u32) -> Self {
         Self(vec![(Instant::ZERO, initial)])
     }
@@ -29,14 +29,14 @@ impl Steps {
     }
 
     /// The non-empty parts of a time range, each with its count.
-    pub(super) fn parts(
+    pub(super) fn segments(
         &self,
         (from, to): (Instant, Instant),
     ) -> impl Iterator<Item = ((Instant, Instant), u32)> {
         let steps = &self.0[self.0.partition_point(|(at, _)| *at <= from) - 1..];
         let ends = steps.iter().skip(1).map(|(at, _)| *at).chain([to]);
-        let parts = steps.iter().zip(ends);
-        parts
+        let segments = steps.iter().zip(ends);
+        segments
             .take_while(move |((start, _), _)| *start < to)
             .map(move |((start, count), end)| ((from.max(*start), end.min(to)), *count))
             .filter(|((start, end), _)| start < end)
@@ -47,7 +47,7 @@ impl Steps {
         if from >= to {
             return self.at(from).into();
         }
-        let areas = self.parts((from, to));
+        let areas = self.segments((from, to));
         let areas =
             areas.map(|((start, end), count)| u128::from((end - start).0) * u128::from(count));
         areas.sum::<u128>() as f64 / (to - from).0 as f64
@@ -55,20 +55,26 @@ impl Steps {
 }
 
 /// The replica counts of one deployment, including starting and terminating replicas.
-pub(super) struct Counts {
-    pub(super) all: Steps,
+pub(super) struct DeploymentCounts {
+    pub(super) all: StepSeries,
     /// The replicas that run any version but the initial one.
-    pub(super) updated: Steps,
+    pub(super) new_version: StepSeries,
 }
 
 /// The counts of every deployment, by node.
-pub(super) struct ReplicaCounts(pub(super) SortedMap<u16, Counts>);
+pub(super) struct ReplicaCounts(pub(super) SortedMap<u16, DeploymentCounts>);
 
 impl Derived for ReplicaCounts {
     fn of(facts: &Facts<'_>) -> Self {
         let initial_counts = facts.plan.deployments.iter().map(|deployment| {
-            let (all, updated) = (Steps::new(deployment.replicas), Steps::new(0));
-            (deployment.node, Counts { all, updated })
+            let (all, updated) = (StepSeries::new(deployment.replicas), StepSeries::new(0));
+            (
+                deployment.node,
+                DeploymentCounts {
+                    all,
+                    new_version: updated,
+                },
+            )
         });
         let mut nodes: SortedMap<_, _> = initial_counts.collect();
         if nodes.is_empty() {
@@ -88,7 +94,7 @@ impl Derived for ReplicaCounts {
             if let Some(counts) = nodes.get_mut(&facts.plan.shape.processes[process].node) {
                 counts.all.add(observation.at, change);
                 if is_updated[process] {
-                    counts.updated.add(observation.at, change);
+                    counts.new_version.add(observation.at, change);
                 }
             }
         }
@@ -103,26 +109,26 @@ pub(super) fn utilisation(
     slot_area: f64,
     range: (Instant, Instant),
 ) -> Option<f64> {
-    let counts = facts.get::<ReplicaCounts>();
-    let Some(counts) = counts.0.get(&(node as u16)) else {
-        let shape = &facts.plan.shape.topology.nodes[node];
+    let replica_counts = facts.get::<ReplicaCounts>();
+    let Some(counts) = replica_counts.0.get(&(node as u16)) else {
+        let node_info = &facts.plan.shape.topology.nodes[node];
         // The coordinators of a quorum store take the calls, but its replicas do the work.
         let processes = match QuorumStore::of(facts.plan, node) {
-            Some(_) => shape.member_processes().len(),
-            None => shape.endpoints().len(),
+            Some(_) => node_info.member_processes().len(),
+            None => node_info.endpoints().len(),
         };
         return capacity.utilisation(slot_area, processes, range);
     };
-    let parts = counts.all.parts(range);
+    let parts = counts.all.segments(range);
     let areas = parts.map(|(part, count)| capacity.available(part) * f64::from(count));
     let available: f64 = areas.sum();
     (available > 0.0).then(|| (slot_area / available).min(1.0))
 }
 
 /// The monthly price of the replicas that exist, averaged over the measured window.
-pub(super) fn price(facts: &Facts<'_>) -> f64 {
-    let counts = facts.get::<ReplicaCounts>();
-    let deployments = facts.plan.deployments.iter().zip(counts.0.values());
+pub(super) fn mean_monthly_price(facts: &Facts<'_>) -> f64 {
+    let replica_counts = facts.get::<ReplicaCounts>();
+    let deployments = facts.plan.deployments.iter().zip(replica_counts.0.values());
     deployments.fold(facts.plan.price, |price, (deployment, counts)| {
         price
             + deployment.price * (counts.all.mean(facts.window()) - f64::from(deployment.replicas))

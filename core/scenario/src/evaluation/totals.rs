@@ -32,8 +32,14 @@ fn node_summary(
     window: &NodeWindow,
     range: (Instant, Instant),
 ) -> NodeSummary {
-    let time = range.1.0.saturating_sub(range.0.0) as f64;
-    let over_time = |area: f64| if time > 0.0 { area / time } else { 0.0 };
+    let range_nanos = range.1.0.saturating_sub(range.0.0) as f64;
+    let over_time = |area: f64| {
+        if range_nanos > 0.0 {
+            area / range_nanos
+        } else {
+            0.0
+        }
+    };
     NodeSummary {
         node: node.name.clone(),
         utilisation,
@@ -72,7 +78,7 @@ pub fn route_summaries(facts: &Facts<'_>) -> Vec<RouteSummary> {
 }
 
 /// Retry amplification: the highest ratio of all attempts to original attempts on any call.
-pub(super) fn amplification(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn retry_amplification(facts: &Facts<'_>) -> Option<f64> {
     let is_call = |index: &usize| !is_between_replicas(facts.plan, *index);
     let calls = (0..facts.recording.routes.len()).filter(is_call);
     let windows = calls.map(|index| facts.recording.routes[index].window);
@@ -82,14 +88,14 @@ pub(super) fn amplification(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// Messages between the processes of one node, in the measured window.
-pub(super) fn messages(facts: &Facts<'_>) -> u64 {
+pub(super) fn peer_message_count(facts: &Facts<'_>) -> u64 {
     let routes = facts.recording.routes.iter().enumerate();
-    let messages = routes.filter(|(index, _)| is_between_replicas(facts.plan, *index));
-    messages.map(|(_, series)| series.window.attempts).sum()
+    let peer_routes = routes.filter(|(index, _)| is_between_replicas(facts.plan, *index));
+    peer_routes.map(|(_, series)| series.window.attempts).sum()
 }
 
 /// The peak attempt rate of any call in one bin, per second.
-pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn peak_attempt_rate(facts: &Facts<'_>) -> Option<f64> {
     let is_call = |index: &usize| !is_between_replicas(facts.plan, *index);
     let calls = (0..facts.recording.routes.len()).filter(is_call);
     let sent = calls.flat_map(|index| {
@@ -102,7 +108,7 @@ pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// The fraction of work that finished after its caller had given up.
-pub(super) fn wasted(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn wasted_work_ratio(facts: &Facts<'_>) -> Option<f64> {
     let nodes = &facts.recording.nodes;
     let sum = |part: fn(&NodeTotals) -> u128| nodes.iter().map(part).sum::<u128>();
     let (worked, wasted) = (sum(|node| node.worked), sum(|node| node.wasted));

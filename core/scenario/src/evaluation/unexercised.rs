@@ -20,18 +20,21 @@ const MIN_READ_RATIOS: (f64, f64) = (0.2, 0.6);
 const MIN_DOWNTIME_RATIO: f64 = 0.25;
 
 /// The findings that depend on the seed.
-pub(super) fn of_run(facts: &Facts<'_>) -> Vec<Caveat> {
+pub(super) fn run_caveats(facts: &Facts<'_>) -> Vec<Caveat> {
     if facts.recording.truncated.is_some() {
         return Vec::new();
     }
     let faults = 0..facts.plan.faults.len();
     let mut messages: Vec<_> = faults
-        .filter_map(|fault| rare_outages(facts, fault))
+        .filter_map(|fault| rare_outages_warning(facts, fault))
         .collect();
     if let Some(document) = document_of(facts.plan) {
-        messages.extend(idle_chaos(facts.plan, document));
+        messages.extend(idle_chaos_warning(facts.plan, document));
         if facts.recording.sampled == 0 {
-            messages.extend(skipped_steps(facts, document).or_else(|| no_writes(facts, document)));
+            messages.extend(
+                skipped_steps_warning(facts, document)
+                    .or_else(|| no_writes_warning(facts, document)),
+            );
         }
     }
     messages
@@ -82,29 +85,29 @@ pub(crate) fn unmeasured_faults(plan: &Plan, targets: &[ResolvedTarget]) -> Vec<
     faults.filter_map(describe).collect()
 }
 
-fn rare_outages(facts: &Facts<'_>, index: usize) -> Option<String> {
+fn rare_outages_warning(facts: &Facts<'_>, index: usize) -> Option<String> {
     let (fault, (from, to)) = (&facts.plan.faults[index], facts.plan.window);
     let Some(Turns::Outages(outages)) = fault.turns else {
         return None;
     };
-    let exposure =
+    let exposed_process_seconds =
         fault.to.min(to).since(fault.from.max(from)).as_secs() * fault.processes.len() as f64;
     let downtime = measured_downtime(facts.plan, facts.recording.seed()?, index as u32, outages);
-    let expected = outages.mttr.as_secs() / (outages.mttf + outages.mttr).as_secs();
-    (downtime < MIN_DOWNTIME_RATIO * expected * exposure).then(|| {
-        let drawn = if downtime > 0.0 {
-            format!("outages for only {} of", Unit::Share.print(downtime / exposure))
+    let expected_downtime_ratio = outages.mttr.as_secs() / (outages.mttf + outages.mttr).as_secs();
+    (downtime < MIN_DOWNTIME_RATIO * expected_downtime_ratio * exposed_process_seconds).then(|| {
+        let outage_phrase = if downtime > 0.0 {
+            format!("outages for only {} of", Unit::Share.print(downtime / exposed_process_seconds))
         } else {
             "no outage in".to_owned()
         };
         format!(
-            "`{}` drew {drawn} the measurement, although each target is down for {} of the time in the long run. Raise `duration` to several times `mttf`, or add a `crash`.",
-            fault.path.as_str(), Unit::Share.print(expected)
+            "`{}` drew {outage_phrase} the measurement, although each target is down for {} of the time in the long run. Raise `duration` to several times `mttf`, or add a `crash`.",
+            fault.path.as_str(), Unit::Share.print(expected_downtime_ratio)
         )
     })
 }
 
-fn idle_chaos(plan: &Plan, document: &Document) -> Option<String> {
+fn idle_chaos_warning(plan: &Plan, document: &Document) -> Option<String> {
     let scenario = document.scenario().ok()?;
     let (index, fault) = scenario.faults.iter().enumerate().find(|(index, fault)| {
         matches!(fault.kind, FaultKind::Chaos(_))
@@ -118,7 +121,7 @@ fn idle_chaos(plan: &Plan, document: &Document) -> Option<String> {
 }
 
 /// Warns if many calls to an orchestrator were reads, which skip its steps.
-fn skipped_steps(facts: &Facts<'_>, document: &Document) -> Option<String> {
+fn skipped_steps_warning(facts: &Facts<'_>, document: &Document) -> Option<String> {
     let shape = &facts.plan.shape;
     transaction_counts(facts)
         .into_iter()
@@ -137,8 +140,8 @@ fn skipped_steps(facts: &Facts<'_>, document: &Document) -> Option<String> {
                     .min(calls.saturating_sub(begun)),
                 calls,
             )?;
-            let advice = unset_operations(shape, document, node)
-                .or_else(|| unset_mix(shape, document, node));
+            let advice = unset_operations_advice(shape, document, node)
+                .or_else(|| unset_mix_advice(shape, document, node));
             (read_ratio
                 > if advice.is_some() {
                     MIN_READ_RATIOS.0
@@ -159,7 +162,7 @@ fn skipped_steps(facts: &Facts<'_>, document: &Document) -> Option<String> {
 }
 
 /// Warns if a run with faults sent only reads to a replicated store.
-fn no_writes(facts: &Facts<'_>, document: &Document) -> Option<String> {
+fn no_writes_warning(facts: &Facts<'_>, document: &Document) -> Option<String> {
     let shape = &facts.plan.shape;
     facts
         .plan
@@ -169,7 +172,7 @@ fn no_writes(facts: &Facts<'_>, document: &Document) -> Option<String> {
     let mut stores = (0..shape.traits.len())
         .filter(|node| shape.traits[*node].is_store && shape.peer_routes[*node].is_some());
     stores.find_map(|store| {
-        let advice = unset_operations(shape, document, store as u16)?;
+        let advice = unset_operations_advice(shape, document, store as u16)?;
         let (calls, name) = (facts.calls_of(store), &shape.topology.nodes[store].name);
         let is_read_only = !calls.is_empty() && calls.iter().all(|call| !call.kind.mutates());
         is_read_only.then(|| format!("No request wrote to {name}. {advice}"))
@@ -177,7 +180,7 @@ fn no_writes(facts: &Facts<'_>, document: &Document) -> Option<String> {
 }
 
 /// The names of the clients whose requests can reach a node.
-fn clients(shape: &Shape, node: u16) -> impl Iterator<Item = &str> {
+fn upstream_clients(shape: &Shape, node: u16) -> impl Iterator<Item = &str> {
     let (mut callers, mut next) = (vec![node], 0);
     while let Some(&callee) = callers.get(next) {
         for route in &shape.routes {
@@ -193,9 +196,9 @@ fn clients(shape: &Shape, node: u16) -> impl Iterator<Item = &str> {
         .map(|client| shape.topology.nodes[usize::from(client)].name.as_str())
 }
 
-fn unset_operations(shape: &Shape, document: &Document, node: u16) -> Option<String> {
+fn unset_operations_advice(shape: &Shape, document: &Document, node: u16) -> Option<String> {
     let config = document.value();
-    clients(shape, node).find_map(|client| {
+    upstream_clients(shape, node).find_map(|client| {
         let request_types = config["workload"][client]["mix"]["requests"].as_array()?;
         let mut names: Vec<_> = request_types.iter().filter_map(|name| name.as_str()).collect();
         names.retain(|name| config["requests"][name]["does"].is_null());
@@ -205,8 +208,8 @@ fn unset_operations(shape: &Shape, document: &Document, node: u16) -> Option<Str
     })
 }
 
-fn unset_mix(shape: &Shape, document: &Document, node: u16) -> Option<String> {
-    let client = clients(shape, node).find(|client| {
+fn unset_mix_advice(shape: &Shape, document: &Document, node: u16) -> Option<String> {
+    let client = upstream_clients(shape, node).find(|client| {
         let workload = &document.value()["workload"][client];
         [
             &workload["mix"]["reads"],

@@ -10,26 +10,26 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Goal, Load};
 
-use super::proportion::{Proportion, round_up};
-use super::requests::{Counts, Totals, UsualLatency};
+use super::proportion::{SloSample, format_rounded_up};
+use super::requests::{MeasuredRequests, Totals, UsualLatency};
 use super::{backlog, unexercised};
 use crate::assumptions::is_cost;
 
 /// The fraction of time that closed-loop users must be blocked for coordinated omission to matter.
 const MIN_BLOCKED_RATIO: f64 = 0.01;
 
-/// The metrics that coordinated omission makes look better, besides those that limit a [`Proportion`].
+/// The metrics that coordinated omission makes look better, besides those that limit a [`SloSample`].
 const BIASED_METRICS: [&str; 4] = ["mean", "mean_success", "worst_second", "burn_rate"];
 
 /// The reasons to doubt one SLO in one run.
 #[derive(Clone, Debug, Default)]
 pub struct Caveats {
-    sample: Option<Proportion>,
-    found: Vec<Caveat>,
+    sample: Option<SloSample>,
+    warnings: Vec<Caveat>,
     /// The notices of the run.
     pub notices: Vec<Caveat>,
     /// The lengths of the measurement window and of the rest of the run, in seconds; `None` if a longer run has no more requests.
-    seconds: Option<(f64, f64)>,
+    window_and_rest_seconds: Option<(f64, f64)>,
 }
 
 impl Caveats {
@@ -59,15 +59,15 @@ pub struct RunCaveats {
     /// The caveats that apply to both metrics and verdicts.
     general: Vec<Caveat>,
     /// The faults that metrics miss. Verdicts cover the whole run.
-    unmeasured: Vec<Caveat>,
+    unmeasured_faults: Vec<Caveat>,
     /// The ratio of their time for which closed-loop users were blocked.
-    blocked: f64,
+    blocked_ratio: f64,
 }
 
 impl RunCaveats {
     /// Collects the caveats of a run.
     pub fn of(facts: &Facts<'_>) -> Self {
-        Self::with_charts(facts, &super::charts_only(facts, &backlog::is_needed))
+        Self::with_charts(facts, &super::charts_only(facts, &backlog::needs_chart))
     }
 
     fn with_charts(facts: &Facts<'_>, charts: &[Chart]) -> Self {
@@ -79,15 +79,15 @@ impl RunCaveats {
             };
             CaveatCode::GrowingBacklog.with(format!("{}. {effect}", capital(&backlog.to_string())))
         };
-        let mut general = unexercised::of_run(facts);
-        general.extend(backlog::unsteady(facts, charts).map(describe));
+        let mut general = unexercised::run_caveats(facts);
+        general.extend(backlog::find_unsteady(facts, charts).map(describe));
         Self {
             general,
-            unmeasured: unexercised::unmeasured_faults(
+            unmeasured_faults: unexercised::unmeasured_faults(
                 facts.plan,
                 &facts.recording.resolved_targets,
             ),
-            blocked: blocked(facts),
+            blocked_ratio: blocked_time_ratio(facts),
         }
     }
 
@@ -97,54 +97,58 @@ impl RunCaveats {
         if is_cost(id) || super::accounting::is_accounting(id) {
             return Caveats::default();
         }
-        let sample = Proportion::of(facts, goal);
-        let allowed = sample.map(|sample| sample.allowed);
+        let sample = SloSample::of(facts, goal);
+        let allowed = sample.map(|sample| sample.allowed_miss_ratio);
         let allowed = allowed.or(BIASED_METRICS.contains(&id.as_str()).then_some(0.0));
-        let is_blocked = allowed.is_some_and(|ratio| self.blocked > ratio.max(MIN_BLOCKED_RATIO));
+        let is_blocked =
+            allowed.is_some_and(|ratio| self.blocked_ratio > ratio.max(MIN_BLOCKED_RATIO));
         let (window, duration) = (facts.seconds(), facts.plan.duration.as_secs());
-        let mut found = Vec::from_iter(bare_threshold(want, goal));
+        let mut warnings = Vec::from_iter(unitless_threshold_caveat(want, goal));
         if is_blocked {
-            found.push(CaveatCode::CoordinatedOmission.with(format!(
+            warnings.push(CaveatCode::CoordinatedOmission.with(format!(
                     "The closed-loop users were blocked on stalled requests for {} of the time, and sent nothing meanwhile, so the stall counts as only a few requests (coordinated omission). To measure it, use an open loop.",
-                    Unit::Share.print(self.blocked)
+                    Unit::Share.print(self.blocked_ratio)
                 )));
         }
-        found.extend_from_slice(&self.general);
+        warnings.extend_from_slice(&self.general);
         if matches!(goal, Goal::Metric { .. }) {
-            found.extend_from_slice(&self.unmeasured);
+            warnings.extend_from_slice(&self.unmeasured_faults);
         }
         Caveats {
             sample,
-            found,
+            warnings,
             notices: Vec::new(),
-            seconds: (!super::requests::has_fixed_requests(facts.plan))
+            window_and_rest_seconds: (!super::requests::has_fixed_requests(facts.plan))
                 .then_some((window, duration - window)),
         }
     }
 }
 
 /// Says how a threshold without a unit was read, unless it has only one plausible reading, as in `availability >= 0.999`.
-pub(crate) fn bare_threshold(want: &str, goal: &Goal) -> Option<Caveat> {
+pub(crate) fn unitless_threshold_caveat(want: &str, goal: &Goal) -> Option<Caveat> {
     let Goal::Metric { id, .. } = goal else {
         return None;
     };
-    let written = want.rsplit(COMPARISON_SIGNS).next()?.trim();
-    let number = written.parse::<f64>().ok().filter(|number| *number > 0.0)?;
+    let threshold_text = want.rsplit(COMPARISON_SIGNS).next()?.trim();
+    let number = threshold_text
+        .parse::<f64>()
+        .ok()
+        .filter(|number| *number > 0.0)?;
     let name = id.split(" of ").next()?;
     let (reading, unit) = match super::metrics().find(|metric| metric.id == name)?.unit {
-        Unit::Seconds => (format!("{written}s"), "ms"),
+        Unit::Seconds => (format!("{threshold_text}s"), "ms"),
         Unit::Share if number > 1.0 || want.contains(['<', '≤']) => {
             (Share(number).to_string(), "%")
         }
         _ => return None,
     };
     Some(CaveatCode::BareThreshold.with(format!(
-        "The threshold of \"{}\" has no unit, so it was read as {reading}. Write {reading} or {written}{unit}.", shorten(want)
+        "The threshold of \"{}\" has no unit, so it was read as {reading}. Write {reading} or {threshold_text}{unit}.", shorten(want)
     )))
 }
 
 /// The ratio of their time that closed-loop users spent on requests that took more than two of their slowest usual cycles.
-fn blocked(facts: &Facts<'_>) -> f64 {
+fn blocked_time_ratio(facts: &Facts<'_>) -> f64 {
     let (mut total_users, mut max_think_time) = (0.0, 0.0_f64);
     let nodes = facts.plan.settings[0].nodes.iter();
     for workload in nodes.filter_map(|node| node.workload.as_ref()) {
@@ -158,7 +162,7 @@ fn blocked(facts: &Facts<'_>) -> f64 {
             );
         }
     }
-    if total_users == 0.0 || facts.get::<Counts>().successes == 0 {
+    if total_users == 0.0 || facts.get::<MeasuredRequests>().successes == 0 {
         return 0.0;
     }
     let cycle = facts.get::<UsualLatency>().0 + Span::from_secs(max_think_time);
@@ -171,36 +175,39 @@ fn blocked(facts: &Facts<'_>) -> f64 {
 ///
 /// The runs pool their requests. Any other kind of caveat counts if it occurs on most seeds.
 pub fn pooled_warnings(runs: &[&Caveats]) -> Vec<Caveat> {
-    let advice = |factor: f64| match (runs.len(), runs[0].seconds) {
+    let advice = |factor: f64| match (runs.len(), runs[0].window_and_rest_seconds) {
         (1, Some((window, rest))) => {
-            format!("raise `duration` to {} s", round_up(factor * window + rest))
+            format!(
+                "raise `duration` to {} s",
+                format_rounded_up(factor * window + rest)
+            )
         }
         (1, None) => "raise the number of users or of their `requests`".to_owned(),
-        (seeds, _) => format!("use {} seeds", round_up(factor * seeds as f64)),
+        (seeds, _) => format!("use {} seeds", format_rounded_up(factor * seeds as f64)),
     };
     let mut warnings: Vec<Caveat> = Vec::new();
     for run in runs {
         let earlier_count = warnings.len();
-        for caveat in &run.found {
+        for caveat in &run.warnings {
             let has_code =
                 |caveats: &[Caveat]| caveats.iter().any(|other| other.code == caveat.code);
             if !has_code(&warnings[..earlier_count])
-                && 2 * runs.iter().filter(|run| has_code(&run.found)).count() > runs.len()
+                && 2 * runs.iter().filter(|run| has_code(&run.warnings)).count() > runs.len()
             {
                 warnings.push(caveat.clone());
             }
         }
     }
     let sample = runs.iter().filter_map(|run| run.sample);
-    let sample = sample.reduce(Proportion::pooled);
-    warnings.extend(
-        sample.and_then(|sample| Some(CaveatCode::SmallSample.with(sample.warning(&advice)?))),
-    );
+    let sample = sample.reduce(SloSample::pooled_with);
+    warnings.extend(sample.and_then(|sample| {
+        Some(CaveatCode::SmallSample.with(sample.small_sample_warning(&advice)?))
+    }));
     warnings
 }
 
 /// The warnings of a run. A finding that no warning shows becomes a notice, except for a backlog beside a failed SLO.
-pub(crate) fn of_run(
+pub(crate) fn run_warnings(
     facts: &Facts<'_>,
     charts: &[Chart],
     results: &[ObjectiveResult],
@@ -208,16 +215,16 @@ pub(crate) fn of_run(
     if facts.recording.truncated.is_some() {
         return Vec::new();
     }
-    let run = RunCaveats::with_charts(facts, charts);
+    let run_caveats = RunCaveats::with_charts(facts, charts);
     let has_failure = results.iter().any(|result| result.holds == Holds::No);
     let is_evident = |caveat: &Caveat| has_failure && caveat.code == CaveatCode::GrowingBacklog;
     let mut collected = Vec::new();
     for ((want, goal), result) in facts.plan.goals.iter().zip(results) {
         if result.holds != Holds::Yes {
-            collected.extend(bare_threshold(want, goal));
+            collected.extend(unitless_threshold_caveat(want, goal));
             continue;
         }
-        for mut warning in pooled_warnings(&[&run.of_slo(facts, want, goal)]) {
+        for mut warning in pooled_warnings(&[&run_caveats.of_slo(facts, want, goal)]) {
             warning.slo = Some(want.clone());
             // Beside a failed SLO, a backlog casts doubt on the other metrics, but not on a verdict.
             if !(collected.contains(&warning)
@@ -227,7 +234,11 @@ pub(crate) fn of_run(
             }
         }
     }
-    for caveat in run.general.into_iter().chain(run.unmeasured) {
+    for caveat in run_caveats
+        .general
+        .into_iter()
+        .chain(run_caveats.unmeasured_faults)
+    {
         if !is_evident(&caveat) && collected.iter().all(|shown| shown.text != caveat.text) {
             collected.push(caveat);
         }

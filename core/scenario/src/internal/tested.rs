@@ -92,7 +92,7 @@ pub mod plan {
 
 /// A path with the list items named, where they have names.
 pub fn by_names(document: &crate::scenario::Document, path: &str) -> String {
-    document.by_names(path)
+    document.path_with_fault_names(path)
 }
 
 pub mod confidence {

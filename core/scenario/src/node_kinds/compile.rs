@@ -15,30 +15,38 @@ use crate::scenario::{
 
 /// Compiles a handler. `writes` is true if it handles write requests. The planner has already checked that every callee has a route.
 pub(crate) fn compile(resolver: &Resolver<'_>, steps: &[Step], writes: bool) -> Program {
-    let mut builder = Builder::default();
-    builder.add_all(&Compiler { resolver, writes }, steps, None);
-    Program::compiled(builder.ops, builder.handlers, builder.tried).with_usage(builder.usage)
+    let mut builder = ProgramBuilder::default();
+    builder.add_steps(
+        &Compiler {
+            resolver,
+            is_write: writes,
+        },
+        steps,
+        None,
+    );
+    Program::compiled(builder.ops, builder.failure_targets, builder.try_ranges)
+        .with_usage(builder.usage)
 }
 
 /// A program under construction; see [`Program::compiled`].
 #[derive(Default)]
-struct Builder {
+struct ProgramBuilder {
     ops: Vec<Op>,
-    handlers: Vec<Option<u16>>,
-    tried: Vec<Range<u16>>,
+    failure_targets: Vec<Option<u16>>,
+    try_ranges: Vec<Range<u16>>,
     usage: Vec<Usage>,
     /// How often the instructions that are being added run per request.
-    current: Usage,
+    current_usage: Usage,
     /// For each instruction, true if it belongs to an already compiled fork. A failure there ends the subtask, and enclosing steps see the failure at
     /// the fork instruction.
     is_forked: Vec<bool>,
 }
 
-impl Builder {
-    fn add(&mut self, op: Op, on_failure: Option<u16>) -> usize {
+impl ProgramBuilder {
+    fn add_op(&mut self, op: Op, on_failure: Option<u16>) -> usize {
         self.ops.push(op);
-        self.handlers.push(on_failure);
-        self.usage.push(self.current);
+        self.failure_targets.push(on_failure);
+        self.usage.push(self.current_usage);
         self.is_forked.push(false);
         self.ops.len() - 1
     }
@@ -46,22 +54,25 @@ impl Builder {
     /// Makes unhandled failures of the instructions in `indices` jump to `fallback`.
     fn set_fallback(&mut self, indices: Range<usize>, fallback: u16) {
         for index in indices.filter(|index| !self.is_forked[*index]) {
-            self.handlers[index].get_or_insert(fallback);
+            self.failure_targets[index].get_or_insert(fallback);
         }
     }
 
     fn add_branch(&mut self, compiler: &Compiler<'_>, arms: &[Arm], on_failure: Option<u16>) {
-        let (branch, outer_usage) = (self.add(Op::Branch(Vec::new()), None), self.current);
+        let (branch, outer_usage) = (
+            self.add_op(Op::Branch(Vec::new()), None),
+            self.current_usage,
+        );
         let total_weight: f64 = arms.iter().map(|arm| arm.weight).sum();
         let (mut starts, mut ends, mut cumulative_weight) = (Vec::new(), Vec::new(), 0.0);
         for arm in arms {
             cumulative_weight += arm.weight;
             starts.push((cumulative_weight / total_weight, self.ops.len() as u16));
-            self.current.mean = outer_usage.mean * arm.weight / total_weight;
-            self.add_all(compiler, &arm.r#do.0, on_failure);
-            ends.push(self.add(Op::EndArm(0), None));
+            self.current_usage.mean = outer_usage.mean * arm.weight / total_weight;
+            self.add_steps(compiler, &arm.r#do.0, on_failure);
+            ends.push(self.add_op(Op::EndArm(0), None));
         }
-        self.current = outer_usage;
+        self.current_usage = outer_usage;
         self.ops[branch] = Op::Branch(starts);
         for end in ends {
             self.ops[end] = Op::EndArm(self.ops.len() as u16);
@@ -74,30 +85,30 @@ impl Builder {
         lists: &ForkedSteps<'_>,
         on_failure: Option<u16>,
     ) {
-        let (fork, outer_usage) = (self.add(Op::EndSubtask, on_failure), self.current);
-        self.current = Usage {
-            mean: outer_usage.mean * f64::from(lists.times),
-            max: outer_usage.max.saturating_mul(lists.times),
-            is_async: outer_usage.is_async || !lists.waits,
+        let (fork, outer_usage) = (self.add_op(Op::EndSubtask, on_failure), self.current_usage);
+        self.current_usage = Usage {
+            mean: outer_usage.mean * f64::from(lists.repeat_count),
+            max: outer_usage.max.saturating_mul(lists.repeat_count),
+            is_async: outer_usage.is_async || !lists.is_awaited,
         };
         let mut bodies = Vec::new();
         for steps in lists.steps {
             bodies.push(self.ops.len() as u16);
-            self.add_all(compiler, &steps.0, None);
-            self.add(Op::EndSubtask, None);
+            self.add_steps(compiler, &steps.0, None);
+            self.add_op(Op::EndSubtask, None);
         }
-        self.current = outer_usage;
+        self.current_usage = outer_usage;
         self.is_forked[fork + 1..].fill(true);
         self.ops[fork] = Op::Fork(Fork {
-            count: lists.times * bodies.len() as u32,
+            count: lists.repeat_count * bodies.len() as u32,
             bodies,
             concurrency: lists.concurrency,
-            waits: lists.waits,
+            waits: lists.is_awaited,
             next: self.ops.len() as u16,
         });
     }
 
-    fn add_all(&mut self, compiler: &Compiler<'_>, steps: &[Step], on_failure: Option<u16>) {
+    fn add_steps(&mut self, compiler: &Compiler<'_>, steps: &[Step], on_failure: Option<u16>) {
         for step in steps {
             match step {
                 Step::Try(try_step) => self.add_try(compiler, try_step, on_failure),
@@ -107,8 +118,8 @@ impl Builder {
                 _ => {
                     if let Some(lists) = ForkedSteps::of(step) {
                         self.add_fork(compiler, &lists, on_failure);
-                    } else if let Some(op) = compiler.op(step) {
-                        self.add(op, on_failure);
+                    } else if let Some(op) = compiler.compile_step(step) {
+                        self.add_op(op, on_failure);
                     }
                 }
             }
@@ -118,34 +129,34 @@ impl Builder {
     /// Compiles a `try` step: a failure jumps to the fallback steps, and success skips them.
     fn add_try(&mut self, compiler: &Compiler<'_>, try_step: &TryElse, on_failure: Option<u16>) {
         let body_start = self.ops.len();
-        self.add_all(compiler, &try_step.r#try.0, None);
-        let jump = self.add(Op::Jump(0), None);
+        self.add_steps(compiler, &try_step.r#try.0, None);
+        let jump = self.add_op(Op::Jump(0), None);
         let fallback = self.ops.len() as u16;
         if try_step.degraded {
-            self.tried.push(body_start as u16..jump as u16);
+            self.try_ranges.push(body_start as u16..jump as u16);
         }
         self.set_fallback(body_start..jump, fallback);
-        self.add_all(compiler, &try_step.r#else.0, on_failure);
+        self.add_steps(compiler, &try_step.r#else.0, on_failure);
         self.ops[jump] = Op::Jump(self.ops.len() as u16);
     }
 
     /// Compiles a cache-aside step: a read looks up the cache and loads on a miss; a write then updates or invalidates it.
     fn add_cached(&mut self, compiler: &Compiler<'_>, step: &Cached, on_failure: Option<u16>) {
-        let Some(route) = compiler.route(&step.cached) else {
+        let Some(route) = compiler.route_to(&step.cached) else {
             return;
         };
-        let lookup = (!compiler.writes).then(|| {
-            let read = self.add(Op::Read(route), None);
-            self.handlers[read] = Some(read as u16 + 2);
-            self.add(Op::Jump(0), None)
+        let lookup = (!compiler.is_write).then(|| {
+            let read = self.add_op(Op::Read(route), None);
+            self.failure_targets[read] = Some(read as u16 + 2);
+            self.add_op(Op::Jump(0), None)
         });
         if lookup.is_some() && step.on_error == OnCacheError::Fail {
             // A cache miss skips this instruction.
-            self.add(Op::Raise, on_failure);
+            self.add_op(Op::Raise, on_failure);
         }
-        self.add_all(compiler, &step.load.0, on_failure);
-        if let Some((update, waits)) = compiler.put(step.on_write) {
-            let put = self.add(
+        self.add_steps(compiler, &step.load.0, on_failure);
+        if let Some((update, waits)) = compiler.cache_update(step.on_write) {
+            let put = self.add_op(
                 Op::Put {
                     route,
                     what: update,
@@ -154,7 +165,7 @@ impl Builder {
                 None,
             );
             // A failed cache update does not fail the request.
-            self.handlers[put] = Some(put as u16 + 1);
+            self.failure_targets[put] = Some(put as u16 + 1);
         }
         if let Some(jump) = lookup {
             self.ops[jump] = Op::Jump(self.ops.len() as u16);
@@ -163,17 +174,17 @@ impl Builder {
 
     /// Compiles a `locked` step. Both exits release the lock, and the failure path then raises the failure again.
     fn add_locked(&mut self, compiler: &Compiler<'_>, step: &Locked, on_failure: Option<u16>) {
-        let Some(route) = compiler.route(&step.locked) else {
+        let Some(route) = compiler.route_to(&step.locked) else {
             return;
         };
-        self.add(Op::Lock(route), on_failure);
+        self.add_op(Op::Lock(route), on_failure);
         let body_start = self.ops.len();
-        self.add_all(compiler, &step.r#do.0, None);
-        let unlock = self.add(Op::Unlock(route), None);
-        let jump = self.add(Op::Jump(0), None);
+        self.add_steps(compiler, &step.r#do.0, None);
+        let unlock = self.add_op(Op::Unlock(route), None);
+        let jump = self.add_op(Op::Jump(0), None);
         self.set_fallback(body_start..unlock, jump as u16 + 1);
-        self.add(Op::Unlock(route), None);
-        self.add(Op::Raise, on_failure);
+        self.add_op(Op::Unlock(route), None);
+        self.add_op(Op::Raise, on_failure);
         self.ops[jump] = Op::Jump(self.ops.len() as u16);
     }
 }
@@ -182,9 +193,9 @@ impl Builder {
 struct ForkedSteps<'a> {
     steps: &'a [Steps],
     /// Number of times that each list runs.
-    times: u32,
+    repeat_count: u32,
     concurrency: u32,
-    waits: bool,
+    is_awaited: bool,
 }
 
 impl<'a> ForkedSteps<'a> {
@@ -201,9 +212,9 @@ impl<'a> ForkedSteps<'a> {
         };
         Some(Self {
             steps,
-            times,
+            repeat_count: times,
             concurrency,
-            waits: !matches!(step, Step::AsyncSteps(_)),
+            is_awaited: !matches!(step, Step::AsyncSteps(_)),
         })
     }
 }
@@ -212,33 +223,33 @@ impl<'a> ForkedSteps<'a> {
 struct Compiler<'a> {
     resolver: &'a Resolver<'a>,
     /// True if the requests write.
-    writes: bool,
+    is_write: bool,
 }
 
 impl Compiler<'_> {
-    fn route(&self, callee: &str) -> Option<u16> {
+    fn route_to(&self, callee: &str) -> Option<u16> {
         self.resolver.shape.route(self.resolver.node, callee)
     }
 
     /// Compiles a transaction step, with the name resolved to an index.
-    fn transaction(&self, step: &Transaction) -> Option<Op> {
+    fn compile_transaction(&self, step: &Transaction) -> Option<Op> {
         let Resolver { site, shape, .. } = self.resolver;
         let database = site.kind_of(site.database_behind(&step.at))?;
         let is_store = shape.traits[shape.node(&step.at)? as usize].is_store;
         let is_read = is_store && database.is_read_only(&step.transaction);
         let names = database.transactions();
-        let number = names.iter().position(|name| *name == step.transaction)?;
+        let transaction_index = names.iter().position(|name| *name == step.transaction)?;
         Some(Op::Transaction {
-            route: self.route(&step.at)?,
-            number: number as u32,
+            route: self.route_to(&step.at)?,
+            number: transaction_index as u32,
             verb: if is_read { Verb::Read } else { Verb::Write },
         })
     }
 
     /// The cache update after the load or write steps, and whether the handler waits for it.
-    fn put(&self, on_write: OnWrite) -> Option<(Put, bool)> {
+    fn cache_update(&self, on_write: OnWrite) -> Option<(Put, bool)> {
         match on_write {
-            _ if !self.writes => Some((Put::Found, true)),
+            _ if !self.is_write => Some((Put::Found, true)),
             OnWrite::Invalidate => Some((Put::Nothing, true)),
             OnWrite::Event => Some((Put::Nothing, false)),
             OnWrite::Update => Some((Put::Written, true)),
@@ -246,9 +257,9 @@ impl Compiler<'_> {
         }
     }
 
-    fn op(&self, step: &Step) -> Option<Op> {
+    fn compile_step(&self, step: &Step) -> Option<Op> {
         let callees = step.own_callees().iter();
-        let mut routes = callees.filter_map(|callee| self.route(callee));
+        let mut routes = callees.filter_map(|callee| self.route_to(callee));
         let timed_op = |time: &Distribution, correlation, uses_cpu| Op::Timed {
             time: time.sampler(),
             correlation,
@@ -265,8 +276,8 @@ impl Compiler<'_> {
                 need: fan_out.need.unwrap_or(fan_out.calls).min(fan_out.calls) as u16,
                 within: fan_out.within,
             }),
-            Step::Transaction(transaction) => self.transaction(transaction),
-            Step::Fail(rates) => Some(Op::Fail(failures(rates))),
+            Step::Transaction(transaction) => self.compile_transaction(transaction),
+            Step::Fail(rates) => Some(Op::Fail(compile_failure_rates(rates))),
             Step::Publish(publish) if publish.transactional => {
                 Some(Op::Enclose(self.resolver.shape.topic(&publish.publish)))
             }
@@ -312,7 +323,7 @@ pub(super) fn status_outcome(status: &str) -> Option<Outcome> {
         })
 }
 
-fn failures(rates: &BTreeMap<String, Share>) -> Failures {
+fn compile_failure_rates(rates: &BTreeMap<String, Share>) -> Failures {
     let mut failures = Failures::default();
     for (status, rate) in rates {
         let Some(outcome) = status_outcome(status) else {

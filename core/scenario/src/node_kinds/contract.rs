@@ -24,7 +24,7 @@ pub struct Site<'a> {
     /// The name of the node.
     pub name: &'a str,
     /// Returns the kind of a node.
-    of: fn(&Node) -> &dyn NodeKind,
+    kind_of_node: fn(&Node) -> &dyn NodeKind,
 }
 
 /// True if a JSON value contains a step that publishes to `topic`.
@@ -42,18 +42,22 @@ fn publishes(value: &Value, topic: &str) -> bool {
 impl<'a> Site<'a> {
     /// Creates the validation context of the node `name`. The function `of` maps any node to its [`NodeKind`] implementation.
     pub fn new(scenario: &'a Scenario, name: &'a str, of: fn(&Node) -> &dyn NodeKind) -> Self {
-        Self { scenario, name, of }
+        Self {
+            scenario,
+            name,
+            kind_of_node: of,
+        }
     }
 
     /// The kind of the node `name`, if it exists.
     pub fn kind_of(&self, name: &str) -> Option<&'a dyn NodeKind> {
-        self.scenario.nodes.get(name).map(self.of)
+        self.scenario.nodes.get(name).map(self.kind_of_node)
     }
 
     /// The names of the nodes that call `callee`.
     pub fn callers_of(self, callee: &str) -> impl Iterator<Item = &'a str> {
         self.scenario.nodes.iter().filter_map(move |(name, node)| {
-            let callees = (self.of)(node).callees(Self { name, ..self });
+            let callees = (self.kind_of_node)(node).callees(Self { name, ..self });
             callees
                 .iter()
                 .any(|candidate| candidate == callee)
@@ -64,19 +68,19 @@ impl<'a> Site<'a> {
     /// The topics that the node `name` hosts; empty if there is no such node.
     pub fn topics_of(&self, name: &str) -> Vec<&'a str> {
         let node = self.scenario.nodes.get(name);
-        node.map_or_else(Vec::new, |node| (self.of)(node).topics())
+        node.map_or_else(Vec::new, |node| (self.kind_of_node)(node).topics())
     }
 
     /// True if the node `name` registers its instances with the service registry node `registry`.
     pub fn registers(&self, name: &str, registry: &str) -> bool {
         let node = self.scenario.nodes.get(name);
-        node.is_some_and(|node| (self.of)(node).registers_at() == Some(registry))
+        node.is_some_and(|node| (self.kind_of_node)(node).registers_at() == Some(registry))
     }
 
     /// True if some node publishes to `topic`, either in the current scenario or under any option of a lab control.
     pub fn is_published(&self, topic: &str) -> bool {
         let nodes = self.scenario.nodes.values();
-        let mut topics = nodes.flat_map(|node| (self.of)(node).publishes());
+        let mut topics = nodes.flat_map(|node| (self.kind_of_node)(node).publishes());
         topics.any(|candidate| candidate == topic) || self.may_be_published(topic)
     }
 
@@ -93,14 +97,16 @@ impl<'a> Site<'a> {
     /// True if this node subscribes to the topic.
     pub fn hears_of(&self, topic: &str) -> bool {
         let nodes = self.scenario.nodes.values();
-        let mut subscribers = nodes.flat_map(|node| (self.of)(node).subscribers(topic));
+        let mut subscribers = nodes.flat_map(|node| (self.kind_of_node)(node).subscribers(topic));
         subscribers.any(|name| name == self.name)
     }
 
     /// The topics of all nodes.
     pub fn topics(&self) -> Vec<&'a str> {
         let nodes = self.scenario.nodes.values();
-        nodes.flat_map(|node| (self.of)(node).topics()).collect()
+        nodes
+            .flat_map(|node| (self.kind_of_node)(node).topics())
+            .collect()
     }
 
     /// Reports an error if `broker` does not host `topic`.
@@ -120,13 +126,13 @@ impl<'a> Site<'a> {
     /// The capabilities of the node `name`, if it exists.
     pub fn traits_of(&self, name: &str) -> Option<Traits> {
         let node = self.scenario.nodes.get(name)?;
-        Some((self.of)(node).traits())
+        Some((self.kind_of_node)(node).traits())
     }
 
     /// The transactions that the node `name` declares; `None` if there is no such node.
     pub fn transactions_of(&self, name: &str) -> Option<Vec<&'a str>> {
         let node = self.scenario.nodes.get(name)?;
-        Some((self.of)(node).transactions())
+        Some((self.kind_of_node)(node).transactions())
     }
 
     /// Reports a step that names a transaction which its database does not declare.
@@ -166,31 +172,31 @@ impl<'a> Site<'a> {
 
     /// Counts the request handler steps in the scenario that call this node, as `(transaction steps, other steps)`.
     pub fn steps_calling(&self) -> (usize, usize) {
-        fn transactions(step: &Step, name: &str) -> usize {
+        fn count_transactions(step: &Step, name: &str) -> usize {
             let is_at_node =
                 matches!(step, Step::Transaction(transaction) if transaction.at == name);
-            let nested_counts = step.within().map(|step| transactions(step, name));
+            let nested_counts = step.within().map(|step| count_transactions(step, name));
             usize::from(is_at_node) + nested_counts.sum::<usize>()
         }
         let nodes = self.scenario.nodes.values();
-        let handlers = nodes.filter_map(|node| (self.of)(node).handlers());
+        let handlers = nodes.filter_map(|node| (self.kind_of_node)(node).handlers());
         let steps = handlers.flat_map(BTreeMap::values).flatten();
         let callees = steps.clone().flat_map(Step::callees);
         let calls = callees.filter(|callee| *callee == self.name).count();
-        let transactions = steps.map(|step| transactions(step, self.name)).sum();
+        let transactions = steps.map(|step| count_transactions(step, self.name)).sum();
         (transactions, calls.saturating_sub(transactions))
     }
 
     /// The zones of the node `name`; empty if there is no such node.
     pub fn zones_of(&self, name: &str) -> &'a [String] {
         let node = self.scenario.nodes.get(name);
-        node.map_or(&[], |node| (self.of)(node).hosting().zones)
+        node.map_or(&[], |node| (self.kind_of_node)(node).hosting().zones)
     }
 
     /// Reports each callee that does not exist or cannot be called.
     pub fn check_calls(&self, callees: &[&str], path: &Path, issues: &mut Issues) {
         for callee in callees {
-            if let Some(problem) = self.problem(callee) {
+            if let Some(problem) = self.callee_problem(callee) {
                 issues.add(path, problem);
             }
         }
@@ -233,13 +239,13 @@ impl<'a> Site<'a> {
         }
     }
 
-    fn problem(&self, callee: &str) -> Option<String> {
+    fn callee_problem(&self, callee: &str) -> Option<String> {
         let nodes = &self.scenario.nodes;
         let callee_name = shorten(callee);
         let Some(node) = nodes.get(callee) else {
             return Some(unknown("node", callee, nodes.keys().map(String::as_str)));
         };
-        if let Some(reason) = (self.of)(node).traits().refuses_calls {
+        if let Some(reason) = (self.kind_of_node)(node).traits().refuses_calls {
             let kind = node.kind.word();
             return Some(format!(
                 "expected a node that accepts calls, found the {kind} {callee_name}; {reason}"
@@ -288,7 +294,7 @@ impl Resolver<'_> {
     /// # Errors
     /// If there are too many keys.
     pub fn keys(&mut self, keys: u32, skew: f64) -> Result<Zipf, String> {
-        self.tables.of(keys, skew)
+        self.tables.zipf(keys, skew)
     }
 }
 
@@ -550,7 +556,7 @@ impl Tables {
     ///
     /// # Errors
     /// If there are too many keys.
-    pub(crate) fn of(&mut self, keys: u32, skew: f64) -> Result<Zipf, String> {
+    pub(crate) fn zipf(&mut self, keys: u32, skew: f64) -> Result<Zipf, String> {
         let cache_key = (keys, skew.to_bits());
         if let Some(distribution) = self.popularity.get(&cache_key) {
             return Ok(distribution.clone());

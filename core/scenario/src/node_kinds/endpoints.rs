@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::params::{Issues, Path, shorten, unknown};
 
-use super::site;
+use super::validation_site;
 use crate::node_kinds;
 use crate::node_kinds::OPERATIONS;
 use crate::node_kinds::contract::{NodeKind, Site};
@@ -18,14 +18,16 @@ const MAX_ENDPOINTS: usize = 10_000;
 const MAX_CALL_DEPTH: usize = 256;
 
 /// The endpoint of every step that names one, in handlers and in sagas.
-pub(crate) fn called(scenario: &Scenario) -> impl Iterator<Item = &String> {
+pub(crate) fn called_endpoints(scenario: &Scenario) -> impl Iterator<Item = &String> {
     let kinds = scenario.nodes.values().map(node_kinds::of);
     let handlers = kinds.clone().filter_map(NodeKind::handlers);
     let steps = handlers.flat_map(BTreeMap::values).flatten();
-    let step_endpoints = steps.flat_map(Step::flat).filter_map(|step| match step {
-        Step::Endpoint(call) => Some(&call.endpoint),
-        _ => None,
-    });
+    let step_endpoints = steps
+        .flat_map(Step::with_descendants)
+        .filter_map(|step| match step {
+            Step::Endpoint(call) => Some(&call.endpoint),
+            _ => None,
+        });
     let other_calls = kinds.flat_map(NodeKind::endpoint_calls);
     step_endpoints.chain(other_calls.map(|(_, endpoint)| endpoint))
 }
@@ -33,7 +35,7 @@ pub(crate) fn called(scenario: &Scenario) -> impl Iterator<Item = &String> {
 /// The endpoint names that calls, health checks and probes use, sorted.
 pub(crate) fn names(scenario: &Scenario) -> Vec<String> {
     let health_endpoints = super::health::endpoints(scenario);
-    let names: SortedSet<_> = called(scenario).chain(health_endpoints).collect();
+    let names: SortedSet<_> = called_endpoints(scenario).chain(health_endpoints).collect();
     names.into_iter().cloned().collect()
 }
 
@@ -75,7 +77,10 @@ pub(crate) fn check_endpoint(
             }
             continue;
         }
-        let (traits, callees) = (kind.traits(), kind.callees(site(caller.scenario, &name)));
+        let (traits, callees) = (
+            kind.traits(),
+            kind.callees(validation_site(caller.scenario, &name)),
+        );
         if callees.is_empty() || traits.calls_later || traits.has_protocol || traits.keeps_writes {
             let kind_name = caller.scenario.nodes[&name].kind.word();
             let problem = format!(
@@ -88,7 +93,7 @@ pub(crate) fn check_endpoint(
 }
 
 /// A node, and the endpoint that a call to it names.
-type Target = (String, Option<String>);
+type CallTarget = (String, Option<String>);
 
 /// Reports call cycles, which would never end. Two services may call each other as long as their endpoints form no cycle.
 pub(crate) fn check_cycles(scenario: &Scenario, issues: &mut Issues) {
@@ -101,13 +106,13 @@ pub(crate) fn check_cycles(scenario: &Scenario, issues: &mut Issues) {
     let mut search = CycleSearch {
         scenario,
         stack: Vec::new(),
-        heights: SortedMap::new(),
+        chain_lengths: SortedMap::new(),
     };
     for (name, node) in &scenario.nodes {
         let handlers = node_kinds::of(node).handlers();
         let handlers = handlers.into_iter().flat_map(BTreeMap::keys);
         for endpoint in [None].into_iter().chain(handlers.cloned().map(Some)) {
-            if let Err(problem) = search.height((name.clone(), endpoint)) {
+            if let Err(problem) = search.longest_chain((name.clone(), endpoint)) {
                 return issues.add(&Path::root().child("nodes").child(name), problem);
             }
         }
@@ -117,13 +122,13 @@ pub(crate) fn check_cycles(scenario: &Scenario, issues: &mut Issues) {
 /// A depth-first search of the call graph.
 struct CycleSearch<'a> {
     scenario: &'a Scenario,
-    stack: Vec<Target>,
-    heights: SortedMap<Target, usize>,
+    stack: Vec<CallTarget>,
+    chain_lengths: SortedMap<CallTarget, usize>,
 }
 
 impl CycleSearch<'_> {
     /// The length of the longest call chain that starts at a target.
-    fn height(&mut self, target: Target) -> Result<usize, String> {
+    fn longest_chain(&mut self, target: CallTarget) -> Result<usize, String> {
         if let Some(start) = self.stack.iter().position(|ancestor| *ancestor == target) {
             let cycle = self.stack[start..].iter().chain([&target]);
             let cycle = cycle.map(label).collect::<Vec<_>>().join(" -> ");
@@ -131,7 +136,7 @@ impl CycleSearch<'_> {
                 "expected an acyclic call graph, found the cycle {cycle}; remove one of these calls"
             ));
         }
-        let cached_height = self.heights.get(&target).copied();
+        let cached_height = self.chain_lengths.get(&target).copied();
         if self.stack.len() + cached_height.unwrap_or(1) > MAX_CALL_DEPTH {
             return Err(format!(
                 "expected call chains of at most {MAX_CALL_DEPTH} endpoints, found a longer one"
@@ -141,18 +146,18 @@ impl CycleSearch<'_> {
             return Ok(height);
         }
         self.stack.push(target.clone());
-        let mut height = 1;
+        let mut chain_length = 1;
         for callee in self.callees(&target) {
-            height = height.max(1 + self.height(callee)?);
+            chain_length = chain_length.max(1 + self.longest_chain(callee)?);
         }
         self.stack.pop();
-        self.heights.insert(target, height);
-        Ok(height)
+        self.chain_lengths.insert(target, chain_length);
+        Ok(chain_length)
     }
 
     /// The targets that a call to this target may call in turn. A node that calls asynchronously, such as a broker, ends the chain.
-    fn callees(&self, (name, endpoint): &Target) -> SortedSet<Target> {
-        let site = site(self.scenario, name);
+    fn callees(&self, (name, endpoint): &CallTarget) -> SortedSet<CallTarget> {
+        let site = validation_site(self.scenario, name);
         let Some(kind) = site.kind_of(name).filter(|kind| !kind.traits().calls_later) else {
             return SortedSet::new();
         };
@@ -174,7 +179,9 @@ impl CycleSearch<'_> {
             }
         };
         let handlers = handlers.iter().filter(|(handler, _)| may_run(handler));
-        let steps = handlers.flat_map(|(_, steps)| steps).flat_map(Step::flat);
+        let steps = handlers
+            .flat_map(|(_, steps)| steps)
+            .flat_map(Step::with_descendants);
         let targets = steps.flat_map(|step| {
             let endpoint = match step {
                 Step::Endpoint(call) => Some(&call.endpoint),
@@ -187,7 +194,7 @@ impl CycleSearch<'_> {
     }
 }
 
-fn label((name, endpoint): &Target) -> String {
+fn label((name, endpoint): &CallTarget) -> String {
     match endpoint {
         Some(endpoint) => format!("{name} ({})", shorten(endpoint)),
         None => name.clone(),

@@ -8,10 +8,10 @@ use netsplit_machines::detection::ProbeSettings;
 use crate::node_kinds;
 use crate::scenario::{CheckType, HealthCheck, Kind, Probe, Scenario};
 
-pub(crate) fn health_check(params: &HealthCheck, shape: &Shape) -> HealthCheckSettings {
+pub(crate) fn health_check_settings(params: &HealthCheck, shape: &Shape) -> HealthCheckSettings {
     HealthCheckSettings {
         check: CheckSettings {
-            endpoint: endpoint(params.check, params.endpoint.as_deref(), shape),
+            endpoint: endpoint_number(params.check, params.endpoint.as_deref(), shape),
             interval: params.interval,
             delay: Span::ZERO,
             probe: ProbeSettings {
@@ -24,9 +24,9 @@ pub(crate) fn health_check(params: &HealthCheck, shape: &Shape) -> HealthCheckSe
     }
 }
 
-pub(crate) fn probe(params: &Probe, shape: &Shape) -> CheckSettings {
+pub(crate) fn probe_settings(params: &Probe, shape: &Shape) -> CheckSettings {
     CheckSettings {
-        endpoint: endpoint(params.check, params.endpoint.as_deref(), shape),
+        endpoint: endpoint_number(params.check, params.endpoint.as_deref(), shape),
         interval: params.period,
         delay: params.delay,
         probe: ProbeSettings {
@@ -37,7 +37,7 @@ pub(crate) fn probe(params: &Probe, shape: &Shape) -> CheckSettings {
     }
 }
 
-fn endpoint(check: CheckType, name: Option<&str>, shape: &Shape) -> Option<u16> {
+fn endpoint_number(check: CheckType, name: Option<&str>, shape: &Shape) -> Option<u16> {
     let number = name.and_then(|name| shape.endpoint(name));
     (check == CheckType::Http).then_some(number.unwrap_or(0))
 }
@@ -54,7 +54,7 @@ pub(crate) fn endpoints(scenario: &Scenario) -> impl Iterator<Item = &String> {
 }
 
 /// True if a caller sends health checks to the node.
-pub(crate) fn is_checked(scenario: &Scenario, node: &str) -> bool {
+pub(crate) fn is_health_checked(scenario: &Scenario, node: &str) -> bool {
     let mut calls = scenario.calls.iter();
     calls.any(|(name, call)| {
         call.health_check.is_some() && name.split_once("->").is_some_and(|(_, to)| to == node)

@@ -41,7 +41,7 @@ impl Series {
 /// A broker or an event store over the whole run.
 #[derive(Debug)]
 pub struct LogHistory {
-    first: u32,
+    first_process: u32,
     /// The number of the leader replica, relative to the node's first process.
     pub leader: Series,
     pub subscriptions: Vec<SubscriptionHistory>,
@@ -50,18 +50,18 @@ pub struct LogHistory {
     /// The largest lag of any partition in the whole run.
     peak_lag: u32,
     /// The first time that any partition's lag exceeded each scale level: 16, 64, 256 and so on.
-    outgrown: Vec<Instant>,
+    scale_exceeded_at: Vec<Instant>,
 }
 
 impl LogHistory {
     pub fn new(node: &NodeShape) -> Self {
         Self {
-            first: node.first,
+            first_process: node.first,
             leader: Series::default(),
             subscriptions: Vec::new(),
             omitted: 0,
             peak_lag: 0,
-            outgrown: Vec::new(),
+            scale_exceeded_at: Vec::new(),
         }
     }
 
@@ -72,10 +72,10 @@ impl LogHistory {
             .flat_map(|partition| &partition.lag.0)
         {
             self.peak_lag = self.peak_lag.max(lag);
-            for level in (0..).take_while(|level| u64::from(lag) > scale(*level)) {
-                match self.outgrown.get_mut(level) {
+            for level in (0..).take_while(|level| u64::from(lag) > scale_at_level(*level)) {
+                match self.scale_exceeded_at.get_mut(level) {
                     Some(exceeded_at) => *exceeded_at = at.min(*exceeded_at),
-                    None => self.outgrown.push(at),
+                    None => self.scale_exceeded_at.push(at),
                 }
             }
         }
@@ -85,18 +85,18 @@ impl LogHistory {
     /// An upper bound on every partition's lag up to time `at`, used as the figure's scale. It changes rarely, so that a growing lag is visible.
     pub fn scale(&self, at: Instant) -> u32 {
         let level = self
-            .outgrown
+            .scale_exceeded_at
             .partition_point(|exceeded_at| *exceeded_at <= at);
-        scale(level).min(u64::from(self.peak_lag)) as u32
+        scale_at_level(level).min(u64::from(self.peak_lag)) as u32
     }
 
     /// The process that serves the log.
     pub fn leader(&self, at: Instant) -> u32 {
-        self.first + self.leader.at(at)
+        self.first_process + self.leader.at(at)
     }
 }
 
-fn scale(level: usize) -> u64 {
+fn scale_at_level(level: usize) -> u64 {
     16 << (2 * level)
 }
 

@@ -33,8 +33,10 @@ pub mod table;
 mod transaction_counts;
 pub(crate) mod two_phase;
 
-pub(crate) use broker::observer::{is_pending, longest_wait};
-pub(crate) use broker::{feeds_group, guards_minimum_isr, has_retention, limits_poll_interval};
+pub(crate) use broker::observer::{longest_wait, pending_predicate};
+pub(crate) use broker::{
+    delivers_to_group, guards_minimum_isr, has_retention, limits_poll_interval,
+};
 pub(crate) use cache::unconfirmed_flushes;
 pub(crate) use hosting::{initial_hosting, monthly_cost};
 pub(crate) use router::routed_keys;
@@ -64,11 +66,11 @@ pub const OBSERVERS: &[Observer] = &[
     broker::GROUPS,
     broker::TRANSFORMS,
     broker::REPLICAS,
-    table::ROWS,
+    table::DUAL_WRITES,
     ledger::ORDERS,
     event_store::ENTITIES,
     event_store::PROJECTIONS,
-    service::STARTS,
+    service::STARTUPS,
     service::CPU,
     service::CRASHES,
     cluster::CLUSTERS,
@@ -100,12 +102,12 @@ pub fn of(node: &Node) -> &dyn NodeKind {
 }
 
 /// The validation context of the node `name`.
-pub(crate) fn site<'a>(scenario: &'a Scenario, name: &'a str) -> Site<'a> {
+pub(crate) fn validation_site<'a>(scenario: &'a Scenario, name: &'a str) -> Site<'a> {
     Site::new(scenario, name, of)
 }
 
 /// Resolves the startup, shutdown and failover monitor settings of a node.
-pub(crate) fn lifecycle(
+pub(crate) fn resolve_lifecycle(
     scenario: &Scenario,
     shape: &Shape,
     node: u16,
@@ -132,8 +134,8 @@ pub(crate) mod parts {
     pub(crate) use super::ledger::observer::{
         inconsistent_orders, leaked_reservations, released_reservations,
     };
-    pub(crate) use super::locks::causes::{expired_leases, slow_lock_wait};
-    pub(crate) use super::saga::observer::{abandoned_sagas, compensations, slow_saga};
+    pub(crate) use super::locks::causes::{expired_leases, p99_lock_wait};
+    pub(crate) use super::saga::observer::{abandoned_sagas, compensations, p99_saga};
     pub(crate) use super::table::observer::{phantom_events, unpublished_rows};
-    pub(crate) use super::two_phase::observer::{commit_aborts, longest_doubt};
+    pub(crate) use super::two_phase::observer::{aborted_transactions, longest_in_doubt};
 }

@@ -19,7 +19,7 @@ pub(crate) fn transaction_counts(facts: &Facts<'_>) -> Vec<(u16, u64, u64)> {
     if counts.is_empty() {
         return counts;
     }
-    let mut count = |process: u32, is_committed: bool| {
+    let mut count_transaction = |process: u32, is_committed: bool| {
         let node = plan.shape.processes[process as usize].node;
         if let Some((_, begun, committed)) = counts.iter_mut().find(|row| row.0 == node) {
             *begun += 1;
@@ -27,10 +27,10 @@ pub(crate) fn transaction_counts(facts: &Facts<'_>) -> Vec<(u16, u64, u64)> {
         }
     };
     for saga in sagas(plan, recording, Instant::NEVER) {
-        count(saga.process, saga.outcome() == Some(SagaOutcome::Completed));
+        count_transaction(saga.process, saga.outcome() == Some(SagaOutcome::Completed));
     }
     for transaction in transactions(plan, recording, Instant::NEVER) {
-        count(
+        count_transaction(
             transaction.process,
             transaction.decision == Some(Decision::Committed),
         );

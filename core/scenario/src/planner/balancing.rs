@@ -13,14 +13,14 @@ use crate::scenario::{Balance, Call, RetryHost, Scenario};
 const WEIGHT_SCALE: f64 = 1000.0;
 
 /// The callee of the call with this name.
-fn callee<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a dyn NodeKind> {
+fn callee_kind<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a dyn NodeKind> {
     let (_, callee) = name.split_once("->")?;
     scenario.nodes.get(callee).map(node_kinds::of)
 }
 
 /// True if the callee of the call with this name is sharded by key.
 fn is_sharded(scenario: &Scenario, name: &str) -> bool {
-    callee(scenario, name).is_some_and(NodeKind::shards_by_key)
+    callee_kind(scenario, name).is_some_and(NodeKind::shards_by_key)
 }
 
 /// The policies of the call `name`, adjusted for its callee. A sharded callee gets consistent hashing instead of the default algorithm. An in-process
@@ -28,7 +28,7 @@ fn is_sharded(scenario: &Scenario, name: &str) -> bool {
 pub(super) fn effective_call(scenario: &Scenario, name: &str) -> WholeCall {
     let mut whole_call = WholeCall::of(scenario, name);
     let call = &mut whole_call.call;
-    if callee(scenario, name).is_some_and(|callee| callee.traits().is_in_process) {
+    if callee_kind(scenario, name).is_some_and(|callee| callee.traits().is_in_process) {
         call.balance = Balance::Nearest;
     }
     if call.balance == Balance::RoundRobin && is_sharded(scenario, name) {
@@ -52,7 +52,7 @@ pub(super) fn policy(call: &Call) -> Policy {
 }
 
 /// The algorithm that overrides [`policy`], if any. `instances` is the callee's instance count.
-pub(super) fn selection(call: &Call, instances: u32) -> Option<Selection> {
+pub(super) fn selection_override(call: &Call, instances: u32) -> Option<Selection> {
     if call.balance == Balance::Weighted {
         let weights = call.weights.iter().chain(std::iter::repeat(&1.0));
         let scaled_weights = weights.map(|weight| (weight * WEIGHT_SCALE).round() as u32);
@@ -100,10 +100,10 @@ pub(super) fn check(
 
 /// Notices of load-balancing settings that have no effect, or that defeat sharding.
 pub(super) fn notices(scenario: &Scenario) -> impl Iterator<Item = Notice> {
-    unsharded_calls(scenario).chain(misplaced_factors(scenario))
+    unsharded_call_notices(scenario).chain(balance_factor_notices(scenario))
 }
 
-fn misplaced_factors(scenario: &Scenario) -> impl Iterator<Item = Notice> {
+fn balance_factor_notices(scenario: &Scenario) -> impl Iterator<Item = Notice> {
     let calls = scenario.calls.iter();
     let bounded_calls = calls.filter(|(_, call)| call.balance_factor.is_some());
     bounded_calls.filter_map(|(name, _)| {
@@ -119,7 +119,7 @@ fn misplaced_factors(scenario: &Scenario) -> impl Iterator<Item = Notice> {
 
 /// The problem with bounded loads on the call with this name, and its fix.
 fn factor_problem(scenario: &Scenario, name: &str) -> Option<(&'static str, &'static str)> {
-    let callee = callee(scenario, name)?;
+    let callee = callee_kind(scenario, name)?;
     if effective_call(scenario, name).balance != Balance::ConsistentHash {
         Some((
             "`balance_factor` has no effect without consistent hashing",
@@ -138,7 +138,7 @@ fn factor_problem(scenario: &Scenario, name: &str) -> Option<(&'static str, &'st
     }
 }
 
-fn unsharded_calls(scenario: &Scenario) -> impl Iterator<Item = Notice> {
+fn unsharded_call_notices(scenario: &Scenario) -> impl Iterator<Item = Notice> {
     let ignores_keys =
         |call: &Call| !matches!(call.balance, Balance::RoundRobin | Balance::ConsistentHash);
     let calls = scenario.calls.iter();

@@ -10,7 +10,7 @@ use crate::scenario::Scenario;
 pub(super) fn all(scenario: &Scenario) -> Vec<(String, String)> {
     let mut pairs = Vec::new();
     for (name, node) in &scenario.nodes {
-        let callees = node_kinds::of(node).callees(node_kinds::site(scenario, name));
+        let callees = node_kinds::of(node).callees(node_kinds::validation_site(scenario, name));
         pairs.extend(callees.into_iter().map(|callee| (name.clone(), callee)));
     }
     sort::ascending(&mut pairs);
@@ -19,7 +19,7 @@ pub(super) fn all(scenario: &Scenario) -> Vec<(String, String)> {
 }
 
 /// The calls that exist only under some option of a control. Their policies are always allowed in the scenario.
-pub(super) fn by_controls(scenario: &Scenario) -> Vec<(String, String)> {
+pub(super) fn added_by_controls(scenario: &Scenario) -> Vec<(String, String)> {
     let options = scenario
         .controls
         .iter()
@@ -43,7 +43,7 @@ pub(super) fn by_controls(scenario: &Scenario) -> Vec<(String, String)> {
 }
 
 /// The service discovery lookups, as `(caller, registry)`, that do not already have a route.
-pub(super) fn lookups(scenario: &Scenario) -> Vec<(String, String)> {
+pub(super) fn discovery_lookups(scenario: &Scenario) -> Vec<(String, String)> {
     let calls = scenario.calls.iter();
     let lookup_pairs = calls.filter_map(|(name, call)| {
         let (caller, _) = name.split_once("->")?;
@@ -75,7 +75,7 @@ fn collect_node_names(value: &Value, scenario: &Scenario, names: &mut Vec<String
 }
 
 /// Nodes whose processes talk to each other.
-pub(super) fn peers(scenario: &Scenario) -> impl Iterator<Item = &str> {
+pub(super) fn nodes_with_peers(scenario: &Scenario) -> impl Iterator<Item = &str> {
     let nodes = scenario.nodes.iter();
     nodes
         .filter(|(name, node)| {
@@ -86,6 +86,6 @@ pub(super) fn peers(scenario: &Scenario) -> impl Iterator<Item = &str> {
 }
 
 /// The name of the route between the processes of a node, for `network.links`.
-pub(super) fn peer_route(name: &str) -> String {
+pub(super) fn peer_route_name(name: &str) -> String {
     format!("{name}->{name}")
 }

@@ -22,7 +22,7 @@ use crate::scenario::{
 const MAX_FAULTS_PER_PROCESS: u64 = 1000;
 
 /// Every fault with its index in the scenario. Generated faults follow their `chaos` fault, so appending a fault renumbers no other.
-pub(super) fn all(scenario: &Scenario, shape: &Shape) -> Vec<(usize, Fault)> {
+pub(super) fn expand_faults(scenario: &Scenario, shape: &Shape) -> Vec<(usize, Fault)> {
     let mut faults = Vec::new();
     for (index, fault) in scenario.faults.iter().enumerate() {
         faults.push((index, fault.clone()));

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::calls;
 use crate::node_kinds;
 use crate::scenario::reserved::is_reserved;
-use crate::scenario::{Control, Scenario, kind_of, may_set, unmet_condition};
+use crate::scenario::{Control, Scenario, may_set, numeric_kind, unmet_condition};
 
 /// The maximum number of nodes that a scenario may have.
 const MAX_NODES: usize = 200;
@@ -88,7 +88,7 @@ fn check_nodes(scenario: &Scenario, issues: &mut Issues) {
         check_name(name, &path, issues);
         let kind = node_kinds::of(node);
         check_zones(kind.hosting().zones, &path.child("zones"), issues);
-        kind.check(node_kinds::site(scenario, name), &path, issues);
+        kind.check(node_kinds::validation_site(scenario, name), &path, issues);
     }
 }
 
@@ -139,17 +139,17 @@ fn check_workload(scenario: &Scenario, issues: &mut Issues) {
 ///
 /// This check is separate because interventions add no calls, and are checked without the controls.
 pub(super) fn check_calls(scenario: &Scenario, issues: &mut Issues) {
-    let optional_calls = names(&calls::by_controls(scenario));
+    let optional_calls = call_names(&calls::added_by_controls(scenario));
     let configured_calls = scenario
         .calls
         .keys()
         .filter(|name| !optional_calls.contains(name));
     let path = Path::root().child("calls");
-    let actual_calls = [calls::all(scenario), calls::lookups(scenario)].concat();
-    check_known(configured_calls, &names(&actual_calls), &path, issues);
+    let actual_calls = [calls::all(scenario), calls::discovery_lookups(scenario)].concat();
+    check_known_calls(configured_calls, &call_names(&actual_calls), &path, issues);
 }
 
-fn names(pairs: &[(String, String)]) -> Vec<String> {
+fn call_names(pairs: &[(String, String)]) -> Vec<String> {
     let pairs = pairs.iter();
     pairs
         .map(|(caller, callee)| format!("{caller}->{callee}"))
@@ -157,12 +157,12 @@ fn names(pairs: &[(String, String)]) -> Vec<String> {
 }
 
 fn check_network(scenario: &Scenario, issues: &mut Issues) {
-    let peers = calls::peers(scenario).map(calls::peer_route);
-    let route_names: Vec<_> = names(&calls::all(scenario))
+    let peers = calls::nodes_with_peers(scenario).map(calls::peer_route_name);
+    let route_names: Vec<_> = call_names(&calls::all(scenario))
         .into_iter()
         .chain(peers)
         .collect();
-    check_known(
+    check_known_calls(
         scenario.network.links.keys(),
         &route_names,
         &Path::root().child("network").child("links"),
@@ -183,7 +183,7 @@ fn check_network(scenario: &Scenario, issues: &mut Issues) {
     }
 }
 
-fn check_known<'a>(
+fn check_known_calls<'a>(
     keys: impl Iterator<Item = &'a String>,
     valid_names: &[String],
     path: &Path,
@@ -221,8 +221,8 @@ fn check_controls(scenario: &Scenario, issues: &mut Issues) {
 }
 
 /// Checks that a slider's bounds and step have the right unit, and that the bounds are in order.
-fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut Issues) {
-    let Some(kind) = kind_of(control, scenario) else {
+fn check_slider_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut Issues) {
+    let Some(kind) = numeric_kind(control, scenario) else {
         return;
     };
     let magnitude = |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
@@ -312,12 +312,12 @@ fn check_control(
     {
         let problem = format!(
             "{} (in the path {})",
-            crate::scenario::unknown_path(scenario, target),
+            crate::scenario::unknown_path_error(scenario, target),
             shorten(target)
         );
         issues.add(&path.child("path"), problem);
     }
-    check_range(scenario, control, path, issues);
+    check_slider_range(scenario, control, path, issues);
     let names = scenario
         .controls
         .iter()

@@ -41,21 +41,23 @@ pub(super) fn strategy_name(scenario: &Scenario, rollout: &Rollout) -> &'static 
 }
 
 /// The name of the service whose number of replicas a `set` changes.
-pub(super) fn scaled_by<'a>(scenario: &Scenario, set: &'a Set) -> Option<&'a str> {
+pub(super) fn scaled_service<'a>(scenario: &Scenario, set: &'a Set) -> Option<&'a str> {
     let name = set.path.strip_prefix("nodes.")?.strip_suffix(".replicas")?;
     service(scenario, name).map(|_| name)
 }
 
 /// The replica count that a `set` fault assigns, if it is valid.
-fn count(set: &Set) -> Option<u32> {
+fn assigned_replica_count(set: &Set) -> Option<u32> {
     let count = netsplit_base::params::read(&set.value).ok();
     count.filter(|count| REPLICA_RANGE.contains(count))
 }
 
 /// The replica count to which a fault scales the service `name`, if it does.
-fn scale_of(scenario: &Scenario, fault: &FaultKind, name: &str) -> Option<u32> {
+fn target_replica_count(scenario: &Scenario, fault: &FaultKind, name: &str) -> Option<u32> {
     match fault {
-        FaultKind::Set(set) if scaled_by(scenario, set) == Some(name) => count(set),
+        FaultKind::Set(set) if scaled_service(scenario, set) == Some(name) => {
+            assigned_replica_count(set)
+        }
         _ => None,
     }
 }
@@ -71,9 +73,11 @@ pub fn hosting<'a>(scenario: &'a Scenario, name: &str, node: &'a Node) -> Hostin
     let mut hosting = node_kinds::initial_hosting(scenario, name, node);
     if let Kind::Service(service) = &node.kind {
         let faults = scenario.faults.iter().filter(|fault| fault.is_enabled());
-        let counts = faults.filter_map(|fault| scale_of(scenario, &fault.kind, name));
-        let counts = counts.chain(service.autoscale.as_ref().map(|autoscale| autoscale.max));
-        let max = counts.fold(service.replicas, u32::max);
+        let replica_counts =
+            faults.filter_map(|fault| target_replica_count(scenario, &fault.kind, name));
+        let replica_counts =
+            replica_counts.chain(service.autoscale.as_ref().map(|autoscale| autoscale.max));
+        let max = replica_counts.fold(service.replicas, u32::max);
         hosting.replicas = max + spare_instances(scenario, name, service, max);
     }
     hosting
@@ -109,7 +113,10 @@ fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32)
 pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
     for (index, fault) in scenario.faults.iter().enumerate() {
         match &fault.kind {
-            FaultKind::Set(set) if scaled_by(scenario, set).is_some() && count(set).is_none() => {
+            FaultKind::Set(set)
+                if scaled_service(scenario, set).is_some()
+                    && assigned_replica_count(set).is_none() =>
+            {
                 let problem = format!(
                     "expected a number of replicas from {} to {}, found {}",
                     REPLICA_RANGE.start(),
@@ -170,8 +177,8 @@ fn check_rollout(scenario: &Scenario, rollout: &Rollout, path: &Path, issues: &m
                 path.as_str(),
                 rollout.serve
             );
-            let node = Path::root().child("nodes").child(&rollout.target);
-            issues.add(&node.child("rollout"), problem);
+            let node_path = Path::root().child("nodes").child(&rollout.target);
+            issues.add(&node_path.child("rollout"), problem);
         }
         None | Some(_) => {}
     }
@@ -200,13 +207,13 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
             if !fault.is_enabled() {
                 continue;
             }
-            if let Some(count) = scale_of(scenario, &fault.kind, name) {
+            if let Some(count) = target_replica_count(scenario, &fault.kind, name) {
                 plan.scales.push((fault_index, count));
             } else if let FaultKind::Rollout(rollout) = &fault.kind
                 && rollout.target == *name
             {
                 plan.releases
-                    .push(release(scenario, fault_index, rollout, service));
+                    .push(plan_release(scenario, fault_index, rollout, service));
             }
         }
         let is_configured =
@@ -221,7 +228,7 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
 
 /// Plans the release of a `rollout` fault. A service without a strategy gets a rolling update that adds no extra replicas and keeps `min_available`
 /// replicas available.
-fn release(scenario: &Scenario, fault: u32, rollout: &Rollout, service: &Service) -> Release {
+fn plan_release(scenario: &Scenario, fault: u32, rollout: &Rollout, service: &Service) -> Release {
     let in_place = RolloutSettings::in_place(rollout.serve);
     let settings = service.rollout.as_ref();
     let settings = settings.map_or(in_place, |policy| {

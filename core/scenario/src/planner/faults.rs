@@ -15,7 +15,7 @@ use netsplit_engine::plan::{
 };
 
 use super::fault_label::label;
-use super::sets::{add_sets, check_path};
+use super::sets::{apply_set_faults, check_path};
 use super::target::{self, Lookup};
 use super::{chaos, deployments, set_ranges};
 use crate::node_kinds::contract::Tables;
@@ -26,13 +26,13 @@ const MAX_AFFECTED: usize = 500_000;
 
 /// The planned faults and their schedule.
 #[derive(Default)]
-pub(super) struct Resolved {
+pub(super) struct ResolvedFaults {
     pub faults: Vec<PlannedFault>,
     pub changes: Vec<(Instant, Change)>,
     pub notices: Vec<Notice>,
 }
 
-impl Resolved {
+impl ResolvedFaults {
     /// Sorts the changes by time. At the same instant, faults end before others start; remaining ties keep their scenario order.
     fn sort_changes(&mut self) {
         sort::by_key(&mut self.changes, |(at, change)| {
@@ -58,11 +58,11 @@ pub(super) fn resolve(
     shape: &Shape,
     settings: &mut Vec<Arc<Settings>>,
     tables: &mut Tables,
-) -> Result<Resolved, Issues> {
+) -> Result<ResolvedFaults, Issues> {
     let (mut affected_count, mut issues) = (0, Issues::default());
     check_names(scenario, &mut issues);
-    let mut resolved = Resolved::default();
-    for (position, (index, fault)) in chaos::all(scenario, shape).iter().enumerate() {
+    let mut resolved = ResolvedFaults::default();
+    for (position, (index, fault)) in chaos::expand_faults(scenario, shape).iter().enumerate() {
         let path = scenario.faults[*index].path(*index);
         let from = Instant::ZERO + fault.at();
         let to = end_time(fault, from);
@@ -71,15 +71,18 @@ pub(super) fn resolve(
             scenario,
             shape,
             settings: &settings[0],
-            until: to,
+            fault_end: to,
             path: &path,
             issues: &mut issues,
             notices: &mut resolved.notices,
-            missing: None,
-            leaders: Vec::new(),
+            missing_target_notice: None,
+            leader_targets: Vec::new(),
         };
         let (impact, label) = (resolver.resolve(&fault.kind), label(fault, scenario, shape));
-        if let Some(notice) = resolver.missing.filter(|_| fault.is_enabled()) {
+        if let Some(notice) = resolver
+            .missing_target_notice
+            .filter(|_| fault.is_enabled())
+        {
             PlanOptions::edit(Arc::make_mut(&mut settings[0]), |options| {
                 options.missing_target.get_or_insert(notice);
             });
@@ -87,19 +90,21 @@ pub(super) fn resolve(
         if !fault.is_enabled() {
             resolved.notices.truncate(notice_count);
             check_disabled(scenario, fault, &path, &mut issues);
-            resolved.faults.push(disabled(*index, path, label));
+            resolved.faults.push(disabled_fault(*index, path, label));
             continue;
         }
         affected_count += impact.max_affected(shape);
         if affected_count > MAX_AFFECTED {
-            issues.add(&path, too_many_affected());
+            issues.add(&path, affected_limit_error());
             break;
         }
         let is_late = from >= Instant::ZERO + scenario.duration;
         let late_notice = is_late.then(|| Notice::late(&path, fault.at(), scenario.duration));
         resolved.notices.extend(late_notice);
-        resolved.notices.extend(idle_slowdown(scenario, *index));
-        if impact.effect.is_some() || scales(scenario, fault) {
+        resolved
+            .notices
+            .extend(ineffective_slowdown_notice(scenario, *index));
+        if impact.effect.is_some() || sets_replica_count(scenario, fault) {
             resolved.schedule(position as u32, from, to);
         }
         resolved.faults.push(PlannedFault {
@@ -113,12 +118,12 @@ pub(super) fn resolve(
             processes: impact.processes,
             links: impact.links,
             dynamic_target: impact.dynamic_target,
-            turns: turns(&fault.kind, &resolved.faults),
+            turns: outage_schedule(&fault.kind, &resolved.faults),
         });
     }
-    set_ranges::end_replaced(scenario, &mut resolved.faults);
+    set_ranges::end_superseded_sets(scenario, &mut resolved.faults);
     let changes = &mut resolved.changes;
-    add_sets(scenario, shape, (settings, tables), changes, &mut issues);
+    apply_set_faults(scenario, shape, (settings, tables), changes, &mut issues);
     resolved.sort_changes();
     issues.or(resolved)
 }
@@ -137,7 +142,7 @@ pub fn has_service_time(node: &scenario::Node) -> bool {
 }
 
 /// The notice of a `slow` fault on a load balancer, which has no service time to multiply.
-fn idle_slowdown(scenario: &Scenario, index: usize) -> Option<Notice> {
+fn ineffective_slowdown_notice(scenario: &Scenario, index: usize) -> Option<Notice> {
     let FaultKind::Slow(slow) = &scenario.faults[index].kind else {
         return None;
     };
@@ -153,11 +158,11 @@ fn idle_slowdown(scenario: &Scenario, index: usize) -> Option<Notice> {
 }
 
 /// True if the fault sets a service's replica count. The deployment controller applies such a fault, so it needs no new settings.
-pub(super) fn scales(scenario: &Scenario, fault: &Fault) -> bool {
-    matches!(&fault.kind, FaultKind::Set(set) if deployments::scaled_by(scenario, set).is_some())
+pub(super) fn sets_replica_count(scenario: &Scenario, fault: &Fault) -> bool {
+    matches!(&fault.kind, FaultKind::Set(set) if deployments::scaled_service(scenario, set).is_some())
 }
 
-fn too_many_affected() -> String {
+fn affected_limit_error() -> String {
     format!(
         "expected faults that affect at most {MAX_AFFECTED} instances and links in total, found more; use fewer faults or replicas"
     )
@@ -166,7 +171,7 @@ fn too_many_affected() -> String {
 /// A disabled `set` is not applied, but it must name a parameter that it could change.
 fn check_disabled(scenario: &Scenario, fault: &Fault, path: &Path, issues: &mut Issues) {
     if let FaultKind::Set(set) = &fault.kind
-        && !scales(scenario, fault)
+        && !sets_replica_count(scenario, fault)
         && let Err(issue) = check_path(scenario, &set.path)
     {
         issues.add(&path.child("set"), issue.to_string());
@@ -174,7 +179,7 @@ fn check_disabled(scenario: &Scenario, fault: &Fault, path: &Path, issues: &mut 
 }
 
 /// A fault that never starts. It keeps its index, so that other faults are not renumbered.
-pub(crate) fn disabled(index: usize, path: Path, label: String) -> PlannedFault {
+pub(crate) fn disabled_fault(index: usize, path: Path, label: String) -> PlannedFault {
     PlannedFault {
         origin: index as u32,
         path,
@@ -235,7 +240,7 @@ fn crash_effect(scope: Scope) -> Effect {
 /// Resolves fault targets and reports unknown ones.
 struct TargetResolver<'a> {
     /// End of the fault.
-    until: Instant,
+    fault_end: Instant,
     scenario: &'a Scenario,
     shape: &'a Shape,
     settings: &'a Settings,
@@ -243,9 +248,9 @@ struct TargetResolver<'a> {
     issues: &'a mut Issues,
     notices: &'a mut Vec<Notice>,
     /// The notice for the first target that matches no instance.
-    missing: Option<Notice>,
+    missing_target_notice: Option<Notice>,
     /// The `leader:` targets resolved so far.
-    leaders: Vec<LeaderTarget>,
+    leader_targets: Vec<LeaderTarget>,
 }
 
 /// Effect of a fault, with its targets.
@@ -271,17 +276,17 @@ impl Impact {
 impl TargetResolver<'_> {
     fn resolve(&mut self, fault: &FaultKind) -> Impact {
         match fault {
-            FaultKind::Crash(crash) => self.hit_servers(crash_effect(crash.scope), &crash.target),
+            FaultKind::Crash(crash) => self.server_impact(crash_effect(crash.scope), &crash.target),
             FaultKind::Outages(outages) => {
-                self.hit_servers(crash_effect(outages.scope), &outages.target)
+                self.server_impact(crash_effect(outages.scope), &outages.target)
             }
-            FaultKind::Restart(restart) => self.hit_servers(Effect::Crash, &restart.target),
+            FaultKind::Restart(restart) => self.server_impact(Effect::Crash, &restart.target),
             FaultKind::Rollout(rollout) => self.resolve_rollout(rollout),
-            FaultKind::Flush(flush) => self.hit_caches(&flush.target),
-            FaultKind::Pause(pause) => self.hit_servers(Effect::Pause, &pause.target),
-            FaultKind::Slow(slow) => self.hit_servers(Effect::Slow(slow.factor), &slow.target),
+            FaultKind::Flush(flush) => self.resolve_flush(&flush.target),
+            FaultKind::Pause(pause) => self.server_impact(Effect::Pause, &pause.target),
+            FaultKind::Slow(slow) => self.server_impact(Effect::Slow(slow.factor), &slow.target),
             FaultKind::Errors(errors) => {
-                self.hit_servers(Effect::Errors(errors.share.0), &errors.target)
+                self.server_impact(Effect::Errors(errors.share.0), &errors.target)
             }
             FaultKind::Clock(clock) => {
                 let offset = clock.offset.0.cast_signed();
@@ -289,15 +294,15 @@ impl TargetResolver<'_> {
                     offset: if clock.behind { -offset } else { offset },
                     rate: clock.rate,
                 };
-                let processes = self.processes(&clock.target, "target", false);
-                self.hit_processes(effect, processes)
+                let processes = self.resolve_processes(&clock.target, "target", false);
+                self.process_impact(effect, processes)
             }
             FaultKind::Cut(cut) => {
-                self.hit_links(Effect::Cut, Some(&cut.from), cut.to.as_deref(), cut.one_way)
+                self.link_impact(Effect::Cut, Some(&cut.from), cut.to.as_deref(), cut.one_way)
             }
             FaultKind::Latency(latency) => {
                 let effect = Effect::Latency(latency.add);
-                self.hit_links(
+                self.link_impact(
                     effect,
                     latency.from.as_deref(),
                     latency.to.as_deref(),
@@ -307,9 +312,9 @@ impl TargetResolver<'_> {
             FaultKind::Loss(loss) => {
                 let effect = Effect::Loss {
                     share: loss.share.0,
-                    until: self.until,
+                    until: self.fault_end,
                 };
-                self.hit_links(
+                self.link_impact(
                     effect,
                     loss.from.as_deref(),
                     loss.to.as_deref(),
@@ -318,9 +323,9 @@ impl TargetResolver<'_> {
             }
             FaultKind::Chaos(chaos) => {
                 for target in &chaos.targets {
-                    self.processes(target, "targets", false);
+                    self.resolve_processes(target, "targets", false);
                 }
-                if !std::mem::take(&mut self.leaders).is_empty() {
+                if !std::mem::take(&mut self.leader_targets).is_empty() {
                     let problem = "expected a node, an instance, a zone or a region, found a leader; a chaos fault picks its targets before any leader is elected";
                     self.issues.add(&self.path.child("targets"), problem);
                 }
@@ -331,8 +336,8 @@ impl TargetResolver<'_> {
     }
 
     /// Applies an effect to a target's processes. Clients are not valid targets.
-    fn hit_servers(&mut self, effect: Effect, target: &str) -> Impact {
-        let processes = self.processes(target, "target", false);
+    fn server_impact(&mut self, effect: Effect, target: &str) -> Impact {
+        let processes = self.resolve_processes(target, "target", false);
         let (clients, servers): (Vec<_>, Vec<_>) = processes
             .into_iter()
             .partition(|process| target::is_client(self.shape, *process));
@@ -348,12 +353,12 @@ impl TargetResolver<'_> {
             };
             self.issues.add(&self.path.child("target"), problem);
         }
-        self.hit_processes(effect, servers)
+        self.process_impact(effect, servers)
     }
 
     /// Resolves the target of a rolling update, which must be able to take at least one process down.
     fn resolve_rollout(&mut self, rollout: &scenario::Rollout) -> Impact {
-        let impact = self.hit_servers(Effect::Crash, &rollout.target);
+        let impact = self.server_impact(Effect::Crash, &rollout.target);
         let replicas = self
             .settings
             .without_monitors(self.shape, &impact.processes);
@@ -368,8 +373,8 @@ impl TargetResolver<'_> {
     }
 
     /// Resolves the target of a flush, which must be a cache.
-    fn hit_caches(&mut self, target: &str) -> Impact {
-        let impact = self.hit_servers(Effect::Flush, target);
+    fn resolve_flush(&mut self, target: &str) -> Impact {
+        let impact = self.server_impact(Effect::Flush, target);
         let shape = self.shape;
         let is_cache = |process: &u32| {
             let node = shape.processes[*process as usize].node;
@@ -382,7 +387,7 @@ impl TargetResolver<'_> {
         impact
     }
 
-    fn hit_processes(&mut self, effect: Effect, processes: Vec<u32>) -> Impact {
+    fn process_impact(&mut self, effect: Effect, processes: Vec<u32>) -> Impact {
         Impact {
             effect: Some(effect),
             processes,
@@ -391,7 +396,7 @@ impl TargetResolver<'_> {
         }
     }
 
-    fn hit_links(
+    fn link_impact(
         &mut self,
         effect: Effect,
         from: Option<&[String]>,
@@ -399,11 +404,11 @@ impl TargetResolver<'_> {
         one_way: bool,
     ) -> Impact {
         let sides = Sides {
-            from: from.map(|targets| self.group(targets, "from")),
-            to: to.map(|targets| self.group(targets, "to")),
+            from: from.map(|targets| self.resolve_process_mask(targets, "from")),
+            to: to.map(|targets| self.resolve_process_mask(targets, "to")),
             one_way,
         };
-        let is_dynamic = !self.leaders.is_empty();
+        let is_dynamic = !self.leader_targets.is_empty();
         let links = if is_dynamic {
             Vec::new()
         } else {
@@ -422,42 +427,45 @@ impl TargetResolver<'_> {
 
     /// The target that depends on the leader at the start of the fault, if any.
     fn dynamic_target(&mut self, hits: Hits) -> Option<DynamicTarget> {
-        let leaders = std::mem::take(&mut self.leaders);
+        let leaders = std::mem::take(&mut self.leader_targets);
         (!leaders.is_empty()).then_some(DynamicTarget { leaders, hits })
     }
 
     /// The processes of a target. `leader:` targets are recorded, and resolved during the run.
-    fn processes(&mut self, target: &str, field: &str, is_to_side: bool) -> Vec<u32> {
+    fn resolve_processes(&mut self, target: &str, field: &str, is_to_side: bool) -> Vec<u32> {
         match target::find(self.shape, target) {
             Lookup::Processes(processes) => return processes,
-            Lookup::Leader { store, beside } => self.leaders.push(LeaderTarget {
+            Lookup::Leader { store, beside } => self.leader_targets.push(LeaderTarget {
                 text: target.to_owned(),
                 store,
                 beside,
                 second: is_to_side,
             }),
-            Lookup::MissingInstance => self.note_missing(Notice::vanished(self.path, target)),
+            Lookup::MissingInstance => {
+                self.report_missing_target(Notice::vanished(self.path, target))
+            }
             Lookup::Unknown if target::is_declared_area(self.scenario, target) => {
-                self.note_missing(Notice::empty_area(self.path, target));
+                self.report_missing_target(Notice::empty_area(self.path, target));
             }
             Lookup::Unknown => {
-                let problem = target::unknown(self.shape, target);
+                let problem = target::unknown_target_error(self.shape, target);
                 self.issues.add(&self.path.child(field), problem);
             }
         }
         Vec::new()
     }
 
-    fn note_missing(&mut self, notice: Notice) {
-        self.missing.get_or_insert_with(|| notice.clone());
+    fn report_missing_target(&mut self, notice: Notice) {
+        self.missing_target_notice
+            .get_or_insert_with(|| notice.clone());
         self.notices.push(notice);
     }
 
     /// Returns one flag per process, which is true if the process matches one of `targets`.
-    fn group(&mut self, targets: &[String], field: &str) -> Vec<bool> {
+    fn resolve_process_mask(&mut self, targets: &[String], field: &str) -> Vec<bool> {
         let mut is_targeted = vec![false; self.shape.processes.len()];
         for target in targets {
-            for process in self.processes(target, field, field == "to") {
+            for process in self.resolve_processes(target, field, field == "to") {
                 is_targeted[process as usize] = true;
             }
         }
@@ -469,7 +477,7 @@ impl TargetResolver<'_> {
 }
 
 /// The schedule of a rollout or of random outages; `None` for other faults.
-fn turns(fault: &FaultKind, earlier_faults: &[PlannedFault]) -> Option<Turns> {
+fn outage_schedule(fault: &FaultKind, earlier_faults: &[PlannedFault]) -> Option<Turns> {
     match fault {
         FaultKind::Outages(scenario::Outages { mttf, mttr, .. }) => {
             let is_outages = |fault: &&PlannedFault| matches!(fault.turns, Some(Turns::Outages(_)));

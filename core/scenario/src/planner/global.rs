@@ -15,7 +15,10 @@ const MAX_RATE: f64 = 1e6;
 const MAX_USERS: u32 = 100_000;
 
 /// A link's latency plus the global added latency.
-pub(super) fn delayed<'a>(latency: &'a Distribution, global: &Global) -> Cow<'a, Distribution> {
+pub(super) fn with_added_latency<'a>(
+    latency: &'a Distribution,
+    global: &Global,
+) -> Cow<'a, Distribution> {
     if global.latency == Span::ZERO {
         return Cow::Borrowed(latency);
     }
@@ -26,7 +29,7 @@ pub(super) fn delayed<'a>(latency: &'a Distribution, global: &Global) -> Cow<'a,
 }
 
 /// True if the global error rate applies to the node. It applies to services and stores, but not to clients or infrastructure such as load balancers.
-pub(super) fn has_errors(node: &Node) -> bool {
+pub(super) fn error_rate_applies(node: &Node) -> bool {
     match node.kind {
         Kind::Service(_)
         | Kind::Cluster(_)
@@ -53,7 +56,7 @@ pub(super) fn has_errors(node: &Node) -> bool {
 ///
 /// # Errors
 /// If a product exceeds the limit of a workload.
-pub(super) fn loaded(scenario: &Scenario) -> Result<Cow<'_, Scenario>, Issues> {
+pub(super) fn with_load_factor(scenario: &Scenario) -> Result<Cow<'_, Scenario>, Issues> {
     let load = scenario.global.load;
     if load == 1.0 {
         return Ok(Cow::Borrowed(scenario));
@@ -72,7 +75,7 @@ pub(super) fn loaded(scenario: &Scenario) -> Result<Cow<'_, Scenario>, Issues> {
                 (peak > MAX_RATE).then(|| format!("{MAX_RATE}/s, found {peak:.0}/s"))
             }
             Workload::Closed(closed) => {
-                closed.users = users(closed.users, load);
+                closed.users = scaled_user_count(closed.users, load);
                 let user_count = closed.users;
                 (user_count > MAX_USERS).then(|| format!("{MAX_USERS} users, found {user_count}"))
             }
@@ -91,7 +94,7 @@ pub(super) fn loaded(scenario: &Scenario) -> Result<Cow<'_, Scenario>, Issues> {
 }
 
 /// Multiplies a user count by the load factor, rounding to the nearest whole number but at least 1.
-fn users(count: u32, load: f64) -> u32 {
+fn scaled_user_count(count: u32, load: f64) -> u32 {
     (libm::round(f64::from(count) * load) as u32).max(1)
 }
 
@@ -99,7 +102,7 @@ fn users(count: u32, load: f64) -> u32 {
 pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
     let (global, path) = (&scenario.global, Path::root().child("global"));
     let mut notices = Vec::new();
-    if global.errors.0 > 0.0 && !scenario.nodes.values().any(has_errors) {
+    if global.errors.0 > 0.0 && !scenario.nodes.values().any(error_rate_applies) {
         let problem = "the scenario has no service or store, so the error rate has no effect";
         let advice = "use an `errors` fault for other nodes";
         notices.push(Notice::new(
@@ -111,7 +114,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
     for (name, workload) in &scenario.workload {
         if let Workload::Closed(closed) = workload
             && global.load != 1.0
-            && users(closed.users, global.load) == closed.users
+            && scaled_user_count(closed.users, global.load) == closed.users
         {
             let problem = format!(
                 "after the load multiplier is applied, the user count of {name} still rounds to {}, so its load is unchanged",

@@ -19,7 +19,7 @@ pub(crate) fn resolve(
     for (index, objective) in scenario.objectives.iter().enumerate() {
         let path = Path::root().child("objectives").child(&index.to_string());
         let expression = &objective.want;
-        match of_scenario(expression, scenario, catalogue) {
+        match parse_objective(expression, scenario, catalogue) {
             Ok(goal) => {
                 let trivial_notice =
                     Notice::settled(&path, expression, &goal, catalogue, scenario.duration);
@@ -31,9 +31,9 @@ pub(crate) fn resolve(
     }
     for (index, claim) in scenario.claims.iter().enumerate() {
         let path = Path::root().child("claims").child(&index.to_string());
-        check_form(claim, catalogue, &path, &mut issues);
+        check_claim_form(claim, catalogue, &path, &mut issues);
         for expression in claim.holds.iter().chain(&claim.violates) {
-            if let Err(problem) = of_scenario(expression, scenario, catalogue) {
+            if let Err(problem) = parse_objective(expression, scenario, catalogue) {
                 issues.add(&path, problem);
             }
         }
@@ -42,7 +42,7 @@ pub(crate) fn resolve(
 }
 
 /// Checks that a claim makes exactly one kind of statement, and that a comparison names known results.
-fn check_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Issues) {
+fn check_claim_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Issues) {
     let is_comparison = !claim.improves.is_empty();
     let statements = [
         claim.holds.is_some(),
@@ -86,7 +86,7 @@ fn check_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Is
 }
 
 /// Parses an objective and checks that its request type exists.
-pub(crate) fn of_scenario(
+pub(crate) fn parse_objective(
     expression: &str,
     scenario: &Scenario,
     catalogue: &Catalogue,

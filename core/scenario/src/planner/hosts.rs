@@ -4,7 +4,7 @@ use netsplit_base::params::{Issues, Path, Share, shorten};
 use netsplit_engine::plan::{HostRules, Outcomes, RetryHost};
 use netsplit_machines::resilience::{EjectionRules, EjectionSettings};
 
-use super::policies::outcome;
+use super::policies::failure_outcome;
 use crate::node_kinds;
 use crate::scenario::extension::WholeCall;
 use crate::scenario::{self, Call, Eject, Failed, Scenario};
@@ -16,7 +16,7 @@ const LOCAL_FAILURES: [Failed; 3] = [
     Failed::NoConnection,
 ];
 
-pub(super) fn eject(eject: &Eject) -> EjectionSettings {
+pub(super) fn ejection_settings(eject: &Eject) -> EjectionSettings {
     EjectionSettings {
         failures: eject.failures,
         lasts: eject.lasts,
@@ -25,7 +25,7 @@ pub(super) fn eject(eject: &Eject) -> EjectionSettings {
     }
 }
 
-pub(super) fn eject_rules(call: &Call) -> EjectionRules {
+pub(super) fn ejection_rules(call: &Call) -> EjectionRules {
     let mut rules = EjectionRules::default();
     if let Some(eject) = &call.eject {
         rules.window = eject.window;
@@ -38,7 +38,7 @@ pub(super) fn eject_rules(call: &Call) -> EjectionRules {
 }
 
 /// The outcomes that count against an instance. If errors count, so do failures of the callee's own call policies that it propagates.
-pub(super) fn eject_on(call: &Call) -> Outcomes {
+pub(super) fn ejection_outcomes(call: &Call) -> Outcomes {
     let failure_types = call.eject.as_ref().map_or(&[][..], |eject| &eject.on);
     let propagated_failures = LOCAL_FAILURES
         .iter()
@@ -47,24 +47,24 @@ pub(super) fn eject_on(call: &Call) -> Outcomes {
         .iter()
         .chain(propagated_failures)
         .copied()
-        .map(outcome)
+        .map(failure_outcome)
         .collect()
 }
 
 /// The host selection rules of a call, or `None` if load balancing alone selects the instance.
-pub(super) fn rules(call: &WholeCall) -> Option<HostRules> {
+pub(super) fn selection_rules(call: &WholeCall) -> Option<HostRules> {
     let retry = match call.retry.host {
         scenario::RetryHost::Other => RetryHost::Other,
         scenario::RetryHost::Any => RetryHost::Any,
         scenario::RetryHost::Same => RetryHost::Same,
         scenario::RetryHost::Untried => RetryHost::Untried,
     };
-    let (keys, eject) = (&call.keys, eject_rules(call));
+    let (keys, eject) = (&call.keys, ejection_rules(call));
     let mut rules = HostRules::new(retry, call.backups);
     rules.retries_resets = keys.retry.after_reset;
     rules.redispatch = keys.retry.redispatch.unwrap_or(1);
     rules.backoff_on = (keys.retry.backoff_on.as_ref())
-        .map(|failures| failures.iter().copied().map(outcome).collect());
+        .map(|failures| failures.iter().copied().map(failure_outcome).collect());
     rules.ejects_retried_only = keys.eject.retried_only;
     let applies =
         rules != HostRules::new(RetryHost::Other, 0) || eject.half_open || eject.panic == Some(0);

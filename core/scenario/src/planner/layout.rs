@@ -20,13 +20,13 @@ const MAX_LINKS: usize = 100_000;
 ///
 /// # Errors
 /// If there are more links than a simulation holds.
-pub(super) fn shape(scenario: &Scenario) -> Result<Shape, Issues> {
-    let mut shape = nodes(scenario);
+pub(super) fn build_shape(scenario: &Scenario) -> Result<Shape, Issues> {
+    let mut shape = lay_out_nodes(scenario);
     add_routes(&mut shape, scenario)?;
     Ok(shape)
 }
 
-fn nodes(scenario: &Scenario) -> Shape {
+fn lay_out_nodes(scenario: &Scenario) -> Shape {
     let mut topology = Topology::default();
     let (mut processes, mut multi_zone_monitors) = (Vec::new(), Vec::new());
     for (index, (name, node)) in scenario.nodes.iter().enumerate() {
@@ -35,7 +35,7 @@ fn nodes(scenario: &Scenario) -> Shape {
         for replica in 0..hosting.processes() {
             let zone = hosting.zones[replica as usize % hosting.zones.len()].clone();
             // Even a single replica is numbered, so that adding a second does not change its random stream.
-            let instance_name = numbered_name(name, replica, &hosting);
+            let instance_name = process_name(name, replica, &hosting);
             let entity = Entity::named(&instance_name);
             let label = node.common.label.as_deref();
             let label = label.map(|label| process_label(label, replica, &hosting));
@@ -110,13 +110,13 @@ fn add_routes(shape: &mut Shape, scenario: &Scenario) -> Result<(), Issues> {
             shape.client_routes[from as usize] = Some(route);
         }
     }
-    for (caller, registry) in calls::lookups(scenario) {
+    for (caller, registry) in calls::discovery_lookups(scenario) {
         let name = format!("{caller}->{registry}");
         add_route(shape, name, index(&caller), index(&registry))?;
     }
-    for name in calls::peers(scenario) {
+    for name in calls::nodes_with_peers(scenario) {
         let node = index(name);
-        let route = add_route(shape, calls::peer_route(name), node, node)?;
+        let route = add_route(shape, calls::peer_route_name(name), node, node)?;
         shape.peer_routes[node as usize] = Some(route);
     }
     Ok(())
@@ -124,10 +124,10 @@ fn add_routes(shape: &mut Shape, scenario: &Scenario) -> Result<(), Issues> {
 
 fn add_route(shape: &mut Shape, name: String, from: u16, to: u16) -> Result<u16, Issues> {
     let (callers, callees) = (shape.replicas(from), shape.replicas(to));
-    let total = shape.link_profiles.len() + (callers * callees * 2) as usize;
-    if total > MAX_LINKS {
+    let link_count = shape.link_profiles.len() + (callers * callees * 2) as usize;
+    if link_count > MAX_LINKS {
         let problem = format!(
-            "expected at most {MAX_LINKS} links between instances, found {total}; use fewer replicas"
+            "expected at most {MAX_LINKS} links between instances, found {link_count}; use fewer replicas"
         );
         return Err(Issue {
             path: format!("calls.{name}"),
@@ -178,7 +178,7 @@ fn add_links(shape: &mut Shape, route: u16, from: u16, to: u16) {
     let mut profile_cache = SortedMap::new();
     for caller in callers {
         for callee in callees.clone() {
-            let profile = profile(shape, route, caller, callee, &mut profile_cache);
+            let profile = intern_link_profile(shape, route, caller, callee, &mut profile_cache);
             shape.link_profiles.extend([profile, profile]);
             let link = |from, to| LinkShape {
                 from,
@@ -194,7 +194,7 @@ fn add_links(shape: &mut Shape, route: u16, from: u16, to: u16) {
 }
 
 /// The index of the link profile for two processes. `cache` holds the route's profiles by distance.
-fn profile(
+fn intern_link_profile(
     shape: &mut Shape,
     route: u16,
     sender: u32,
@@ -236,7 +236,7 @@ fn distance(from_zone: &str, to_zone: &str) -> Distance {
 }
 
 /// The name of a process, such as `app/2`, or `db/c2` for an auxiliary process. Replicas and auxiliary processes are each numbered from 1.
-fn numbered_name(name: &str, replica: u32, hosting: &Hosting<'_>) -> String {
+fn process_name(name: &str, replica: u32, hosting: &Hosting<'_>) -> String {
     match replica.checked_sub(hosting.replicas) {
         None => format!("{name}/{}", replica + 1),
         Some(index) => format!("{name}/{}{}", hosting.auxiliaries.letter(), index + 1),
@@ -274,7 +274,7 @@ fn node_shape(
         name: name.to_owned(),
         label: node.common.label.as_deref().unwrap_or(name).to_owned(),
         kind: node.kind.word().to_owned(),
-        detail: kind.detail(&processes(&hosting, noun)),
+        detail: kind.detail(&process_count_prefix(&hosting, noun)),
         first: process_range.start,
         replicas: process_range.end - process_range.start,
         auxiliaries: hosting.auxiliaries,
@@ -284,7 +284,7 @@ fn node_shape(
 }
 
 /// The subtitle prefix with the number of processes; empty for a single process.
-fn processes(hosting: &Hosting<'_>, noun: &str) -> String {
+fn process_count_prefix(hosting: &Hosting<'_>, noun: &str) -> String {
     let role = &hosting.auxiliaries.role;
     match (hosting.replicas, hosting.auxiliaries.count) {
         (1, 0) => String::new(),

@@ -12,7 +12,7 @@ use crate::scenario::needs::is_variable;
 use crate::scenario::{Network, Scenario, Transport};
 
 /// Warns about regions that have a configured latency but no processes.
-pub(super) fn empty_regions(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
+pub(super) fn empty_region_notices(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
     let processes = shape.topology.processes.iter();
     let zones = processes.filter_map(|process| process.zone.split_once('/'));
     let used_regions: SortedSet<&str> = zones.map(|(region, _)| region).collect();
@@ -35,7 +35,7 @@ pub(super) fn empty_regions(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
 }
 
 /// Warns about a cross-zone or cross-region latency that applies to no link.
-pub(super) fn unused_distances(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
+pub(super) fn unused_latency_notices(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
     let (network, defaults) = (&scenario.network, Network::default());
     let is_used = |distribution: &Distribution| {
         shape
@@ -110,7 +110,7 @@ pub(super) fn profiles(scenario: &Scenario, shape: &Shape) -> Vec<LinkProfile> {
         let kind = scenario.nodes.get(&caller.name).map(node_kinds::of);
         let is_gossip = shape.is_between_peers(*route) && kind.is_some_and(NodeKind::gossips);
         if shape.is_in_process(*route) {
-            return in_process(&profile(scenario, name, distance, is_gossip));
+            return in_process_profile(&profile(scenario, name, distance, is_gossip));
         }
         profile(scenario, name, distance, is_gossip)
     };
@@ -118,7 +118,7 @@ pub(super) fn profiles(scenario: &Scenario, shape: &Shape) -> Vec<LinkProfile> {
 }
 
 /// The profile of a link within one process, which delivers every message immediately.
-fn in_process(link: &LinkProfile) -> LinkProfile {
+fn in_process_profile(link: &LinkProfile) -> LinkProfile {
     LinkProfile {
         latency: Distribution::Constant(Span::ZERO).sampler(),
         loss: 0.0,
@@ -137,7 +137,7 @@ fn profile(scenario: &Scenario, route: &str, distance: &Distance, is_gossip: boo
         .and_then(|link| link.latency.as_ref())
         .unwrap_or_else(|| latency(network, distance));
     LinkProfile {
-        latency: super::global::delayed(latency, global).sampler(),
+        latency: super::global::with_added_latency(latency, global).sampler(),
         loss: link.and_then(|link| link.loss).unwrap_or(network.loss).0,
         added_loss: global.loss.0,
         duplicate: network.duplicate.0,

@@ -53,49 +53,51 @@ const MAX_BINS: u64 = 150;
 /// All validation errors, each with its path and the expected and found values.
 pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> {
     let mut issues = Issues::default();
-    extension::check(scenario, &mut issues);
+    extension::check_entries_intact(scenario, &mut issues);
     check::check(scenario, &mut issues);
     check::check_calls(scenario, &mut issues);
     deployments::check(scenario, &mut issues);
     issues.or(())?;
-    let shape = layout::shape(scenario)?;
+    let shape = layout::build_shape(scenario)?;
     let mut tables = Tables::default();
     let initial_settings = settings::resolve(scenario, &shape, &mut tables)?;
     let mut settings = vec![Arc::new(initial_settings)];
-    let mut resolved = faults::resolve(scenario, &shape, &mut settings, &mut tables)?;
-    zone_outages::add_monitors(scenario, &shape, &mut resolved.faults);
-    let mut notices = resolved.notices;
+    let mut resolved_faults = faults::resolve(scenario, &shape, &mut settings, &mut tables)?;
+    zone_outages::add_monitors(scenario, &shape, &mut resolved_faults.faults);
+    let mut notices = resolved_faults.notices;
     for (name, node) in &scenario.nodes {
         let path = Path::root().child("nodes").child(name);
-        notices.extend(node_kinds::of(node).notices(node_kinds::site(scenario, name), &path));
-        notices.extend(nodes::ignored_zone(node, &path));
+        notices.extend(
+            node_kinds::of(node).notices(node_kinds::validation_site(scenario, name), &path),
+        );
+        notices.extend(nodes::ignored_zone_notice(node, &path));
     }
-    notices.extend(links::empty_regions(scenario, &shape));
+    notices.extend(links::empty_region_notices(scenario, &shape));
     let profiles = &settings[0].profiles;
     notices.extend(links::unused_datagram_settings(&scenario.network, profiles));
     notices.extend(balancing::notices(scenario));
     notices.extend(unused_policies::notices(scenario));
     notices.extend(unused_traffic::notices(scenario));
-    notices.extend(links::unused_distances(scenario, &shape));
+    notices.extend(links::unused_latency_notices(scenario, &shape));
     notices.extend(global::notices(scenario));
     let goals = goals::resolve(scenario, catalogue, &mut notices)?;
     let end = Instant::ZERO + scenario.duration;
     let expected = settings[0].expected(&shape, end);
     Ok(Plan {
-        tracing: tracing(scenario.duration, expected.events),
+        tracing: tracing_settings(scenario.duration, expected.events),
         expected,
         shape: Arc::new(shape),
         settings,
-        deployments: deployments::resolve(scenario, &resolved.faults),
-        faults: resolved.faults,
-        changes: resolved.changes,
+        deployments: deployments::resolve(scenario, &resolved_faults.faults),
+        faults: resolved_faults.faults,
+        changes: resolved_faults.changes,
         duration: scenario.duration,
         window: (
             Instant::ZERO + scenario.warm_up,
             Instant(end.0.saturating_sub(scenario.cool_down.0)),
         ),
         goals,
-        bin: bin(scenario.duration),
+        bin: bin_width(scenario.duration),
         notices,
         request_types: scenario.requests.keys().cloned().collect(),
         stale_costs: scenario
@@ -113,7 +115,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
 }
 
 /// The width of a time bin: the smallest of 1, 2, 5, 10, 20... nanoseconds that divides the run into at most `MAX_BINS` bins.
-fn bin(duration: Span) -> Span {
+fn bin_width(duration: Span) -> Span {
     let mut decade = 1;
     loop {
         for step in [1, 2, 5] {
@@ -125,7 +127,7 @@ fn bin(duration: Span) -> Span {
     }
 }
 
-fn tracing(duration: Span, expected_events: f64) -> Tracing {
+fn tracing_settings(duration: Span, expected_events: f64) -> Tracing {
     if expected_events <= FULL_TRACE_EVENTS {
         return Tracing {
             share: 1.0,

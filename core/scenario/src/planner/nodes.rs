@@ -23,7 +23,7 @@ pub(super) fn resolve(
         .map(|(index, (name, node))| {
             let kind = node_kinds::of(node);
             let mut settings = kind.settings(&mut Resolver {
-                site: node_kinds::site(scenario, name),
+                site: node_kinds::validation_site(scenario, name),
                 scenario,
                 shape,
                 tables,
@@ -34,13 +34,13 @@ pub(super) fn resolve(
                 apply_connection_limit(connection_limit, &mut settings);
             }
             let has_probes = settings.readiness.is_some() || settings.liveness.is_some();
-            if has_probes || crate::node_kinds::health::is_checked(scenario, name) {
+            if has_probes || crate::node_kinds::health::is_health_checked(scenario, name) {
                 let empty_program = Program::of(Vec::new());
                 settings
                     .handlers
                     .add_type(RequestKind::HEALTH_CHECK, empty_program);
             }
-            if global::has_errors(node) {
+            if global::error_rate_applies(node) {
                 settings.error_rate = scenario.global.errors.0;
                 settings.forged = forged_types(scenario);
             }
@@ -50,7 +50,7 @@ pub(super) fn resolve(
 }
 
 /// Warns if `zones` overrides the node's `zone`.
-pub(super) fn ignored_zone(node: &Node, path: &Path) -> Option<Notice> {
+pub(super) fn ignored_zone_notice(node: &Node, path: &Path) -> Option<Notice> {
     node_kinds::of(node).ignores_zone().then(|| {
         let problem = "`zones` overrides `zone`, so `zone` has no effect".to_owned();
         Notice::new(&path.child("zone"), problem, "remove `zone`")

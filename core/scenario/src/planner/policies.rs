@@ -29,13 +29,13 @@ pub(super) fn resolve(
     let traits = callee.map_or_else(Traits::default, |callee| node_kinds::of(callee).traits());
     let has_consumer_groups = caller_has_groups(scenario, name);
     let has_leader = (traits.is_store || traits.is_led) && instances > 1;
-    let limits_instances = call.keys.bulkhead.has_effect();
+    let limits_instances = call.keys.bulkhead.is_per_instance();
     let has_shared_pool = !limits_instances
         && call
             .connections
             .as_ref()
             .is_some_and(|pool| !pool.per_instance);
-    policies::connections::imply(
+    policies::connections::add_implied_settings(
         &mut call.call,
         has_leader || has_consumer_groups || limits_instances,
     );
@@ -44,18 +44,18 @@ pub(super) fn resolve(
         timeout: call.timeout,
         deadline: call.deadline,
         propagate: call.propagate,
-        retry: retry(&call.retry),
-        retried: call.retry.on.iter().copied().map(outcome).collect(),
+        retry: retry_settings(&call.retry),
+        retried: call.retry.on.iter().copied().map(failure_outcome).collect(),
         knows_repetitions: traits.remembers_requests,
         spreads_reads: traits.spreads_reads,
         has_primary: instances > 1 && callee.is_some_and(unused_policies::elects_primary),
         heeds_retry_after: call.retry.retry_after,
         retry_limits: retry_limits(&call.retry),
-        hedge: call.hedge.as_ref().map(hedge),
-        eject: call.eject.as_ref().map(hosts::eject),
-        eject_on: hosts::eject_on(&call),
-        eject_rules: hosts::eject_rules(&call),
-        hosts: hosts::rules(&call),
+        hedge: call.hedge.as_ref().map(hedging_settings),
+        eject: call.eject.as_ref().map(hosts::ejection_settings),
+        eject_on: hosts::ejection_outcomes(&call),
+        eject_rules: hosts::ejection_rules(&call),
+        hosts: hosts::selection_rules(&call),
         cancels: call.cancel || call.hedge.as_ref().is_some_and(|hedge| hedge.tied),
         has_pool: call.connections.is_some(),
         pools_per_instance: call
@@ -68,19 +68,19 @@ pub(super) fn resolve(
         health_check: call
             .health_check
             .as_ref()
-            .map(|check| health::health_check(check, shape)),
-        discovery: discovery(scenario, shape, name, &call),
+            .map(|check| health::health_check_settings(check, shape)),
+        discovery: discovery_settings(scenario, shape, name, &call),
         gates: policies::all_gates(&call),
-        breaker_counts_calls: policies::breaker::counts_calls(&call),
-        connect_round_trips: policies::connections::round_trips(&call),
+        breaker_counts_calls: policies::breaker::wraps_retries(&call),
+        connect_round_trips: policies::connections::handshake_round_trips(&call),
         fallback: call.fallback == Fallback::Static,
         policy: balancing::policy(&call),
-        selection: balancing::selection(&call, instances),
+        selection: balancing::selection_override(&call, instances),
         request_size: call.request_size.0,
         response_size: call.response_size.0,
     };
     if has_shared_pool {
-        policies::connections::share_behind_dns(&mut route);
+        policies::connections::use_shared_dns_pool(&mut route);
     }
     route
 }
@@ -94,7 +94,12 @@ fn caller_has_groups(scenario: &Scenario, name: &str) -> bool {
 
 /// Reports extension keys that conflict with the call's other settings. A call that exists only under some option of a control has no route, and is
 /// not checked.
-pub(super) fn check_keys(scenario: &Scenario, name: &str, call: &WholeCall, issues: &mut Issues) {
+pub(super) fn check_extension_keys(
+    scenario: &Scenario,
+    name: &str,
+    call: &WholeCall,
+    issues: &mut Issues,
+) {
     let (keys, path) = (&call.keys, Path::root().child("calls").child(name));
     let mut report =
         |policy, key, problem: &str| issues.add(&path.child(policy).child(key), problem);
@@ -166,7 +171,7 @@ fn check_transport(scenario: &Scenario, name: &str, call: &Call, path: &Path, is
 }
 
 /// Resolves the service discovery settings of a call, if it has any.
-fn discovery(
+fn discovery_settings(
     scenario: &Scenario,
     shape: &Shape,
     name: &str,
@@ -192,7 +197,7 @@ fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Is
     };
     let path = path.child("discovery").child("registry");
     let registry = shorten(&discovery.registry);
-    let site = node_kinds::site(scenario, caller);
+    let site = node_kinds::validation_site(scenario, caller);
     let is_registry = |traits: Traits| traits.is_registry;
     if !matches!(node.kind, scenario::Kind::Service(_)) {
         let problem = format!(
@@ -214,11 +219,11 @@ fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Is
 fn writes_to_store(scenario: &Scenario, caller: &str, callee: &str) -> bool {
     let kind = |name: &str| scenario.nodes.get(name).map(node_kinds::of);
     let is_stateful = kind(callee).is_some_and(|callee| callee.traits().keeps_writes);
-    let site = node_kinds::site(scenario, caller);
+    let site = node_kinds::validation_site(scenario, caller);
     is_stateful && kind(caller).is_some_and(|caller| caller.writes_to(site, callee))
 }
 
-pub(super) fn outcome(failure: Failed) -> Outcome {
+pub(super) fn failure_outcome(failure: Failed) -> Outcome {
     match failure {
         Failed::Error => Outcome::Error,
         Failed::Rejected => Outcome::Rejected,
@@ -242,7 +247,7 @@ pub(super) fn outcome(failure: Failed) -> Outcome {
     }
 }
 
-fn retry(retry: &scenario::Retry) -> Retry {
+fn retry_settings(retry: &scenario::Retry) -> Retry {
     Retry {
         attempts: retry.attempts,
         rules: RetryRules {
@@ -250,11 +255,11 @@ fn retry(retry: &scenario::Retry) -> Retry {
             transient_only: false,
             idempotent_only: retry.idempotent_only,
         },
-        backoff: backoff(retry),
+        backoff: backoff_settings(retry),
     }
 }
 
-fn backoff(retry: &scenario::Retry) -> Backoff {
+fn backoff_settings(retry: &scenario::Retry) -> Backoff {
     Backoff {
         growth: match retry.backoff {
             scenario::Growth::None => Growth::None,
@@ -293,7 +298,7 @@ fn retry_limits(retry: &scenario::Retry) -> Option<RetryLimitSettings> {
     (limits != RetryLimitSettings::default()).then_some(limits)
 }
 
-fn hedge(hedge: &scenario::Hedge) -> HedgingSettings {
+fn hedging_settings(hedge: &scenario::Hedge) -> HedgingSettings {
     HedgingSettings {
         after: hedge.after,
         quantile: hedge.quantile.map(Share::thousandths),

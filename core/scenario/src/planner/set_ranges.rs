@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::scenario::{Document, FaultKind, Scenario, Set};
 
 /// Ends each `set` fault when the next `set` changes the same parameter. A `set` that restores the initial value gets an empty time range.
-pub(super) fn end_replaced(scenario: &Scenario, faults: &mut [PlannedFault]) {
+pub(super) fn end_superseded_sets(scenario: &Scenario, faults: &mut [PlannedFault]) {
     let sets = faults.iter().enumerate().filter_map(|(index, fault)| {
         match &scenario.faults[fault.origin as usize].kind {
             FaultKind::Set(set) if fault.from != Instant::NEVER => Some((fault.from, index, set)),
@@ -24,7 +24,8 @@ pub(super) fn end_replaced(scenario: &Scenario, faults: &mut [PlannedFault]) {
         if let Some(previous_index) = last_set_by_path.insert(&set.path, index) {
             faults[previous_index].replaced = faults[previous_index].replaced.min(from);
             if restores_initial_value(
-                initial_document.get_or_insert_with(|| Document::of(scenario.clone())),
+                initial_document
+                    .get_or_insert_with(|| Document::with_all_defaults(scenario.clone())),
                 scenario,
                 set,
             ) {

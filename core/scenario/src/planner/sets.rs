@@ -7,7 +7,7 @@ use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::{Change, Settings, Shape};
 
-use super::faults::scales;
+use super::faults::sets_replica_count;
 use crate::node_kinds::contract::Tables;
 use crate::scenario::{self, Document, Fault, FaultKind, Scenario, Set};
 
@@ -18,10 +18,10 @@ const MAX_REPARSED_BYTES: usize = 20_000_000;
 const BYTES_PER_PROFILE: usize = 100;
 
 /// The `set` faults in time order, each with its index.
-fn sets(scenario: &Scenario) -> Vec<(usize, &Fault, &Set)> {
+fn sorted_set_faults(scenario: &Scenario) -> Vec<(usize, &Fault, &Set)> {
     let faults = scenario.faults.iter().enumerate();
     let sets = faults.filter_map(|(index, fault)| match &fault.kind {
-        FaultKind::Set(set) if fault.is_enabled() && !scales(scenario, fault) => {
+        FaultKind::Set(set) if fault.is_enabled() && !sets_replica_count(scenario, fault) => {
             Some((index, fault, set))
         }
         _ => None,
@@ -32,21 +32,21 @@ fn sets(scenario: &Scenario) -> Vec<(usize, &Fault, &Set)> {
 }
 
 /// Applies `set` interventions, if there are any.
-pub(super) fn add_sets(
+pub(super) fn apply_set_faults(
     scenario: &Scenario,
     shape: &Shape,
     settings: (&mut Vec<Arc<Settings>>, &mut Tables),
     changes: &mut Vec<(Instant, Change)>,
     issues: &mut Issues,
 ) {
-    let sets = sets(scenario);
+    let sets = sorted_set_faults(scenario);
     if !sets.is_empty() {
-        add_settings(scenario, shape, sets, settings, changes, issues);
+        apply_cumulatively(scenario, shape, sets, settings, changes, issues);
     }
 }
 
 /// Applies `set` interventions cumulatively, in time order.
-fn add_settings(
+fn apply_cumulatively(
     scenario: &Scenario,
     shape: &Shape,
     sets: Vec<(usize, &Fault, &Set)>,
@@ -55,12 +55,12 @@ fn add_settings(
     issues: &mut Issues,
 ) {
     let mut live_scenario = LiveScenario::new(scenario);
-    if let Err(problem) = live_scenario.check_budget(sets.len(), shape) {
+    if let Err(problem) = live_scenario.check_parse_limit(sets.len(), shape) {
         return issues.add(&Path::root().child("faults"), problem);
     }
     for (index, fault, set) in sets {
         let path = fault.path(index);
-        match live_scenario.change(set, shape, tables) {
+        match live_scenario.apply_set(set, shape, tables) {
             Ok(new_settings) => {
                 settings.push(Arc::new(new_settings));
                 let change = Change::Settings(index as u32, settings.len() as u32 - 1);
@@ -81,7 +81,7 @@ struct LiveScenario(Document);
 impl LiveScenario {
     /// Copies the parts of a scenario that a `set` can change.
     fn new(scenario: &Scenario) -> Self {
-        Self(Document::of(Scenario {
+        Self(Document::with_all_defaults(Scenario {
             faults: Vec::new(),
             controls: Vec::new(),
             objectives: Vec::new(),
@@ -92,7 +92,7 @@ impl LiveScenario {
     }
 
     /// Rejects a number of `set` faults that would exceed the parsing limit.
-    fn check_budget(&self, sets: usize, shape: &Shape) -> Result<(), String> {
+    fn check_parse_limit(&self, sets: usize, shape: &Shape) -> Result<(), String> {
         let bytes_per_set = self.0.text().len() + shape.distances.len() * BYTES_PER_PROFILE;
         if sets * bytes_per_set <= MAX_REPARSED_BYTES {
             return Ok(());
@@ -104,7 +104,7 @@ impl LiveScenario {
     }
 
     /// Applies one `set` fault. A rejected change leaves the scenario unchanged.
-    fn change(
+    fn apply_set(
         &mut self,
         set: &Set,
         shape: &Shape,
@@ -143,7 +143,7 @@ pub(super) fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
     match param {
         None => Err(issue_at(
             path,
-            &crate::scenario::unknown_path(scenario, path),
+            &crate::scenario::unknown_path_error(scenario, path),
         )),
         Some(param)
             if !param.live

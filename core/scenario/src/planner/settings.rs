@@ -25,7 +25,7 @@ pub(super) fn resolve(
     let topics = shape.topics.iter().map(|_| 0);
     let mut settings = Settings {
         priorities: [0].into_iter().chain(priorities).chain(topics).collect(),
-        nodes: nodes::resolve(&*global::loaded(scenario)?, shape, tables)?,
+        nodes: nodes::resolve(&*global::with_load_factor(scenario)?, shape, tables)?,
         routes: Vec::new(),
         profiles: links::profiles(scenario, shape),
         message_times: Vec::new(),
@@ -37,7 +37,7 @@ pub(super) fn resolve(
             NodeKeys::of(scenario, name),
             Path::root().child("nodes").child(name),
         );
-        options.lifecycles.push(node_kinds::lifecycle(
+        options.lifecycles.push(node_kinds::resolve_lifecycle(
             scenario,
             shape,
             node,
@@ -59,7 +59,7 @@ pub(super) fn resolve(
             &route.name,
             balancing::effective_call(scenario, &route.name),
         );
-        policies::check_keys(scenario, name, &call, &mut issues);
+        policies::check_extension_keys(scenario, name, &call, &mut issues);
         let route_options = RouteOptions {
             waits_for_deadline: call.keys.retry.wait_for_deadline,
             shuts_down_sessions: call.keys.health_check.shutdown_sessions,

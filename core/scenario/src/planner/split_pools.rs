@@ -5,7 +5,7 @@ use netsplit_engine::plan::{Notice, Plan, PlannedFault, RouteSettings};
 
 use super::balancing;
 use crate::node_kinds;
-use crate::policies::{follows_dns, picks_instances};
+use crate::policies::{follows_dns, per_instance_policy};
 use crate::scenario::{Document, Scenario};
 
 /// Returns a notice for each split pool that the document explicitly declares as shared, or whose split affects the outcome of a failover.
@@ -31,7 +31,7 @@ pub(crate) fn notices(document: &Document, scenario: &Scenario, plan: &Plan) -> 
             && !follows_dns(settings);
         let is_explicit = document.get(path.as_str()).is_some();
         ((hides_failover || is_explicit) && !pool.per_instance && end - start > 1).then(|| {
-            let (cause, fix) = cause(scenario, name, settings);
+            let (cause, fix) = split_reason(scenario, name, settings);
             let value = if is_explicit { "is false" } else { "defaults to false" };
             let problem = format!("{value}, but the caller keeps a pool for each replica because of {cause}, so `size` applies to each, and connections to a failed replica do not block the others");
             Notice::new(&path, problem, format!("set `per_instance` to true{fix}"))
@@ -58,14 +58,14 @@ fn layout_change_notice(plan: &Plan, route: usize) -> Option<Notice> {
 }
 
 /// The reason why a pool is split, and advice on how to get a shared pool, if that is possible.
-fn cause(
+fn split_reason(
     scenario: &Scenario,
     name: &str,
     settings: &RouteSettings,
 ) -> (&'static str, &'static str) {
     let call = balancing::effective_call(scenario, name);
-    let limits = (call.keys.bulkhead.has_effect()).then_some("`bulkhead.instance_permits`");
-    let policy = picks_instances(&call);
+    let limits = (call.keys.bulkhead.is_per_instance()).then_some("`bulkhead.instance_permits`");
+    let policy = per_instance_policy(&call);
     if follows_dns(settings) {
         ("follower reads", ", or read from the leader only")
     } else if let Some(policy) = limits.or(policy) {

@@ -27,11 +27,11 @@ pub(super) enum Lookup {
 
 /// The processes that a target names.
 pub(super) fn find(shape: &Shape, target: &str) -> Lookup {
-    if is_area(target) {
-        return in_area(shape, target);
+    if is_zone_or_region(target) {
+        return find_in_area(shape, target);
     }
     if let Some(store_spec) = target.strip_prefix("leader:") {
-        return leader(shape, store_spec);
+        return find_leader(shape, store_spec);
     }
     let (name, replica) = match target.split_once('/') {
         Some((name, replica)) => (name, Some(replica)),
@@ -66,7 +66,7 @@ pub(super) fn find(shape: &Shape, target: &str) -> Lookup {
 }
 
 /// Resolves the part of a target after `leader:`, such as `db` or `db+1`.
-fn leader(shape: &Shape, store_spec: &str) -> Lookup {
+fn find_leader(shape: &Shape, store_spec: &str) -> Lookup {
     let (name, followers) = match store_spec.split_once('+') {
         Some((name, count)) => (name, count.parse().ok()),
         None => (store_spec, Some(0)),
@@ -85,12 +85,12 @@ fn leader(shape: &Shape, store_spec: &str) -> Lookup {
 }
 
 /// True if a target is a zone or a region.
-pub(super) fn is_area(target: &str) -> bool {
+pub(super) fn is_zone_or_region(target: &str) -> bool {
     target.starts_with("zone:") || target.starts_with("region:")
 }
 
 /// True if `target` names `zone` or the region that contains it.
-fn covers(target: &str, zone: &str) -> bool {
+fn covers_zone(target: &str, zone: &str) -> bool {
     let region = zone.split('/').next().unwrap_or_default();
     target.strip_prefix("zone:") == Some(zone) || target.strip_prefix("region:") == Some(region)
 }
@@ -99,13 +99,13 @@ fn covers(target: &str, zone: &str) -> bool {
 pub(super) fn is_declared_area(scenario: &Scenario, target: &str) -> bool {
     let nodes = scenario.nodes.values();
     let mut zones = nodes.flat_map(|node| node_kinds::of(node).hosting().zones);
-    zones.any(|zone| covers(target, zone))
+    zones.any(|zone| covers_zone(target, zone))
 }
 
 /// The processes in a zone or a region.
-fn in_area(shape: &Shape, area: &str) -> Lookup {
+fn find_in_area(shape: &Shape, area: &str) -> Lookup {
     let all_processes = (0..).zip(&shape.topology.processes);
-    let area_processes = all_processes.filter(|(_, process)| covers(area, &process.zone));
+    let area_processes = all_processes.filter(|(_, process)| covers_zone(area, &process.zone));
     let mut processes: Vec<u32> = area_processes.map(|(index, _)| index).collect();
     if processes.is_empty() {
         return Lookup::Unknown;
@@ -120,7 +120,11 @@ fn in_area(shape: &Shape, area: &str) -> Lookup {
 pub(super) fn monitors_in(shape: &Shape, targets: &[impl AsRef<str>]) -> Vec<u32> {
     let topology = &shape.topology;
     let zone = |process: u32| topology.processes[process as usize].zone.as_str();
-    let is_covered = |zone: &&&str| targets.iter().any(|target| covers(target.as_ref(), zone));
+    let is_covered = |zone: &&&str| {
+        targets
+            .iter()
+            .any(|target| covers_zone(target.as_ref(), zone))
+    };
     let has_majority = |monitor: &u32| {
         let node = &topology.nodes[shape.processes[*monitor as usize].node as usize];
         let zones: SortedSet<_> = node.member_processes().map(zone).collect();
@@ -137,7 +141,7 @@ pub(super) fn is_client(shape: &Shape, process: u32) -> bool {
 }
 
 /// The error for a target that does not exist.
-pub(super) fn unknown(shape: &Shape, target: &str) -> String {
+pub(super) fn unknown_target_error(shape: &Shape, target: &str) -> String {
     let nodes = &shape.topology.nodes;
     let names = nodes.iter().map(|node| node.name.as_str());
     let candidates = ["zone:", "region:", "leader:"]

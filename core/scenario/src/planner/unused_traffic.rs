@@ -12,14 +12,14 @@ use crate::scenario::{Deed, Document, Mix, Scenario, Step, Workload, defaults};
 pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
     let mut walk = TrafficWalk {
         scenario,
-        seen: SortedSet::new(),
-        ran: SortedSet::new(),
+        visited: SortedSet::new(),
+        reached_nodes: SortedSet::new(),
         notices: Vec::new(),
     };
-    walk.events();
+    walk.report_unhandled_topics();
     for workload in scenario.workload.values() {
-        for (kind, operation) in traffic(scenario, workload) {
-            walk.request(workload.target(), kind, operation);
+        for (kind, operation) in sent_request_kinds(scenario, workload) {
+            walk.follow_request(workload.target(), kind, operation);
         }
     }
     let endpoints = endpoints::names(scenario);
@@ -63,7 +63,10 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
 }
 
 /// The request type, if any, and the operation of each kind of request that a workload sends.
-fn traffic<'a>(scenario: &'a Scenario, workload: &'a Workload) -> Vec<(&'a str, &'static str)> {
+fn sent_request_kinds<'a>(
+    scenario: &'a Scenario,
+    workload: &'a Workload,
+) -> Vec<(&'a str, &'static str)> {
     let mix = workload.mix();
     let operation = |name: &'a String| (name.as_str(), scenario.requests[name].does.word());
     let mut traffic: Vec<_> = mix.requests.iter().map(operation).collect();
@@ -84,31 +87,31 @@ fn traffic<'a>(scenario: &'a Scenario, workload: &'a Workload) -> Vec<(&'a str, 
 struct TrafficWalk<'a> {
     scenario: &'a Scenario,
     /// The node, endpoint, request type and operation of each arrival so far.
-    seen: SortedSet<[&'a str; 4]>,
+    visited: SortedSet<[&'a str; 4]>,
     /// The (node, request type) pairs for which the request type reaches the node.
-    ran: SortedSet<[&'a str; 2]>,
+    reached_nodes: SortedSet<[&'a str; 2]>,
     notices: Vec<Notice>,
 }
 
 impl<'a> TrafficWalk<'a> {
-    fn request(&mut self, target: &'a str, kind: &'a str, operation: &'a str) {
+    fn follow_request(&mut self, target: &'a str, kind: &'a str, operation: &'a str) {
         let mut to_visit = vec![[target, "", kind, operation]];
         while let Some(arrival @ [name, endpoint, _, operation]) = to_visit.pop() {
             let Some(node) = self
                 .scenario
                 .nodes
                 .get(name)
-                .filter(|_| self.seen.insert(arrival))
+                .filter(|_| self.visited.insert(arrival))
             else {
                 continue;
             };
             let node = node_kinds::of(node);
-            self.ran.insert([name, kind]);
+            self.reached_nodes.insert([name, kind]);
             let Some(handlers) = node.handlers() else {
                 let traits = node.traits();
                 // Nodes that do not simply forward, such as orchestrators, choose the operation themselves.
                 let operation = if traits.forwards { operation } else { "" };
-                let callees = node.callees(node_kinds::site(self.scenario, name));
+                let callees = node.callees(node_kinds::validation_site(self.scenario, name));
                 let callee_nodes = callees
                     .iter()
                     .filter_map(|callee| self.scenario.nodes.get_key_value(callee));
@@ -129,7 +132,7 @@ impl<'a> TrafficWalk<'a> {
                 operation.is_empty()
                     || chosen_handler.is_some_and(|chosen| std::ptr::eq(*handler, chosen))
             });
-            for step in possible_handlers.flatten().flat_map(Step::flat) {
+            for step in possible_handlers.flatten().flat_map(Step::with_descendants) {
                 let endpoint = if let Step::Endpoint(call) = step {
                     call.endpoint.as_str()
                 } else {
@@ -145,7 +148,7 @@ impl<'a> TrafficWalk<'a> {
     }
 
     /// Reports subscribers that have no handler for a topic.
-    fn events(&mut self) {
+    fn report_unhandled_topics(&mut self) {
         let scenario = self.scenario;
         for broker in scenario.nodes.values().map(node_kinds::of) {
             for topic in broker.topics() {
@@ -188,8 +191,8 @@ impl<'a> TrafficWalk<'a> {
                 .handlers()
                 .is_some_and(|handlers| handlers.contains_key(kind));
             if has_handler
-                && !self.ran.contains(&[name.as_str(), kind])
-                && !node_kinds::site(self.scenario, name)
+                && !self.reached_nodes.contains(&[name.as_str(), kind])
+                && !node_kinds::validation_site(self.scenario, name)
                     .topics()
                     .contains(&kind)
             {
@@ -209,7 +212,7 @@ impl<'a> TrafficWalk<'a> {
 }
 
 /// Warns about a `keys` or `skew` value that has no effect, because a `mix` and its request types override each other. See `Mix::keys_of`.
-pub(crate) fn overridden_keys(document: &Document, scenario: &Scenario) -> Vec<Notice> {
+pub(crate) fn overridden_key_notices(document: &Document, scenario: &Scenario) -> Vec<Notice> {
     let mut notices = Vec::new();
     for (client, workload) in &scenario.workload {
         let (mix, default_mix): (_, Mix) = (workload.mix(), defaults());

@@ -11,7 +11,9 @@ use crate::scenario::{FaultKind, Scenario};
 /// ends.
 pub(super) fn add_monitors(scenario: &Scenario, shape: &Shape, faults: &mut [PlannedFault]) {
     let area = |fault: &PlannedFault| match &scenario.faults[fault.origin as usize].kind {
-        FaultKind::Crash(crash) if fault.effect.is_some() && target::is_area(&crash.target) => {
+        FaultKind::Crash(crash)
+            if fault.effect.is_some() && target::is_zone_or_region(&crash.target) =>
+        {
             Some(crash.target.as_str())
         }
         _ => None,

@@ -19,7 +19,7 @@ use netsplit_engine::plan::RouteSettings;
 
 use crate::scenario::Call;
 use crate::scenario::extension::WholeCall;
-pub(crate) use connections::picks_instances;
+pub(crate) use connections::per_instance_policy;
 
 /// The observers (metric, check and chart definitions) for admission control policies, such as circuit breakers.
 pub const OBSERVERS: &[Observer] = &[
@@ -45,7 +45,7 @@ pub(crate) fn all_gates(call: &WholeCall) -> Gates {
     if call.keys.limit.per_user {
         *limiter = limiter.take().map(limiter::per_user);
     }
-    if call.keys.bulkhead.has_effect() {
+    if call.keys.bulkhead.is_per_instance() {
         *bulkhead = bulkhead
             .take()
             .map(|shared_bulkhead| bulkhead::per_instance(shared_bulkhead, &call.keys.bulkhead));

@@ -24,19 +24,19 @@ pub fn plan_caveats(plan: &Plan) -> Vec<Caveat> {
     caveats.extend(
         plan.goals
             .iter()
-            .filter_map(|(want, goal)| warnings::bare_threshold(want, goal)),
+            .filter_map(|(want, goal)| warnings::unitless_threshold_caveat(want, goal)),
     );
     caveats.extend(unexercised::unmeasured_faults(plan, &[]));
     caveats
 }
 
-pub(super) fn of_run(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
+pub(super) fn run_caveats(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
     let texts = |notices: &[Notice]| notices.iter().map(notice_text).collect();
     let (assumptions, targets) = (Assumptions::of(plan), recording.resolved_targets.iter());
     let sources = [
         (
             CaveatCode::Truncated,
-            Vec::from_iter(truncation(plan, recording)),
+            Vec::from_iter(truncation_warning(plan, recording)),
         ),
         (
             CaveatCode::Assumption,
@@ -47,7 +47,10 @@ pub(super) fn of_run(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
                 .cloned()
                 .collect(),
         ),
-        (CaveatCode::Sampled, Vec::from_iter(sampling(recording))),
+        (
+            CaveatCode::Sampled,
+            Vec::from_iter(sampling_warning(recording)),
+        ),
         (CaveatCode::Setting, texts(&plan.notices)),
         (
             CaveatCode::NotExercised,
@@ -55,7 +58,7 @@ pub(super) fn of_run(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
         ),
         (
             CaveatCode::Setting,
-            texts(evaluation::postponed_replicas(plan, recording).as_slice()),
+            texts(evaluation::postponed_replica_notice(plan, recording).as_slice()),
         ),
         (
             CaveatCode::NotExercised,
@@ -78,7 +81,7 @@ pub(super) fn of_run(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
 }
 
 /// The reason why a run ended early.
-pub(super) fn truncation(plan: &Plan, recording: &Recording) -> Option<String> {
+pub(super) fn truncation_warning(plan: &Plan, recording: &Recording) -> Option<String> {
     let why = match recording.truncated? {
         Budget::Events => format!("it reached the limit of {} events", recording.events),
         Budget::Memory => format!(
@@ -93,7 +96,7 @@ pub(super) fn truncation(plan: &Plan, recording: &Recording) -> Option<String> {
     ))
 }
 
-fn sampling(recording: &Recording) -> Option<String> {
+fn sampling_warning(recording: &Recording) -> Option<String> {
     (recording.sampled > 0).then(|| {
         format!(
             "Only one request in {} was recorded (sampling). Request metrics still count every request, and percentiles are at most 1.6 % too high. Correctness checks and the metrics of node kinds are skipped, because they need the record of every request. So are the caveats that rely on them: this run cannot see a growing replication lag, consumer lag or outbox backlog, unwritten defaults, or reads that skip a transaction.",

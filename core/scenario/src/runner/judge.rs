@@ -13,7 +13,7 @@ use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 use super::caveats;
 use crate::assumptions::{self, Assumptions};
 use crate::censoring::in_worst_case;
-use crate::evaluation::{self, InFlight, requests::Latencies};
+use crate::evaluation::{self, InFlightEffect, requests::Latencies};
 
 /// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.
 #[doc(alias = "evaluate")]
@@ -26,7 +26,7 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
     let (plan, recording) = (facts.plan, facts.recording);
     let metrics = evaluation::measure(facts);
     let verdicts = evaluation::check(facts);
-    let (mut objectives, mut caveats) = (Vec::new(), caveats::of_run(plan, recording));
+    let (mut objectives, mut caveats) = (Vec::new(), caveats::run_caveats(plan, recording));
     for (want, goal) in &plan.goals {
         let (result, caveat) = qualify_result(
             facts,
@@ -38,7 +38,11 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
         caveats.extend(caveat);
     }
     let charts = evaluation::charts(facts);
-    caveats.extend(evaluation::warnings::of_run(facts, &charts, &objectives));
+    caveats.extend(evaluation::warnings::run_warnings(
+        facts,
+        &charts,
+        &objectives,
+    ));
     let mut summary = Summary {
         engine: ENGINE.to_owned(),
         topology: plan.shape.topology.clone(),
@@ -55,7 +59,7 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
         objectives,
         faults: fault_spans(plan, recording),
         notices: Vec::new(),
-        truncated: caveats::truncation(plan, recording),
+        truncated: caveats::truncation_warning(plan, recording),
         events: recording.events,
         // The digest costs more than the rest of the summary, and is seldom needed.
         digest: None,
@@ -99,7 +103,7 @@ fn rollout_ends(plan: &Plan, recording: &Recording) -> SortedMap<u32, Instant> {
 }
 
 fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
-    let rollouts = rollout_ends(plan, recording);
+    let rollout_end_times = rollout_ends(plan, recording);
     let end = plan.duration.as_secs();
     let span = |(index, fault): (usize, &netsplit_engine::plan::PlannedFault)| {
         let mut resolved_targets = recording.resolved_targets.iter();
@@ -107,7 +111,7 @@ fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
             resolved_targets.find(|resolved_targets| resolved_targets.fault as usize == index);
         let is_active = recording.does_something(plan, index as u32);
         let from = fault.from.as_secs().min(end);
-        let rolled_out = rollouts
+        let rolled_out = rollout_end_times
             .get(&(index as u32))
             .copied()
             .unwrap_or(Instant::NEVER);
@@ -159,7 +163,8 @@ fn qualify_result(
     result: ObjectiveResult,
 ) -> (ObjectiveResult, Option<Caveat>) {
     let mut result = require_evidence(facts, goal, metrics, result);
-    let caveat = assumptions::qualify(Assumptions::of(facts.plan), goal, &mut result);
+    let caveat =
+        assumptions::downgrade_assumed_pass(Assumptions::of(facts.plan), goal, &mut result);
     (result, caveat)
 }
 
@@ -183,7 +188,7 @@ fn require_evidence(
     let (has_passed, says) = (result.holds == Holds::Yes, &result.says);
     let is_zero = metric.is_some_and(|metric| metric.value == Some(0.0));
     let is_idle = || facts.plan.expected.requests > 0.0 && !evaluation::has_successes(facts);
-    let says = if facts.recording.truncated.is_some() {
+    let message = if facts.recording.truncated.is_some() {
         let end = facts.recording.end.as_secs();
         format!("The run was truncated at {end:.3} s. Up to then: {says}")
     } else if has_passed && is_zero && is_idle() {
@@ -191,38 +196,40 @@ fn require_evidence(
     } else if result.holds == Holds::Undecided {
         return result;
     } else {
-        match InFlight::of(facts, goal, has_passed) {
-            InFlight::Overdue => {
+        match InFlightEffect::of(facts, goal, has_passed) {
+            InFlightEffect::Overdue => {
                 result.says += " The SLO fails because requests that are in flight at the end count as failed. If they are only slow, raise `cool_down`.";
                 return result;
             }
-            InFlight::Irrelevant if !(has_passed && is_cut_off(facts, goal, metric)) => {
+            InFlightEffect::Irrelevant
+                if !(has_passed && fails_in_worst_case(facts, goal, metric)) =>
+            {
                 return result;
             }
             // This metric's note gives the reason, which is not unfinished work.
-            InFlight::Irrelevant if id == "visible_after" => {
+            InFlightEffect::Irrelevant if id == "visible_after" => {
                 return ObjectiveResult {
                     holds: Holds::Undecided,
                     ..result
                 };
             }
-            InFlight::Irrelevant if id == "writes_lost" => format!(
+            InFlightEffect::Irrelevant if id == "writes_lost" => format!(
                 "Some writes exist only on replicas that are down or unreachable at the end of the run. Apart from those: {says}"
             ),
-            InFlight::Irrelevant | InFlight::Decisive => format!(
+            InFlightEffect::Irrelevant | InFlightEffect::Decisive => format!(
                 "The result depends on work that was unfinished at the end of the run. To let it finish, raise `cool_down` or set timeouts. Up to then: {says}"
             ),
         }
     };
     ObjectiveResult {
         holds: Holds::Undecided,
-        says,
+        says: message,
         ..result
     }
 }
 
 /// True if an upper bound on a duration or a count would fail if unfinished work never ended.
-fn is_cut_off(facts: &Facts<'_>, goal: &Goal, metric: Option<&Metric>) -> bool {
+fn fails_in_worst_case(facts: &Facts<'_>, goal: &Goal, metric: Option<&Metric>) -> bool {
     let Some(metric) = metric.filter(|metric| matches!(metric.unit, Unit::Seconds | Unit::Count))
     else {
         return false;
@@ -257,8 +264,8 @@ pub fn objective(
                 Some((metric, value)) => {
                     let value_says = format!("{} is {}.", metric.name, metric.unit.print(value));
                     let note = metric.note.as_deref().map(|note| format!(" {note}"));
-                    let says = value_says + &note.unwrap_or_default();
-                    (comparison.holds(value, *bound), says)
+                    let message = value_says + &note.unwrap_or_default();
+                    (comparison.holds(value, *bound), message)
                 }
                 None => (
                     Holds::Undecided,

@@ -57,12 +57,14 @@ pub fn plan(document: &Document) -> Result<Plan, Issues> {
     let split_pools = crate::planner::split_pools::notices(document, &scenario, &plan);
     plan.notices.extend(split_pools);
     plan.notices
-        .extend(crate::scenario::needs::notices(document, &scenario));
-    plan.notices
-        .extend(crate::planner::unused_traffic::overridden_keys(
+        .extend(crate::scenario::needs::no_effect_notices(
             document, &scenario,
         ));
-    crate::assumptions::attach(document, &scenario, &mut plan);
+    plan.notices
+        .extend(crate::planner::unused_traffic::overridden_key_notices(
+            document, &scenario,
+        ));
+    crate::assumptions::attach_to_plan(document, &scenario, &mut plan);
     Ok(plan)
 }
 

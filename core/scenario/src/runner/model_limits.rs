@@ -20,15 +20,15 @@ use netsplit_engine::vocabulary::{
 use netsplit_machines::replication::leader_follower::{Acknowledge, LeaderFollowerSettings};
 use netsplit_machines::traffic::Strategy;
 
-use crate::node_kinds::{database, feeds_group, guards_minimum_isr, limits_poll_interval};
+use crate::node_kinds::{database, delivers_to_group, guards_minimum_isr, limits_poll_interval};
 use crate::policies::connects_per_attempt;
 use crate::stores;
 
 /// The payload of one TCP segment on Ethernet, in bytes.
-const SEGMENT: u64 = 1460;
+const TCP_SEGMENT_BYTES: u64 = 1460;
 
 /// TCP's initial congestion window, in bytes.
-const INITIAL_WINDOW: u64 = 10 * SEGMENT;
+const INITIAL_WINDOW_BYTES: u64 = 10 * TCP_SEGMENT_BYTES;
 
 /// The default limit of a listen backlog on Linux (`somaxconn`).
 const LISTEN_BACKLOG: u64 = 4096;
@@ -40,7 +40,7 @@ const LONG_QUEUE: u32 = 10_000;
 const CLOUD_ENDPOINT_DELAY: Span = Span::from_millis(10_000);
 
 /// Whether a run meets a limit at a call, and the consequence.
-type CallLimit = (fn(&Call<'_>) -> bool, &'static str);
+type CallLimit = (fn(&UsedCall<'_>) -> bool, &'static str);
 
 /// Whether a run meets a limit at the node with this index, and the consequence.
 type NodeLimit = (fn(&Plan, &Recording, usize) -> bool, &'static str);
@@ -66,7 +66,7 @@ const CALL_LIMITS: [CallLimit; 15] = [
         "congestion control is not modelled, so the tail latency of a busy multiplexed connection under packet loss can be many times too low",
     ),
     (
-        |call| call.is_lossy && call.largest_message() > SEGMENT,
+        |call| call.is_lossy && call.largest_message() > TCP_SEGMENT_BYTES,
         "each message is one packet, so packet loss delays large messages less often than on a real network",
     ),
     (
@@ -90,7 +90,7 @@ const CALL_LIMITS: [CallLimit; 15] = [
         "keepalive pings are not modelled, so a call without a timeout never detects a dead connection",
     ),
     (
-        |call| connects_per_attempt(call.settings) && call.largest_message() > INITIAL_WINDOW,
+        |call| connects_per_attempt(call.settings) && call.largest_message() > INITIAL_WINDOW_BYTES,
         "TCP slow start is not modelled, so large messages on new connections take too few round trips",
     ),
     (
@@ -121,7 +121,7 @@ const CALL_LIMITS: [CallLimit; 15] = [
         "a held connection releases its row locks after each call, so a real open transaction blocks other writers for longer",
     ),
     (
-        |call| feeds_group(call.caller(), call.route) && call.has_crashed_callee(),
+        |call| delivers_to_group(call.caller(), call.route) && call.has_crashed_callee(),
         "offsets are committed for each event, whereas Kafka consumers commit whole batches, so a real consumer crash repeats or loses more events",
     ),
 ];
@@ -132,7 +132,7 @@ const NODE_LIMITS: [NodeLimit; 25] = [
         "each read goes to all replicas, whereas Cassandra asks only the read quorum, so its reads need less capacity but wait for a slow or dead replica; set `replication.read_all_replicas` to false",
     ),
     (
-        stores::stores_every_key,
+        stores::needs_hash_ring,
         "every replica stores every key, whereas a ring with more nodes than replicas has more capacity, and can lose the quorum of only some keys; set `replication.nodes`",
     ),
     (
@@ -262,7 +262,7 @@ pub(super) fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
     let topology = &plan.shape.topology;
     let routes = 0..topology.routes.len();
     let calls: Vec<_> = routes
-        .filter_map(|route| Call::new(plan, recording, route))
+        .filter_map(|route| UsedCall::new(plan, recording, route))
         .collect();
     let mut notices = Vec::new();
     let mut add = |name: &str, text: &str| notices.push(format!("Model limit at {name}: {text}."));
@@ -280,7 +280,7 @@ pub(super) fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
 }
 
 /// A call that the run has used, with the conditions on its stream links.
-struct Call<'a> {
+struct UsedCall<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
     route: usize,
@@ -294,7 +294,7 @@ struct Call<'a> {
     is_silenced: bool,
 }
 
-impl<'a> Call<'a> {
+impl<'a> UsedCall<'a> {
     fn new(plan: &'a Plan, recording: &'a Recording, index: usize) -> Option<Self> {
         recording
             .routes
@@ -326,7 +326,7 @@ impl<'a> Call<'a> {
             .filter(|fault| fault.from < recording.end && fault.does_something())
         {
             // The target of a fault such as `leader:db` is not in the plan.
-            let hits = || {
+            let affects_call = || {
                 fault.dynamic_target.is_some() && shape.traits[route.to as usize].is_store
                     || fault.links.iter().any(|link| links.contains(link))
                     || fault
@@ -335,9 +335,9 @@ impl<'a> Call<'a> {
                         .any(|process| shape.processes[*process as usize].node == route.to)
             };
             match fault.effect {
-                Some(Effect::Loss { .. }) => is_lossy = is_lossy || hits(),
+                Some(Effect::Loss { .. }) => is_lossy = is_lossy || affects_call(),
                 Some(Effect::Cut | Effect::HostDown) if plan.settings[0].routes[index].has_pool => {
-                    is_silenced = is_silenced || hits();
+                    is_silenced = is_silenced || affects_call();
                 }
                 _ => {}
             }
@@ -369,21 +369,24 @@ impl<'a> Call<'a> {
         is_selected: fn(Effect) -> bool,
     ) -> impl Iterator<Item = &PlannedFault> {
         let shape = &self.plan.shape;
-        let callee = shape.topology.nodes[shape.routes[self.route].to as usize].processes();
+        let callee_processes =
+            shape.topology.nodes[shape.routes[self.route].to as usize].processes();
         self.plan.faults.iter().filter(move |fault| {
             fault.effect.is_some_and(is_selected)
                 && fault.from < self.recording.end
                 && fault
                     .processes
                     .iter()
-                    .any(|process| callee.contains(process))
+                    .any(|process| callee_processes.contains(process))
         })
     }
 
     /// True if the call has a circuit breaker and any of these outcomes, outside a lab.
     fn breaker_ignores(&self, outcomes: &[Outcome]) -> bool {
-        let counts = &self.recording.routes[self.route].outcomes;
-        outcomes.iter().any(|outcome| counts[*outcome as usize] > 0)
+        let outcome_counts = &self.recording.routes[self.route].outcomes;
+        outcomes
+            .iter()
+            .any(|outcome| outcome_counts[*outcome as usize] > 0)
             && self.plan.has_breaker(self.route)
             && !PlanOptions::of(&self.plan.settings[0]).is_lab
     }
@@ -411,10 +414,10 @@ impl<'a> Call<'a> {
             return false;
         }
         let (series, bin) = (&self.recording.routes[self.route], self.plan.bin.0);
-        let paused = pause.from.0.div_ceil(bin)..pause.to.0 / bin;
+        let paused_bins = pause.from.0.div_ceil(bin)..pause.to.0 / bin;
         let bins = (0..).zip(series.attempts.iter().zip(&series.refused));
         let sent = bins
-            .filter(|(index, _)| paused.contains(index))
+            .filter(|(index, _)| paused_bins.contains(index))
             .map(|(_, (attempts, refused))| u64::from(attempts.saturating_sub(*refused)));
         let (first, end) = self.plan.shape.routes[self.route].endpoints;
         sent.sum::<u64>() > LISTEN_BACKLOG * u64::from(end - first)
@@ -573,11 +576,12 @@ fn has_scaled_up(plan: &Plan, recording: &Recording, node: usize) -> bool {
 }
 
 fn exceeds_cpu_request(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    let both = plan.settings[0].nodes[node]
+    let cpu_and_usage = plan.settings[0].nodes[node]
         .cpu
         .zip(recording.cpus.get(&(node as u16)));
-    both.is_some_and(|(cpu, series)| {
-        let guaranteed = cpu.request / cpu.capacity();
-        guaranteed < 1.0 && series.window.used > series.window.available.scaled(guaranteed)
+    cpu_and_usage.is_some_and(|(cpu, series)| {
+        let guaranteed_ratio = cpu.request / cpu.capacity();
+        guaranteed_ratio < 1.0
+            && series.window.used > series.window.available.scaled(guaranteed_ratio)
     })
 }

@@ -88,7 +88,7 @@ declare! {
         /// Jitter: randomises delays so that callers that failed together do not retry together.
         jitter: Jitter = Jitter::None;
         /// The failure types that trigger a retry. By default, the caller retries all transient failures.
-        on: Vec<Failed> = Failed::transient();
+        on: Vec<Failed> = Failed::transient_failures();
         /// Which instance of the callee receives a retry.
         host: RetryHost = RetryHost::Other, @fixed;
         /// Retries only idempotent requests: reads, and writes to stores that use idempotency keys. With `idempotent_only`, a non-idempotent
@@ -335,13 +335,13 @@ impl Retry {
 impl Failed {
     /// The failures that show that an instance is unhealthy.
     fn instance_failures() -> Vec<Self> {
-        let mut failures = Self::transient();
+        let mut failures = Self::transient_failures();
         failures.retain(|failed| !matches!(failed, Self::NotLeader | Self::TooManyRequests));
         failures
     }
 
     /// The transient failures. An open breaker and a conflict are excluded, because a retry would fail in the same way.
-    fn transient() -> Vec<Self> {
+    fn transient_failures() -> Vec<Self> {
         vec![
             Self::Error,
             Self::Rejected,

@@ -8,10 +8,10 @@ use netsplit_base::time::Span;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::document::get;
-use super::parameter::{self, find, read, write};
-use super::typed::typed;
-use super::typed::{parse, print, within};
+use super::document::value_at;
+use super::parameter::{self, find_param, validated_scenario, write_value};
+use super::typed::input_text;
+use super::typed::{check_in_range, display_text, parse_input};
 use super::{Control, Document, Scenario, StandardSlider, labels};
 
 /// The current state of a form field: a control (a slider or switch that a lab declares) or a scenario parameter.
@@ -102,13 +102,16 @@ pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
     let rules = original.challenge_rules();
     let states = scenario.controls.iter().filter(is_active).map(|control| {
         let text = current_text(control, &scenario, &json);
-        let mut original = current_text(control, &base_scenario, &base_json);
-        if original.is_empty() && !control.when.is_empty() {
-            original = control.default.as_ref().map_or_else(|| text.clone(), typed);
+        let mut original_text = current_text(control, &base_scenario, &base_json);
+        if original_text.is_empty() && !control.when.is_empty() {
+            original_text = control
+                .default
+                .as_ref()
+                .map_or_else(|| text.clone(), input_text);
         }
-        let mut control_state = build_state(control, &scenario, &json, text, original)?;
+        let mut control_state = build_state(control, &scenario, &json, text, original_text)?;
         if let Some(path) = &control.path {
-            super::challenge::narrow(&mut control_state, path, &rules);
+            super::challenge::restrict_field(&mut control_state, path, &rules);
         }
         Some(control_state)
     });
@@ -118,38 +121,38 @@ pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
 /// Describes the first unmet condition in a control's `when`. `json` is the serialised scenario, including defaults.
 pub(crate) fn unmet_condition(control: &Control, json: &Value) -> Option<String> {
     control.when.iter().find_map(|(path, required_value)| {
-        let actual_value = get(json, path).unwrap_or(&Value::Null);
+        let actual_value = value_at(json, path).unwrap_or(&Value::Null);
         (!contains_values(actual_value, required_value)).then(|| {
-            let (wanted, found) = (typed(required_value), typed(actual_value));
+            let (wanted, found) = (input_text(required_value), input_text(actual_value));
             format!("expected {path} to be {wanted}, found {found}; this control has no effect otherwise")
         })
     })
 }
 
 /// Parses `text` and assigns it to a control or parameter. It does not check that an SLO names a known metric.
-pub(crate) fn assign(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
-    let scenario = read(document)?;
+pub(crate) fn assign_text(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
+    let scenario = validated_scenario(document)?;
     let has_name = |control: &&Control| control.name == name;
     let control = scenario.controls.iter().find(has_name);
     let snapshot = document.has_provenance().then(|| document.clone());
     match control {
         Some(control) => apply_control(document, &scenario, control, text)?,
-        None if name == super::POSITIONS => super::positions::merge(document, text)?,
-        None => parameter::apply(document, name, text)?,
+        None if name == super::POSITIONS => super::positions::merge_positions(document, text)?,
+        None => parameter::assign_parameter(document, name, text)?,
     }
     let Some(before) = snapshot else {
         return Ok(());
     };
     let Some(control) = control else {
-        return document.declare(&before.by_names(name), &before);
+        return document.mark_declared(&before.path_with_fault_names(name), &before);
     };
     for (path, value) in control.options.iter().flat_map(|option| &option.set) {
         if document.get(path) == Some(value) {
-            document.declare(path, &before)?;
+            document.mark_declared(path, &before)?;
         }
     }
     let mut paths = control.path.iter().chain(&control.also);
-    paths.try_for_each(|path| document.declare(path, &before))
+    paths.try_for_each(|path| document.mark_declared(path, &before))
 }
 
 fn apply_control(
@@ -174,7 +177,7 @@ fn apply_control(
     let text = if is_option {
         text
     } else {
-        labels::value_of(&labels, text)
+        labels::value_for_label(&labels, text)
     };
     if !control.options.is_empty() {
         let (options, text) = (|| control.options.iter(), text.trim());
@@ -188,11 +191,11 @@ fn apply_control(
         return option
             .set
             .iter()
-            .try_for_each(|(path, value)| write(document, &json, path, value.clone()));
+            .try_for_each(|(path, value)| write_value(document, &json, path, value.clone()));
     }
     let value = parse_control_value(control, scenario, &json, text).map_err(to_issue)?;
     let mut paths = control.path.iter().chain(&control.also);
-    paths.try_for_each(|path| write(document, &json, path, value.clone()))
+    paths.try_for_each(|path| write_value(document, &json, path, value.clone()))
 }
 
 /// Parses the user's `text` into a value for the control's parameters. Fails unless every parameter accepts the value.
@@ -202,36 +205,38 @@ fn parse_control_value(
     json: &Value,
     text: &str,
 ) -> Result<Value, String> {
-    let expanded = match &control.template {
+    let expanded_text = match &control.template {
         Some(template) => {
             let kind = template_kind(control);
             let magnitude = kind.parse(text)?;
-            let cap = cap(control, kind, scenario, json);
-            if magnitude > cap {
-                within(kind, (0.0, cap), magnitude, text)?;
+            let upper_limit = at_most_limit(control, kind, scenario, json);
+            if magnitude > upper_limit {
+                check_in_range(kind, (0.0, upper_limit), magnitude, text)?;
             }
-            Some(expand(template, kind, magnitude))
+            Some(expand_template(template, kind, magnitude))
         }
         None => None,
     };
     // Validate against each parameter's limits rather than the slider's range.
     let mut first_value = None;
     for path in control.path.iter().chain(&control.also) {
-        let Some(param) = find(scenario, path) else {
+        let Some(param) = find_param(scenario, path) else {
             return Err(format!(
                 "expected the path of a parameter, found {path}; a parameter path looks like nodes.app.replicas"
             ));
         };
-        let (max, text) = match &expanded {
+        let (max, text) = match &expanded_text {
             Some(expanded) => (param.max, expanded.as_str()),
             None => (
-                param.max.min(cap(control, param.kind, scenario, json)),
+                param
+                    .max
+                    .min(at_most_limit(control, param.kind, scenario, json)),
                 text,
             ),
         };
-        first_value.get_or_insert(parse(&param, (param.min, max), text)?);
+        first_value.get_or_insert(parse_input(&param, (param.min, max), text)?);
     }
-    let value = expanded.map(Value::from).or(first_value);
+    let value = expanded_text.map(Value::from).or(first_value);
     value.ok_or_else(|| {
         "expected a control with either `path` or `options`, found neither".to_owned()
     })
@@ -239,24 +244,28 @@ fn parse_control_value(
 
 /// Returns the display labels for a control's values: the control's own labels, then its parameter's default labels.
 fn labels_of(control: &Control, scenario: &Scenario) -> Vec<(String, String)> {
-    let kind = kind_of(control, scenario);
+    let kind = numeric_kind(control, scenario);
     let mut value_labels = Vec::new();
     for (value, label) in &control.labels {
         // Normalise the key, so that a label for `0ms` also matches the printed form `0s`.
-        let printed = kind.and_then(|kind| Some(kind.print(kind.parse(value).ok()?)));
-        value_labels.push((printed.unwrap_or_else(|| value.clone()), label.clone()));
+        let formatted_value = kind.and_then(|kind| Some(kind.print(kind.parse(value).ok()?)));
+        value_labels.push((
+            formatted_value.unwrap_or_else(|| value.clone()),
+            label.clone(),
+        ));
     }
     if let (Some(path), None) = (&control.path, &control.template)
-        && let Some(param) = find(scenario, path)
+        && let Some(param) = find_param(scenario, path)
     {
-        let defaults = labels::of(path, &param).into_iter();
-        value_labels.extend(defaults.filter(|(value, _)| !control.labels.contains_key(value)));
+        let default_labels = labels::default_labels(path, &param).into_iter();
+        value_labels
+            .extend(default_labels.filter(|(value, _)| !control.labels.contains_key(value)));
     }
     value_labels
 }
 
 /// The current value of the control named by `at_most`; infinite if there is none.
-fn cap(control: &Control, kind: Kind, scenario: &Scenario, json: &Value) -> f64 {
+fn at_most_limit(control: &Control, kind: Kind, scenario: &Scenario, json: &Value) -> f64 {
     let is_upper_bound = |candidate: &&Control| control.at_most.as_ref() == Some(&candidate.name);
     let limit_control = scenario.controls.iter().find(is_upper_bound);
     let value =
@@ -265,7 +274,7 @@ fn cap(control: &Control, kind: Kind, scenario: &Scenario, json: &Value) -> f64 
 }
 
 /// The control's range, clamped to its parameter's range and to its `at_most` control.
-fn range(
+fn clamped_range(
     control: &Control,
     scenario: &Scenario,
     json: &Value,
@@ -276,18 +285,23 @@ fn range(
         |param| slider_kind(control, param),
     );
     let (low, high) = param.map_or((0.0, f64::MAX), |param| (param.min, param.max));
-    let bound = |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
-    let min = bound(&control.from).map_or(low, |from| from.max(low));
-    let max = bound(&control.to).map_or(high, |to| to.min(high));
-    (min, max.min(cap(control, kind, scenario, json)).max(min))
+    let parse_bound =
+        |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
+    let min = parse_bound(&control.from).map_or(low, |from| from.max(low));
+    let max = parse_bound(&control.to).map_or(high, |to| to.min(high));
+    (
+        min,
+        max.min(at_most_limit(control, kind, scenario, json))
+            .max(min),
+    )
 }
 
 /// The kind of quantity that a control edits, if it is numeric.
-pub(crate) fn kind_of(control: &Control, scenario: &Scenario) -> Option<Kind> {
+pub(crate) fn numeric_kind(control: &Control, scenario: &Scenario) -> Option<Kind> {
     if control.template.is_some() {
         return Some(template_kind(control));
     }
-    let param = find(scenario, control.path.as_deref()?)?;
+    let param = find_param(scenario, control.path.as_deref()?)?;
     Some(slider_kind(control, &param))
 }
 
@@ -314,7 +328,7 @@ fn template_kind(control: &Control) -> Kind {
 }
 
 /// The multiplier between the braces of a placeholder.
-fn factor(placeholder: &str) -> f64 {
+fn placeholder_factor(placeholder: &str) -> f64 {
     placeholder
         .strip_prefix('*')
         .and_then(|factor| factor.parse().ok())
@@ -322,20 +336,20 @@ fn factor(placeholder: &str) -> f64 {
 }
 
 /// Writes a value into a template: `{}` is the value, `{*3}` three times the value.
-fn expand(template: &str, kind: Kind, magnitude: f64) -> String {
+fn expand_template(template: &str, kind: Kind, magnitude: f64) -> String {
     let mut text = String::new();
     let mut rest = template;
     while let Some((before, after)) = rest.split_once('{') {
         let (placeholder, after) = after.split_once('}').unwrap_or((after, ""));
         text.push_str(before);
-        text.push_str(&kind.print(magnitude * factor(placeholder)));
+        text.push_str(&kind.print(magnitude * placeholder_factor(placeholder)));
         rest = after;
     }
     text + rest
 }
 
-/// Reverses [`expand`]: returns the value that produced `text`, or `None` if `text` does not match the template.
-fn extract(template: &str, kind: Kind, text: &str) -> Option<f64> {
+/// Reverses [`expand_template`]: returns the value that produced `text`, or `None` if `text` does not match the template.
+fn extract_template_value(template: &str, kind: Kind, text: &str) -> Option<f64> {
     let (before, after) = template.split_once('{')?;
     let (placeholder, after) = after.split_once('}')?;
     let rest = text.strip_prefix(before)?;
@@ -345,8 +359,8 @@ fn extract(template: &str, kind: Kind, text: &str) -> Option<f64> {
     } else {
         rest.split(delimiter).next()?
     };
-    let magnitude = kind.parse(value).ok()? / factor(placeholder);
-    (expand(template, kind, magnitude) == text).then_some(magnitude)
+    let magnitude = kind.parse(value).ok()? / placeholder_factor(placeholder);
+    (expand_template(template, kind, magnitude) == text).then_some(magnitude)
 }
 
 /// The current value of a control as text; `custom` if the control cannot represent it.
@@ -355,7 +369,7 @@ fn current_text(control: &Control, scenario: &Scenario, json: &Value) -> String 
     if !control.options.is_empty() {
         let matching_options = control.options.iter().rev().filter(|option| {
             option.set.iter().all(|(path, value)| {
-                contains_values(get(json, path).unwrap_or(&Value::Null), value)
+                contains_values(value_at(json, path).unwrap_or(&Value::Null), value)
             })
         });
         // Several options may match if one extends another. Pick the option that sets the most values, and the earliest on a tie.
@@ -364,16 +378,17 @@ fn current_text(control: &Control, scenario: &Scenario, json: &Value) -> String 
         return best_option.map_or_else(|| CUSTOM.to_owned(), |option| option.name.clone());
     }
     let path = control.path.as_deref().unwrap_or_default();
-    let value = get(json, path).unwrap_or(&Value::Null);
+    let value = value_at(json, path).unwrap_or(&Value::Null);
     match &control.template {
         Some(template) => {
             let kind = template_kind(control);
             let magnitude = value
                 .as_str()
-                .and_then(|text| extract(template, kind, text));
+                .and_then(|text| extract_template_value(template, kind, text));
             magnitude.map_or_else(|| CUSTOM.to_owned(), |magnitude| kind.print(magnitude))
         }
-        None => find(scenario, path).map_or_else(String::new, |param| print(param.kind, value)),
+        None => find_param(scenario, path)
+            .map_or_else(String::new, |param| display_text(param.kind, value)),
     }
 }
 
@@ -409,7 +424,7 @@ fn contains_values(full: &Value, subset: &Value) -> bool {
 
 /// Returns true if two strings denote the same value, such as `1h` and `3600s`.
 fn is_same_value(left: &str, right: &str) -> bool {
-    let units = [
+    let unit_kinds = [
         Kind::Time,
         Kind::Share,
         Kind::Rate,
@@ -421,7 +436,7 @@ fn is_same_value(left: &str, right: &str) -> bool {
         left.is_ok() && left == right
     };
     let parse_distribution = |text: &str| text.parse::<Distribution>().ok();
-    units.iter().any(is_equal_in)
+    unit_kinds.iter().any(is_equal_in)
         || parse_distribution(left)
             .is_some_and(|distribution| Some(distribution) == parse_distribution(right))
 }
@@ -430,9 +445,9 @@ fn is_same_value(left: &str, right: &str) -> bool {
 /// serialised scenario, and is read only in the second case.
 pub(crate) fn may_set(scenario: &Scenario, json: &impl Deref<Target = Value>, path: &str) -> bool {
     let parent = path.rsplit_once('.').map(|(parent, _)| parent);
-    find(scenario, path).is_some()
+    find_param(scenario, path).is_some()
         || parent.is_some_and(|parent| {
-            get(json, parent).is_some_and(|part| part.is_object() || part.is_array())
+            value_at(json, parent).is_some_and(|part| part.is_object() || part.is_array())
         })
 }
 
@@ -446,7 +461,7 @@ fn build_state(
     let param = control
         .path
         .as_deref()
-        .and_then(|path| find(scenario, path));
+        .and_then(|path| find_param(scenario, path));
     let kind = match (&control.template, &param) {
         (Some(_), _) => template_kind(control),
         (None, Some(param)) => slider_kind(control, param),
@@ -455,11 +470,11 @@ fn build_state(
     };
     let editor = if control.options.is_empty() {
         let param = param.as_ref().filter(|_| control.template.is_none());
-        let (min, max) = range(control, scenario, json, param);
+        let (min, max) = clamped_range(control, scenario, json, param);
         // The slider extends to a value typed outside its range, up to the `at_most` limit.
         let value = kind.parse(&text).unwrap_or(min);
-        let capped_value = value.min(cap(control, kind, scenario, json));
-        let mut editor = editor(kind, (min.min(value), max.max(capped_value)), &text);
+        let capped_value = value.min(at_most_limit(control, kind, scenario, json));
+        let mut editor = editor_for_kind(kind, (min.min(value), max.max(capped_value)), &text);
         if let Editor::Slider { step, .. } = &mut editor {
             let declared_step = control.step.as_ref();
             *step = declared_step.and_then(|size| kind.magnitude(size));
@@ -492,14 +507,14 @@ fn build_state(
     })
 }
 
-pub(super) fn editor(kind: Kind, (min, max): (f64, f64), text: &str) -> Editor {
-    let options = |words: &[&str]| words.iter().map(ToString::to_string).collect();
+pub(super) fn editor_for_kind(kind: Kind, (min, max): (f64, f64), text: &str) -> Editor {
+    let owned_words = |words: &[&str]| words.iter().map(ToString::to_string).collect();
     match kind {
         Kind::Choice(words) => Editor::Choice {
-            options: options(words),
+            options: owned_words(words),
         },
         Kind::Several(words) => Editor::Several {
-            options: options(words),
+            options: owned_words(words),
         },
         Kind::Flag => Editor::Flag,
         Kind::Distribution | Kind::Text | Kind::Names | Kind::Any => Editor::Text,

@@ -14,7 +14,7 @@ pub struct Document {
     origin: Origin,
     value: Value,
     /// The parsed scenario, cached because a single slider move reads it five times.
-    read: OnceLock<Arc<Scenario>>,
+    cached_scenario: OnceLock<Arc<Scenario>>,
     /// The resource limits for runs. They survive cloning and editing, but are not serialised to text or links.
     limits: RunLimits,
 }
@@ -91,7 +91,7 @@ impl Document {
         }
         match value.get("v").map(Value::as_u64) {
             Some(Some(version)) if version == u64::from(VERSION) => {
-                aliases::normalized(value).map(Self::unparsed)
+                aliases::normalize_scenario(value).map(Self::unparsed)
             }
             Some(Some(version)) if version > u64::from(VERSION) => version_error(format!(
                 "expected version {VERSION}, found version {version}; this scenario needs a newer Netsplit"
@@ -106,11 +106,11 @@ impl Document {
     }
 
     /// Serialises a scenario, including all defaults.
-    pub(crate) fn of(scenario: Scenario) -> Self {
+    pub(crate) fn with_all_defaults(scenario: Scenario) -> Self {
         Self {
             origin: Origin::default(),
             value: scenario.write(),
-            read: OnceLock::from(Arc::new(scenario)),
+            cached_scenario: OnceLock::from(Arc::new(scenario)),
             limits: RunLimits::default(),
         }
     }
@@ -119,7 +119,7 @@ impl Document {
         Self {
             origin: Origin::default(),
             value,
-            read: OnceLock::new(),
+            cached_scenario: OnceLock::new(),
             limits: RunLimits::default(),
         }
     }
@@ -137,7 +137,7 @@ impl Document {
 
     /// Mutable access to the JSON, which invalidates the cached scenario.
     fn value_mut(&mut self) -> &mut Value {
-        self.read = OnceLock::new();
+        self.cached_scenario = OnceLock::new();
         &mut self.value
     }
 
@@ -146,16 +146,17 @@ impl Document {
     /// # Errors
     /// All validation errors.
     pub fn scenario(&self) -> Result<Arc<Scenario>, Issues> {
-        if let Some(cached) = self.read.get() {
+        if let Some(cached) = self.cached_scenario.get() {
             return Ok(Arc::clone(cached));
         }
         let scenario = Arc::new(params::read(&self.value)?);
-        Ok(Arc::clone(self.read.get_or_init(|| scenario)))
+        Ok(Arc::clone(self.cached_scenario.get_or_init(|| scenario)))
     }
 
     /// The value at a dotted path, if the document sets one.
     pub fn get(&self, path: &str) -> Option<&Value> {
-        get(&self.value, path).or_else(|| get(&self.value, &canonical_path(&self.value, path)))
+        value_at(&self.value, path)
+            .or_else(|| value_at(&self.value, &canonical_path(&self.value, path)))
     }
 
     /// Sets the value at a dotted path, creating missing parent objects; `null` removes the value. If the path names a missing list item and `value`
@@ -165,7 +166,7 @@ impl Document {
     /// If the path leads through something that is neither an object nor a list with that index.
     pub fn set(&mut self, path: &str, mut value: Value) -> Result<(), Issue> {
         let path = canonical_path(&self.value, path);
-        aliases::normalize(&self.value, &path, &mut value);
+        aliases::normalize_at(&self.value, &path, &mut value);
         let may_hold_paths = value.is_object()
             || value.is_array()
             || matches!(path.rsplit('.').next(), Some("path" | "value"));
@@ -173,8 +174,8 @@ impl Document {
         if !may_hold_paths {
             return Ok(());
         }
-        let duplicates = aliases::normalize_paths(&mut self.value, path.split('.').next());
-        duplicates.0.into_iter().next().map_or(Ok(()), Err)
+        let duplicate_issues = aliases::normalize_paths(&mut self.value, path.split('.').next());
+        duplicate_issues.0.into_iter().next().map_or(Ok(()), Err)
     }
 
     fn set_canonical(&mut self, path: &str, value: Value) -> Result<(), Issue> {
@@ -219,12 +220,12 @@ impl Document {
     }
 
     /// The canonical path, with the index of each named fault replaced by its name.
-    pub(crate) fn by_names(&self, path: &str) -> String {
+    pub(crate) fn path_with_fault_names(&self, path: &str) -> String {
         let path = canonical_path(&self.value, path);
         let mut current = Some(&self.value);
         let mut parts = Vec::new();
         for part in path.split('.') {
-            current = current.and_then(|value| step(value, part));
+            current = current.and_then(|value| child_value(value, part));
             let name = current.and_then(item_name);
             let is_number = part.bytes().all(|c| c.is_ascii_digit());
             parts.push(
@@ -237,7 +238,7 @@ impl Document {
 
     /// Appends `fault` to the scenario's `faults` list.
     pub fn intervene(&mut self, mut fault: Value) {
-        aliases::normalize(&self.value, "faults.*", &mut fault);
+        aliases::normalize_at(&self.value, "faults.*", &mut fault);
         aliases::normalize_targets(&self.value, &mut fault);
         if let Value::Object(map) = self.value_mut() {
             let faults = map
@@ -266,12 +267,12 @@ impl Document {
 }
 
 /// The value at a dotted path inside `value`.
-pub(crate) fn get<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
-    path.split('.').try_fold(value, step)
+pub(crate) fn value_at<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
+    path.split('.').try_fold(value, child_value)
 }
 
 /// Descends one path segment. List items are found by index or by name.
-pub(super) fn step<'a>(parent: &'a Value, part: &str) -> Option<&'a Value> {
+pub(super) fn child_value<'a>(parent: &'a Value, part: &str) -> Option<&'a Value> {
     match parent {
         Value::Array(items) => items.get(place(items, part)?),
         Value::Object(map) => map.get(part),

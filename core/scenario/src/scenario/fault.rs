@@ -348,9 +348,11 @@ impl Fault {
 
     /// The fault's path in the scenario: by name if it has one, otherwise by index.
     pub fn path(&self, index: usize) -> Path {
-        let number = index.to_string();
+        let index_text = index.to_string();
         let name = self.name().filter(|name| is_item_name(name));
-        Path::root().child("faults").child(name.unwrap_or(&number))
+        Path::root()
+            .child("faults")
+            .child(name.unwrap_or(&index_text))
     }
 }
 
@@ -362,10 +364,10 @@ impl Field for Fault {
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         let mut object = open_tagged(value, "fault", FaultKind::WORDS, path, issues)?;
         let tag = FaultKind::read_tag(&mut object, issues)?;
-        let occasion = Occasion::read_fields(&mut object, issues);
+        let common_fields = Occasion::read_fields(&mut object, issues);
         let kind = FaultKind::read_variant(tag, &mut object, issues);
         object.close(issues);
-        let (occasion, kind) = (occasion?, kind?);
+        let (occasion, kind) = (common_fields?, kind?);
         Some(Self { occasion, kind })
     }
 

@@ -24,13 +24,13 @@ impl Fault {
         format!(
             "at {} {}{duration_text}{disabled_suffix}",
             format_duration(self.at()),
-            self.kind.clause()
+            self.kind.description_clause()
         )
     }
 }
 
 impl FaultKind {
-    fn clause(&self) -> String {
+    fn description_clause(&self) -> String {
         let link_text = |from: &Option<Vec<String>>, to: &Option<Vec<String>>| match (from, to) {
             (Some(from), Some(to)) if from == to => format!("within {}", from.join(", ")),
             (Some(from), Some(to)) => format!("between {} and {}", from.join(", "), to.join(", ")),
@@ -105,7 +105,7 @@ impl FaultKind {
 /// Formats a duration with a space before its unit: `500 ms`.
 fn format_duration(time: Span) -> String {
     let text = time.to_string();
-    let unit = text.find(|letter: char| letter.is_ascii_alphabetic());
-    let (number, unit) = text.split_at(unit.unwrap_or(text.len()));
+    let unit_offset = text.find(|letter: char| letter.is_ascii_alphabetic());
+    let (number, unit) = text.split_at(unit_offset.unwrap_or(text.len()));
     format!("{number} {unit}")
 }

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::Document;
 
-const KEY: &str = "introduction";
+const INTRODUCTION_KEY: &str = "introduction";
 
 declare! {
     /// Follows one request of a built-in lab's default run, before the lab asks its question.
@@ -48,7 +48,10 @@ pub(super) fn check(object: &mut Object<'_>, path: &Path, issues: &mut Issues) {
         .enumerate()
     {
         if page.until <= start_time {
-            let path = path.child(KEY).child("pages").child(&index.to_string());
+            let path = path
+                .child(INTRODUCTION_KEY)
+                .child("pages")
+                .child(&index.to_string());
             issues.add(
                 &path.child("until"),
                 format!("expected a time after {start_time}, found {}", page.until),
@@ -59,18 +62,19 @@ pub(super) fn check(object: &mut Object<'_>, path: &Path, issues: &mut Issues) {
 
 /// Adds the `introduction` key to the scenario's schema.
 pub(super) fn describe(schema: &mut Value) {
-    schema["properties"][KEY] = IntroductionSection::schema()["properties"][KEY].take();
+    schema["properties"][INTRODUCTION_KEY] =
+        IntroductionSection::schema()["properties"][INTRODUCTION_KEY].take();
 }
 
 impl Introduction {
     /// The scenario's `introduction`, if it has a valid one.
     pub fn of(document: &Document) -> Option<Self> {
-        params::read(document.value().get(KEY)?).ok()
+        params::read(document.value().get(INTRODUCTION_KEY)?).ok()
     }
 
     /// Iterates over the pages, each with its start time.
     pub fn timed_pages(&self) -> impl Iterator<Item = (Span, &IntroductionPage)> {
-        let ends = self.pages.iter().map(|page| page.until);
-        [self.from].into_iter().chain(ends).zip(&self.pages)
+        let end_times = self.pages.iter().map(|page| page.until);
+        [self.from].into_iter().chain(end_times).zip(&self.pages)
     }
 }

@@ -16,14 +16,16 @@ use serde_json::{Map, Number, Value};
 pub fn read(text: &[u8]) -> Result<Value, Issues> {
     let mut issues = Issues::default();
     let mut deserializer = serde_json::Deserializer::from_slice(text);
-    let root = Reader {
-        place: &LinkedPath::Root,
+    let root_reader = UniqueKeyReader {
+        linked_path: &LinkedPath::Root,
         issues: &mut issues,
     };
-    let result = root.deserialize(&mut deserializer).and_then(|value| {
-        deserializer.end()?;
-        Ok(value)
-    });
+    let result = root_reader
+        .deserialize(&mut deserializer)
+        .and_then(|value| {
+            deserializer.end()?;
+            Ok(value)
+        });
     match result {
         Ok(value) => issues.or(value),
         Err(error) => {
@@ -51,12 +53,12 @@ impl LinkedPath<'_> {
     }
 }
 
-struct Reader<'a> {
-    place: &'a LinkedPath<'a>,
+struct UniqueKeyReader<'a> {
+    linked_path: &'a LinkedPath<'a>,
     issues: &'a mut Issues,
 }
 
-impl<'de> DeserializeSeed<'de> for Reader<'_> {
+impl<'de> DeserializeSeed<'de> for UniqueKeyReader<'_> {
     type Value = Value;
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<Value, D::Error> {
@@ -64,7 +66,7 @@ impl<'de> DeserializeSeed<'de> for Reader<'_> {
     }
 }
 
-impl<'de> Visitor<'de> for Reader<'_> {
+impl<'de> Visitor<'de> for UniqueKeyReader<'_> {
     type Value = Value;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -102,9 +104,9 @@ impl<'de> Visitor<'de> for Reader<'_> {
     fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Value, A::Error> {
         let mut list = Vec::new();
         loop {
-            let place = LinkedPath::Item(self.place, list.len());
-            let reader = Reader {
-                place: &place,
+            let place = LinkedPath::Item(self.linked_path, list.len());
+            let reader = UniqueKeyReader {
+                linked_path: &place,
                 issues: self.issues,
             };
             match items.next_element_seed(reader)? {
@@ -117,13 +119,13 @@ impl<'de> Visitor<'de> for Reader<'_> {
     fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Value, A::Error> {
         let mut map = Map::new();
         while let Some(key) = entries.next_key::<String>()? {
-            let place = LinkedPath::Key(self.place, &key);
+            let place = LinkedPath::Key(self.linked_path, &key);
             if map.contains_key(&key) {
                 let problem = "expected each key once, found this key twice; remove the duplicate";
                 self.issues.add(&place.path(), problem);
             }
-            let reader = Reader {
-                place: &place,
+            let reader = UniqueKeyReader {
+                linked_path: &place,
                 issues: self.issues,
             };
             let value = entries.next_value_seed(reader)?;

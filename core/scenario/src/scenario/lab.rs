@@ -139,16 +139,16 @@ impl Scenario {
         if let Some(at) = self.story.opens_at {
             return at.as_secs().min(duration);
         }
-        let cue = self.story.cues.first().map(|cue| cue.at.as_secs());
-        let first_event = cue.or_else(|| fault_starts(self).reduce(f64::min));
+        let first_cue_secs = self.story.cues.first().map(|cue| cue.at.as_secs());
+        let first_event = first_cue_secs.or_else(|| fault_starts(self).reduce(f64::min));
         first_event.map_or(duration * 0.4, |at| (at + 0.5).min(duration))
     }
 }
 
 /// Returns the start time, in seconds, of each enabled fault that begins during the run. Faults that start at time zero are excluded.
 pub fn fault_starts(scenario: &Scenario) -> impl Iterator<Item = f64> {
-    let occasions = scenario.faults.iter().map(|fault| &fault.occasion);
-    let starts = occasions
+    let schedules = scenario.faults.iter().map(|fault| &fault.occasion);
+    let starts = schedules
         .filter(|occasion| occasion.enabled && occasion.at < scenario.duration)
         .map(|occasion| occasion.at.as_secs());
     starts.filter(|at| *at > 0.0)
@@ -329,9 +329,9 @@ impl Field for TryEntry {
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         if value.is_string() {
-            let says = String::read(value, path, issues)?;
+            let step_text = String::read(value, path, issues)?;
             return Some(Self(Try {
-                says,
+                says: step_text,
                 answer: String::new(),
                 figure: None,
                 set: BTreeMap::new(),
@@ -341,7 +341,7 @@ impl Field for TryEntry {
         }
         let mut object = Object::open(value, path, issues)?;
         let step = Try::read_fields(&mut object, issues);
-        lesson::check(&mut object, issues);
+        lesson::check_keys(&mut object, issues);
         object.close(issues);
         step.map(Self)
     }
@@ -351,14 +351,14 @@ impl Field for TryEntry {
     }
 
     fn schema() -> Value {
-        let mut step = Try::schema();
+        let mut step_schema = Try::schema();
         for (key, schema) in Lesson::schema()["properties"]
             .as_object()
             .into_iter()
             .flatten()
         {
-            step["properties"][key] = schema.clone();
+            step_schema["properties"][key] = schema.clone();
         }
-        serde_json::json!({ "anyOf": [String::schema(), step] })
+        serde_json::json!({ "anyOf": [String::schema(), step_schema] })
     }
 }

@@ -149,7 +149,7 @@ const TITLES: &[(&str, &str)] = &[
 ];
 
 /// The label of the parameter at a canonical path.
-pub(super) fn title(path: &str) -> String {
+pub(super) fn param_title(path: &str) -> String {
     let path = standard_path(path);
     let key = path.rsplit('.').next().unwrap_or_default();
     match TITLES.iter().find(|(suffix, _)| path.ends_with(suffix)) {
@@ -160,7 +160,7 @@ pub(super) fn title(path: &str) -> String {
 }
 
 /// The default labels of a parameter's values: `(value, label)`.
-pub(super) fn of(path: &str, param: &Param) -> Vec<(String, String)> {
+pub(super) fn default_labels(path: &str, param: &Param) -> Vec<(String, String)> {
     let words = match param.kind {
         Kind::Choice(words) | Kind::Several(words) => words,
         _ => &[],
@@ -180,7 +180,7 @@ pub(super) fn of(path: &str, param: &Param) -> Vec<(String, String)> {
 }
 
 /// The value whose label is `text`, or else `text` itself.
-pub(super) fn value_of<'a>(labels: &'a [(String, String)], text: &'a str) -> &'a str {
+pub(super) fn value_for_label<'a>(labels: &'a [(String, String)], text: &'a str) -> &'a str {
     let entry = labels.iter().find(|(_, label)| is_same_term(label, text));
     entry.map_or(text, |(value, _)| value)
 }

@@ -27,7 +27,7 @@ declare! {
 }
 
 /// Validates the lesson keys while a step is being parsed.
-pub(super) fn check(object: &mut Object<'_>, issues: &mut Issues) {
+pub(super) fn check_keys(object: &mut Object<'_>, issues: &mut Issues) {
     Lesson::read_fields(object, issues);
 }
 

@@ -12,7 +12,7 @@ pub fn line_of(text: &str, path: &str) -> usize {
 /// Adds to each error its line and column in the JSON `text`, and rewrites its path with the key aliases that `text` uses.
 /// Syntax errors already have a position.
 pub fn located(text: &str, mut issues: Issues) -> Issues {
-    let source = source(text);
+    let source = parse_source(text);
     for issue in issues.0.iter_mut().filter(|issue| !issue.path.is_empty()) {
         issue.path = super::source_path(&source, &issue.path);
         let (line, column) = position_as_spelled(text, &issue.path);
@@ -25,11 +25,11 @@ pub fn located(text: &str, mut issues: Issues) -> Issues {
 ///
 /// A comment `/*@12:5*/` directly before a key or an item overrides its position. JSON converted from YAML has these comments.
 pub fn position_of(text: &str, path: &str) -> (usize, usize) {
-    position_as_spelled(text, &super::source_path(&source(text), path))
+    position_as_spelled(text, &super::source_path(&parse_source(text), path))
 }
 
 /// Parses the text without resolving aliases; `null` if it is invalid.
-fn source(text: &str) -> Value {
+fn parse_source(text: &str) -> Value {
     let json = super::strict_json(text.trim_start_matches('\u{feff}'));
     super::read_json(json.as_bytes()).unwrap_or_default()
 }
@@ -68,10 +68,10 @@ fn find_entry(text: &str, name: &str) -> Option<(usize, usize)> {
         .then(|| text[offset..].starts_with('{'))?;
     for index in 0.. {
         offset += 1;
-        let (start, end) = value(text, offset)?;
+        let (start, end) = next_value_range(text, offset)?;
         let token = &text[start..end];
         if is_object {
-            let value_range = value(text, end + text[end..].find(':')? + 1)?;
+            let value_range = next_value_range(text, end + text[end..].find(':')? + 1)?;
             if serde_json::from_str::<String>(token).is_ok_and(|key| key == name) {
                 return Some((start, value_range.0));
             }
@@ -92,7 +92,7 @@ fn find_entry(text: &str, name: &str) -> Option<(usize, usize)> {
 }
 
 /// Returns the start and end offsets of the first JSON value at or after `from`.
-fn value(text: &str, from: usize) -> Option<(usize, usize)> {
+fn next_value_range(text: &str, from: usize) -> Option<(usize, usize)> {
     let rest = &text[from..];
     let start = rest.len() - rest.trim_start().len();
     let mut values = Deserializer::from_str(rest).into_iter::<IgnoredAny>();

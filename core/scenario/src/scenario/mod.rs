@@ -55,7 +55,7 @@ pub use call::{
     RetryHost, Tokens,
 };
 pub use control::{ControlState, Editor, controls};
-pub(crate) use control::{assign, kind_of, may_set, unmet_condition};
+pub(crate) use control::{assign_text, may_set, numeric_kind, unmet_condition};
 pub use document::{Document, LONGEST};
 pub use fault::{
     Chaos, Clock, Crash, Cut, Errors, Fault, FaultKind, Flush, Latency, Loss, Mischief, Occasion,
@@ -75,7 +75,7 @@ pub use lines::{line_of, located, position_of};
 pub use netsplit_engine::plan::RunLimits;
 pub use network::{Link, Network, Transport};
 pub use node::{Common, Kind, Node, Place};
-pub(crate) use parameter::unknown_path;
+pub(crate) use parameter::unknown_path_error;
 pub use parameter::{differences, parameters};
 #[doc(hidden)]
 pub use positions::POSITIONS;
@@ -150,7 +150,7 @@ declare! {
 /// The JSON Schema of the scenario format. It also accepts aliases (alternative spellings of keys and options).
 pub fn schema() -> Value {
     let mut schema = annotated_schema();
-    aliases::expand(&mut schema);
+    aliases::expand_aliases(&mut schema);
     schema
 }
 
@@ -160,13 +160,13 @@ pub fn schema() -> Value {
 #[doc(hidden)]
 pub fn annotated_schema() -> Value {
     let mut schema = Scenario::schema();
-    aliases::annotate(&mut schema);
+    aliases::annotate_spellings(&mut schema);
     schema[params::SCHEMA] = "https://json-schema.org/draft/2020-12/schema".into();
     schema["title"] = "Netsplit scenario".into();
     schema["properties"][params::SCHEMA] = serde_json::json!({ "type": "string" });
     schema["$defs"] = serde_json::json!({ "step": Step::schema() });
-    extension::field::describe_steps(&mut schema["$defs"]["step"]);
-    needs::describe(&mut schema);
+    extension::field::extend_step_schema(&mut schema["$defs"]["step"]);
+    needs::add_to_schema(&mut schema);
     schema
 }
 
@@ -182,6 +182,6 @@ impl Scenario {
     /// # Errors
     /// All validation errors, each with its path and the expected and found values.
     pub fn read_value(value: &Value) -> Result<Self, Issues> {
-        params::read(&aliases::normalized(value.clone())?)
+        params::read(&aliases::normalize_scenario(value.clone())?)
     }
 }

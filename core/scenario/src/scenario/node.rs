@@ -122,8 +122,8 @@ impl Field for Node {
         let mut schema = Kind::schema();
         let common = Common::schema();
         for variant in schema["oneOf"].as_array_mut().into_iter().flatten() {
-            let common = common["properties"].as_object().into_iter().flatten();
-            for (name, property) in common {
+            let common_properties = common["properties"].as_object().into_iter().flatten();
+            for (name, property) in common_properties {
                 variant["properties"][name] = property.clone();
             }
         }

@@ -8,16 +8,16 @@ use netsplit_base::params::{
 };
 use serde_json::{Map, Value};
 
-use super::control::editor;
-use super::document::get;
-use super::typed::{DEFAULT, NONE, json, parse, print};
+use super::control::editor_for_kind;
+use super::document::value_at;
+use super::typed::{DEFAULT, NONE, display_text, parse_input, parse_json};
 use super::{ControlState, Document, Scenario, labels, step_order};
 
 /// The form fields for all parameters at or below the dotted path `prefix`, such as `nodes.app` or `calls.lb->app`.
 ///
 /// Each parameter group precedes its members. Optional groups are included even if they are unset.
 pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec<ControlState> {
-    let child_prefix = format!("{}.", document.by_names(prefix));
+    let child_prefix = format!("{}.", document.path_with_fault_names(prefix));
     let with_defaults = |document: &Document| {
         // Parse before cloning, so that the clone shares the cached scenario.
         document.scenario().ok()?;
@@ -38,24 +38,26 @@ pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec
     };
     // An omitted group without defaults can only be set as a whole.
     let is_opaque_group = |path: &str, param: &Param| {
-        param.kind == Kind::Group && param.bare.is_null() && get(&scenario_json, path).is_none()
+        param.kind == Kind::Group
+            && param.bare.is_null()
+            && value_at(&scenario_json, path).is_none()
     };
     // Cap time sliders at the run's duration instead of the one-day limit.
     let (duration, rules) = (
         current_scenario.duration.as_secs(),
         original.challenge_rules(),
     );
-    let editable = params
+    let editable_params = params
         .into_iter()
         .filter(|(path, param)| is_editable(path, param) && !is_opaque_group(path, param));
-    editable
+    editable_params
         .flat_map(|(path, mut param)| {
             if param.kind == Kind::Time && param.max >= SECONDS_PER_DAY {
                 param.max = duration.max(param.min);
             }
             let mut field = field_state(&path, &param, &scenario_json, &original_json);
-            super::challenge::narrow(&mut field, &path, &rules);
-            std::iter::once(field).chain(step_order::field(document, original, &path))
+            super::challenge::restrict_field(&mut field, &path, &rules);
+            std::iter::once(field).chain(step_order::order_field(document, original, &path))
         })
         .collect()
 }
@@ -69,16 +71,18 @@ fn field_state(
     scenario_json: &Value,
     original_json: &Value,
 ) -> ControlState {
-    let text_in = |document: &Value| print(param.kind, get(document, path).unwrap_or(&Value::Null));
+    let text_in = |document: &Value| {
+        display_text(param.kind, value_at(document, path).unwrap_or(&Value::Null))
+    };
     let text = text_in(scenario_json);
     // An added group counts as one change, not as a change of each parameter.
     let (group, _) = path.rsplit_once('.').unwrap_or_default();
-    let is_new = get(original_json, group).is_none();
+    let is_new = value_at(original_json, group).is_none();
     ControlState {
         name: path.to_owned(),
-        label: labels::title(path),
+        label: labels::param_title(path),
         help: param.help.clone(),
-        editor: editor(param.kind, (param.min, param.max), &text),
+        editor: editor_for_kind(param.kind, (param.min, param.max), &text),
         original: if is_new {
             text.clone()
         } else {
@@ -88,17 +92,21 @@ fn field_state(
         optional: param.optional,
         live: param.live,
         standard: None,
-        labels: labels::of(path, param),
+        labels: labels::default_labels(path, param),
     }
 }
 
 /// Parses the user's `text` and assigns it to the parameter `name`.
-pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
+pub(super) fn assign_parameter(
+    document: &mut Document,
+    name: &str,
+    text: &str,
+) -> Result<(), Issue> {
     let to_issue = |problem: String| Issue {
         path: name.to_owned(),
         problem,
     };
-    let path = document.by_names(name);
+    let path = document.path_with_fault_names(name);
     if let Some(steps) = path.strip_suffix(".order")
         && let Some(reordered_steps) = step_order::rearranged(document, steps, text)
     {
@@ -106,19 +114,19 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
     }
     let mut draft = document.clone();
     let scenario = create_parents(&mut draft, &path)?;
-    let Some(param) = find(&scenario, &path) else {
+    let Some(param) = find_param(&scenario, &path) else {
         let scenario_json = scenario.write();
         let value = parse_entry(&scenario, &scenario_json, &path, text.trim()).map_err(to_issue)?;
-        write(&mut draft, &scenario_json, &path, value)?;
-        read(&draft)?;
+        write_value(&mut draft, &scenario_json, &path, value)?;
+        validated_scenario(&draft)?;
         *document = draft;
         return Ok(());
     };
-    let labels = labels::of(&path, &param);
+    let labels = labels::default_labels(&path, &param);
     let mut shorthand = Value::from(text.trim());
-    super::aliases::normalize(document.value(), &path, &mut shorthand);
-    let text = labels::value_of(&labels, if shorthand.is_null() { NONE } else { text });
-    let value = parse(&param, (param.min, param.max), text).map_err(to_issue)?;
+    super::aliases::normalize_at(document.value(), &path, &mut shorthand);
+    let text = labels::value_for_label(&labels, if shorthand.is_null() { NONE } else { text });
+    let value = parse_input(&param, (param.min, param.max), text).map_err(to_issue)?;
     let is_fault_toggle = path.starts_with("faults.") && param.name == "enabled";
     if is_fault_toggle || path.starts_with("global.") {
         let value = if value == param.default {
@@ -126,17 +134,17 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
         } else {
             value
         };
-        return write_sparsely(document, &path, value);
+        return set_without_defaults(document, &path, value);
     }
     // `parse` has already range-checked simple values. Objects, lists and counts given as text need a full validation.
     let needs_validation =
         value.is_object() || value.is_array() || param.kind == Kind::Count && value.is_string();
-    write(&mut draft, &scenario.write(), &path, value)?;
+    write_value(&mut draft, &scenario.write(), &path, value)?;
     if param.tag {
         drop_unsupported_fields(&mut draft, &path);
     }
     if needs_validation {
-        read(&draft)?;
+        validated_scenario(&draft)?;
     }
     *document = draft;
     Ok(())
@@ -153,14 +161,14 @@ fn parse_entry(
         (NONE, Some(_)) => Ok(Value::Null),
         (DEFAULT, Some(initial_value)) => Ok(initial_value),
         _ if text.starts_with(['{', '[']) && super::may_set(scenario, &scenario_json, path) => {
-            json(text)
+            parse_json(text)
         }
-        _ => Err(unknown_path(scenario, path)),
+        _ => Err(unknown_path_error(scenario, path)),
     }
 }
 
 /// Sets a value without writing out its siblings' defaults, so that links stay short and resetting it restores the original document.
-fn write_sparsely(document: &mut Document, path: &str, value: Value) -> Result<(), Issue> {
+fn set_without_defaults(document: &mut Document, path: &str, value: Value) -> Result<(), Issue> {
     document.set(path, value)?;
     let global = document.get("global").and_then(Value::as_object);
     if global.is_some_and(Map::is_empty) {
@@ -185,10 +193,12 @@ pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String
     let mut current_json = document.scenario().ok()?.write();
     for (path, param) in params {
         let (group, _) = path.rsplit_once('.').unwrap_or_default();
-        if !group.is_empty() && get(&current_json, group).is_none() {
+        if !group.is_empty() && value_at(&current_json, group).is_none() {
             current_json = create_parents(&mut document, &path).ok()?.write();
         }
-        let text_in = |value: &Value| print(param.kind, get(value, &path).unwrap_or(&Value::Null));
+        let text_in = |value: &Value| {
+            display_text(param.kind, value_at(value, &path).unwrap_or(&Value::Null))
+        };
         let (text, old_text) = (text_in(&target_json), text_in(&current_json));
         let is_group = param.kind == Kind::Group;
         if text == old_text || is_group && text != NONE && old_text != NONE {
@@ -202,7 +212,7 @@ pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String
         if settings.len() == MAX_DIFFERENCES {
             return None;
         }
-        apply(&mut document, &path, &text).ok()?;
+        assign_parameter(&mut document, &path, &text).ok()?;
         current_json = document.scenario().ok()?.write();
         settings.push((path, text));
     }
@@ -210,7 +220,7 @@ pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String
 }
 
 /// The scenario of a document, or its first validation error.
-pub(super) fn read(document: &Document) -> Result<Arc<Scenario>, Issue> {
+pub(super) fn validated_scenario(document: &Document) -> Result<Arc<Scenario>, Issue> {
     let first_issue = |issues: Issues| {
         let issue = issues.0.into_iter().next();
         issue.unwrap_or_else(|| Issue::whole("this scenario cannot be read"))
@@ -218,28 +228,28 @@ pub(super) fn read(document: &Document) -> Result<Arc<Scenario>, Issue> {
     document.scenario().map_err(first_issue)
 }
 
-pub(super) fn find(scenario: &Scenario, path: &str) -> Option<Param> {
+pub(super) fn find_param(scenario: &Scenario, path: &str) -> Option<Param> {
     scenario.find(&path.split('.').collect::<Vec<_>>())
 }
 
 /// Creates the missing optional parents of a path.
 pub(super) fn create_parents(document: &mut Document, path: &str) -> Result<Arc<Scenario>, Issue> {
-    let mut scenario = read(document)?;
-    if find(&scenario, path).is_some() {
+    let mut scenario = validated_scenario(document)?;
+    if find_param(&scenario, path).is_some() {
         return Ok(scenario);
     }
     for (end, _) in path.match_indices('.') {
-        let part = &path[..end];
+        let parent_path = &path[..end];
         // Serialising a large scenario is slow, and most parents already exist.
-        if document.get(part).is_some_and(Value::is_object) {
+        if document.get(parent_path).is_some_and(Value::is_object) {
             continue;
         }
         let scenario_json = scenario.write();
-        if get(&scenario_json, part).is_none()
-            && let Some(initial_value) = initial_parent(&scenario, part)
+        if value_at(&scenario_json, parent_path).is_none()
+            && let Some(initial_value) = initial_parent(&scenario, parent_path)
         {
-            write(document, &scenario_json, part, initial_value)?;
-            scenario = read(document)?;
+            write_value(document, &scenario_json, parent_path, initial_value)?;
+            scenario = validated_scenario(document)?;
         }
     }
     Ok(scenario)
@@ -247,7 +257,7 @@ pub(super) fn create_parents(document: &mut Document, path: &str) -> Result<Arc<
 
 /// The initial value of an omitted parent: a group, or a `caller->callee` entry.
 fn initial_parent(scenario: &Scenario, part: &str) -> Option<Value> {
-    if let Some(param) = find(scenario, part) {
+    if let Some(param) = find_param(scenario, part) {
         return Some(param.bare).filter(|bare| !bare.is_null());
     }
     let pair = part
@@ -259,10 +269,10 @@ fn initial_parent(scenario: &Scenario, part: &str) -> Option<Value> {
 }
 
 /// Builds the error message for an unknown path, suggesting the parameters under its longest valid prefix.
-pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
+pub(crate) fn unknown_path_error(scenario: &Scenario, path: &str) -> String {
     let mut params = Vec::new();
     scenario.list("", &mut params);
-    let keys = |prefix: &str| {
+    let keys_under = |prefix: &str| {
         let child_keys = params
             .iter()
             .filter_map(|(path, _)| path.strip_prefix(prefix)?.split('.').next());
@@ -270,7 +280,7 @@ pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
         keys.dedup();
         keys
     };
-    let child_keys = keys(&format!("{path}."));
+    let child_keys = keys_under(&format!("{path}."));
     if !child_keys.is_empty() {
         return format!(
             "expected a parameter, found a group of parameters; {} has {}",
@@ -280,7 +290,10 @@ pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
     }
     for (dot, _) in path.rmatch_indices('.') {
         let (group, rest) = path.split_at(dot + 1);
-        let (known_keys, key) = (keys(group), rest.split('.').next().unwrap_or_default());
+        let (known_keys, key) = (
+            keys_under(group),
+            rest.split('.').next().unwrap_or_default(),
+        );
         if known_keys.contains(&key) {
             return format!(
                 "expected the path of a parameter, found that `{key}` contains no parameter with that name"
@@ -288,8 +301,9 @@ pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
         }
         if !known_keys.is_empty() {
             let parent: Vec<_> = group.split_terminator('.').collect();
-            let aliases = super::aliases::of_object(&scenario.write(), &parent);
-            let problem = super::unknown_keys::problem(key, known_keys.clone(), true, &aliases);
+            let aliases = super::aliases::aliases_at(&scenario.write(), &parent);
+            let problem =
+                super::unknown_keys::unknown_key_error(key, known_keys.clone(), true, &aliases);
             return problem.unwrap_or_else(|| unknown_key(key, &known_keys));
         }
     }
@@ -312,12 +326,14 @@ pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
         control.map(|control| &control.name).or_else(path)
     });
     if let Some(name) = suggestions.next() {
-        let found = shorten(path);
-        return format!("found the unknown control or path \"{found}\"; did you mean `{name}`?");
+        let shortened_path = shorten(path);
+        return format!(
+            "found the unknown control or path \"{shortened_path}\"; did you mean `{name}`?"
+        );
     }
     match path.split_once('.') {
-        Some((top_level_key, _)) if !keys("").contains(&top_level_key) => {
-            unknown_key(top_level_key, &keys(""))
+        Some((top_level_key, _)) if !keys_under("").contains(&top_level_key) => {
+            unknown_key(top_level_key, &keys_under(""))
         }
         _ => {
             NameSource::Schema.unknown("control or path", path, controls.iter().map(String::as_str))
@@ -340,7 +356,7 @@ fn drop_unsupported_fields(document: &mut Document, tag: &str) {
 }
 
 /// Sets a value. Omitted parents are first written out with their defaults, because a partial group may be invalid.
-pub(super) fn write(
+pub(super) fn write_value(
     document: &mut Document,
     scenario_json: &Value,
     path: &str,
@@ -350,7 +366,7 @@ pub(super) fn write(
     if let Some(missing_parent) = ancestors
         .into_iter()
         .find(|group| document.get(group).is_none())
-        && let Some(group) = get(scenario_json, missing_parent)
+        && let Some(group) = value_at(scenario_json, missing_parent)
     {
         document.set(missing_parent, group.clone())?;
     }
@@ -368,7 +384,7 @@ fn write_explicit_null(document: &mut Document, path: &str) -> Result<(), Issue>
     let param = document
         .scenario()
         .ok()
-        .and_then(|scenario| find(&scenario, path));
+        .and_then(|scenario| find_param(&scenario, path));
     if let Some(param) = param.filter(|param| param.optional && !param.default.is_null())
         && let Some((parent, _)) = path.rsplit_once('.')
         && let Some(Value::Object(mut fields)) = document.get(parent).cloned()

@@ -68,7 +68,7 @@ pub fn each_schema(schema: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&
 }
 
 /// Calls `visit` with the path, prefixed by `path`, of each object that matches `pattern`. `**` matches any depth.
-pub(super) fn each_path(
+pub(super) fn for_each_path(
     value: &Value,
     pattern: &[&str],
     path: &mut String,
@@ -82,27 +82,27 @@ pub(super) fn each_path(
     };
     if let Some((tag, word)) = segment.split_once('=') {
         if tag_matches(tag, word, &value[tag]) {
-            each_path(value, rest, path, visit);
+            for_each_path(value, rest, path, visit);
         }
         return;
     }
     let is_recursive = segment == "**";
     if is_recursive {
-        each_path(value, rest, path, visit);
+        for_each_path(value, rest, path, visit);
     }
     // A name with a dot is invalid, and its path would be ambiguous.
     let mut descend = |key: &str, inner: &Value| {
         if !key.contains('.') {
-            let length = path.len();
-            path.extend((length > 0).then_some('.'));
+            let parent_length = path.len();
+            path.extend((parent_length > 0).then_some('.'));
             path.push_str(key);
-            each_path(
+            for_each_path(
                 inner,
                 if is_recursive { pattern } else { rest },
                 path,
                 visit,
             );
-            path.truncate(length);
+            path.truncate(parent_length);
         }
     };
     match value {

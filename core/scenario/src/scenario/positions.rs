@@ -42,8 +42,9 @@ impl Field for Position {
             let is_valid = |n: &f64| n.fract() == 0.0 && n.abs() <= f64::from(MAX_COORDINATE);
             let coordinate = value.as_f64().filter(is_valid);
             if coordinate.is_none() {
-                let allowed = format!("a whole number from -{MAX_COORDINATE} to {MAX_COORDINATE}");
-                expected(value, &allowed, &path.child(index), issues);
+                let expected_text =
+                    format!("a whole number from -{MAX_COORDINATE} to {MAX_COORDINATE}");
+                expected(value, &expected_text, &path.child(index), issues);
             }
             coordinate
         });
@@ -86,7 +87,7 @@ pub(super) fn describe(schema: &mut Value) {
 }
 
 /// Merges a JSON object into the positions. `null` removes an entry.
-pub(super) fn merge(document: &mut Document, text: &str) -> Result<(), Issue> {
+pub(super) fn merge_positions(document: &mut Document, text: &str) -> Result<(), Issue> {
     let Ok(Value::Object(entries)) = read_json(text.as_bytes()) else {
         return Err(Issue {
             path: POSITIONS.to_owned(),
@@ -108,7 +109,7 @@ pub(super) fn merge(document: &mut Document, text: &str) -> Result<(), Issue> {
         POSITIONS,
         (!positions.is_empty()).then_some(positions).into(),
     )?;
-    parameter::read(&draft)?;
+    parameter::validated_scenario(&draft)?;
     *document = draft;
     Ok(())
 }

@@ -17,7 +17,7 @@ choices! {
     }
 }
 
-const KEY: &str = "provenance";
+const PROVENANCE_KEY: &str = "provenance";
 
 /// The top-level sections whose values may come from an import.
 const IMPORTED_SECTIONS: [&str; 6] = [
@@ -31,8 +31,8 @@ const IMPORTED_SECTIONS: [&str; 6] = [
 
 impl Document {
     fn provenance_entries(&self) -> Option<&Map<String, Value>> {
-        let marks = self.value().get(KEY)?.as_object();
-        marks.filter(|marks| !marks.is_empty())
+        let entries = self.value().get(PROVENANCE_KEY)?.as_object();
+        entries.filter(|marks| !marks.is_empty())
     }
 
     /// True if the scenario records where its values come from.
@@ -78,15 +78,15 @@ impl Document {
             Some(value) if self.is_assumed(path) => return vec![(path.to_owned(), value)],
             _ => return Vec::new(),
         };
-        let mut assumed = Vec::new();
+        let mut assumed_values = Vec::new();
         for key in keys {
-            assumed.append(&mut self.assumed_values(&format!("{path}.{key}")));
+            assumed_values.append(&mut self.assumed_values(&format!("{path}.{key}")));
         }
-        assumed
+        assumed_values
     }
 
     /// Marks `path` as declared by the user, even if its value is the same as in `before`.
-    pub(super) fn declare(&mut self, path: &str, before: &Self) -> Result<(), Issue> {
+    pub(super) fn mark_declared(&mut self, path: &str, before: &Self) -> Result<(), Issue> {
         let section = path.split('.').next().unwrap_or_default();
         let Some(mut entries) = self
             .provenance_entries()
@@ -97,15 +97,15 @@ impl Document {
         };
         let child_prefix = format!("{path}.");
         entries.retain(|entry_path, _| !entry_path.starts_with(&child_prefix));
-        let mut groups = path.match_indices('.').map(|(end, _)| &path[..end]);
-        let new_ancestor = groups.find(|group| before.get(group).is_none());
+        let mut ancestor_paths = path.match_indices('.').map(|(end, _)| &path[..end]);
+        let new_ancestor = ancestor_paths.find(|group| before.get(group).is_none());
         for declared_path in new_ancestor.into_iter().chain([path]) {
             entries.insert(declared_path.to_owned(), Provenance::Declared.write());
         }
         // Without `recorded.rate`, the workload is the only record of the imported load.
         if section == "workload" && self.get("recorded.rate").is_none() {
-            self.set("recorded", before.recorded().write())?;
+            self.set("recorded", before.recorded_section().write())?;
         }
-        self.set(KEY, entries.into())
+        self.set(PROVENANCE_KEY, entries.into())
     }
 }

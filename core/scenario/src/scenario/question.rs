@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::Document;
 
-const KEY: &str = "question";
+const QUESTION_KEY: &str = "question";
 
 /// The key that lists the sliders of the simple view.
 pub const SLIDERS: &str = "default_sliders";
@@ -27,22 +27,22 @@ declare! {
 }
 
 /// Validates the question and slider keys while the scenario's top-level object is being parsed.
-pub(super) fn check(object: &mut Object<'_>, issues: &mut Issues) {
+pub(super) fn check_keys(object: &mut Object<'_>, issues: &mut Issues) {
     OpeningKeys::read_fields(object, issues);
 }
 
 /// Adds the question and slider keys to the scenario's schema.
 pub(super) fn describe(schema: &mut Value) {
-    let mut opening = OpeningKeys::schema();
-    for key in [KEY, SLIDERS, IMMUNE_TO] {
-        schema["properties"][key] = opening["properties"][key].take();
+    let mut opening_schema = OpeningKeys::schema();
+    for key in [QUESTION_KEY, SLIDERS, IMMUNE_TO] {
+        schema["properties"][key] = opening_schema["properties"][key].take();
     }
 }
 
 /// The scenario's `question`; empty if it has none.
 pub fn question(document: &Document) -> &str {
     document
-        .get(KEY)
+        .get(QUESTION_KEY)
         .and_then(Value::as_str)
         .unwrap_or_default()
 }

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::{Document, Workload, defaults};
 
-const KEY: &str = "recorded";
+const RECORDED_KEY: &str = "recorded";
 
 declare! {
     /// The top-level key that `netsplit model` adds.
@@ -53,7 +53,7 @@ pub(super) fn check(object: &mut Object<'_>, issues: &mut Issues) {
 
 /// Adds the section to the scenario's schema.
 pub(super) fn describe(schema: &mut Value) {
-    schema["properties"][KEY] = Import::schema()["properties"][KEY].take();
+    schema["properties"][RECORDED_KEY] = Import::schema()["properties"][RECORDED_KEY].take();
 }
 
 impl Document {
@@ -68,7 +68,7 @@ impl Document {
 
     /// Returns true if the value at `path` differs from the importer's guess. This detects manual edits, which do not update `provenance`.
     pub(super) fn replaces_guess(&self, path: &str) -> bool {
-        let (recorded, Some(value)) = (&self.value()[KEY], self.get(path)) else {
+        let (recorded, Some(value)) = (&self.value()[RECORDED_KEY], self.get(path)) else {
             return false;
         };
         if path.starts_with("objectives.") && value.is_string() {
@@ -81,10 +81,10 @@ impl Document {
 
     /// Returns the `recorded` section with defaults filled in. An omitted rate defaults to the sum of the workloads' rates, or stays `None` if any
     /// workload is closed-loop.
-    pub(crate) fn recorded(&self) -> Recorded {
+    pub(crate) fn recorded_section(&self) -> Recorded {
         let parsed = self
             .value()
-            .get(KEY)
+            .get(RECORDED_KEY)
             .and_then(|section| params::read(section).ok());
         let mut recorded: Recorded = parsed.unwrap_or_else(defaults);
         recorded.rate = recorded.rate.or_else(|| {

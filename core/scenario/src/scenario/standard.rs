@@ -3,7 +3,7 @@
 use netsplit_base::params::Field;
 
 use super::control::controls;
-use super::typed::print;
+use super::typed::display_text;
 use super::{Control, ControlState, Document, Editor, Global, StandardSlider, Workload, defaults};
 
 /// Each slider's label, minimum, maximum and step. A slider without a step is logarithmic.
@@ -31,11 +31,11 @@ impl Control {
 
 /// The names of a scenario's controls, then those of the standard sliders.
 pub fn control_names(controls: &[Control]) -> Vec<String> {
-    let custom = controls.iter().filter(|control| !control.is_standard());
-    let standard = SLIDERS.iter().map(|(slider, ..)| slider.path());
-    custom
+    let custom_controls = controls.iter().filter(|control| !control.is_standard());
+    let standard_names = SLIDERS.iter().map(|(slider, ..)| slider.path());
+    custom_controls
         .map(|control| control.name.clone())
-        .chain(standard)
+        .chain(standard_names)
         .collect()
 }
 
@@ -52,7 +52,8 @@ pub fn global_controls(document: &Document, original: &Document) -> Vec<ControlS
         .filter_map(|&(slider, label, min, max, step)| {
             let param = Global::param_of(slider.word())?;
             let kind = param.kind;
-            let [text, original] = [0, 1].map(|side| print(kind, &values[side][slider.word()]));
+            let [text, original] =
+                [0, 1].map(|side| display_text(kind, &values[side][slider.word()]));
             let magnitude = kind.parse(&text).ok()?;
             Some(ControlState {
                 name: slider.path(),
@@ -95,7 +96,7 @@ pub fn standard_among(declared: &[ControlState], global: &[ControlState]) -> Vec
         }
         let is_default = match (&slider.editor, slider.standard) {
             (Editor::Slider { kind, .. }, Some(standard)) => {
-                slider.text == print(*kind, &default_values[standard.word()])
+                slider.text == display_text(*kind, &default_values[standard.word()])
             }
             _ => false,
         };

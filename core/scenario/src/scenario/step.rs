@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 pub use flow::{
     Arm, AsyncSteps, CorrelatedWait, CorrelatedWork, EndpointCall, ParallelSteps, Repeat, StepLists,
 };
-use flow::{has_correlation, has_lists};
+use flow::{has_correlation, has_step_lists};
 
 /// One step of a service's request handler, such as processing or a downstream call.
 #[derive(Clone, PartialEq, Debug)]
@@ -283,9 +283,9 @@ impl Step {
     }
 
     /// This step and the steps within it, at any depth.
-    pub(crate) fn flat(&self) -> Vec<&Self> {
+    pub(crate) fn with_descendants(&self) -> Vec<&Self> {
         let mut steps = vec![self];
-        steps.extend(self.within().flat_map(Self::flat));
+        steps.extend(self.within().flat_map(Self::with_descendants));
         steps
     }
 
@@ -356,8 +356,8 @@ one_entry! {
         [Publish(Publish) = "publish": "{\"publish\": \"topic\", \"to\": \"broker\"}"]
         [Endpoint(EndpointCall) = "endpoint": "{\"call\": \"service\", \"endpoint\": \"name\"}"]
         [Repeat(Repeat) = "repeat": "{\"repeat\": number, \"do\": [steps]}"]
-        [ParallelSteps(ParallelSteps) = "parallel" if has_lists: "{\"parallel\": [[steps]]}"]
-        [AsyncSteps(AsyncSteps) = "async" if has_lists: "{\"async\": [[steps]]}"]
+        [ParallelSteps(ParallelSteps) = "parallel" if has_step_lists: "{\"parallel\": [[steps]]}"]
+        [AsyncSteps(AsyncSteps) = "async" if has_step_lists: "{\"async\": [[steps]]}"]
         [CorrelatedWork(CorrelatedWork) = "work" if has_correlation: "{\"work\": time, \"correlation\": percentage}"]
         [CorrelatedWait(CorrelatedWait) = "wait" if has_correlation: "{\"wait\": time, \"correlation\": percentage}"]
         /// Processing time, as a constant or a distribution. It occupies a thread.

@@ -3,7 +3,7 @@
 use netsplit_base::params::{self, listed, shorten};
 use serde_json::Value;
 
-use super::control::editor;
+use super::control::editor_for_kind;
 use super::{ControlState, Document, Kind};
 
 /// Returns each step's participant, or `None` if `steps_path` does not point to an orchestrator's steps.
@@ -22,7 +22,7 @@ fn participants(document: &Document, steps_path: &str) -> Option<Vec<String>> {
 }
 
 /// Returns the order field for the list at `steps_path`, or `None` if the list has fewer than two steps.
-pub(super) fn field(
+pub(super) fn order_field(
     document: &Document,
     original: &Document,
     steps_path: &str,
@@ -36,7 +36,7 @@ pub(super) fn field(
         name: format!("{steps_path}.order"),
         label: "Order".to_owned(),
         help: "The nodes of the steps, in the order in which they run. Compensations run in reverse order.".to_owned(),
-        editor: editor(params::Kind::Names, (0.0, 0.0), &text),
+        editor: editor_for_kind(params::Kind::Names, (0.0, 0.0), &text),
         original: original_order.unwrap_or(current_order).join(", "),
         text,
         optional: false,

@@ -11,7 +11,7 @@ pub(super) const NONE: &str = "none";
 pub(super) const DEFAULT: &str = "default";
 
 /// Parses user input for a parameter into a JSON value.
-pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Value, String> {
+pub(super) fn parse_input(param: &Param, range: (f64, f64), text: &str) -> Result<Value, String> {
     let text = text.trim();
     if param.optional && text == NONE {
         return Ok(Value::Null);
@@ -22,8 +22,10 @@ pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Valu
                 .parse(text)
                 .map(|ratio| Kind::Share.value(ratio))
         }
-        Kind::Rate if text.parse::<f64>().is_ok() => parse(param, range, &format!("{text}/s")),
-        Kind::Time | Kind::Distribution if text == "0" => parse(param, range, "0s"),
+        Kind::Rate if text.parse::<f64>().is_ok() => {
+            parse_input(param, range, &format!("{text}/s"))
+        }
+        Kind::Time | Kind::Distribution if text == "0" => parse_input(param, range, "0s"),
         Kind::Choice(words) => parse_choice(param, words, text),
         Kind::Flag => text
             .parse::<bool>()
@@ -34,9 +36,9 @@ pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Valu
             .map(|time| Value::from(time.to_string())),
         Kind::Text => Ok(Value::from(text)),
         Kind::Any => Ok(serde_json::from_str(text).unwrap_or_else(|_| Value::from(text))),
-        Kind::Names | Kind::Several(_) if text.starts_with('[') => json(text),
-        Kind::Names => Ok(names(text).into_iter().map(Value::from).collect()),
-        Kind::Several(words) => names(text)
+        Kind::Names | Kind::Several(_) if text.starts_with('[') => parse_json(text),
+        Kind::Names => Ok(split_names(text).into_iter().map(Value::from).collect()),
+        Kind::Several(words) => split_names(text)
             .into_iter()
             .map(|word| parse_choice(param, words, word))
             .collect(),
@@ -49,7 +51,7 @@ pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Valu
         | Kind::Bytes
         | Kind::Money => {
             let magnitude = param.kind.parse(text)?;
-            within(param.kind, range, magnitude, text)?;
+            check_in_range(param.kind, range, magnitude, text)?;
             Ok(param.kind.value(magnitude))
         }
     }
@@ -62,7 +64,7 @@ fn parse_choice(param: &Param, words: &[&str], text: &str) -> Result<Value, Stri
 }
 
 /// Splits a comma-separated list of names.
-fn names(text: &str) -> Vec<&str> {
+fn split_names(text: &str) -> Vec<&str> {
     let names = text.split(',').map(str::trim);
     names.filter(|name| !name.is_empty()).collect()
 }
@@ -74,25 +76,25 @@ fn parse_group(param: &Param, text: &str) -> Result<Value, String> {
         return Ok(param.bare.clone());
     }
     if text.starts_with(['{', '[']) {
-        return json(text);
+        return parse_json(text);
     }
-    let allowed = match (has_defaults, param.optional) {
+    let allowed_keywords = match (has_defaults, param.optional) {
         (true, true) => "default, none",
         (true, false) => DEFAULT,
         (false, _) => NONE,
     };
-    let found = shorten(text);
+    let shortened_text = shorten(text);
     Err(format!(
-        "expected {allowed} or JSON for a group of parameters, found \"{found}\""
+        "expected {allowed_keywords} or JSON for a group of parameters, found \"{shortened_text}\""
     ))
 }
 
-pub(super) fn json(text: &str) -> Result<Value, String> {
+pub(super) fn parse_json(text: &str) -> Result<Value, String> {
     super::read_json(text.as_bytes()).map_err(|issues| issues.to_string())
 }
 
 /// Returns an error if `magnitude` is outside the range.
-pub(super) fn within(
+pub(super) fn check_in_range(
     kind: Kind,
     (min, max): (f64, f64),
     magnitude: f64,
@@ -112,7 +114,7 @@ pub(super) fn within(
 }
 
 /// Formats a JSON value for display.
-pub(super) fn print(kind: Kind, value: &Value) -> String {
+pub(super) fn display_text(kind: Kind, value: &Value) -> String {
     match (kind, value) {
         (_, Value::Null) => NONE.to_owned(),
         (_, Value::String(text)) => text.clone(),
@@ -131,7 +133,7 @@ pub(super) fn print(kind: Kind, value: &Value) -> String {
 }
 
 /// A JSON value as a user would type it.
-pub(crate) fn typed(value: &Value) -> String {
+pub(crate) fn input_text(value: &Value) -> String {
     value
         .as_str()
         .map_or_else(|| value.to_string(), str::to_owned)

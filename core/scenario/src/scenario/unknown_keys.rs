@@ -35,7 +35,7 @@ const NEARBY_KEYS: &[(&str, &str, &str)] = &[
     ("store", "reads election_timeout heartbeat read_quorum write_quorum", "its `replication`"),
 ];
 
-pub(super) fn explain(scenario: &Value, issues: &mut Issues) {
+pub(super) fn improve_messages(scenario: &Value, issues: &mut Issues) {
     for issue in &mut issues.0 {
         if let Some(hint) = issue.key_hint()
             && let Some(problem) = improved_message(scenario, &issue.path, hint)
@@ -49,12 +49,12 @@ fn improved_message(scenario: &Value, path: &str, hint: KeyHint<'_>) -> Option<S
     let (parent, key) = path.rsplit_once('.').unwrap_or(("", path));
     let parts: Vec<_> = parent.split_terminator('.').collect();
     // Skip unknown handler steps, whose error path ends in the step's index rather than a key.
-    super::document::get(scenario, path).filter(|_| key.parse::<usize>().is_err())?;
-    let aliases = aliases::of_object(scenario, &parts);
+    super::document::value_at(scenario, path).filter(|_| key.parse::<usize>().is_err())?;
+    let aliases = aliases::aliases_at(scenario, &parts);
     if let Some([_, canonical, _]) = aliases.iter().find(|[alias, ..]| *alias == key) {
-        return Some(aliases::duplicate(key, canonical));
+        return Some(aliases::duplicate_key_error(key, canonical));
     }
-    let extensions = extension::keys(scenario, parent);
+    let extensions = extension::keys_at(scenario, parent);
     let (mut known_keys, is_complete) = match hint {
         KeyHint::Nearest(key) => (vec![key], false),
         KeyHint::All(keys) => (keys, true),
@@ -64,14 +64,15 @@ fn improved_message(scenario: &Value, path: &str, hint: KeyHint<'_>) -> Option<S
     let name = parts
         .last()
         .map_or("", |name| if name.contains("->") { "->" } else { name });
-    let kind = super::document::get(scenario, parent).and_then(|object| object["kind"].as_str());
+    let kind =
+        super::document::value_at(scenario, parent).and_then(|object| object["kind"].as_str());
     let applies_here = |objects: &str| has_word(objects, kind.unwrap_or(name));
     let nearby_key = NEARBY_KEYS
         .iter()
         .find(|(objects, keys, _)| applies_here(objects) && has_word(keys, key));
     match nearby_key {
         Some((.., location)) => Some(misplaced_key_error(key, location)),
-        None => problem(key, known_keys, is_complete, &aliases),
+        None => unknown_key_error(key, known_keys, is_complete, &aliases),
     }
 }
 
@@ -84,7 +85,7 @@ fn misplaced_key_error(key: &str, location: &str) -> String {
 }
 
 /// Builds the error message for an unknown key, using standard terms. Returns `None` if there is nothing to suggest and `known_keys` is incomplete.
-pub(super) fn problem<'a>(
+pub(super) fn unknown_key_error<'a>(
     key: &str,
     mut known_keys: Vec<&'a str>,
     is_complete: bool,

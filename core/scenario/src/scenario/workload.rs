@@ -8,7 +8,7 @@ use netsplit_base::time::Span;
 
 use super::defaults;
 
-const DEFAULT_KEYS: u32 = 1000;
+const DEFAULT_KEY_COUNT: u32 = 1000;
 
 tagged! {
     /// Open loop (requests arrive at a given rate) or closed loop (each user waits for a response).
@@ -95,7 +95,7 @@ declare! {
         /// Relative weight of this request type in a client's traffic.
         share: f64 = 1.0, in 0.0..=1e6;
         /// Number of distinct keys that requests of this type access. If it keeps its default, the client's `mix.keys` applies.
-        keys: u32 = DEFAULT_KEYS, in 1.0..=1_000_000.0;
+        keys: u32 = DEFAULT_KEY_COUNT, in 1.0..=1_000_000.0;
         /// Skew of key popularity, as a Zipf exponent: 0 gives a uniform distribution, and an exponent of 1 is typical of web traffic.
         /// If it keeps its default, the client's `mix.skew` applies.
         skew: f64 = 0.0, in 0.0..=5.0;
@@ -118,7 +118,7 @@ declare! {
         /// Percentage of requests that are reads rather than writes.
         reads: Share = Share(0.8), in 0.0..=1.0;
         /// Number of distinct keys that this client's requests access.
-        keys: u32 = DEFAULT_KEYS, in 1.0..=1_000_000.0;
+        keys: u32 = DEFAULT_KEY_COUNT, in 1.0..=1_000_000.0;
         /// The lowest key that this client accesses, for all request types. To keep two clients from accessing the same keys, start
         /// the second client's key range after the end of the first client's range.
         first: u32 = 0, in 0.0..=1_000_000.0;
@@ -149,8 +149,8 @@ choices! {
 
 impl Mix {
     /// Returns the key count and skew for a request type. Where the type has the default value, the mix's value applies.
-    pub(crate) fn keys_of(&self, request_type: &RequestType) -> (u32, f64) {
-        let keys = if request_type.keys == DEFAULT_KEYS {
+    pub(crate) fn key_count_and_skew(&self, request_type: &RequestType) -> (u32, f64) {
+        let keys = if request_type.keys == DEFAULT_KEY_COUNT {
             self.keys
         } else {
             request_type.keys

@@ -18,7 +18,7 @@ impl Derived for StoreLosses {
 }
 
 /// The stores and databases that have one process, each with its index.
-pub(crate) fn unreplicated(plan: &Plan) -> impl Iterator<Item = (usize, &NodeShape)> {
+pub(crate) fn unreplicated_stores(plan: &Plan) -> impl Iterator<Item = (usize, &NodeShape)> {
     let nodes = plan.shape.topology.nodes.iter().enumerate();
     nodes.filter(|(index, node)| {
         let traits = &plan.shape.traits[*index];
@@ -28,12 +28,12 @@ pub(crate) fn unreplicated(plan: &Plan) -> impl Iterator<Item = (usize, &NodeSha
 
 /// Writes that an unreplicated store or database acknowledged before the fsync, and lost in a crash.
 fn unsynced_losses(facts: &Facts<'_>) -> Vec<Loss> {
-    unreplicated(facts.plan)
-        .flat_map(|(index, node)| unsynced_at(facts, index, node))
+    unreplicated_stores(facts.plan)
+        .flat_map(|(index, node)| node_unsynced_losses(facts, index, node))
         .collect()
 }
 
-fn unsynced_at(facts: &Facts<'_>, index: usize, node: &NodeShape) -> Vec<Loss> {
+fn node_unsynced_losses(facts: &Facts<'_>, index: usize, node: &NodeShape) -> Vec<Loss> {
     let losses = facts.observations_of(node).filter_map(|observation| {
         let (key, value) = match observation.what {
             Observed::Lost { key, value } => (key, value),

@@ -19,7 +19,7 @@ pub mod single;
 pub(crate) use leader_follower::options::{check_followers, with_min_in_sync};
 pub(crate) use mode::counted;
 pub use mode::{ReplicaWork, StoreMode};
-pub(crate) use quorum::limits::{reads_every_replica, returns_without_hints, stores_every_key};
+pub(crate) use quorum::limits::{needs_hash_ring, reads_every_replica, returns_without_hints};
 pub(crate) use quorum::variants::{
     check_quorum_variants, unused_read_routing, with_quorum_variants,
 };
@@ -28,7 +28,7 @@ pub(crate) use raft::variants::{
     reads_at_followers, reads_at_unconfirmed_leader, reads_before_heartbeat, with_raft_variants,
 };
 // Durability and idempotency keys are the same in a database, whatever its replication mode.
-pub(crate) use single::keys::Keys;
+pub(crate) use single::keys::Deduplicator;
 pub(crate) use single::params::{Durability, Idempotency};
 
 use netsplit_engine::observer::{Facts, Observer};
@@ -63,7 +63,7 @@ pub(crate) mod parts {
     pub(crate) use super::multi_leader::observer::causes::{
         OutrankedWrites, conflicting_writes, lost_updates, resurrected_items,
     };
-    pub(crate) use super::raft::majorities::split_majorities;
+    pub(crate) use super::raft::majorities::attribute_splits;
 }
 
 /// The number of acknowledged writes that exist only on replicas that are down or unreachable at the end of the run.
@@ -113,11 +113,11 @@ fn majority(replicas: u32) -> u32 {
 /// The weakness of a majority quorum with an even replica count. The fix adds a replica.
 fn even_replica_weakness(replicas: u32) -> Option<Weakness> {
     let fix = [("replication.replicas", json!(replicas + 1))];
-    even_majority(replicas).map(|reason| Weakness::new(Promise::Spare, reason, &fix))
+    even_replica_warning(replicas).map(|reason| Weakness::new(Promise::Spare, reason, &fix))
 }
 
 /// Explains why an even replica count adds no fault tolerance under majority quorums. Returns `None` for an odd count.
-fn even_majority(replicas: u32) -> Option<String> {
+fn even_replica_warning(replicas: u32) -> Option<String> {
     let quorum = majority(replicas);
     let tolerated_failures = replicas - quorum;
     match replicas {

@@ -12,7 +12,7 @@ pub fn callout(harm: Harm, mechanism: Mechanism) -> Option<String> {
         (Harm::Failures, _) => "requests fail",
         _ => "reads are stale",
     };
-    if let Some(condition) = condition(mechanism) {
+    if let Some(condition) = condition_phrase(mechanism) {
         return Some(format!("{condition}, so {effect}"));
     }
     let (victims, consequence) = victims(harm);
@@ -24,7 +24,7 @@ pub fn callout(harm: Harm, mechanism: Mechanism) -> Option<String> {
 }
 
 /// The state behind a mechanism, where that is shorter or plainer than its predicate.
-fn condition(mechanism: Mechanism) -> Option<&'static str> {
+fn condition_phrase(mechanism: Mechanism) -> Option<&'static str> {
     Some(match mechanism {
         Mechanism::Down | Mechanism::Crashed | Mechanism::TimedOut(Delay::Downtime) => "* is down",
         Mechanism::TimedOut(Delay::Pause) => "* is paused",

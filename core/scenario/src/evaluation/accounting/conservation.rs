@@ -18,14 +18,20 @@ pub fn judge(recording: &Recording) -> Judgement {
     let first_duplicate = find_request(operations, |operation| operation.endings > 1);
     let counts_differ = unfinished != recording.in_flight;
     let evidence = match first_duplicate {
-        Some(request) => Some(evidence(recording, request, "completed more than once")),
+        Some(request) => Some(request_evidence(
+            recording,
+            request,
+            "completed more than once",
+        )),
         None if counts_differ => find_request(operations, |operation| operation.outcome.is_none())
-            .map(|request| evidence(recording, request, "never completed and is not in flight")),
+            .map(|request| {
+                request_evidence(recording, request, "never completed and is not in flight")
+            }),
         None => None,
     };
     let violated = first_duplicate.is_some() || counts_differ;
     let ended = operations.len() as u64 - unfinished;
-    let says = if violated {
+    let message = if violated {
         format!(
             "The request counts are inconsistent: {} sent, {ended} completed, {} in flight at the end.",
             operations.len(),
@@ -42,11 +48,11 @@ pub fn judge(recording: &Recording) -> Judgement {
         let holds = Holds::No;
         return Judgement {
             holds,
-            says,
+            says: message,
             evidence,
         };
     }
-    Judgement::checked(operations.len(), "requests", says, None)
+    Judgement::checked(operations.len(), "requests", message, None)
 }
 
 fn find_request(
@@ -59,7 +65,7 @@ fn find_request(
         .map(|request| request as u32)
 }
 
-fn evidence(recording: &Recording, request: u32, problem: &str) -> Evidence {
+fn request_evidence(recording: &Recording, request: u32, problem: &str) -> Evidence {
     let operation = &recording.operations[request as usize];
     Evidence {
         at: operation.arrived.as_secs(),

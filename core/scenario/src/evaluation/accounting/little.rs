@@ -20,7 +20,7 @@ pub fn check(facts: &Facts<'_>) -> Judgement {
     let seconds = recording.end.as_secs();
     let sides = |index: usize| {
         let node = &recording.nodes[index];
-        format!("{}: {}", nodes[index].label, sides(node, seconds))
+        format!("{}: {}", nodes[index].label, format_equation(node, seconds))
     };
     let busiest = (0..nodes.len()).max_by_key(|index| recording.nodes[*index].area);
     let evidence = violating_node.map(|index| Evidence {
@@ -32,7 +32,7 @@ pub fn check(facts: &Facts<'_>) -> Judgement {
             sides(index)
         ),
     });
-    let says = match (violating_node, busiest) {
+    let message = match (violating_node, busiest) {
         (Some(index), _) => format!(
             "Little's law (concurrency = arrival rate x time per request) is violated in {}.",
             sides(index)
@@ -44,13 +44,16 @@ pub fn check(facts: &Facts<'_>) -> Judgement {
         (None, None) => "The scenario has no nodes.".to_owned(),
     };
     let active_nodes = recording.nodes.iter().filter(|node| node.arrived > 0);
-    Judgement::checked(active_nodes.count(), "requests", says, evidence)
+    Judgement::checked(active_nodes.count(), "requests", message, evidence)
 }
 
-fn sides(node: &NodeTotals, seconds: f64) -> String {
+fn format_equation(node: &NodeTotals, seconds: f64) -> String {
     let seconds = seconds.max(1e-9);
-    let rate = node.arrived as f64 / seconds;
-    let time = node.time_inside as f64 / 1e9 / (node.arrived as f64).max(1.0);
+    let arrival_rate = node.arrived as f64 / seconds;
+    let time_per_request = node.time_inside as f64 / 1e9 / (node.arrived as f64).max(1.0);
     let concurrency = node.area as f64 / 1e9 / seconds;
-    format!("{concurrency:.3} = {rate:.1}/s x {:.3} ms", time * 1e3)
+    format!(
+        "{concurrency:.3} = {arrival_rate:.1}/s x {:.3} ms",
+        time_per_request * 1e3
+    )
 }

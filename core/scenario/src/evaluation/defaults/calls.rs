@@ -11,7 +11,7 @@ use crate::cause::{Cause, Delay, Factor, Mechanism, Place};
 const FALLBACK_TIMEOUT: Span = Span::from_millis(1_000);
 
 /// The default behind a factor of a symptom's main cause.
-pub(super) fn of_factor(
+pub(super) fn default_behind_factor(
     context: &Context<'_>,
     symptom: &Symptom<'_>,
     cause: Cause,
@@ -22,8 +22,8 @@ pub(super) fn of_factor(
         &context.facts.plan.shape,
         &context.facts.plan.settings[0].routes,
     );
-    let unset = |route: usize, key: &str| {
-        context.unset(format!("calls.{}.{key}", shape.topology.routes[route].name))
+    let path_if_unset = |route: usize, key: &str| {
+        context.path_if_unset(format!("calls.{}.{key}", shape.topology.routes[route].name))
     };
     let routes_to = |node: u16| {
         (0..shape.routes.len()).filter(move |route| {
@@ -37,19 +37,22 @@ pub(super) fn of_factor(
                 (shape.routes[*route].from == node || holder.place == Place::Call(*route as u16))
                     && calls[*route].timeout.is_none()
             })?;
-            unset(route, "deadline")?;
+            path_if_unset(route, "deadline")?;
             let timeout = routes_to(node)
                 .filter_map(|route| calls[route].timeout)
                 .min();
             (
-                unset(route, "timeout")?,
+                path_if_unset(route, "timeout")?,
                 timeout.unwrap_or(FALLBACK_TIMEOUT).to_string(),
             )
         }
         Factor::HeldThreads(holder) if holder.mechanism.delay() == Some(Delay::Connection) => {
             return settings::of_cause(context, symptom, holder, clause);
         }
-        Factor::RevisitedHost(route) => (unset(route.into(), "retry.host")?, "untried".to_owned()),
+        Factor::RevisitedHost(route) => (
+            path_if_unset(route.into(), "retry.host")?,
+            "untried".to_owned(),
+        ),
         // The other mechanisms break linearizability without a duplicate.
         Factor::DuplicateWrite(node)
             if symptom.is_violation
@@ -59,13 +62,16 @@ pub(super) fn of_factor(
                 ) || cause.mechanism.delay().is_some()) =>
         {
             let route = routes_to(node).find(|route| calls[*route].retry.attempts > 1)?;
-            (unset(route, "retry.idempotent_only")?, "true".to_owned())
+            (
+                path_if_unset(route, "retry.idempotent_only")?,
+                "true".to_owned(),
+            )
         }
         _ => return None,
     };
     Some(Finding {
         evidence: capital(clause),
         path,
-        value: Some(value),
+        suggested_value: Some(value),
     })
 }

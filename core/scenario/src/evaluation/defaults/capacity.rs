@@ -2,21 +2,24 @@
 
 use netsplit_base::unit::Unit;
 
-use super::symptom::{Family, Symptom};
+use super::symptom::{MetricFamily, Symptom};
 use super::{Context, Finding};
 use crate::node_kinds::{self, longest_wait};
 
 /// The partitions of a log are unevenly loaded, so a subscription is saturated from this ratio of its limit.
-const SATURATED: f64 = 0.7;
+const SATURATION_RATIO: f64 = 0.7;
 
 /// A topic that keeps fewer events in flight than its subscriber has threads.
-pub(super) fn events_in_flight(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
-    if symptom.family != Family::Backlog {
+pub(super) fn low_topic_parallelism(
+    context: &Context<'_>,
+    symptom: &Symptom<'_>,
+) -> Option<Finding> {
+    if symptom.family != MetricFamily::Backlog {
         return None;
     }
     let (plan, wait) = (context.facts.plan, longest_wait(context.facts)?);
     let route = plan.shape.routes[usize::from(wait.route)];
-    let (broker, subscriber) = (context.name(route.from), context.name(route.to));
+    let (broker, subscriber) = (context.node_name(route.from), context.node_name(route.to));
     let [source, sink] =
         [broker, subscriber].map(|name| node_kinds::of(&context.scenario.nodes[name]));
     let threads = sink.concurrency()? * sink.hosting().processes();
@@ -33,15 +36,15 @@ pub(super) fn events_in_flight(context: &Context<'_>, symptom: &Symptom<'_>) -> 
                 .any(|name| name == subscriber)
     });
     topics.iter().find_map(|topic| {
-        let path = context.unset(format!("nodes.{broker}.topics.{topic}.parallel"))?;
-        let limit = context.value(&path)?.as_f64()?;
-        (wait.in_flight >= SATURATED * limit && f64::from(threads) > limit.max(wait.in_flight + 0.5)).then(|| Finding {
+        let path = context.path_if_unset(format!("nodes.{broker}.topics.{topic}.parallel"))?;
+        let limit = context.effective_value(&path)?.as_f64()?;
+        (wait.in_flight >= SATURATION_RATIO * limit && f64::from(threads) > limit.max(wait.in_flight + 0.5)).then(|| Finding {
             evidence: format!(
                 "Events waited up to {} for delivery: the topic keeps at most {limit} events in flight for the {threads} threads of {subscriber}",
                 Unit::Seconds.print((wait.to - wait.from).as_secs())
             ),
             path,
-            value: Some(threads.min(10_000).to_string()),
+            suggested_value: Some(threads.min(10_000).to_string()),
         })
     })
 }
@@ -70,17 +73,20 @@ pub(super) fn lacks_connections(context: &Context<'_>, route: u16) -> Option<boo
         &plan.shape.topology.routes[index].name,
     );
     let size = context
-        .value(&format!("calls.{name}.connections.size"))?
+        .effective_value(&format!("calls.{name}.connections.size"))?
         .as_f64()?;
     let profile = plan.shape.link_profiles[call.link(0, call.endpoints.0) as usize];
     let round_trip = 2.0
         * plan.settings[0].profiles[usize::from(profile)]
             .latency
             .mean()?;
-    let callee = &recording.windows[usize::from(call.to)];
-    let time = round_trip
-        + (callee.slot_area + callee.queue_area) as f64 / 1e9 / callee.left.max(1) as f64;
-    let in_flight = time * recording.routes[index].window.attempts as f64 / context.facts.seconds();
+    let callee_window = &recording.windows[usize::from(call.to)];
+    let attempt_seconds = round_trip
+        + (callee_window.slot_area + callee_window.queue_area) as f64
+            / 1e9
+            / callee_window.left.max(1) as f64;
+    let in_flight =
+        attempt_seconds * recording.routes[index].window.attempts as f64 / context.facts.seconds();
     Some(!has_fault(context) && 2.0 * in_flight >= size * f64::from(plan.shape.replicas(call.from)))
 }
 

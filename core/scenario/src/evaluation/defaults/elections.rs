@@ -5,19 +5,19 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{Derived, Facts};
 
-use super::symptom::{Family, Symptom};
+use super::symptom::{MetricFamily, Symptom};
 use super::{Context, Finding};
 use crate::cause::Vacancy;
 use crate::stores::leadership::vacancies::{VacantPeriod, vacancies};
 
 /// The fraction of leaderless time above which repeated elections are reported. It is low because the initial election timeout always takes a large
 /// part.
-const MIN_CONTESTED: f64 = 0.25;
+const MIN_CONTESTED_RATIO: f64 = 0.25;
 
 /// The periods without a leader, by the first process of each store.
-struct Vacancies(Vec<(u32, Vec<VacantPeriod>)>);
+struct LeaderlessPeriods(Vec<(u32, Vec<VacantPeriod>)>);
 
-impl Derived for Vacancies {
+impl Derived for LeaderlessPeriods {
     fn of(facts: &Facts<'_>) -> Self {
         Self(if facts.recording.sampled == 0 {
             vacancies(facts)
@@ -28,9 +28,9 @@ impl Derived for Vacancies {
 }
 
 /// The time by which every store has its first leader, if that takes an election and precedes the end of the measurement.
-pub(in crate::evaluation) fn start_up(facts: &Facts<'_>) -> Option<Instant> {
+pub(in crate::evaluation) fn first_election_end(facts: &Facts<'_>) -> Option<Instant> {
     let extend = |end, period: &VacantPeriod| if period.from == end { period.to } else { end };
-    let vacancies = facts.get::<Vacancies>();
+    let vacancies = facts.get::<LeaderlessPeriods>();
     let ends = vacancies
         .0
         .iter()
@@ -52,9 +52,15 @@ fn leaderless_seconds(
         .sum()
 }
 
-pub(super) fn first_election(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
+pub(super) fn first_election_finding(
+    context: &Context<'_>,
+    symptom: &Symptom<'_>,
+) -> Option<Finding> {
     let facts = context.facts;
-    let (path, elected_at) = (context.unset("warm_up".to_owned())?, start_up(facts)?);
+    let (path, elected_at) = (
+        context.path_if_unset("warm_up".to_owned())?,
+        first_election_end(facts)?,
+    );
     if facts
         .plan
         .faults
@@ -64,28 +70,28 @@ pub(super) fn first_election(context: &Context<'_>, symptom: &Symptom<'_>) -> Op
         return None;
     }
     let (ratio, harm) = match symptom.family {
-        Family::Failures => (
-            symptom.majority_in(&[(Instant::ZERO, elected_at)])?,
+        MetricFamily::Failures => (
+            symptom.majority_ratio_during(&[(Instant::ZERO, elected_at)])?,
             "failed requests",
         ),
-        Family::Latency => (
-            symptom.majority_in(&[(Instant::ZERO, elected_at)])?,
+        MetricFamily::Latency => (
+            symptom.majority_ratio_during(&[(Instant::ZERO, elected_at)])?,
             "slow requests",
         ),
-        Family::Leaderless => {
-            let vacancies = facts.get::<Vacancies>();
-            let total = vacancies
+        MetricFamily::Leaderless => {
+            let vacancies = facts.get::<LeaderlessPeriods>();
+            let max_leaderless_seconds = vacancies
                 .0
                 .iter()
                 .map(|(_, periods)| leaderless_seconds(facts, periods, &|_| true))
                 .fold(0.0, f64::max);
             (
-                Some(elected_at.since(facts.window().0).as_secs() / total)
+                Some(elected_at.since(facts.window().0).as_secs() / max_leaderless_seconds)
                     .filter(|ratio| *ratio > 0.4)?,
                 "time without a leader",
             )
         }
-        Family::Backlog | Family::Other => return None,
+        MetricFamily::Backlog | MetricFamily::Other => return None,
     };
     Some(Finding {
         evidence: format!(
@@ -94,64 +100,64 @@ pub(super) fn first_election(context: &Context<'_>, symptom: &Symptom<'_>) -> Op
             Unit::Seconds.print(elected_at.as_secs())
         ),
         path,
-        value: Some(format!("{}s", (1.5 * elected_at.as_secs()).ceil())),
+        suggested_value: Some(format!("{}s", (1.5 * elected_at.as_secs()).ceil())),
     })
 }
 
 /// The election timeout, its spread, and the failover timeout.
-pub(super) fn timers(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
-    let vacancies = context.facts.get::<Vacancies>();
+pub(super) fn timer_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
+    let vacancies = context.facts.get::<LeaderlessPeriods>();
     vacancies.0.iter().find_map(|(store, periods)| {
-        if symptom.family != Family::Leaderless {
+        if symptom.family != MetricFamily::Leaderless {
             let ranges: Vec<_> = periods
                 .iter()
                 .map(|period| (period.from, period.to))
                 .collect();
-            symptom.majority_in(&ranges)?;
+            symptom.majority_ratio_during(&ranges)?;
         }
-        store_timers(context, *store, periods, symptom.is_violation)
+        store_timer_finding(context, *store, periods, symptom.is_violation)
     })
 }
 
-fn store_timers(
+fn store_timer_finding(
     context: &Context<'_>,
     store: u32,
     periods: &[VacantPeriod],
     is_violation: bool,
 ) -> Option<Finding> {
     let facts = context.facts;
-    let name = context.name(facts.plan.shape.processes[store as usize].node);
+    let name = context.node_name(facts.plan.shape.processes[store as usize].node);
     let is_log = !context.document.value()["nodes"][name]["replicated"].is_null();
-    let group = if is_log { "replicated" } else { "replication" };
-    let path = |key: &str| format!("nodes.{name}.{group}.{key}");
-    let total = leaderless_seconds(facts, periods, &|_| true);
+    let section = if is_log { "replicated" } else { "replication" };
+    let path = |key: &str| format!("nodes.{name}.{section}.{key}");
+    let total_seconds = leaderless_seconds(facts, periods, &|_| true);
     let find = |reasons: &[Vacancy], min_ratio: f64, activity: &str, key: &str| {
-        let part = Some(leaderless_seconds(facts, periods, &|reason| {
+        let matching_seconds = Some(leaderless_seconds(facts, periods, &|reason| {
             reasons.contains(&reason)
         }))
-        .filter(|part| *part > min_ratio * total)?;
-        let [part, total] = [part, total].map(|time| Unit::Seconds.print(time));
+        .filter(|part| *part > min_ratio * total_seconds)?;
+        let [part, total] = [matching_seconds, total_seconds].map(|time| Unit::Seconds.print(time));
         Some(Finding {
             evidence: format!(
                 "{activity} took {part} of the {total} for which {name} had no leader"
             ),
-            path: context.unset(path(key))?,
-            value: None,
+            path: context.path_if_unset(path(key))?,
+            suggested_value: None,
         })
     };
-    let spread = || {
+    let spread_finding = || {
         let mut finding = find(
             &[Vacancy::SplitVote, Vacancy::LostElection],
-            MIN_CONTESTED,
+            MIN_CONTESTED_RATIO,
             "Elections without a winner",
             "election_spread",
         )?;
-        let time = |key| Kind::Time.magnitude(&context.value(&path(key))?);
+        let time = |key| Kind::Time.magnitude(&context.effective_value(&path(key))?);
         let timeout = time("election_timeout")?;
-        finding.value = Some(Span::from_secs(timeout).to_string());
+        finding.suggested_value = Some(Span::from_secs(timeout).to_string());
         (timeout > time("election_spread")?).then_some(finding)
     };
-    let detection = || {
+    let detection_finding = || {
         find(
             &[Vacancy::Unnoticed],
             0.5,
@@ -168,9 +174,9 @@ fn store_timers(
             .filter(|finding| {
                 // A much longer wait has another reason, such as the lack of a successor.
                 let timeout = context
-                    .value(&finding.path)
+                    .effective_value(&finding.path)
                     .and_then(|value| Kind::Time.magnitude(&value));
-                timeout.is_some_and(|timeout| total < 2.0 * timeout * periods.len() as f64)
+                timeout.is_some_and(|timeout| total_seconds < 2.0 * timeout * periods.len() as f64)
             })
         })
     };
@@ -180,6 +186,6 @@ fn store_timers(
         "Elections that timed out before a vote could arrive",
         "election_timeout",
     )
-    .or_else(spread)
-    .or_else(|| detection().filter(|_| is_violation))
+    .or_else(spread_finding)
+    .or_else(|| detection_finding().filter(|_| is_violation))
 }

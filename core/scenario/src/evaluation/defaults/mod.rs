@@ -19,14 +19,14 @@ use serde_json::Value;
 use crate::assumptions::document_of;
 use crate::cause::{Cause, Factor};
 use crate::scenario::aliases::standard::standard_path;
-use crate::scenario::document::get;
-use crate::scenario::typed::typed;
+use crate::scenario::document::value_at;
+use crate::scenario::typed::input_text;
 use crate::scenario::{Document, Scenario};
-pub(super) use elections::start_up;
+pub(super) use elections::first_election_end;
 use symptom::Symptom;
 
 /// The main cause of a metric or verdict by its id, with its contributing factor and the clause that states both.
-type MainCause<'a> = &'a dyn Fn(&str) -> Option<(Cause, Option<Factor>, String)>;
+type MainCauseLookup<'a> = &'a dyn Fn(&str) -> Option<(Cause, Option<Factor>, String)>;
 
 /// A default that accounts for a symptom.
 struct Finding {
@@ -35,7 +35,7 @@ struct Finding {
     /// The canonical path of the key.
     path: String,
     /// The value to add; `None` if only the user knows it.
-    value: Option<String>,
+    suggested_value: Option<String>,
 }
 
 /// A run with its document.
@@ -47,16 +47,18 @@ struct Context<'a> {
 
 impl Context<'_> {
     /// Returns the path if the document omits it.
-    fn unset(&self, path: String) -> Option<String> {
-        get(self.document.value(), &path).is_none().then_some(path)
+    fn path_if_unset(&self, path: String) -> Option<String> {
+        value_at(self.document.value(), &path)
+            .is_none()
+            .then_some(path)
     }
 
     /// The value in effect at a path, written or not.
-    fn value(&self, path: &str) -> Option<Value> {
-        get(&self.scenario.write(), path).cloned()
+    fn effective_value(&self, path: &str) -> Option<Value> {
+        value_at(&self.scenario.write(), path).cloned()
     }
 
-    fn name(&self, node: u16) -> &str {
+    fn node_name(&self, node: u16) -> &str {
         &self.facts.plan.shape.topology.nodes[usize::from(node)].name
     }
 
@@ -67,10 +69,10 @@ impl Context<'_> {
             Some((parent, key)) => (format!("`{parent}`"), key),
             None => ("the scenario".to_owned(), path.as_str()),
         };
-        Some(if let Some(value) = &finding.value {
+        Some(if let Some(value) = &finding.suggested_value {
             format!("{evidence}, and `{key}` is not set. Add `{key}: {value}` to {location}.")
         } else {
-            let default = typed(&self.value(&finding.path)?);
+            let default = input_text(&self.effective_value(&finding.path)?);
             format!(
                 "{evidence}, and `{key}` is not set. Add your system's value to {location}; the default is `{key}: {default}`."
             )
@@ -79,18 +81,18 @@ impl Context<'_> {
 }
 
 /// The unwritten default behind a symptom. Elections and deliveries are timed in the recording itself, and need no trace.
-fn find(
+fn default_behind_symptom(
     context: &Context<'_>,
     symptom: &Symptom<'_>,
-    main_cause: MainCause<'_>,
+    main_cause: MainCauseLookup<'_>,
 ) -> Option<Finding> {
-    elections::first_election(context, symptom)
-        .or_else(|| elections::timers(context, symptom))
-        .or_else(|| capacity::events_in_flight(context, symptom))
+    elections::first_election_finding(context, symptom)
+        .or_else(|| elections::timer_finding(context, symptom))
+        .or_else(|| capacity::low_topic_parallelism(context, symptom))
         .or_else(|| {
             let (cause, factor, clause) = main_cause(&symptom.id)?;
-            placement::of_cause(context, symptom, cause.mechanism, &clause)
-                .or_else(|| calls::of_factor(context, symptom, cause, factor?, &clause))
+            placement::default_behind_cause(context, symptom, cause.mechanism, &clause)
+                .or_else(|| calls::default_behind_factor(context, symptom, cause, factor?, &clause))
                 .or_else(|| settings::of_cause(context, symptom, cause, &clause))
         })
 }
@@ -107,7 +109,7 @@ pub fn symptom_ids(facts: &Facts<'_>, summary: &Summary) -> Vec<String> {
 pub fn default_notices(
     facts: &Facts<'_>,
     summary: &Summary,
-    main_cause: MainCause<'_>,
+    main_cause: MainCauseLookup<'_>,
 ) -> Vec<Caveat> {
     let (mut caveats, mut paths) = (Vec::new(), Vec::new());
     if let Some(document) = document_of(facts.plan)
@@ -119,7 +121,7 @@ pub fn default_notices(
             scenario,
         };
         for symptom in Symptom::all(facts, summary) {
-            if let Some(finding) = find(&context, &symptom, main_cause)
+            if let Some(finding) = default_behind_symptom(&context, &symptom, main_cause)
                 && !paths.contains(&finding.path)
                 && let Some(text) = context.describe(&finding)
             {

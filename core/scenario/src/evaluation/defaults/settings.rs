@@ -2,7 +2,7 @@
 
 use netsplit_base::params::capital;
 
-use super::symptom::{Family, Symptom};
+use super::symptom::{MetricFamily, Symptom};
 use super::{Context, Finding, capacity};
 use crate::cause::{Cause, Delay, Place};
 
@@ -30,26 +30,28 @@ pub(super) fn of_cause(
     } else if cause.mechanism.delay() == Some(Delay::Connection) {
         matches!(cause.place, Place::Call(route) if capacity::lacks_connections(context, route) == Some(true))
     } else {
-        symptom.is_violation || symptom.family == Family::Failures
+        symptom.is_violation || symptom.family == MetricFamily::Failures
     };
     if !is_decisive {
         return None;
     }
-    let mut unset = Vec::new();
-    for (path, can_decide) in cause.mechanism.settings(context.name(node), call) {
+    let mut unset_paths = Vec::new();
+    for (path, can_decide) in cause.mechanism.settings(context.node_name(node), call) {
         if can_decide {
-            unset.push(context.unset(path)?);
+            unset_paths.push(context.path_if_unset(path)?);
         }
     }
-    let path = unset
-        .into_iter()
-        .find(|path| context.value(path).is_some_and(|value| !value.is_null()))?;
+    let path = unset_paths.into_iter().find(|path| {
+        context
+            .effective_value(path)
+            .is_some_and(|value| !value.is_null())
+    })?;
     Some(Finding {
         evidence: capital(clause),
         // A key of an omitted object cannot be added alone.
         path: context
-            .unset(path.rsplit_once('.')?.0.to_owned())
+            .path_if_unset(path.rsplit_once('.')?.0.to_owned())
             .unwrap_or(path),
-        value: None,
+        suggested_value: None,
     })
 }

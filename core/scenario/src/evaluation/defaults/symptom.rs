@@ -11,7 +11,7 @@ use crate::assumptions::document_of;
 
 /// A family of metrics.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Family {
+pub(super) enum MetricFamily {
     Failures,
     Latency,
     Leaderless,
@@ -20,7 +20,7 @@ pub(super) enum Family {
     Other,
 }
 
-impl Family {
+impl MetricFamily {
     fn of(id: &str) -> Self {
         let base = id.split(' ').next();
         let entry = FAMILIES
@@ -30,7 +30,7 @@ impl Family {
     }
 
     /// The metric whose measured parts explain the metric `id` of this family.
-    fn subject(self, id: &str) -> &str {
+    fn explaining_metric(self, id: &str) -> &str {
         match self {
             Self::Failures if id.split(' ').next() != Some("availability") => "availability",
             Self::Backlog => "backlog",
@@ -41,11 +41,11 @@ impl Family {
 
 /// Each family with its metrics, and the range of the first metric that needs no explanation without an SLO.
 #[rustfmt::skip]
-const FAMILIES: [(Family, &str, (f64, f64)); 4] = [
-    (Family::Failures, "availability goodput worst_second error_budget burn_rate recovery", (0.98, 1.0)),
-    (Family::Latency, "p99 p50 p90 p95 p999 mean p50_success p99_success mean_success", (0.0, 0.05)),
-    (Family::Leaderless, "leaderless", (0.0, 1.0)),
-    (Family::Backlog, "event_p99 event_mean backlog drained partition_lag chain_p99 chain_mean", (0.0, 2.0)),
+const FAMILIES: [(MetricFamily, &str, (f64, f64)); 4] = [
+    (MetricFamily::Failures, "availability goodput worst_second error_budget burn_rate recovery", (0.98, 1.0)),
+    (MetricFamily::Latency, "p99 p50 p90 p95 p999 mean p50_success p99_success mean_success", (0.0, 0.05)),
+    (MetricFamily::Leaderless, "leaderless", (0.0, 1.0)),
+    (MetricFamily::Backlog, "event_p99 event_mean backlog drained partition_lag chain_p99 chain_mean", (0.0, 2.0)),
 ];
 
 /// The minimum fraction of a latency that a delay must account for to explain it.
@@ -54,11 +54,11 @@ const MIN_DELAY_RATIO: f64 = 0.3;
 pub(super) struct Symptom<'a> {
     /// The metric or verdict to explain.
     pub(super) id: String,
-    pub(super) family: Family,
+    pub(super) family: MetricFamily,
     /// True if an SLO failed.
     pub(super) is_violation: bool,
     /// The measured requests that failed, or that were as slow as the metric.
-    pub(super) requests: Vec<&'a ClientRequest>,
+    pub(super) harmed_requests: Vec<&'a ClientRequest>,
     /// The latency to explain, in seconds: that of the metric, or the timeout if most failures are timeouts.
     latency: Option<f64>,
 }
@@ -87,9 +87,9 @@ impl<'a> Symptom<'a> {
         };
         for ((_, goal), result) in facts.plan.goals.iter().zip(&summary.objectives) {
             let (Goal::Metric { id, .. } | Goal::Verdict(id)) = goal;
-            let family = Family::of(id);
+            let family = MetricFamily::of(id);
             if result.holds == Holds::No {
-                add(family, family.subject(id), true);
+                add(family, family.explaining_metric(id), true);
             }
             covered.extend((result.holds != Holds::Undecided).then_some(family));
         }
@@ -98,7 +98,7 @@ impl<'a> Symptom<'a> {
             if !covered.contains(&family)
                 && value(id).is_some_and(|value| !(min..=max).contains(&value))
             {
-                add(family, family.subject(id), false);
+                add(family, family.explaining_metric(id), false);
             }
         }
         for verdict in summary
@@ -106,18 +106,24 @@ impl<'a> Symptom<'a> {
             .iter()
             .filter(|verdict| verdict.holds == Holds::No)
         {
-            add(Family::Other, &verdict.id, false);
+            add(MetricFamily::Other, &verdict.id, false);
         }
         symptoms
     }
 
-    fn new(facts: &Facts<'a>, family: Family, id: &str, value: f64, is_violation: bool) -> Self {
+    fn new(
+        facts: &Facts<'a>,
+        family: MetricFamily,
+        id: &str,
+        value: f64,
+        is_violation: bool,
+    ) -> Self {
         let seconds =
             |request: &ClientRequest| request.latency_until(facts.recording.end).as_secs();
         let is_harmed = |request: &&ClientRequest| match family {
-            Family::Failures => !request.is_success(),
-            Family::Latency => seconds(request) >= value,
-            Family::Leaderless | Family::Backlog | Family::Other => false,
+            MetricFamily::Failures => !request.is_success(),
+            MetricFamily::Latency => seconds(request) >= value,
+            MetricFamily::Leaderless | MetricFamily::Backlog | MetricFamily::Other => false,
         };
         let requests: Vec<_> = facts.measured().iter().filter(is_harmed).collect();
         let timeouts = requests
@@ -127,14 +133,14 @@ impl<'a> Symptom<'a> {
             (count + 1, sum + seconds(request))
         });
         let latency = match family {
-            Family::Latency => Some(value),
+            MetricFamily::Latency => Some(value),
             _ => (2 * count > requests.len()).then(|| sum / count as f64),
         };
         Self {
             id: id.to_owned(),
             family,
             is_violation,
-            requests,
+            harmed_requests: requests,
             latency,
         }
     }
@@ -143,16 +149,17 @@ impl<'a> Symptom<'a> {
     pub(super) fn is_explained_by(&self, delay: f64) -> bool {
         self.latency.is_some_and(|latency| {
             delay >= MIN_DELAY_RATIO * latency
-                && (delay <= 2.0 * latency || self.family == Family::Failures)
+                && (delay <= 2.0 * latency || self.family == MetricFamily::Failures)
         })
     }
 
     /// The fraction of harmed requests in flight during `periods`, if it exceeds one half. The periods must be sorted and disjoint.
-    pub(super) fn majority_in(&self, periods: &[(Instant, Instant)]) -> Option<f64> {
-        let overlapping = self.requests.iter().filter(|request| {
+    pub(super) fn majority_ratio_during(&self, periods: &[(Instant, Instant)]) -> Option<f64> {
+        let overlapping = self.harmed_requests.iter().filter(|request| {
             let next = periods.get(periods.partition_point(|(_, to)| *to < request.arrived));
             next.is_some_and(|(from, _)| *from <= request.completed)
         });
-        Some(overlapping.count() as f64 / self.requests.len() as f64).filter(|ratio| *ratio > 0.5)
+        Some(overlapping.count() as f64 / self.harmed_requests.len() as f64)
+            .filter(|ratio| *ratio > 0.5)
     }
 }

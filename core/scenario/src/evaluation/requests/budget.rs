@@ -13,8 +13,8 @@ use netsplit_engine::observer::{
 };
 use netsplit_engine::plan::{Comparison, Goal, Plan};
 
-use super::charts::Ends;
-use super::counts::Counts;
+use super::charts::CompletionCounts;
+use super::counts::MeasuredRequests;
 
 /// The error budget of a scenario that has one.
 pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
@@ -41,7 +41,10 @@ pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
             text: "Peak burn rate: the error rate in the worst second, divided by the error rate that the availability SLO allows. At a constant burn rate of 1, the error budget runs out exactly at the end of the SLO period.",
             applies: has_budget,
             measure: |facts| {
-                Some((1.0 - super::worst_second(facts)?) / allowed_failures(facts.plan)?)
+                Some(
+                    (1.0 - super::worst_second_availability(facts)?)
+                        / allowed_failure_ratio(facts.plan)?,
+                )
             },
             note: no_note,
         },
@@ -51,13 +54,13 @@ pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
         title: "Error budget burn rate",
         unit: Unit::Times,
         applies: has_budget,
-        lines,
+        lines: budget_lines,
     }],
     ..Observer::NONE
 };
 
 /// The failure ratio that the strictest availability SLO allows, if it is above zero.
-pub(in crate::evaluation) fn allowed_failures(plan: &Plan) -> Option<f64> {
+pub(in crate::evaluation) fn allowed_failure_ratio(plan: &Plan) -> Option<f64> {
     let ratios = plan.goals.iter().filter_map(|(_, goal)| match goal {
         Goal::Metric {
             id,
@@ -70,26 +73,26 @@ pub(in crate::evaluation) fn allowed_failures(plan: &Plan) -> Option<f64> {
 }
 
 fn has_budget(plan: &Plan) -> bool {
-    allowed_failures(plan).is_some()
+    allowed_failure_ratio(plan).is_some()
 }
 
 fn budget_used(facts: &Facts<'_>) -> Option<f64> {
-    Some(facts.get::<Counts>().failed()? / allowed_failures(facts.plan)?)
+    Some(facts.get::<MeasuredRequests>().failure_ratio()? / allowed_failure_ratio(facts.plan)?)
 }
 
-fn lines(facts: &Facts<'_>) -> Vec<Line> {
-    let Some(allowed) = allowed_failures(facts.plan) else {
+fn budget_lines(facts: &Facts<'_>) -> Vec<Line> {
+    let Some(allowed) = allowed_failure_ratio(facts.plan) else {
         return Vec::new();
     };
-    let ends = facts.get::<Ends>();
+    let ends = facts.get::<CompletionCounts>();
     let time_axis = Course::of(facts.recording);
     let failed: Vec<u64> = ends.failures().collect();
-    let failure_ratios = time_axis.shares(&failed, &ends.all);
+    let failure_ratios = time_axis.shares(&failed, &ends.completed);
     let burn_rates = failure_ratios
         .into_iter()
         .map(|share| share / allowed)
         .collect();
-    let bins = failed.iter().zip(&ends.all);
+    let bins = failed.iter().zip(&ends.completed);
     let sums = bins.scan((0, 0), |sum, (failed, total)| {
         *sum = (sum.0 + failed, sum.1 + total);
         Some(*sum)

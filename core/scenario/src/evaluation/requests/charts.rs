@@ -20,7 +20,7 @@ pub(super) const CHARTS: [ChartDefinition; 7] = [
         title: "Latency, including failures",
         unit: Unit::Seconds,
         applies: always,
-        lines: latency,
+        lines: latency_lines,
     },
     ChartDefinition {
         id: "answers",
@@ -35,9 +35,12 @@ pub(super) const CHARTS: [ChartDefinition; 7] = [
         unit: Unit::Share,
         applies: always,
         lines: |facts| {
-            let overall = Line::new("availability", facts.get::<Ends>().availability(facts));
+            let overall = Line::new(
+                "availability",
+                facts.get::<CompletionCounts>().availability(facts),
+            );
             std::iter::once(overall)
-                .chain(of_types::lines(facts))
+                .chain(of_types::availability_lines(facts))
                 .collect()
         },
     },
@@ -46,28 +49,28 @@ pub(super) const CHARTS: [ChartDefinition; 7] = [
         title: "Thread utilisation",
         unit: Unit::Share,
         applies: always,
-        lines: utilisation,
+        lines: utilisation_lines,
     },
     ChartDefinition {
         id: "queue",
         title: "Queue length",
         unit: Unit::Count,
         applies: always,
-        lines: queues,
+        lines: queue_lines,
     },
     ChartDefinition {
         id: "attempts",
         title: "Attempts",
         unit: Unit::PerSecond,
         applies: always,
-        lines: attempts,
+        lines: attempt_lines,
     },
     ChartDefinition {
         id: "messages",
         title: "Peer messages",
         unit: Unit::PerSecond,
         applies: has_peers,
-        lines: messages,
+        lines: peer_message_lines,
     },
 ];
 
@@ -76,7 +79,7 @@ pub(super) fn has_peers(plan: &Plan) -> bool {
     plan.shape.peer_routes.iter().any(Option::is_some)
 }
 
-fn latency(facts: &Facts<'_>) -> Vec<Line> {
+fn latency_lines(facts: &Facts<'_>) -> Vec<Line> {
     let (time_axis, totals) = (Course::of(facts.recording), facts.get::<Totals>());
     let (mut p50_values, mut p99_values) = (Vec::new(), Vec::new());
     for moment in time_axis.moments() {
@@ -90,12 +93,12 @@ fn latency(facts: &Facts<'_>) -> Vec<Line> {
 }
 
 /// Counts by bin of the requests that ended, and of those that succeeded.
-pub(in crate::evaluation) struct Ends {
-    pub(in crate::evaluation) all: Vec<u64>,
+pub(in crate::evaluation) struct CompletionCounts {
+    pub(in crate::evaluation) completed: Vec<u64>,
     successes: Vec<u64>,
 }
 
-impl Ends {
+impl CompletionCounts {
     pub(super) fn new(types: &[TypeTotals]) -> Self {
         let bins = types.first().map_or(0, |totals| totals.ended.len());
         let (mut all, mut successes) = (vec![0; bins], vec![0; bins]);
@@ -106,21 +109,24 @@ impl Ends {
             all[bin] += ended.0;
             successes[bin] += ended.1;
         }
-        Self { all, successes }
+        Self {
+            completed: all,
+            successes,
+        }
     }
 
     /// The number of failed requests in each bin.
     pub(in crate::evaluation) fn failures(&self) -> impl Iterator<Item = u64> {
-        let bins = self.all.iter().zip(&self.successes);
+        let bins = self.completed.iter().zip(&self.successes);
         bins.map(|(total, successes)| total - successes)
     }
 
     pub(super) fn availability(&self, facts: &Facts<'_>) -> Vec<f64> {
-        Course::of(facts.recording).shares(&self.successes, &self.all)
+        Course::of(facts.recording).shares(&self.successes, &self.completed)
     }
 }
 
-impl Derived for Ends {
+impl Derived for CompletionCounts {
     fn of(facts: &Facts<'_>) -> Self {
         Self::new(&facts.get::<Totals>().0.types)
     }
@@ -130,7 +136,7 @@ impl Derived for Ends {
 fn request_rates(facts: &Facts<'_>) -> Vec<Line> {
     let time_axis = Course::of(facts.recording);
     let offered = &facts.get::<Totals>().0.offered;
-    let ends = facts.get::<Ends>();
+    let ends = facts.get::<CompletionCounts>();
     let failures: Vec<_> = ends.failures().collect();
     vec![
         Line::new("offered", time_axis.rates(offered)),
@@ -171,7 +177,7 @@ fn thread_pool_lines(
     limited_nodes.map(line).collect()
 }
 
-fn utilisation(facts: &Facts<'_>) -> Vec<Line> {
+fn utilisation_lines(facts: &Facts<'_>) -> Vec<Line> {
     let time_axis = Course::of(facts.recording);
     let value = |node, capacity: &Capacity, area, moment| {
         let range = time_axis.range_before(moment);
@@ -180,7 +186,7 @@ fn utilisation(facts: &Facts<'_>) -> Vec<Line> {
     thread_pool_lines(facts, |bin| bin.slot_area, value)
 }
 
-fn queues(facts: &Facts<'_>) -> Vec<Line> {
+fn queue_lines(facts: &Facts<'_>) -> Vec<Line> {
     let time_axis = Course::of(facts.recording);
     thread_pool_lines(
         facts,
@@ -190,7 +196,7 @@ fn queues(facts: &Facts<'_>) -> Vec<Line> {
 }
 
 /// Message rates of the routes between replicas, or of all other routes.
-fn routes(facts: &Facts<'_>, between_replicas: bool) -> Vec<Line> {
+fn route_rate_lines(facts: &Facts<'_>, between_replicas: bool) -> Vec<Line> {
     let time_axis = Course::of(facts.recording);
     let routes = facts.plan.shape.topology.routes.iter();
     let route_series = routes.zip(&facts.recording.routes).enumerate();
@@ -219,12 +225,12 @@ pub(in crate::evaluation) fn is_between_replicas(plan: &Plan, route: usize) -> b
     peers.any(|peers| usize::from(*peers) == route)
 }
 
-fn messages(facts: &Facts<'_>) -> Vec<Line> {
-    routes(facts, true)
+fn peer_message_lines(facts: &Facts<'_>) -> Vec<Line> {
+    route_rate_lines(facts, true)
 }
 
-fn attempts(facts: &Facts<'_>) -> Vec<Line> {
-    let mut lines = routes(facts, false);
+fn attempt_lines(facts: &Facts<'_>) -> Vec<Line> {
+    let mut lines = route_rate_lines(facts, false);
     let moments = Course::of(facts.recording).moments();
     let sum_at = |moment| lines.iter().map(|line| line.values[moment]).sum();
     let total = Line::new("all", moments.map(sum_at).collect());

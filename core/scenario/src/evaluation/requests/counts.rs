@@ -6,7 +6,7 @@ use netsplit_base::time::Span;
 use netsplit_engine::internal::{LatencySet, RequestTotals, TypeTotals};
 use netsplit_engine::observer::{Derived, Facts, share};
 
-use super::in_flight::Grace;
+use super::in_flight::GracePeriods;
 use super::latency::LatencyStats;
 
 /// The totals of a run's requests.
@@ -20,9 +20,9 @@ impl Derived for Totals {
 
 /// Requests of the measurement window.
 #[derive(Default)]
-pub(in crate::evaluation) struct Counts {
+pub(in crate::evaluation) struct MeasuredRequests {
     /// All requests.
-    pub(in crate::evaluation) all: u64,
+    pub(in crate::evaluation) total: u64,
     /// Completed requests.
     pub(in crate::evaluation) ended: u64,
     /// Successful requests, including fallbacks.
@@ -30,24 +30,24 @@ pub(in crate::evaluation) struct Counts {
     /// Requests that used a fallback.
     pub(in crate::evaluation) fallbacks: u64,
     /// The denominator of ratios: all requests except those whose outcome is unknown.
-    pub(in crate::evaluation) judged: u64,
+    pub(in crate::evaluation) known_outcomes: u64,
     /// The ages of the unfinished requests that count as failed.
-    pub(in crate::evaluation) overdue: Vec<Span>,
+    pub(in crate::evaluation) overdue_ages: Vec<Span>,
     /// The ages of the unfinished requests that are only as slow as usual.
-    pub(in crate::evaluation) pending: Vec<Span>,
+    pub(in crate::evaluation) pending_ages: Vec<Span>,
     /// Latencies of all requests. An unfinished request counts with its age.
     pub(in crate::evaluation) latencies: LatencySet,
     pub(in crate::evaluation) success_latencies: LatencySet,
-    pub(super) spreads: [OnceCell<LatencyStats>; 2],
+    pub(super) cached_stats: [OnceCell<LatencyStats>; 2],
 }
 
-impl Derived for Counts {
+impl Derived for MeasuredRequests {
     fn of(facts: &Facts<'_>) -> Self {
         Self::new(facts, &facts.get::<Totals>().0.types)
     }
 }
 
-impl Counts {
+impl MeasuredRequests {
     pub(super) fn new(facts: &Facts<'_>, types: &[TypeTotals]) -> Self {
         let mut counts = Self::default();
         for totals in types {
@@ -58,46 +58,47 @@ impl Counts {
         }
         counts.successes = counts.success_latencies.count();
         counts.ended = counts.latencies.count();
-        counts.all = counts.ended;
+        counts.total = counts.ended;
         for request in types.iter().flat_map(|totals| &totals.unfinished) {
             let age = facts.recording.end - request.arrived;
-            counts.all += 1;
+            counts.total += 1;
             counts.latencies.push(age);
-            if facts.get::<Grace>().covers(age) {
-                counts.pending.push(age);
+            if facts.get::<GracePeriods>().covers(age) {
+                counts.pending_ages.push(age);
             } else if facts.recording.truncated.is_none() {
-                counts.overdue.push(age);
+                counts.overdue_ages.push(age);
             }
         }
-        counts.judged = counts.ended + counts.overdue.len() as u64;
+        counts.known_outcomes = counts.ended + counts.overdue_ages.len() as u64;
         counts
     }
 
     pub(in crate::evaluation) fn availability(&self) -> Option<f64> {
-        share(self.successes, self.judged)
+        share(self.successes, self.known_outcomes)
     }
 
-    pub(in crate::evaluation) fn failed(&self) -> Option<f64> {
-        share(self.judged - self.successes, self.judged)
+    pub(in crate::evaluation) fn failure_ratio(&self) -> Option<f64> {
+        share(self.known_outcomes - self.successes, self.known_outcomes)
     }
 
-    pub(super) fn fallbacks(&self) -> Option<f64> {
-        share(self.fallbacks, self.judged)
+    pub(super) fn fallback_ratio(&self) -> Option<f64> {
+        share(self.fallbacks, self.known_outcomes)
     }
 
     pub(super) fn unfinished(&self) -> u64 {
-        self.all - self.ended
+        self.total - self.ended
     }
 
     /// Complete responses per second: successes without a fallback, and declined transactions. Pending requests are extrapolated.
     pub(super) fn goodput(&self, facts: &Facts<'_>) -> Option<f64> {
-        let pending = share(self.pending.len() as u64, self.judged).unwrap_or(0.0);
-        Some(facts.rate(self.successes - self.fallbacks)? * (1.0 + pending))
+        let pending_ratio =
+            share(self.pending_ages.len() as u64, self.known_outcomes).unwrap_or(0.0);
+        Some(facts.rate(self.successes - self.fallbacks)? * (1.0 + pending_ratio))
     }
 
     /// The note on a metric that leaves out the pending requests.
-    pub(super) fn without_pending(&self) -> Option<String> {
-        let count = Some(self.pending.len()).filter(|count| *count > 0)?;
+    pub(super) fn pending_excluded_note(&self) -> Option<String> {
+        let count = Some(self.pending_ages.len()).filter(|count| *count > 0)?;
         Some(format!(
             "This excludes requests that were still in flight at the end and no slower than usual (requests: {count}). To include them, raise `cool_down`."
         ))

@@ -7,7 +7,7 @@ use netsplit_engine::plan::{Load, NodeSettings, Plan};
 use super::counts::Totals;
 
 /// True if any user sends a limited number of requests.
-pub(in crate::evaluation) fn is_known(plan: &Plan) -> bool {
+pub(in crate::evaluation) fn has_finite_workload(plan: &Plan) -> bool {
     let mut nodes = plan.settings[0].nodes.iter();
     nodes.any(|node| total_requests(node).is_some())
 }
@@ -25,7 +25,7 @@ fn total_requests(node: &NodeSettings) -> Option<u64> {
 }
 
 /// The completion time of the finite workloads; `None` if any of their requests is unfinished.
-pub(super) fn finished(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn completion_time(facts: &Facts<'_>) -> Option<f64> {
     let (totals, mut last) = (facts.get::<Totals>(), Instant::ZERO);
     for (index, node) in facts.plan.settings[0].nodes.iter().enumerate() {
         match total_requests(node) {

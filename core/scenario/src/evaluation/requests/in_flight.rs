@@ -10,7 +10,7 @@ use netsplit_engine::observer::{Course, Derived, Facts};
 use super::counts::Totals;
 
 /// The factor by which a healthy request may be slower than all before it, and by which a steady concurrency may rise.
-const MARGIN: f64 = 1.25;
+const TOLERANCE_FACTOR: f64 = 1.25;
 
 /// The highest latency that is usual in a run: that of the slowest success before the first fault. An early fault leaves few of those, so
 /// it is at least the p90 of all successes.
@@ -34,20 +34,20 @@ fn success_quantile(facts: &Facts<'_>, share: f64) -> Span {
 
 /// The ages up to which an unfinished request may just be slow. Both are zero if the system is falling behind.
 #[derive(Default)]
-pub(in crate::evaluation) struct Grace {
+pub(in crate::evaluation) struct GracePeriods {
     /// The age below which a request is pending; zero if a late fault may have affected such requests.
-    pub(in crate::evaluation) pending: Span,
+    pub(in crate::evaluation) max_pending_age: Span,
     /// The age below which a request may still succeed, judging by the slowest success.
-    pub(in crate::evaluation) possible: Span,
+    pub(in crate::evaluation) max_success_age: Span,
 }
 
-impl Derived for Grace {
+impl Derived for GracePeriods {
     fn of(facts: &Facts<'_>) -> Self {
         let end = facts.recording.end;
         if facts.recording.truncated.is_some() || !is_steady(facts) {
             return Self::default();
         }
-        let usual_latency = facts.get::<UsualLatency>().0.scaled(MARGIN);
+        let usual_latency = facts.get::<UsualLatency>().0.scaled(TOLERANCE_FACTOR);
         let mut faults = facts
             .plan
             .faults
@@ -56,19 +56,20 @@ impl Derived for Grace {
         let has_late_fault =
             faults.any(|fault| fault.from < end && end - fault.from <= usual_latency);
         Self {
-            pending: if has_late_fault {
+            max_pending_age: if has_late_fault {
                 Span::ZERO
             } else {
                 usual_latency
             },
-            possible: usual_latency.max(success_quantile(facts, 1.0).scaled(MARGIN)),
+            max_success_age: usual_latency
+                .max(success_quantile(facts, 1.0).scaled(TOLERANCE_FACTOR)),
         }
     }
 }
 
-impl Grace {
+impl GracePeriods {
     pub(in crate::evaluation) fn covers(&self, age: Span) -> bool {
-        age < self.pending
+        age < self.max_pending_age
     }
 }
 
@@ -82,5 +83,6 @@ fn is_steady(facts: &Facts<'_>) -> bool {
     let bins = clients.flat_map(|(_, series)| &series.bins[middle.clone()]);
     let area: f64 = bins.map(|bin| bin.busy_area as f64).sum();
     let usual_concurrency = area / (recording.bin.0 as f64 * middle.len() as f64);
-    recording.in_flight as f64 <= MARGIN * usual_concurrency + 3.0 * usual_concurrency.sqrt() + 1.0
+    recording.in_flight as f64
+        <= TOLERANCE_FACTOR * usual_concurrency + 3.0 * usual_concurrency.sqrt() + 1.0
 }

@@ -7,7 +7,7 @@ use netsplit_engine::internal::LatencySet;
 use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::recording::ClientRequest;
 
-use super::counts::Counts;
+use super::counts::MeasuredRequests;
 
 /// The id of each percentile, and the ratio of the requests that it covers.
 pub(in crate::evaluation) const PERCENTILES: [(&str, f64); 5] = [
@@ -28,7 +28,7 @@ pub struct Latencies {
 impl Derived for Latencies {
     fn of(facts: &Facts<'_>) -> Self {
         Self {
-            histogram: facts.get::<Counts>().latencies.histogram(),
+            histogram: facts.get::<MeasuredRequests>().latencies.histogram(),
         }
     }
 }
@@ -58,44 +58,44 @@ impl LatencyStats {
     }
 }
 
-impl Counts {
+impl MeasuredRequests {
     pub(super) fn latency_stats(&self) -> &LatencyStats {
-        self.spreads[0].get_or_init(|| LatencyStats::of(&self.latencies))
+        self.cached_stats[0].get_or_init(|| LatencyStats::of(&self.latencies))
     }
 
     pub(super) fn success_latency_stats(&self) -> &LatencyStats {
         // Most runs have no failures, so the statistics of all requests can be reused.
-        if self.successes == self.all {
+        if self.successes == self.total {
             return self.latency_stats();
         }
-        self.spreads[1].get_or_init(|| LatencyStats::of(&self.success_latencies))
+        self.cached_stats[1].get_or_init(|| LatencyStats::of(&self.success_latencies))
     }
 
     /// The failure ratio as text, if it exceeds 1 %.
     fn notable_failure_ratio(&self) -> Option<String> {
         const NOTABLE_RATIO: f64 = 0.01;
-        let failed = self.failed().filter(|share| *share > NOTABLE_RATIO);
-        failed.map(|share| Unit::Share.print(share))
+        let failure_ratio = self.failure_ratio().filter(|share| *share > NOTABLE_RATIO);
+        failure_ratio.map(|share| Unit::Share.print(share))
     }
 
     /// The note that a latency metric includes failed requests.
-    pub(super) fn with_failures(&self) -> Option<String> {
-        let share = self.notable_failure_ratio()?;
+    pub(super) fn failures_included_note(&self) -> Option<String> {
+        let percentage = self.notable_failure_ratio()?;
         Some(format!(
-            "This latency includes the {share} of requests that failed, using each request's time to failure."
+            "This latency includes the {percentage} of requests that failed, using each request's time to failure."
         ))
     }
 }
 
-pub(super) fn of_failures(facts: &Facts<'_>) -> Option<String> {
-    facts.get::<Counts>().with_failures()
+pub(super) fn failures_included_note(facts: &Facts<'_>) -> Option<String> {
+    facts.get::<MeasuredRequests>().failures_included_note()
 }
 
 /// The note that a latency metric excludes failed requests.
-pub(super) fn without_failures(facts: &Facts<'_>) -> Option<String> {
-    let share = facts.get::<Counts>().notable_failure_ratio()?;
+pub(super) fn failures_excluded_note(facts: &Facts<'_>) -> Option<String> {
+    let percentage = facts.get::<MeasuredRequests>().notable_failure_ratio()?;
     Some(format!(
-        "This latency excludes the {share} of requests that failed."
+        "This latency excludes the {percentage} of requests that failed."
     ))
 }
 

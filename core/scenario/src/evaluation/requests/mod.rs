@@ -16,14 +16,14 @@ mod in_flight;
 mod latency;
 mod of_types;
 
-pub(super) use budget::{ERROR_BUDGET, allowed_failures};
-pub(super) use charts::{Ends, is_between_replicas};
-pub(super) use counts::{Counts, Totals};
-pub(super) use finish::is_known as has_fixed_requests;
-pub(super) use in_flight::{Grace, UsualLatency};
+pub(super) use budget::{ERROR_BUDGET, allowed_failure_ratio};
+pub(super) use charts::{CompletionCounts, is_between_replicas};
+pub(super) use counts::{MeasuredRequests, Totals};
+pub(super) use finish::has_finite_workload as has_fixed_requests;
+pub(super) use in_flight::{GracePeriods, UsualLatency};
 pub(super) use latency::PERCENTILES;
 pub use latency::{Latencies, of_successes};
-pub(super) use of_types::select;
+pub(super) use of_types::resolve_metric_id;
 pub use of_types::{measured as measured_of_types, metrics as metrics_of_types};
 
 use netsplit_base::summary::Better;
@@ -49,8 +49,8 @@ const P95: MetricDefinition = MetricDefinition {
     line: None,
     text: "95th percentile latency of all requests in the measurement window, including failures.",
     applies: always,
-    measure: |facts| facts.get::<Counts>().latency_stats().quantile(2),
-    note: latency::of_failures,
+    measure: |facts| facts.get::<MeasuredRequests>().latency_stats().quantile(2),
+    note: latency::failures_included_note,
 };
 
 const METRICS: [MetricDefinition; 21] = [
@@ -63,8 +63,8 @@ const METRICS: [MetricDefinition; 21] = [
         line: Some(("availability", "availability")),
         text: "Percentage of requests in the measurement window that succeeded. Fallback responses and declined transactions, such as a payment with insufficient funds, count as successful requests. A request that is still in flight at the end of the run counts as failed, unless the request is no slower than usual or the run was truncated. Such a request is excluded because its outcome is unknown.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().availability(),
-        note: |facts| facts.get::<Counts>().without_pending(),
+        measure: |facts| facts.get::<MeasuredRequests>().availability(),
+        note: |facts| facts.get::<MeasuredRequests>().pending_excluded_note(),
     },
     MetricDefinition {
         id: "goodput",
@@ -87,8 +87,8 @@ const METRICS: [MetricDefinition; 21] = [
         line: Some(("latency", "p50")),
         text: "Median latency of all requests in the measurement window, including failures. Latency is measured from the time at which each request was scheduled to be sent. If a request is still in flight when the run ends, its latency is the time that it has waited so far.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().latency_stats().quantile(0),
-        note: latency::of_failures,
+        measure: |facts| facts.get::<MeasuredRequests>().latency_stats().quantile(0),
+        note: latency::failures_included_note,
     },
     MetricDefinition {
         id: "p99",
@@ -99,8 +99,8 @@ const METRICS: [MetricDefinition; 21] = [
         line: Some(("latency", "p99")),
         text: "Tail latency: the 99th percentile latency of all requests in the measurement window, including failures. Latency is measured from the time at which each request was scheduled to be sent. If a request is still in flight when the run ends, its latency is the time that it has waited so far.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().latency_stats().quantile(3),
-        note: latency::of_failures,
+        measure: |facts| facts.get::<MeasuredRequests>().latency_stats().quantile(3),
+        note: latency::failures_included_note,
     },
     MetricDefinition {
         id: "amplification",
@@ -111,7 +111,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: Some(("attempts", "all")),
         text: "Retry amplification: the total number of attempts divided by the number of original attempts, in the measurement window. An original attempt is neither a retry nor the result of a retry earlier in the call chain. The reported value is the highest retry amplification of any caller-callee pair. A retry amplification of 1 means that there were no retries.",
         applies: always,
-        measure: totals::amplification,
+        measure: totals::retry_amplification,
         note: no_note,
     },
     MetricDefinition {
@@ -123,7 +123,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: Some(("answers", "offered")),
         text: "Requests per second that clients were scheduled to send in the measurement window.",
         applies: always,
-        measure: |facts| facts.rate(facts.get::<Counts>().all),
+        measure: |facts| facts.rate(facts.get::<MeasuredRequests>().total),
         note: no_note,
     },
     MetricDefinition {
@@ -135,7 +135,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Requests of the measurement window that completed by the end of the run, per second, including failures. Under overload, those that complete in the cool-down can lift it, and goodput, above the capacity.",
         applies: always,
-        measure: |facts| facts.rate(facts.get::<Counts>().ended),
+        measure: |facts| facts.rate(facts.get::<MeasuredRequests>().ended),
         note: no_note,
     },
     MetricDefinition {
@@ -147,7 +147,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: Some(("availability", "availability")),
         text: "Lowest availability in any one-second interval. Availability is computed over non-overlapping one-second intervals, each starting at a request's arrival.",
         applies: always,
-        measure: worst_second,
+        measure: worst_second_availability,
         note: no_note,
     },
     MetricDefinition {
@@ -159,8 +159,8 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Mean latency of all requests in the measurement window, including failures.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().latency_stats().mean,
-        note: latency::of_failures,
+        measure: |facts| facts.get::<MeasuredRequests>().latency_stats().mean,
+        note: latency::failures_included_note,
     },
     MetricDefinition {
         id: "p90",
@@ -171,8 +171,8 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "90th percentile latency of all requests in the measurement window, including failures.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().latency_stats().quantile(1),
-        note: latency::of_failures,
+        measure: |facts| facts.get::<MeasuredRequests>().latency_stats().quantile(1),
+        note: latency::failures_included_note,
     },
     P95,
     MetricDefinition {
@@ -184,8 +184,8 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "99.9th percentile latency of all requests in the measurement window, including failures.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().latency_stats().quantile(4),
-        note: latency::of_failures,
+        measure: |facts| facts.get::<MeasuredRequests>().latency_stats().quantile(4),
+        note: latency::failures_included_note,
     },
     MetricDefinition {
         id: "mean_success",
@@ -196,8 +196,8 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Mean latency of successful requests in the measurement window, measured from each request's scheduled send time.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().success_latency_stats().mean,
-        note: latency::without_failures,
+        measure: |facts| facts.get::<MeasuredRequests>().success_latency_stats().mean,
+        note: latency::failures_excluded_note,
     },
     MetricDefinition {
         id: "p50_success",
@@ -208,8 +208,13 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Median latency of successful requests in the measurement window.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().success_latency_stats().quantile(0),
-        note: latency::without_failures,
+        measure: |facts| {
+            facts
+                .get::<MeasuredRequests>()
+                .success_latency_stats()
+                .quantile(0)
+        },
+        note: latency::failures_excluded_note,
     },
     MetricDefinition {
         id: "p99_success",
@@ -220,8 +225,13 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "99th percentile latency of successful requests in the measurement window.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().success_latency_stats().quantile(3),
-        note: latency::without_failures,
+        measure: |facts| {
+            facts
+                .get::<MeasuredRequests>()
+                .success_latency_stats()
+                .quantile(3)
+        },
+        note: latency::failures_excluded_note,
     },
     MetricDefinition {
         id: "fallbacks",
@@ -232,7 +242,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Percentage of requests in the measurement window whose response used a fallback. A request answered with a fallback counts as a success for availability, but is excluded from goodput because its response is degraded.",
         applies: always,
-        measure: |facts| facts.get::<Counts>().fallbacks(),
+        measure: |facts| facts.get::<MeasuredRequests>().fallback_ratio(),
         note: no_note,
     },
     MetricDefinition {
@@ -244,7 +254,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: Some(("attempts", "all")),
         text: "Highest rate of attempts, including retries, between any single caller-callee pair. The peak attempt rate is averaged over one chart interval, so bursts shorter than that interval are smoothed out.",
         applies: always,
-        measure: totals::peak,
+        measure: totals::peak_attempt_rate,
         note: no_note,
     },
     MetricDefinition {
@@ -257,8 +267,8 @@ const METRICS: [MetricDefinition; 21] = [
         text: "Number of internal messages, such as replication messages between a store's replicas, per client request in the measurement window.",
         applies: |plan| plan.wants("messages") && charts::has_peers(plan),
         measure: |facts| {
-            let requests = facts.get::<Counts>().all;
-            (requests > 0).then(|| totals::messages(facts) as f64 / requests as f64)
+            let requests = facts.get::<MeasuredRequests>().total;
+            (requests > 0).then(|| totals::peer_message_count(facts) as f64 / requests as f64)
         },
         note: no_note,
     },
@@ -271,7 +281,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Wasted work: the percentage of all processing time spent on requests that finished after their caller had timed out or cancelled. Work in a `participant` node, or in a branch of a two-phase commit, is not counted.",
         applies: always,
-        measure: totals::wasted,
+        measure: totals::wasted_work_ratio,
         note: no_note,
     },
     MetricDefinition {
@@ -283,7 +293,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Number of requests that were sent in the measurement window and were still in flight at the end of the run.",
         applies: always,
-        measure: |facts| Some(facts.get::<Counts>().unfinished() as f64),
+        measure: |facts| Some(facts.get::<MeasuredRequests>().unfinished() as f64),
         note: no_note,
     },
     MetricDefinition {
@@ -294,18 +304,18 @@ const METRICS: [MetricDefinition; 21] = [
         shown: Shown::Later,
         line: None,
         text: "Time at which the last request completed, for workloads in which each user sends a fixed number of requests. Completion time is not reported if a user was still waiting for a response at the end of the run.",
-        applies: finish::is_known,
-        measure: finish::finished,
+        applies: finish::has_finite_workload,
+        measure: finish::completion_time,
         note: no_note,
     },
 ];
 
 /// Requests per second that got a complete response.
 pub(super) fn goodput(facts: &Facts<'_>) -> Option<f64> {
-    facts.get::<Counts>().goodput(facts)
+    facts.get::<MeasuredRequests>().goodput(facts)
 }
 
-fn worst_second(facts: &Facts<'_>) -> Option<f64> {
+fn worst_second_availability(facts: &Facts<'_>) -> Option<f64> {
     let totals = &facts.get::<Totals>().0;
     let mut seconds = totals.seconds.clone();
     for request in totals
@@ -314,12 +324,12 @@ fn worst_second(facts: &Facts<'_>) -> Option<f64> {
         .flat_map(|request_type| &request_type.unfinished)
     {
         let age = facts.recording.end - request.arrived;
-        if facts.get::<Grace>().covers(age) {
+        if facts.get::<GracePeriods>().covers(age) {
             second_of(&mut seconds, request.arrived).requests -= 1;
         }
     }
-    let shares = seconds
+    let success_ratios = seconds
         .iter()
         .map(|second| share(second.successes, second.requests));
-    shares.flatten().reduce(f64::min)
+    success_ratios.flatten().reduce(f64::min)
 }

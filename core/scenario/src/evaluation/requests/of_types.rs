@@ -6,57 +6,58 @@ use netsplit_base::params::capital;
 use netsplit_base::summary::{Line, Metric};
 use netsplit_engine::observer::{Derived, Facts, MetricDefinition};
 
-use super::charts::Ends;
-use super::counts::{Counts, Totals};
+use super::charts::CompletionCounts;
+use super::counts::{MeasuredRequests, Totals};
 use super::{METRICS, P95};
 
 /// The metrics that are also measured per request type: availability, goodput, and the latencies p50, p99 and p95.
 pub fn measured() -> &'static [MetricDefinition] {
-    const MEASURED: [MetricDefinition; 5] = [METRICS[0], METRICS[1], METRICS[2], METRICS[3], P95];
-    &MEASURED
+    const PER_TYPE_METRICS: [MetricDefinition; 5] =
+        [METRICS[0], METRICS[1], METRICS[2], METRICS[3], P95];
+    &PER_TYPE_METRICS
 }
 
 /// The requests of each of the scenario's request types.
-struct ByType(Vec<Rc<Counts>>);
+struct CountsByType(Vec<Rc<MeasuredRequests>>);
 
-impl Derived for ByType {
+impl Derived for CountsByType {
     fn of(facts: &Facts<'_>) -> Self {
         let totals = facts.get::<Totals>();
         let types = totals.0.types[1..].chunks(1);
         Self(
             types
-                .map(|totals| Rc::new(Counts::new(facts, totals)))
+                .map(|totals| Rc::new(MeasuredRequests::new(facts, totals)))
                 .collect(),
         )
     }
 }
 
 /// Splits a metric id such as `p99 of search` into its metric and the requests that it covers.
-pub(in crate::evaluation) fn select<'a>(
+pub(in crate::evaluation) fn resolve_metric_id<'a>(
     facts: &Facts<'_>,
     id: &'a str,
-) -> Option<(&'a str, Rc<Counts>)> {
+) -> Option<(&'a str, Rc<MeasuredRequests>)> {
     let Some((metric, name)) = id.split_once(" of ") else {
-        return Some((id, facts.get::<Counts>()));
+        return Some((id, facts.get::<MeasuredRequests>()));
     };
     let mut names = facts.plan.request_types.iter();
     let index = names.position(|type_name| type_name == name)?;
-    Some((metric, Rc::clone(&facts.get::<ByType>().0[index])))
+    Some((metric, Rc::clone(&facts.get::<CountsByType>().0[index])))
 }
 
 /// Computes the metrics of each request type, such as `p99 of search`.
 pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
     let mut metrics = Vec::new();
-    let types = facts.get::<ByType>();
-    for (name, counts) in facts.plan.request_types.iter().zip(&types.0) {
+    let counts_by_type = facts.get::<CountsByType>();
+    for (name, counts) in facts.plan.request_types.iter().zip(&counts_by_type.0) {
         let latency = |index| {
             (
                 counts.latency_stats().quantile(index),
-                counts.with_failures(),
+                counts.failures_included_note(),
             )
         };
         let values = [
-            (counts.availability(), counts.without_pending()),
+            (counts.availability(), counts.pending_excluded_note()),
             (counts.goodput(facts), None),
             latency(0),
             latency(3),
@@ -79,10 +80,10 @@ pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
 }
 
 /// The availability of each type over time.
-pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
+pub(super) fn availability_lines(facts: &Facts<'_>) -> Vec<Line> {
     let totals = facts.get::<Totals>();
     let types = totals.0.types[1..].chunks(1);
-    let line = |(name, totals)| Line::new(name, Ends::new(totals).availability(facts));
+    let line = |(name, totals)| Line::new(name, CompletionCounts::new(totals).availability(facts));
     facts
         .plan
         .request_types

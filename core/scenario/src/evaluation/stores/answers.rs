@@ -12,22 +12,22 @@ use netsplit_engine::recording::{ClientRequest, Recording, StoreCall};
 use netsplit_engine::vocabulary::{Observed, RequestKind, TransactionChange, Verb, written_by};
 
 use super::history;
-use super::staleness::{Read, dated_reads, is_read, share};
-use super::superseded::Superseded;
-use crate::cause::{Mechanism, Part, out_of};
+use super::staleness::{Read, is_successful_read, reads_with_load_times, share};
+use super::superseded::SupersededValues;
+use crate::cause::{Mechanism, Part, divide_by_total};
 
 /// Every successful read of a client, with the id of the request.
-pub(super) struct Answers(Vec<(Read, u32)>);
+pub(super) struct ClientReads(Vec<(Read, u32)>);
 
 /// A client, a request type, and true for writes.
-type Source = (u16, RequestKind, bool);
+type RequestSource = (u16, RequestKind, bool);
 
 fn kind_of(recording: &Recording, request: u32) -> RequestKind {
     let kind = recording.kinds.get(request as usize);
     kind.copied().unwrap_or_default()
 }
 
-fn source(recording: &Recording, request: u32) -> Source {
+fn request_source(recording: &Recording, request: u32) -> RequestSource {
     let record = &recording.operations[request as usize];
     (
         record.client,
@@ -36,7 +36,7 @@ fn source(recording: &Recording, request: u32) -> Source {
     )
 }
 
-fn path(facts: &Facts<'_>, (client, kind, writes): Source) -> DataPath {
+fn data_path(facts: &Facts<'_>, (client, kind, writes): RequestSource) -> DataPath {
     let (shape, settings) = (&facts.plan.shape, &facts.plan.settings[0]);
     let verb = if writes { Verb::Write } else { Verb::Read };
     let route = shape.client_routes[client as usize];
@@ -48,11 +48,11 @@ pub(super) fn reads_have_values(facts: &Facts<'_>) -> bool {
     let requests = (0..).zip(&facts.recording.operations);
     let reads = requests.filter(|(_, record)| record.is_full() && !record.kind.mutates());
     let sources: SortedSet<_> = reads
-        .map(|(request, _)| source(facts.recording, request))
+        .map(|(request, _)| request_source(facts.recording, request))
         .collect();
     sources
         .into_iter()
-        .all(|source| path(facts, source).has_values())
+        .all(|source| data_path(facts, source).has_values())
 }
 
 /// The requests of clients as calls to stores: one store for each distinct read path, which gets every write that concerns it.
@@ -61,13 +61,15 @@ fn as_store_calls(facts: &Facts<'_>) -> Vec<StoreCall> {
     let requests = || (0..).zip(&recording.operations);
     let mut paths = SortedMap::new();
     for (request, _) in requests() {
-        let source = source(recording, request);
-        paths.entry(source).or_insert_with(|| path(facts, source));
+        let source = request_source(recording, request);
+        paths
+            .entry(source)
+            .or_insert_with(|| data_path(facts, source));
     }
-    let mut stores: Vec<&DataPath> = Vec::new();
+    let mut read_paths: Vec<&DataPath> = Vec::new();
     for ((.., writes), path) in &paths {
-        if !writes && !stores.contains(&path) {
-            stores.push(path);
+        if !writes && !read_paths.contains(&path) {
+            read_paths.push(path);
         }
     }
     // By source: the stores that it concerns, and whether its path has values.
@@ -80,18 +82,18 @@ fn as_store_calls(facts: &Facts<'_>) -> Vec<StoreCall> {
                 store == path
             }
         };
-        let concerned = (0..).zip(&stores).filter(|(_, store)| concerns(store));
-        let concerned: Vec<u16> = concerned.map(|(store, _)| store).collect();
-        targets.insert(*source, (concerned, path.has_values()));
+        let affected_stores = (0..).zip(&read_paths).filter(|(_, store)| concerns(store));
+        let affected_stores: Vec<u16> = affected_stores.map(|(store, _)| store).collect();
+        targets.insert(*source, (affected_stores, path.has_values()));
     }
     let mut calls = Vec::with_capacity(recording.operations.len());
     for (request, record) in requests() {
-        let (stores, has_values) = &targets[&source(recording, request)];
+        let (stores, has_values) = &targets[&request_source(recording, request)];
         for store in stores {
             calls.push(store_call(*store, request, record, *has_values));
         }
     }
-    let superseded = facts.get::<Superseded>();
+    let superseded = facts.get::<SupersededValues>();
     if !superseded.0.is_empty() {
         for call in &mut calls {
             call.value = *superseded.0.get(&call.request).unwrap_or(&call.value);
@@ -115,7 +117,7 @@ fn store_call(store: u16, request: u32, record: &ClientRequest, has_values: bool
 
 /// Maps each request whose transaction read a version that was overwritten before the request ended to the start of the overwriting request. In this
 /// race, a slow load caches an old value after its invalidation.
-fn overwritten(recording: &Recording) -> SortedMap<u32, Instant> {
+fn overwrite_times(recording: &Recording) -> SortedMap<u32, Instant> {
     let operation = |request: u32| recording.operations.get(request as usize);
     // `versions` holds the last commit of each item. `successors` holds the request that overwrote each version, and when.
     let (mut versions, mut successors) = (SortedMap::new(), SortedMap::new());
@@ -154,10 +156,10 @@ fn overwritten(recording: &Recording) -> SortedMap<u32, Instant> {
     overwritten
 }
 
-impl Derived for Answers {
+impl Derived for ClientReads {
     fn of(facts: &Facts<'_>) -> Self {
         let recording = facts.recording;
-        let (calls, overwritten) = (as_store_calls(facts), overwritten(recording));
+        let (calls, overwritten) = (as_store_calls(facts), overwrite_times(recording));
         let load_time = |read: &StoreCall| {
             let loader = writer_of(read.value)?;
             let load = recording.operations.get(loader as usize)?;
@@ -165,14 +167,15 @@ impl Derived for Answers {
                 // A superseded write is older than its request's final write.
                 return Some(Instant(load.arrived.0.saturating_sub(1)));
             }
-            let began = overwritten.get(&loader);
-            let fresh_until = began.map_or(load.completed, |at| Instant(at.0.saturating_sub(1)));
+            let overwritten_at = overwritten.get(&loader);
+            let fresh_until =
+                overwritten_at.map_or(load.completed, |at| Instant(at.0.saturating_sub(1)));
             (loader != read.request && load.kind == Verb::Read).then_some(fresh_until)
         };
-        let reads = calls.iter().filter(|call| is_read(call));
+        let reads = calls.iter().filter(|call| is_successful_read(call));
         let requests = reads.map(|read| read.request);
         Self(
-            dated_reads(&calls, load_time)
+            reads_with_load_times(&calls, load_time)
                 .into_iter()
                 .zip(requests)
                 .collect(),
@@ -180,7 +183,7 @@ impl Derived for Answers {
     }
 }
 
-impl Answers {
+impl ClientReads {
     /// The reads that started in the measured window.
     fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = &(Read, u32)> {
         let (from, to) = facts.window();
@@ -189,7 +192,7 @@ impl Answers {
     }
 
     /// The fraction of reads that were stale.
-    pub(super) fn stale(&self, facts: &Facts<'_>) -> Option<f64> {
+    pub(super) fn stale_ratio(&self, facts: &Facts<'_>) -> Option<f64> {
         let measured: Vec<_> = self.measured(facts).map(|(read, _)| *read).collect();
         share(&measured)
     }
@@ -199,16 +202,21 @@ impl Answers {
     }
 
     /// The cost of the stale reads, in dollars.
-    pub(super) fn cost(&self, facts: &Facts<'_>) -> f64 {
+    pub(super) fn stale_read_cost(&self, facts: &Facts<'_>) -> f64 {
         let stale = self.measured(facts).filter(|(read, _)| read.is_stale());
         // An empty sum of floats is a negative zero.
-        stale.fold(0.0, |sum, (_, request)| sum + price(facts, *request))
+        stale.fold(0.0, |sum, (_, request)| {
+            sum + stale_response_price(facts, *request)
+        })
     }
 }
 
 /// The stale responses. A response that relays a store's stale read inherits the cause of that read.
-pub(in crate::evaluation) fn parts(facts: &Facts<'_>) -> Vec<Part> {
-    let (answers, reads) = (facts.get::<Answers>(), super::stale_causes::parts(facts));
+pub(in crate::evaluation) fn attribute_stale_responses(facts: &Facts<'_>) -> Vec<Part> {
+    let (answers, reads) = (
+        facts.get::<ClientReads>(),
+        super::stale_causes::attribute_stale_reads(facts),
+    );
     let causes: SortedMap<_, _> = reads
         .iter()
         .map(|part| (part.witness.request, part.cause))
@@ -222,11 +230,11 @@ pub(in crate::evaluation) fn parts(facts: &Facts<'_>) -> Vec<Part> {
             .unwrap_or(&unknown)
             .hits(request, read.invoked)
     });
-    out_of(answers.measured(facts).count(), parts.collect())
+    divide_by_total(answers.measured(facts).count(), parts.collect())
 }
 
 /// The cost of a stale response to a request, in dollars.
-fn price(facts: &Facts<'_>, request: u32) -> f64 {
+fn stale_response_price(facts: &Facts<'_>, request: u32) -> f64 {
     let index = usize::from(kind_of(facts.recording, request).0).checked_sub(1);
     index
         .and_then(|index| facts.plan.stale_costs.get(index))
@@ -234,9 +242,9 @@ fn price(facts: &Facts<'_>, request: u32) -> f64 {
         .unwrap_or_default()
 }
 
-pub(in crate::evaluation) fn cost_parts(facts: &Facts<'_>) -> Vec<Part> {
-    parts(facts)
+pub(in crate::evaluation) fn attribute_stale_cost(facts: &Facts<'_>) -> Vec<Part> {
+    attribute_stale_responses(facts)
         .into_iter()
-        .filter_map(|part| Some(part.weighing(price(facts, part.witness.request?))))
+        .filter_map(|part| Some(part.weighing(stale_response_price(facts, part.witness.request?))))
         .collect()
 }

@@ -16,21 +16,21 @@ use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
 
-use super::staleness::{Read, is_read, reads};
-use super::{history, promises};
+use super::staleness::{Read, is_successful_read, reads};
+use super::{history, read_guarantees};
 use crate::stores::counted;
 
 /// The verdict for stores with a staleness bound.
 pub(super) const BOUNDED_STALENESS: VerdictDefinition = VerdictDefinition {
     id: "bounded-staleness",
     name: "Bounded staleness",
-    applies: |plan| bounds(plan).next().is_some() || plan.wants("bounded-staleness"),
+    applies: |plan| staleness_bounds(plan).next().is_some() || plan.wants("bounded-staleness"),
     check,
 };
 
 /// The stores that guarantee bounded staleness, each with its time limit and version limit.
-fn bounds(plan: &Plan) -> impl Iterator<Item = (usize, Span, Option<u32>)> {
-    promises(plan).filter_map(|(store, promise)| match promise {
+fn staleness_bounds(plan: &Plan) -> impl Iterator<Item = (usize, Span, Option<u32>)> {
+    read_guarantees(plan).filter_map(|(store, promise)| match promise {
         ReadPromise::Within(bound, versions) => Some((store, bound, versions)),
         ReadPromise::Unsaid
         | ReadPromise::OwnWrites
@@ -41,7 +41,7 @@ fn bounds(plan: &Plan) -> impl Iterator<Item = (usize, Span, Option<u32>)> {
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
-    let mut bounds = bounds(facts.plan).peekable();
+    let mut bounds = staleness_bounds(facts.plan).peekable();
     if bounds.peek().is_none() {
         return Judgement::inconclusive(
             "No store in this scenario guarantees bounded staleness; use mode `leader-follower` with `reads` set to `bounded`."
@@ -50,10 +50,12 @@ fn check(facts: &Facts<'_>) -> Judgement {
     }
     let violation =
         bounds.find_map(|(store, bound, versions)| first_violation(facts, store, bound, versions));
-    let says = "No read exceeded its store's staleness bound.";
-    let says = violation.as_ref().map_or(says, |evidence| &evidence.says);
-    let calls = self::bounds(facts.plan).flat_map(|(store, ..)| facts.calls_of(store));
-    let reads = calls.filter(|call| is_read(call)).count();
+    let message = "No read exceeded its store's staleness bound.";
+    let says = violation
+        .as_ref()
+        .map_or(message, |evidence| &evidence.says);
+    let calls = self::staleness_bounds(facts.plan).flat_map(|(store, ..)| facts.calls_of(store));
+    let reads = calls.filter(|call| is_successful_read(call)).count();
     Judgement::checked(
         reads,
         "successful reads of a store",
@@ -69,9 +71,9 @@ fn first_violation(
     bound: Span,
     versions: Option<u32>,
 ) -> Option<Evidence> {
-    let calls = history::of_store(facts, store);
+    let calls = history::store_operations(facts, store);
     let measured_reads = reads(&calls);
-    let read_calls = calls.iter().filter(|call| is_read(call));
+    let read_calls = calls.iter().filter(|call| is_successful_read(call));
     let exceeds_bound = |(_, read): &(&StoreCall, &Read)| {
         read.outdated > bound || versions.is_some_and(|max_lag| read.behind > max_lag)
     };
@@ -82,7 +84,7 @@ fn first_violation(
     let (call, read) = violations.first()?;
     let version_clause = versions.map(|max_lag| format!(" or a version lag of {max_lag}"));
     let version_clause = version_clause.unwrap_or_default();
-    let says = format!(
+    let message = format!(
         "{} exceeded the staleness bound of {bound}{version_clause}. At {:.3} s, a read of key {} returned a value that was {:.3} s out of date and missed {}.",
         counted(violations.len() as u32, "read", "reads"),
         call.invoked.as_secs(),
@@ -94,6 +96,6 @@ fn first_violation(
         at: call.invoked.as_secs(),
         requests: vec![call.request],
         processes: facts.plan.shape.topology.nodes[store].processes().collect(),
-        says,
+        says: message,
     })
 }

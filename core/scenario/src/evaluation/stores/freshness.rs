@@ -8,7 +8,7 @@ use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{Derived, Facts};
 
-use super::staleness::{Read, Reads};
+use super::staleness::{Read, StoreReads};
 use crate::censoring::is_worst_case;
 
 /// The stale read ratio at which a write counts as visible.
@@ -18,14 +18,14 @@ const MAX_STALE_RATIO: f64 = 0.001;
 pub const POINTS: usize = 40;
 
 /// The number of versions on the k-staleness curve.
-const VERSIONS: u32 = 10;
+const CURVE_VERSIONS: u32 = 10;
 
 /// For each read, the age of the latest acknowledged write and whether the read was stale, sorted by age; and the p99.9 of their staleness.
 pub struct Ages(Vec<(Span, bool)>, Span);
 
 impl Derived for Ages {
     fn of(facts: &Facts<'_>) -> Self {
-        Self::new(facts.get::<Reads>().measured(facts))
+        Self::new(facts.get::<StoreReads>().measured(facts))
     }
 }
 
@@ -39,8 +39,8 @@ impl Ages {
         let stale = reads.iter().filter(|read| read.is_stale());
         let mut outdated: Vec<_> = stale.map(|read| read.outdated).collect();
         sort::ascending(&mut outdated);
-        let tolerated = (MAX_STALE_RATIO * ages.len() as f64) as usize;
-        let staleness = outdated.into_iter().nth_back(tolerated);
+        let tolerated_stale_reads = (MAX_STALE_RATIO * ages.len() as f64) as usize;
+        let staleness = outdated.into_iter().nth_back(tolerated_stale_reads);
         Self(ages, staleness.unwrap_or_default())
     }
 
@@ -72,12 +72,12 @@ impl Ages {
 
     /// Mean age and share of fresh reads, in groups of about the same size. Reads of one age are in one group.
     pub fn points(&self) -> Vec<(f64, f64)> {
-        let size = self.0.len().div_ceil(POINTS).max(1);
+        let group_size = self.0.len().div_ceil(POINTS).max(1);
         let mut points = Vec::new();
         let mut rest = &self.0[..];
-        while let Some((last, _)) = rest.get(size.min(rest.len()).wrapping_sub(1)) {
+        while let Some((last, _)) = rest.get(group_size.min(rest.len()).wrapping_sub(1)) {
             let (group, later) = rest.split_at(rest.partition_point(|(age, _)| age <= last));
-            points.push(point(group));
+            points.push(freshness_point(group));
             rest = later;
         }
         points
@@ -99,11 +99,11 @@ pub(super) fn resolution_note(facts: &Facts<'_>) -> Option<String> {
     ))
 }
 
-fn point(group: &[(Span, bool)]) -> (f64, f64) {
+fn freshness_point(group: &[(Span, bool)]) -> (f64, f64) {
     let count = group.len() as f64;
     let age: u128 = group.iter().map(|(age, _)| u128::from(age.0)).sum();
-    let fresh = group.iter().filter(|(_, is_stale)| !is_stale).count();
-    (age as f64 / count / 1e9, fresh as f64 / count)
+    let fresh_count = group.iter().filter(|(_, is_stale)| !is_stale).count();
+    (age as f64 / count / 1e9, fresh_count as f64 / count)
 }
 
 pub fn by_versions(reads: &[Read]) -> Vec<(f64, f64)> {
@@ -113,12 +113,14 @@ pub fn by_versions(reads: &[Read]) -> Vec<(f64, f64)> {
         .filter(|read| read.age.is_some())
         .map(|read| read.behind)
         .collect();
-    let within = |versions: &u32| {
+    let curve_point = |versions: &u32| {
         let count = behind.iter().filter(|behind| *behind < versions).count();
         (f64::from(*versions), count as f64 / behind.len() as f64)
     };
     if behind.is_empty() {
         return Vec::new();
     }
-    (1..=VERSIONS).map(|versions| within(&versions)).collect()
+    (1..=CURVE_VERSIONS)
+        .map(|versions| curve_point(&versions))
+        .collect()
 }

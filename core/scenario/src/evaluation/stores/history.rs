@@ -10,10 +10,10 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{ClientRequest, Recording, StoreCall, with_second_keys};
 use netsplit_engine::vocabulary::{Outcome, Verb};
 
-use super::superseded::Superseded;
+use super::superseded::SupersededValues;
 
 /// The calls to a store as operations on single keys, in the order of their invocations.
-pub(super) fn of_store(facts: &Facts<'_>, store: usize) -> Vec<StoreCall> {
+pub(super) fn store_operations(facts: &Facts<'_>, store: usize) -> Vec<StoreCall> {
     let (shape, calls) = (&facts.plan.shape, facts.calls_of(store));
     let mut calls = if shape.traits[store].pairs_keys {
         with_second_keys(&calls, facts.observations_of(&shape.topology.nodes[store]))
@@ -28,9 +28,9 @@ pub(super) fn of_store(facts: &Facts<'_>, store: usize) -> Vec<StoreCall> {
 }
 
 /// The instants at which a request's write to a store ends and its next call to that store begins.
-struct BackToBack(SortedSet<(u32, Instant)>);
+struct BackToBackInstants(SortedSet<(u32, Instant)>);
 
-impl Derived for BackToBack {
+impl Derived for BackToBackInstants {
     fn of(facts: &Facts<'_>) -> Self {
         let mut last_writes: Vec<Option<&StoreCall>> = vec![None; facts.recording.operations.len()];
         let mut instants = SortedSet::new();
@@ -56,7 +56,7 @@ impl Derived for BackToBack {
 
 /// Delays a call by a nanosecond if it starts just as its request's write ends. Otherwise the two would count as concurrent.
 fn keep_program_order(facts: &Facts<'_>, calls: &mut [StoreCall]) {
-    let back_to_back = facts.get::<BackToBack>();
+    let back_to_back = facts.get::<BackToBackInstants>();
     if back_to_back.0.is_empty() {
         return;
     }
@@ -120,8 +120,8 @@ pub(super) fn as_call(request: u32, record: &ClientRequest) -> StoreCall {
 }
 
 /// The requests of clients as operations on single keys, in the order of their invocations.
-pub(super) fn of_clients(facts: &Facts<'_>) -> Vec<StoreCall> {
-    let superseded = facts.get::<Superseded>();
+pub(super) fn client_operations(facts: &Facts<'_>) -> Vec<StoreCall> {
+    let superseded = facts.get::<SupersededValues>();
     let earlier = superseded
         .0
         .values()

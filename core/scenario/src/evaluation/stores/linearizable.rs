@@ -18,7 +18,7 @@ impl Derived for Judged {
         let traits = facts.plan.shape.traits.iter().enumerate();
         let stores = traits.filter(|(_, traits)| traits.is_store);
         let results = stores.filter_map(|(store, _)| {
-            let calls = history::of_store(facts, store);
+            let calls = history::store_operations(facts, store);
             let is_read = calls.iter().any(observes_value);
             is_read.then(|| Self(check_store(facts, store, &calls), Some(store)))
         });
@@ -37,7 +37,7 @@ impl Derived for Judged {
 pub fn deciding_history(facts: &Facts<'_>) -> Option<Vec<StoreCall>> {
     let first_called = facts.recording.store_calls.first()?.store;
     let store = facts.get::<Judged>().1.unwrap_or(first_called.into());
-    Some(history::of_store(facts, store))
+    Some(history::store_operations(facts, store))
 }
 
 /// True if the outcome of a call depends on the stored value.

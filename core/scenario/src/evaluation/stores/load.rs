@@ -8,7 +8,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::StoreCall;
 
 /// The peak number of concurrent calls to one store.
-pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn peak_concurrent_calls(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let traits = facts.plan.shape.traits.iter().enumerate();
     let peaks = traits
@@ -22,7 +22,7 @@ pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// A note that the peak includes calls waiting in a connection pool, if there is a pool.
-pub(super) fn note(facts: &Facts<'_>) -> Option<String> {
+pub(super) fn connection_pool_note(facts: &Facts<'_>) -> Option<String> {
     let shape = &facts.plan.shape;
     let mut routes = shape.routes.iter().zip(&facts.plan.settings[0].routes);
     routes
@@ -32,14 +32,14 @@ pub(super) fn note(facts: &Facts<'_>) -> Option<String> {
 
 /// The peak concurrency of calls sorted by start. A call that ends as another starts does not overlap it.
 pub fn at_once<'a>(calls: impl Iterator<Item = &'a StoreCall>) -> u32 {
-    let mut ends: BinaryHeap<Reverse<Instant>> = BinaryHeap::new();
+    let mut end_times: BinaryHeap<Reverse<Instant>> = BinaryHeap::new();
     let mut max_concurrency = 0;
     for call in calls.filter(|call| call.completed > call.invoked) {
-        while ends.peek().is_some_and(|end| end.0 <= call.invoked) {
-            ends.pop();
+        while end_times.peek().is_some_and(|end| end.0 <= call.invoked) {
+            end_times.pop();
         }
-        ends.push(Reverse(call.completed));
-        max_concurrency = max_concurrency.max(ends.len());
+        end_times.push(Reverse(call.completed));
+        max_concurrency = max_concurrency.max(end_times.len());
     }
     max_concurrency as u32
 }

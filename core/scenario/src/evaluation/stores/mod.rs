@@ -35,9 +35,9 @@ use netsplit_engine::observer::{
 };
 use netsplit_engine::plan::Plan;
 
-use answers::Answers;
+use answers::ClientReads;
 use freshness::Ages;
-use staleness::Reads;
+use staleness::StoreReads;
 
 /// Observer of every store, however it replicates.
 pub(super) const STORES: Observer = Observer {
@@ -48,7 +48,7 @@ pub(super) const STORES: Observer = Observer {
         title: "Stale reads",
         unit: Unit::Share,
         applies: has_stores,
-        lines: stale,
+        lines: stale_ratio_lines,
     }],
     curves: &CURVES,
     timelines: &[timeline::GUARANTEE_TIMELINE],
@@ -81,7 +81,7 @@ const METRICS: [MetricDefinition; 7] = [
         line: Some(("staleness", "stale")),
         text: "Percentage of successful store reads in the measurement window that returned stale data. No staleness metric judges a store of counters or sets; use `everywhere` for those. A read is stale if it misses a newer write that was acknowledged before the read began. Of two writes, the second counts as newer only if it began after the store acknowledged the first. Missing a concurrent write does not make a read stale.",
         applies: has_stores,
-        measure: stale_reads,
+        measure: stale_read_ratio,
         note: no_note,
     },
     MetricDefinition {
@@ -105,7 +105,7 @@ const METRICS: [MetricDefinition; 7] = [
         line: None,
         text: "Percentage of successful client reads in the measurement window that returned stale data. A read is stale if it misses a newer write that was acknowledged before the read began. Staleness is measured end to end, so an outdated value from a cache also counts as a stale read. The staleness check compares a read only with writes that go to the same backend or cache as the read.",
         applies: |plan| has_caches(plan) || plan.wants("stale_answers"),
-        measure: |facts| facts.get::<Answers>().stale(facts),
+        measure: |facts| facts.get::<ClientReads>().stale_ratio(facts),
         note: no_note,
     },
     MetricDefinition {
@@ -117,7 +117,7 @@ const METRICS: [MetricDefinition; 7] = [
         line: None,
         text: "Total cost of stale client responses in the measurement window, using the `stale_cost` of each request type. A response is stale if it misses a newer write that was acknowledged before the request was sent.",
         applies: |plan| plan.stale_costs.iter().any(|cost| *cost > 0.0),
-        measure: |facts| Some(facts.get::<Answers>().cost(facts)),
+        measure: |facts| Some(facts.get::<ClientReads>().stale_read_cost(facts)),
         note: no_note,
     },
     MetricDefinition {
@@ -129,7 +129,7 @@ const METRICS: [MetricDefinition; 7] = [
         line: None,
         text: "The 99th percentile of write propagation time: from the acknowledgement of a client's write until every affected store has applied the write. Only writes in the measurement window count towards propagation time; a write that is still propagating is timed up to the end of the run. Replication within a store is excluded.",
         applies: |plan| plan.wants("settled"),
-        measure: settled::p99,
+        measure: settled::p99_propagation_time,
         note: no_note,
     },
     MetricDefinition {
@@ -153,8 +153,8 @@ const METRICS: [MetricDefinition; 7] = [
         line: None,
         text: "The largest number of concurrent calls to any one store in the measurement window. It includes calls that wait at their caller, for a connection or a retry, but not the branches of a two-phase commit.",
         applies: has_stores,
-        measure: load::peak,
-        note: load::note,
+        measure: load::peak_concurrent_calls,
+        note: load::connection_pool_note,
     },
 ];
 
@@ -175,20 +175,20 @@ const CURVES: [CurveDefinition; 2] = [
         x: Unit::Count,
         unit: Unit::Share,
         applies: has_stores,
-        points: |facts| freshness::by_versions(facts.get::<Reads>().measured(facts)),
+        points: |facts| freshness::by_versions(facts.get::<StoreReads>().measured(facts)),
     },
 ];
 
 /// The read consistency level of each store, with its node index.
-fn promises(plan: &Plan) -> impl Iterator<Item = (usize, ReadPromise)> {
+fn read_guarantees(plan: &Plan) -> impl Iterator<Item = (usize, ReadPromise)> {
     let nodes = plan.settings[0].nodes.iter().enumerate();
     nodes.filter_map(|(node, settings)| Some((node, settings.machine.as_ref()?.read_promise())))
 }
 
 /// True if an objective requires linearizability, or another store verdict applies.
 fn has_guarantees(plan: &Plan) -> bool {
-    let mut others = VERDICTS.iter().skip(1);
-    plan.wants("linearizable") || others.any(|verdict| (verdict.applies)(plan))
+    let mut other_verdicts = VERDICTS.iter().skip(1);
+    plan.wants("linearizable") || other_verdicts.any(|verdict| (verdict.applies)(plan))
 }
 
 /// True if the scenario has a store.
@@ -202,23 +202,23 @@ fn has_caches(plan: &Plan) -> bool {
 }
 
 fn max_staleness(facts: &Facts<'_>) -> Option<f64> {
-    let at_stores = staleness::longest(facts.get::<Reads>().measured(facts));
+    let at_stores = staleness::longest(facts.get::<StoreReads>().measured(facts));
     // A store that is fed by events is out of date only as the clients see it.
     let plan = facts.plan;
     let is_event_fed =
         !plan.shape.topics.is_empty() && (plan.wants("outdated") || plan.wants("stale_answers"));
     let at_clients =
-        (has_caches(plan) || is_event_fed).then(|| facts.get::<Answers>().max_staleness(facts));
+        (has_caches(plan) || is_event_fed).then(|| facts.get::<ClientReads>().max_staleness(facts));
     at_stores.max(at_clients.flatten()).map(Span::as_secs)
 }
 
-fn stale_reads(facts: &Facts<'_>) -> Option<f64> {
-    staleness::share(facts.get::<Reads>().measured(facts))
+fn stale_read_ratio(facts: &Facts<'_>) -> Option<f64> {
+    staleness::share(facts.get::<StoreReads>().measured(facts))
 }
 
 /// The chart of the stale read ratio, by completion time.
-fn stale(facts: &Facts<'_>) -> Vec<Line> {
-    let (time_axis, reads) = (Course::of(facts.recording), facts.get::<Reads>());
+fn stale_ratio_lines(facts: &Facts<'_>) -> Vec<Line> {
+    let (time_axis, reads) = (Course::of(facts.recording), facts.get::<StoreReads>());
     let completions = |stale_only: bool| {
         let wanted = reads
             .0

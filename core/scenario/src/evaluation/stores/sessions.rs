@@ -11,74 +11,74 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
 
 use super::answers::reads_have_values;
-use super::{history, promises};
+use super::{history, read_guarantees};
 
 /// The maximum number of requests that evidence lists.
-const MAX_EVIDENCE: usize = 20;
+const MAX_EVIDENCE_REQUESTS: usize = 20;
 
 /// The definition of a verdict that checks one guarantee.
-struct Check {
+struct GuaranteeCheck {
     guarantee: Guarantee,
     id: &'static str,
     name: &'static str,
     /// A description of the reads that the guarantee constrains.
-    cases: &'static str,
-    passed: &'static str,
+    cases_description: &'static str,
+    pass_message: &'static str,
     /// Completes "a read returned a value that".
-    failed: &'static str,
+    failure_clause: &'static str,
 }
 
 const LATER_READS: &str = "reads of written data by a user who sent an earlier request";
 
 /// All checks, strongest guarantee first.
-const CHECKS: [Check; 6] = [
-    Check {
+const CHECKS: [GuaranteeCheck; 6] = [
+    GuaranteeCheck {
         guarantee: Guarantee::Sequential,
         id: "sequential",
         name: "Sequential consistency",
-        cases: LATER_READS,
-        passed: "The history is sequentially consistent: a single total order of all requests matches every read result and preserves each user's program order.",
-        failed: "fits no total order that preserves each user's program order",
+        cases_description: LATER_READS,
+        pass_message: "The history is sequentially consistent: a single total order of all requests matches every read result and preserves each user's program order.",
+        failure_clause: "fits no total order that preserves each user's program order",
     },
-    Check {
+    GuaranteeCheck {
         guarantee: Guarantee::Causal,
         id: "causal-reads",
         name: "Causal consistency",
-        cases: LATER_READS,
-        passed: "No user saw a write without also seeing the writes that causally precede it.",
-        failed: "is older than a write in the user's causal past",
+        cases_description: LATER_READS,
+        pass_message: "No user saw a write without also seeing the writes that causally precede it.",
+        failure_clause: "is older than a write in the user's causal past",
     },
-    Check {
+    GuaranteeCheck {
         guarantee: Guarantee::ReadYourWrites,
         id: "read-your-writes",
         name: "Read-your-writes consistency",
-        cases: "reads of a key by a user who wrote it",
-        passed: "Read-your-writes: no user read a value older than their own write of that key.",
-        failed: "is older than a value that the same user had written",
+        cases_description: "reads of a key by a user who wrote it",
+        pass_message: "Read-your-writes: no user read a value older than their own write of that key.",
+        failure_clause: "is older than a value that the same user had written",
     },
-    Check {
+    GuaranteeCheck {
         guarantee: Guarantee::MonotonicReads,
         id: "monotonic-reads",
         name: "Monotonic reads",
-        cases: "repeated reads of a written key by one user",
-        passed: "Monotonic reads: no user read an older value of a key after reading a newer value.",
-        failed: "is older than a value that the same user had read",
+        cases_description: "repeated reads of a written key by one user",
+        pass_message: "Monotonic reads: no user read an older value of a key after reading a newer value.",
+        failure_clause: "is older than a value that the same user had read",
     },
-    Check {
+    GuaranteeCheck {
         guarantee: Guarantee::MonotonicWrites,
         id: "monotonic-writes",
         name: "Monotonic writes",
-        cases: LATER_READS,
-        passed: "Every user who saw a write also saw the values that the writer had written before making that write.",
-        failed: "shows the writes of one user out of order",
+        cases_description: LATER_READS,
+        pass_message: "Every user who saw a write also saw the values that the writer had written before making that write.",
+        failure_clause: "shows the writes of one user out of order",
     },
-    Check {
+    GuaranteeCheck {
         guarantee: Guarantee::WritesFollowReads,
         id: "writes-follow-reads",
         name: "Writes-follow-reads consistency",
-        cases: LATER_READS,
-        passed: "Every user who saw a write also saw the values that the writer had read before making that write.",
-        failed: "shows a write out of order with a value that its author had read",
+        cases_description: LATER_READS,
+        pass_message: "Every user who saw a write also saw the values that the writer had read before making that write.",
+        failure_clause: "shows a write out of order with a value that its author had read",
     },
 ];
 
@@ -95,10 +95,10 @@ const fn verdict<const INDEX: usize>() -> VerdictDefinition {
         name: CHECKS[INDEX].name,
         applies: |plan| CHECKS[INDEX].applies(plan),
         check: |facts| {
-            let judgements = facts.get::<Judgements>();
+            let judgements = facts.get::<CheckResults>();
             let cached = judgements.0.iter().find(|(id, _)| *id == CHECKS[INDEX].id);
             cached.map_or_else(
-                || check(facts, &[&CHECKS[INDEX]]).remove(0),
+                || run_checks(facts, &[&CHECKS[INDEX]]).remove(0),
                 |(_, judgement)| judgement.clone(),
             )
         },
@@ -109,13 +109,13 @@ const fn verdict<const INDEX: usize>() -> VerdictDefinition {
 #[doc(hidden)]
 pub fn session_history(facts: &Facts<'_>) -> Option<Vec<StoreCall>> {
     let is_checked = CHECKS.iter().any(|check| check.applies(facts.plan));
-    (is_checked && reads_have_values(facts)).then(|| history::of_clients(facts))
+    (is_checked && reads_have_values(facts)).then(|| history::client_operations(facts))
 }
 
 /// The results of the checks that apply, by id.
-struct Judgements(Vec<(&'static str, Judgement)>);
+struct CheckResults(Vec<(&'static str, Judgement)>);
 
-impl Derived for Judgements {
+impl Derived for CheckResults {
     fn of(facts: &Facts<'_>) -> Self {
         let checks: Vec<_> = CHECKS
             .iter()
@@ -125,23 +125,23 @@ impl Derived for Judgements {
             checks
                 .iter()
                 .map(|check| check.id)
-                .zip(check(facts, &checks))
+                .zip(run_checks(facts, &checks))
                 .collect(),
         )
     }
 }
 
-fn check(facts: &Facts<'_>, checks: &[&Check]) -> Vec<Judgement> {
+fn run_checks(facts: &Facts<'_>, checks: &[&GuaranteeCheck]) -> Vec<Judgement> {
     let inconclusive = |why: &str| {
-        let says = format!("Session guarantees cannot be checked, because {why}.");
-        vec![Judgement::inconclusive(says); checks.len()]
+        let message = format!("Session guarantees cannot be checked, because {why}.");
+        vec![Judgement::inconclusive(message); checks.len()]
     };
     if !reads_have_values(facts) {
         return inconclusive(
             "some reads go to nodes for which the simulator does not track stored values",
         );
     }
-    let calls = history::of_clients(facts);
+    let calls = history::client_operations(facts);
     let users = history::users_of(facts.recording, &calls);
     if users.iter().max().map_or(0, |last| *last as usize + 1) == facts.recording.operations.len() {
         return inconclusive(
@@ -160,11 +160,11 @@ fn check(facts: &Facts<'_>, checks: &[&Check]) -> Vec<Judgement> {
     }
 }
 
-impl Check {
+impl GuaranteeCheck {
     /// True if an SLO names this check or a store guarantees it. A store with sessions gets every session check, to show which it passes.
     fn applies(&self, plan: &Plan) -> bool {
         plan.wants(self.id)
-            || promises(plan).any(|(_, promise)| match promise {
+            || read_guarantees(plan).any(|(_, promise)| match promise {
                 ReadPromise::Dependencies | ReadPromise::Causal => true,
                 ReadPromise::Session => self.guarantee != Guarantee::Causal,
                 ReadPromise::OwnWrites => self.guarantee == Guarantee::ReadYourWrites,
@@ -174,11 +174,14 @@ impl Check {
 
     fn judgement(&self, decision: &Decision, calls: &[StoreCall]) -> Judgement {
         match decision {
-            Decision::Satisfied { cases } => {
-                Judgement::checked(*cases, self.cases, self.passed.to_owned(), None)
-            }
+            Decision::Satisfied { cases } => Judgement::checked(
+                *cases,
+                self.cases_description,
+                self.pass_message.to_owned(),
+                None,
+            ),
             Decision::Violated(operations) => {
-                let shown = &operations[operations.len().saturating_sub(MAX_EVIDENCE)..];
+                let shown = &operations[operations.len().saturating_sub(MAX_EVIDENCE_REQUESTS)..];
                 let shown: Vec<_> = shown.iter().map(|index| calls[*index as usize]).collect();
                 self.violation(&shown)
             }
@@ -214,16 +217,16 @@ impl Check {
         } else {
             format!(" (see {})", others.join(", "))
         };
-        let (at, failed) = (invoked.as_secs(), self.failed);
-        let says = format!(
+        let (at, failed) = (invoked.as_secs(), self.failure_clause);
+        let message = format!(
             "At {at:.3} s, a read of key {key} (request #{request}) returned {value}, which {failed}{others}."
         );
         let evidence = Evidence {
             at,
             requests: calls.iter().map(|call| call.request).collect(),
             processes: Vec::new(),
-            says: says.clone(),
+            says: message.clone(),
         };
-        Judgement::failed(says, evidence)
+        Judgement::failed(message, evidence)
     }
 }

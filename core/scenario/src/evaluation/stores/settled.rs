@@ -5,25 +5,29 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{Facts, quantiles};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
 
-use crate::censoring::cut_off;
-use crate::node_kinds::is_pending;
+use crate::censoring::censoring_time;
+use crate::node_kinds::pending_predicate;
 
 /// The p99 time from a write's acknowledgement until every store has it, in seconds.
-pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
-    let written = written(facts);
-    let stores = stores(facts, &written);
+pub(super) fn p99_propagation_time(facts: &Facts<'_>) -> Option<f64> {
+    let written = write_end_times(facts);
+    let stores = stores_by_type(facts, &written);
     let (from, to) = facts.window();
     let operations = (0..).zip(&facts.recording.operations);
     let measured = operations.filter(|(_, record)| {
         record.kind.mutates() && record.is_success() && (from..to).contains(&record.arrived)
     });
-    let (end, is_pending) = (cut_off(facts), is_pending(facts));
+    let (end, is_pending) = (censoring_time(facts), pending_predicate(facts));
     let spans = measured.map(|(request, record)| {
-        let reached = written.range((request, 0)..=(request, u16::MAX));
-        let (count, last) = reached.fold((0, record.completed), |(count, last), (_, ended)| {
-            (count + 1, last.max(*ended))
-        });
-        let is_done = count >= stores.get(&kind(facts, request)).map_or(0, SortedSet::len);
+        let store_writes = written.range((request, 0)..=(request, u16::MAX));
+        let (count, last) = store_writes
+            .fold((0, record.completed), |(count, last), (_, ended)| {
+                (count + 1, last.max(*ended))
+            });
+        let is_done = count
+            >= stores
+                .get(&request_kind(facts, request))
+                .map_or(0, SortedSet::len);
         let until = if is_done && !is_pending(request) {
             last
         } else {
@@ -36,8 +40,8 @@ pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// The end of the last write call, by request and store; `NEVER` if one is unfinished.
-fn written(facts: &Facts<'_>) -> SortedMap<(u32, u16), Instant> {
-    let mut written = SortedMap::new();
+fn write_end_times(facts: &Facts<'_>) -> SortedMap<(u32, u16), Instant> {
+    let mut end_times = SortedMap::new();
     let calls = facts.recording.store_calls.iter();
     // A write reaches only one of a router's shards, so the router stands for them.
     let shape = &facts.plan.shape;
@@ -48,26 +52,26 @@ fn written(facts: &Facts<'_>) -> SortedMap<(u32, u16), Instant> {
     let shards: Vec<_> = to_shards.map(|route| route.to).collect();
     let writes = calls.filter(|call| call.kind.mutates() && !shards.contains(&call.store));
     for call in writes.filter(|call| matches!(call.outcome, None | Some(Outcome::Success))) {
-        let last = written.entry((call.request, call.store)).or_default();
+        let last = end_times.entry((call.request, call.store)).or_default();
         *last = call.completed.max(*last);
     }
-    written
+    end_times
 }
 
 /// The stores that writes of each type reach.
-fn stores(
+fn stores_by_type(
     facts: &Facts<'_>,
     written: &SortedMap<(u32, u16), Instant>,
 ) -> SortedMap<RequestKind, SortedSet<u16>> {
     let mut stores: SortedMap<_, SortedSet<_>> = SortedMap::new();
     for (request, store) in written.keys() {
-        let reached = stores.entry(kind(facts, *request)).or_default();
+        let reached = stores.entry(request_kind(facts, *request)).or_default();
         reached.insert(*store);
     }
     stores
 }
 
-fn kind(facts: &Facts<'_>, request: u32) -> RequestKind {
+fn request_kind(facts: &Facts<'_>, request: u32) -> RequestKind {
     let kind = facts.recording.kinds.get(request as usize);
     kind.copied().unwrap_or_default()
 }

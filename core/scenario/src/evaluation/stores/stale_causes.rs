@@ -8,26 +8,29 @@ use netsplit_engine::vocabulary::{Observed, Outcome};
 use netsplit_machines::replication::quorum::QuorumSettings;
 
 use super::history;
-use super::staleness::{has_registers, is_read, reads};
-use crate::cause::{Mechanism, Part, out_of};
+use super::staleness::{has_registers, is_successful_read, reads};
+use crate::cause::{Mechanism, Part, divide_by_total};
 use crate::evaluation::losses;
 
-pub(in crate::evaluation) fn parts(facts: &Facts<'_>) -> Vec<Part> {
+pub(in crate::evaluation) fn attribute_stale_reads(facts: &Facts<'_>) -> Vec<Part> {
     let ((from, to), mut parts, mut total) = (facts.window(), Vec::new(), 0);
-    let losses = losses::parts(facts);
+    let losses = losses::attribute_lost_writes(facts);
     let lost: SortedMap<_, _> = losses
         .iter()
         .map(|loss| ((loss.cause.place, loss.witness.request), loss))
         .collect();
     for store in (0..facts.plan.shape.traits.len()).filter(|store| has_registers(facts, *store)) {
-        let calls = history::of_store(facts, store);
-        let writes = Writes::of(facts, store, &calls);
+        let calls = history::store_operations(facts, store);
+        let writes = StoreWrites::of(facts, store, &calls);
         let first_process = facts.plan.shape.topology.nodes[store].first;
-        let measured_reads = calls.iter().filter(|call| is_read(call)).zip(reads(&calls));
+        let measured_reads = calls
+            .iter()
+            .filter(|call| is_successful_read(call))
+            .zip(reads(&calls));
         for (call, read) in measured_reads.filter(|(call, _)| (from..to).contains(&call.invoked)) {
             total += 1;
             if let Some(missed) = writes.latest_before(call).filter(|_| read.is_stale()) {
-                let cause = writes.mechanism(call, missed).at(first_process);
+                let cause = writes.miss_reason(call, missed).at(first_process);
                 let loss = lost.get(&(cause.place, Some(missed.request)));
                 let loss = loss.filter(|loss| loss.witness.at <= call.completed);
                 parts.push(
@@ -37,24 +40,31 @@ pub(in crate::evaluation) fn parts(facts: &Facts<'_>) -> Vec<Part> {
             }
         }
     }
-    out_of(total, parts)
+    divide_by_total(total, parts)
 }
 
 /// The reads that miss an unacknowledged write which an earlier read has returned.
-pub(in crate::evaluation) fn inversions(facts: &Facts<'_>) -> Vec<Part> {
+pub(in crate::evaluation) fn read_inversions(facts: &Facts<'_>) -> Vec<Part> {
     let mut parts = Vec::new();
     let stores = facts.plan.shape.topology.nodes.iter().enumerate();
     for (store, node) in
         stores.filter(|(store, node)| has_registers(facts, *store) && node.members() > 1)
     {
-        let calls = history::of_store(facts, store);
+        let calls = history::store_operations(facts, store);
         let writes = calls.iter().filter(|call| call.kind.mutates());
         let writes: SortedMap<_, _> = writes.map(|call| (call.value, call)).collect();
-        let mut ended: Vec<_> = calls.iter().filter(|call| is_read(call)).collect();
-        sort::by_key(&mut ended, |call| call.completed);
+        let mut completed_reads: Vec<_> = calls
+            .iter()
+            .filter(|call| is_successful_read(call))
+            .collect();
+        sort::by_key(&mut completed_reads, |call| call.completed);
         // By key: the start of the newest write that a read has returned.
-        let (mut ended, mut newest) = (ended.into_iter().peekable(), SortedMap::new());
-        for (call, read) in calls.iter().filter(|call| is_read(call)).zip(reads(&calls)) {
+        let (mut ended, mut newest) = (completed_reads.into_iter().peekable(), SortedMap::new());
+        for (call, read) in calls
+            .iter()
+            .filter(|call| is_successful_read(call))
+            .zip(reads(&calls))
+        {
             while let Some(earlier) = ended.next_if(|earlier| earlier.completed < call.invoked) {
                 let start = newest.entry(earlier.key).or_insert(None);
                 *start = writes
@@ -62,8 +72,8 @@ pub(in crate::evaluation) fn inversions(facts: &Facts<'_>) -> Vec<Part> {
                     .map(|write| write.invoked)
                     .max(*start);
             }
-            let returned = writes.get(&call.value).map(|write| write.completed);
-            if !read.is_stale() && returned < newest.get(&call.key).copied().flatten() {
+            let returned_write_end = writes.get(&call.value).map(|write| write.completed);
+            if !read.is_stale() && returned_write_end < newest.get(&call.key).copied().flatten() {
                 parts.push(
                     Mechanism::PartialWrite
                         .at(node.first)
@@ -76,17 +86,17 @@ pub(in crate::evaluation) fn inversions(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// The writes to one store.
-struct Writes<'a> {
+struct StoreWrites<'a> {
     /// The acknowledged writes, sorted by key and start time.
     acknowledged: Vec<&'a StoreCall>,
     /// The highest timestamp of each stored value.
     timestamps: SortedMap<u32, u64>,
-    hinted: SortedSet<u32>,
+    hinted_values: SortedSet<u32>,
     has_quorums: bool,
-    inversion: Mechanism,
+    inversion_cause: Mechanism,
 }
 
-impl<'a> Writes<'a> {
+impl<'a> StoreWrites<'a> {
     fn of(facts: &Facts<'_>, store: usize, calls: &'a [StoreCall]) -> Self {
         let is_acknowledged =
             |call: &&StoreCall| call.kind.mutates() && call.outcome == Some(Outcome::Success);
@@ -113,9 +123,9 @@ impl<'a> Writes<'a> {
         Self {
             acknowledged,
             timestamps,
-            hinted,
+            hinted_values: hinted,
             has_quorums: quorums.is_some(),
-            inversion: losses::inversion(facts, store),
+            inversion_cause: losses::timestamp_inversion_cause(facts, store),
         }
     }
 
@@ -131,13 +141,13 @@ impl<'a> Writes<'a> {
     }
 
     /// The reason why `read` missed a write. A quorum read returns the highest version among the replicas that it reaches.
-    fn mechanism(&self, read: &StoreCall, missed: &StoreCall) -> Mechanism {
+    fn miss_reason(&self, read: &StoreCall, missed: &StoreCall) -> Mechanism {
         let [returned, newer] = [read, missed].map(|call| self.timestamps.get(&call.value));
         if !self.has_quorums {
             Mechanism::Unknown
         } else if newer <= returned {
-            self.inversion
-        } else if self.hinted.contains(&missed.value) {
+            self.inversion_cause
+        } else if self.hinted_values.contains(&missed.value) {
             Mechanism::SloppyQuorum
         } else {
             Mechanism::DisjointQuorums

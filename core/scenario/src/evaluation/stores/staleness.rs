@@ -44,21 +44,21 @@ struct AcknowledgedWrites {
     /// The start and acknowledgement time of each write, sorted by start.
     writes: Vec<(Instant, Instant)>,
     /// The acknowledgement time of the write that started last.
-    newest: Instant,
+    newest_write_ack: Instant,
 }
 
 impl AcknowledgedWrites {
     fn add(&mut self, write: &StoreCall) {
-        let position = self.started_by(write.invoked);
+        let position = self.count_started_by(write.invoked);
         if position == self.writes.len() {
-            self.newest = write.completed;
+            self.newest_write_ack = write.completed;
         }
         let times = (write.invoked, write.completed);
         self.writes.insert(position, times);
     }
 
     /// Number of writes that had started by `moment`.
-    fn started_by(&self, moment: Instant) -> usize {
+    fn count_started_by(&self, moment: Instant) -> usize {
         self.writes.partition_point(|(began, _)| *began <= moment)
     }
 
@@ -77,33 +77,33 @@ impl AcknowledgedWrites {
     }
 
     /// Measures a read's staleness. `returned` is the acknowledgement time of its value; `None` if that is unknown.
-    fn judge(&self, read: &StoreCall, returned: Option<Instant>) -> Read {
-        let behind = match (read.value, returned) {
+    fn measure_staleness(&self, read: &StoreCall, returned: Option<Instant>) -> Read {
+        let versions_behind = match (read.value, returned) {
             (0, _) => self.writes.len(),
             (_, None) => 0,
-            (_, Some(returned)) => self.writes.len() - self.started_by(returned),
+            (_, Some(returned)) => self.writes.len() - self.count_started_by(returned),
         };
-        let outdated = self.earliest_ack_of_last(behind);
+        let stale_since = self.earliest_ack_of_last(versions_behind);
         Read {
             invoked: read.invoked,
             completed: read.completed,
-            behind: behind as u32,
-            age: (!self.writes.is_empty()).then(|| read.invoked - self.newest),
-            outdated: outdated.map_or(Span::ZERO, |since| read.invoked - since),
+            behind: versions_behind as u32,
+            age: (!self.writes.is_empty()).then(|| read.invoked - self.newest_write_ack),
+            outdated: stale_since.map_or(Span::ZERO, |since| read.invoked - since),
         }
     }
 }
 
 /// Every successful read of a store, in the order in which they began.
-pub(super) struct Reads(pub(super) Vec<Read>);
+pub(super) struct StoreReads(pub(super) Vec<Read>);
 
-impl Derived for Reads {
+impl Derived for StoreReads {
     fn of(facts: &Facts<'_>) -> Self {
         let stores = 0..facts.plan.shape.traits.len();
 
         let mut all_reads: Vec<_> = stores
             .filter(|store| has_registers(facts, *store))
-            .flat_map(|store| reads(&history::of_store(facts, store)))
+            .flat_map(|store| reads(&history::store_operations(facts, store)))
             .collect();
         sort::by_key(&mut all_reads, |read| read.invoked);
         Self(all_reads)
@@ -116,7 +116,7 @@ pub(super) fn has_registers(facts: &Facts<'_>, store: usize) -> bool {
     facts.plan.shape.traits[store].is_store && mode.is_none_or(|mode| mode.data == Data::Register)
 }
 
-impl Reads {
+impl StoreReads {
     /// The reads that started in the measured window.
     pub(super) fn measured(&self, facts: &Facts<'_>) -> &[Read] {
         let (from, to) = facts.window();
@@ -129,38 +129,40 @@ impl Reads {
 /// A write is older than another only if it was acknowledged before the other began. Concurrent writes are unordered, so neither makes a
 /// read of the other stale.
 pub fn reads(calls: &[StoreCall]) -> Vec<Read> {
-    dated_reads(calls, |_| None)
+    reads_with_load_times(calls, |_| None)
 }
 
 /// As [`reads`]. `loaded` dates a value that no write has produced: writes that began after that time are newer.
-pub(super) fn dated_reads(
+pub(super) fn reads_with_load_times(
     calls: &[StoreCall],
     loaded: impl Fn(&StoreCall) -> Option<Instant>,
 ) -> Vec<Read> {
     let acks = ack_times(calls);
     let mut writes: Vec<&StoreCall> = calls
         .iter()
-        .filter(|call| writes(call) && succeeds(call))
+        .filter(|call| may_have_written(call) && is_success(call))
         .collect();
     // An idempotent replay creates no new version.
     writes.dedup_by_key(|call| (call.invoked, call.store, call.key, call.value));
     sort::by_key(&mut writes, |call| call.completed);
     let mut writes = writes.into_iter().peekable();
     let mut writes_by_key: SortedMap<u64, AcknowledgedWrites> = SortedMap::new();
-    let unwritten = AcknowledgedWrites::default();
-    let reads = calls.iter().filter(|call| is_read(call));
-    let judged = reads.map(|read| {
+    let no_writes = AcknowledgedWrites::default();
+    let reads = calls.iter().filter(|call| is_successful_read(call));
+    let measured_reads = reads.map(|read| {
         while let Some(write) = writes.next_if(|write| write.completed < read.invoked) {
             let key_writes = writes_by_key
                 .entry(store_scoped_id(write.store, write.key))
                 .or_default();
             key_writes.add(write);
         }
-        let returned = acks.of(read.store, read.value).or_else(|| loaded(read));
+        let value_acked_at = acks.get(read.store, read.value).or_else(|| loaded(read));
         let key_writes = writes_by_key.get(&store_scoped_id(read.store, read.key));
-        key_writes.unwrap_or(&unwritten).judge(read, returned)
+        key_writes
+            .unwrap_or(&no_writes)
+            .measure_staleness(read, value_acked_at)
     });
-    judged.collect()
+    measured_reads.collect()
 }
 
 /// A key or a value of a store as one number, which is quicker to compare than a pair.
@@ -168,16 +170,16 @@ fn store_scoped_id(store: u16, number: u32) -> u64 {
     u64::from(store) << 32 | u64::from(number)
 }
 
-pub(super) fn is_read(call: &StoreCall) -> bool {
-    call.kind == Verb::Read && succeeds(call)
+pub(super) fn is_successful_read(call: &StoreCall) -> bool {
+    call.kind == Verb::Read && is_success(call)
 }
 
-fn succeeds(call: &StoreCall) -> bool {
+fn is_success(call: &StoreCall) -> bool {
     call.outcome == Some(Outcome::Success)
 }
 
 /// True if the call may have written a value.
-fn writes(call: &StoreCall) -> bool {
+fn may_have_written(call: &StoreCall) -> bool {
     match call.kind {
         Verb::Read => false,
         Verb::Write | Verb::Event => true,
@@ -189,7 +191,7 @@ fn writes(call: &StoreCall) -> bool {
 struct AckTimes(Vec<(u64, Instant)>);
 
 impl AckTimes {
-    fn of(&self, store: u16, value: u32) -> Option<Instant> {
+    fn get(&self, store: u16, value: u32) -> Option<Instant> {
         let position = self
             .0
             .binary_search_by_key(&store_scoped_id(store, value), |(id, _)| *id);
@@ -199,13 +201,13 @@ impl AckTimes {
 
 fn ack_times(calls: &[StoreCall]) -> AckTimes {
     let ack_time = |call: &StoreCall| {
-        if succeeds(call) {
+        if is_success(call) {
             call.completed
         } else {
             Instant::NEVER
         }
     };
-    let written = calls.iter().filter(|call| writes(call));
+    let written = calls.iter().filter(|call| may_have_written(call));
     let mut acks: Vec<_> = written
         .map(|call| (store_scoped_id(call.store, call.value), ack_time(call)))
         .collect();
@@ -228,6 +230,6 @@ pub(super) fn longest(reads: &[Read]) -> Option<Span> {
 
 /// The reads that started in a half-open time range.
 pub fn between(reads: &[Read], from: Instant, to: Instant) -> &[Read] {
-    let before = |moment| reads.partition_point(|read| read.invoked < moment);
-    &reads[before(from)..before(to).max(before(from))]
+    let count_before = |moment| reads.partition_point(|read| read.invoked < moment);
+    &reads[count_before(from)..count_before(to).max(count_before(from))]
 }

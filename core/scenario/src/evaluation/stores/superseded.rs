@@ -7,13 +7,13 @@ use netsplit_base::time::Instant;
 use netsplit_engine::internal::{first_value, ordinal_of, writer_of};
 use netsplit_engine::observer::{Derived, Facts};
 
-use super::staleness::is_read;
+use super::staleness::is_successful_read;
 use crate::stores::is_acknowledged_write;
 
 /// By read request: a value that stands for all the superseded writes of its writer. The writer had succeeded before the read began.
-pub(super) struct Superseded(pub(super) SortedMap<u32, u32>);
+pub(super) struct SupersededValues(pub(super) SortedMap<u32, u32>);
 
-impl Derived for Superseded {
+impl Derived for SupersededValues {
     fn of(facts: &Facts<'_>) -> Self {
         let (calls, requests) = (&facts.recording.store_calls, &facts.recording.operations);
         // By store and request, the start of the last write that the client waited for.
@@ -42,7 +42,7 @@ impl Derived for Superseded {
         });
         let final_values: SortedSet<_> =
             final_writes.map(|call| (call.store, call.value)).collect();
-        for call in calls.iter().filter(|call| is_read(call)) {
+        for call in calls.iter().filter(|call| is_successful_read(call)) {
             let reader = &requests[call.request as usize];
             let is_returned = !reader.kind.mutates() && reader.value == first_value(call.value);
             let Some(writer) = writer_of(call.value).filter(|_| is_returned) else {

@@ -48,14 +48,16 @@ fn spans(judgement: &Judgement, end: f64) -> Vec<StateTimelineSpan> {
             .map_or(0.0, |evidence| evidence.at),
         Holds::Undecided => return Vec::new(),
     };
-    let held = (0.0, violated_at, "held".to_owned(), Tone::Good);
-    let after = (
+    let before_violation = (0.0, violated_at, "held".to_owned(), Tone::Good);
+    let after_violation = (
         violated_at,
         end,
         format!("violated at {violated_at:.3} s"),
         Tone::Bad,
     );
-    let spans = [held, after].into_iter().filter(|(from, to, ..)| from < to);
+    let spans = [before_violation, after_violation]
+        .into_iter()
+        .filter(|(from, to, ..)| from < to);
     let spans = spans.map(|(from, to, says, tone)| StateTimelineSpan {
         from,
         to,

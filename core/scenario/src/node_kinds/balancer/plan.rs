@@ -67,7 +67,11 @@ impl NodeKind for Balancer {
     }
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
-        let program = compile(resolver, self.step(resolver.site).as_slice(), false);
+        let program = compile(
+            resolver,
+            self.forwarding_step(resolver.site).as_slice(),
+            false,
+        );
         Ok(NodeSettings {
             handlers: NodeSettings::handled_by(&program),
             ..NodeSettings::default()
@@ -97,7 +101,7 @@ impl Balancer {
 
     /// The step that forwards a request. A pool with weight 0 keeps its branch arm, so that changing the weights does not invalidate in-flight
     /// requests.
-    fn step(&self, site: Site<'_>) -> Option<Step> {
+    fn forwarding_step(&self, site: Site<'_>) -> Option<Step> {
         if self.to.is_empty() {
             return backends(site)
                 .next()

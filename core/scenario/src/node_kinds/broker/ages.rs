@@ -12,10 +12,10 @@ use super::plan::SubscriptionPlan;
 const MIN_CHECK_DELAY: Span = Span(1_000);
 
 /// The events that are subject to retention, by topic.
-pub(super) struct RetentionTracker(SortedMap<RequestKind, Topic>);
+pub(super) struct RetentionTracker(SortedMap<RequestKind, TopicRetention>);
 
 /// The events of a topic.
-struct Topic {
+struct TopicRetention {
     /// The retention period.
     period: Span,
     /// The arrival time and number of each event, oldest first. The queue may still contain finished events.
@@ -24,9 +24,9 @@ struct Topic {
     is_check_scheduled: bool,
 }
 
-impl Topic {
+impl TopicRetention {
     /// Removes and returns the oldest events for as long as `should_remove` is true.
-    fn take(&mut self, should_remove: impl Fn(&(Instant, u32)) -> bool) -> Vec<u32> {
+    fn pop_oldest_while(&mut self, should_remove: impl Fn(&(Instant, u32)) -> bool) -> Vec<u32> {
         let count = self
             .events
             .iter()
@@ -36,7 +36,7 @@ impl Topic {
     }
 
     /// The time until the oldest event expires.
-    fn next(&self, now: Instant) -> Option<Span> {
+    fn time_to_expiry(&self, now: Instant) -> Option<Span> {
         let (arrived_at, _) = self.events.front()?;
         let remaining = self.period.0.saturating_sub((now - *arrived_at).0);
         Some(Span(remaining).max(MIN_CHECK_DELAY))
@@ -47,7 +47,7 @@ impl RetentionTracker {
     pub(super) fn new(plans: &[SubscriptionPlan]) -> Self {
         let topics = plans.iter().filter_map(|plan| {
             let period = plan.retention?;
-            let topic = Topic {
+            let topic = TopicRetention {
                 period,
                 events: VecDeque::new(),
                 is_check_scheduled: false,
@@ -65,17 +65,17 @@ impl RetentionTracker {
 
     /// Tracks an event. Returns the delay of a retention check to schedule, unless one is pending. `is_open` tests whether an event is
     /// unfinished.
-    pub(super) fn add(
+    pub(super) fn track(
         &mut self,
         event: EventId,
         (arrived_at, now): (Instant, Instant),
         is_open: impl Fn(u32) -> bool,
     ) -> Option<Span> {
         let topic = self.0.get_mut(&event.topic())?;
-        topic.take(|(_, event)| !is_open(*event));
+        topic.pop_oldest_while(|(_, event)| !is_open(*event));
         topic.events.push_back((arrived_at, event.number()));
         let is_check_scheduled = std::mem::replace(&mut topic.is_check_scheduled, true);
-        topic.next(now).filter(|_| !is_check_scheduled)
+        topic.time_to_expiry(now).filter(|_| !is_check_scheduled)
     }
 
     /// Removes and returns a topic's expired events, with the delay until the next check, if any.
@@ -88,8 +88,8 @@ impl RetentionTracker {
             return (Vec::new(), None);
         };
         let period = topic.period;
-        let expired_events = topic.take(|(arrived_at, _)| now - *arrived_at >= period);
-        let next_check = topic.next(now);
+        let expired_events = topic.pop_oldest_while(|(arrived_at, _)| now - *arrived_at >= period);
+        let next_check = topic.time_to_expiry(now);
         topic.is_check_scheduled = next_check.is_some();
         (expired_events, next_check)
     }

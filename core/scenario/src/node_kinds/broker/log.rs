@@ -20,67 +20,67 @@ const MIN_COMPACTION_RECORDS: u64 = 10_000;
 
 /// A record of the log.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Record {
+pub(super) enum LogRecord {
     /// An event was published.
-    Published(Published),
+    Published(PublishedEvent),
     /// A subscription has finished with an event.
     Committed { subscription: usize, event: u32 },
     /// A subscription has finished with an event, and its subscriber published new events in the same transaction.
     Handled {
         subscription: usize,
-        enclosed: Enclosed,
+        enclosed: TransactionalEvents,
         since: Instant,
     },
 }
 
 /// A published event and its origin.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Published {
+pub(super) struct PublishedEvent {
     pub(super) event: Request,
     /// The ID of the publish call. Retries have the same ID.
     pub(super) call: CallId,
     /// The arrival time, on the local clock.
-    pub(super) since: Instant,
+    pub(super) arrived_at: Instant,
 }
 
 /// The events that a subscriber published atomically with the acknowledgement of a consumed event.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Enclosed {
+pub(super) struct TransactionalEvents {
     /// The event that was acknowledged.
-    pub(super) cause: Request,
+    pub(super) consumed_event: Request,
     /// The topics of the events, one byte each; 0 means no event.
-    pub(super) topics: u32,
+    pub(super) packed_topics: u32,
     /// The first event number, and the stride between numbers.
-    pub(super) numbers: (u32, u32),
+    pub(super) numbering: (u32, u32),
 }
 
-impl Enclosed {
+impl TransactionalEvents {
     /// The delivery request of each event.
     pub(super) fn events(self) -> impl Iterator<Item = Request> {
-        let topics = (0..).zip(self.topics.to_be_bytes());
+        let topics = (0..).zip(self.packed_topics.to_be_bytes());
         let topics = topics.filter(|(_, topic)| *topic != 0);
-        let (first_number, stride) = self.numbers;
+        let (first_number, stride) = self.numbering;
         (0..).zip(topics).map(move |(count, (index, topic))| {
             let cause = Request {
-                fortune: self.cause.fortune.call(TRANSACTIONAL_EVENT, index),
-                ..self.cause
+                fortune: self.consumed_event.fortune.call(TRANSACTIONAL_EVENT, index),
+                ..self.consumed_event
             };
-            event(&cause, RequestKind(topic), first_number + count * stride)
+            delivery_request(&cause, RequestKind(topic), first_number + count * stride)
         })
     }
 }
 
 /// Builds the delivery request of an event.
-pub(super) fn event(request: &Request, topic: RequestKind, number: u32) -> Request {
+pub(super) fn delivery_request(request: &Request, topic: RequestKind, number: u32) -> Request {
     Request {
         call: CallId::default(),
         ..request.with_payload(Payload::Event(EventId::new(topic, number)))
     }
 }
 
-impl Record {
+impl LogRecord {
     /// The events that this record publishes.
-    pub(super) fn published(&self) -> impl Iterator<Item = Request> + use<> {
+    pub(super) fn published_events(&self) -> impl Iterator<Item = Request> + use<> {
         let (direct_event, transactional_events) = match self {
             Self::Published(published) => (Some(published.event), None),
             Self::Committed { .. } => (None, None),
@@ -92,15 +92,18 @@ impl Record {
     }
 
     /// The arrival time of the record's events.
-    pub(super) fn since(&self) -> Option<Instant> {
+    pub(super) fn arrived_at(&self) -> Option<Instant> {
         match self {
-            Self::Published(Published { since, .. }) | Self::Handled { since, .. } => Some(*since),
+            Self::Published(PublishedEvent {
+                arrived_at: since, ..
+            })
+            | Self::Handled { since, .. } => Some(*since),
             Self::Committed { .. } => None,
         }
     }
 
     /// The publish call, for a `Published` record.
-    pub(super) fn call(&self) -> Option<CallId> {
+    pub(super) fn publish_call(&self) -> Option<CallId> {
         match self {
             Self::Published(published) => Some(published.call),
             Self::Committed { .. } | Self::Handled { .. } => None,
@@ -108,7 +111,7 @@ impl Record {
     }
 
     /// The subscription and event whose consumption this record commits, if any.
-    pub(super) fn committed(&self) -> Option<(usize, u32)> {
+    pub(super) fn committed_delivery(&self) -> Option<(usize, u32)> {
         match self {
             Self::Published(_) => None,
             Self::Committed {
@@ -119,14 +122,16 @@ impl Record {
                 subscription,
                 enclosed,
                 ..
-            } => Some((*subscription, enclosed.cause.event_id().number())),
+            } => Some((*subscription, enclosed.consumed_event.event_id().number())),
         }
     }
 
     /// True if the record concerns an event for which `is_open` holds.
     fn is_needed(&self, is_open: impl Fn(u32) -> bool) -> bool {
-        let committed = self.committed().map(|(_, event)| event);
-        let published = self.published().map(|event| event.event_id().number());
+        let committed = self.committed_delivery().map(|(_, event)| event);
+        let published = self
+            .published_events()
+            .map(|event| event.event_id().number());
         committed.into_iter().chain(published).any(is_open)
     }
 }
@@ -143,15 +148,15 @@ pub(super) enum Log {
 
 /// A log on one disk. Publishers wait for the sync; a duplicate publish waits without adding an event.
 pub(super) struct DiskLog {
-    pub(super) disk: Disk<Record, (TaskId, Option<Request>)>,
+    pub(super) disk: Disk<LogRecord, (TaskId, Option<Request>)>,
     /// The number of records that triggers the next compaction.
     compact_at: u64,
 }
 
 impl DiskLog {
     /// Appends an event. Its publisher waits for the next sync.
-    pub(super) fn publish(&mut self, task: TaskId, published: Published) {
-        self.disk.append(Record::Published(published));
+    pub(super) fn publish(&mut self, task: TaskId, published: PublishedEvent) {
+        self.disk.append(LogRecord::Published(published));
         self.disk.wait((task, Some(published.event)));
     }
 
@@ -161,7 +166,11 @@ impl DiskLog {
             return;
         }
         // An event may be removed only after its commit record is durable.
-        let unsynced_commits = self.disk.fresh().iter().filter_map(Record::committed);
+        let unsynced_commits = self
+            .disk
+            .fresh()
+            .iter()
+            .filter_map(LogRecord::committed_delivery);
         let unsynced_events: SortedSet<_> = unsynced_commits.map(|(_, event)| event).collect();
         let is_open = |event| is_open(event) || unsynced_events.contains(&event);
         self.disk.compact(|record| record.is_needed(is_open));
@@ -172,7 +181,7 @@ impl DiskLog {
 impl Log {
     /// Creates the log of process `number`.
     pub(super) fn new(settings: &Settings, number: u32) -> Self {
-        match settings.replicated {
+        match settings.replication {
             Some(replication) => {
                 let log = ReplicatedLog::new(replication, settings.idempotent, number);
                 Self::Replicated(Box::new(log))
@@ -186,8 +195,13 @@ impl Log {
     }
 
     /// Logs that a subscription has finished with an event.
-    pub(super) fn forget(&mut self, subscription: usize, event: u32, run: &mut dyn Runtime) {
-        let record = Record::Committed {
+    pub(super) fn commit_consumption(
+        &mut self,
+        subscription: usize,
+        event: u32,
+        run: &mut dyn Runtime,
+    ) {
+        let record = LogRecord::Committed {
             subscription,
             event,
         };
@@ -215,7 +229,7 @@ impl Log {
     }
 
     /// Number of records on the disk of the process.
-    pub(super) fn records(&self) -> u64 {
+    pub(super) fn record_count(&self) -> u64 {
         match self {
             Self::Memory => 0,
             Self::Disk(log) => log.disk.records(),

@@ -18,9 +18,9 @@ use netsplit_machines::events::{Group, GroupChange, Input};
 use super::plan::GroupPlan;
 
 /// The members of a group.
-pub(super) struct Members {
+pub(super) struct GroupMembership {
     plan: GroupPlan,
-    listener: Listener<FixedTimeout>,
+    session_detector: Listener<FixedTimeout>,
     group: Group,
     consumers: Vec<Consumer>,
     /// The member that processes each delivery, if the poll interval is limited.
@@ -38,7 +38,7 @@ struct Consumer {
     awaits_expiry: bool,
     /// True if the consumer has missed a poll interval and is still processing its events.
     is_stalled: bool,
-    /// The number of this consumer's entries in [`Members::in_flight`].
+    /// The number of this consumer's entries in [`GroupMembership::in_flight`].
     in_flight: u32,
 }
 
@@ -61,18 +61,19 @@ pub(super) enum GroupInput {
 #[derive(Debug, Default)]
 pub(super) struct GroupOutputs {
     /// The session timers to start.
-    pub(super) wakes: Vec<(Wake, Span)>,
+    pub(super) session_timers: Vec<(Wake, Span)>,
     pub(super) changes: Vec<GroupChange>,
     /// The process that has missed its poll interval.
-    pub(super) stalled: Option<u32>,
+    pub(super) stalled_process: Option<u32>,
 }
 
-impl Members {
+impl GroupMembership {
     pub(super) fn new(plan: GroupPlan, partitions: u32) -> Self {
-        let (partitions, members) = (partitions as u16, plan.members);
-        let mut listener = Listener::new(Span::ZERO, plan.session, u32::from(members));
-        for absent_member in plan.initial..members {
-            listener.left::<Infallible>(absent_member.into(), &mut Vec::new());
+        let (partitions, members) = (partitions as u16, plan.member_count);
+        let mut session_detector =
+            Listener::new(Span::ZERO, plan.session_timeout, u32::from(members));
+        for absent_member in plan.initial_members..members {
+            session_detector.left::<Infallible>(absent_member.into(), &mut Vec::new());
         }
         let consumer = Consumer {
             restarts: Some(0),
@@ -83,15 +84,17 @@ impl Members {
         Self {
             consumers: vec![consumer; usize::from(members)],
             in_flight: SortedMap::new(),
-            listener,
-            group: Group::new(plan.rebalance, partitions, members).with_initial(plan.initial),
+            session_detector,
+            group: Group::new(plan.rebalance, partitions, members)
+                .with_initial(plan.initial_members),
             plan,
         }
     }
 
     pub(super) fn configure(&mut self, plan: GroupPlan) {
         self.plan = plan;
-        self.listener.configure(Span::ZERO, plan.session);
+        self.session_detector
+            .configure(Span::ZERO, plan.session_timeout);
     }
 
     /// The replica number of the consumer that owns a partition.
@@ -101,29 +104,31 @@ impl Members {
 
     pub(super) fn step(&mut self, now: Instant, input: GroupInput) -> GroupOutputs {
         let (mut outputs, mut changes) = (Vec::<Output<Infallible>>::new(), Vec::new());
-        let mut stalled = None;
+        let mut stalled_process = None;
         match input {
             GroupInput::Up { first } => {
-                let members = 0..u32::from(self.plan.members);
-                self.listener.go_on(now, members, &mut outputs);
+                let members = 0..u32::from(self.plan.member_count);
+                self.session_detector.go_on(now, members, &mut outputs);
                 if first {
                     self.group.start(&mut changes);
                 }
             }
             GroupInput::Heard { process, restarts } => {
-                if let Some(member) = self.member(process) {
-                    self.check_restart(member, restarts, &mut changes);
+                if let Some(member) = self.member_index(process) {
+                    self.rebalance_if_restarted(member, restarts, &mut changes);
                     self.renew_session(now, member, &mut outputs, &mut changes);
                 }
             }
-            GroupInput::PollDue(delivery) => stalled = self.check_poll(delivery, &mut changes),
+            GroupInput::PollDue(delivery) => {
+                stalled_process = self.evict_if_stalled(delivery, &mut changes)
+            }
             GroupInput::Left(process) => {
-                if let Some(member) = self.member(process) {
+                if let Some(member) = self.member_index(process) {
                     self.consumers[usize::from(member)].awaits_expiry = false;
-                    self.listener.left(u32::from(member), &mut outputs);
+                    self.session_detector.left(u32::from(member), &mut outputs);
                 }
             }
-            GroupInput::Woken(wake) => self.listener.woken(now, wake, &mut outputs),
+            GroupInput::Woken(wake) => self.session_detector.woken(now, wake, &mut outputs),
         }
         let expired_members = outputs.iter().filter_map(|output| match output {
             Output::Thinks { of, opinion } => (*opinion == Opinion::Failed).then_some(*of as u16),
@@ -137,14 +142,14 @@ impl Members {
                 self.group.failed(member, &mut changes);
             }
         }
-        let wakes = outputs.into_iter().filter_map(|output| match output {
+        let session_timers = outputs.into_iter().filter_map(|output| match output {
             Output::Wake { wake, min, .. } => Some((wake, min)),
             Output::Thinks { .. } | Output::Send { .. } => None,
         });
         GroupOutputs {
-            wakes: wakes.collect(),
+            session_timers: session_timers.collect(),
             changes,
-            stalled,
+            stalled_process,
         }
     }
 
@@ -160,14 +165,19 @@ impl Members {
         if consumer.awaits_expiry {
             return;
         }
-        self.listener.heard(now, u32::from(member), outputs);
+        self.session_detector.heard(now, u32::from(member), outputs);
         if !consumer.is_stalled {
             self.group.heard(member, changes);
         }
     }
 
     /// Starts a rebalance if a heartbeat shows that a member restarted while its session was open.
-    fn check_restart(&mut self, member: u16, restarts: u32, changes: &mut Vec<GroupChange>) {
+    fn rebalance_if_restarted(
+        &mut self,
+        member: u16,
+        restarts: u32,
+        changes: &mut Vec<GroupChange>,
+    ) {
         let known_restarts = self.consumers[usize::from(member)]
             .restarts
             .get_or_insert(restarts);
@@ -176,7 +186,7 @@ impl Members {
         }
         *known_restarts = restarts;
         let has_left = self.consumers[usize::from(member)].is_stalled
-            || self.listener.opinion(u32::from(member)) == Opinion::Failed;
+            || self.session_detector.opinion(u32::from(member)) == Opinion::Failed;
         self.forget_deliveries(member);
         if !self.plan.is_static && !has_left {
             self.consumers[usize::from(member)].awaits_expiry = true;
@@ -185,26 +195,30 @@ impl Members {
     }
 
     /// If a member is still processing `delivery`, removes the member from the group and returns its process index.
-    fn check_poll(&mut self, delivery: DeliveryId, changes: &mut Vec<GroupChange>) -> Option<u32> {
+    fn evict_if_stalled(
+        &mut self,
+        delivery: DeliveryId,
+        changes: &mut Vec<GroupChange>,
+    ) -> Option<u32> {
         let member = *self.in_flight.get(&delivery)?;
         if std::mem::replace(&mut self.consumers[usize::from(member)].is_stalled, true) {
             return None;
         }
         self.group.failed(member, changes);
-        Some(self.plan.first + u32::from(member))
+        Some(self.plan.first_process + u32::from(member))
     }
 
     /// Records that a partition's owner has started to process a delivery. Returns the maximum poll interval, if any.
-    pub(super) fn delivered(&mut self, delivery: DeliveryId, partition: u32) -> Option<Span> {
+    pub(super) fn begin_delivery(&mut self, delivery: DeliveryId, partition: u32) -> Option<Span> {
         let (interval, member) = (self.plan.max_poll_interval?, self.group.owner(partition)?);
-        self.finished(delivery);
+        self.end_delivery(delivery);
         self.in_flight.insert(delivery, member);
         self.consumers[usize::from(member)].in_flight += 1;
         Some(interval)
     }
 
     /// Records the end of a delivery. A stalled member rejoins with the first heartbeat after its last delivery.
-    pub(super) fn finished(&mut self, delivery: DeliveryId) {
+    pub(super) fn end_delivery(&mut self, delivery: DeliveryId) {
         if let Some(member) = self.in_flight.remove(&delivery) {
             let consumer = &mut self.consumers[usize::from(member)];
             consumer.in_flight -= 1;
@@ -229,13 +243,13 @@ impl Members {
         }
     }
 
-    fn member(&self, process: u32) -> Option<u16> {
-        let index = process.checked_sub(self.plan.first)?;
-        (index < u32::from(self.plan.members)).then_some(index as u16)
+    fn member_index(&self, process: u32) -> Option<u16> {
+        let index = process.checked_sub(self.plan.first_process)?;
+        (index < u32::from(self.plan.member_count)).then_some(index as u16)
     }
 
     /// Converts a group change to an input for the group's subscription.
-    pub(super) fn input(&self, change: GroupChange) -> Option<Input> {
+    pub(super) fn subscription_input(&self, change: GroupChange) -> Option<Input> {
         match change {
             GroupChange::Rebalances => None,
             GroupChange::Owned { partition, .. } => {
@@ -248,7 +262,7 @@ impl Members {
 
     /// The subscription inputs for a consumer's heartbeat: a poll, or a retry of deliveries that did not reach it.
     pub(super) fn heartbeat_inputs(&self, process: u32) -> Vec<Input> {
-        let member = self.member(process).into_iter();
+        let member = self.member_index(process).into_iter();
         let partitions = member.flat_map(|member| self.group.partitions_of(member));
         let input = if self.plan.short_polls {
             Input::Asked
@@ -260,7 +274,7 @@ impl Members {
     }
 
     /// The inputs that close unassigned and short-polled partitions when a broker starts.
-    pub(super) fn closed(&self, partitions: u32) -> Vec<Input> {
+    pub(super) fn initial_close_inputs(&self, partitions: u32) -> Vec<Input> {
         let is_closed = |lane: &u32| self.plan.short_polls || self.owner(*lane).is_none();
         let closed = (0..partitions).filter(is_closed);
         closed.map(Input::Closed).collect()

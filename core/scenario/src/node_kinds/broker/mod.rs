@@ -25,7 +25,7 @@ mod plan;
 mod replicated;
 
 pub(super) use observer::causes::misdeliveries;
-pub(super) use observer::{EVENTS, GROUPS, REPLICAS, TRANSFORMS, is_pending};
+pub(super) use observer::{EVENTS, GROUPS, REPLICAS, TRANSFORMS, pending_predicate};
 
 /// True for a broker with a consumer group that has a maximum poll interval.
 pub(crate) fn limits_poll_interval(node: &netsplit_engine::plan::NodeSettings) -> bool {
@@ -51,14 +51,14 @@ pub(crate) fn has_retention(node: &netsplit_engine::plan::NodeSettings) -> bool 
 
 /// True for a broker whose controlled shutdown may wait for the minimum ISR.
 pub(crate) fn guards_minimum_isr(node: &netsplit_engine::plan::NodeSettings) -> bool {
-    let log = node
+    let replication = node
         .machine_as::<plan::Settings>()
-        .and_then(|broker| broker.replicated);
-    log.is_some_and(|log| log.minimum > 1)
+        .and_then(|broker| broker.replication);
+    replication.is_some_and(|log| log.minimum > 1)
 }
 
 /// True if a broker delivers to a consumer group on a route.
-pub(crate) fn feeds_group(node: &netsplit_engine::plan::NodeSettings, route: usize) -> bool {
+pub(crate) fn delivers_to_group(node: &netsplit_engine::plan::NodeSettings, route: usize) -> bool {
     node.machine_as::<plan::Settings>().is_some_and(|broker| {
         let mut subscriptions = broker.subscriptions.iter();
         subscriptions.any(|subscription| {

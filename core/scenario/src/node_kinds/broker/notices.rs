@@ -85,11 +85,13 @@ fn caused_events<'a>(site: Site<'a>, topic: &Topic, name: &str) -> Vec<(&'a str,
     for steps in subscribers.filter_map(|handlers| handlers.get(name)) {
         let mut reach_probability = ReachProbability::default();
         for step in steps {
-            reach_probability.pass(step);
+            reach_probability.apply_step(step);
             let events = step.events().into_iter();
             for event in events.filter(|event| event.to == site.name) {
-                let (next_topic, probability) =
-                    (event.publish.as_str(), reach_probability.share(topic));
+                let (next_topic, probability) = (
+                    event.publish.as_str(),
+                    reach_probability.reached_ratio(topic),
+                );
                 match events_by_topic
                     .iter_mut()
                     .find(|(known_topic, _)| *known_topic == next_topic)
@@ -121,7 +123,7 @@ impl Default for ReachProbability {
 }
 
 impl ReachProbability {
-    fn pass(&mut self, step: &Step) {
+    fn apply_step(&mut self, step: &Step) {
         let Step::Fail(failure_rates) = step else {
             return;
         };
@@ -136,7 +138,7 @@ impl ReachProbability {
     }
 
     /// The fraction of events that reach the step in at least one delivery.
-    fn share(&self, topic: &Topic) -> f64 {
+    fn reached_ratio(&self, topic: &Topic) -> f64 {
         let deliveries = match topic.acknowledge {
             Acknowledge::Before => Some(1),
             Acknowledge::After => topic.deliveries,
@@ -180,11 +182,11 @@ fn idle_consumers_notice(site: Site<'_>, topic: &Topic, path: &Path) -> Option<N
 fn short_retention_notice(topic: &Topic, path: &Path) -> Option<Notice> {
     let retention = topic.retention?;
     let redelivers = topic.acknowledge == Acknowledge::After && topic.deliveries != Some(1);
-    let pause = redelivers.then_some((topic.pause, "a failed event is redelivered"));
+    let redelivery_delay = redelivers.then_some((topic.pause, "a failed event is redelivered"));
     let session = topic.group.as_ref().map(|group| group.session);
     let session =
         session.map(|session| (session, "a crashed consumer's partitions are reassigned"));
-    let mut delays = session.into_iter().chain(pause);
+    let mut delays = session.into_iter().chain(redelivery_delay);
     let (delay, recovery) = delays.find(|(lag, _)| *lag >= retention)?;
     let problem = format!(
         "the retention period is {retention}, but {recovery} only after {delay}, so events expire first"

@@ -33,7 +33,7 @@ pub(super) struct Settings {
     /// True if retried publishes are deduplicated.
     pub(super) idempotent: bool,
     /// The replication settings, if the log is replicated.
-    pub(super) replicated: Option<InSyncSettings>,
+    pub(super) replication: Option<InSyncSettings>,
     /// The subscriptions, grouped by topic. Each index is also the number of a background program.
     pub(super) subscriptions: Vec<SubscriptionPlan>,
 }
@@ -55,13 +55,13 @@ pub(super) struct SubscriptionPlan {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct GroupPlan {
     /// Index of the first member's process.
-    pub(super) first: u32,
+    pub(super) first_process: u32,
     /// Number of members.
-    pub(super) members: u16,
+    pub(super) member_count: u16,
     /// The number of members at the start of the run.
-    pub(super) initial: u16,
+    pub(super) initial_members: u16,
     /// The session timeout.
-    pub(super) session: Span,
+    pub(super) session_timeout: Span,
     pub(super) rebalance: Rebalance,
     /// True for short polling.
     pub(super) short_polls: bool,
@@ -77,10 +77,10 @@ impl Group {
         let initial_members = resolver.initial_replicas(node) as u16;
         let node = &resolver.shape.topology.nodes[node as usize];
         GroupPlan {
-            first: node.first,
-            members: node.replicas as u16,
-            initial: initial_members,
-            session: self.session,
+            first_process: node.first,
+            member_count: node.replicas as u16,
+            initial_members,
+            session_timeout: self.session,
             rebalance: match self.rebalance {
                 Stops::All => Rebalance::Eager,
                 Stops::Moved => Rebalance::Cooperative,
@@ -147,7 +147,7 @@ impl Replicated {
 }
 
 impl Topic {
-    fn subscription(&self) -> SubscriptionSettings {
+    fn subscription_settings(&self) -> SubscriptionSettings {
         SubscriptionSettings {
             order: match self.delivery {
                 Delivery::Log => Order::ByKey,
@@ -170,7 +170,7 @@ impl Broker {
             let plan = |route| SubscriptionPlan {
                 topic: shape.topic(name),
                 route,
-                settings: topic.subscription(),
+                settings: topic.subscription_settings(),
                 retention: topic.retention,
                 group: topic
                     .group
@@ -276,7 +276,7 @@ impl NodeKind for Broker {
         }
         for (name, topic) in &self.topics {
             let path = path.child(name);
-            check_name(name, &topics, &path, issues);
+            check_topic_name(name, &topics, &path, issues);
             if types.contains_key(name) {
                 issues.add(&path, "expected a unique topic name, found the name of a request type; rename the topic");
             }
@@ -326,7 +326,7 @@ impl NodeKind for Broker {
             machine: Some(Arc::new(Settings {
                 durable: self.keeps == Keeps::Disk,
                 idempotent: self.idempotent,
-                replicated: self.replicated.as_ref().map(Replicated::settings),
+                replication: self.replicated.as_ref().map(Replicated::settings),
                 subscriptions,
             })),
             fsync: Some(self.fsync.sampler()),
@@ -335,7 +335,7 @@ impl NodeKind for Broker {
     }
 }
 
-fn check_name(name: &str, topics: &[&str], path: &Path, issues: &mut Issues) {
+fn check_topic_name(name: &str, topics: &[&str], path: &Path, issues: &mut Issues) {
     if !is_name(name) || OPERATIONS.contains(&name) {
         issues.add(
             path,
@@ -445,7 +445,7 @@ impl MachineSettings for Settings {
     /// Expects two simulation events for the fsyncs, plus six for each follower.
     fn expected_events(&self) -> f64 {
         let followers = self
-            .replicated
+            .replication
             .map_or(0, |replication| replication.replicas - 1);
         2.0 + 6.0 * f64::from(followers)
     }

@@ -18,7 +18,7 @@ use netsplit_machines::replication::in_sync::{
     self as machine, InSync, InSyncSettings, Input, Message, Reply, Timer,
 };
 
-use super::log::{Enclosed, Published, Record, event};
+use super::log::{LogRecord, PublishedEvent, TransactionalEvents, delivery_request};
 use super::plan::Settings;
 
 /// A replica of the log, and how far its broker has processed it.
@@ -27,9 +27,9 @@ pub(super) struct ReplicatedLog {
     /// The term in which this replica leads, as last reported to the broker.
     term: Option<u64>,
     /// The last index observed as acknowledged to its publisher.
-    told: u64,
+    acknowledged_index: u64,
     /// The last index passed to subscriptions; `None` until the entries of earlier terms are committed.
-    delivered: Option<u64>,
+    delivered_index: Option<u64>,
 }
 
 /// A change of the log that the broker must handle.
@@ -46,7 +46,7 @@ pub(super) enum LogEvent {
     /// An event was acknowledged to its publisher.
     Acknowledged(Request),
     /// The entries of earlier terms are committed, so delivery can resume from these records.
-    Recovered(Vec<Record>),
+    Recovered(Vec<LogRecord>),
     /// An event is committed.
     Committed(Request),
 }
@@ -57,13 +57,13 @@ impl ReplicatedLog {
         Self {
             replica: Replica::new(number, LogProcess::new(number, settings, is_idempotent)),
             term: None,
-            told: 0,
-            delivered: None,
+            acknowledged_index: 0,
+            delivered_index: None,
         }
     }
 
     /// The 1-based number of the last known leader, or 0 if the leader is unknown.
-    pub(super) fn hint(&self) -> u32 {
+    pub(super) fn leader_hint(&self) -> u32 {
         match &self.replica.protocol.machine {
             InSync::Replica(replica) if replica.election().term > 0 => {
                 replica.election().leader + 1
@@ -73,12 +73,12 @@ impl ReplicatedLog {
     }
 
     /// True if this replica leads and has committed the entries of earlier terms.
-    pub(super) fn delivers(&self) -> bool {
-        self.delivered.is_some()
+    pub(super) fn can_deliver(&self) -> bool {
+        self.delivered_index.is_some()
     }
 
     /// The records of this replica. After a crash, only the durable records remain.
-    pub(super) fn records(&self) -> Vec<Record> {
+    pub(super) fn records(&self) -> Vec<LogRecord> {
         let InSync::Replica(log) = &self.replica.protocol.machine else {
             return Vec::new();
         };
@@ -89,11 +89,11 @@ impl ReplicatedLog {
     /// Crashes the replica, which ends its leadership.
     pub(super) fn crash(&mut self, run: &mut dyn Runtime) {
         self.replica.crash(run);
-        (self.term, self.delivered) = (None, None);
+        (self.term, self.delivered_index) = (None, None);
     }
 
     /// Appends a record that needs no acknowledgement.
-    pub(super) fn append(&mut self, record: Record, run: &mut dyn Runtime) {
+    pub(super) fn append(&mut self, record: LogRecord, run: &mut dyn Runtime) {
         let request = None;
         self.replica.step(
             Input::Append {
@@ -105,7 +105,7 @@ impl ReplicatedLog {
     }
 
     /// The changes since the last call.
-    pub(super) fn log_events(&mut self) -> Vec<LogEvent> {
+    pub(super) fn take_log_events(&mut self) -> Vec<LogEvent> {
         let InSync::Replica(log) = &self.replica.protocol.machine else {
             return Vec::new();
         };
@@ -115,10 +115,10 @@ impl ReplicatedLog {
             if self.term.is_some() {
                 log_events.push(LogEvent::Deposed);
             }
-            (self.term, self.delivered) = (term, None);
+            (self.term, self.delivered_index) = (term, None);
             if term.is_some() {
-                self.told = log.length();
-                let entries = log.entries(0, self.told).iter();
+                self.acknowledged_index = log.length();
+                let entries = log.entries(0, self.acknowledged_index).iter();
                 let log_records: Vec<_> = entries.map(|entry| entry.what).collect();
                 let (last, open) = (last_event(&log_records), unfinished_events(&log_records));
                 log_events.push(LogEvent::Elected { last, open });
@@ -126,21 +126,21 @@ impl ReplicatedLog {
         }
         // Below the minimum ISR size, new events are neither acknowledged nor delivered (KIP-966).
         let limit = if log.lacks_copies() {
-            self.told
+            self.acknowledged_index
         } else {
             u64::MAX
         };
         let confirmed_index = log.confirmed().unwrap_or(0).min(limit);
-        if self.told < confirmed_index {
-            let entries = log.entries(self.told, confirmed_index).iter();
-            let events = entries.flat_map(|entry| entry.what.published());
+        if self.acknowledged_index < confirmed_index {
+            let entries = log.entries(self.acknowledged_index, confirmed_index).iter();
+            let events = entries.flat_map(|entry| entry.what.published_events());
             log_events.extend(events.map(LogEvent::Acknowledged));
-            self.told = confirmed_index;
+            self.acknowledged_index = confirmed_index;
         }
         let Some(commit_index) = log.committed().map(|index| index.min(limit)) else {
             return log_events;
         };
-        match self.delivered.replace(commit_index) {
+        match self.delivered_index.replace(commit_index) {
             None => {
                 let entries = log.entries(0, commit_index).iter();
                 log_events.push(LogEvent::Recovered(
@@ -149,7 +149,7 @@ impl ReplicatedLog {
             }
             Some(delivered_index) => {
                 let entries = log.entries(delivered_index, commit_index).iter();
-                let events = entries.flat_map(|entry| entry.what.published());
+                let events = entries.flat_map(|entry| entry.what.published_events());
                 log_events.extend(events.map(LogEvent::Committed));
             }
         }
@@ -158,25 +158,25 @@ impl ReplicatedLog {
 }
 
 /// The last event in a log, or event 0 if the log has no events.
-fn last_event(records: &[Record]) -> EventId {
+fn last_event(records: &[LogRecord]) -> EventId {
     let mut events = records.iter().rev();
-    let last = events.find_map(|record| record.published().last());
+    let last = events.find_map(|record| record.published_events().last());
     last.map_or(EventId(0), |event| event.event_id())
 }
 
 /// The events that no subscription has finished. They may not have been acknowledged yet.
-fn unfinished_events(records: &[Record]) -> Vec<Request> {
-    let commits = records.iter().filter_map(Record::committed);
+fn unfinished_events(records: &[LogRecord]) -> Vec<Request> {
+    let commits = records.iter().filter_map(LogRecord::committed_delivery);
     let finished_events: SortedSet<_> = commits.map(|(_, event)| event).collect();
-    let events = records.iter().flat_map(Record::published);
+    let events = records.iter().flat_map(LogRecord::published_events);
     let open_events = events.filter(|event| !finished_events.contains(&event.event_id().number()));
     open_events.collect()
 }
 
 /// A replica of the log or its controller, and its timers.
 pub(super) struct LogProcess {
-    machine: InSync<TaskId, Record>,
-    number: u32,
+    machine: InSync<TaskId, LogRecord>,
+    replica_number: u32,
     settings: InSyncSettings,
     timers: Timers<3>,
     /// The last event number that this process assigned. It survives restarts.
@@ -201,7 +201,7 @@ impl LogProcess {
     fn new(number: u32, settings: InSyncSettings, is_idempotent: bool) -> Self {
         Self {
             machine: InSync::recover(settings, number, &[], &mut Vec::new()),
-            number,
+            replica_number: number,
             settings,
             timers: Timers::default(),
             last_event_number: 0,
@@ -212,51 +212,51 @@ impl LogProcess {
     }
 
     /// The next event number. It exceeds all numbers in the log, and is unique across replicas.
-    fn next_number(&self) -> u32 {
+    fn next_event_number(&self) -> u32 {
         let newest_event = match &self.machine {
             InSync::Replica(log) => {
                 let mut entries = log.entries(0, log.length()).iter().rev();
-                entries.find_map(|entry| entry.what.published().last())
+                entries.find_map(|entry| entry.what.published_events().last())
             }
             InSync::Controller(_) => None,
         };
         let last_number = newest_event.map_or(0, |event| event.event_id().number());
         let replicas = self.settings.replicas;
-        (last_number.max(self.last_event_number) / replicas + 1) * replicas + self.number
+        (last_number.max(self.last_event_number) / replicas + 1) * replicas + self.replica_number
     }
 
     /// Gives new events their numbers.
-    fn number(&mut self, record: Record, arrived_at: Instant) -> Record {
+    fn assign_event_numbers(&mut self, record: LogRecord, arrived_at: Instant) -> LogRecord {
         match record {
-            Record::Published(published) => {
-                self.last_event_number = self.next_number();
+            LogRecord::Published(published) => {
+                self.last_event_number = self.next_event_number();
                 let topic = published.event.event_id().topic();
-                Record::Published(Published {
-                    event: event(&published.event, topic, self.last_event_number),
-                    since: arrived_at,
+                LogRecord::Published(PublishedEvent {
+                    event: delivery_request(&published.event, topic, self.last_event_number),
+                    arrived_at,
                     ..published
                 })
             }
-            Record::Handled {
+            LogRecord::Handled {
                 subscription,
                 enclosed,
                 ..
             } => {
-                let numbers = (self.next_number(), self.settings.replicas);
-                let enclosed = Enclosed {
-                    numbers,
+                let numbering = (self.next_event_number(), self.settings.replicas);
+                let enclosed = TransactionalEvents {
+                    numbering,
                     ..enclosed
                 };
                 let last_output = enclosed.events().last();
                 self.last_event_number =
                     last_output.map_or(self.last_event_number, |event| event.event_id().number());
-                Record::Handled {
+                LogRecord::Handled {
                     subscription,
                     enclosed,
                     since: arrived_at,
                 }
             }
-            Record::Committed { .. } => record,
+            LogRecord::Committed { .. } => record,
         }
     }
 
@@ -272,7 +272,9 @@ impl LogProcess {
         let term = log.election().term;
         if known_calls.term != term {
             let entries = log.entries(0, log.length()).iter();
-            let calls = entries.filter_map(|entry| entry.what.call()).collect();
+            let calls = entries
+                .filter_map(|entry| entry.what.publish_call())
+                .collect();
             *known_calls = PublishedCalls { term, calls };
         }
         known_calls.calls.contains(&call)
@@ -290,7 +292,7 @@ impl LogProcess {
         &mut self,
         now: Instant,
         task: TaskId,
-        published: Published,
+        published: PublishedEvent,
         outputs: &mut Vec<Effect<Self>>,
     ) {
         let call = published.call;
@@ -302,7 +304,7 @@ impl LogProcess {
         let old_length = self.length();
         let input = Input::Append {
             request: Some(task),
-            what: self.number(Record::Published(published), now),
+            what: self.assign_event_numbers(LogRecord::Published(published), now),
         };
         self.machine.step(now, input, outputs);
         // The log may have rejected the event.
@@ -314,16 +316,16 @@ impl LogProcess {
 }
 
 impl Protocol for LogProcess {
-    type Message = Message<Record>;
-    type Record = machine::Record<Record>;
+    type Message = Message<LogRecord>;
+    type Record = machine::Record<LogRecord>;
     type Timer = Timer;
     type Reply = Reply;
-    type Input = Input<TaskId, Record>;
+    type Input = Input<TaskId, LogRecord>;
 
     const USES_MONOTONIC_CLOCK: bool = true;
 
     fn recover(&mut self, _: u32, log: &[Self::Record], outputs: &mut Vec<Effect<Self>>) {
-        self.machine = InSync::recover(self.settings, self.number, log, outputs);
+        self.machine = InSync::recover(self.settings, self.replica_number, log, outputs);
         if std::mem::take(&mut self.has_left)
             && let InSync::Replica(log) = &self.machine
         {
@@ -335,10 +337,10 @@ impl Protocol for LogProcess {
         match input {
             Input::Append {
                 request: Some(task),
-                what: Record::Published(published),
+                what: LogRecord::Published(published),
             } => self.publish(now, task, published, outputs),
             Input::Append { request, what } => {
-                let record = self.number(what, now);
+                let record = self.assign_event_numbers(what, now);
                 self.machine.step(
                     now,
                     Input::Append {
@@ -358,17 +360,17 @@ impl Protocol for LogProcess {
         if let Some(known_calls) = &mut self.published_calls {
             *known_calls = PublishedCalls::default();
         }
-        self.machine = InSync::recover(self.settings, self.number, log, &mut Vec::new());
+        self.machine = InSync::recover(self.settings, self.replica_number, log, &mut Vec::new());
     }
 
     fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
         Ok(Input::Append {
             request: Some(task),
             // The time and the event number are assigned on append.
-            what: Record::Published(Published {
+            what: LogRecord::Published(PublishedEvent {
                 event: *request,
                 call: request.call,
-                since: Instant::ZERO,
+                arrived_at: Instant::ZERO,
             }),
         })
     }
@@ -435,7 +437,7 @@ impl Protocol for LogProcess {
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
         let settings = settings.as_any().downcast_ref::<Settings>();
-        if let Some(settings) = settings.and_then(|broker| broker.replicated) {
+        if let Some(settings) = settings.and_then(|broker| broker.replication) {
             self.settings = settings;
             self.machine.configure(settings);
         }

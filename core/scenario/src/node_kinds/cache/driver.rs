@@ -18,15 +18,15 @@ use super::plan::Settings;
 pub(super) struct CacheDriver {
     settings: Settings,
     /// The instance number.
-    number: u32,
+    instance_number: u32,
     cache: Cache<TaskId>,
     /// The last unflushed write of each key.
-    buffered: SortedMap<u32, BufferedWrite>,
+    buffered_writes: SortedMap<u32, BufferedWrite>,
     /// The purpose of each running timer, by generation.
     timers: SortedMap<u32, TimerPurpose>,
     /// The generation of the most recent timer.
-    sequence: u32,
-    draws: u64,
+    timer_generation: u32,
+    draw_count: u64,
     /// True until the cache crashes or is flushed. While it is true, a cache with a fixed hit ratio assumes that a key without an entry has its
     /// initial value.
     is_intact: bool,
@@ -37,7 +37,7 @@ pub(super) struct CacheDriver {
 struct BufferedWrite {
     request: Request,
     /// True while the flush is in flight.
-    sent: bool,
+    is_flushing: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -53,19 +53,19 @@ impl CacheDriver {
         Self {
             cache: Cache::new(settings.cache),
             settings,
-            number,
-            buffered: SortedMap::new(),
+            instance_number: number,
+            buffered_writes: SortedMap::new(),
             timers: SortedMap::new(),
-            sequence: 0,
-            draws: 0,
+            timer_generation: 0,
+            draw_count: 0,
             is_intact: false,
         }
     }
 
     /// Draws a uniform random number.
     fn draw_uniform(&mut self, run: &dyn Runtime) -> f64 {
-        self.draws += 1;
-        let key = DrawKey::ordinal(self.draws);
+        self.draw_count += 1;
+        let key = DrawKey::ordinal(self.draw_count);
         run.draw(Purpose::Timer, key).uniform()
     }
 
@@ -73,7 +73,7 @@ impl CacheDriver {
     fn preload(&mut self, run: &dyn Runtime) {
         let keys_by_instance = Arc::clone(&self.settings.warm);
         let keys = keys_by_instance
-            .get(self.number as usize)
+            .get(self.instance_number as usize)
             .or(keys_by_instance.first());
         for key in keys.into_iter().flatten().rev() {
             let age = self.draw_uniform(run);
@@ -82,8 +82,8 @@ impl CacheDriver {
     }
 
     fn wake_after(&mut self, delay: Span, purpose: TimerPurpose, run: &mut dyn Runtime) {
-        self.sequence += 1;
-        let generation = self.sequence;
+        self.timer_generation += 1;
+        let generation = self.timer_generation;
         self.timers.insert(generation, purpose);
         run.wake_after(
             delay,
@@ -97,7 +97,10 @@ impl CacheDriver {
     /// Responds with a hit or a miss. A coalesced request gets its response later.
     fn handle_lookup(&mut self, task: TaskId, key: u32, run: &mut dyn Runtime) {
         let sample = self.draw_uniform(run);
-        let buffered_value = self.buffered.get(&key).map(|write| write.request.written());
+        let buffered_value = self
+            .buffered_writes
+            .get(&key)
+            .map(|write| write.request.written());
         let lookup = match (buffered_value, self.settings.hit_ratio) {
             (Some(value), _) => Lookup::Hit(value),
             (None, Some(ratio)) if sample >= ratio => Lookup::Load,
@@ -132,7 +135,7 @@ impl CacheDriver {
     }
 
     /// Invalidates an entry. If the hit ratio is fixed, it already accounts for misses after writes, so the entry gets the new value instead.
-    fn drop(&mut self, request: &Request, run: &mut dyn Runtime) {
+    fn invalidate(&mut self, request: &Request, run: &mut dyn Runtime) {
         let key = request.key;
         let waiters = match self.settings.hit_ratio {
             Some(_) => self
@@ -144,7 +147,7 @@ impl CacheDriver {
     }
 
     /// Stores a value. A write replaces the entry, whereas a value loaded from the store completes a cache fill.
-    fn keep(&mut self, request: &Request, run: &mut dyn Runtime) {
+    fn store_value(&mut self, request: &Request, run: &mut dyn Runtime) {
         let (now, sample) = (run.local_now(), self.draw_uniform(run));
         let (key, value) = (request.key, request.value);
         let waiters = if request.payload() == Payload::Value(written_by(request.request)) {
@@ -159,22 +162,22 @@ impl CacheDriver {
 
     /// Buffers a write and schedules its flush.
     fn write_behind(&mut self, request: &Request, delay: Span, run: &mut dyn Runtime) {
-        self.keep(request, run);
+        self.store_value(request, run);
         let write = BufferedWrite {
             request: *request,
-            sent: false,
+            is_flushing: false,
         };
-        let previous_write = self.buffered.insert(request.key, write);
+        let previous_write = self.buffered_writes.insert(request.key, write);
         // A flush that is already scheduled will send the new value.
-        if previous_write.is_none_or(|previous| previous.sent) {
+        if previous_write.is_none_or(|previous| previous.is_flushing) {
             self.wake_after(delay, TimerPurpose::Save(request.key), run);
         }
     }
 
-    fn report(&self, run: &mut dyn Runtime) {
+    fn report_state(&self, run: &mut dyn Runtime) {
         run.report(&[(ReportName::Keys, self.cache.len() as u64)]);
         if self.settings.delay.is_some() {
-            run.report(&[(ReportName::Unsynced, self.buffered.len() as u64)]);
+            run.report(&[(ReportName::Unsynced, self.buffered_writes.len() as u64)]);
         }
     }
 }
@@ -185,7 +188,7 @@ impl Driver for CacheDriver {
         if incarnation == 0 {
             self.preload(run);
         }
-        self.report(run);
+        self.report_state(run);
     }
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
@@ -194,23 +197,25 @@ impl Driver for CacheDriver {
             (Verb::Write | Verb::CompareAndSet | Verb::Event, delay) => {
                 match delay {
                     Some(delay) => self.write_behind(request, delay, run),
-                    None if request.payload() == Payload::Invalidate => self.drop(request, run),
-                    None => self.keep(request, run),
+                    None if request.payload() == Payload::Invalidate => {
+                        self.invalidate(request, run)
+                    }
+                    None => self.store_value(request, run),
                 }
                 run.reply(task, Outcome::Success, 0);
             }
         }
-        self.report(run);
+        self.report_state(run);
     }
 
     fn consult(&mut self, task: TaskId, action: Deed, request: &Request, run: &mut dyn Runtime) {
         match action {
             Deed::Recall => return self.handle_lookup(task, request.key, run),
-            Deed::Keep => self.keep(request, run),
-            Deed::Drop => self.drop(request, run),
+            Deed::Keep => self.store_value(request, run),
+            Deed::Drop => self.invalidate(request, run),
         }
         run.reply(task, Outcome::Success, 0);
-        self.report(run);
+        self.report_state(run);
     }
 
     /// Handles the result of a write-behind flush. A failed flush is retried.
@@ -223,19 +228,19 @@ impl Driver for CacheDriver {
         run: &mut dyn Runtime,
     ) {
         let key = request.key;
-        let Some(write) = self.buffered.get_mut(&key) else {
+        let Some(write) = self.buffered_writes.get_mut(&key) else {
             return;
         };
         if write.request.request != request.request {
             return;
         }
         if outcome.is_success() {
-            self.buffered.remove(&key);
+            self.buffered_writes.remove(&key);
         } else if let Some(delay) = self.settings.delay {
-            write.sent = false;
+            write.is_flushing = false;
             self.wake_after(delay, TimerPurpose::Save(key), run);
         }
-        self.report(run);
+        self.report_state(run);
     }
 
     fn flush(&mut self) {
@@ -252,8 +257,8 @@ impl Driver for CacheDriver {
                 self.repeat_lookups(key, waiters, run);
             }
             Some(TimerPurpose::Save(key)) => {
-                if let Some(write) = self.buffered.get_mut(&key) {
-                    write.sent = true;
+                if let Some(write) = self.buffered_writes.get_mut(&key) {
+                    write.is_flushing = true;
                     run.start_with(0, &write.request, write.request.payload());
                 }
             }
@@ -265,15 +270,15 @@ impl Driver for CacheDriver {
 
     /// Empties the cache, and records unsent write-behind writes as lost.
     fn crash(&mut self, run: &mut dyn Runtime) {
-        for (key, write) in std::mem::take(&mut self.buffered) {
-            if !write.sent {
+        for (key, write) in std::mem::take(&mut self.buffered_writes) {
+            if !write.is_flushing {
                 let value = write.request.written();
                 run.observe(Observed::Lost { key, value });
             }
         }
         self.cache = Cache::new(self.settings.cache);
         self.timers.clear();
-        self.report(run);
+        self.report_state(run);
     }
 
     fn lose_disk(&mut self) {}

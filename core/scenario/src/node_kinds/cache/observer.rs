@@ -33,14 +33,14 @@ pub(in crate::node_kinds) const CACHES: Observer = Observer {
         unit: Unit::Share,
         applies: has_caches,
         lines: |facts| {
-            let course = Course::of(facts.recording);
+            let time_axis = Course::of(facts.recording);
             let count = |only_hits: bool| {
                 let matching_lookups = all_lookups(facts).filter(|(_, hit)| *hit || !only_hits);
-                course.count(matching_lookups.map(|(observation, _)| observation.at))
+                time_axis.count(matching_lookups.map(|(observation, _)| observation.at))
             };
             vec![Line::new(
                 "hits",
-                course.shares(&count(true), &count(false)),
+                time_axis.shares(&count(true), &count(false)),
             )]
         },
     }],

@@ -42,7 +42,7 @@ impl Cache {
         self.store.is_some() && self.write == WriteMode::Behind
     }
 
-    fn machine(&self, resolver: &mut Resolver<'_>) -> Settings {
+    fn machine_settings(&self, resolver: &mut Resolver<'_>) -> Settings {
         let warm_entry = resolver.tables.warm_keys.entry(resolver.node);
         let hit_ratio = NodeKeys::of(resolver.scenario, resolver.name)
             .cache
@@ -175,7 +175,7 @@ impl NodeKind for Cache {
         Ok(NodeSettings {
             pool: self.pool(),
             handlers,
-            machine: Some(Arc::new(self.machine(resolver))),
+            machine: Some(Arc::new(self.machine_settings(resolver))),
             ..NodeSettings::default()
         })
     }

@@ -21,7 +21,7 @@ impl Cache {
         let (mut hashing, mut seen_keys) = (LoadBalancer::new(0..shards), SortedSet::new());
         let mut free_entries = u64::from(shards) * u64::from(self.capacity);
         let ranges = key_ranges(site);
-        let keys = by_popularity(&ranges).filter(|key| seen_keys.insert(*key));
+        let keys = keys_by_popularity(&ranges).filter(|key| seen_keys.insert(*key));
         for key in keys {
             let shard_keys = &mut keys_by_shard[hashing.spread_by_key(key, &[]) as usize];
             if shard_keys.len() < self.capacity as usize {
@@ -52,7 +52,7 @@ fn key_ranges(site: Site<'_>) -> Vec<Range<u32>> {
         let types = mix.requests.iter();
         let types = types.filter_map(|name| site.scenario.requests.get(name));
         let key_count = types
-            .map(|request_type| mix.keys_of(request_type).0)
+            .map(|request_type| mix.key_count_and_skew(request_type).0)
             .max()
             .unwrap_or(mix.keys);
         ranges.push(mix.first..mix.first + key_count);
@@ -62,7 +62,7 @@ fn key_ranges(site: Site<'_>) -> Vec<Range<u32>> {
 }
 
 /// Yields the first key of each range, then the second key, and so on, because a skewed workload favours its lowest keys.
-fn by_popularity(ranges: &[Range<u32>]) -> impl Iterator<Item = u32> {
+fn keys_by_popularity(ranges: &[Range<u32>]) -> impl Iterator<Item = u32> {
     let max_length = ranges.first().map_or(0, |range| range.end - range.start);
     (0..max_length).flat_map(move |rank| {
         ranges.iter().map_while(move |range| {

@@ -53,9 +53,9 @@ impl NodeKind for Client {
         if let Workload::Closed(closed) = workload
             && closed.journey.len() > MAX_JOURNEY_LENGTH
         {
-            let found = closed.journey.len();
+            let journey_length = closed.journey.len();
             let problem = format!(
-                "expected a user journey of at most {MAX_JOURNEY_LENGTH} operations, found {found}"
+                "expected a user journey of at most {MAX_JOURNEY_LENGTH} operations, found {journey_length}"
             );
             issues.add(&path.child("journey"), problem);
         }
@@ -68,13 +68,13 @@ impl NodeKind for Client {
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let workload = &resolver.scenario.workload[resolver.name];
-        let mix = mix(workload.mix(), resolver).map_err(|problem| Issue {
+        let mix = resolve_mix(workload.mix(), resolver).map_err(|problem| Issue {
             path: format!("workload.{}.mix", resolver.name),
             problem,
         })?;
         Ok(NodeSettings {
             workload: Some(WorkloadSettings {
-                load: load(workload),
+                load: resolve_load(workload),
                 mix,
                 first: workload.mix().first,
             }),
@@ -106,7 +106,7 @@ fn check_types(type_names: &[String], site: Site<'_>, path: &Path, issues: &mut 
 }
 
 /// Resolves the mix of a client's requests.
-fn mix(mix: &Mix, resolver: &mut Resolver<'_>) -> Result<MixSettings, String> {
+fn resolve_mix(mix: &Mix, resolver: &mut Resolver<'_>) -> Result<MixSettings, String> {
     if mix.requests.is_empty() {
         return Ok(MixSettings::Plain {
             reads: mix.reads.0,
@@ -122,7 +122,7 @@ fn mix(mix: &Mix, resolver: &mut Resolver<'_>) -> Result<MixSettings, String> {
     let mut settings = Vec::new();
     for (name, request_type) in used_types() {
         cumulative_share += request_type.share / total_weight;
-        let (keys, skew) = mix.keys_of(request_type);
+        let (keys, skew) = mix.key_count_and_skew(request_type);
         settings.push(TypeSettings {
             kind: resolver.kind_of(name),
             up_to: cumulative_share,
@@ -148,7 +148,7 @@ fn check_rate_curve(workload: &Workload, path: &Path, issues: &mut Issues) {
     }
 }
 
-fn load(workload: &Workload) -> Load {
+fn resolve_load(workload: &Workload) -> Load {
     match workload {
         Workload::Open(open) => Load::Open {
             curve: rate_curve(open),

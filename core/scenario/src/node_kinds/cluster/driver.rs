@@ -50,15 +50,15 @@ impl TracedMessage for SwimMessage {
 pub(super) struct ClusterDriver<D> {
     detector: D,
     /// The member number within the cluster.
-    number: u32,
-    size: u32,
+    member_number: u32,
+    cluster_size: u32,
     /// The process index of the cluster's first member.
-    first: u32,
+    first_process: u32,
     /// The incarnation: the number of crashes so far.
     life: u32,
     /// The numbers of steps taken and messages sent so far, across restarts.
-    steps: u64,
-    sent: u32,
+    step_count: u64,
+    messages_sent: u32,
 }
 
 /// Number of low bits of a timer number that hold its purpose. The higher bits hold the incarnation.
@@ -68,28 +68,28 @@ impl<D: ConfigurableDetector> ClusterDriver<D> {
     pub(super) fn new(detector: D, first: u32, number: u32, size: u32) -> Self {
         Self {
             detector,
-            number,
-            size,
-            first,
+            member_number: number,
+            cluster_size: size,
+            first_process: first,
             life: 0,
-            steps: 0,
-            sent: 0,
+            step_count: 0,
+            messages_sent: 0,
         }
     }
 
     fn step(&mut self, input: Input<D::Message>, run: &mut dyn Runtime) {
-        self.steps += 1;
-        let draw = run.draw(Purpose::Probe, DrawKey::ordinal(self.steps));
+        self.step_count += 1;
+        let draw = run.draw(Purpose::Probe, DrawKey::ordinal(self.step_count));
         let mut outputs = Vec::new();
         self.detector
             .step(run.monotonic_now(), input, draw, &mut outputs);
         for output in outputs {
             match output {
                 Output::Send { to, message } => {
-                    self.sent += 1;
+                    self.messages_sent += 1;
                     let kind = message.kind();
                     let payload = run.letters().post(message);
-                    run.send(to, self.sent, kind, payload);
+                    run.send(to, self.messages_sent, kind, payload);
                 }
                 Output::Wake { wake, min, max } => {
                     let key = TimerKey {
@@ -99,8 +99,8 @@ impl<D: ConfigurableDetector> ClusterDriver<D> {
                     run.set_timer(key, min, max);
                 }
                 Output::Thinks { of, opinion } => {
-                    self.observe(of, opinion, run);
-                    self.report(run);
+                    self.observe_opinion(of, opinion, run);
+                    self.report_membership(run);
                 }
             }
         }
@@ -108,23 +108,23 @@ impl<D: ConfigurableDetector> ClusterDriver<D> {
 
     /// The lowest-numbered member that this process does not consider failed.
     fn leader(&self) -> u32 {
-        let mut lower_members = 0..self.number;
+        let mut lower_members = 0..self.member_number;
         let first_live_member =
             lower_members.find(|member| self.detector.opinion(*member) != Opinion::Failed);
-        first_live_member.unwrap_or(self.number)
+        first_live_member.unwrap_or(self.member_number)
     }
 
-    fn report(&self, run: &mut dyn Runtime) {
-        let live_members =
-            (0..self.size).filter(|member| self.detector.opinion(*member) != Opinion::Failed);
+    fn report_membership(&self, run: &mut dyn Runtime) {
+        let live_members = (0..self.cluster_size)
+            .filter(|member| self.detector.opinion(*member) != Opinion::Failed);
         run.report(&[
             (ReportName::Members, live_members.count() as u64),
             (ReportName::Leader, u64::from(self.leader()) + 1),
         ]);
     }
 
-    fn observe(&self, member: u32, opinion: Opinion, run: &mut dyn Runtime) {
-        let process = self.first + member;
+    fn observe_opinion(&self, member: u32, opinion: Opinion, run: &mut dyn Runtime) {
+        let process = self.first_process + member;
         run.observe(Observed::Thinks {
             of: process,
             opinion,
@@ -136,15 +136,15 @@ impl<D: ConfigurableDetector> Driver for ClusterDriver<D> {
     fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         self.life = incarnation;
         if incarnation > 0 {
-            self.observe(self.number, Opinion::Up, run);
+            self.observe_opinion(self.member_number, Opinion::Up, run);
         }
         self.step(Input::Started, run);
-        self.report(run);
+        self.report_membership(run);
     }
 
     fn act(&mut self, task: TaskId, _: &Request, run: &mut dyn Runtime) {
         match self.leader() {
-            leader if leader == self.number => run.reply(task, Outcome::Success, 0),
+            leader if leader == self.member_number => run.reply(task, Outcome::Success, 0),
             leader => run.reply(task, Outcome::NotLeader, leader + 1),
         }
     }
@@ -171,7 +171,7 @@ impl<D: ConfigurableDetector> Driver for ClusterDriver<D> {
     /// Starts a new incarnation, which invalidates the running timers.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.life += 1;
-        self.observe(self.number, Opinion::Failed, run);
+        self.observe_opinion(self.member_number, Opinion::Failed, run);
     }
 
     fn lose_disk(&mut self) {}

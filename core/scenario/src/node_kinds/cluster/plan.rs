@@ -21,9 +21,9 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Settings {
     /// The index of the cluster's first process.
-    first: u32,
-    pub(super) pace: Pace,
-    pub(super) by: DetectorSettings,
+    first_process: u32,
+    pub(super) timing: Pace,
+    pub(super) detector: DetectorSettings,
 }
 
 /// The detector, with its settings.
@@ -105,13 +105,13 @@ impl NodeKind for Cluster {
 impl Cluster {
     fn detector_settings(&self, first_process: u32) -> Settings {
         Settings {
-            first: first_process,
-            pace: Pace {
+            first_process,
+            timing: Pace {
                 interval: self.interval,
                 grace: self.grace,
                 together: self.together,
             },
-            by: match &self.detector {
+            detector: match &self.detector {
                 Detector::Timeout(detector) => DetectorSettings::Timeout(detector.timeout),
                 Detector::Phi(detector) => DetectorSettings::Phi(PhiSettings {
                     threshold: (detector.phi * 1000.0) as u32,
@@ -136,39 +136,43 @@ impl Cluster {
 
 impl ConfigurableDetector for Heartbeats<FixedTimeout> {
     fn configure(&mut self, settings: &Settings) {
-        if let DetectorSettings::Timeout(timeout) = settings.by {
-            self.configure(settings.pace, timeout);
+        if let DetectorSettings::Timeout(timeout) = settings.detector {
+            self.configure(settings.timing, timeout);
         }
     }
 }
 
 impl ConfigurableDetector for Heartbeats<PhiAccrual> {
     fn configure(&mut self, settings: &Settings) {
-        if let DetectorSettings::Phi(phi) = settings.by {
-            self.configure(settings.pace, phi);
+        if let DetectorSettings::Phi(phi) = settings.detector {
+            self.configure(settings.timing, phi);
         }
     }
 }
 
 impl ConfigurableDetector for Probes {
     fn configure(&mut self, settings: &Settings) {
-        if let DetectorSettings::Probe(probe) = settings.by {
-            self.configure(settings.pace, probe);
+        if let DetectorSettings::Probe(probe) = settings.detector {
+            self.configure(settings.timing, probe);
         }
     }
 }
 
 impl ConfigurableDetector for Swim {
     fn configure(&mut self, settings: &Settings) {
-        if let DetectorSettings::Swim(swim) = settings.by {
-            self.configure(settings.pace, swim);
+        if let DetectorSettings::Swim(swim) = settings.detector {
+            self.configure(settings.timing, swim);
         }
     }
 }
 
 impl MachineSettings for Settings {
     fn driver(&self, number: u32, size: u32) -> Box<dyn Driver> {
-        let Self { first, pace, by } = *self;
+        let Self {
+            first_process: first,
+            timing: pace,
+            detector: by,
+        } = *self;
         match by {
             DetectorSettings::Timeout(settings) => {
                 let detector = Heartbeats::<FixedTimeout>::new(pace, settings, number, size);

@@ -15,7 +15,7 @@ use crate::stores::Idempotency;
 use crate::stores::{self, StoreMode};
 
 impl Database {
-    fn mode(&self) -> &dyn StoreMode {
+    fn replication_mode(&self) -> &dyn StoreMode {
         stores::of(&self.replication)
     }
 
@@ -24,7 +24,7 @@ impl Database {
     }
 
     /// The equivalent key-value store, without the database's other options.
-    fn store(&self) -> Store {
+    fn equivalent_store(&self) -> Store {
         Store {
             replication: self.replication.clone(),
             read: self.read.clone(),
@@ -39,7 +39,7 @@ impl Database {
     fn store_settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         Ok(NodeSettings {
             pool: self.pool(),
-            ..self.store().settings(resolver)?
+            ..self.equivalent_store().settings(resolver)?
         })
     }
 
@@ -110,7 +110,7 @@ impl Database {
 
 impl NodeKind for Database {
     fn traits(&self) -> Traits {
-        let mut traits = self.store().traits();
+        let mut traits = self.equivalent_store().traits();
         if self.option_with_wal().is_some() {
             // A retry becomes a new record, which the replication protocol cannot recognise.
             traits.remembers_requests = self.idempotency_keys().is_some();
@@ -138,15 +138,15 @@ impl NodeKind for Database {
 
     fn hosting(&self) -> Hosting<'_> {
         Hosting {
-            replicas: self.mode().replicas(),
-            auxiliaries: self.mode().auxiliaries(),
+            replicas: self.replication_mode().replicas(),
+            auxiliaries: self.replication_mode().auxiliaries(),
             zones: self.zones(),
             price: self.price,
         }
     }
 
     fn has_failover_monitor(&self) -> bool {
-        self.mode().has_failover_monitor()
+        self.replication_mode().has_failover_monitor()
     }
 
     fn concurrency(&self) -> Option<u32> {
@@ -181,11 +181,11 @@ impl NodeKind for Database {
     }
 
     fn peer_messages(&self) -> &'static [MessageKind] {
-        self.mode().messages()
+        self.replication_mode().messages()
     }
 
     fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
-        self.store().check(site, path, issues);
+        self.equivalent_store().check(site, path, issues);
         super::check::check(self, path, issues);
         if let Some(outbox) = &self.outbox {
             site.check_event(&outbox.publish, &outbox.to, &path.child("outbox"), issues);
@@ -193,11 +193,11 @@ impl NodeKind for Database {
     }
 
     fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
-        self.store().notices(site, path)
+        self.equivalent_store().notices(site, path)
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        self.mode().weaknesses()
+        self.replication_mode().weaknesses()
     }
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {

@@ -35,17 +35,17 @@ pub(super) struct Settings {
     /// Names of the columns.
     pub(super) columns: Vec<String>,
     /// The initial values of a row.
-    pub(super) start: Vec<i64>,
-    pub(super) rows: u32,
+    pub(super) initial_row: Vec<i64>,
+    pub(super) row_count: u32,
     /// The statements of each transaction, by index.
     pub(super) transactions: Vec<Vec<TimedStatement>>,
-    pub(super) rules: Vec<Formula>,
+    pub(super) invariants: Vec<Formula>,
     /// Conditions that rows should meet at the end.
     pub(super) at_rest: Vec<Formula>,
     /// True if transactions with a stale fencing token are aborted.
     pub(super) fencing: bool,
     /// The service times of plain requests, if the driver simulates them. Otherwise the node's handlers do.
-    pub(super) plain_times: Option<PlainTimes>,
+    pub(super) plain_times: Option<PlainServiceTimes>,
     pub(super) idempotency: Option<Idempotency>,
     pub(super) outbox: Option<OutboxSettings>,
     /// True if observers compare the database's rows with published events.
@@ -67,7 +67,7 @@ pub(super) enum Storage {
 
 /// Service times of plain requests.
 #[derive(Clone, Debug)]
-pub(super) struct PlainTimes {
+pub(super) struct PlainServiceTimes {
     pub(super) read: Sampler,
     pub(super) write: Sampler,
 }
@@ -75,9 +75,9 @@ pub(super) struct PlainTimes {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct OutboxSettings {
     topic: RequestKind,
-    pub(super) poll: Span,
+    pub(super) poll_interval: Span,
     /// The number of events between checkpoints, if the outbox uses change data capture (CDC).
-    pub(super) checkpoint: Option<u32>,
+    pub(super) events_per_checkpoint: Option<u32>,
 }
 
 /// The nodes whose rows observers compare with published events.
@@ -95,7 +95,9 @@ pub(in crate::node_kinds) fn outboxes(
 }
 
 /// The databases that have transactions.
-pub(super) fn transactional(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &Settings)> {
+pub(super) fn transactional_databases(
+    plan: &Plan,
+) -> impl Iterator<Item = (&NodeShape, &Settings)> {
     let nodes = plan.nodes_with::<Settings>();
     nodes.filter(|(_, settings)| !settings.transactions.is_empty())
 }
@@ -114,7 +116,7 @@ fn storage(node: &Database, store: Option<Arc<dyn MachineSettings>>) -> Storage 
 #[derive(Clone, Debug)]
 pub(super) struct TimedStatement {
     pub(super) statement: Statement,
-    pub(super) time: Sampler,
+    pub(super) service_time: Sampler,
 }
 
 impl Settings {
@@ -134,8 +136,8 @@ impl Settings {
                 | params::Statement::Write(_) => &node.statement,
             };
             Some(TimedStatement {
-                statement: resolve(statement, &columns)?,
-                time: time.sampler(),
+                statement: resolve_statement(statement, &columns)?,
+                service_time: time.sampler(),
             })
         };
         let transactions = node.transactions.values();
@@ -149,15 +151,15 @@ impl Settings {
             replicas: stores::of(&node.replication).replicas(),
             storage: storage(node, store),
             deadlock_timeout: node.deadlock_timeout,
-            plain_times: (!node.transactions.is_empty()).then(|| PlainTimes {
+            plain_times: (!node.transactions.is_empty()).then(|| PlainServiceTimes {
                 read: node.read.sampler(),
                 write: node.write.sampler(),
             }),
             idempotency: node.idempotency_keys().cloned(),
             outbox: node.outbox.as_ref().map(|outbox| OutboxSettings {
                 topic: resolver.shape.topic(&outbox.publish),
-                poll: outbox.poll,
-                checkpoint: outbox.capture.as_ref().map(|capture| capture.checkpoint),
+                poll_interval: outbox.poll,
+                events_per_checkpoint: outbox.capture.as_ref().map(|capture| capture.checkpoint),
             }),
             observes_rows,
             coordinators: Coordinators::new(resolver),
@@ -167,12 +169,12 @@ impl Settings {
                 params::Isolation::Serializable => Isolation::Serializable,
                 params::Isolation::SerializableSnapshot => Isolation::SerializableSnapshot,
             },
-            start: node.values.values().copied().map(i64::from).collect(),
-            rows: node.rows,
+            initial_row: node.values.values().copied().map(i64::from).collect(),
+            row_count: node.rows,
             transactions: transactions
                 .map(|statements| statements.iter().filter_map(timed_statement).collect())
                 .collect(),
-            rules: formulas(&node.rules),
+            invariants: formulas(&node.rules),
             at_rest: formulas(&node.at_rest),
             fencing: node.fencing,
             columns: node.values.keys().cloned().collect(),
@@ -180,10 +182,10 @@ impl Settings {
     }
 
     /// The display name of an item: its column, and its row if there are several rows.
-    pub(super) fn name_of(&self, item: u32) -> String {
+    pub(super) fn item_name(&self, item: u32) -> String {
         let columns = self.columns.len() as u32;
         let column = &self.columns[(item % columns) as usize];
-        match self.rows {
+        match self.row_count {
             1 => column.clone(),
             _ => format!("{column} of row {}", item / columns),
         }
@@ -194,7 +196,7 @@ fn formula(expression: &Expression, columns: &[&str]) -> Option<Formula> {
     Formula::new(expression.clone(), columns).ok()
 }
 
-fn resolve(statement: &params::Statement, columns: &[&str]) -> Option<Statement> {
+fn resolve_statement(statement: &params::Statement, columns: &[&str]) -> Option<Statement> {
     let column_index = |name: &String| {
         let index = columns.iter().position(|column| column == name);
         index.map(|index| index as u32)
@@ -219,7 +221,7 @@ fn resolve(statement: &params::Statement, columns: &[&str]) -> Option<Statement>
 impl Settings {
     /// Applies the writes of `transactions` to the initial row. Returns the resulting row and the written columns.
     pub(super) fn dry_run(&self, transactions: &[u32]) -> (Vec<i64>, SortedSet<usize>) {
-        let (mut row, mut written_columns) = (self.start.clone(), SortedSet::new());
+        let (mut row, mut written_columns) = (self.initial_row.clone(), SortedSet::new());
         let indices = transactions.iter();
         let procedures = indices.filter_map(|index| self.transactions.get(*index as usize));
         for step in procedures.flatten() {
@@ -268,7 +270,12 @@ impl MachineSettings for Settings {
 
     fn column_changes(&self, transaction: u32) -> Vec<(u32, i64)> {
         let (row, written_columns) = self.dry_run(&[transaction]);
-        let change = |column: usize| (column as u32, row[column].wrapping_sub(self.start[column]));
+        let change = |column: usize| {
+            (
+                column as u32,
+                row[column].wrapping_sub(self.initial_row[column]),
+            )
+        };
         written_columns.into_iter().map(change).collect()
     }
 

@@ -21,21 +21,21 @@ const MAX_AMOUNT: u32 = 100;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PollRequest {
     /// The trace ID that the projection and its event store use for polls.
-    pub(super) conversation: u64,
+    pub(super) trace_id: u64,
     /// The projection's offset in the log.
-    pub(super) after: u32,
+    pub(super) offset: u32,
     /// The maximum batch size.
-    pub(super) most: u32,
+    pub(super) max_batch_size: u32,
 }
 
 /// Events for a projection.
 #[derive(Clone, Debug)]
 pub(super) struct Batch {
     /// The offset of the first event in the batch.
-    pub(super) after: u32,
+    pub(super) offset: u32,
     pub(super) events: Vec<EntityEvent>,
     /// The length of the log.
-    pub(super) all: u32,
+    pub(super) log_length: u32,
 }
 
 /// An event store's state machine, its disk, and its snapshot or replay stage.
@@ -47,9 +47,9 @@ pub(super) struct EventStoreDriver {
     /// The generation of the current timer. Older timers are ignored.
     timer_generation: u32,
     /// The current code version.
-    code: u32,
+    code_version: u32,
     /// The last balance reported to observers for each entity.
-    observed: SortedMap<u32, i32>,
+    reported_balances: SortedMap<u32, i32>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -79,8 +79,8 @@ impl EventStoreDriver {
             disk: Disk::default(),
             stage: Stage::Open,
             timer_generation: 0,
-            code: 0,
-            observed: SortedMap::new(),
+            code_version: 0,
+            reported_balances: SortedMap::new(),
         }
     }
 
@@ -103,7 +103,7 @@ impl EventStoreDriver {
                 self.disk.append(event);
                 // The event was just appended, so it always waits for the next fsync.
                 self.disk.wait(DiskWaiter::Event(task, event));
-                self.sync(run);
+                self.start_sync(run);
             }
             Appended::Known => self.reply_when_durable(task, request.key, Outcome::Success, run),
             Appended::Refused => self.reply_when_durable(task, request.key, Outcome::Conflict, run),
@@ -129,7 +129,7 @@ impl EventStoreDriver {
     }
 
     /// Starts an fsync, unless the disk is busy.
-    fn sync(&mut self, run: &mut dyn Runtime) {
+    fn start_sync(&mut self, run: &mut dyn Runtime) {
         if self.stage == Stage::Open {
             begin_sync(&mut self.disk, run);
         }
@@ -139,7 +139,7 @@ impl EventStoreDriver {
     fn apply_count(&self, event: &EntityEvent, run: &dyn Runtime) -> i32 {
         let key = DrawKey::ordinal(u64::from(event.id));
         let draw = run.lasting_draw(Purpose::Error, key);
-        let hits_bug = draw.chance(self.settings.bug);
+        let hits_bug = draw.chance(self.settings.double_apply_ratio);
         if hits_bug { 2 } else { 1 }
     }
 
@@ -148,7 +148,7 @@ impl EventStoreDriver {
         let count = self.apply_count(&event, run);
         let balance = self.machine.apply(event, count).balance;
         let EntityEvent { entity, id, amount } = event;
-        self.observed.insert(entity, balance);
+        self.reported_balances.insert(entity, balance);
         run.observe(Observed::Source(SourceChange::Appended {
             entity,
             id,
@@ -161,18 +161,18 @@ impl EventStoreDriver {
     fn begin_snapshot(&mut self, run: &mut dyn Runtime) {
         let new_events = self.replay_backlog();
         let is_due = |interval: u32| new_events >= u64::from(interval);
-        if self.stage == Stage::Open && self.settings.snapshots.is_some_and(is_due) {
+        if self.stage == Stage::Open && self.settings.events_per_snapshot.is_some_and(is_due) {
             let entities = self.machine.begin_snapshot();
-            self.enter(
+            self.enter_stage(
                 Stage::Snapshotting,
-                self.settings.save * entities as u64,
+                self.settings.snapshot_entity_time * entities as u64,
                 run,
             );
         }
     }
 
     /// Enters a stage and schedules its end.
-    fn enter(&mut self, stage: Stage, duration: Span, run: &mut dyn Runtime) {
+    fn enter_stage(&mut self, stage: Stage, duration: Span, run: &mut dyn Runtime) {
         self.stage = stage;
         self.timer_generation += 1;
         let generation = self.timer_generation;
@@ -189,7 +189,7 @@ impl EventStoreDriver {
     fn observe_restored(&mut self, run: &mut dyn Runtime) {
         for (entity, state) in self.machine.entities() {
             let balance = state.balance;
-            if self.observed.insert(entity, balance) != Some(balance) {
+            if self.reported_balances.insert(entity, balance) != Some(balance) {
                 let change = SourceChange::Restored { entity, balance };
                 run.observe(Observed::Source(change));
             }
@@ -201,7 +201,7 @@ impl EventStoreDriver {
         (self.disk.durable().len() - self.machine.saved()) as u64
     }
 
-    fn report(&self, run: &mut dyn Runtime) {
+    fn report_state(&self, run: &mut dyn Runtime) {
         run.report(&[
             (ReportName::Keys, self.machine.entities().len() as u64),
             (ReportName::LogLength, self.disk.records()),
@@ -214,17 +214,17 @@ impl Driver for EventStoreDriver {
     /// Loads the last snapshot and replays the later events. Each loaded entity and replayed event adds to the recovery time.
     fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         if !self.settings.trusts_any {
-            self.machine.distrust(self.code);
+            self.machine.distrust(self.code_version);
         }
         let (mut machine, log) = (std::mem::take(&mut self.machine), self.disk.durable());
         let (loaded_entities, replayed_events) =
             machine.recover(log, |event| self.apply_count(event, &*run));
         self.machine = machine;
         if incarnation > 0 {
-            let duration = self.settings.save * loaded_entities as u64
-                + self.settings.replay * replayed_events as u64;
+            let duration = self.settings.snapshot_entity_time * loaded_entities as u64
+                + self.settings.replay_event_time * replayed_events as u64;
             let events = replayed_events as u32;
-            self.enter(
+            self.enter_stage(
                 Stage::Replaying {
                     events,
                     took: duration,
@@ -233,7 +233,7 @@ impl Driver for EventStoreDriver {
                 run,
             );
         }
-        self.report(run);
+        self.report_state(run);
     }
 
     fn is_recovering(&self) -> bool {
@@ -267,11 +267,14 @@ impl Driver for EventStoreDriver {
             return;
         };
         let log = self.disk.durable();
-        let unread_events = log.get(poll_request.after as usize..).unwrap_or_default();
+        let unread_events = log.get(poll_request.offset as usize..).unwrap_or_default();
         let batch = Batch {
-            after: poll_request.after,
-            events: unread_events[..unread_events.len().min(poll_request.most as usize)].to_vec(),
-            all: log.len() as u32,
+            offset: poll_request.offset,
+            events: unread_events[..unread_events
+                .len()
+                .min(poll_request.max_batch_size as usize)]
+                .to_vec(),
+            log_length: log.len() as u32,
         };
         let address = Way {
             route: run.route_of(packet),
@@ -280,7 +283,7 @@ impl Driver for EventStoreDriver {
         };
         let response = run.letters().post(batch);
         run.converse(
-            poll_request.conversation,
+            poll_request.trace_id,
             address,
             MessageKind::Entries,
             response,
@@ -305,8 +308,8 @@ impl Driver for EventStoreDriver {
                 self.observe_restored(run);
             }
         }
-        self.sync(run);
-        self.report(run);
+        self.start_sync(run);
+        self.report_state(run);
     }
 
     fn synced(&mut self, run: &mut dyn Runtime) {
@@ -321,8 +324,8 @@ impl Driver for EventStoreDriver {
             }
         }
         self.begin_snapshot(run);
-        self.sync(run);
-        self.report(run);
+        self.start_sync(run);
+        self.report_state(run);
     }
 
     fn crash(&mut self, run: &mut dyn Runtime) {
@@ -330,7 +333,7 @@ impl Driver for EventStoreDriver {
         self.machine.crash();
         self.stage = Stage::Open;
         self.timer_generation += 1;
-        self.report(run);
+        self.report_state(run);
     }
 
     fn lose_disk(&mut self) {
@@ -348,7 +351,8 @@ impl Driver for EventStoreDriver {
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
-            self.code += u32::from(settings.bug != self.settings.bug);
+            self.code_version +=
+                u32::from(settings.double_apply_ratio != self.settings.double_apply_ratio);
             self.settings = *settings;
         }
     }

@@ -16,20 +16,20 @@ use super::plan::ProjectionSettings;
 pub(super) struct ProjectionDriver {
     settings: ProjectionSettings,
     /// The replica number.
-    number: u32,
+    replica_number: u32,
     reader: LogReader,
     /// The newest applied event of each entity.
-    newest: SortedMap<u32, u32>,
+    newest_events: SortedMap<u32, u32>,
     /// The IDs of all applied events.
-    seen: SortedSet<u32>,
+    applied_ids: SortedSet<u32>,
     /// The batch that is being applied.
     batch: Vec<EntityEvent>,
     checkpoint: Option<Checkpoint>,
     readiness: Readiness,
     /// The start of the rebuild in progress, if any.
-    since: Option<Instant>,
+    rebuild_started_at: Option<Instant>,
     /// The reads that are waiting for an event, keyed by event ID.
-    waiting: SortedMap<u32, Vec<(TaskId, u32)>>,
+    waiting_reads: SortedMap<u32, Vec<(TaskId, u32)>>,
     /// True while a poll is in flight.
     is_polling: bool,
     has_slept: bool,
@@ -41,8 +41,8 @@ pub(super) struct ProjectionDriver {
 #[derive(Clone, Default)]
 struct Checkpoint {
     position: u32,
-    newest: SortedMap<u32, u32>,
-    seen: SortedSet<u32>,
+    newest_events: SortedMap<u32, u32>,
+    applied_ids: SortedSet<u32>,
 }
 
 /// Readiness of a projection to answer reads.
@@ -59,15 +59,15 @@ impl ProjectionDriver {
     pub(super) fn new(settings: ProjectionSettings, number: u32) -> Self {
         Self {
             settings,
-            number,
+            replica_number: number,
             reader: LogReader::default(),
-            newest: SortedMap::new(),
-            seen: SortedSet::new(),
+            newest_events: SortedMap::new(),
+            applied_ids: SortedSet::new(),
             batch: Vec::new(),
             checkpoint: None,
             readiness: Readiness::Ready,
-            since: None,
-            waiting: SortedMap::new(),
+            rebuild_started_at: None,
+            waiting_reads: SortedMap::new(),
             is_polling: false,
             has_slept: false,
             timer_generation: 0,
@@ -75,8 +75,8 @@ impl ProjectionDriver {
     }
 
     /// The trace id of the polls, which belong to no client request.
-    fn conversation(&self) -> u64 {
-        let process_id = u64::from(self.settings.node) << 16 | u64::from(self.number);
+    fn poll_trace_id(&self) -> u64 {
+        let process_id = u64::from(self.settings.node) << 16 | u64::from(self.replica_number);
         process_id << 32 | u64::from(NO_REQUEST)
     }
 
@@ -90,45 +90,45 @@ impl ProjectionDriver {
                 let duration = self.apply_time(run);
                 self.wake_after(duration, run);
             }
-            Some(ReaderOutput::Sleep) => self.sleep(run),
+            Some(ReaderOutput::Sleep) => self.schedule_poll(run),
         }
-        self.note_readiness(run);
-        self.save_if_due(run.now());
+        self.update_readiness(run);
+        self.checkpoint_if_due(run.now());
     }
 
     /// Waits for the next poll. The first wait has a random length, so that projections do not poll in lockstep.
-    fn sleep(&mut self, run: &mut dyn Runtime) {
-        let mut wait = self.settings.poll;
+    fn schedule_poll(&mut self, run: &mut dyn Runtime) {
+        let mut wait = self.settings.poll_interval;
         if !std::mem::replace(&mut self.has_slept, true) {
             wait = wait.scaled(run.draw(Purpose::Timer, DrawKey::ordinal(0)).uniform());
         }
         self.wake_after(wait, run);
     }
 
-    fn save_if_due(&mut self, now: Instant) {
-        let is_due = self.settings.checkpoint.is_some_and(|at| at <= now);
+    fn checkpoint_if_due(&mut self, now: Instant) {
+        let is_due = self.settings.checkpoint_at.is_some_and(|at| at <= now);
         if is_due && self.checkpoint.is_none() && self.readiness == Readiness::Ready {
             self.checkpoint = Some(Checkpoint {
                 position: self.reader.position(),
-                newest: self.newest.clone(),
-                seen: self.seen.clone(),
+                newest_events: self.newest_events.clone(),
+                applied_ids: self.applied_ids.clone(),
             });
         }
     }
 
-    fn note_readiness(&mut self, run: &mut dyn Runtime) {
+    fn update_readiness(&mut self, run: &mut dyn Runtime) {
         if self.readiness == Readiness::Ready {
             return;
         }
         let position = self.reader.position();
-        if self.since.is_none() {
+        if self.rebuild_started_at.is_none() {
             // Report the lower offset now, because no further event may arrive.
             run.observe(Observed::Source(SourceChange::Shown { events: position }));
         }
-        let started_at = *self.since.get_or_insert(run.now());
+        let started_at = *self.rebuild_started_at.get_or_insert(run.now());
         if matches!(self.readiness, Readiness::CatchingUp(all) if position >= all) {
             self.readiness = Readiness::Ready;
-            self.since = None;
+            self.rebuild_started_at = None;
             let duration = run.now() - started_at;
             run.observe(Observed::Source(SourceChange::Rebuilt {
                 took: duration.into(),
@@ -141,17 +141,17 @@ impl ProjectionDriver {
         self.end_poll(Outcome::Timeout, run);
         self.is_polling = true;
         run.attempt(self.settings.route, true);
-        let conversation = self.conversation();
+        let conversation = self.poll_trace_id();
         run.begin_own_conversation(conversation);
         let payload = run.letters().post(PollRequest {
-            conversation,
-            after: offset,
-            most: self.settings.batch,
+            trace_id: conversation,
+            offset,
+            max_batch_size: self.settings.batch_size,
         });
         let address = Way {
             route: self.settings.route,
             back: false,
-            caller: self.number,
+            caller: self.replica_number,
         };
         run.converse(conversation, address, MessageKind::Digest, payload);
         self.wake_after(self.settings.timeout, run);
@@ -179,7 +179,7 @@ impl ProjectionDriver {
     fn apply_time(&self, run: &dyn Runtime) -> Span {
         let time = |event: &EntityEvent| {
             let key = DrawKey::ordinal(u64::from(event.id));
-            run.work(key, &self.settings.apply)
+            run.work(key, &self.settings.apply_time)
         };
         let times = self.batch.iter().map(time);
         times.fold(Span::ZERO, |sum, time| sum + time)
@@ -189,22 +189,22 @@ impl ProjectionDriver {
     fn expose_batch(&mut self, run: &mut dyn Runtime) {
         let batch = std::mem::take(&mut self.batch);
         for event in &batch {
-            self.newest.insert(event.entity, event.id);
-            self.seen.insert(event.id);
+            self.newest_events.insert(event.entity, event.id);
+            self.applied_ids.insert(event.id);
         }
         self.step(ReaderInput::Worked, Vec::new(), run);
         for event in batch {
-            for (task, key) in self.waiting.remove(&event.id).unwrap_or_default() {
+            for (task, key) in self.waiting_reads.remove(&event.id).unwrap_or_default() {
                 self.serve_read(task, key, run);
             }
         }
-        let events = self.reader.position();
-        run.observe(Observed::Source(SourceChange::Shown { events }));
-        self.report(run);
+        let offset = self.reader.position();
+        run.observe(Observed::Source(SourceChange::Shown { events: offset }));
+        self.report_offset(run);
     }
 
     fn serve_read(&self, task: TaskId, key: u32, run: &mut dyn Runtime) {
-        let newest_event = self.newest.get(&key).copied();
+        let newest_event = self.newest_events.get(&key).copied();
         run.reply(task, Outcome::Success, newest_event.unwrap_or(0));
     }
 
@@ -212,13 +212,13 @@ impl ProjectionDriver {
     fn reset_to_checkpoint(&mut self) {
         let checkpoint = self.checkpoint.clone().unwrap_or_default();
         self.reader = LogReader::at(checkpoint.position);
-        (self.newest, self.seen) = (checkpoint.newest, checkpoint.seen);
+        (self.newest_events, self.applied_ids) = (checkpoint.newest_events, checkpoint.applied_ids);
         self.batch.clear();
         self.readiness = Readiness::Starting;
-        self.since = None;
+        self.rebuild_started_at = None;
     }
 
-    fn report(&self, run: &mut dyn Runtime) {
+    fn report_offset(&self, run: &mut dyn Runtime) {
         run.report(&[(ReportName::Seen, u64::from(self.reader.position()))]);
     }
 }
@@ -226,7 +226,7 @@ impl ProjectionDriver {
 impl Driver for ProjectionDriver {
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
         self.step(ReaderInput::Wakes, Vec::new(), run);
-        self.report(run);
+        self.report_offset(run);
     }
 
     /// Serves a read, which waits for the event in its session token, if any.
@@ -236,9 +236,9 @@ impl Driver for ProjectionDriver {
         } else if self.readiness != Readiness::Ready {
             run.reply(task, Outcome::ServiceUnavailable, 0);
         } else if let Token::Write(value) = request.payload().session()
-            && !self.seen.contains(&value)
+            && !self.applied_ids.contains(&value)
         {
-            let waiters = self.waiting.entry(value).or_default();
+            let waiters = self.waiting_reads.entry(value).or_default();
             waiters.push((task, request.key));
             run.park(task);
         } else {
@@ -258,13 +258,13 @@ impl Driver for ProjectionDriver {
         };
         self.end_poll(Outcome::Success, run);
         if self.readiness == Readiness::Starting {
-            self.readiness = Readiness::CatchingUp(batch.all);
+            self.readiness = Readiness::CatchingUp(batch.log_length);
         }
         let count = batch.events.len() as u32;
         let input = ReaderInput::Received {
-            after: batch.after,
+            after: batch.offset,
             count,
-            more: batch.after + count < batch.all,
+            more: batch.offset + count < batch.log_length,
         };
         self.step(input, batch.events, run);
     }
@@ -285,13 +285,13 @@ impl Driver for ProjectionDriver {
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.end_poll(Outcome::Refused, run);
         self.timer_generation += 1;
-        self.waiting.clear();
+        self.waiting_reads.clear();
         self.batch.clear();
         self.reader = LogReader::at(self.reader.position());
         if self.settings.is_volatile {
             self.reset_to_checkpoint();
         }
-        self.report(run);
+        self.report_offset(run);
     }
 
     fn lose_disk(&mut self) {
@@ -302,14 +302,17 @@ impl Driver for ProjectionDriver {
     fn records(&self) -> u64 {
         let saved_state = self.checkpoint.as_ref();
         let checkpoint_records = saved_state.map_or(0, |checkpoint| {
-            checkpoint.newest.len() + checkpoint.seen.len()
+            checkpoint.newest_events.len() + checkpoint.applied_ids.len()
         });
-        (self.newest.len() + self.seen.len() + checkpoint_records) as u64
+        (self.newest_events.len() + self.applied_ids.len() + checkpoint_records) as u64
     }
 
     fn stored_events(&self) -> Vec<(u16, u32)> {
         let route = self.settings.route;
-        self.seen.iter().map(|event| (route, *event)).collect()
+        self.applied_ids
+            .iter()
+            .map(|event| (route, *event))
+            .collect()
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {

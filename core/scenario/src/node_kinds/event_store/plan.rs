@@ -20,13 +20,13 @@ use crate::scenario::Kind;
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Settings {
     /// The number of events between snapshots, or `None` if snapshots are disabled.
-    pub(super) snapshots: Option<u32>,
+    pub(super) events_per_snapshot: Option<u32>,
     /// Time to write or to read one entity of a snapshot.
-    pub(super) save: Span,
+    pub(super) snapshot_entity_time: Span,
     /// Time to replay one event.
-    pub(super) replay: Span,
+    pub(super) replay_event_time: Span,
     /// The fraction of events that the injected bug applies twice.
-    pub(super) bug: f64,
+    pub(super) double_apply_ratio: f64,
     /// True if recovery may load a snapshot from any code version.
     pub(super) trusts_any: bool,
 }
@@ -38,14 +38,14 @@ pub(super) struct ProjectionSettings {
     pub(super) node: u16,
     /// The route to the event store.
     pub(super) route: u16,
-    pub(super) poll: Span,
-    pub(super) batch: u32,
+    pub(super) poll_interval: Span,
+    pub(super) batch_size: u32,
     pub(super) timeout: Span,
-    pub(super) apply: Sampler,
+    pub(super) apply_time: Sampler,
     /// True if the projection keeps its state only in memory.
     pub(super) is_volatile: bool,
     /// The time at which the projection saves its checkpoint.
-    pub(super) checkpoint: Option<Instant>,
+    pub(super) checkpoint_at: Option<Instant>,
 }
 
 fn program(work: &Distribution) -> Program {
@@ -102,10 +102,10 @@ impl NodeKind for EventStore {
                 })
             }),
             machine: Some(Arc::new(Settings {
-                snapshots: self.snapshots,
-                save: self.save,
-                replay: self.replay,
-                bug: self.bug.0,
+                events_per_snapshot: self.snapshots,
+                snapshot_entity_time: self.save,
+                replay_event_time: self.replay,
+                double_apply_ratio: self.bug.0,
                 trusts_any: self.trusts == Trusts::Any,
             })),
             fsync: Some(self.fsync.sampler()),
@@ -180,12 +180,12 @@ impl NodeKind for Projection {
             machine: Some(Arc::new(ProjectionSettings {
                 node: resolver.node,
                 route: route.unwrap_or_default(),
-                poll: self.poll,
-                batch: self.batch,
+                poll_interval: self.poll,
+                batch_size: self.batch,
                 timeout: self.timeout,
-                apply: self.apply.sampler(),
+                apply_time: self.apply.sampler(),
                 is_volatile: self.keeps == Keeps::Memory,
-                checkpoint: self.checkpoint.map(|offset| Instant(offset.0)),
+                checkpoint_at: self.checkpoint.map(|offset| Instant(offset.0)),
             })),
             ..NodeSettings::default()
         })

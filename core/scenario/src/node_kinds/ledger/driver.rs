@@ -22,7 +22,7 @@ pub(super) struct LedgerDriver {
     relay: Relay,
     disk: Disk<Record, PendingReply>,
     /// Number of outgoing events so far, across restarts.
-    told: u32,
+    outgoing_count: u32,
 }
 
 /// A record on the disk.
@@ -45,7 +45,7 @@ struct PendingReply {
     task: TaskId,
     request: Request,
     changes: Vec<Change>,
-    told: Vec<(u32, Outgoing)>,
+    outgoing_events: Vec<(u32, Outgoing)>,
 }
 
 impl LedgerDriver {
@@ -55,7 +55,7 @@ impl LedgerDriver {
             ledger: Ledger::default(),
             relay: Relay::batching(),
             disk: Disk::default(),
-            told: 0,
+            outgoing_count: 0,
         }
     }
 
@@ -85,16 +85,16 @@ impl LedgerDriver {
 
     /// The outgoing events for these changes.
     fn outgoing_events(&mut self, request: &Request, changes: &[Change]) -> Vec<(u32, Outgoing)> {
-        let published_changes = &self.settings.told;
+        let published_changes = &self.settings.published_changes;
         let program = |change: &Change| published_changes.iter().position(|kind| kind == change);
         let programs: Vec<_> = changes.iter().filter_map(program).collect();
         let to_outgoing = |program: usize| {
-            self.told += 1;
+            self.outgoing_count += 1;
             let event = Outgoing {
                 program: program as u16,
                 request: *request,
             };
-            (self.told, event)
+            (self.outgoing_count, event)
         };
         programs.into_iter().map(to_outgoing).collect()
     }
@@ -104,11 +104,11 @@ impl LedgerDriver {
             self.disk.append(Record::Relayed(event));
             begin_sync(&mut self.disk, run);
         }
-        self.report(run);
+        self.report_state(run);
     }
 
     /// The durable outgoing events that the disk does not mark as relayed.
-    fn outbox(&self) -> SortedMap<u32, Outgoing> {
+    fn unrelayed_events(&self) -> SortedMap<u32, Outgoing> {
         let mut unpublished_events = SortedMap::new();
         for record in self.disk.durable() {
             match record {
@@ -121,7 +121,7 @@ impl LedgerDriver {
         unpublished_events
     }
 
-    fn report(&self, run: &mut dyn Runtime) {
+    fn report_state(&self, run: &mut dyn Runtime) {
         run.report(&[(ReportName::Taken, self.ledger.taken())]);
         if self.settings.rule == Rule::Sequence {
             run.report(&[(ReportName::Buffered, self.ledger.buffered())]);
@@ -132,7 +132,7 @@ impl LedgerDriver {
 impl Driver for LedgerDriver {
     /// Replays the consumed events and resumes publishing the outbox.
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        for topic in &self.settings.subscribed {
+        for topic in &self.settings.subscribed_topics {
             run.sequences().follow(self.settings.node, topic.0);
         }
         for record in self.disk.durable().to_vec() {
@@ -146,10 +146,11 @@ impl Driver for LedgerDriver {
                 self.consume_event(&request, willing, &settings, run);
             }
         }
-        for (number, event) in self.outbox() {
-            self.relay.add(number, event, self.settings.poll, run);
+        for (number, event) in self.unrelayed_events() {
+            self.relay
+                .add(number, event, self.settings.poll_interval, run);
         }
-        self.report(run);
+        self.report_state(run);
     }
 
     fn batch_neighbours(&self, _: u16, key: u32, _: u32) -> (bool, bool) {
@@ -157,13 +158,15 @@ impl Driver for LedgerDriver {
     }
 
     fn deferred_requests(&self) -> Vec<u32> {
-        let events = self.outbox().into_values();
+        let events = self.unrelayed_events().into_values();
         events.map(|event| event.request.request).collect()
     }
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         let key = DrawKey::ordinal(u64::from(request.request));
-        let accepts_order = !run.draw(Purpose::Refusal, key).chance(self.settings.refuse);
+        let accepts_order = !run
+            .draw(Purpose::Refusal, key)
+            .chance(self.settings.reject_ratio);
         let settings = Arc::clone(&self.settings);
         let changes = self.consume_event(request, accepts_order, &settings, run);
         let outgoing = self.outgoing_events(request, &changes);
@@ -178,10 +181,10 @@ impl Driver for LedgerDriver {
             task,
             request: *request,
             changes,
-            told: outgoing,
+            outgoing_events: outgoing,
         });
         begin_sync(&mut self.disk, run);
-        self.report(run);
+        self.report_state(run);
     }
 
     /// Handles the result of a publish attempt.
@@ -193,16 +196,16 @@ impl Driver for LedgerDriver {
         _: u32,
         run: &mut dyn Runtime,
     ) {
-        let published_event = self
-            .relay
-            .attempt_ended(request, outcome, self.settings.poll, run);
+        let published_event =
+            self.relay
+                .attempt_ended(request, outcome, self.settings.poll_interval, run);
         self.mark_relayed(published_event, run);
     }
 
     fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        self.relay.timer(key, self.settings.poll, run);
+        self.relay.timer(key, self.settings.poll_interval, run);
     }
 
     fn synced(&mut self, run: &mut dyn Runtime) {
@@ -212,8 +215,9 @@ impl Driver for LedgerDriver {
                 let order = reply.request.request;
                 run.observe(Observed::Order { order, change });
             }
-            for (number, event) in reply.told {
-                self.relay.add(number, event, self.settings.poll, run);
+            for (number, event) in reply.outgoing_events {
+                self.relay
+                    .add(number, event, self.settings.poll_interval, run);
             }
             run.reply(reply.task, Outcome::Success, 0);
         }
@@ -224,7 +228,7 @@ impl Driver for LedgerDriver {
         self.disk.crash();
         self.ledger = Ledger::default();
         self.relay.crash();
-        self.report(run);
+        self.report_state(run);
     }
 
     fn lose_disk(&mut self) {

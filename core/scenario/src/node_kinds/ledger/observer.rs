@@ -20,7 +20,7 @@ use netsplit_machines::events::Change;
 
 use super::plan::Settings;
 use crate::cause::{Mechanism, Part};
-use crate::node_kinds::broker::{is_pending, misdeliveries};
+use crate::node_kinds::broker::{misdeliveries, pending_predicate};
 
 /// The observer of orders at ledgers.
 pub(in crate::node_kinds) const ORDERS: Observer = Observer {
@@ -34,7 +34,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             line: None,
             text: "99th percentile of the time from placing an order until the last ledger finished updating it. The time to settle covers only orders that were placed in the measurement window and on which all ledgers finally agreed.",
             applies: has_ledgers,
-            measure: p99,
+            measure: p99_settle_time,
             note: no_note,
         },
         MetricDefinition {
@@ -46,7 +46,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             line: None,
             text: "Number of uncompensated orders in the measurement window: one ledger rejected the order, but another ledger never released the stock or funds reserved for it.",
             applies: has_ledgers,
-            measure: |facts| Some(count(facts, Order::has_leaked_reservation)),
+            measure: |facts| Some(count_orders(facts, Order::has_leaked_reservation)),
             note: no_note,
         },
         MetricDefinition {
@@ -58,7 +58,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             line: None,
             text: "Compensated orders: the number of orders in the measurement window that one ledger rejected, causing another ledger to release its reservation.",
             applies: has_ledgers,
-            measure: |facts| Some(count(facts, Order::has_released_reservation)),
+            measure: |facts| Some(count_orders(facts, Order::has_released_reservation)),
             note: no_note,
         },
         MetricDefinition {
@@ -70,7 +70,7 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             line: None,
             text: "Inconsistent orders: the number of orders in the measurement window on which the ledgers disagree at the end of the run. An order whose events are still pending does not count as inconsistent.",
             applies: has_ledgers,
-            measure: |facts| Some(count(facts, |order| !order.is_consistent())),
+            measure: |facts| Some(count_orders(facts, |order| !order.is_consistent())),
             note: no_note,
         },
     ],
@@ -95,27 +95,27 @@ pub(in crate::node_kinds) fn has_ledgers(plan: &Plan) -> bool {
 /// The state of an order at one ledger.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 struct OrderState {
-    taken: u32,
+    reserved_units: u32,
     was_taken: bool,
     was_taken_twice: bool,
     is_refused: bool,
     /// Time of the last change.
-    at: Instant,
+    changed_at: Instant,
 }
 
 impl OrderState {
     fn apply(&mut self, change: Change, at: Instant) {
         match change {
             Change::Taken => {
-                self.taken += 1;
+                self.reserved_units += 1;
                 self.was_taken_twice = self.was_taken;
                 self.was_taken = true;
             }
             Change::Refused => self.is_refused = true,
-            Change::Returned => self.taken -= 1,
+            Change::Returned => self.reserved_units -= 1,
             Change::Entered(_) => return,
         }
-        self.at = at;
+        self.changed_at = at;
     }
 }
 
@@ -127,7 +127,7 @@ impl Order {
     fn is_consistent(&self) -> bool {
         self.0
             .iter()
-            .all(|order_state| order_state.taken == self.0[0].taken)
+            .all(|order_state| order_state.reserved_units == self.0[0].reserved_units)
     }
 
     fn is_refused(&self) -> bool {
@@ -135,7 +135,11 @@ impl Order {
     }
 
     fn has_leaked_reservation(&self) -> bool {
-        self.is_refused() && self.0.iter().any(|order_state| order_state.taken > 0)
+        self.is_refused()
+            && self
+                .0
+                .iter()
+                .any(|order_state| order_state.reserved_units > 0)
     }
 
     fn has_released_reservation(&self) -> bool {
@@ -143,7 +147,7 @@ impl Order {
             && self
                 .0
                 .iter()
-                .any(|order_state| order_state.was_taken && order_state.taken == 0)
+                .any(|order_state| order_state.was_taken && order_state.reserved_units == 0)
     }
 }
 
@@ -188,25 +192,25 @@ impl Derived for Orders {
                 .iter()
                 .any(|order_state| *order_state != OrderState::default())
         });
-        let (is_pending, total) = (is_pending(facts), orders.len());
+        let (is_pending, total) = (pending_predicate(facts), orders.len());
         orders.retain(|number, order| order.is_consistent() || !is_pending(*number));
         let pending_count = total - orders.len();
         Self(orders, pending_count)
     }
 }
 
-fn count(facts: &Facts<'_>, predicate: impl Fn(&Order) -> bool) -> f64 {
+fn count_orders(facts: &Facts<'_>, predicate: impl Fn(&Order) -> bool) -> f64 {
     let orders = facts.get::<Orders>();
     let matching_orders = orders.measured(facts).filter(|(_, order)| predicate(order));
     matching_orders.count() as f64
 }
 
 pub(crate) fn inconsistent_orders(facts: &Facts<'_>) -> Vec<Part> {
-    parts(facts, |order| !order.is_consistent())
+    attribute_orders(facts, |order| !order.is_consistent())
 }
 
 pub(crate) fn leaked_reservations(facts: &Facts<'_>) -> Vec<Part> {
-    parts(facts, Order::has_leaked_reservation)
+    attribute_orders(facts, Order::has_leaked_reservation)
 }
 
 pub(crate) fn released_reservations(facts: &Facts<'_>) -> Vec<Part> {
@@ -217,7 +221,7 @@ pub(crate) fn released_reservations(facts: &Facts<'_>) -> Vec<Part> {
         order.has_released_reservation().then(|| {
             Mechanism::Vetoed
                 .at(ledger.first)
-                .hits(*number, order_state.at)
+                .hits(*number, order_state.changed_at)
         })
     };
     facts
@@ -227,12 +231,12 @@ pub(crate) fn released_reservations(facts: &Facts<'_>) -> Vec<Part> {
         .collect()
 }
 
-fn parts(facts: &Facts<'_>, is_affected: fn(&Order) -> bool) -> Vec<Part> {
+fn attribute_orders(facts: &Facts<'_>, is_affected: fn(&Order) -> bool) -> Vec<Part> {
     let (orders, delivery_problems) = (facts.get::<Orders>(), misdeliveries(facts));
     let part = |(number, order): (&u32, &Order)| {
         let order_states = || ledgers(facts.plan).zip(&order.0);
         let (ledger, latest_state) =
-            order_states().max_by_key(|(_, order_state)| order_state.at)?;
+            order_states().max_by_key(|(_, order_state)| order_state.changed_at)?;
         let duplicate_cause = order_states()
             .find(|(_, order_state)| order_state.was_taken_twice)
             .map(|(ledger, _)| Mechanism::AppliedTwice.at(ledger.first));
@@ -240,7 +244,7 @@ fn parts(facts: &Facts<'_>, is_affected: fn(&Order) -> bool) -> Vec<Part> {
         Some(
             cause
                 .unwrap_or(Mechanism::Unknown.at(ledger.first))
-                .hits(*number, latest_state.at),
+                .hits(*number, latest_state.changed_at),
         )
     };
     orders
@@ -250,14 +254,18 @@ fn parts(facts: &Facts<'_>, is_affected: fn(&Order) -> bool) -> Vec<Part> {
         .collect()
 }
 
-fn p99(facts: &Facts<'_>) -> Option<f64> {
+fn p99_settle_time(facts: &Facts<'_>) -> Option<f64> {
     let operations = &facts.recording.operations;
     let orders = facts.get::<Orders>();
     let consistent_orders = orders
         .measured(facts)
         .filter(|(_, order)| order.is_consistent());
     let settle_time = |(number, order): (&u32, &Order)| {
-        let settled_at = order.0.iter().map(|order_state| order_state.at).max();
+        let settled_at = order
+            .0
+            .iter()
+            .map(|order_state| order_state.changed_at)
+            .max();
         Some(settled_at? - operations[*number as usize].arrived)
     };
     let mut durations: Vec<_> = consistent_orders.filter_map(settle_time).collect();
@@ -270,7 +278,8 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let inconsistencies = orders.0.iter().filter(|(_, order)| !order.is_consistent());
     let inconsistencies: Vec<_> = inconsistencies.collect();
     let all_orders = orders.0.values();
-    let completed_orders = all_orders.filter(|order| order.is_consistent() && order.0[0].taken > 0);
+    let completed_orders =
+        all_orders.filter(|order| order.is_consistent() && order.0[0].reserved_units > 0);
     let summary = match inconsistencies.len() {
         0 => format!(
             "The ledgers agree on every order (orders: {}, completed: {}); orders that did not complete were rejected or compensated.",
@@ -286,10 +295,14 @@ fn check(facts: &Facts<'_>) -> Judgement {
         let ledgers: Vec<_> = ledgers(facts.plan).collect();
         let order_states = facts.plan.nodes_with::<Settings>().zip(&order.0);
         let descriptions = order_states.map(|((node, ledger), order_state)| {
-            let states = states(facts, node.first, ledger, **number);
+            let states = describe_state_history(facts, node.first, ledger, **number);
             format!("{} {} ({states})", node.label, describe_order(order_state))
         });
-        let last_change = order.0.iter().map(|order_state| order_state.at).max();
+        let last_change = order
+            .0
+            .iter()
+            .map(|order_state| order_state.changed_at)
+            .max();
         Evidence {
             at: last_change.unwrap_or_default().as_secs(),
             requests: inconsistencies
@@ -310,7 +323,12 @@ fn check(facts: &Facts<'_>) -> Judgement {
 }
 
 /// Lists the states of an order at a ledger, which reveal reordered events.
-fn states(facts: &Facts<'_>, process: u32, ledger: &Settings, number: u32) -> String {
+fn describe_state_history(
+    facts: &Facts<'_>,
+    process: u32,
+    ledger: &Settings,
+    number: u32,
+) -> String {
     let observations = facts.recording.observations.iter();
     let entered_states = observations.filter_map(|observation| match observation.what {
         Observed::Order {
@@ -320,14 +338,14 @@ fn states(facts: &Facts<'_>, process: u32, ledger: &Settings, number: u32) -> St
         _ => None,
     });
     let states = std::iter::once(0).chain(entered_states);
-    listed(states.map(|state| ledger.states[usize::from(state)].as_str()))
+    listed(states.map(|state| ledger.state_names[usize::from(state)].as_str()))
 }
 
 /// Summarises the state of an order at a ledger.
 fn describe_order(order_state: &OrderState) -> String {
-    let at = order_state.at.as_secs();
+    let at = order_state.changed_at.as_secs();
     match (
-        order_state.taken,
+        order_state.reserved_units,
         order_state.is_refused,
         order_state.was_taken,
     ) {

@@ -12,7 +12,7 @@ use netsplit_machines::events::{self, Change, Transition};
 
 use super::driver::LedgerDriver;
 use super::params::{Effect, Ledger, Rule, Tells};
-use super::states::{States, check_name};
+use super::states::{StateMachine, check_name};
 use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 
 /// The resolved settings of a ledger.
@@ -21,19 +21,19 @@ pub struct Settings {
     /// The topic of each event type of the state machine.
     pub(super) topics: Vec<RequestKind>,
     /// The topics that the ledger subscribes to.
-    pub(super) subscribed: Vec<RequestKind>,
+    pub(super) subscribed_topics: Vec<RequestKind>,
     /// The index of the ledger's node.
     pub(super) node: u16,
     /// Names of the states of an order.
-    pub(super) states: Vec<String>,
+    pub(super) state_names: Vec<String>,
     pub(super) transitions: Vec<Transition>,
     pub(super) rule: events::Rule,
     /// The fraction of orders that the ledger rejects.
-    pub(super) refuse: f64,
+    pub(super) reject_ratio: f64,
     /// The changes that are published, in the order of their background programs.
-    pub(super) told: Vec<Change>,
+    pub(super) published_changes: Vec<Change>,
     /// The polling interval of the outbox relay.
-    pub(super) poll: Span,
+    pub(super) poll_interval: Span,
 }
 
 impl Tells {
@@ -70,7 +70,7 @@ impl Ledger {
     }
 
     /// Checks that the ledger uses either explicit states or the shorthand, not both.
-    fn check_orders(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check_state_definition(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let has_state_machine = !self.states.is_empty() || !self.transitions.is_empty();
         if has_state_machine && self.shorthand_topics().next().is_some() {
             let problem = "expected either a state machine (`states`, `transitions`) or its shorthand (`reserve_on`, `confirm_on`, `release_on`), found both; keep one of the two forms";
@@ -149,7 +149,7 @@ impl NodeKind for Ledger {
     }
 
     fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
-        self.check_orders(site, path, issues);
+        self.check_state_definition(site, path, issues);
         if let Some(outbox) = &self.tells {
             let path = path.child("tells");
             for (_, topic) in outbox.topics() {
@@ -182,7 +182,7 @@ impl NodeKind for Ledger {
                 handlers.background.push(publish);
             }
         }
-        let states = States::of(self);
+        let states = StateMachine::of(self);
         let subscribed_topics = states
             .topics
             .iter()
@@ -196,14 +196,14 @@ impl NodeKind for Ledger {
                     .iter()
                     .map(|topic| shape.topic(topic))
                     .collect(),
-                subscribed: subscribed_topics.map(|topic| shape.topic(topic)).collect(),
+                subscribed_topics: subscribed_topics.map(|topic| shape.topic(topic)).collect(),
                 node: resolver.node,
-                states: states.names.into_iter().map(str::to_owned).collect(),
+                state_names: states.state_names.into_iter().map(str::to_owned).collect(),
                 transitions: states.transitions,
                 rule: self.rule(),
-                refuse: self.refuse.0,
-                told: published_changes,
-                poll: self.tells.as_ref().map_or(Span::ZERO, |outbox| outbox.poll),
+                reject_ratio: self.refuse.0,
+                published_changes,
+                poll_interval: self.tells.as_ref().map_or(Span::ZERO, |outbox| outbox.poll),
             })),
             fsync: Some(self.fsync.sampler()),
             ..NodeSettings::default()
@@ -222,7 +222,7 @@ impl MachineSettings for Settings {
     }
 
     fn repeats(&self) -> bool {
-        !self.told.is_empty()
+        !self.published_changes.is_empty()
     }
 
     fn as_any(&self) -> &dyn Any {

@@ -16,25 +16,25 @@ const MAX_TRANSITIONS: usize = 100;
 const DEFAULT_STATES: [&str; 5] = ["new", "created", "confirmed", "settled", "cancelled"];
 
 /// A state machine with indexed states and topics, and their names.
-pub(super) struct States<'a> {
-    pub(super) names: Vec<&'a str>,
+pub(super) struct StateMachine<'a> {
+    pub(super) state_names: Vec<&'a str>,
     /// The topic of each event type of the state machine.
     pub(super) topics: Vec<&'a str>,
     pub(super) transitions: Vec<events::Transition>,
 }
 
-impl<'a> States<'a> {
+impl<'a> StateMachine<'a> {
     /// Builds the state machine of a ledger whose names have been validated.
     pub(super) fn of(ledger: &'a Ledger) -> Self {
         let mut machine = Self {
-            names: names(&ledger.states),
+            state_names: str_slices(&ledger.states),
             topics: Vec::new(),
             transitions: Vec::new(),
         };
         for transition in &ledger.transitions {
-            machine.add(
+            machine.add_transition(
                 &transition.on,
-                &names(&transition.from),
+                &str_slices(&transition.from),
                 &transition.into,
                 transition.does,
             );
@@ -47,21 +47,21 @@ impl<'a> States<'a> {
 
     /// Adds the default transitions. The rule `state` discards events without a transition, so it also gets transitions for early events.
     fn add_default_transitions(&mut self, reserve_topic: &'a str, ledger: &'a Ledger) {
-        self.names = DEFAULT_STATES.to_vec();
+        self.state_names = DEFAULT_STATES.to_vec();
         let [new, created, confirmed, settled, cancelled] = DEFAULT_STATES;
         let discards_events = ledger.rule == Rule::State;
         match &ledger.confirms {
             Some(confirm_topic) if discards_events => {
-                self.add(reserve_topic, &[new], created, Effect::Nothing);
-                self.add(confirm_topic, &[new], confirmed, Effect::Nothing);
-                self.add(reserve_topic, &[confirmed], settled, Effect::Take);
-                self.add(confirm_topic, &[created], settled, Effect::Take);
+                self.add_transition(reserve_topic, &[new], created, Effect::Nothing);
+                self.add_transition(confirm_topic, &[new], confirmed, Effect::Nothing);
+                self.add_transition(reserve_topic, &[confirmed], settled, Effect::Take);
+                self.add_transition(confirm_topic, &[created], settled, Effect::Take);
             }
             Some(confirm_topic) => {
-                self.add(reserve_topic, &[new], created, Effect::Take);
-                self.add(confirm_topic, &[created], settled, Effect::Nothing);
+                self.add_transition(reserve_topic, &[new], created, Effect::Take);
+                self.add_transition(confirm_topic, &[created], settled, Effect::Nothing);
             }
-            None => self.add(reserve_topic, &[new], created, Effect::Take),
+            None => self.add_transition(reserve_topic, &[new], created, Effect::Take),
         }
         let source_states = if discards_events {
             &DEFAULT_STATES[..]
@@ -69,18 +69,20 @@ impl<'a> States<'a> {
             &DEFAULT_STATES[1..]
         };
         for release_topic in &ledger.returns {
-            self.add(release_topic, source_states, cancelled, Effect::Return);
+            self.add_transition(release_topic, source_states, cancelled, Effect::Return);
         }
     }
 
-    fn add(&mut self, topic: &'a str, from: &[&str], into: &str, effect: Effect) {
+    fn add_transition(&mut self, topic: &'a str, from: &[&str], into: &str, effect: Effect) {
         if !self.topics.contains(&topic) {
             self.topics.push(topic);
         }
         self.transitions.push(events::Transition {
             on: index_of(&self.topics, topic),
-            from: from.iter().fold(0, |mask, state| mask | self.bit(state)),
-            into: index_of(&self.names, into),
+            from: from
+                .iter()
+                .fold(0, |mask, state| mask | self.state_bit(state)),
+            into: index_of(&self.state_names, into),
             does: match effect {
                 Effect::Nothing => None,
                 Effect::Take => Some(events::Effect::Take),
@@ -89,12 +91,12 @@ impl<'a> States<'a> {
         });
     }
 
-    fn bit(&self, state: &str) -> u32 {
-        1 << index_of(&self.names, state)
+    fn state_bit(&self, state: &str) -> u32 {
+        1 << index_of(&self.state_names, state)
     }
 
     /// The reachable states, as a bit mask.
-    fn reachable(&self) -> u32 {
+    fn reachable_mask(&self) -> u32 {
         let extend_mask = |mask: u32, transition: &events::Transition| {
             mask | u32::from(transition.from & mask != 0) << transition.into
         };
@@ -104,11 +106,12 @@ impl<'a> States<'a> {
 
     /// Explains why a transition can never fire from `state`; `None` if it can.
     fn dead_transition_reason(&self, index: usize, state: &str, reachable: u32) -> Option<String> {
-        let (bit, event_type) = (self.bit(state), self.transitions[index].on);
-        let (state_name, initial_state) = (shorten(state), shorten(self.names[0]));
+        let (bit, event_type) = (self.state_bit(state), self.transitions[index].on);
+        let (state_name, initial_state) = (shorten(state), shorten(self.state_names[0]));
         if reachable & bit == 0 {
-            let names = self.names.iter().copied();
-            let reachable_names = listed(names.filter(|name| reachable & self.bit(name) != 0));
+            let names = self.state_names.iter().copied();
+            let reachable_names =
+                listed(names.filter(|name| reachable & self.state_bit(name) != 0));
             return Some(format!(
                 "expected a reachable state ({reachable_names}), found {state_name}; no sequence of events leads from {initial_state} to {state_name}"
             ));
@@ -122,7 +125,7 @@ impl<'a> States<'a> {
     }
 }
 
-fn names(strings: &[String]) -> Vec<&str> {
+fn str_slices(strings: &[String]) -> Vec<&str> {
     strings.iter().map(String::as_str).collect()
 }
 
@@ -176,12 +179,12 @@ impl Ledger {
         if issues.0.len() > issue_count {
             return;
         }
-        let (states, path) = (names(&self.states), path.child("transitions"));
+        let (states, path) = (str_slices(&self.states), path.child("transitions"));
         for (index, transition) in self.transitions.iter().enumerate() {
             transition.check(site, &states, &path.child(&index.to_string()), issues);
         }
         if issues.is_empty() {
-            self.check_guards(&path, issues);
+            self.check_dead_transitions(&path, issues);
         }
     }
 
@@ -205,9 +208,9 @@ impl Ledger {
         }
     }
 
-    fn check_guards(&self, path: &Path, issues: &mut Issues) {
-        let states = States::of(self);
-        let reachable = states.reachable();
+    fn check_dead_transitions(&self, path: &Path, issues: &mut Issues) {
+        let states = StateMachine::of(self);
+        let reachable = states.reachable_mask();
         for (index, transition) in self.transitions.iter().enumerate() {
             let dead_reason =
                 |state: &String| states.dead_transition_reason(index, state, reachable);

@@ -13,10 +13,10 @@ use super::plan::Settings;
 /// The rate limiters, per key if configured, and the delayed requests.
 pub(super) struct LimiterDriver {
     settings: Settings,
-    limits: SortedMap<u32, RateLimiter>,
+    limiters: SortedMap<u32, RateLimiter>,
     /// The delayed requests, by timer generation.
-    waiting: SortedMap<u32, TaskId>,
-    timers: u32,
+    delayed_requests: SortedMap<u32, TaskId>,
+    timer_generation: u32,
 }
 
 /// The maximum delay of a request. It is unlimited, because callers send no deadline.
@@ -26,24 +26,24 @@ impl LimiterDriver {
     pub(super) fn new(settings: Settings) -> Self {
         Self {
             settings,
-            limits: SortedMap::new(),
-            waiting: SortedMap::new(),
-            timers: 0,
+            limiters: SortedMap::new(),
+            delayed_requests: SortedMap::new(),
+            timer_generation: 0,
         }
     }
 
     fn acquire(&mut self, key: u32, run: &dyn Runtime) -> Grant {
         let Settings { limit, per_key } = self.settings;
         let key = if per_key { key } else { 0 };
-        let entry = self.limits.entry(key);
+        let entry = self.limiters.entry(key);
         let limiter = entry.or_insert_with(|| RateLimiter::new(limit));
         limiter.take(run.monotonic_now(), MAX_DELAY)
     }
 
     fn reply_after(&mut self, task: TaskId, wait: Span, run: &mut dyn Runtime) {
-        self.timers += 1;
-        let generation = self.timers;
-        self.waiting.insert(generation, task);
+        self.timer_generation += 1;
+        let generation = self.timer_generation;
+        self.delayed_requests.insert(generation, task);
         run.park(task);
         run.wake_after(
             wait,
@@ -64,8 +64,8 @@ impl Driver for LimiterDriver {
             Grant::After(wait) => self.reply_after(task, wait, run),
             Grant::Denied(wait) => {
                 // The `Retry-After` hint, in milliseconds.
-                let hint = wait.as_millis().ceil() as u32;
-                run.reply(task, Outcome::TooManyRequests, hint);
+                let retry_after_millis = wait.as_millis().ceil() as u32;
+                run.reply(task, Outcome::TooManyRequests, retry_after_millis);
             }
         }
     }
@@ -73,7 +73,7 @@ impl Driver for LimiterDriver {
     fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        if let Some(task) = self.waiting.remove(&key.setting) {
+        if let Some(task) = self.delayed_requests.remove(&key.setting) {
             run.reply(task, Outcome::Success, 0);
         }
     }
@@ -82,8 +82,8 @@ impl Driver for LimiterDriver {
 
     /// Resets all counters, which are only in memory.
     fn crash(&mut self, _: &mut dyn Runtime) {
-        self.limits.clear();
-        self.waiting.clear();
+        self.limiters.clear();
+        self.delayed_requests.clear();
     }
 
     fn lose_disk(&mut self) {}
@@ -95,7 +95,7 @@ impl Driver for LimiterDriver {
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
             self.settings = *settings;
-            for limiter in self.limits.values_mut() {
+            for limiter in self.limiters.values_mut() {
                 limiter.configure(settings.limit);
             }
         }

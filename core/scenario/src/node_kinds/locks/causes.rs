@@ -6,17 +6,17 @@ use netsplit_engine::observer::{Facts, quantiles};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{LeaseChange, Observed};
 
-use crate::cause::{Delay, Mechanism, Part, out_of};
+use crate::cause::{Delay, Mechanism, Part, divide_by_total};
 
 struct Grant<'a> {
-    seen: &'a Observation,
+    observation: &'a Observation,
     request: u32,
-    waited: Span,
+    wait_time: Span,
     /// The index of the previous grant of the lock, and how its lease ended.
     predecessor: Option<(usize, LeaseChange)>,
 }
 
-fn changes<'a>(
+fn lease_changes<'a>(
     facts: &Facts<'a>,
 ) -> impl Iterator<Item = (&'a Observation, u32, LeaseChange)> + Clone + use<'a> {
     facts
@@ -34,16 +34,16 @@ fn changes<'a>(
 fn grants<'a>(facts: &Facts<'a>) -> Vec<Grant<'a>> {
     let (mut grants, mut grant_by_request, mut last_lease_end) =
         (Vec::new(), SortedMap::new(), None);
-    for (observation, request, change) in changes(facts) {
+    for (observation, request, change) in lease_changes(facts) {
         if let LeaseChange::Granted { waited } = change {
             let predecessor = last_lease_end
                 .take()
                 .and_then(|(at, grant)| (at == observation.at).then_some(grant));
             grant_by_request.insert(request, grants.len());
             grants.push(Grant {
-                seen: observation,
+                observation,
                 request,
-                waited,
+                wait_time: waited,
                 predecessor,
             });
         } else {
@@ -56,21 +56,24 @@ fn grants<'a>(facts: &Facts<'a>) -> Vec<Grant<'a>> {
 }
 
 /// The 99th-percentile lock wait, split among the holders that the request queued behind.
-pub(crate) fn slow_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn p99_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
     let (grants, (from, to), mut parts) = (grants(facts), facts.window(), Vec::new());
     let mut measured_grants = grants
         .iter()
-        .filter(|grant| (from..to).contains(&grant.seen.at));
-    let mut waits: Vec<_> = measured_grants.clone().map(|grant| grant.waited).collect();
+        .filter(|grant| (from..to).contains(&grant.observation.at));
+    let mut waits: Vec<_> = measured_grants
+        .clone()
+        .map(|grant| grant.wait_time)
+        .collect();
     let [p99] = quantiles(&mut waits, [0.99]);
-    let Some(p99_grant) = measured_grants.find(|grant| Some(grant.waited) == p99) else {
+    let Some(p99_grant) = measured_grants.find(|grant| Some(grant.wait_time) == p99) else {
         return parts;
     };
-    let (mut grant, mut remaining_wait) = (p99_grant, p99_grant.waited);
+    let (mut grant, mut remaining_wait) = (p99_grant, p99_grant.wait_time);
     while remaining_wait > Span::ZERO {
         let (delay, time) = match grant.predecessor {
             Some((index, end)) => {
-                let time = remaining_wait.min(grant.seen.at - grants[index].seen.at);
+                let time = remaining_wait.min(grant.observation.at - grants[index].observation.at);
                 grant = &grants[index];
                 (
                     if end == LeaseChange::Expired {
@@ -83,10 +86,10 @@ pub(crate) fn slow_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
             }
             None => (Delay::Unknown, remaining_wait),
         };
-        let cause = Mechanism::Spent(delay).at(p99_grant.seen.process);
+        let cause = Mechanism::Spent(delay).at(p99_grant.observation.process);
         parts.push(
             cause
-                .hits(p99_grant.request, p99_grant.seen.at)
+                .hits(p99_grant.request, p99_grant.observation.at)
                 .weighing(time.as_secs()),
         );
         remaining_wait = Span(remaining_wait.0 - time.0);
@@ -96,10 +99,10 @@ pub(crate) fn slow_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
 
 pub(crate) fn expired_leases(facts: &Facts<'_>) -> Vec<Part> {
     let (from, to) = facts.window();
-    let ends = changes(facts).filter(|(observation, _, change)| {
+    let lease_ends = lease_changes(facts).filter(|(observation, _, change)| {
         (from..to).contains(&observation.at) && !matches!(change, LeaseChange::Granted { .. })
     });
-    let expiries = ends
+    let expiries = lease_ends
         .clone()
         .filter(|(.., change)| *change == LeaseChange::Expired);
     let parts = expiries.map(|(observation, request, _)| {
@@ -107,5 +110,5 @@ pub(crate) fn expired_leases(facts: &Facts<'_>) -> Vec<Part> {
             .at(observation.process)
             .hits(request, observation.at)
     });
-    out_of(ends.count(), parts.collect())
+    divide_by_total(lease_ends.count(), parts.collect())
 }

@@ -21,13 +21,13 @@ pub(super) struct LocksDriver {
     settings: Settings,
     leases: Leases<LockRequest>,
     /// The active leases by fencing token, which also identifies their timers.
-    running: SortedMap<u32, Lease>,
+    active_leases: SortedMap<u32, Lease>,
     /// The incarnation: the number of crashes so far.
     life: u32,
     /// The replicated log, or `None` for a single instance. A grant waits in the log until it is committed.
     log: Option<Box<ReplicatedLog<Entry, Grant<LockRequest>>>>,
     /// Requests for a lock that have no response yet, each with its key. A duplicated datagram gives an attempt two tasks.
-    pending: SortedMap<AttemptId, Vec<(TaskId, u32)>>,
+    pending_requests: SortedMap<AttemptId, Vec<(TaskId, u32)>>,
     /// The token of each running lease, by the attempt that acquired it.
     tokens: SortedMap<AttemptId, u32>,
     cursor: Cursor,
@@ -63,7 +63,7 @@ struct LockRequest {
     task: TaskId,
     /// The client request that needs the lock.
     request: u32,
-    since: Instant,
+    requested_at: Instant,
     attempt: AttemptId,
     /// The caller's propagated deadline, on the local clock.
     deadline: Deadline,
@@ -90,10 +90,10 @@ impl LocksDriver {
         Self {
             settings,
             leases: Leases::default(),
-            running: SortedMap::new(),
+            active_leases: SortedMap::new(),
             life: 0,
             log: (replicas > 1).then(|| Box::new(ReplicatedLog::new(number, replicas))),
-            pending: SortedMap::new(),
+            pending_requests: SortedMap::new(),
             tokens: SortedMap::new(),
             cursor: Cursor::default(),
             checkpoint: Checkpoint::default(),
@@ -102,7 +102,9 @@ impl LocksDriver {
 
     /// Starts a timer for one lease duration.
     fn start_timer(&self, timer: u32, generation: u32, run: &mut dyn Runtime) {
-        let Settings { lease } = self.settings;
+        let Settings {
+            lease_duration: lease,
+        } = self.settings;
         run.set_timer(
             TimerKey {
                 timer,
@@ -135,12 +137,12 @@ impl LocksDriver {
 
     /// Removes a request from the pending requests. Returns false if it was already cancelled.
     fn take_pending(&mut self, lock_request: LockRequest) -> bool {
-        let Some(mut tasks) = self.pending.remove(&lock_request.attempt) else {
+        let Some(mut tasks) = self.pending_requests.remove(&lock_request.attempt) else {
             return false;
         };
         tasks.retain(|(task, _)| *task != lock_request.task);
         if !tasks.is_empty() {
-            self.pending.insert(lock_request.attempt, tasks);
+            self.pending_requests.insert(lock_request.attempt, tasks);
         }
         true
     }
@@ -151,24 +153,24 @@ impl LocksDriver {
         let is_cancelled = !self.take_pending(owner);
         self.tokens.insert(owner.attempt, token);
         let lease = owner.lease(key);
-        self.running.insert(token, lease);
+        self.active_leases.insert(token, lease);
         self.start_timer(LEASE_TIMER, token, run);
-        let waited = run.now() - owner.since;
-        observe(lease, LeaseChange::Granted { waited }, run);
+        let waited = run.now() - owner.requested_at;
+        observe_lease(lease, LeaseChange::Granted { waited }, run);
         if is_cancelled {
-            self.end(token, LeaseChange::Returned, run);
+            self.end_lease(token, LeaseChange::Returned, run);
         } else {
             run.reply(owner.task, Outcome::Success, token);
         }
     }
 
     /// Ends a lease if it is still active, and grants the lock to the next waiter.
-    fn end(&mut self, token: u32, reason: LeaseChange, run: &mut dyn Runtime) {
-        let Some(lease) = self.running.remove(&token) else {
+    fn end_lease(&mut self, token: u32, reason: LeaseChange, run: &mut dyn Runtime) {
+        let Some(lease) = self.active_leases.remove(&token) else {
             return;
         };
         self.tokens.remove(&lease.attempt);
-        observe(lease, reason, run);
+        observe_lease(lease, reason, run);
         if let Some(log) = &mut self.log {
             log.append(Entry::Ended { token }, run);
         }
@@ -192,7 +194,7 @@ impl LocksDriver {
         while let Some(grant) = self.log.as_mut().and_then(|log| log.next_ready()) {
             self.start_lease(grant, run);
         }
-        self.report(run);
+        self.report_state(run);
     }
 
     /// Restores the held locks. Their remaining time is unknown, so each gets a full lease.
@@ -212,28 +214,31 @@ impl LocksDriver {
                 }
             }
         }
-        self.running.clone_from(leases);
+        self.active_leases.clone_from(leases);
         let held_locks = self
-            .running
+            .active_leases
             .iter()
             .map(|(token, lease)| (lease.key, *token));
         self.leases = Leases::restored(*last_token, held_locks);
-        for token in self.running.keys() {
+        for token in self.active_leases.keys() {
             self.start_timer(LEASE_TIMER, *token, run);
         }
     }
 
     /// Fails the pending requests after losing leadership. Their outcome is unknown, because an uncommitted grant may still commit.
     fn step_down(&mut self, run: &mut dyn Runtime) {
-        for (task, _) in std::mem::take(&mut self.pending).into_values().flatten() {
+        for (task, _) in std::mem::take(&mut self.pending_requests)
+            .into_values()
+            .flatten()
+        {
             run.reply(task, Outcome::Deposed, 0);
         }
         self.leases = Leases::default();
-        self.running.clear();
+        self.active_leases.clear();
         self.tokens.clear();
     }
 
-    fn report(&self, run: &mut dyn Runtime) {
+    fn report_state(&self, run: &mut dyn Runtime) {
         run.report(&[
             (ReportName::Locks, self.leases.held() as u64),
             (ReportName::Waiting, self.leases.waiting() as u64),
@@ -241,7 +246,7 @@ impl LocksDriver {
     }
 }
 
-fn observe(lease: Lease, change: LeaseChange, run: &mut dyn Runtime) {
+fn observe_lease(lease: Lease, change: LeaseChange, run: &mut dyn Runtime) {
     run.observe(Observed::Lease {
         request: lease.request,
         change,
@@ -257,7 +262,7 @@ impl Driver for LocksDriver {
         } else if incarnation > 0 {
             self.start_timer(RESTART_WAIT_TIMER, incarnation, run);
         }
-        self.report(run);
+        self.report_state(run);
     }
 
     /// A request without a token acquires its key's lock; a request with a token releases it.
@@ -267,16 +272,16 @@ impl Driver for LocksDriver {
         }
         if let Payload::Unlock(token @ 1..) = request.payload() {
             run.reply(task, Outcome::Success, 0);
-            self.end(token, LeaseChange::Returned, run);
+            self.end_lease(token, LeaseChange::Returned, run);
         } else {
             let lock_request = LockRequest {
                 task,
                 request: request.request,
-                since: run.now(),
+                requested_at: run.now(),
                 attempt: (request.call, request.attempt),
                 deadline: Deadline::on_arrival(run.monotonic_now(), request.left.span()),
             };
-            self.pending
+            self.pending_requests
                 .entry(lock_request.attempt)
                 .or_default()
                 .push((task, request.key));
@@ -285,20 +290,24 @@ impl Driver for LocksDriver {
                 None => run.park(task),
             }
         }
-        self.report(run);
+        self.report_state(run);
     }
 
     /// Removes a cancelled waiter from the queue. If the lock was granted before the cancellation arrived, releases the lock.
     fn cancelled(&mut self, call: CallId, attempt: u16, run: &mut dyn Runtime) {
-        for (task, key) in self.pending.remove(&(call, attempt)).unwrap_or_default() {
+        for (task, key) in self
+            .pending_requests
+            .remove(&(call, attempt))
+            .unwrap_or_default()
+        {
             self.leases
                 .cancel(key, |lock_request| lock_request.task == task);
             run.reply(task, Outcome::Timeout, 0);
         }
         if let Some(&token) = self.tokens.get(&(call, attempt)) {
-            self.end(token, LeaseChange::Returned, run);
+            self.end_lease(token, LeaseChange::Returned, run);
         }
-        self.report(run);
+        self.report_state(run);
     }
 
     fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
@@ -312,7 +321,7 @@ impl Driver for LocksDriver {
         if let Some(log) = self.log.as_mut().filter(|_| key.timer < LEASE_TIMER) {
             log.replica.timer(key, run);
         } else if key.timer == LEASE_TIMER {
-            self.end(key.setting, LeaseChange::Expired, run);
+            self.end_lease(key.setting, LeaseChange::Expired, run);
         } else if key.setting == self.life {
             for grant in self.leases.open() {
                 self.grant(grant, run);
@@ -332,11 +341,11 @@ impl Driver for LocksDriver {
         if let Some(log) = &mut self.log {
             log.crash(run);
         }
-        self.pending.clear();
+        self.pending_requests.clear();
         self.leases.crash();
-        self.running.clear();
+        self.active_leases.clear();
         self.tokens.clear();
-        self.report(run);
+        self.report_state(run);
     }
 
     fn lose_disk(&mut self) {

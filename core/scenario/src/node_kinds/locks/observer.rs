@@ -22,7 +22,7 @@ pub(in crate::node_kinds) const LOCKS: Observer = Observer {
         applies: has_locks,
         check: check_mutual_exclusion,
     }],
-    tells: &[tell],
+    tells: &[log_line],
     ..Observer::NONE
 };
 
@@ -37,7 +37,7 @@ const METRICS: [MetricDefinition; 2] = [
         text: "99th percentile of the time that a request queued behind other holders of a lock, for locks granted in the measurement window. Time on the way to the lock service is excluded.",
         applies: has_locks,
         measure: |facts| {
-            let changes = changes(facts);
+            let changes = measured_lease_changes(facts);
             let mut waits: Vec<_> = changes
                 .filter_map(|change| match change {
                     LeaseChange::Granted { waited } => Some(waited),
@@ -60,7 +60,7 @@ const METRICS: [MetricDefinition; 2] = [
         applies: has_locks,
         measure: |facts| {
             let count_changes = |kinds: &[LeaseChange]| {
-                let matches = changes(facts).filter(|change| kinds.contains(change));
+                let matches = measured_lease_changes(facts).filter(|change| kinds.contains(change));
                 matches.count() as u64
             };
             share(
@@ -77,7 +77,7 @@ fn has_locks(plan: &Plan) -> bool {
 }
 
 /// Changes of locks in the measured window.
-fn changes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = LeaseChange> + use<'a> {
+fn measured_lease_changes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = LeaseChange> + use<'a> {
     let (from, to) = facts.window();
     let observations = facts.recording.observations.iter();
     let in_window = observations.filter(move |observation| (from..to).contains(&observation.at));
@@ -113,20 +113,20 @@ fn check_mutual_exclusion(facts: &Facts<'_>) -> Judgement {
             _ => {}
         }
     }
-    let print = |count: usize| Unit::Count.print(count as f64);
+    let format_count = |count: usize| Unit::Count.print(count as f64);
     let summary = match (stale_writes.len(), overlaps.len(), fenced_writes) {
         (0, 0, 0) => "No request wrote after losing its lock.".to_owned(),
         (0, 0, _) => format!(
             "No request wrote after losing its lock. Writes rejected by fencing tokens: {}.",
-            print(fenced_writes)
+            format_count(fenced_writes)
         ),
         (0, count, _) => format!(
             "Requests that entered a locked step while another request was still inside: {}.",
-            print(count)
+            format_count(count)
         ),
         (count, _, _) => format!(
             "Writes made after the lock had passed to another holder: {}.",
-            print(count)
+            format_count(count)
         ),
     };
     let action = if stale_writes.is_empty() {
@@ -148,7 +148,7 @@ fn check_mutual_exclusion(facts: &Facts<'_>) -> Judgement {
     Judgement::checked(grant_count, "granted locks", summary, evidence)
 }
 
-fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Lease {
             request,

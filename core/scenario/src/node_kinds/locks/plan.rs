@@ -20,7 +20,7 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Resolver};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Settings {
     /// The time after which a lock expires unless its holder releases it.
-    pub(super) lease: Span,
+    pub(super) lease_duration: Span,
 }
 
 impl NodeKind for Locks {
@@ -57,7 +57,9 @@ impl NodeKind for Locks {
         Ok(NodeSettings {
             pool: self.pool(),
             handlers: NodeSettings::handled_by(&program),
-            machine: Some(Arc::new(Settings { lease: self.lease })),
+            machine: Some(Arc::new(Settings {
+                lease_duration: self.lease,
+            })),
             fsync: (self.replicas > 1).then(|| self.fsync.sampler()),
             ..NodeSettings::default()
         })

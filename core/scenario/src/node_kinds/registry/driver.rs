@@ -21,7 +21,7 @@ pub(super) struct RegistryDriver {
     /// All processes that register here.
     processes: Vec<u32>,
     /// The heartbeat monitor, indexed like `processes`.
-    listener: Listener<FixedTimeout>,
+    heartbeat_monitor: Listener<FixedTimeout>,
     /// The incarnation: the number of crashes so far.
     life: u32,
 }
@@ -36,14 +36,14 @@ impl RegistryDriver {
             .iter()
             .flat_map(|(_, processes)| processes.clone())
             .collect();
-        let mut listener = Listener::new(Span::ZERO, settings.ttl, processes.len() as u32);
-        for process in &settings.absent {
+        let mut heartbeat_monitor = Listener::new(Span::ZERO, settings.ttl, processes.len() as u32);
+        for process in &settings.initially_absent {
             if let Ok(index) = processes.binary_search(process) {
-                listener.left::<Infallible>(index as u32, &mut Vec::new());
+                heartbeat_monitor.left::<Infallible>(index as u32, &mut Vec::new());
             }
         }
         Self {
-            listener,
+            heartbeat_monitor,
             services,
             processes,
             life: 0,
@@ -51,7 +51,7 @@ impl RegistryDriver {
     }
 
     /// The registered instances of a service, by replica number.
-    fn listing(&self, service: u32) -> InstanceSet {
+    fn registered_instances(&self, service: u32) -> InstanceSet {
         let entry = self.services.iter().find(|&&(node, _)| node == service);
         let instances = entry
             .map_or(0..0, |(_, processes)| processes.clone())
@@ -62,7 +62,7 @@ impl RegistryDriver {
 
     fn is_listed(&self, process: u32) -> bool {
         let index = self.processes.binary_search(&process);
-        index.is_ok_and(|index| self.listener.opinion(index as u32) == Opinion::Up)
+        index.is_ok_and(|index| self.heartbeat_monitor.opinion(index as u32) == Opinion::Up)
     }
 
     fn execute_outputs(&mut self, outputs: Vec<Output<Infallible>>, run: &mut dyn Runtime) {
@@ -81,14 +81,14 @@ impl RegistryDriver {
                         of: process,
                         opinion,
                     });
-                    self.report(run);
+                    self.report_listed_count(run);
                 }
                 Output::Send { message, .. } => match message {},
             }
         }
     }
 
-    fn report(&self, run: &mut dyn Runtime) {
+    fn report_listed_count(&self, run: &mut dyn Runtime) {
         let listed_processes = self
             .processes
             .iter()
@@ -103,25 +103,25 @@ impl Driver for RegistryDriver {
         self.life = incarnation;
         let mut outputs = Vec::new();
         let indices = 0..self.processes.len() as u32;
-        self.listener
+        self.heartbeat_monitor
             .go_on(run.monotonic_now(), indices, &mut outputs);
         self.execute_outputs(outputs, run);
-        self.report(run);
+        self.report_listed_count(run);
     }
 
     /// A write is a heartbeat or a deregistration, and its key identifies the process. A read looks up the instances of a service, and its key
     /// identifies the service.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if !request.verb.mutates() {
-            return run.reply_with_instances(task, self.listing(request.key));
+            return run.reply_with_instances(task, self.registered_instances(request.key));
         }
         run.reply(task, Outcome::Success, 0);
         if let Ok(index) = self.processes.binary_search(&request.key) {
             let mut outputs = Vec::new();
             if request.payload() == Payload::Leave {
-                self.listener.left(index as u32, &mut outputs);
+                self.heartbeat_monitor.left(index as u32, &mut outputs);
             } else {
-                self.listener
+                self.heartbeat_monitor
                     .heard(run.monotonic_now(), index as u32, &mut outputs);
             }
             self.execute_outputs(outputs, run);
@@ -138,7 +138,8 @@ impl Driver for RegistryDriver {
                 setting: key.setting,
             };
             let mut outputs = Vec::new();
-            self.listener.woken(run.monotonic_now(), wake, &mut outputs);
+            self.heartbeat_monitor
+                .woken(run.monotonic_now(), wake, &mut outputs);
             self.execute_outputs(outputs, run);
         }
     }
@@ -158,7 +159,7 @@ impl Driver for RegistryDriver {
 
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
-            self.listener.configure(Span::ZERO, settings.ttl);
+            self.heartbeat_monitor.configure(Span::ZERO, settings.ttl);
         }
     }
 }

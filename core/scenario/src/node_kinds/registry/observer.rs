@@ -22,7 +22,7 @@ pub(in crate::node_kinds) const REGISTRIES: Observer = Observer {
         applies: has_registries,
         find: timelines,
     }],
-    tells: &[tell],
+    tells: &[log_line],
     ..Observer::NONE
 };
 
@@ -37,9 +37,9 @@ const METRICS: [MetricDefinition; 4] = [
         text: "Number of attempts in the measurement window that went to a crashed instance because the caller's list of instances was stale.",
         applies: has_registries,
         measure: |facts| {
-            Some(count(
+            Some(count_in_window(
                 facts,
-                &facts.get::<RegistrationHistory>().misdirected,
+                &facts.get::<RegistrationHistory>().misdirected_call_times,
             ))
         },
         note: no_note,
@@ -53,7 +53,7 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "The mean time from an instance's crash until the registry removed it. If a crashed instance is never removed from the registry and does not restart, its deregistration time is measured until the run ends.",
         applies: has_registries,
-        measure: |facts| mean_time_after_crash(facts, |crash| crash.delisted),
+        measure: |facts| mean_time_after_crash(facts, |crash| crash.deregistered_at),
         note: no_note,
     },
     MetricDefinition {
@@ -78,7 +78,7 @@ const METRICS: [MetricDefinition; 4] = [
         text: "The number of times in the measurement window that a registry removed a running instance because its TTL expired before its next heartbeat.",
         applies: has_registries,
         measure: |facts| {
-            Some(count(
+            Some(count_in_window(
                 facts,
                 &facts.get::<RegistrationHistory>().false_removals,
             ))
@@ -96,11 +96,11 @@ fn has_registries(plan: &Plan) -> bool {
 struct Crash {
     at: Instant,
     /// When the registry removed the process.
-    delisted: Option<Instant>,
+    deregistered_at: Option<Instant>,
     /// The time of the last attempt sent to the crashed process, or of the crash if there was none.
     last_call: Instant,
     /// When the process restarted.
-    restarted: Option<Instant>,
+    restarted_at: Option<Instant>,
 }
 
 /// Whether a process is up, and whether it is listed.
@@ -114,11 +114,11 @@ struct InstanceState {
 #[derive(Default)]
 struct RegistrationHistory {
     crashes: Vec<Crash>,
-    misdirected: Vec<Instant>,
+    misdirected_call_times: Vec<Instant>,
     /// The times at which the registry removed a running process (false positives).
     false_removals: Vec<Instant>,
     /// Changes of state of each process.
-    states: SortedMap<u32, Vec<(Instant, InstanceState)>>,
+    state_changes: SortedMap<u32, Vec<(Instant, InstanceState)>>,
 }
 
 impl Derived for RegistrationHistory {
@@ -142,7 +142,7 @@ impl Derived for RegistrationHistory {
 struct Instance {
     state: InstanceState,
     /// The index of the process's crash, while it is down.
-    crash: Option<usize>,
+    crash_index: Option<usize>,
     /// True from the start of a graceful shutdown until the replica is created again.
     is_leaving: bool,
 }
@@ -159,7 +159,7 @@ impl RegistrationHistory {
                     } else {
                         self.set_listed(observation.at, !is_failed, instance);
                     }
-                    let states = self.states.entry(of).or_default();
+                    let states = self.state_changes.entry(of).or_default();
                     states.push((observation.at, instance.state));
                 }
             }
@@ -171,8 +171,11 @@ impl RegistrationHistory {
                 }
             }
             Observed::Misdirected { callee } => {
-                self.misdirected.push(observation.at);
-                if let Some(crash) = instances.get(&callee).and_then(|instance| instance.crash) {
+                self.misdirected_call_times.push(observation.at);
+                if let Some(crash) = instances
+                    .get(&callee)
+                    .and_then(|instance| instance.crash_index)
+                {
                     self.crashes[crash].last_call = observation.at;
                 }
             }
@@ -183,24 +186,24 @@ impl RegistrationHistory {
     fn set_down(&mut self, at: Instant, is_down: bool, instance: &mut Instance) {
         instance.state.is_down = is_down;
         if is_down && !instance.is_leaving {
-            instance.crash = Some(self.crashes.len());
+            instance.crash_index = Some(self.crashes.len());
             self.crashes.push(Crash {
                 at,
-                delisted: instance.state.is_unlisted.then_some(at),
+                deregistered_at: instance.state.is_unlisted.then_some(at),
                 last_call: at,
-                restarted: None,
+                restarted_at: None,
             });
-        } else if let Some(crash) = instance.crash.take() {
-            self.crashes[crash].restarted = Some(at);
+        } else if let Some(crash) = instance.crash_index.take() {
+            self.crashes[crash].restarted_at = Some(at);
         }
     }
 
     fn set_listed(&mut self, at: Instant, is_listed: bool, instance: &mut Instance) {
         instance.state.is_unlisted = !is_listed;
-        match instance.crash {
+        match instance.crash_index {
             _ if is_listed || instance.is_leaving => {}
             Some(crash) => {
-                self.crashes[crash].delisted.get_or_insert(at);
+                self.crashes[crash].deregistered_at.get_or_insert(at);
             }
             None => self.false_removals.push(at),
         }
@@ -215,7 +218,7 @@ fn mean_time_after_crash(
     let history = facts.get::<RegistrationHistory>();
     let crashes = history.crashes.iter();
     let measured_crashes = crashes.filter(|crash| (from..to).contains(&crash.at));
-    let times = measured_crashes.filter_map(|crash| match (end_time(crash), crash.restarted) {
+    let times = measured_crashes.filter_map(|crash| match (end_time(crash), crash.restarted_at) {
         (Some(at), _) => Some(at - crash.at),
         (None, None) => Some(facts.recording.end - crash.at),
         (None, Some(_)) => None,
@@ -225,7 +228,7 @@ fn mean_time_after_crash(
 }
 
 /// Counts the instants that fall in the measured window.
-fn count(facts: &Facts<'_>, times: &[Instant]) -> f64 {
+fn count_in_window(facts: &Facts<'_>, times: &[Instant]) -> f64 {
     let (from, to) = facts.window();
     let in_window = times.iter().filter(|at| (from..to).contains(at));
     in_window.count() as f64
@@ -256,12 +259,17 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
 }
 
 fn row(facts: &Facts<'_>, history: &RegistrationHistory, process: u32) -> StateTimelineRow {
-    let changes = history.states.get(&process).into_iter().flatten().copied();
+    let changes = history
+        .state_changes
+        .get(&process)
+        .into_iter()
+        .flatten()
+        .copied();
     let end = (facts.recording.end, InstanceState::default());
     let mut last_change = (Instant::ZERO, InstanceState::default());
     let spans = changes.chain([end]).filter_map(|change| {
         let previous_change = std::mem::replace(&mut last_change, change);
-        span(previous_change, change.0)
+        timeline_span(previous_change, change.0)
     });
     StateTimelineRow {
         label: facts.plan.process_label(process).to_owned(),
@@ -269,7 +277,10 @@ fn row(facts: &Facts<'_>, history: &RegistrationHistory, process: u32) -> StateT
     }
 }
 
-fn span((from, state): (Instant, InstanceState), to: Instant) -> Option<StateTimelineSpan> {
+fn timeline_span(
+    (from, state): (Instant, InstanceState),
+    to: Instant,
+) -> Option<StateTimelineSpan> {
     let (label, tone) = match (state.is_down, state.is_unlisted) {
         (false, false) => return None,
         (false, true) => ("up, but not registered", Tone::Busy),
@@ -284,7 +295,7 @@ fn span((from, state): (Instant, InstanceState), to: Instant) -> Option<StateTim
     })
 }
 
-fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Misdirected { callee } = observation.what else {
         return None;
     };

@@ -21,7 +21,7 @@ pub(super) struct Settings {
     /// The node index and processes of each service that registers here.
     pub(super) services: Vec<(u32, Range<u32>)>,
     /// The processes in `services` that do not exist at the start of the run.
-    pub(super) absent: Vec<u32>,
+    pub(super) initially_absent: Vec<u32>,
 }
 
 impl NodeKind for Registry {
@@ -61,7 +61,7 @@ impl NodeKind for Registry {
             handlers: NodeSettings::handled_by(&program),
             machine: Some(Arc::new(Settings {
                 ttl: self.ttl,
-                absent: absent_processes.collect(),
+                initially_absent: absent_processes.collect(),
                 services: services
                     .map(|(index, node)| (index, node.processes()))
                     .collect(),

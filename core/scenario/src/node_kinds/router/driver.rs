@@ -16,7 +16,7 @@ use netsplit_engine::vocabulary::{Observed, Outcome, ReportName, Verb};
 use netsplit_machines::traffic::{Asked, Directory, Move};
 use netsplit_machines::transactions::pairs::{Pairs, Part, Record};
 
-use self::replicas::Replicas;
+use self::replicas::PeerState;
 use super::settings::RouterSettings;
 use super::timer::Timer;
 use super::transfers::Transfers;
@@ -25,9 +25,9 @@ use super::transfers::Transfers;
 pub(super) struct RouterDriver {
     settings: RouterSettings,
     directory: Directory<KeyOperation>,
-    pairs: Pairs<ForwardedRequest>,
+    transactions: Pairs<ForwardedRequest>,
     /// Failed transaction writes that await a retry, by timer generation.
-    failed: SortedMap<u32, KeyOperation>,
+    writes_to_retry: SortedMap<u32, KeyOperation>,
     /// The durable shard assignment of each key.
     durable_placement: Vec<u16>,
     disk: Disk<LogRecord, LogRecord>,
@@ -35,16 +35,16 @@ pub(super) struct RouterDriver {
     /// Purpose of each call, by its number.
     calls: SortedMap<u32, CallPurpose>,
     /// The scatter-gather queries that still await responses.
-    queries: SortedMap<TaskId, Query>,
+    queries: SortedMap<TaskId, ScatterGather>,
     /// The number of calls made so far.
     call_count: u32,
     /// The generation of the migration timer; `runs` is true while it is set.
-    timer: u32,
-    runs: bool,
+    migration_timer_generation: u32,
+    is_migration_scheduled: bool,
     /// True if the settings have changed since the last placement.
     is_outdated: bool,
     salt: u64,
-    replicas: Replicas,
+    peer_state: PeerState,
 }
 
 /// A request that is being forwarded.
@@ -56,7 +56,7 @@ struct ForwardedRequest {
     value: u32,
     reach: Reach,
     /// The request's ticket in the lock table, if it holds a shared lock.
-    ticket: Option<u32>,
+    lock_ticket: Option<u32>,
 }
 
 /// An operation to route to a key's shard.
@@ -94,10 +94,10 @@ enum CallPurpose {
 
 /// A query to several shards.
 #[derive(Clone, Copy)]
-struct Query {
+struct ScatterGather {
     request: ForwardedRequest,
     /// The number of shards that have not responded.
-    left: u32,
+    pending_shards: u32,
     failure: Option<Outcome>,
     value: u32,
 }
@@ -107,19 +107,19 @@ impl RouterDriver {
         Self {
             settings,
             directory: Directory::new(Vec::new()),
-            pairs: Pairs::default(),
-            failed: SortedMap::new(),
+            transactions: Pairs::default(),
+            writes_to_retry: SortedMap::new(),
             durable_placement: Vec::new(),
             disk: Disk::default(),
             transfers: Transfers::default(),
             calls: SortedMap::new(),
             queries: SortedMap::new(),
             call_count: 0,
-            timer: 0,
-            runs: false,
+            migration_timer_generation: 0,
+            is_migration_scheduled: false,
             is_outdated: false,
             salt: 0,
-            replicas: Replicas::new(number, replicas),
+            peer_state: PeerState::new(number, replicas),
         }
     }
 
@@ -128,13 +128,18 @@ impl RouterDriver {
         | KeyOperation::Part(Part { key, .. }, _)) = operation;
         match (self.directory.ask(key, operation), operation) {
             (Asked::At(shard), KeyOperation::Request(request)) if request.reach == Reach::All => {
-                self.query(request, shard, run);
+                self.start_scatter_gather(request, shard, run);
             }
             (Asked::At(shard), KeyOperation::Request(request)) => {
-                self.call(shard, CallPurpose::Forward(request), request.errand(), run);
+                self.call_shard(
+                    shard,
+                    CallPurpose::Forward(request),
+                    request.outbound_call(),
+                    run,
+                );
             }
             (Asked::At(shard), KeyOperation::Part(part, call)) => {
-                self.call(shard, CallPurpose::Part(part, call), call, run);
+                self.call_shard(shard, CallPurpose::Part(part, call), call, run);
             }
             (Asked::Unknown, KeyOperation::Request(request)) => {
                 run.reply(request.task, Outcome::NotFound, 0);
@@ -145,29 +150,40 @@ impl RouterDriver {
     }
 
     /// Sends a scatter-gather query to every shard that has keys.
-    fn query(&mut self, request: ForwardedRequest, owner: u16, run: &mut dyn Runtime) {
+    fn start_scatter_gather(
+        &mut self,
+        request: ForwardedRequest,
+        owner: u16,
+        run: &mut dyn Runtime,
+    ) {
         let task = request.task;
         let shards: Vec<_> = self.directory.shards().collect();
-        let query = Query {
+        let query = ScatterGather {
             request,
-            left: shards.len() as u32,
+            pending_shards: shards.len() as u32,
             failure: None,
             value: 0,
         };
         self.queries.insert(task, query);
         for shard in shards {
             let has_key = shard == owner;
-            self.call(
+            self.call_shard(
                 shard,
                 CallPurpose::Query { task, has_key },
-                request.errand(),
+                request.outbound_call(),
                 run,
             );
         }
     }
 
     /// Calls a shard, filling in the call's number and route.
-    fn call(&mut self, shard: u16, purpose: CallPurpose, template: Errand, run: &mut dyn Runtime) {
+    fn call_shard(
+        &mut self,
+        shard: u16,
+        purpose: CallPurpose,
+        template: Errand,
+        run: &mut dyn Runtime,
+    ) {
         self.call_count += 1;
         self.calls.insert(self.call_count, purpose);
         let outbound_call = Errand {
@@ -185,7 +201,7 @@ impl RouterDriver {
     /// Ends a request for a key, and starts any migration that waited for it.
     fn release_key(&mut self, key: u32, run: &mut dyn Runtime) {
         if let Some(migration) = self.directory.done(key) {
-            self.drained(migration, run);
+            self.handle_key_drained(migration, run);
         }
     }
 
@@ -201,15 +217,15 @@ impl RouterDriver {
             return;
         };
         let (outcome, value) = response;
-        query.left -= 1;
+        query.pending_shards -= 1;
         if !outcome.is_success() {
             query.failure = Some(outcome);
         }
         if has_key {
             query.value = value;
         }
-        if query.left == 0 {
-            let Query {
+        if query.pending_shards == 0 {
+            let ScatterGather {
                 request,
                 failure,
                 value,
@@ -217,15 +233,15 @@ impl RouterDriver {
             } = *query;
             self.queries.remove(&task);
             run.reply(task, failure.unwrap_or(Outcome::Success), value);
-            self.leave(request, run);
+            self.release_lock(request, run);
         }
     }
 
-    fn begin(&mut self, migration: Move, run: &mut dyn Runtime) {
+    fn begin_migration(&mut self, migration: Move, run: &mut dyn Runtime) {
         if migration.from == migration.to {
-            return self.arrive(migration, run);
+            return self.finish_migration(migration, run);
         }
-        self.migration_call(
+        self.send_migration_call(
             migration.from,
             CallPurpose::Read(migration),
             (migration.key, 0),
@@ -234,7 +250,7 @@ impl RouterDriver {
     }
 
     /// Reads or writes a migrating key.
-    fn migration_call(
+    fn send_migration_call(
         &mut self,
         shard: u16,
         purpose: CallPurpose,
@@ -254,20 +270,20 @@ impl RouterDriver {
             key,
             value,
         };
-        self.call(shard, purpose, call, run);
+        self.call_shard(shard, purpose, call, run);
     }
 
     /// Writes a transferred value to the key's new shard. If the key has no value, only reads it there.
     fn write_to_target(&mut self, migration: Move, value: u32, run: &mut dyn Runtime) {
         if value != 0 && self.settings.second_key(migration.key).is_some() {
-            self.migration_call(
+            self.send_migration_call(
                 migration.to,
                 CallPurpose::ReadTarget(migration, value),
                 (migration.key, 0),
                 run,
             );
         } else {
-            self.migration_call(
+            self.send_migration_call(
                 migration.to,
                 CallPurpose::Write(migration),
                 (migration.key, value),
@@ -286,10 +302,10 @@ impl RouterDriver {
         let Move { key, from, to } = migration;
         self.durable_placement[key as usize] = to;
         run.observe(Observed::Moved { key, from, to });
-        self.arrive(migration, run);
+        self.finish_migration(migration, run);
     }
 
-    fn arrive(&mut self, migration: Move, run: &mut dyn Runtime) {
+    fn finish_migration(&mut self, migration: Move, run: &mut dyn Runtime) {
         self.end_handover(migration.key, run);
         let blocked_operations = self.directory.arrive(migration);
         self.report_if_balanced(run);
@@ -312,7 +328,7 @@ impl RouterDriver {
 
     /// Computes the target placement from the settings.
     fn update_placement(&mut self, run: &mut dyn Runtime) {
-        if !self.replicas.coordinates() {
+        if !self.peer_state.is_coordinator() {
             return;
         }
         let placement = self.settings.places(self.salt);
@@ -327,7 +343,7 @@ impl RouterDriver {
         self.directory.want(placement);
         self.report_if_balanced(run);
         self.schedule_migration(Span::ZERO, run);
-        self.report(run);
+        self.report_misplaced_keys(run);
     }
 
     /// Records the end of a rebalancing if no key is misplaced.
@@ -339,15 +355,15 @@ impl RouterDriver {
 
     /// Schedules the next key migration, if one is needed.
     fn schedule_migration(&mut self, min_delay: Span, run: &mut dyn Runtime) {
-        if self.directory.is_unsettled() && !self.runs {
-            self.runs = true;
-            self.timer += 1;
-            let key = Timer::NextMigration.key(self.timer);
-            run.wake_after(self.settings.gap.max(min_delay), key);
+        if self.directory.is_unsettled() && !self.is_migration_scheduled {
+            self.is_migration_scheduled = true;
+            self.migration_timer_generation += 1;
+            let key = Timer::NextMigration.key(self.migration_timer_generation);
+            run.wake_after(self.settings.migration_interval.max(min_delay), key);
         }
     }
 
-    fn report(&self, run: &mut dyn Runtime) {
+    fn report_misplaced_keys(&self, run: &mut dyn Runtime) {
         run.report(&[(ReportName::Misplaced, u64::from(self.directory.misplaced()))]);
     }
 }
@@ -370,7 +386,7 @@ impl Driver for RouterDriver {
         }
         self.directory = Directory::new(self.durable_placement.clone());
         self.update_placement(run);
-        self.recover_pairs(run);
+        self.recover_transactions(run);
         self.recover_frozen(run);
     }
 
@@ -393,9 +409,11 @@ impl Driver for RouterDriver {
         match purpose {
             CallPurpose::Forward(request) => {
                 run.reply(request.task, forwarded_outcome(outcome), value);
-                self.leave(request, run);
+                self.release_lock(request, run);
             }
-            CallPurpose::Part(part, call) => self.part_ended(part, call, (outcome, value), run),
+            CallPurpose::Part(part, call) => {
+                self.handle_part_result(part, call, (outcome, value), run)
+            }
             CallPurpose::Query { task, has_key } => {
                 self.gather_response(task, has_key, (forwarded_outcome(outcome), value), run);
             }
@@ -406,13 +424,13 @@ impl Driver for RouterDriver {
             {
                 self.abort_migration(next.key, run);
             }
-            CallPurpose::Read(migration) if self.settings.transfer > Span::ZERO => {
+            CallPurpose::Read(migration) if self.settings.key_transfer_time > Span::ZERO => {
                 self.transfers
-                    .add((migration, value), self.settings.transfer, run);
+                    .enqueue((migration, value), self.settings.key_transfer_time, run);
             }
             CallPurpose::Read(migration) => self.write_to_target(migration, value, run),
             CallPurpose::ReadTarget(migration, new_value) => {
-                self.replace(migration, value, new_value, run);
+                self.migrate_by_cas(migration, value, new_value, run);
             }
             CallPurpose::Write(migration) => self.log_migration(migration, run),
         }
@@ -426,31 +444,36 @@ impl Driver for RouterDriver {
 
     /// Handles the timers of migrations, handovers and write retries.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        if let Some((migration, value)) = self.transfers.arrived(key, self.settings.transfer, run) {
+        if let Some((migration, value)) =
+            self.transfers
+                .take_completed(key, self.settings.key_transfer_time, run)
+        {
             return self.write_to_target(migration, value, run);
         }
         if key == Timer::Drain.key(key.setting) {
-            return self.drain_timed_out(key.setting, run);
+            return self.handle_drain_timeout(key.setting, run);
         }
         if key == Timer::Poll.key(key.setting) {
-            return self.poll(key.setting, run);
+            return self.poll_frozen_key(key.setting, run);
         }
         if key == Timer::Retry.key(key.setting)
-            && let Some(write) = self.failed.remove(&key.setting)
+            && let Some(write) = self.writes_to_retry.remove(&key.setting)
         {
             return self.route_to_shard(write, run);
         }
-        if key != Timer::NextMigration.key(self.timer) || !self.runs {
+        if key != Timer::NextMigration.key(self.migration_timer_generation)
+            || !self.is_migration_scheduled
+        {
             return;
         }
-        self.runs = false;
-        if self.replicas.handovers.may_start()
+        self.is_migration_scheduled = false;
+        if self.peer_state.handovers.may_start()
             && let Some(migration) = self.directory.choose()
         {
-            self.drained(migration, run);
+            self.handle_key_drained(migration, run);
         }
-        self.schedule_migration(self.settings.transfer, run);
-        self.report(run);
+        self.schedule_migration(self.settings.key_transfer_time, run);
+        self.report_misplaced_keys(run);
     }
 
     /// Applies the migrations and commit decisions that have become durable.
@@ -466,23 +489,23 @@ impl Driver for RouterDriver {
             }
         }
         begin_sync(&mut self.disk, run);
-        self.report(run);
+        self.report_misplaced_keys(run);
     }
 
     fn crash(&mut self, _: &mut dyn Runtime) {
         self.disk.crash();
         self.transfers.crash();
-        self.replicas.handovers.crash();
+        self.peer_state.handovers.crash();
         self.calls.clear();
-        self.failed.clear();
+        self.writes_to_retry.clear();
         self.queries.clear();
-        self.runs = false;
+        self.is_migration_scheduled = false;
     }
 
     /// A replicated router restores its routing table from the other replicas.
     fn lose_disk(&mut self) {
         self.disk = Disk::default();
-        if self.replicas.is_alone() {
+        if self.peer_state.is_only_replica() {
             self.durable_placement.clear();
         }
     }
@@ -513,12 +536,12 @@ impl ForwardedRequest {
             key: request.key,
             value: request.value,
             reach,
-            ticket: None,
+            lock_ticket: None,
         }
     }
 
     /// The outbound call that forwards this request.
-    fn errand(self) -> Errand {
+    fn outbound_call(self) -> Errand {
         Errand {
             number: 0,
             route: 0,

@@ -30,10 +30,10 @@ pub(in crate::node_kinds) const ROUTERS: Observer = Observer {
         title: "Calls per shard",
         unit: Unit::PerSecond,
         applies: has_routers,
-        lines,
+        lines: shard_load_lines,
     }],
-    tables: &[table::of],
-    tells: &[tell],
+    tables: &[table::node_table],
+    tells: &[log_line],
     ..Observer::NONE
 };
 
@@ -174,14 +174,14 @@ fn size_skew(facts: &Facts<'_>) -> Option<f64> {
             }
         }
         let max = counts.into_iter().max().unwrap_or_default();
-        f64::from(max) * in_use(facts.plan, node) / f64::from(router.keys)
+        f64::from(max) * final_active_shards(facts.plan, node) / f64::from(router.keys)
     };
     let per_router = routers(facts.plan).map(router_skew);
     per_router.max_by(f64::total_cmp)
 }
 
 /// The number of active shards at the end of the run.
-fn in_use(plan: &Plan, router: &NodeShape) -> f64 {
+fn final_active_shards(plan: &Plan, router: &NodeShape) -> f64 {
     let node = plan.shape.processes[router.first as usize].node as usize;
     let final_settings = plan.settings.last().map(|settings| &settings.nodes[node]);
     let settings = final_settings.and_then(NodeSettings::machine_as::<RouterSettings>);
@@ -227,18 +227,18 @@ fn rebalancing_time(facts: &Facts<'_>) -> Span {
     durations.max().unwrap_or(Span::ZERO)
 }
 
-fn lines(facts: &Facts<'_>) -> Vec<Line> {
-    let course = Course::of(facts.recording);
+fn shard_load_lines(facts: &Facts<'_>) -> Vec<Line> {
+    let time_axis = Course::of(facts.recording);
     let line = |shard: usize| {
         let calls = client_calls(facts, shard).map(|call| call.invoked);
         let label = &facts.plan.shape.topology.nodes[shard].label;
-        Line::new(label, course.rates(&course.count(calls)))
+        Line::new(label, time_axis.rates(&time_axis.count(calls)))
     };
     shards(facts.plan).into_iter().map(line).collect()
 }
 
 /// The log line for the end of a rebalancing.
-fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let is_end = observation.what == Observed::Settled && observation.at > Instant::ZERO;
     let observations = &facts.recording.observations;
     let migration_count = || {

@@ -40,13 +40,13 @@ impl NodeKind for Router {
             Division::Region => "regional ring",
         };
         // The number of shards in use can change during the run.
-        let limit = if self.in_use() < self.shards.len() {
+        let prefix = if self.active_shard_count() < self.shards.len() {
             "up to "
         } else {
             ""
         };
         format!(
-            "{processes}{limit}{}, {strategy}",
+            "{processes}{prefix}{}, {strategy}",
             counted(self.shards.len() as u32, "shard", "shards")
         )
     }
@@ -77,12 +77,12 @@ impl NodeKind for Router {
             ("neighbours", &self.neighbours),
         ] {
             check_types(site, types, &path.child(field), issues);
-            check_reads(site, types, &path.child(field), issues);
-            self.check_unpaired(field, types, &path.child("pairs"), issues);
+            check_read_only(site, types, &path.child(field), issues);
+            self.check_not_transactional(field, types, &path.child("pairs"), issues);
         }
         if !self.pairs.is_empty() {
             check_types(site, &self.pairs, &path.child("pairs"), issues);
-            self.check_distance(path, issues);
+            self.check_key_distance(path, issues);
             self.check_supports_cas(site, &path.child("shards"), issues);
         }
         if self.by == Division::Region && issues.is_empty() && !self.has_local_shard(site) {
@@ -122,7 +122,7 @@ impl NodeKind for Router {
 
 impl Router {
     /// The number of active shards, which are a prefix of `shards`.
-    pub(super) fn in_use(&self) -> usize {
+    pub(super) fn active_shard_count(&self) -> usize {
         match self.active {
             Some(active) => active as usize,
             None if self.has_split_points() => self.borders.len() + 1,
@@ -190,7 +190,7 @@ impl Router {
 
     fn check_ranges(&self, path: &Path, issues: &mut Issues) {
         let shards = self.shards.len();
-        let active_shards = self.in_use();
+        let active_shards = self.active_shard_count();
         if active_shards > shards {
             let problem = format!(
                 "expected 1 to {shards} active shards (the length of `shards`), found {active_shards}"
@@ -218,7 +218,13 @@ impl Router {
         }
     }
 
-    fn check_unpaired(&self, field: &str, types: &[String], path: &Path, issues: &mut Issues) {
+    fn check_not_transactional(
+        &self,
+        field: &str,
+        types: &[String],
+        path: &Path,
+        issues: &mut Issues,
+    ) {
         for name in types.iter().filter(|name| self.pairs.contains(name)) {
             let name = shorten(name);
             issues.add(
@@ -228,7 +234,7 @@ impl Router {
         }
     }
 
-    fn check_distance(&self, path: &Path, issues: &mut Issues) {
+    fn check_key_distance(&self, path: &Path, issues: &mut Issues) {
         let max = self.keys - 1;
         if max == 0 {
             issues.add(
@@ -260,7 +266,7 @@ impl Router {
 
     fn has_local_shard(&self, site: Site<'_>) -> bool {
         let home_region = self.region();
-        let mut shards = self.shards.iter().take(self.in_use());
+        let mut shards = self.shards.iter().take(self.active_shard_count());
         shards.any(|name| {
             let zones = site.zones_of(name);
             !zones.is_empty() && zones.iter().all(|zone| region(zone) == home_region)
@@ -280,7 +286,7 @@ fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issue
 }
 
 /// Reports request types that write, since scatter-gather supports only reads.
-fn check_reads(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
+fn check_read_only(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let types = &site.scenario.requests;
     let is_write = |name: &&String| {
         types

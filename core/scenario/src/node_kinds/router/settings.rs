@@ -23,15 +23,15 @@ pub struct RouterSettings {
     /// Number of keys.
     pub keys: u32,
     /// The interval between the starts of two key migrations.
-    pub(super) gap: Span,
+    pub(super) migration_interval: Span,
     /// Time to send the data of one key.
-    pub(super) transfer: Span,
+    pub(super) key_transfer_time: Span,
     /// Distance between the keys of a transaction, if there are transactions.
-    distance: Option<u32>,
+    key_distance: Option<u32>,
     pub by: Division,
     pub points: u32,
-    bound: Option<f64>,
-    borders: Vec<u32>,
+    load_bound: Option<f64>,
+    split_points: Vec<u32>,
 }
 
 impl RouterSettings {
@@ -42,9 +42,9 @@ impl RouterSettings {
             .filter_map(|shard| shape.route(node_index, shard))
             .collect();
         let (allows_any_region, Rate(migration_rate)) = (node.by != Division::Region, node.pace);
-        let transfer = |Bytes(rate)| Span::from_secs(node.key_size.0 as f64 / rate as f64);
+        let transfer_time = |Bytes(rate)| Span::from_secs(node.key_size.0 as f64 / rate as f64);
         let gets_keys = |route: &u16| allows_any_region || is_within_region(shape, *route);
-        let active_shards = (0..).zip(&routes).take(node.in_use());
+        let active_shards = (0..).zip(&routes).take(node.active_shard_count());
         Self {
             in_use: active_shards
                 .filter(|(_, route)| gets_keys(route))
@@ -52,19 +52,19 @@ impl RouterSettings {
                 .collect(),
             routes,
             keys: node.keys,
-            gap: Span::from_secs(1.0 / migration_rate),
-            transfer: node.bandwidth.map_or(Span::ZERO, transfer),
-            distance: (!node.pairs.is_empty()).then(|| node.distance.unwrap_or(node.keys / 2)),
+            migration_interval: Span::from_secs(1.0 / migration_rate),
+            key_transfer_time: node.bandwidth.map_or(Span::ZERO, transfer_time),
+            key_distance: (!node.pairs.is_empty()).then(|| node.distance.unwrap_or(node.keys / 2)),
             by: node.by,
             points: node.points,
-            bound: node.bound,
-            borders: node.borders.clone(),
+            load_bound: node.bound,
+            split_points: node.borders.clone(),
         }
     }
 
     /// The second key of a transaction on `key`; `None` without transactions or if `key` is out of range.
     pub(super) fn second_key(&self, key: u32) -> Option<u32> {
-        let distance = self.distance.filter(|_| key < self.keys)?;
+        let distance = self.key_distance.filter(|_| key < self.keys)?;
         Some((key + distance) % self.keys)
     }
 
@@ -77,10 +77,10 @@ impl RouterSettings {
     pub fn places(&self, salt: u64) -> Vec<u16> {
         let placement = match self.by {
             Division::Modulo => Placement::Modulo,
-            Division::Range => Placement::Ranges(self.borders.clone()),
+            Division::Range => Placement::Ranges(self.split_points.clone()),
             Division::Ring | Division::Region => Placement::Ring {
                 points: self.points,
-                bound: self.bound,
+                bound: self.load_bound,
                 salt,
             },
         };

@@ -14,11 +14,11 @@ pub(super) struct Transfers {
     /// The queued migrations with their values. The migration at the front is in transit.
     queue: VecDeque<(Move, u32)>,
     /// The number of transfers started, across restarts.
-    begun: u32,
+    started_count: u32,
 }
 
 impl Transfers {
-    pub(super) fn add(&mut self, data: (Move, u32), duration: Span, run: &mut dyn Runtime) {
+    pub(super) fn enqueue(&mut self, data: (Move, u32), duration: Span, run: &mut dyn Runtime) {
         self.queue.push_back(data);
         if self.queue.len() == 1 {
             self.begin(duration, run);
@@ -26,13 +26,13 @@ impl Transfers {
     }
 
     /// The key whose transfer this timer completes, if any.
-    pub(super) fn arrived(
+    pub(super) fn take_completed(
         &mut self,
         key: TimerKey,
         duration: Span,
         run: &mut dyn Runtime,
     ) -> Option<(Move, u32)> {
-        if key != Timer::Transfer.key(self.begun) {
+        if key != Timer::Transfer.key(self.started_count) {
             return None;
         }
         let transfer = self.queue.pop_front();
@@ -47,7 +47,7 @@ impl Transfers {
     }
 
     fn begin(&mut self, duration: Span, run: &mut dyn Runtime) {
-        self.begun += 1;
-        run.wake_after(duration, Timer::Transfer.key(self.begun));
+        self.started_count += 1;
+        run.wake_after(duration, Timer::Transfer.key(self.started_count));
     }
 }

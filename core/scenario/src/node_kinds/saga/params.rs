@@ -123,7 +123,7 @@ impl Eq for DatabaseStep {}
 
 impl Orchestrator {
     /// The number of replicas.
-    pub(crate) fn processes(&self) -> u32 {
+    pub(crate) fn replica_count(&self) -> u32 {
         self.replicas.unwrap_or(self.copies)
     }
 }

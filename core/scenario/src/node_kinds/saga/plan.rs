@@ -38,11 +38,11 @@ impl NodeKind for Orchestrator {
     }
 
     fn hosting(&self) -> Hosting<'_> {
-        Hosting::of(self.processes(), self.zones(), self.price)
+        Hosting::of(self.replica_count(), self.zones(), self.price)
     }
 
     fn peer_messages(&self) -> &'static [MessageKind] {
-        if self.processes() > 1 {
+        if self.replica_count() > 1 {
             replicated_log::MESSAGES
         } else {
             &[]
@@ -111,7 +111,7 @@ impl NodeKind for Orchestrator {
     }
 
     fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
-        self.self_deadlock(site, path).into_iter().collect()
+        self.self_deadlock_notice(site, path).into_iter().collect()
     }
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
@@ -120,7 +120,7 @@ impl NodeKind for Orchestrator {
             pool: self.pool(),
             handlers: NodeSettings::handled_by(&program),
             machine: Some(match self.protocol {
-                Protocol::Saga => Arc::new(settings::orchestrator(resolver, self)),
+                Protocol::Saga => Arc::new(settings::orchestrator_settings(resolver, self)),
                 Protocol::TwoPhase | Protocol::ThreePhase | Protocol::Cooperative => {
                     Arc::new(CoordinatorSettings::new(resolver, self))
                 }
@@ -178,7 +178,7 @@ impl NodeKind for Participant {
         }
         if let Some(store) = &self.store {
             check_kind(site.scenario, store, "store", &path.child("store"), issues);
-            check_unshared(site, store, &path.child("store"), issues);
+            check_exclusive_store(site, store, &path.child("store"), issues);
         }
     }
 
@@ -192,9 +192,10 @@ impl NodeKind for Participant {
         Ok(NodeSettings {
             machine: Some(
                 match (commit_coordinator, store.zip(coordinators.first())) {
-                    (None, None) => Arc::new(settings::participant(self)),
+                    (None, None) => Arc::new(settings::participant_settings(self)),
                     (None, Some((route, (_, orchestrator)))) => Arc::new(
-                        settings::participant(self).with_store(route, orchestrator.timeout),
+                        settings::participant_settings(self)
+                            .with_store(route, orchestrator.timeout),
                     ),
                     (Some((_, coordinator)), _) => Arc::new(two_phase::ParticipantSettings::new(
                         resolver,
@@ -254,7 +255,7 @@ impl Orchestrator {
     }
 
     fn check_replicas(&self, path: &Path, issues: &mut Issues) {
-        let (replicas, protocol) = (self.processes(), self.protocol.word());
+        let (replicas, protocol) = (self.replica_count(), self.protocol.word());
         let path = path.child(self.replicas.map_or("copies", |_| "replicas"));
         if self.copies > 1 && self.copies != replicas {
             let copies = self.copies;
@@ -360,7 +361,7 @@ fn check_call(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
 }
 
 /// Reports other callers of a participant's store, which would overwrite its log.
-fn check_unshared(site: Site<'_>, store: &str, path: &Path, issues: &mut Issues) {
+fn check_exclusive_store(site: Site<'_>, store: &str, path: &Path, issues: &mut Issues) {
     if let Some(other_caller) = site.callers_of(store).find(|name| *name != site.name) {
         let (store_name, other_caller) = (shorten(store), shorten(other_caller));
         let problem = format!(

@@ -7,7 +7,10 @@ use super::params::{Orchestrator, Participant, SagaStep};
 use crate::node_kinds::contract::Resolver;
 use crate::scenario::Kind;
 
-pub(super) fn orchestrator(resolver: &Resolver<'_>, node: &Orchestrator) -> OrchestratorSettings {
+pub(super) fn orchestrator_settings(
+    resolver: &Resolver<'_>,
+    node: &Orchestrator,
+) -> OrchestratorSettings {
     let steps = node.steps.iter();
     OrchestratorSettings {
         node: resolver.node,
@@ -20,15 +23,19 @@ pub(super) fn orchestrator(resolver: &Resolver<'_>, node: &Orchestrator) -> Orch
         limit: node.limit,
         at_once: node.at_once,
         steps: steps
-            .filter_map(|step| order_plan(resolver, step))
+            .filter_map(|step| command_plan(resolver, step))
             .collect(),
         amount: node.amount,
-        calls: node.steps.iter().map(|step| step.calls(resolver)).collect(),
-        replicas: node.processes(),
+        calls: node
+            .steps
+            .iter()
+            .map(|step| step.resolve_calls(resolver))
+            .collect(),
+        replicas: node.replica_count(),
     }
 }
 
-pub(in crate::node_kinds) fn order_plan(
+pub(in crate::node_kinds) fn command_plan(
     resolver: &Resolver<'_>,
     step: &SagaStep,
 ) -> Option<OrderPlan> {
@@ -45,7 +52,7 @@ pub(in crate::node_kinds) fn order_plan(
     })
 }
 
-pub(in crate::node_kinds) fn participant(node: &Participant) -> ParticipantSettings {
+pub(in crate::node_kinds) fn participant_settings(node: &Participant) -> ParticipantSettings {
     ParticipantSettings {
         accounts: node.accounts,
         balance: node.balance,

@@ -108,29 +108,28 @@ impl SagaStep {
     }
 
     /// The index of the step's transaction at its database, if it has one.
-    pub(in crate::node_kinds) fn transaction(&self, site: Site<'_>) -> Option<u32> {
+    pub(in crate::node_kinds) fn transaction_index(&self, site: Site<'_>) -> Option<u32> {
         match self {
-            Self::Transaction(step) => transaction(site, &step.at, &step.transaction),
+            Self::Transaction(step) => transaction_index(site, &step.at, &step.transaction),
             Self::Debit(_) | Self::Credit(_) | Self::Action(_) | Self::Call(_) => None,
         }
     }
 
     /// The calls of a saga step; `None` for a command to a participant.
-    pub(super) fn calls(&self, resolver: &Resolver<'_>) -> Option<CallStep> {
+    pub(super) fn resolve_calls(&self, resolver: &Resolver<'_>) -> Option<CallStep> {
         match self {
             Self::Debit(_) | Self::Credit(_) | Self::Action(_) => None,
             Self::Call(step) => Some(CallStep {
-                action: target(resolver, &step.call, step.endpoint.as_deref())?,
-                compensation: step
-                    .compensate
-                    .as_ref()
-                    .and_then(|name| target(resolver, name, step.compensate_endpoint.as_deref())),
+                action: call_target(resolver, &step.call, step.endpoint.as_deref())?,
+                compensation: step.compensate.as_ref().and_then(|name| {
+                    call_target(resolver, name, step.compensate_endpoint.as_deref())
+                }),
                 idempotent: step.idempotent,
             }),
             Self::Transaction(step) => {
-                let database = target(resolver, &step.at, None)?;
+                let database = call_target(resolver, &step.at, None)?;
                 let transaction_target = |name: &String| CallTarget {
-                    transaction: transaction(resolver.site, &step.at, name),
+                    transaction: transaction_index(resolver.site, &step.at, name),
                     ..database
                 };
                 Some(CallStep {
@@ -146,7 +145,7 @@ impl SagaStep {
 impl Orchestrator {
     /// Warns if two 2PC steps lock the same value. The steps are separate transactions, so one waits for a lock that the other holds until the commit
     /// decision.
-    pub(super) fn self_deadlock(&self, site: Site<'_>, path: &Path) -> Option<Notice> {
+    pub(super) fn self_deadlock_notice(&self, site: Site<'_>, path: &Path) -> Option<Notice> {
         let mut locked_columns = SortedSet::new();
         let mut steps = self.steps.iter().enumerate();
         let (index, (database, column)) = steps.find_map(|(index, step)| {
@@ -220,13 +219,17 @@ fn check_service(site: Site<'_>, callee: &str, path: &Path, issues: &mut Issues)
     }
 }
 
-fn transaction(site: Site<'_>, database: &str, name: &str) -> Option<u32> {
+fn transaction_index(site: Site<'_>, database: &str, name: &str) -> Option<u32> {
     let names = site.transactions_of(site.database_behind(database))?;
     let index = names.iter().position(|candidate| *candidate == name)?;
     Some(index as u32)
 }
 
-fn target(resolver: &Resolver<'_>, callee: &str, endpoint: Option<&str>) -> Option<CallTarget> {
+fn call_target(
+    resolver: &Resolver<'_>,
+    callee: &str,
+    endpoint: Option<&str>,
+) -> Option<CallTarget> {
     let name = format!("{}->{callee}", resolver.name);
     Some(CallTarget {
         route: resolver.shape.route(resolver.node, callee)?,

@@ -8,7 +8,11 @@ use crate::node_kinds::contract::Site;
 use crate::scenario::Kind;
 
 /// Warns if a service with `authenticate` consumes a topic to which forged requests can publish events.
-pub(super) fn notice(service: &Service, site: Site<'_>, path: &Path) -> Option<Notice> {
+pub(super) fn forged_events_notice(
+    service: &Service,
+    site: Site<'_>,
+    path: &Path,
+) -> Option<Notice> {
     let has_forgeries = site
         .scenario
         .requests

@@ -31,8 +31,8 @@ impl Cpu {
     pub(super) fn settings(&self) -> CpuSettings {
         let needed_cores = self.limit.or(self.request).unwrap_or(0.0).ceil() as u32;
         let cores = self.cores.unwrap_or(needed_cores.max(4));
-        let request = self.request.or(self.limit).unwrap_or(f64::from(cores));
-        CpuSettings::new(cores, request, self.limit, self.period)
+        let requested_cores = self.request.or(self.limit).unwrap_or(f64::from(cores));
+        CpuSettings::new(cores, requested_cores, self.limit, self.period)
     }
 
     pub(super) fn check(&self, path: &Path, issues: &mut Issues) {
@@ -83,21 +83,21 @@ pub(in crate::node_kinds) const CPU: Observer = Observer {
             title: "CPU utilisation",
             unit: Unit::Share,
             applies: has_cpu,
-            lines: |facts| lines(facts, utilisation),
+            lines: |facts| ratio_lines(facts, utilisation),
         },
         ChartDefinition {
             id: "cpu-throttling",
             title: "Throttled periods",
             unit: Unit::Share,
             applies: has_limit,
-            lines: |facts| lines(facts, throttling),
+            lines: |facts| ratio_lines(facts, throttling),
         },
     ],
     ..Observer::NONE
 };
 
 /// A function that extracts the numerator and denominator of a ratio from CPU usage.
-type Ratio = fn(&CpuUsage) -> (u64, u64);
+type RatioExtractor = fn(&CpuUsage) -> (u64, u64);
 
 fn utilisation(usage: &CpuUsage) -> (u64, u64) {
     (usage.used.0, usage.available.0)
@@ -117,7 +117,7 @@ fn has_limit(plan: &Plan) -> bool {
 }
 
 /// The node with the highest ratio in the measurement window. The ratio is capped at 1, because the window's edges may split a CFS period.
-fn highest_ratio(facts: &Facts<'_>, ratio_of: Ratio) -> Option<(u16, f64)> {
+fn highest_ratio(facts: &Facts<'_>, ratio_of: RatioExtractor) -> Option<(u16, f64)> {
     let values = facts.recording.cpus.iter().filter_map(|(node, series)| {
         let (numerator, denominator) = ratio_of(&series.window);
         Some((*node, share(numerator.min(denominator), denominator)?))
@@ -125,20 +125,20 @@ fn highest_ratio(facts: &Facts<'_>, ratio_of: Ratio) -> Option<(u16, f64)> {
     values.max_by(|a, b| a.1.total_cmp(&b.1))
 }
 
-fn highest_node_note(facts: &Facts<'_>, ratio_of: Ratio) -> Option<String> {
+fn highest_node_note(facts: &Facts<'_>, ratio_of: RatioExtractor) -> Option<String> {
     let (node, _) = highest_ratio(facts, ratio_of).filter(|_| facts.recording.cpus.len() > 1)?;
     let label = &facts.plan.shape.topology.nodes[node as usize].label;
     Some(format!("Highest at {label}."))
 }
 
-fn lines(facts: &Facts<'_>, ratio_of: Ratio) -> Vec<Line> {
-    let course = Course::of(facts.recording);
+fn ratio_lines(facts: &Facts<'_>, ratio_of: RatioExtractor) -> Vec<Line> {
+    let time_axis = Course::of(facts.recording);
     let lines = facts.recording.cpus.iter().map(|(node, series)| {
         let bin = |index: usize| series.bins.get(index).map_or((0, 0), ratio_of);
-        let values = course.moments().map(|moment| {
-            let denominator = course.sum(moment, |index| bin(index).1);
+        let values = time_axis.moments().map(|moment| {
+            let denominator = time_axis.sum(moment, |index| bin(index).1);
             ratio(
-                course.sum(moment, |index| bin(index).0).min(denominator),
+                time_axis.sum(moment, |index| bin(index).0).min(denominator),
                 denominator,
             )
         });

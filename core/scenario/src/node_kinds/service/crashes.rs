@@ -27,8 +27,8 @@ pub(in crate::node_kinds) const CRASHES: Observer = Observer {
             shown: Shown::First,
             line: None,
             text: "Number of times that a replica crashed because it held more requests than `out_of_memory` allows, over the whole run.",
-            applies: |plan| nodes(plan).any(|node| node.max_requests.is_some()),
-            measure: |facts| count(facts, CrashCause::OutOfMemory),
+            applies: |plan| all_node_settings(plan).any(|node| node.max_requests.is_some()),
+            measure: |facts| count_crashes(facts, CrashCause::OutOfMemory),
             note: no_note,
         },
         MetricDefinition {
@@ -39,27 +39,27 @@ pub(in crate::node_kinds) const CRASHES: Observer = Observer {
             shown: Shown::First,
             line: None,
             text: "Number of times that a poison message (a `poison` step) crashed a replica, over the whole run.",
-            applies: |plan| nodes(plan).any(|node| node.handlers.has_poison()),
-            measure: |facts| count(facts, CrashCause::Poison),
+            applies: |plan| all_node_settings(plan).any(|node| node.handlers.has_poison()),
+            measure: |facts| count_crashes(facts, CrashCause::Poison),
             note: no_note,
         },
     ],
-    tells: &[tell],
+    tells: &[log_line],
     ..Observer::NONE
 };
 
-fn nodes(plan: &Plan) -> impl Iterator<Item = &NodeSettings> {
+fn all_node_settings(plan: &Plan) -> impl Iterator<Item = &NodeSettings> {
     plan.settings.iter().flat_map(|settings| &settings.nodes)
 }
 
 /// Counts the crashes with this cause. Returns `None` for a sampled run, which keeps no observations.
-fn count(facts: &Facts<'_>, cause: CrashCause) -> Option<f64> {
+fn count_crashes(facts: &Facts<'_>, cause: CrashCause) -> Option<f64> {
     let observations = facts.recording.observations.iter();
     let crashes = observations.filter(|observation| observation.what == Observed::Killed(cause));
     (facts.recording.sampled == 0).then(|| crashes.count() as f64)
 }
 
-fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Killed(cause) => Some((cause.word().to_owned(), true)),
         _ => None,

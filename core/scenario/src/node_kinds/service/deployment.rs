@@ -145,7 +145,10 @@ impl Autoscale {
         if let Some(ScalingBehavior { up, down }) = &self.behavior {
             let tolerance = |limits: &ScalingLimits| limits.tolerance.unwrap_or(self.tolerance).0;
             settings.tolerance = (tolerance(up), tolerance(down));
-            settings.behavior = Some((up.rules(ScalingRules::UP), down.rules(ScalingRules::DOWN)));
+            settings.behavior = Some((
+                up.override_rules(ScalingRules::UP),
+                down.override_rules(ScalingRules::DOWN),
+            ));
         }
         settings
     }
@@ -169,7 +172,7 @@ impl Autoscale {
 }
 
 impl ScalingLimits {
-    fn rules(&self, mut rules: ScalingRules) -> ScalingRules {
+    fn override_rules(&self, mut rules: ScalingRules) -> ScalingRules {
         rules.window = self.window.unwrap_or(rules.window);
         if self.pods.is_some() || self.percent.is_some() {
             (rules.pods, rules.ratio) = (self.pods, self.percent.map(|percent| percent.0));
@@ -218,7 +221,7 @@ impl RolloutPolicy {
     }
 
     /// Validates the rollout's extension keys. A percentage is checked by the same rules as the equivalent count.
-    pub(super) fn check_keys(&self, keys: &NodeKeys, path: &Path, issues: &mut Issues) {
+    pub(super) fn check_extension_keys(&self, keys: &NodeKeys, path: &Path, issues: &mut Issues) {
         let count = |ratio: Option<Share>| ratio.map(|ratio| u32::from(ratio.0 > 0.0));
         let counts = Self {
             max_surge: self.max_surge.or(count(keys.percentages.max_surge)),

@@ -27,7 +27,7 @@ const MAX_DEPTH: usize = 16;
 const MAX_EXECUTIONS: u64 = 10_000;
 
 /// True if the step itself calls `callee`, ignoring nested steps.
-pub(super) fn calls(step: &Step, callee: &str) -> bool {
+pub(super) fn calls_directly(step: &Step, callee: &str) -> bool {
     let is_wrapper = matches!(step, Step::Cached(_) | Step::Locked(_));
     !is_wrapper && step.own_callees().iter().any(|name| name == callee)
 }
@@ -57,11 +57,11 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
             );
             continue;
         }
-        let max_steps = executions(steps, false);
+        let max_steps = max_executed_steps(steps, false);
         if max_steps > MAX_EXECUTIONS
             && steps
                 .iter()
-                .flat_map(Step::flat)
+                .flat_map(Step::with_descendants)
                 .any(|step| matches!(step, Step::Repeat(_)))
         {
             let problem = format!(
@@ -69,13 +69,13 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
             );
             issues.add(&path, problem);
         }
-        let all_steps = steps.iter().flat_map(Step::flat);
-        let lists = all_steps
+        let all_steps = steps.iter().flat_map(Step::with_descendants);
+        let nesting_steps = all_steps
             .clone()
             .filter(|step| is_fork(step) || matches!(step, Step::Branch(_)));
         check_length(all_steps.count(), "steps", &path, issues);
         check_length(
-            lists.map(|step| step.bodies().len()).sum(),
+            nesting_steps.map(|step| step.bodies().len()).sum(),
             "step lists",
             &path,
             issues,
@@ -118,7 +118,7 @@ fn check_transactional(
 ) {
     let events = steps
         .iter()
-        .flat_map(Step::flat)
+        .flat_map(Step::with_descendants)
         .filter_map(|step| match step {
             Step::Publish(publish) if publish.transactional => Some(publish),
             _ => None,
@@ -205,7 +205,7 @@ fn check_step(
         check_length(callees.len(), "calls", path, issues);
         site.check_calls(&callees, path, issues);
     };
-    let nested_steps = || step.within().flat_map(Step::flat);
+    let nested_steps = || step.within().flat_map(Step::with_descendants);
     match step {
         Step::Work(_)
         | Step::Wait(_)
@@ -229,7 +229,7 @@ fn check_step(
             site.check_transaction(database, ("transaction", &step.transaction), path, issues);
         }
         Step::Publish(publish) => site.check_event(&publish.publish, &publish.to, path, issues),
-        Step::Fail(rates) => check_failures(rates, &path.child("fail"), issues),
+        Step::Fail(rates) => check_failure_rates(rates, &path.child("fail"), issues),
         Step::Poison(ratio) => {
             if !(0.0..=1.0).contains(&ratio.0) {
                 let problem = format!("expected 0% to 100%, found {ratio}");
@@ -243,7 +243,7 @@ fn check_step(
         Step::CompareAndSet(store) => {
             check_callees(issues);
             let path = path.child("compare_and_set");
-            check_read(previous_step, store, &path, issues);
+            check_preceding_read(previous_step, store, &path, issues);
             check_supports_cas(site, store, &path, issues);
         }
         Step::Branch(arms) => {
@@ -271,29 +271,30 @@ fn is_fork(step: &Step) -> bool {
 }
 
 /// The maximum number of steps that one request executes. In a loop, each call of a step counts.
-fn executions(steps: &[Step], is_repeated: bool) -> u64 {
+fn max_executed_steps(steps: &[Step], is_repeated: bool) -> u64 {
     let per_step = steps.iter().map(|step| {
         let is_in_loop = is_repeated || matches!(step, Step::Repeat(_));
         let bodies = step.bodies().into_iter();
-        let bodies = bodies.map(|(_, steps)| executions(steps, is_in_loop).max(1));
+        let body_step_counts =
+            bodies.map(|(_, steps)| max_executed_steps(steps, is_in_loop).max(1));
         match step {
-            Step::Repeat(repeat) => bodies
+            Step::Repeat(repeat) => body_step_counts
                 .sum::<u64>()
                 .saturating_mul(repeat.repeat.into())
                 .max(1),
-            Step::Branch(_) => bodies.max().unwrap_or(1),
+            Step::Branch(_) => body_step_counts.max().unwrap_or(1),
             Step::FanOut(fan_out) if is_repeated => fan_out.calls.into(),
-            _ if is_repeated => bodies
+            _ if is_repeated => body_step_counts
                 .fold(step.own_callees().len() as u64, u64::saturating_add)
                 .max(1),
-            _ => bodies.fold(0, u64::saturating_add).max(1),
+            _ => body_step_counts.fold(0, u64::saturating_add).max(1),
         }
     });
     per_step.fold(0, u64::saturating_add)
 }
 
 /// Reports unknown statuses, and probabilities that add up to more than 100 %.
-fn check_failures(rates: &BTreeMap<String, Share>, path: &Path, issues: &mut Issues) {
+fn check_failure_rates(rates: &BTreeMap<String, Share>, path: &Path, issues: &mut Issues) {
     for status in rates.keys() {
         if status_outcome(status).is_none() {
             issues.add(
@@ -356,7 +357,12 @@ fn check_store(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
 }
 
 /// Checks that a compare-and-set directly follows a read of the same store, which supplies the expected value.
-fn check_read(previous_step: Option<&Step>, store: &str, path: &Path, issues: &mut Issues) {
+fn check_preceding_read(
+    previous_step: Option<&Step>,
+    store: &str,
+    path: &Path,
+    issues: &mut Issues,
+) {
     let is_read =
         previous_step.is_some_and(|step| matches!(step, Step::Read(read) if read == store));
     if !is_read {

@@ -55,7 +55,7 @@ pub(crate) fn resolve(
         }
     }
     if let Some(rollout) = &service.rollout {
-        rollout.check_keys(keys, &path.child("rollout"), issues);
+        rollout.check_extension_keys(keys, &path.child("rollout"), issues);
     }
     let mut settings = LifecycleSettings::default();
     settings.has_endpoints = true;
@@ -66,7 +66,7 @@ pub(crate) fn resolve(
 }
 
 /// Warns if booting takes longer than the probe allows. A run would reveal the crash loop only if a replica starts during the run.
-pub(super) fn slow_boot(service: &Service, site: Site<'_>, path: &Path) -> Option<Notice> {
+pub(super) fn slow_boot_notice(service: &Service, site: Site<'_>, path: &Path) -> Option<Notice> {
     let startup = service.startup.as_ref()?;
     let path = path.child("startup");
     let startup_keys = NodeKeys::of(site.scenario, site.name).startup;

@@ -16,4 +16,4 @@ mod unused_limits;
 
 pub(super) use cpu::CPU;
 pub(super) use crashes::CRASHES;
-pub(super) use observer::STARTS;
+pub(super) use observer::STARTUPS;

@@ -12,26 +12,26 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{CrashCause, HealthChange, Observed, StartupChange};
 
 /// The observer of process startups.
-pub(in crate::node_kinds) const STARTS: Observer = Observer {
+pub(in crate::node_kinds) const STARTUPS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &[VerdictDefinition {
         id: "no-crash-loop",
         name: "Absence of crash loops",
-        applies: |plan| has_probes(plan) || can_be_killed(plan),
-        check: no_crash_loop,
+        applies: |plan| has_startup_probes(plan) || can_be_killed(plan),
+        check: check_crash_loops,
     }],
     charts: &[ChartDefinition {
         id: "serving",
         title: "Ready replicas",
         unit: Unit::Count,
-        applies: has_probes,
+        applies: has_startup_probes,
         lines: |facts| {
             let readiness_level =
                 |(observation, change)| (observation, i64::from(change == StartupChange::Done));
-            facts.levels(changes(facts).map(readiness_level))
+            facts.levels(startup_changes(facts).map(readiness_level))
         },
     }],
-    tells: &[tell],
+    tells: &[log_line],
     ..Observer::NONE
 };
 
@@ -44,7 +44,7 @@ const METRICS: [MetricDefinition; 4] = [
         shown: Shown::First,
         line: None,
         text: "Number of replicas that are running and have passed their startup probe when the run ends.",
-        applies: has_probes,
+        applies: has_startup_probes,
         measure: |facts| Some(facts.get::<Starts>().serving as f64),
         note: no_note,
     },
@@ -56,7 +56,7 @@ const METRICS: [MetricDefinition; 4] = [
         shown: Shown::First,
         line: None,
         text: "Number of times that a replica started and passed its startup probe, over the whole run. Replicas that were already running when the run began do not count as startups.",
-        applies: has_probes,
+        applies: has_startup_probes,
         measure: |facts| {
             let starts = facts.get::<Starts>();
             let completed_starts = starts.all.iter().filter(|start| start.ready.is_some());
@@ -72,8 +72,8 @@ const METRICS: [MetricDefinition; 4] = [
         shown: Shown::First,
         line: None,
         text: "The longest time that a replica took to become ready, including restarts after failed startup probes. If a replica never becomes ready, its startup time is measured until the run ends.",
-        applies: has_probes,
-        measure: longest_start,
+        applies: has_startup_probes,
+        measure: longest_startup,
         note: no_note,
     },
     MetricDefinition {
@@ -84,7 +84,7 @@ const METRICS: [MetricDefinition; 4] = [
         shown: Shown::First,
         line: None,
         text: "Number of restarts caused by failed startup probes, over the whole run.",
-        applies: has_probes,
+        applies: has_startup_probes,
         measure: |facts| {
             let starts = facts.get::<Starts>();
             let restart_counts = starts.all.iter().map(|start| start.given_up.len());
@@ -117,7 +117,7 @@ pub struct Starts {
 impl Derived for Starts {
     fn of(facts: &Facts<'_>) -> Self {
         let processes = facts.plan.shape.processes.len();
-        let events = changes(facts)
+        let events = startup_changes(facts)
             .map(|(observation, change)| (observation.process, observation.at, change));
         starts(processes, events)
     }
@@ -166,7 +166,7 @@ pub fn starts(
     startups
 }
 
-fn has_probes(plan: &Plan) -> bool {
+fn has_startup_probes(plan: &Plan) -> bool {
     let mut nodes = plan.settings[0].nodes.iter();
     nodes.any(|node| node.startup.is_some())
 }
@@ -179,7 +179,7 @@ fn can_be_killed(plan: &Plan) -> bool {
     })
 }
 
-fn changes<'a>(
+fn startup_changes<'a>(
     facts: &Facts<'a>,
 ) -> impl Iterator<Item = (&'a Observation, StartupChange)> + use<'a> {
     let observations = facts.recording.observations.iter();
@@ -189,7 +189,7 @@ fn changes<'a>(
     })
 }
 
-fn longest_start(facts: &Facts<'_>) -> Option<f64> {
+fn longest_startup(facts: &Facts<'_>) -> Option<f64> {
     let starts = facts.get::<Starts>();
     let uninterrupted_starts = starts.all.iter().filter(|start| !start.is_broken_off);
     let durations =
@@ -198,8 +198,8 @@ fn longest_start(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// Checks for crash loops. A process is in a crash loop if it was restarted twice before becoming ready, or killed twice within ten minutes.
-fn no_crash_loop(facts: &Facts<'_>) -> Judgement {
-    if let Some(failure) = kill_loop(facts) {
+fn check_crash_loops(facts: &Facts<'_>) -> Judgement {
+    if let Some(failure) = repeated_kill_failure(facts) {
         return failure;
     }
     let starts = facts.get::<Starts>();
@@ -252,7 +252,7 @@ fn kill_cause(observation: &Observation) -> Option<&'static str> {
 }
 
 /// Fails if a process was killed twice within the ten minutes after which Kubernetes resets its backoff.
-fn kill_loop(facts: &Facts<'_>) -> Option<Judgement> {
+fn repeated_kill_failure(facts: &Facts<'_>) -> Option<Judgement> {
     let mut last_kills = vec![None; facts.plan.shape.processes.len()];
     let observations = facts.recording.observations.iter();
     let mut kills =
@@ -271,7 +271,7 @@ fn kill_loop(facts: &Facts<'_>) -> Option<Judgement> {
     Some(Judgement::failed(summary.to_owned(), evidence))
 }
 
-fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Startup(change @ (StartupChange::Done | StartupChange::GivenUp)) => {
             Some((change.word().to_owned(), change == StartupChange::GivenUp))

@@ -45,7 +45,7 @@ impl Service {
     }
 
     /// The contention and warm-up model, if either is configured.
-    fn pace(&self) -> Option<Pace> {
+    fn slowdown_model(&self) -> Option<Pace> {
         let (contention_params, warm_up_params) = (self.strain.as_ref(), self.warm_up.as_ref());
         (contention_params.is_some() || warm_up_params.is_some()).then(|| Pace {
             linear: contention_params.map_or(0.0, |contention| contention.linear),
@@ -56,7 +56,7 @@ impl Service {
     }
 
     /// The handler of an operation, or else the handler `any`.
-    fn steps(&self, operation: &str) -> &[Step] {
+    fn handler_steps(&self, operation: &str) -> &[Step] {
         let handler = self.handlers.get(operation);
         handler
             .or_else(|| self.handlers.get("any"))
@@ -64,7 +64,7 @@ impl Service {
     }
 
     /// The steps for a request: authentication, if the service has it, then `steps`.
-    fn authenticated(&self, steps: &[Step]) -> Vec<Step> {
+    fn with_authentication(&self, steps: &[Step]) -> Vec<Step> {
         let auth_settings = self.authenticate.iter();
         let auth_step = auth_settings.map(|authentication| Step::Work(authentication.work.clone()));
         auth_step.chain(steps.iter().cloned()).collect()
@@ -74,13 +74,13 @@ impl Service {
     fn steps_of_type(&self, name: &str, request: &RequestType) -> Option<Vec<Step>> {
         if request.forged && self.authenticate.is_some() {
             let rejection = Step::Fail(BTreeMap::from([("401".to_owned(), Share(1.0))]));
-            return Some(self.authenticated(&[rejection]));
+            return Some(self.with_authentication(&[rejection]));
         }
-        Some(self.authenticated(self.handlers.get(name)?))
+        Some(self.with_authentication(self.handlers.get(name)?))
     }
 }
 
-fn startup(params: &Startup) -> StartupSettings {
+fn startup_settings(params: &Startup) -> StartupSettings {
     StartupSettings {
         takes: params.takes.sampler(),
         probe: ProbeSettings {
@@ -144,12 +144,15 @@ impl NodeKind for Service {
 
     fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
         let mut notices = handlers::notices(self, site, path);
-        notices.extend(authentication::notice(self, site, path));
-        notices.extend(lifecycle::slow_boot(self, site, path));
+        notices.extend(authentication::forged_events_notice(self, site, path));
+        notices.extend(lifecycle::slow_boot_notice(self, site, path));
         notices.extend(unused_limits::notices(self, site, path));
         notices.extend(repeated_transactions::notices(self, site, path));
         let registers = self.registers.as_ref();
-        notices.extend(registers.and_then(|registers| registration::notice(registers, site, path)));
+        notices.extend(
+            registers
+                .and_then(|registers| registration::session_expiry_notice(registers, site, path)),
+        );
         notices
     }
 
@@ -161,18 +164,19 @@ impl NodeKind for Service {
 
     fn writes_to(&self, site: Site<'_>, callee: &str) -> bool {
         let top_level_steps = self.handlers.values().flatten();
-        let mut all_steps = top_level_steps.flat_map(Step::flat);
+        let mut all_steps = top_level_steps.flat_map(Step::with_descendants);
         // An endpoint runs for reads and writes alike.
         let endpoint_names = endpoints::names(site.scenario);
         let endpoint_handlers = endpoint_names
             .iter()
             .filter_map(|name| self.handlers.get(name));
         let write_steps = self
-            .steps("write")
+            .handler_steps("write")
             .iter()
             .chain(endpoint_handlers.flatten());
-        let mut write_steps = write_steps.flat_map(Step::flat);
-        write_steps.any(|step| !matches!(step, Step::Read(_)) && handlers::calls(step, callee))
+        let mut write_steps = write_steps.flat_map(Step::with_descendants);
+        write_steps
+            .any(|step| !matches!(step, Step::Read(_)) && handlers::calls_directly(step, callee))
             || all_steps.any(|step| match step {
                 Step::CompareAndSet(store) => store == callee,
                 Step::Transaction(transaction) => transaction.at == callee,
@@ -182,19 +186,23 @@ impl NodeKind for Service {
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let program = |operation: &str, writes: bool| {
-            compile(resolver, &self.authenticated(self.steps(operation)), writes)
+            compile(
+                resolver,
+                &self.with_authentication(self.handler_steps(operation)),
+                writes,
+            )
         };
         let (read, write) = (program("read", false), program("write", true));
         let program_for = |verb: Verb| if verb.mutates() { &write } else { &read }.clone();
         let types = resolver.scenario.requests.iter();
         let types = types.filter_map(|(name, request_type)| {
             let steps = self.steps_of_type(name, request_type)?;
-            let writes = request_type.does == Deed::Write;
-            Some((resolver.kind_of(name), compile(resolver, &steps, writes)))
+            let is_write = request_type.does == Deed::Write;
+            Some((resolver.kind_of(name), compile(resolver, &steps, is_write)))
         });
         let topics = resolver.shape.topics.iter();
         let topics = topics.filter(|name| self.handlers.contains_key(*name));
-        let events = topics.map(|name| (resolver.shape.topic(name), program(name, true)));
+        let event_handlers = topics.map(|name| (resolver.shape.topic(name), program(name, true)));
         let endpoints = self.handlers.keys().filter_map(|name| {
             let number = resolver.shape.endpoint(name)?;
             Some((number, [false, true].map(|writes| program(name, writes))))
@@ -205,22 +213,22 @@ impl NodeKind for Service {
         let rejected_kinds = forged_types.map(|(name, _)| resolver.kind_of(name));
         Ok(NodeSettings {
             pool: self.pool(),
-            pace: self.pace(),
+            pace: self.slowdown_model(),
             max_requests: self.out_of_memory.as_ref().map(|limit| limit.requests),
             cpu: self.cpu.as_ref().map(Cpu::settings),
-            startup: self.startup.as_ref().map(startup),
+            startup: self.startup.as_ref().map(startup_settings),
             readiness: self
                 .readiness
                 .as_ref()
-                .map(|probe| health::probe(probe, resolver.shape)),
+                .map(|probe| health::probe_settings(probe, resolver.shape)),
             liveness: self
                 .liveness
                 .as_ref()
-                .map(|probe| health::probe(probe, resolver.shape)),
+                .map(|probe| health::probe_settings(probe, resolver.shape)),
             handlers: Handlers::each(program_for)
-                .with_types(types.chain(events).collect())
+                .with_types(types.chain(event_handlers).collect())
                 .with_endpoints(endpoints.collect(), rejected_kinds.collect()),
-            machine: registration::machine(self.registers.as_ref(), resolver),
+            machine: registration::heartbeat_settings(self.registers.as_ref(), resolver),
             ..NodeSettings::default()
         })
     }

@@ -23,9 +23,9 @@ struct Registration {
     /// The route to the registry.
     route: u16,
     /// Time between two heartbeats.
-    every: Span,
+    heartbeat_interval: Span,
     /// Index of the first process of the service.
-    first: u32,
+    first_process: u32,
     /// True if the heartbeats go to the broker of a consumer group.
     joins_group: bool,
 }
@@ -44,7 +44,11 @@ pub(super) fn check(params: &Registers, site: Site<'_>, path: &Path, issues: &mu
 }
 
 /// Warns if a healthy consumer's session expires between two heartbeats. `path` is the service's path.
-pub(super) fn notice(params: &Registers, site: Site<'_>, path: &Path) -> Option<Notice> {
+pub(super) fn session_expiry_notice(
+    params: &Registers,
+    site: Site<'_>,
+    path: &Path,
+) -> Option<Notice> {
     let Kind::Broker(broker) = &site.scenario.nodes.get(&params.at)?.kind else {
         return None;
     };
@@ -63,46 +67,46 @@ pub(super) fn notice(params: &Registers, site: Site<'_>, path: &Path) -> Option<
 }
 
 /// The settings of the heartbeat driver, if the service registers.
-pub(super) fn machine(
+pub(super) fn heartbeat_settings(
     params: Option<&Registers>,
     resolver: &Resolver<'_>,
 ) -> Option<Arc<dyn MachineSettings>> {
     let params = params?;
     Some(Arc::new(Registration {
         route: resolver.shape.route(resolver.node, &params.at)?,
-        every: params.every,
+        heartbeat_interval: params.every,
         joins_group: resolver.site.traits_of(&params.at)?.has_groups,
-        first: resolver.shape.topology.nodes[resolver.node as usize].first,
+        first_process: resolver.shape.topology.nodes[resolver.node as usize].first,
     }))
 }
 
 /// A process that registers.
-struct Registrant {
+struct HeartbeatDriver {
     settings: Registration,
     /// The process index.
     process: u32,
     /// The incarnation: the number of crashes so far.
     life: u32,
-    beats: u32,
+    heartbeat_count: u32,
     /// True after the process has deregistered, until it stops.
     has_left: bool,
 }
 
-impl Registrant {
+impl HeartbeatDriver {
     /// Schedules the next heartbeat between `min` and `max` from now.
     fn schedule_heartbeat(&self, min: Span, max: Span, run: &mut dyn Runtime) {
         let key = TimerKey {
             timer: self.life,
-            setting: self.beats,
+            setting: self.heartbeat_count,
         };
         run.set_timer(key, min, max);
     }
 
     /// Sends a heartbeat or a deregistration.
     fn send(&mut self, payload: Payload, run: &mut dyn Runtime) {
-        self.beats += 1;
+        self.heartbeat_count += 1;
         let call = Errand {
-            number: self.beats,
+            number: self.heartbeat_count,
             route: self.settings.route,
             task: None,
             writer: None,
@@ -114,25 +118,28 @@ impl Registrant {
     }
 
     /// Records the process's actual state, so that observers can compare it with the registry's view.
-    fn observe(&self, opinion: Opinion, run: &mut dyn Runtime) {
-        let of = self.process;
-        run.observe(Observed::Thinks { of, opinion });
+    fn observe_own_state(&self, opinion: Opinion, run: &mut dyn Runtime) {
+        let process = self.process;
+        run.observe(Observed::Thinks {
+            of: process,
+            opinion,
+        });
     }
 }
 
-impl Driver for Registrant {
+impl Driver for HeartbeatDriver {
     /// At the start of the run, the process is already registered, and its heartbeats begin at a random offset. After a restart, heartbeats begin only
     /// when the process is ready.
     fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         self.life = incarnation;
         if incarnation == 0 {
-            self.schedule_heartbeat(Span::ZERO, self.settings.every, run);
+            self.schedule_heartbeat(Span::ZERO, self.settings.heartbeat_interval, run);
         }
     }
 
     /// Registers at once.
     fn ready(&mut self, run: &mut dyn Runtime) {
-        self.observe(Opinion::Up, run);
+        self.observe_own_state(Opinion::Up, run);
         self.schedule_heartbeat(Span::ZERO, Span::ZERO, run);
     }
 
@@ -163,7 +170,11 @@ impl Driver for Registrant {
             return;
         }
         self.send(Payload::Heartbeat(self.life), run);
-        self.schedule_heartbeat(self.settings.every, self.settings.every, run);
+        self.schedule_heartbeat(
+            self.settings.heartbeat_interval,
+            self.settings.heartbeat_interval,
+            run,
+        );
     }
 
     fn synced(&mut self, _: &mut dyn Runtime) {}
@@ -172,7 +183,7 @@ impl Driver for Registrant {
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.life += 1;
         self.has_left = false;
-        self.observe(Opinion::Failed, run);
+        self.observe_own_state(Opinion::Failed, run);
     }
 
     fn lose_disk(&mut self) {}
@@ -190,11 +201,11 @@ impl Driver for Registrant {
 
 impl MachineSettings for Registration {
     fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(Registrant {
+        Box::new(HeartbeatDriver {
             settings: *self,
-            process: self.first + number,
+            process: self.first_process + number,
             life: 0,
-            beats: 0,
+            heartbeat_count: 0,
             has_left: false,
         })
     }

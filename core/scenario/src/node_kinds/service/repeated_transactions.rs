@@ -9,13 +9,13 @@ use crate::node_kinds::contract::Site;
 use crate::scenario::Step;
 
 /// The number of executions of each transaction, by its database and name.
-type Executions<'a> = SortedMap<(&'a str, &'a str), u32>;
+type ExecutionCounts<'a> = SortedMap<(&'a str, &'a str), u32>;
 
 /// One notice per handler and repeated transaction.
 pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {
     let mut notices = Vec::new();
     for (handler, steps) in &service.handlers {
-        let counts = executions(steps).into_iter();
+        let counts = max_executions(steps).into_iter();
         let duplicates = counts
             .filter(|((database, name), count)| *count > 1 && deduplicates(site, database, name));
         notices.extend(duplicates.map(|((database, name), count)| {
@@ -36,25 +36,25 @@ fn deduplicates(site: Site<'_>, node: &str, transaction: &str) -> bool {
 }
 
 /// The maximum number of executions on any path through the steps. The `else` of a `try` counts as a retry.
-fn executions(steps: &[Step]) -> Executions<'_> {
-    let mut counts = Executions::new();
-    for (transaction, count) in steps.iter().flat_map(executions_in) {
+fn max_executions(steps: &[Step]) -> ExecutionCounts<'_> {
+    let mut counts = ExecutionCounts::new();
+    for (transaction, count) in steps.iter().flat_map(step_executions) {
         let sum = counts.entry(transaction).or_default();
         *sum = sum.saturating_add(count);
     }
     counts
 }
 
-fn executions_in(step: &Step) -> Executions<'_> {
+fn step_executions(step: &Step) -> ExecutionCounts<'_> {
     if let Step::Transaction(transaction) = step {
-        return Executions::from([(
+        return ExecutionCounts::from([(
             (transaction.at.as_str(), transaction.transaction.as_str()),
             1,
         )]);
     }
-    let mut counts = Executions::new();
+    let mut counts = ExecutionCounts::new();
     let bodies = step.bodies().into_iter();
-    for (transaction, count) in bodies.flat_map(|(_, steps)| executions(steps)) {
+    for (transaction, count) in bodies.flat_map(|(_, steps)| max_executions(steps)) {
         let total = counts.entry(transaction).or_default();
         *total = match step {
             Step::Branch(_) | Step::Try(_) => count.max(*total),

@@ -21,7 +21,7 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
     let notices = [
         cpu_notice,
         memory_notice(service, path),
-        canary(service, path),
+        canary_notice(service, path),
         backoff_notice(service, path),
     ];
     notices.into_iter().flatten().collect()
@@ -45,7 +45,7 @@ fn memory_notice(service: &Service, path: &Path) -> Option<Notice> {
     (max <= limit).then(|| Notice::new(&path.child("out_of_memory"), problem, fix))
 }
 
-fn canary(service: &Service, path: &Path) -> Option<Notice> {
+fn canary_notice(service: &Service, path: &Path) -> Option<Notice> {
     let canaries = service.rollout.as_ref()?.canary?;
     let autoscale = service.autoscale.as_ref();
     let max = autoscale

@@ -7,26 +7,26 @@ use netsplit_engine::plan::{Op, Program};
 use netsplit_engine::vocabulary::{Observed, RequestKind, TransactionChange};
 use netsplit_machines::events::EventChange;
 
-use crate::node_kinds::broker::observer::{expected_events, handlers};
+use crate::node_kinds::broker::observer::{expected_events, request_handlers};
 use crate::node_kinds::database::outboxes;
 
 /// The requests whose number of events in some topic differs from their number of writes.
 #[derive(Default)]
 pub(super) struct EventCounts {
     /// Requests with an event that was published more than once.
-    pub(super) repeated: SortedSet<u32>,
+    pub(super) duplicated_requests: SortedSet<u32>,
     /// Requests with an event that has not left its outbox.
-    pub(super) incomplete: SortedSet<u32>,
+    pub(super) unpublished_requests: SortedSet<u32>,
     /// Requests that published an event, although all their commits at the outbox were lost.
-    pub(super) orphaned: SortedSet<u32>,
+    pub(super) phantom_requests: SortedSet<u32>,
     /// Requests that lost some commits and have surplus events, which may be phantoms or duplicates.
-    pub(super) ambiguous: SortedSet<u32>,
-    counts: SortedMap<(u32, RequestKind), Count>,
+    pub(super) ambiguous_requests: SortedSet<u32>,
+    counts: SortedMap<(u32, RequestKind), TopicCounts>,
 }
 
 /// The write and event counts of one request in one topic.
 #[derive(Default)]
-struct Count {
+struct TopicCounts {
     /// Commits at the topic's outboxes, without lost commits and re-executions.
     writes: i64,
     /// The surviving commits at the topic's outboxes, including re-executions.
@@ -38,7 +38,7 @@ struct Count {
 impl Derived for EventCounts {
     fn of(facts: &Facts<'_>) -> Self {
         let outboxes: Vec<_> = outboxes(facts.plan).collect();
-        let mut counts: SortedMap<(u32, RequestKind), Count> = SortedMap::new();
+        let mut counts: SortedMap<(u32, RequestKind), TopicCounts> = SortedMap::new();
         for observation in &facts.recording.observations {
             if let Observed::Event {
                 event,
@@ -61,18 +61,18 @@ impl Derived for EventCounts {
         }
         let mut totals = Self::default();
         for (&(request, topic), count) in &counts {
-            let Count { writes, events, .. } = *count;
+            let TopicCounts { writes, events, .. } = *count;
             if count.has_lost && events > count.commits {
                 match count.commits {
-                    0 => totals.orphaned.insert(request),
-                    _ => totals.ambiguous.insert(request),
+                    0 => totals.phantom_requests.insert(request),
+                    _ => totals.ambiguous_requests.insert(request),
                 };
             }
             let handler_events = || i64::from(expected_events(facts, request, topic) as u32);
             if events > writes.max(1) && events > writes + handler_events() {
-                totals.repeated.insert(request);
+                totals.duplicated_requests.insert(request);
             } else if events < writes {
-                totals.incomplete.insert(request);
+                totals.unpublished_requests.insert(request);
             }
         }
         Self { counts, ..totals }
@@ -86,8 +86,8 @@ impl EventCounts {
         if shape.topics.len() < 2 {
             return false;
         }
-        let writers = || {
-            handlers(facts, request).filter(|program| {
+        let calling_handlers = || {
+            request_handlers(facts, request).filter(|program| {
                 let mut routes = program.used_ops().flat_map(|(op, _)| op.routes());
                 routes.any(|route| shape.routes[*route as usize].to == table)
             })
@@ -95,11 +95,11 @@ impl EventCounts {
         let is_lacking = |topic| {
             let count = self.counts.get(&(request, topic));
             count.is_none_or(|count| count.events == 0)
-                && writers().all(|program| {
+                && calling_handlers().all(|program| {
                     unconditional_topics(program).any(|candidate| candidate == topic)
                 })
         };
-        writers()
+        calling_handlers()
             .take(1)
             .flat_map(unconditional_topics)
             .any(is_lacking)

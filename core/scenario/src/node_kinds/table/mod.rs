@@ -8,6 +8,6 @@ mod outbox_delay;
 pub mod params;
 mod plan;
 
-pub(super) use observer::ROWS;
+pub(super) use observer::DUAL_WRITES;
 pub(crate) use outbox_delay::outbox_backlog;
-pub(super) use outbox_delay::{excluded_delay, outboxes_flushed};
+pub(super) use outbox_delay::{excluded_delay_note, outboxes_flushed_at};

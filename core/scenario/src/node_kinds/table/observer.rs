@@ -18,10 +18,10 @@ use super::outbox_delay;
 use crate::cause::{Mechanism, Part};
 use crate::censoring::is_worst_case;
 use crate::node_kinds::database::nodes_with_rows;
-use crate::stores::leadership::unless_failing_over;
+use crate::stores::leadership::inconclusive_during_failover;
 
 /// The observer that compares rows with their events.
-pub(in crate::node_kinds) const ROWS: Observer = Observer {
+pub(in crate::node_kinds) const DUAL_WRITES: Observer = Observer {
     metrics: &[
         MetricDefinition {
             id: "rows_untold",
@@ -35,7 +35,7 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             measure: |facts| {
                 let writes = facts.get::<DualWrites>();
                 let pending = writes.1 * usize::from(is_worst_case(facts));
-                Some((writes.count(DualWrite::is_unpublished) + pending) as f64)
+                Some((writes.count_measured(DualWrite::is_unpublished) + pending) as f64)
             },
             note: no_note,
         },
@@ -48,7 +48,13 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             line: None,
             text: "Number of write requests in the measurement window that published an event but never committed the matching database row.",
             applies: has_rows_and_topics,
-            measure: |facts| Some(facts.get::<DualWrites>().count(DualWrite::is_phantom) as f64),
+            measure: |facts| {
+                Some(
+                    facts
+                        .get::<DualWrites>()
+                        .count_measured(DualWrite::is_phantom) as f64,
+                )
+            },
             note: no_note,
         },
         MetricDefinition {
@@ -60,7 +66,13 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             line: None,
             text: "Number of requests in the measurement window whose event was published to a broker more than once.",
             applies: has_rows_and_topics,
-            measure: |facts| Some(facts.get::<DualWrites>().count(|write| write.is_repeated) as f64),
+            measure: |facts| {
+                Some(
+                    facts
+                        .get::<DualWrites>()
+                        .count_measured(|write| write.is_repeated) as f64,
+                )
+            },
             note: no_note,
         },
         outbox_delay::P99,
@@ -69,7 +81,7 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
         id: "rows-and-events",
         name: "Atomicity of rows and events",
         applies: has_rows_and_topics,
-        check: |facts| unless_failing_over(facts, check(facts)),
+        check: |facts| inconclusive_during_failover(facts, check(facts)),
     }],
     ..Observer::NONE
 };
@@ -82,10 +94,10 @@ fn has_rows_and_topics(plan: &Plan) -> bool {
 /// The row and the event of a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 struct DualWrite {
-    row: Option<Instant>,
-    event: Option<Instant>,
+    committed_at: Option<Instant>,
+    published_at: Option<Instant>,
     /// The number of the request's commits that no failover has lost.
-    commits: u32,
+    surviving_commits: u32,
     /// True if the request has no event in a topic that one of its rows requires.
     lacks_topic: bool,
     /// True if one of the request's events was published more than once.
@@ -96,11 +108,11 @@ struct DualWrite {
 
 impl DualWrite {
     fn is_unpublished(&self) -> bool {
-        self.row.is_some() && self.event.is_none()
+        self.committed_at.is_some() && self.published_at.is_none()
     }
 
     fn is_phantom(&self) -> bool {
-        self.row.is_none() && self.event.is_some()
+        self.committed_at.is_none() && self.published_at.is_some()
     }
 }
 
@@ -109,7 +121,7 @@ impl DualWrite {
 struct DualWrites(SortedMap<u32, DualWrite>, usize);
 
 impl DualWrites {
-    fn count(&self, predicate: impl Fn(&DualWrite) -> bool) -> usize {
+    fn count_measured(&self, predicate: impl Fn(&DualWrite) -> bool) -> usize {
         self.0
             .values()
             .filter(|write| !write.is_in_warm_up && predicate(write))
@@ -146,8 +158,8 @@ impl Derived for DualWrites {
                     if is_checked(request) {
                         let table = facts.plan.shape.processes[observation.process as usize].node;
                         let write = writes.entry(request).or_default();
-                        write.row.get_or_insert(observation.at);
-                        write.commits += 1;
+                        write.committed_at.get_or_insert(observation.at);
+                        write.surviving_commits += 1;
                         write.lacks_topic |= counts.lacks_topic(facts, request, table);
                     }
                 }
@@ -156,8 +168,9 @@ impl Derived for DualWrites {
                     change: TransactionChange::Lost { .. },
                 } if is_at_table => {
                     if let Some(write) = writes.get_mut(&request) {
-                        write.commits = write.commits.saturating_sub(1);
-                        write.row = write.row.filter(|_| write.commits > 0);
+                        write.surviving_commits = write.surviving_commits.saturating_sub(1);
+                        write.committed_at =
+                            write.committed_at.filter(|_| write.surviving_commits > 0);
                     }
                 }
                 Observed::Event {
@@ -165,8 +178,8 @@ impl Derived for DualWrites {
                     ..
                 } if is_checked(request) && may_have_row(request, &writes) => {
                     let write = writes.entry(request).or_default();
-                    write.event.get_or_insert(observation.at);
-                    write.is_repeated = counts.repeated.contains(&request);
+                    write.published_at.get_or_insert(observation.at);
+                    write.is_repeated = counts.duplicated_requests.contains(&request);
                 }
                 _ => {}
             }
@@ -175,13 +188,16 @@ impl Derived for DualWrites {
         writes.retain(|request, write| {
             write.is_in_warm_up = operations[*request as usize].arrived < from;
             // A row in another database does not make up for a lost one.
-            write.row = write.row.filter(|_| !counts.orphaned.contains(request));
+            write.committed_at = write
+                .committed_at
+                .filter(|_| !counts.phantom_requests.contains(request));
             // An event in another topic does not make up for a missing event.
-            write.event = write
-                .event
-                .filter(|_| write.row.is_none() || !write.lacks_topic);
-            let is_complete = write.row.is_some() && write.event.is_some();
-            is_complete && !counts.incomplete.contains(request) || !unfinished.has(*request)
+            write.published_at = write
+                .published_at
+                .filter(|_| write.committed_at.is_none() || !write.lacks_topic);
+            let is_complete = write.committed_at.is_some() && write.published_at.is_some();
+            is_complete && !counts.unpublished_requests.contains(request)
+                || !unfinished.has(*request)
         });
         let pending = total - writes.len();
         Self(writes, pending)
@@ -189,14 +205,14 @@ impl Derived for DualWrites {
 }
 
 pub(crate) fn unpublished_rows(facts: &Facts<'_>) -> Vec<Part> {
-    parts(facts, DualWrite::is_unpublished)
+    attribute_writes(facts, DualWrite::is_unpublished)
 }
 
 pub(crate) fn phantom_events(facts: &Facts<'_>) -> Vec<Part> {
-    parts(facts, DualWrite::is_phantom)
+    attribute_writes(facts, DualWrite::is_phantom)
 }
 
-fn parts(facts: &Facts<'_>, is_affected: fn(&DualWrite) -> bool) -> Vec<Part> {
+fn attribute_writes(facts: &Facts<'_>, is_affected: fn(&DualWrite) -> bool) -> Vec<Part> {
     let (writes, table) = (
         facts.get::<DualWrites>(),
         nodes_with_rows(facts.plan).next(),
@@ -210,7 +226,7 @@ fn parts(facts: &Facts<'_>, is_affected: fn(&DualWrite) -> bool) -> Vec<Part> {
             Some(
                 Mechanism::Unknown
                     .at(table?.first)
-                    .hits(*request, write.row.or(write.event)?),
+                    .hits(*request, write.committed_at.or(write.published_at)?),
             )
         })
         .collect()
@@ -247,7 +263,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
         ),
     };
     let evidence = anomalies.first().map(|(request, write)| {
-        let at = write.row.or(write.event).unwrap_or_default().as_secs();
+        let at = write.committed_at.or(write.published_at).unwrap_or_default().as_secs();
         let description = if write.is_unpublished() {
             format!("Request {request} committed its row at {at:.3} s, but no event was published for it.")
         } else {
@@ -260,7 +276,10 @@ fn check(facts: &Facts<'_>) -> Judgement {
             says: description,
         }
     });
-    if let (None, Some(request)) = (&evidence, facts.get::<EventCounts>().ambiguous.first()) {
+    if let (None, Some(request)) = (
+        &evidence,
+        facts.get::<EventCounts>().ambiguous_requests.first(),
+    ) {
         return Judgement::inconclusive(format!(
             "A failover lost one of the commits of request {request}, which has more events than surviving commits. The extra event is a phantom or a duplicate."
         ));

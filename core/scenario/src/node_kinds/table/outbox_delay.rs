@@ -12,7 +12,7 @@ use netsplit_engine::observer::{
 use netsplit_engine::vocabulary::{Observed, RequestKind};
 use netsplit_machines::events::EventChange;
 
-use crate::censoring::cut_off;
+use crate::censoring::censoring_time;
 use crate::node_kinds::database::outboxes;
 
 pub(super) const P99: MetricDefinition = MetricDefinition {
@@ -29,7 +29,7 @@ pub(super) const P99: MetricDefinition = MetricDefinition {
 };
 
 fn p99(facts: &Facts<'_>) -> Option<f64> {
-    let ((from, to), end) = (facts.window(), cut_off(facts));
+    let ((from, to), end) = (facts.window(), censoring_time(facts));
     let periods = facts.get::<OutboxPeriods>();
     let measured_periods = periods
         .0
@@ -43,7 +43,7 @@ fn p99(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// The note for latency metrics that start when a broker stores an event, and so exclude the outbox delay.
-pub(in crate::node_kinds) fn excluded_delay(facts: &Facts<'_>) -> Option<String> {
+pub(in crate::node_kinds) fn excluded_delay_note(facts: &Facts<'_>) -> Option<String> {
     outboxes(facts.plan).next()?;
     let delay = Unit::Seconds.print(p99(facts)?);
     Some(format!(
@@ -52,7 +52,10 @@ pub(in crate::node_kinds) fn excluded_delay(facts: &Facts<'_>) -> Option<String>
 }
 
 /// The time by which all events that were in an outbox at time `at` had been published, or `None` if some event never was.
-pub(in crate::node_kinds) fn outboxes_flushed(facts: &Facts<'_>, at: Instant) -> Option<Instant> {
+pub(in crate::node_kinds) fn outboxes_flushed_at(
+    facts: &Facts<'_>,
+    at: Instant,
+) -> Option<Instant> {
     let periods = facts.get::<OutboxPeriods>();
     let earlier_periods = periods.0.iter().filter(|(entered_at, _)| *entered_at <= at);
     let flushed_at = earlier_periods.fold(at, |latest, (_, left_at)| latest.max(*left_at));

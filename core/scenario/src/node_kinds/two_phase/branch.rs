@@ -42,7 +42,12 @@ impl Coordinators {
 
     /// Responds to the process that sent a command. A request for the decision goes to all replicas of the coordinator, because the
     /// leader may have changed.
-    pub(in crate::node_kinds) fn answer(&self, to: Sender, answer: Answer, run: &mut dyn Runtime) {
+    pub(in crate::node_kinds) fn send_response(
+        &self,
+        to: Sender,
+        answer: Answer,
+        run: &mut dyn Runtime,
+    ) {
         let kind = match answer {
             Answer::Yes(_) => MessageKind::Promise,
             Answer::No(_) => MessageKind::Refused,
@@ -60,7 +65,7 @@ impl Coordinators {
 }
 
 /// The observation that a branch has durably reached a state.
-pub(in crate::node_kinds) fn reached(branch: Key, turn: Turn) -> Observed {
+pub(in crate::node_kinds) fn state_observation(branch: Key, turn: Turn) -> Observed {
     let (incarnation, part) = (branch.life as u16, branch.part as u16);
     Observed::Commitment {
         transaction: branch.transaction,
@@ -73,7 +78,7 @@ pub(in crate::node_kinds) fn reached(branch: Key, turn: Turn) -> Observed {
 }
 
 /// The observation that a replicated log has lost a record of a branch.
-pub(in crate::node_kinds) fn lost(branch: Key) -> Observed {
+pub(in crate::node_kinds) fn loss_observation(branch: Key) -> Observed {
     let (incarnation, part) = (branch.life as u16, branch.part as u16);
     Observed::Commitment {
         transaction: branch.transaction,

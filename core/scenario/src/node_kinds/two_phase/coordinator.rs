@@ -28,18 +28,18 @@ pub(super) struct CoordinatorDriver {
     settings: CoordinatorSettings,
     machine: Coordinator<Command, TaskId>,
     /// The coordinator's replica number.
-    number: u32,
+    replica_number: u32,
     log: TransactionLog<CoordinatorRecord<Command>, MachineOutput>,
     archive: Archive<CoordinatorRecord<Command>>,
     /// The incarnation or Raft term in which the coordinator last recovered.
-    life: u32,
+    incarnation: u32,
     timers: Alarms<u64>,
     /// The requests that await a response.
-    requests: BTreeSet<TaskId>,
-    unanswered: Unanswered<Key>,
+    pending_requests: BTreeSet<TaskId>,
+    in_flight_commands: Unanswered<Key>,
     under_way: BTreeSet<u64>,
     /// The route to each key's shard, keyed by the route to the shard router.
-    directories: SortedMap<u16, Vec<u16>>,
+    shard_directories: SortedMap<u16, Vec<u16>>,
 }
 
 /// Records the shard of each branch of a new transaction.
@@ -55,7 +55,7 @@ fn observe_routes(transaction: u64, parts: &[(u32, Command)], run: &mut dyn Runt
 }
 
 /// Converts a command for a database participant. The account of a database step is the key of the client's request.
-fn to_database(order: Order<Command>, transaction: u32) -> Order<PreparedTransaction> {
+fn database_command(order: Order<Command>, transaction: u32) -> Order<PreparedTransaction> {
     match order {
         Order::Prepare {
             key,
@@ -82,20 +82,20 @@ fn to_database(order: Order<Command>, transaction: u32) -> Order<PreparedTransac
 impl CoordinatorDriver {
     /// Creates the driver of process `number`.
     pub(super) fn new(settings: CoordinatorSettings, number: u32) -> Self {
-        let log = TransactionLog::new(number, settings.copies);
+        let log = TransactionLog::new(number, settings.replicas);
         let timer = log.first_free_timer();
         Self {
-            number,
-            life: 0,
+            replica_number: number,
+            incarnation: 0,
             log,
             archive: Archive::default(),
-            requests: BTreeSet::new(),
-            machine: Coordinator::recover(settings.patience, 0, &[], &mut Vec::new()),
+            pending_requests: BTreeSet::new(),
+            machine: Coordinator::recover(settings.timeouts, 0, &[], &mut Vec::new()),
             settings,
             timers: Alarms::new(timer),
-            unanswered: Unanswered::default(),
+            in_flight_commands: Unanswered::default(),
             under_way: BTreeSet::new(),
-            directories: SortedMap::new(),
+            shard_directories: SortedMap::new(),
         }
     }
 
@@ -112,11 +112,16 @@ impl CoordinatorDriver {
             && let Some(records) = self.archive.get(transaction)
         {
             // A transaction that has ended only repeats its decision.
-            Coordinator::recover(self.settings.patience, self.life, &records, &mut outputs)
-                .step(input, &mut outputs);
+            Coordinator::recover(
+                self.settings.timeouts,
+                self.incarnation,
+                &records,
+                &mut outputs,
+            )
+            .step(input, &mut outputs);
             return self.execute_outputs(outputs, None, run);
         }
-        self.machine.configure(self.settings.patience);
+        self.machine.configure(self.settings.timeouts);
         self.machine.step(input, &mut outputs);
         let new_phase = self.machine.phase(transaction);
         let changed_phase = new_phase.filter(|_| old_phase != new_phase);
@@ -197,7 +202,7 @@ impl CoordinatorDriver {
                     Decision::Committed => Outcome::Success,
                     Decision::Aborted => Outcome::Aborted,
                 };
-                self.requests.remove(&request);
+                self.pending_requests.remove(&request);
                 run.reply(request, outcome, 0);
             }
             Output::Persist(_) => {}
@@ -206,7 +211,7 @@ impl CoordinatorDriver {
 
     fn send_command(&mut self, route: u16, command: Order<Command>, run: &mut dyn Runtime) {
         let key = command.key();
-        let is_retry = self.unanswered.end(key, Outcome::Timeout, run);
+        let is_retry = self.in_flight_commands.end(key, Outcome::Timeout, run);
         let kind = match command {
             Order::Prepare { .. } => MessageKind::Prepare,
             Order::Commit(_) => MessageKind::Commit,
@@ -216,15 +221,15 @@ impl CoordinatorDriver {
         };
         // Under presumed abort, participants do not acknowledge an abort.
         if kind != MessageKind::Abort {
-            self.unanswered.start(key, route, !is_retry, run);
+            self.in_flight_commands.start(key, route, !is_retry, run);
         }
         let address = Way {
             route,
             back: false,
-            caller: self.number,
+            caller: self.replica_number,
         };
         let payload = match self.settings.transactions.get(key.part as usize) {
-            Some(&Some(transaction)) => run.letters().post(to_database(command, transaction)),
+            Some(&Some(transaction)) => run.letters().post(database_command(command, transaction)),
             Some(None) | None => run.letters().post(command),
         };
         run.converse(key.transaction, address, kind, payload);
@@ -245,10 +250,10 @@ impl CoordinatorDriver {
             | CoordinatorRecord::Committed { transaction, .. }
             | CoordinatorRecord::Ended { transaction } => *transaction,
         });
-        self.life = incarnation;
+        self.incarnation = incarnation;
         let mut outputs = Vec::new();
         self.machine =
-            Coordinator::recover(self.settings.patience, incarnation, &log, &mut outputs);
+            Coordinator::recover(self.settings.timeouts, incarnation, &log, &mut outputs);
         let phases: Vec<_> = self.machine.phases().collect();
         for (transaction, _, phase) in phases {
             self.track_in_flight(transaction, phase);
@@ -281,7 +286,7 @@ impl CoordinatorDriver {
 
     /// Fails the open requests after losing leadership. Their outcomes are unknown.
     fn step_down(&mut self, run: &mut dyn Runtime) {
-        for request in std::mem::take(&mut self.requests) {
+        for request in std::mem::take(&mut self.pending_requests) {
             run.reply(request, Outcome::Deposed, 0);
         }
         self.clear_volatile_state(run);
@@ -291,8 +296,8 @@ impl CoordinatorDriver {
     fn clear_volatile_state(&mut self, run: &mut dyn Runtime) {
         self.timers.clear();
         self.under_way.clear();
-        self.requests.clear();
-        self.unanswered.clear(run);
+        self.pending_requests.clear();
+        self.in_flight_commands.clear(run);
         run.report(&[(ReportName::Transactions, 0)]);
     }
 }
@@ -300,8 +305,8 @@ impl CoordinatorDriver {
 impl Driver for CoordinatorDriver {
     fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         for router in &self.settings.routers {
-            let directory = self.directories.entry(router.route);
-            directory.or_insert_with(|| router.directory(run));
+            let directory = self.shard_directories.entry(router.route);
+            directory.or_insert_with(|| router.routes_by_key(run));
         }
         self.log.recover(incarnation, run);
         self.follow_log(run);
@@ -316,12 +321,12 @@ impl Driver for CoordinatorDriver {
             let open_count = self.under_way.len() as u32;
             return run.reply(task, Outcome::Success, open_count);
         }
-        let Some(parts) = self.settings.parts_of(request, &self.directories) else {
+        let Some(parts) = self.settings.branches_of(request, &self.shard_directories) else {
             return run.reply(task, Outcome::NotFound, 0);
         };
         let transaction = u64::from(self.settings.node) << 32 | u64::from(request.request);
         run.begin_conversation(transaction, request.fortune, request.traced);
-        self.requests.insert(task);
+        self.pending_requests.insert(task);
         let is_new =
             self.machine.phase(transaction).is_none() && self.archive.get(transaction).is_none();
         let begin = CoordinatorInput::Begin {
@@ -349,9 +354,9 @@ impl Driver for CoordinatorDriver {
         let key = answer.key();
         match answer {
             Answer::Yes(_) | Answer::Done(_) | Answer::Ready(_) => {
-                self.unanswered.end(key, Outcome::Success, run)
+                self.in_flight_commands.end(key, Outcome::Success, run)
             }
-            Answer::No(_) => self.unanswered.end(key, Outcome::Error, run),
+            Answer::No(_) => self.in_flight_commands.end(key, Outcome::Error, run),
             Answer::Ask(_) => false,
         };
         let from = u32::from(run.route_of(packet));

@@ -24,6 +24,6 @@ mod routing;
 #[doc(hidden)]
 pub(crate) mod settings;
 
-pub(super) use observer::{TRANSACTIONS, has_transfers, money_conserved, requests_in_doubt};
+pub(super) use observer::{TRANSACTIONS, check_money_conserved, has_transfers, requests_in_doubt};
 pub(crate) use settings::CoordinatorSettings;
 pub(super) use settings::ParticipantSettings;

@@ -21,7 +21,7 @@ use netsplit_machines::transactions::two_phase::{
     ParticipantOutput, PeerMessage, PeerWord,
 };
 
-use super::branch::{lost, reached};
+use super::branch::{loss_observation, state_observation};
 use super::settings::ParticipantSettings;
 
 /// The timer number for inquiries about branches in doubt. Timer 0 ends a service time.
@@ -33,12 +33,12 @@ pub(super) struct ParticipantDriver {
     machine: Participant,
     disk: Disk<BranchRecord, Waiting<ParticipantOutput>>,
     /// The participant's log, if a remote store holds it.
-    stored: Option<StoredLog>,
+    remote_log: Option<StoredLog>,
     /// True while recovery reads the log from the remote store.
     is_reading: bool,
     /// The inquiry timers of the branches in doubt.
     inquiry_timers: Alarms<Key>,
-    working: InService<(Sender, Order<Command>)>,
+    commands_in_progress: InService<(Sender, Order<Command>)>,
     /// Messages between two branches of a transaction at this participant.
     loopback: VecDeque<PeerMessage>,
 }
@@ -53,13 +53,13 @@ fn surviving_records(
         .map(|record| record.branch.key)
         .collect();
     for branch in &damaged_branches {
-        run.observe(lost(*branch));
+        run.observe(loss_observation(*branch));
     }
     for record in kept_records
         .iter()
         .filter(|record| damaged_branches.contains(&record.branch.key))
     {
-        run.observe(reached(record.branch.key, record.turn));
+        run.observe(state_observation(record.branch.key, record.turn));
     }
     kept_records
 }
@@ -67,38 +67,38 @@ fn surviving_records(
 impl ParticipantDriver {
     pub(super) fn new(settings: ParticipantSettings) -> Self {
         Self {
-            stored: settings.store.map(StoredLog::new),
+            remote_log: settings.store_route.map(StoredLog::new),
             is_reading: false,
             settings,
             machine: Participant::default(),
             disk: Disk::default(),
             inquiry_timers: Alarms::new(INQUIRY_TIMER),
-            working: InService::default(),
+            commands_in_progress: InService::default(),
             loopback: VecDeque::new(),
         }
     }
 
     /// Rebuilds the accounts from the log, and locks the prepared branches again.
-    fn replay(&mut self, run: &mut dyn Runtime) {
+    fn replay_log(&mut self, run: &mut dyn Runtime) {
         let opening_balances = self.settings.base.opened();
         let mut outputs = Vec::new();
         let log = self.disk.durable();
         let remote_records = self
-            .stored
+            .remote_log
             .as_mut()
             .map(|remote_log| surviving_records(remote_log.returned(log), run));
         let log = remote_records.as_deref().unwrap_or(log);
         self.machine =
-            Participant::recover(self.settings.patience, &opening_balances, log, &mut outputs);
+            Participant::recover(self.settings.timeouts, &opening_balances, log, &mut outputs);
         self.is_reading = false;
         self.execute_outputs(outputs, run);
         self.drain_loopback(run);
     }
 
     /// Starts making new records durable, unless a sync is in progress.
-    fn sync(&mut self, run: &mut dyn Runtime) {
+    fn start_sync(&mut self, run: &mut dyn Runtime) {
         if self.disk.begin_sync() {
-            match &mut self.stored {
+            match &mut self.remote_log {
                 Some(remote_log) => {
                     let request = self.disk.fresh()[0].branch.key.transaction as u32;
                     remote_log.write(&self.disk, request, run);
@@ -110,7 +110,10 @@ impl ParticipantDriver {
 
     /// Continues a command after its service time, by calling the participant's service if it has one.
     fn finish_work(&mut self, number: u32, run: &mut dyn Runtime) {
-        match (self.settings.service, self.working.get(number)) {
+        match (
+            self.settings.service_route,
+            self.commands_in_progress.get(number),
+        ) {
             (Some(route), Some((_, Order::Prepare { key, command, .. }))) => {
                 let call = Errand {
                     number,
@@ -129,7 +132,7 @@ impl ParticipantDriver {
 
     /// Votes on a command whose work has finished. A command that was lost in a crash gets no vote.
     fn vote(&mut self, number: u32, work_succeeded: bool, run: &mut dyn Runtime) {
-        if let Some((from, command)) = self.working.finish(number, run) {
+        if let Some((from, command)) = self.commands_in_progress.finish(number, run) {
             self.handle_command(from, command, work_succeeded, run);
         }
     }
@@ -155,7 +158,7 @@ impl ParticipantDriver {
 
     fn step(&mut self, input: ParticipantInput, run: &mut dyn Runtime) {
         let mut outputs = Vec::new();
-        self.machine.configure(self.settings.patience);
+        self.machine.configure(self.settings.timeouts);
         self.machine.step(input, &mut outputs);
         self.execute_outputs(outputs, run);
         self.drain_loopback(run);
@@ -171,11 +174,12 @@ impl ParticipantDriver {
     }
 
     fn execute_outputs(&mut self, outputs: Vec<ParticipantOutput>, run: &mut dyn Runtime) {
-        let observation_of = |record: &BranchRecord| Some(reached(record.branch.key, record.turn));
+        let observation_of =
+            |record: &BranchRecord| Some(state_observation(record.branch.key, record.turn));
         for output in part(&mut self.disk, outputs, observation_of) {
             self.execute_output(&output, run);
         }
-        self.sync(run);
+        self.start_sync(run);
         run.report(&[
             (ReportName::Balance, self.machine.total().cast_unsigned()),
             (ReportName::InDoubt, self.machine.in_doubt().len() as u64),
@@ -188,7 +192,7 @@ impl ParticipantDriver {
                 ParticipantMessage::Answer(answer) => {
                     self.settings
                         .coordinators
-                        .answer(Sender::at(to), answer, run);
+                        .send_response(Sender::at(to), answer, run);
                 }
                 ParticipantMessage::Peer(message) => self.send_to_peer(message, run),
             },
@@ -203,7 +207,7 @@ impl ParticipantDriver {
 
     fn send_to_peer(&mut self, message: PeerMessage, run: &mut dyn Runtime) {
         let coordinator = (message.key.transaction >> 32) as u16;
-        let peers = self.settings.peers.get(&coordinator);
+        let peers = self.settings.peer_addresses.get(&coordinator);
         let Some(address) = peers.and_then(|peers| peers.get(message.key.part as usize)) else {
             return;
         };
@@ -226,11 +230,11 @@ impl ParticipantDriver {
 impl Driver for ParticipantDriver {
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
         self.is_reading = self
-            .stored
+            .remote_log
             .as_mut()
             .is_some_and(|remote_log| remote_log.read(run));
         if !self.is_reading {
-            self.replay(run);
+            self.replay_log(run);
         }
     }
 
@@ -259,7 +263,8 @@ impl Driver for ParticipantDriver {
             }
             Order::Prepare { .. } => {
                 let work = &self.settings.base.work;
-                self.working.start((from, command), packet, work, run);
+                self.commands_in_progress
+                    .start((from, command), packet, work, run);
             }
         }
     }
@@ -270,7 +275,7 @@ impl Driver for ParticipantDriver {
             if let Some(key) = self.inquiry_timers.ran_out(key) {
                 self.step(ParticipantInput::TimedOut(key), run);
             }
-        } else if let (AGAIN, Some(remote_log)) = (key.timer, &mut self.stored) {
+        } else if let (AGAIN, Some(remote_log)) = (key.timer, &mut self.remote_log) {
             remote_log.call_again(key.setting, run);
         } else {
             self.finish_work(key.setting, run);
@@ -279,15 +284,15 @@ impl Driver for ParticipantDriver {
 
     /// Handles the result of a call to the participant's service or store.
     fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
-        if self.working.get(number).is_some() {
+        if self.commands_in_progress.get(number).is_some() {
             return self.vote(number, outcome.is_success(), run);
         }
-        let (log, retry_delay) = (self.stored.as_mut(), self.settings.patience.timeout);
+        let (log, retry_delay) = (self.remote_log.as_mut(), self.settings.timeouts.timeout);
         match log
             .and_then(|remote_log| remote_log.called(number, (outcome, value), retry_delay, run))
         {
             Some(Completed::Write) => self.synced(run),
-            Some(Completed::Reading) => self.replay(run),
+            Some(Completed::Reading) => self.replay_log(run),
             Some(_) | None => {}
         }
     }
@@ -298,21 +303,21 @@ impl Driver for ParticipantDriver {
         while let Some(output) = next_output(&mut self.disk, run) {
             self.execute_output(&output, run);
         }
-        self.sync(run);
+        self.start_sync(run);
         self.drain_loopback(run);
     }
 
     /// Drops the commands in progress and the unsynced records.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.disk.crash();
-        self.stored.iter_mut().for_each(StoredLog::crash);
+        self.remote_log.iter_mut().for_each(StoredLog::crash);
         self.loopback.clear();
         self.inquiry_timers.clear();
-        self.working.crash(run);
+        self.commands_in_progress.crash(run);
     }
 
     fn lose_disk(&mut self) {
-        if self.stored.is_none() {
+        if self.remote_log.is_none() {
             self.disk = Disk::default();
         }
     }
@@ -332,6 +337,6 @@ impl Driver for ParticipantDriver {
     }
 
     fn under_way(&self) -> Vec<Instant> {
-        self.working.arrivals()
+        self.commands_in_progress.arrivals()
     }
 }

@@ -10,15 +10,15 @@ use crate::scenario::Kind;
 
 /// A router, as a coordinator uses it.
 #[derive(Clone, Debug)]
-pub(super) struct Routing {
+pub(super) struct ShardRouting {
     /// The coordinator's route to the router, which carries no messages.
     pub(super) route: u16,
     router: RouterSettings,
     /// The coordinator's route to each shard.
-    shards: Vec<u16>,
+    shard_routes: Vec<u16>,
 }
 
-impl Routing {
+impl ShardRouting {
     /// Resolves the routing of the node `name`, or returns `None` if the node is not a router.
     pub(super) fn new(resolver: &Resolver<'_>, name: &str) -> Option<Self> {
         let Kind::Router(router) = &resolver.scenario.nodes.get(name)?.kind else {
@@ -30,22 +30,24 @@ impl Routing {
         Some(Self {
             route: shape.route(resolver.node, name)?,
             router: RouterSettings::new(shape, shape.node(name)?, router),
-            shards: shards.collect::<Option<_>>()?,
+            shard_routes: shards.collect::<Option<_>>()?,
         })
     }
 
     /// The coordinator's route to the shard of each key.
-    pub(super) fn directory(&self, run: &dyn Runtime) -> Vec<u16> {
+    pub(super) fn routes_by_key(&self, run: &dyn Runtime) -> Vec<u16> {
         let salt = RouterSettings::salt(|purpose, key| run.callee_draw(self.route, purpose, key));
         let placement = self.router.places(salt).into_iter();
-        placement.map(|index| self.shards[index as usize]).collect()
+        placement
+            .map(|index| self.shard_routes[index as usize])
+            .collect()
     }
 }
 
 /// The route and key of a step that follows `earlier_steps` other steps at the same router. Returns `None` if no shard has the request's key.
 ///
 /// The first step uses the request's key, and the others use random keys.
-pub(super) fn locate(
+pub(super) fn step_route_and_key(
     directory: &[u16],
     request: &Request,
     earlier_steps: u64,

@@ -14,10 +14,10 @@ use netsplit_machines::transactions::two_phase::{Patience, Phases};
 use super::branch::Coordinators;
 use super::coordinator::CoordinatorDriver;
 use super::participant::ParticipantDriver;
-use super::routing::{Routing, locate};
+use super::routing::{ShardRouting, step_route_and_key};
 use crate::node_kinds::contract::Resolver;
 use crate::node_kinds::saga::params::{Orchestrator, Participant, Protocol, SagaStep};
-use crate::node_kinds::saga::settings::{order_plan, participant};
+use crate::node_kinds::saga::settings::{command_plan, participant_settings};
 use crate::node_kinds::saga::{self, OrderPlan};
 
 /// The resolved settings of a coordinator.
@@ -25,7 +25,7 @@ use crate::node_kinds::saga::{self, OrderPlan};
 pub struct CoordinatorSettings {
     /// The index of the coordinator's node, which forms the upper 32 bits of its transaction IDs.
     pub(super) node: u16,
-    pub(super) patience: Patience,
+    pub(super) timeouts: Patience,
     /// The protocol variant.
     pub phases: Phases,
     /// The branches of each transaction.
@@ -35,26 +35,26 @@ pub struct CoordinatorSettings {
     /// Participants among which accounts are divided.
     pub(super) shards: Vec<OrderPlan>,
     /// The shard routers that the transaction's steps name.
-    pub(super) routers: Vec<Routing>,
+    pub(super) routers: Vec<ShardRouting>,
     /// The amount that each branch debits or credits.
     pub(super) amount: u32,
     /// The number of replicas of the coordinator's log.
-    pub(super) copies: u32,
+    pub(super) replicas: u32,
 }
 
 /// The resolved settings of a participant.
 #[derive(Clone, Debug)]
 pub(in crate::node_kinds) struct ParticipantSettings {
-    pub(super) patience: Patience,
+    pub(super) timeouts: Patience,
     /// Accounts, refusals and service time, as in a saga.
     pub(super) base: saga::ParticipantSettings,
     /// The route to the service that the participant calls before voting.
-    pub(super) service: Option<u16>,
+    pub(super) service_route: Option<u16>,
     /// The route to the store that holds the participant's log.
-    pub(super) store: Option<u16>,
+    pub(super) store_route: Option<u16>,
     pub(super) coordinators: Coordinators,
     /// The address of each branch's participant, keyed by coordinator node, for the termination protocol. `None` stands for this participant.
-    pub(super) peers: SortedMap<u16, Vec<Option<Way>>>,
+    pub(super) peer_addresses: SortedMap<u16, Vec<Option<Way>>>,
 }
 
 pub(super) fn patience(node: &Orchestrator) -> Patience {
@@ -68,37 +68,37 @@ pub(super) fn patience(node: &Orchestrator) -> Patience {
 impl CoordinatorSettings {
     pub fn new(resolver: &Resolver<'_>, node: &Orchestrator) -> Self {
         let parts = node.steps.iter();
-        let shard = |name: &String| order_plan(resolver, &SagaStep::Action(name.clone()));
+        let shard = |name: &String| command_plan(resolver, &SagaStep::Action(name.clone()));
         Self {
             node: resolver.node,
-            patience: patience(node),
+            timeouts: patience(node),
             phases: match node.protocol {
                 Protocol::Saga | Protocol::TwoPhase => Phases::Two,
                 Protocol::ThreePhase => Phases::Three,
                 Protocol::Cooperative => Phases::Cooperative,
             },
             parts: parts
-                .filter_map(|step| order_plan(resolver, step))
+                .filter_map(|step| command_plan(resolver, step))
                 .collect(),
             transactions: node
                 .steps
                 .iter()
-                .map(|step| step.transaction(resolver.site))
+                .map(|step| step.transaction_index(resolver.site))
                 .collect(),
             shards: node.shards.iter().filter_map(shard).collect(),
             routers: node
                 .steps
                 .iter()
-                .filter_map(|step| Routing::new(resolver, step.participant()))
+                .filter_map(|step| ShardRouting::new(resolver, step.participant()))
                 .collect(),
             amount: node.amount,
-            copies: node.processes(),
+            replicas: node.replica_count(),
         }
     }
 
     /// The branches of a request's transaction, each with the route to its participant. Returns `None` if a router does not have the request's key.
     /// `directories` maps the route to each router to that router's [directory](Routing::directory).
-    pub(super) fn parts_of(
+    pub(super) fn branches_of(
         &self,
         request: &Request,
         directories: &SortedMap<u16, Vec<u16>>,
@@ -109,10 +109,10 @@ impl CoordinatorSettings {
                 let earlier_count = earlier_parts
                     .filter(|part| part.route == order.route)
                     .count();
-                let (route, key) = locate(directory, request, earlier_count as u64)?;
+                let (route, key) = step_route_and_key(directory, request, earlier_count as u64)?;
                 (OrderPlan { route, ..*order }, key)
             } else {
-                let shard_target = self.at_shard(*order, request, index);
+                let shard_target = self.route_to_shard(*order, request, index);
                 shard_target.unwrap_or((*order, request.key))
             };
             Some((u32::from(order.route), order.command(key, self.amount)))
@@ -126,7 +126,7 @@ impl CoordinatorSettings {
     }
 
     /// Routes a branch to the shard that owns its account, and returns the local account number; `None` if the branch is not sharded.
-    fn at_shard(
+    fn route_to_shard(
         &self,
         order: OrderPlan,
         request: &Request,
@@ -138,9 +138,9 @@ impl CoordinatorSettings {
         // The hash depends only on the request, so every coordinator replica picks the same accounts.
         let hash = mixed(request.fortune.as_u64() ^ index << 32 ^ u64::from(request.key));
         let account = if index == 0 { request.key } else { hash as u32 };
-        let count = self.shards.len() as u32;
-        let (shard, moves) = (self.shards[(account % count) as usize], order.moves);
-        Some((OrderPlan { moves, ..shard }, account / count))
+        let shard_count = self.shards.len() as u32;
+        let (shard, moves) = (self.shards[(account % shard_count) as usize], order.moves);
+        Some((OrderPlan { moves, ..shard }, account / shard_count))
     }
 }
 
@@ -175,12 +175,12 @@ impl ParticipantSettings {
         });
         let route = |name: &str| shape.route(resolver.node, name);
         Self {
-            service: node.call.as_deref().and_then(route),
-            store: node.store.as_deref().and_then(route),
+            service_route: node.call.as_deref().and_then(route),
+            store_route: node.store.as_deref().and_then(route),
             coordinators: Coordinators::new(resolver),
-            peers: peers.collect(),
-            patience: patience(coordinator),
-            base: participant(node),
+            peer_addresses: peers.collect(),
+            timeouts: patience(coordinator),
+            base: participant_settings(node),
         }
     }
 }
@@ -197,7 +197,7 @@ impl MachineSettings for CoordinatorSettings {
             Phases::Two | Phases::Cooperative => (3.0, 7.0),
             Phases::Three => (4.0, 10.0),
         };
-        per_transaction + per_branch * self.parts.len() as f64 + 6.0 * f64::from(self.copies - 1)
+        per_transaction + per_branch * self.parts.len() as f64 + 6.0 * f64::from(self.replicas - 1)
     }
 
     fn as_any(&self) -> &dyn Any {
@@ -221,7 +221,7 @@ impl MachineSettings for ParticipantSettings {
 }
 
 /// The initial settings of a process, if it is a coordinator.
-pub(super) fn coordinator(plan: &Plan, process: u32) -> Option<&CoordinatorSettings> {
+pub(super) fn coordinator_settings(plan: &Plan, process: u32) -> Option<&CoordinatorSettings> {
     let node = plan.shape.processes[process as usize].node;
     plan.settings[0].nodes[node as usize].machine_as()
 }

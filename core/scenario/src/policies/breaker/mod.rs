@@ -20,7 +20,7 @@ pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
 }
 
 /// True if the breaker of a call wraps its retries.
-pub(crate) fn counts_calls(call: &Call) -> bool {
+pub(crate) fn wraps_retries(call: &Call) -> bool {
     let breaker = call.breaker.as_ref();
     breaker.is_some_and(|breaker| breaker.counts == Counted::Calls)
 }

@@ -39,8 +39,8 @@ impl GateSettings for Limits {
             total: self.total.0,
             limits: self.instances.clone(),
             instances: Vec::new(),
-            shared: VecDeque::new(),
-            admitted: VecDeque::new(),
+            shared_queue: VecDeque::new(),
+            admitted_calls: VecDeque::new(),
         })
     }
 
@@ -58,9 +58,9 @@ struct InstanceGate {
     limits: InstanceLimits,
     instances: Vec<Instance>,
     /// The calls that wait for any instance.
-    shared: VecDeque<CallId>,
+    shared_queue: VecDeque<CallId>,
     /// The calls that have been given a permit after waiting.
-    admitted: VecDeque<(CallId, Ticket)>,
+    admitted_calls: VecDeque<(CallId, Ticket)>,
 }
 
 #[derive(Default)]
@@ -93,7 +93,7 @@ impl InstanceGate {
     fn acquire(&mut self, assignment: Assignment) -> Result<Ticket, &mut VecDeque<CallId>> {
         match assignment {
             Assignment::Unavailable => Ok(UNASSIGNED),
-            Assignment::Saturated => Err(&mut self.shared),
+            Assignment::Saturated => Err(&mut self.shared_queue),
             Assignment::Instance(instance) if self.is_saturated(instance) => {
                 Err(&mut self.instances[instance as usize].queue)
             }
@@ -105,14 +105,14 @@ impl InstanceGate {
     }
 
     fn dispatch_shared(&mut self, run: &mut dyn Caller) {
-        while let Some(&call) = self.shared.front() {
+        while let Some(&call) = self.shared_queue.front() {
             let assignment = self.assign(call, run);
             if assignment == Assignment::Saturated {
                 return;
             }
-            self.shared.pop_front();
+            self.shared_queue.pop_front();
             match self.acquire(assignment) {
-                Ok(ticket) => self.admitted.push_back((call, ticket)),
+                Ok(ticket) => self.admitted_calls.push_back((call, ticket)),
                 Err(queue) => queue.push_back(call),
             }
         }
@@ -143,7 +143,7 @@ impl Gate for InstanceGate {
     fn ended(&mut self, ticket: Ticket, _: Outcome, run: &mut dyn Caller) {
         if let Some(instance) = self.instances.get_mut(ticket.0 as usize) {
             match instance.queue.pop_front() {
-                Some(call) => self.admitted.push_back((call, ticket)),
+                Some(call) => self.admitted_calls.push_back((call, ticket)),
                 None => instance.in_flight -= 1,
             }
         }
@@ -151,7 +151,7 @@ impl Gate for InstanceGate {
     }
 
     fn next(&mut self) -> Option<(CallId, Ticket)> {
-        self.admitted.pop_front()
+        self.admitted_calls.pop_front()
     }
 
     fn give_up(&mut self, call: CallId) -> Option<Outcome> {
@@ -159,7 +159,7 @@ impl Gate for InstanceGate {
             .instances
             .iter_mut()
             .map(|instance| &mut instance.queue);
-        let mut queues: Vec<_> = instance_queues.chain([&mut self.shared]).collect();
+        let mut queues: Vec<_> = instance_queues.chain([&mut self.shared_queue]).collect();
         // A call that times out is nearly always first in its queue, so this search takes constant time.
         let max_length = queues.iter().map(|queue| queue.len()).max()?;
         (0..max_length).find_map(|index| {

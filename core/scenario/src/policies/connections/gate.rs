@@ -24,17 +24,17 @@ pub(super) struct PoolGate {
     /// One pool per instance in order, or one shared pool, or both with the shared pool last. The pools are created on first use.
     pools: Vec<Pool>,
     /// The index of the pool in which a connection may have become free.
-    current: usize,
-    open: SortedMap<CallId, OpenConnection>,
+    pool_to_dispatch: usize,
+    open_connections: SortedMap<CallId, OpenConnection>,
     /// Open connections by the end of their lifetime.
     expiries: SortedSet<(Instant, CallId)>,
     /// The instances that load balancing leaves out, in ascending order.
-    excluded: Vec<u32>,
+    excluded_instances: Vec<u32>,
     leases: Notes<AttemptLease>,
     /// Connections that are being opened for a particular call, with that call.
-    reserved: SortedMap<CallId, CallId>,
+    reserved_connections: SortedMap<CallId, CallId>,
     /// The calls that may proceed without passing through a pool's queue.
-    granted: VecDeque<(CallId, Ticket)>,
+    admitted_calls: VecDeque<(CallId, Ticket)>,
     /// The time of the next scheduled wake-up.
     wakes_at: Option<Instant>,
     /// The generation of the wake-up timer. Earlier generations are ignored.
@@ -48,8 +48,8 @@ struct OpenConnection {
     pool: usize,
     callee: u32,
     /// The number of attempts in flight on the connection.
-    attempts: u32,
-    opened: Instant,
+    in_flight: u32,
+    opened_at: Instant,
     /// True if the connection takes no new attempts, and closes when its last attempt ends.
     is_draining: bool,
 }
@@ -67,13 +67,13 @@ impl PoolGate {
         Self {
             settings,
             pools: Vec::new(),
-            current: 0,
-            open: SortedMap::new(),
+            pool_to_dispatch: 0,
+            open_connections: SortedMap::new(),
             expiries: SortedSet::new(),
-            excluded: Vec::new(),
+            excluded_instances: Vec::new(),
             leases: Notes::default(),
-            reserved: SortedMap::new(),
-            granted: VecDeque::new(),
+            reserved_connections: SortedMap::new(),
+            admitted_calls: VecDeque::new(),
             wakes_at: None,
             wake_generation: 0,
             knows_primary: false,
@@ -98,10 +98,10 @@ impl PoolGate {
                 .collect();
         }
         if settings.follows_dns && !self.knows_primary {
-            self.find_first_primary(run);
+            self.drain_to_first_primary(run);
         }
         let excluded = run.excluded();
-        if excluded == self.excluded {
+        if excluded == self.excluded_instances {
             return false;
         }
         let is_excluded = |instance: u32| excluded.binary_search(&instance).is_ok();
@@ -112,7 +112,7 @@ impl PoolGate {
         }
         if !settings.per_instance {
             let stale_connections = self
-                .open
+                .open_connections
                 .iter()
                 .filter(|(_, connection)| is_excluded(connection.callee));
             let stale_ids: Vec<_> = stale_connections
@@ -122,19 +122,19 @@ impl PoolGate {
                 self.drain(connection, run);
             }
         }
-        self.excluded = excluded;
+        self.excluded_instances = excluded;
         true
     }
 
     /// Drains shared connections that do not lead to the first primary. The first election happens only because the run has just started, so it must
     /// not act like a failover.
-    fn find_first_primary(&mut self, run: &mut dyn Caller) {
+    fn drain_to_first_primary(&mut self, run: &mut dyn Caller) {
         let shared_index = self.pools.len() - 1;
         let Some(primary) = run.primary() else {
             return;
         };
         self.knows_primary = self.pools[shared_index].connecting.is_empty();
-        let stale_connections = self.open.iter().filter(|(_, connection)| {
+        let stale_connections = self.open_connections.iter().filter(|(_, connection)| {
             connection.pool == shared_index && connection.callee != primary
         });
         let stale_ids: Vec<_> = stale_connections
@@ -160,7 +160,7 @@ impl PoolGate {
     }
 
     /// Brings all pools up to date if the excluded instances have changed.
-    fn refresh(&mut self, run: &mut dyn Caller) {
+    fn refresh_pools(&mut self, run: &mut dyn Caller) {
         if self.update_instances(run) {
             self.maintain_all(run);
         }
@@ -168,14 +168,14 @@ impl PoolGate {
 
     fn maintain_all(&mut self, run: &mut dyn Caller) {
         for index in 0..self.pools.len() {
-            self.maintain(index, run);
+            self.maintain_pool(index, run);
         }
     }
 
     /// Closes a pool's idle connections, opens the missing ones, and schedules the next wake-up.
-    fn maintain(&mut self, index: usize, run: &mut dyn Caller) {
+    fn maintain_pool(&mut self, index: usize, run: &mut dyn Caller) {
         let now = run.local_now();
-        self.current = index;
+        self.pool_to_dispatch = index;
         while let Some(connection) = self.pools[index].connections.close_idle(now) {
             self.close(connection, run);
         }
@@ -200,18 +200,19 @@ impl PoolGate {
         let state = OpenConnection {
             pool,
             callee: connection.callee,
-            attempts: 0,
-            opened: now,
+            in_flight: 0,
+            opened_at: now,
             is_draining: false,
         };
-        self.open.insert(connection.call, state);
+        self.open_connections.insert(connection.call, state);
     }
 
     /// Forgets a connection, and returns its state if it was open.
     fn untrack_connection(&mut self, connection: CallId) -> Option<OpenConnection> {
-        let state = self.open.remove(&connection)?;
+        let state = self.open_connections.remove(&connection)?;
         if let Some(lifetime) = self.settings.lifetime {
-            self.expiries.remove(&(state.opened + lifetime, connection));
+            self.expiries
+                .remove(&(state.opened_at + lifetime, connection));
         }
         Some(state)
     }
@@ -224,11 +225,11 @@ impl PoolGate {
 
     /// Takes a connection out of use, and closes it as soon as it has no attempt in flight.
     fn drain(&mut self, connection: CallId, run: &mut dyn Caller) {
-        let Some(state) = self.open.get_mut(&connection) else {
+        let Some(state) = self.open_connections.get_mut(&connection) else {
             return;
         };
         state.is_draining = true;
-        let (index, is_idle) = (state.pool, state.attempts == 0);
+        let (index, is_idle) = (state.pool, state.in_flight == 0);
         self.pools[index].connections.lose(connection);
         if is_idle {
             self.close(connection, run);
@@ -236,11 +237,14 @@ impl PoolGate {
     }
 
     /// The ticket of an attempt that has leased a connection.
-    fn ticket(&mut self, connection: CallId) -> Ticket {
-        let (pool, callee) = self.open.get_mut(&connection).map_or((0, 0), |state| {
-            state.attempts += 1;
-            (state.pool, state.callee)
-        });
+    fn issue_ticket(&mut self, connection: CallId) -> Ticket {
+        let (pool, callee) = self
+            .open_connections
+            .get_mut(&connection)
+            .map_or((0, 0), |state| {
+                state.in_flight += 1;
+                (state.pool, state.callee)
+            });
         let connection = Some(connection);
         self.leases.keep(AttemptLease {
             pool,
@@ -250,7 +254,7 @@ impl PoolGate {
     }
 
     /// The ticket of an attempt that fails, because its instance is unreachable.
-    fn unreachable_ticket(&mut self, callee: u32) -> Ticket {
+    fn issue_unreachable_ticket(&mut self, callee: u32) -> Ticket {
         let (pool, connection) = (self.pool_of(callee), None);
         self.leases.keep(AttemptLease {
             pool,
@@ -262,9 +266,9 @@ impl PoolGate {
     /// Gives a call any connection of a pool, or queues it.
     fn lease(&mut self, index: usize, call: CallId, run: &mut dyn Caller) -> Admission {
         match self.pools[index].connections.lease(call) {
-            Lease::Connection(connection) => Admission::Passes(self.ticket(connection)),
+            Lease::Connection(connection) => Admission::Passes(self.issue_ticket(connection)),
             Lease::Queued(wait) => {
-                self.maintain(index, run);
+                self.maintain_pool(index, run);
                 Admission::Waits(wait)
             }
         }
@@ -277,13 +281,13 @@ impl PoolGate {
         call: CallId,
         run: &mut dyn Caller,
     ) -> Option<Admission> {
-        let (pool, open) = (&mut self.pools[0].connections, &self.open);
+        let (pool, open) = (&mut self.pools[0].connections, &self.open_connections);
         let is_to_callee = |id: CallId| {
             open.get(&id)
                 .is_some_and(|connection| connection.callee == callee)
         };
         if let Some(connection) = pool.lease_if(is_to_callee) {
-            return Some(Admission::Passes(self.ticket(connection)));
+            return Some(Admission::Passes(self.issue_ticket(connection)));
         }
         if !pool.may_connect(run.local_now()) {
             return None;
@@ -294,7 +298,8 @@ impl PoolGate {
             self.close(idle_connection, run);
             has_room.then_some(())?;
         }
-        self.reserved.insert(run.connect_to(callee), call);
+        self.reserved_connections
+            .insert(run.connect_to(callee), call);
         Some(Admission::Waits(self.settings.pool.wait))
     }
 
@@ -305,22 +310,24 @@ impl PoolGate {
             callee,
         } = connection;
         let index = self.finish_connecting(connection);
-        let mut reserving_call = self.reserved.remove(&connection_id);
+        let mut reserving_call = self.reserved_connections.remove(&connection_id);
         if outcome.is_success() {
             self.track_connection(index, connection, run.local_now());
-            self.pools[index].opened(connection, run);
+            self.pools[index].handle_connected(connection, run);
         } else {
-            for call in
-                self.pools[index].failed(&self.settings, (outcome, &mut reserving_call), run)
-            {
-                let ticket = self.unreachable_ticket(callee);
-                self.granted.push_back((call, ticket));
+            for call in self.pools[index].handle_connect_failure(
+                &self.settings,
+                (outcome, &mut reserving_call),
+                run,
+            ) {
+                let ticket = self.issue_unreachable_ticket(callee);
+                self.admitted_calls.push_back((call, ticket));
             }
         }
-        self.refresh(run);
+        self.refresh_pools(run);
         if !self.settings.per_instance
             && !self.settings.follows_dns
-            && self.excluded.binary_search(&callee).is_ok()
+            && self.excluded_instances.binary_search(&callee).is_ok()
         {
             self.drain(connection_id, run);
         }
@@ -329,14 +336,14 @@ impl PoolGate {
                 .connections
                 .lease_if(|candidate| candidate == connection_id)
             {
-                Some(connection) => Admission::Passes(self.ticket(connection)),
+                Some(connection) => Admission::Passes(self.issue_ticket(connection)),
                 None => self.lease(index, call, run),
             };
             if let Admission::Passes(ticket) = admission {
-                self.granted.push_back((call, ticket));
+                self.admitted_calls.push_back((call, ticket));
             }
         }
-        self.maintain(index, run);
+        self.maintain_pool(index, run);
     }
 
     /// True if the connection can be reused. After an abandoned attempt, an exclusive connection would deliver the late response to the next attempt,
@@ -366,15 +373,18 @@ impl Gate for PoolGate {
             for pool in &mut self.pools {
                 pool.configure(&settings);
             }
-            let expiries = self.open.iter().filter_map(|(connection, state)| {
-                Some((state.opened + settings.lifetime?, *connection))
-            });
+            let expiries = self
+                .open_connections
+                .iter()
+                .filter_map(|(connection, state)| {
+                    Some((state.opened_at + settings.lifetime?, *connection))
+                });
             self.expiries = expiries.collect();
         }
     }
 
     fn admit(&mut self, call: CallId, run: &mut dyn Caller) -> Admission {
-        self.refresh(run);
+        self.refresh_pools(run);
         if self.settings.follows_dns && (run.needs_primary() || !self.settings.per_instance) {
             return self.lease(self.pools.len() - 1, call, run);
         }
@@ -385,11 +395,11 @@ impl Gate for PoolGate {
             };
             let index = self.pool_of(callee);
             if self.pools[index].fails_fast(&self.settings, run.local_now()) {
-                return Admission::Passes(self.unreachable_ticket(callee));
+                return Admission::Passes(self.issue_unreachable_ticket(callee));
             }
             return self.lease(index, call, run);
         }
-        if self.excluded.len() == instances {
+        if self.excluded_instances.len() == instances {
             return Admission::Refused(Outcome::ServiceUnavailable);
         }
         if instances > 1
@@ -409,44 +419,52 @@ impl Gate for PoolGate {
             connection,
             ..
         } = self.leases.take(ticket);
-        self.refresh(run);
+        self.refresh_pools(run);
         let Some(connection) = connection else {
             return;
         };
         // A `set` fault may have lowered the size.
         let has_room = self.pools[index].connections.open() <= self.settings.pool.size;
         let is_reusable_after = self.settings.reuse && has_room && self.is_reusable_after(outcome);
-        let reusable = self.open.get_mut(&connection).is_some_and(|state| {
-            state.attempts -= 1;
-            is_reusable_after && !state.is_draining
-        });
+        let reusable = self
+            .open_connections
+            .get_mut(&connection)
+            .is_some_and(|state| {
+                state.in_flight -= 1;
+                is_reusable_after && !state.is_draining
+            });
         if !reusable {
             self.drain(connection, run);
         }
         self.pools[index]
             .connections
             .release(connection, reusable, run.local_now());
-        self.maintain(index, run);
+        self.maintain_pool(index, run);
     }
 
     fn next(&mut self) -> Option<(CallId, Ticket)> {
-        self.granted.pop_front().or_else(|| {
-            let (call, connection) = self.pools.get_mut(self.current)?.connections.lease_next()?;
-            Some((call, self.ticket(connection)))
+        self.admitted_calls.pop_front().or_else(|| {
+            let (call, connection) = self
+                .pools
+                .get_mut(self.pool_to_dispatch)?
+                .connections
+                .lease_next()?;
+            Some((call, self.issue_ticket(connection)))
         })
     }
 
     fn give_up(&mut self, call: CallId) -> Option<Outcome> {
-        let reservation_count = self.reserved.len();
-        self.reserved.retain(|_, waiter| *waiter != call);
+        let reservation_count = self.reserved_connections.len();
+        self.reserved_connections
+            .retain(|_, waiter| *waiter != call);
         let mut pools = self.pools.iter_mut();
-        let was_waiting = self.reserved.len() < reservation_count
+        let was_waiting = self.reserved_connections.len() < reservation_count
             || pools.any(|pool| pool.connections.give_up(&call));
         was_waiting.then_some(Outcome::NoConnection)
     }
 
     fn crash(&mut self, run: &mut dyn Caller) {
-        for (call, OpenConnection { callee, .. }) in std::mem::take(&mut self.open) {
+        for (call, OpenConnection { callee, .. }) in std::mem::take(&mut self.open_connections) {
             run.disconnect(Connection { call, callee });
         }
     }
@@ -459,7 +477,7 @@ impl Gate for PoolGate {
     fn resume(&mut self, run: &mut dyn Caller) {
         self.update_instances(run);
         for index in 0..self.pools.len() {
-            for connection in self.pools[index].resume(run) {
+            for connection in self.pools[index].open_initial(run) {
                 self.track_connection(index, connection, run.local_now());
             }
         }
@@ -506,7 +524,7 @@ impl Gate for PoolGate {
         let lease = self.leases.of(ticket);
         let is_open = lease
             .connection
-            .is_some_and(|connection| self.open.contains_key(&connection));
+            .is_some_and(|connection| self.open_connections.contains_key(&connection));
         let is_shared = self.pools[lease.pool].instance.is_none();
         // Without DNS, a follower redirects a write.
         is_open
@@ -529,8 +547,8 @@ impl Gate for PoolGate {
     fn disconnected(&mut self, connection: CallId, run: &mut dyn Caller) {
         if let Some(OpenConnection { pool: index, .. }) = self.untrack_connection(connection) {
             self.pools[index].connections.lose(connection);
-            self.refresh(run);
-            self.maintain(index, run);
+            self.refresh_pools(run);
+            self.maintain_pool(index, run);
         }
     }
 

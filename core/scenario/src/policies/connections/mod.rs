@@ -19,7 +19,7 @@ use crate::scenario::{Balance, Call, RetryHost, defaults};
 use params::{Connections, Tls};
 
 /// Adds the pool settings that a call's other policies imply. `is_addressed` is true if attempts must reach a particular instance.
-pub(crate) fn imply(call: &mut Call, is_addressed: bool) {
+pub(crate) fn add_implied_settings(call: &mut Call, is_addressed: bool) {
     if call.reconnect.is_some() && call.connections.is_none() {
         call.connections = Some(Connections {
             size: 1,
@@ -27,14 +27,14 @@ pub(crate) fn imply(call: &mut Call, is_addressed: bool) {
             ..defaults()
         });
     }
-    let is_split = is_addressed || picks_instances(call).is_some();
+    let is_split = is_addressed || per_instance_policy(call).is_some();
     if let Some(pool) = &mut call.connections {
         pool.per_instance |= is_split;
     }
 }
 
 /// The policy of a call that needs a pool per instance, if there is one.
-pub(crate) fn picks_instances(call: &Call) -> Option<&'static str> {
+pub(crate) fn per_instance_policy(call: &Call) -> Option<&'static str> {
     let policies = [
         (call.reconnect.is_some(), "`reconnect`"),
         (
@@ -85,7 +85,7 @@ pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
 }
 
 /// Gives the route one shared pool for the DNS name of the callee's primary, if it uses DNS. Follower reads keep their per-instance pools.
-pub(crate) fn share_behind_dns(route: &mut RouteSettings) {
+pub(crate) fn use_shared_dns_pool(route: &mut RouteSettings) {
     if route.has_primary
         && route.dns_ttl.is_some()
         && let Some(&pool) = route.gate_as::<Settings>()
@@ -111,7 +111,7 @@ pub(crate) fn connect_timeout(call: &Call, instances: u32) -> Option<Span> {
 }
 
 /// The number of round trips needed to open a connection.
-pub(crate) fn round_trips(call: &Call) -> u16 {
+pub(crate) fn handshake_round_trips(call: &Call) -> u16 {
     match call.connections.as_ref().map_or(Tls::Off, |pool| pool.tls) {
         Tls::Off => 1,
         Tls::Tls13 => 2,

@@ -20,12 +20,12 @@ pub(in crate::policies) const CONNECTIONS: Observer = Observer {
         applies: has_pools,
         lines: |facts| {
             facts.levels(
-                changes(facts)
+                connection_changes(facts)
                     .map(|(observation, open_count, _)| (observation, i64::from(open_count))),
             )
         },
     }],
-    tells: &[tell],
+    tells: &[log_line],
     ..Observer::NONE
 };
 
@@ -40,8 +40,8 @@ const METRICS: [MetricDefinition; 4] = [
         text: "Number of attempts to open a connection to a ready replica in the measurement window.",
         applies: has_pools,
         measure: |facts| {
-            let opened_count = count(facts, ConnectionChange::Opened);
-            Some(opened_count + count(facts, ConnectionChange::Refused))
+            let opened_count = count_changes(facts, ConnectionChange::Opened);
+            Some(opened_count + count_changes(facts, ConnectionChange::Refused))
         },
         note: no_note,
     },
@@ -54,7 +54,7 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "Number of connection attempts in the measurement window that were refused because the server had reached its connection limit.",
         applies: has_pools,
-        measure: |facts| Some(count(facts, ConnectionChange::Refused)),
+        measure: |facts| Some(count_changes(facts, ConnectionChange::Refused)),
         note: no_note,
     },
     MetricDefinition {
@@ -66,7 +66,7 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "The highest number of open connections to one replica of a backend, such as a database, over the whole run. Connections to a connection pooler, such as PgBouncer, are reported separately from backend connections.",
         applies: has_pools,
-        measure: |facts| peak(facts, false),
+        measure: |facts| peak_connections(facts, false),
         note: no_note,
     },
     MetricDefinition {
@@ -81,7 +81,7 @@ const METRICS: [MetricDefinition; 4] = [
             let callers = pool_owners(plan);
             pooled_routes(plan).any(|(_, to)| callers.contains(&to))
         },
-        measure: |facts| peak(facts, true),
+        measure: |facts| peak_connections(facts, true),
         note: no_note,
     },
 ];
@@ -104,9 +104,9 @@ fn pool_owners(plan: &Plan) -> SortedSet<u16> {
 }
 
 /// The highest number of open connections to one process, among the poolers or among the backends.
-fn peak(facts: &Facts<'_>, at_pooler: bool) -> Option<f64> {
+fn peak_connections(facts: &Facts<'_>, at_pooler: bool) -> Option<f64> {
     let (owners, processes) = (pool_owners(facts.plan), &facts.plan.shape.processes);
-    changes(facts)
+    connection_changes(facts)
         .filter(|(observation, _, _)| {
             owners.contains(&processes[observation.process as usize].node) == at_pooler
         })
@@ -120,7 +120,7 @@ fn has_pools(plan: &Plan) -> bool {
 }
 
 /// The connection events, each with the process's connection count at that time.
-fn changes<'a>(
+fn connection_changes<'a>(
     facts: &Facts<'a>,
 ) -> impl Iterator<Item = (&'a Observation, u32, ConnectionChange)> + use<'a> {
     let observations = facts.recording.observations.iter();
@@ -130,15 +130,15 @@ fn changes<'a>(
     })
 }
 
-fn count(facts: &Facts<'_>, kind: ConnectionChange) -> f64 {
+fn count_changes(facts: &Facts<'_>, kind: ConnectionChange) -> f64 {
     let (from, to) = facts.window();
-    let matches = changes(facts)
+    let matches = connection_changes(facts)
         .filter(|(observation, _, change)| *change == kind && (from..to).contains(&observation.at));
     matches.count() as f64
 }
 
 /// Logs refusals, and changes in a caller's view of its callee.
-fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Connections {
             open,

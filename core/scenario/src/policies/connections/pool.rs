@@ -23,7 +23,7 @@ pub(super) struct Pool {
     /// True if a connection attempt failed while the pool had no connections, and no connection has been opened since.
     pub(super) is_broken: bool,
     /// Consecutive failed rounds of connection attempts.
-    failures: u32,
+    consecutive_failures: u32,
     /// The start of the latest connection attempt.
     connected_at: Instant,
 }
@@ -37,7 +37,7 @@ impl Pool {
             connecting: Vec::new(),
             is_excluded: false,
             is_broken: false,
-            failures: 0,
+            consecutive_failures: 0,
             connected_at: Instant::ZERO,
         };
         pool.configure(settings);
@@ -67,7 +67,7 @@ impl Pool {
         self.is_excluded = is_excluded;
         self.configure(settings);
         if !is_excluded {
-            self.failures = 0;
+            self.consecutive_failures = 0;
             self.connections.pause_until(now);
         }
     }
@@ -84,7 +84,7 @@ impl Pool {
     }
 
     /// The instance for a new connection; `None` if load balancing picks it.
-    fn address(&self, run: &mut dyn Caller) -> Option<u32> {
+    fn target_instance(&self, run: &mut dyn Caller) -> Option<u32> {
         if self.follows_dns {
             run.primary().or(Some(run.instances().start))
         } else {
@@ -97,7 +97,7 @@ impl Pool {
         let now = run.local_now();
         for _ in 0..self.connections.open_more(now) {
             self.connected_at = now;
-            if let Some(instance) = self.address(run) {
+            if let Some(instance) = self.target_instance(run) {
                 let connection = run.connect_to(instance);
                 self.connecting
                     .extend(self.follows_dns.then_some(connection));
@@ -108,11 +108,12 @@ impl Pool {
     }
 
     /// Creates the connections that are already open when the run begins.
-    pub(super) fn resume(&mut self, run: &mut dyn Caller) -> Vec<Connection> {
-        let connections = (0..self.connections.least()).map_while(|_| match self.address(run) {
-            Some(instance) => run.connected_before_to(instance),
-            None => run.connected_before(),
-        });
+    pub(super) fn open_initial(&mut self, run: &mut dyn Caller) -> Vec<Connection> {
+        let connections =
+            (0..self.connections.least()).map_while(|_| match self.target_instance(run) {
+                Some(instance) => run.connected_before_to(instance),
+                None => run.connected_before(),
+            });
         let mut connections: Vec<_> = connections.collect();
         sort::by_key(&mut connections, |connection| connection.call);
         self.connections.resume(
@@ -123,9 +124,9 @@ impl Pool {
     }
 
     /// Handles a successful connection attempt.
-    pub(super) fn opened(&mut self, connection: Connection, run: &mut dyn Caller) {
+    pub(super) fn handle_connected(&mut self, connection: Connection, run: &mut dyn Caller) {
         self.connections.opened(connection.call, run.local_now());
-        self.failures = 0;
+        self.consecutive_failures = 0;
         if std::mem::take(&mut self.is_broken) {
             run.endpoint_changed(connection.callee, EndpointChange::Reconnected);
         }
@@ -135,7 +136,7 @@ impl Pool {
     ///
     /// One call fails if connections are not reused, because each call then opens its own. One call also fails after a timeout, because the busy
     /// connections to that instance may hang too. `reserved` is the call for which the connection was opened, if that call is not in the queue.
-    pub(super) fn failed(
+    pub(super) fn handle_connect_failure(
         &mut self,
         settings: &Settings,
         (outcome, reserved): (Outcome, &mut Option<CallId>),
@@ -161,8 +162,9 @@ impl Pool {
             return Vec::new();
         };
         if let Some(backoff) = &settings.reconnect {
-            self.failures += 1;
-            let retry_at = self.connected_at + backoff.delay(self.failures, run.jitter());
+            self.consecutive_failures += 1;
+            let retry_at =
+                self.connected_at + backoff.delay(self.consecutive_failures, run.jitter());
             self.connections.pause_until(retry_at);
         }
         if self.connections.open() > 0 {

@@ -118,7 +118,7 @@ enum LimitGate {
 }
 
 /// The ticket of limits that keep no per-attempt state.
-const PASSED: Ticket = Ticket(0);
+const STATELESS_TICKET: Ticket = Ticket(0);
 
 impl LimitGate {
     fn new(settings: Settings) -> Self {
@@ -141,8 +141,8 @@ const REFUSED: Admission = Admission::Refused(Outcome::TooManyRequests);
 
 fn admit_by_rate(limiter: &mut RateLimiter, now: Instant, time_left: Span) -> Admission {
     match limiter.take(now, time_left) {
-        Grant::Now => Admission::Passes(PASSED),
-        Grant::After(wait) => Admission::PassesAfter(wait, PASSED),
+        Grant::Now => Admission::Passes(STATELESS_TICKET),
+        Grant::After(wait) => Admission::PassesAfter(wait, STATELESS_TICKET),
         Grant::Denied(_) => REFUSED,
     }
 }
@@ -175,7 +175,7 @@ impl Gate for LimitGate {
             }
             Self::Throttle(throttle) => {
                 if throttle.ask(now, run.draw()) {
-                    Admission::Passes(PASSED)
+                    Admission::Passes(STATELESS_TICKET)
                 } else {
                     REFUSED
                 }

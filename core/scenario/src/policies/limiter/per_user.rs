@@ -16,19 +16,19 @@ const USERS_PER_CLIENT: u32 = 1 << 20;
 /// Applies a rate limit to each user separately.
 pub(in crate::policies) fn per_user(limiter: Arc<dyn GateSettings>) -> Arc<dyn GateSettings> {
     match limiter.as_any().downcast_ref() {
-        Some(&super::Settings::Rate(rate)) => Arc::new(PerUser(rate)),
+        Some(&super::Settings::Rate(rate)) => Arc::new(PerUserSettings(rate)),
         _ => limiter,
     }
 }
 
 #[derive(Debug)]
-struct PerUser(RateSettings);
+struct PerUserSettings(RateSettings);
 
-impl GateSettings for PerUser {
+impl GateSettings for PerUserSettings {
     fn gate(&self, _: Instant) -> Box<dyn Gate> {
         Box::new(UserGate {
             rate: self.0,
-            users: SortedMap::new(),
+            limiters_by_user: SortedMap::new(),
         })
     }
 
@@ -39,22 +39,22 @@ impl GateSettings for PerUser {
 
 struct UserGate {
     rate: RateSettings,
-    users: SortedMap<u32, RateLimiter>,
+    limiters_by_user: SortedMap<u32, RateLimiter>,
 }
 
 impl Gate for UserGate {
     fn configure(&mut self, settings: &dyn GateSettings) {
-        if let Some(PerUser(rate)) = settings.as_any().downcast_ref() {
+        if let Some(PerUserSettings(rate)) = settings.as_any().downcast_ref() {
             self.rate = *rate;
         }
     }
 
     fn admit(&mut self, _: CallId, run: &mut dyn Caller) -> Admission {
         let Some((client, user)) = run.returning_user() else {
-            return Admission::Passes(super::PASSED);
+            return Admission::Passes(super::STATELESS_TICKET);
         };
         let entry = self
-            .users
+            .limiters_by_user
             .entry(u32::from(client) * USERS_PER_CLIENT + user);
         let limiter = entry.or_insert_with(|| RateLimiter::new(self.rate));
         limiter.configure(self.rate);

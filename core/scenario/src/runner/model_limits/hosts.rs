@@ -9,7 +9,7 @@ use netsplit_engine::recording::Recording;
 use crate::{evaluation, node_kinds, stores};
 
 /// True if a fault with a selected effect hits a process of the node during the run.
-fn is_hit(
+fn is_hit_by_fault(
     plan: &Plan,
     recording: &Recording,
     node: usize,
@@ -20,14 +20,14 @@ fn is_hit(
         .zip(&plan.faults)
         .filter(|(_, fault)| fault.effect.is_some_and(is_selected) && fault.from < recording.end);
     faults.any(|(index, fault)| {
-        let resolved = recording
+        let fault_targets = recording
             .resolved_targets
             .iter()
             .filter(|target| target.fault == index);
-        let mut targets = resolved
+        let mut target_processes = fault_targets
             .flat_map(|target| &target.processes)
             .chain(&fault.processes);
-        targets.any(|process| processes.contains(process))
+        target_processes.any(|process| processes.contains(process))
     })
 }
 
@@ -35,7 +35,7 @@ fn is_hit(
 pub(super) fn ignores_clock_offset(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let (traits, settings) = (&plan.shape.traits[node], &plan.settings[0].nodes[node]);
     let is_step = |effect| matches!(effect, Effect::Clock { offset, .. } if offset != 0);
-    is_hit(plan, recording, node, is_step)
+    is_hit_by_fault(plan, recording, node, is_step)
         && !(traits.is_cache
             || traits.keeps_writes && has_idempotency_keys(plan, node)
             || stores::assigns_timestamps(settings)
@@ -47,7 +47,7 @@ pub(super) fn has_fast_disk_in_slowdown(plan: &Plan, recording: &Recording, node
     plan.shape.peer_routes[node].is_some()
         && plan.settings[0].nodes[node].fsync.is_some()
         && !PlanOptions::of(&plan.settings[0]).is_lab
-        && is_hit(
+        && is_hit_by_fault(
             plan,
             recording,
             node,
@@ -56,7 +56,7 @@ pub(super) fn has_fast_disk_in_slowdown(plan: &Plan, recording: &Recording, node
 }
 
 /// An SLO that allows a higher ratio of stale reads already tolerates replicas that fall behind at times.
-const RARELY_STALE: f64 = 0.01;
+const MAX_STRICT_STALE_RATIO: f64 = 0.01;
 
 /// True if an SLO wants fresh reads, and gets them from a store that does not guarantee them, outside a lab.
 pub(super) fn has_replicas_in_lockstep(plan: &Plan, recording: &Recording, node: usize) -> bool {
@@ -79,7 +79,7 @@ fn meets_freshness_slo(plan: &Plan, recording: &Recording) -> bool {
             .first()?
             .value
     };
-    let is_strict = |goal: &Goal| matches!(goal, Goal::Metric { id, bound, .. } if id == "stale_reads" && *bound <= RARELY_STALE);
+    let is_strict = |goal: &Goal| matches!(goal, Goal::Metric { id, bound, .. } if id == "stale_reads" && *bound <= MAX_STRICT_STALE_RATIO);
     (plan.wants("linearizable") || plan.goals.iter().any(|(_, goal)| is_strict(goal)))
         && !PlanOptions::of(&plan.settings[0]).is_lab
         && stale_reads() == Some(0.0)

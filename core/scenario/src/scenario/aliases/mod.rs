@@ -13,10 +13,10 @@ pub(crate) mod table;
 use netsplit_base::params::{Issues, is_same_term, option_of};
 use serde_json::{Map, Value};
 
-use super::document::step;
+use super::document::child_value;
 use super::pattern::{Pattern, each_value, tag_matches};
 pub(super) use paths::{normalize_paths, normalize_targets};
-pub(super) use schema::{annotate, expand};
+pub(super) use schema::{annotate_spellings, expand_aliases};
 use table::{KEYS, Key, OPTIONS};
 
 /// Resolves `key` to its canonical spelling if it is an alias, and otherwise returns it unchanged. `parent` is the canonical path of
@@ -24,12 +24,12 @@ use table::{KEYS, Key, OPTIONS};
 ///
 /// `scenario` is used only to look up tags, such as a node's `kind`, so it may contain aliases or be invalid.
 pub fn canonical_key<'a>(scenario: &Value, parent: &[&str], key: &'a str) -> &'a str {
-    Context::of(scenario).key(parent, key)
+    AliasResolver::without_overrides(scenario).resolve_key(parent, key)
 }
 
 /// A dotted path in canonical spelling: `slos.0.want` becomes `objectives.0.want`.
 pub fn canonical_path(scenario: &Value, path: &str) -> String {
-    Context::of(scenario).path(path)
+    AliasResolver::without_overrides(scenario).resolve_path(path)
 }
 
 /// Rewrites a canonical dotted path with the key aliases used in `source`, the JSON that the user wrote. Keys that `source` lacks are
@@ -44,16 +44,16 @@ pub fn source_path(source: &Value, path: &str) -> String {
                 .find(|key| canonical_key(source, &parts[..depth], key) == *part);
             *part = alias.map_or(*part, String::as_str);
         }
-        current = step(current, part).unwrap_or(&Value::Null);
+        current = child_value(current, part).unwrap_or(&Value::Null);
     }
     source_parts.join(".")
 }
 
 /// The aliases in the object at a canonical path, each as `(alias, canonical key, preferred spelling)`.
-pub(super) fn of_object(scenario: &Value, path: &[&str]) -> Vec<[&'static str; 3]> {
+pub(super) fn aliases_at(scenario: &Value, path: &[&str]) -> Vec<[&'static str; 3]> {
     let mut aliases = Vec::new();
     for (owner, keys) in KEYS {
-        if Context::of(scenario).matches(owner, path) {
+        if AliasResolver::without_overrides(scenario).matches(owner, path) {
             for key in *keys {
                 aliases.extend(
                     key.aliases
@@ -77,40 +77,40 @@ pub(super) fn canonical_word<'a>(key: &str, text: &str, words: &[&'a str]) -> Op
 /// Replaces the aliases in `value`, which is about to be set at the canonical `path`. An empty path means the whole scenario.
 ///
 /// An alias is kept if its canonical key is also present, so that validation reports the duplicate.
-pub(super) fn normalize(scenario: &Value, path: &str, value: &mut Value) {
-    Context::of(scenario).value(path, value);
+pub(super) fn normalize_at(scenario: &Value, path: &str, value: &mut Value) {
+    AliasResolver::without_overrides(scenario).normalize_value(path, value);
 }
 
 /// Converts a whole scenario to canonical spelling.
-pub(super) fn normalized(mut scenario: Value) -> Result<Value, Issues> {
-    normalize(&Value::Null, "", &mut scenario);
+pub(super) fn normalize_scenario(mut scenario: Value) -> Result<Value, Issues> {
+    normalize_at(&Value::Null, "", &mut scenario);
     normalize_paths(&mut scenario, None).or(scenario)
 }
 
 /// Looks up the tags, such as `kind` and `mode`, that determine which aliases apply.
 #[derive(Clone, Copy)]
-struct Context<'a> {
+struct AliasResolver<'a> {
     scenario: &'a Value,
     /// Values that override the scenario, keyed by path. A control's option needs them when it changes a `mode` together with that mode's keys.
     overrides: &'a Value,
 }
 
-impl<'a> Context<'a> {
-    fn of(scenario: &'a Value) -> Self {
+impl<'a> AliasResolver<'a> {
+    fn without_overrides(scenario: &'a Value) -> Self {
         Self {
             scenario,
             overrides: &Value::Null,
         }
     }
 
-    fn tag(self, owner: &[&str], tag: &str) -> &'a Value {
+    fn tag_value(self, owner: &[&str], tag: &str) -> &'a Value {
         let (mut current, mut path) = (self.scenario, String::new());
         for part in owner.iter().chain([&tag]) {
             path.push_str(part);
             current = self
                 .overrides
                 .get(&path)
-                .or(step(current, part))
+                .or(child_value(current, part))
                 .unwrap_or(&Value::Null);
             path.push('.');
         }
@@ -132,7 +132,7 @@ impl<'a> Context<'a> {
     fn strip_condition(self, pattern: Pattern, path: &[&str]) -> Option<Pattern> {
         match pattern.first().and_then(|first| first.split_once('=')) {
             Some((tag, condition)) => {
-                tag_matches(tag, condition, self.tag(path, tag)).then(|| &pattern[1..])
+                tag_matches(tag, condition, self.tag_value(path, tag)).then(|| &pattern[1..])
             }
             None => Some(pattern),
         }
@@ -145,7 +145,7 @@ impl<'a> Context<'a> {
         rest.is_some_and(<[_]>::is_empty)
     }
 
-    fn key<'k>(self, parent: &[&str], name: &'k str) -> &'k str {
+    fn resolve_key<'k>(self, parent: &[&str], name: &'k str) -> &'k str {
         let canonical = KEYS.iter().find_map(|(owner, keys)| {
             let key = keys.iter().find(|key| key.aliases.contains(&name))?;
             self.matches(owner, parent).then_some(key.canonical)
@@ -153,15 +153,15 @@ impl<'a> Context<'a> {
         canonical.unwrap_or(name)
     }
 
-    fn path(self, path: &str) -> String {
+    fn resolve_path(self, path: &str) -> String {
         let mut parts = Vec::new();
         for part in path.split('.') {
-            parts.push(self.key(&parts, part));
+            parts.push(self.resolve_key(&parts, part));
         }
         parts.join(".")
     }
 
-    fn value(self, path: &str, value: &mut Value) {
+    fn normalize_value(self, path: &str, value: &mut Value) {
         let path: Vec<_> = path.split_terminator('.').collect();
         let visit_matches = |value: &mut Value, pattern, visit: &mut dyn FnMut(&mut Value)| {
             if let Some(rest) = self.remaining_pattern(pattern, &path) {
@@ -178,17 +178,17 @@ impl<'a> Context<'a> {
             }
         }
         for (owner, key, words) in OPTIONS {
-            let mut respell = |option: &mut Value| respell(option, key, words);
+            let mut normalize_spelling = |option: &mut Value| normalize_option(option, key, words);
             match path.split_last() {
                 Some((last, parent)) if last == key && self.matches(owner, parent) => {
-                    respell(value);
+                    normalize_spelling(value);
                 }
                 _ => visit_matches(value, owner, &mut |object| {
-                    each_value(object, &[key], &mut respell);
+                    each_value(object, &[key], &mut normalize_spelling);
                 }),
             }
         }
-        self.shorthands(&path, value);
+        self.expand_shorthands(&path, value);
     }
 }
 
@@ -205,10 +205,10 @@ fn rename_aliases(object: &mut Map<String, Value>, keys: &[Key]) {
 }
 
 /// Gives an option, or each option in a list, its canonical spelling.
-fn respell(option: &mut Value, key: &str, words: &[&str]) {
+fn normalize_option(option: &mut Value, key: &str, words: &[&str]) {
     if let Value::Array(items) = option {
         for item in items {
-            respell(item, key, words);
+            normalize_option(item, key, words);
         }
     } else if let Some(word) = option
         .as_str()
@@ -219,6 +219,6 @@ fn respell(option: &mut Value, key: &str, words: &[&str]) {
 }
 
 /// Builds the error message for an alias that appears together with another spelling of the same key.
-pub(super) fn duplicate(alias: &str, canonical: &str) -> String {
+pub(super) fn duplicate_key_error(alias: &str, canonical: &str) -> String {
     format!("found both `{alias}` and another spelling of `{canonical}`; keep one of them")
 }

@@ -4,7 +4,7 @@ use netsplit_base::params::{Issues, Path, shorten};
 use serde_json::{Map, Value};
 
 use super::table::PATH_MAPS;
-use super::{Context, duplicate};
+use super::{AliasResolver, duplicate_key_error};
 use crate::scenario::pattern::each_value;
 
 /// Normalises embedded paths, and the values set at them, in one top-level section or in all sections. Returns an issue for each duplicate path.
@@ -38,24 +38,24 @@ pub(in crate::scenario) fn normalize_paths(
 /// Normalises the targets of a control or a `set` fault.
 pub(in crate::scenario) fn normalize_targets(scenario: &Value, item: &mut Value) {
     let overrides = &item["when"].clone();
-    let context = Context {
+    let context = AliasResolver {
         scenario,
         overrides,
     };
     for pattern in [&["path"][..], &["also", "*"]] {
         each_value(item, pattern, &mut |path| {
             if let Value::String(path) = path {
-                *path = context.path(path);
+                *path = context.resolve_path(path);
             }
         });
     }
     if let (Value::String(path), Some(value)) = (item["path"].clone(), item.get_mut("value")) {
-        context.value(&path, value);
+        context.normalize_value(&path, value);
     }
 }
 
 /// Returns `value` as a mutable string if `path` addresses the `path` key of a `set` fault.
-pub(super) fn fault_target<'a>(path: &str, value: &'a mut Value) -> Option<&'a mut String> {
+pub(super) fn fault_path_mut<'a>(path: &str, value: &'a mut Value) -> Option<&'a mut String> {
     match (&path.split('.').collect::<Vec<_>>()[..], value) {
         (["faults", _, "path"], Value::String(target)) => Some(target),
         _ => None,
@@ -66,7 +66,7 @@ fn normalize_path_map(scenario: &Value, section: &str, map: &mut Value, issues: 
     let Value::Object(entries) = &*map else {
         return;
     };
-    let context = Context {
+    let resolver = AliasResolver {
         scenario,
         overrides: map,
     };
@@ -76,18 +76,18 @@ fn normalize_path_map(scenario: &Value, section: &str, map: &mut Value, issues: 
         // A name without a dot may be a control. `apply` resolves it when the setting is used.
         let is_path = section == "controls" || name.contains('.');
         if section == "provenance" {
-            path = context.path(name);
+            path = resolver.resolve_path(name);
         } else if is_path {
-            path = context.path(name);
-            context.value(&path, &mut value);
-            if let Some(target) = fault_target(&path, &mut value) {
-                *target = context.path(target);
+            path = resolver.resolve_path(name);
+            resolver.normalize_value(&path, &mut value);
+            if let Some(target) = fault_path_mut(&path, &mut value) {
+                *target = resolver.resolve_path(target);
             }
         }
         if path != *name && (entries.contains_key(&path) || normalized.contains_key(&path)) {
             issues.add(
                 &Path::root().child(section),
-                duplicate(&shorten(name), &shorten(&path)),
+                duplicate_key_error(&shorten(name), &shorten(&path)),
             );
             path.clone_from(name);
         }

@@ -3,14 +3,14 @@
 use netsplit_base::params::OPTION_TERMS;
 use serde_json::{Value, json};
 
-use super::shorthands::ZEROS;
+use super::shorthands::ZERO_SPELLINGS;
 use super::table::{CLIENT_ZONE, KEYS, LISTS, OPTIONS, ZERO_IS_NONE};
 use crate::scenario::pattern::each_schema;
 
-const SPELLINGS: &str = "spellings";
+const SPELLINGS_KEY: &str = "spellings";
 
 /// Adds a `spellings` list, preferred spelling first, to each key and option that has aliases.
-pub(in crate::scenario) fn annotate(schema: &mut Value) {
+pub(in crate::scenario) fn annotate_spellings(schema: &mut Value) {
     for (owner, keys) in KEYS {
         each_schema(schema, owner, &mut |object| {
             // An entry of `story.tries` may also be a plain string.
@@ -18,7 +18,7 @@ pub(in crate::scenario) fn annotate(schema: &mut Value) {
             for key in keys.iter().filter(|_| is_object) {
                 let mut spellings = [key.aliases, &[key.canonical]].concat();
                 spellings.rotate_right(usize::from(key.preferred == key.canonical));
-                object["properties"][key.canonical][SPELLINGS] = spellings.into();
+                object["properties"][key.canonical][SPELLINGS_KEY] = spellings.into();
             }
         });
     }
@@ -26,7 +26,7 @@ pub(in crate::scenario) fn annotate(schema: &mut Value) {
         for suffix in [&[*key][..], &[key, "*"]] {
             each_schema(schema, &[owner, suffix].concat(), &mut |option| {
                 if let Some(word) = words.iter().find(|word| option["const"] == **word) {
-                    option[SPELLINGS] = option_spellings(key, word).into();
+                    option[SPELLINGS_KEY] = option_spellings(key, word).into();
                 }
             });
         }
@@ -51,7 +51,7 @@ fn option_spellings(key: &str, word: &str) -> Vec<String> {
 /// Converts an annotated schema into standard JSON Schema that accepts every spelling.
 ///
 /// Where a value has two types, the first type is its long form and the second type is its shorthand.
-pub(in crate::scenario) fn expand(schema: &mut Value) {
+pub(in crate::scenario) fn expand_aliases(schema: &mut Value) {
     for (pattern, shorthand) in [(["objectives", "*"], "string"), (["calls", "*"], "null")] {
         each_schema(schema, &pattern, &mut |entry| {
             entry["type"] = json!(["object", shorthand]);
@@ -62,7 +62,7 @@ pub(in crate::scenario) fn expand(schema: &mut Value) {
             each_schema(schema, &[owner, &[*key][..]].concat(), &mut |limit| {
                 if limit["type"] == "integer" {
                     limit["type"] = json!(["integer", "string"]);
-                    limit["pattern"] = format!("^({})$", ZEROS.join("|")).into();
+                    limit["pattern"] = format!("^({})$", ZERO_SPELLINGS.join("|")).into();
                 }
             });
         }
@@ -74,8 +74,8 @@ pub(in crate::scenario) fn expand(schema: &mut Value) {
 /// Lets both `zone` and `zones` accept a name or a list. The long form is a name for `zone`, and a list for `zones`.
 fn expand_zones(schema: &mut Value) {
     for list in LISTS {
-        let owner = &list[..list.len() - 1];
-        each_schema(schema, &[owner, &["zone"]].concat(), &mut |zone| {
+        let owner_pattern = &list[..list.len() - 1];
+        each_schema(schema, &[owner_pattern, &["zone"]].concat(), &mut |zone| {
             if zone["type"] == "array" {
                 *zone = json!({
                     "type": ["string", "array"], "items": { "type": "string" },
@@ -87,18 +87,18 @@ fn expand_zones(schema: &mut Value) {
             zones["type"] = json!(["array", "string"]);
         });
     }
-    let owner = &CLIENT_ZONE[..CLIENT_ZONE.len() - 1];
-    each_schema(schema, owner, &mut |client| {
-        let keys = &mut client["properties"];
-        keys["zone"]["type"] = json!(["string", "array"]);
-        keys["zones"] = json!({
+    let client_pattern = &CLIENT_ZONE[..CLIENT_ZONE.len() - 1];
+    each_schema(schema, client_pattern, &mut |client| {
+        let client_properties = &mut client["properties"];
+        client_properties["zone"]["type"] = json!(["string", "array"]);
+        client_properties["zones"] = json!({
             "type": ["array", "string"],
             "description": "A list of one availability zone, in place of `zone`.",
         });
         for key in ["zone", "zones"] {
-            keys[key]["items"] = json!({ "type": "string" });
-            keys[key]["minItems"] = 1.into();
-            keys[key]["maxItems"] = 1.into();
+            client_properties[key]["items"] = json!({ "type": "string" });
+            client_properties[key]["minItems"] = 1.into();
+            client_properties[key]["maxItems"] = 1.into();
         }
     });
 }
@@ -125,7 +125,7 @@ fn expand_spellings(schema: &mut Value) {
     }
     let properties = schema["properties"].as_object().into_iter().flatten();
     let aliased_properties = properties
-        .filter(|(_, property)| property[SPELLINGS].is_array() && property["const"].is_null());
+        .filter(|(_, property)| property[SPELLINGS_KEY].is_array() && property["const"].is_null());
     for key in aliased_properties
         .map(|(key, _)| key.clone())
         .collect::<Vec<_>>()
@@ -137,7 +137,7 @@ fn expand_spellings(schema: &mut Value) {
 fn take_spellings(schema: &mut Value) -> Vec<String> {
     let spellings = schema
         .as_object_mut()
-        .and_then(|object| object.remove(SPELLINGS));
+        .and_then(|object| object.remove(SPELLINGS_KEY));
     spellings
         .and_then(|list| serde_json::from_value(list).ok())
         .unwrap_or_default()
@@ -150,9 +150,9 @@ fn variant_aliases(variant: &mut Value) -> Vec<Value> {
     let pointer = tag.map_or_else(String::new, |(tag, _)| format!("/properties/{tag}"));
     let spellings = variant.pointer_mut(&pointer).map(take_spellings);
     let with_spelling = |spelling: String| {
-        let mut copy = variant.clone();
-        copy.pointer_mut(&pointer)?["const"] = spelling.into();
-        (copy != *variant).then_some(copy)
+        let mut alias_variant = variant.clone();
+        alias_variant.pointer_mut(&pointer)?["const"] = spelling.into();
+        (alias_variant != *variant).then_some(alias_variant)
     };
     spellings
         .into_iter()
@@ -176,10 +176,10 @@ fn add_key_aliases(object: &mut Value, key: &str) {
         object["allOf"] = json!([{ "anyOf": alternatives }]);
     }
     for (index, spelling) in spellings.iter().enumerate() {
-        let copy = &mut object["properties"][spelling];
-        copy.clone_from(&property);
+        let alias_property = &mut object["properties"][spelling];
+        alias_property.clone_from(&property);
         if index > 0 && spelling != key {
-            copy["description"] = format!("Alias of `{}`.", spellings[0]).into();
+            alias_property["description"] = format!("Alias of `{}`.", spellings[0]).into();
         }
         for earlier_spelling in &spellings[..index] {
             object["dependentSchemas"][spelling]["properties"][earlier_spelling] = false.into();

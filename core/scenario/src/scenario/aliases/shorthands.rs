@@ -3,17 +3,17 @@
 use netsplit_base::params::Field;
 use serde_json::{Map, Value, json};
 
-use super::Context;
+use super::AliasResolver;
 use super::table::{CLIENT_ZONE, LISTS, ZERO_IS_NONE};
 use crate::scenario::Document;
 use crate::scenario::pattern::each_value;
 
 /// The strings that turn off an optional limit or interval.
-pub(super) const ZEROS: [&str; 4] = ["0", "0s", "0ms", "0B"];
+pub(super) const ZERO_SPELLINGS: [&str; 4] = ["0", "0s", "0ms", "0B"];
 
-impl Context<'_> {
+impl AliasResolver<'_> {
     /// Expands the shorthands in `value`, which is about to be set at the canonical `path`.
-    pub(super) fn shorthands(self, path: &[&str], value: &mut Value) {
+    pub(super) fn expand_shorthands(self, path: &[&str], value: &mut Value) {
         let visit_matches = |value: &mut Value, pattern, visit: &mut dyn FnMut(&mut Value)| {
             if let Some(rest) = self.remaining_pattern(pattern, path) {
                 each_value(value, rest, visit);
@@ -58,11 +58,11 @@ impl Context<'_> {
         for (owner, keys) in ZERO_IS_NONE {
             match path.split_last() {
                 Some((key, parent)) if keys.contains(key) && self.matches(owner, parent) => {
-                    clear_zero(value);
+                    replace_zero_with_null(value);
                 }
                 _ => visit_matches(value, owner, &mut |object| {
                     for key in *keys {
-                        each_value(object, &[key], &mut clear_zero);
+                        each_value(object, &[key], &mut replace_zero_with_null);
                     }
                 }),
             }
@@ -110,8 +110,8 @@ fn normalize_leader_target(target: &mut Value) {
     }
 }
 
-fn clear_zero(value: &mut Value) {
-    if value.as_f64() == Some(0.0) || ZEROS.iter().any(|zero| value == zero) {
+fn replace_zero_with_null(value: &mut Value) {
+    if value.as_f64() == Some(0.0) || ZERO_SPELLINGS.iter().any(|zero| value == zero) {
         *value = Value::Null;
     }
 }

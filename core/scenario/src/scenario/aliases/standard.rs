@@ -2,9 +2,9 @@
 
 use serde_json::Value;
 
-use super::paths::fault_target;
+use super::paths::fault_path_mut;
 use super::table::{KEYS, PATH_MAPS};
-use super::{Context, normalized};
+use super::{AliasResolver, normalize_scenario};
 use crate::scenario::pattern::each_value;
 
 /// A canonical dotted path in standard terms: `faults.0.lasts` becomes `faults.0.duration`.
@@ -23,9 +23,9 @@ pub fn standard_path(path: &str) -> String {
 }
 
 /// Tests whether a pattern matches a canonical path.
-type Matcher<'a> = &'a dyn Fn(&'static [&'static str], &[&str]) -> bool;
+type PathMatcher<'a> = &'a dyn Fn(&'static [&'static str], &[&str]) -> bool;
 
-fn preferred_path(path: &str, matches: Matcher<'_>) -> String {
+fn preferred_path(path: &str, matches: PathMatcher<'_>) -> String {
     let parts: Vec<_> = path.split('.').collect();
     let mut standard_parts = parts.clone();
     for (depth, part) in standard_parts.iter_mut().enumerate() {
@@ -40,11 +40,11 @@ fn preferred_path(path: &str, matches: Matcher<'_>) -> String {
 
 /// Converts every key of a canonical scenario to its standard term, including the keys in embedded paths.
 pub fn standardized(scenario: &Value) -> Value {
-    let mut standard = scenario.clone();
+    let mut standard_json = scenario.clone();
     for pattern in PATH_MAPS {
-        each_value(&mut standard, pattern, &mut |map| {
+        each_value(&mut standard_json, pattern, &mut |map| {
             let overrides = &map.clone();
-            let context = Context {
+            let context = AliasResolver {
                 scenario,
                 overrides,
             };
@@ -54,8 +54,8 @@ pub fn standardized(scenario: &Value) -> Value {
                 if !path.contains('.') {
                     return (path.clone(), value);
                 }
-                context.standard_keys(path, &mut value);
-                if let Some(target) = fault_target(path, &mut value) {
+                context.standardize_keys(path, &mut value);
+                if let Some(target) = fault_path_mut(path, &mut value) {
                     *target = context.standard_path(target);
                 }
                 (context.standard_path(path), value)
@@ -66,9 +66,9 @@ pub fn standardized(scenario: &Value) -> Value {
         });
     }
     for section in ["controls", "faults"] {
-        each_value(&mut standard, &[section, "*"], &mut |item| {
+        each_value(&mut standard_json, &[section, "*"], &mut |item| {
             let overrides = &item["when"].clone();
-            let context = Context {
+            let context = AliasResolver {
                 scenario,
                 overrides,
             };
@@ -81,11 +81,12 @@ pub fn standardized(scenario: &Value) -> Value {
             }
         });
     }
-    Context::of(scenario).standard_keys("", &mut standard);
+    AliasResolver::without_overrides(scenario).standardize_keys("", &mut standard_json);
     // An invalid scenario may contain both a key and its alias. Leave it unchanged if renaming does not round-trip.
-    let round_trips = normalized(standard.clone()).is_ok_and(|canonical| canonical == *scenario);
+    let round_trips =
+        normalize_scenario(standard_json.clone()).is_ok_and(|canonical| canonical == *scenario);
     if round_trips {
-        standard
+        standard_json
     } else {
         scenario.clone()
     }
@@ -93,8 +94,8 @@ pub fn standardized(scenario: &Value) -> Value {
 
 /// Returns the key and value, in standard terms, for a new entry at `path` in a canonical scenario.
 pub fn standard_entry(scenario: &Value, path: &str, value: &Value) -> (String, Value) {
-    let (context, mut value) = (Context::of(scenario), value.clone());
-    context.standard_keys(path, &mut value);
+    let (context, mut value) = (AliasResolver::without_overrides(scenario), value.clone());
+    context.standardize_keys(path, &mut value);
     let path = context.standard_path(path);
     (
         path.rsplit('.').next().unwrap_or_default().to_owned(),
@@ -102,13 +103,13 @@ pub fn standard_entry(scenario: &Value, path: &str, value: &Value) -> (String, V
     )
 }
 
-impl Context<'_> {
+impl AliasResolver<'_> {
     fn standard_path(self, path: &str) -> String {
         preferred_path(path, &|owner, parent| self.matches(owner, parent))
     }
 
     /// Renames the keys of the value at `path` to standard terms. Inner objects are renamed first, because patterns match canonical keys.
-    fn standard_keys(self, path: &str, value: &mut Value) {
+    fn standardize_keys(self, path: &str, value: &mut Value) {
         let path: Vec<_> = path.split_terminator('.').collect();
         for (owner, keys) in KEYS.iter().rev() {
             let Some(rest) = self.remaining_pattern(owner, &path) else {

@@ -7,11 +7,11 @@ pub(crate) mod validate;
 use netsplit_base::params::{self, Field, declare, shorten};
 use serde_json::Value;
 
-use super::typed::typed;
+use super::typed::input_text;
 use super::{ControlState, Document, Editor, canonical_path};
-pub(super) use validate::check;
+pub(super) use validate::check_section;
 
-pub(crate) const KEY: &str = "challenge";
+pub(crate) const CHALLENGE_KEY: &str = "challenge";
 
 declare! {
     /// The top-level key.
@@ -55,7 +55,7 @@ declare! {
 
 impl Challenge {
     /// Replaces the aliases in the paths.
-    fn canonical(mut self, scenario: &Value) -> Self {
+    fn with_canonical_paths(mut self, scenario: &Value) -> Self {
         for rule in &mut self.editable {
             rule.path = canonical_path(scenario, &rule.path);
         }
@@ -64,12 +64,13 @@ impl Challenge {
 }
 
 /// Adds the `challenge` key to the scenario schema.
-pub(super) fn describe(schema: &mut Value) {
-    schema["properties"][KEY] = ChallengeSection::schema()["properties"][KEY].take();
+pub(super) fn add_to_schema(schema: &mut Value) {
+    schema["properties"][CHALLENGE_KEY] =
+        ChallengeSection::schema()["properties"][CHALLENGE_KEY].take();
 }
 
 /// Returns true if `path` matches `pattern`, where `*` matches any single key.
-pub(crate) fn matches(pattern: &str, path: &str) -> bool {
+pub(crate) fn matches_path(pattern: &str, path: &str) -> bool {
     let mut keys = path.split('.');
     let matches_next = |segment| {
         keys.next()
@@ -79,24 +80,25 @@ pub(crate) fn matches(pattern: &str, path: &str) -> bool {
 }
 
 /// Returns true if an ancestor of `path` matches `pattern`.
-pub(crate) fn contains(pattern: &str, path: &str) -> bool {
+pub(crate) fn matches_ancestor(pattern: &str, path: &str) -> bool {
     let mut dots = path.match_indices('.');
-    dots.any(|(end, _)| matches(pattern, &path[..end]))
+    dots.any(|(end, _)| matches_path(pattern, &path[..end]))
 }
 
 /// Restricts the form field for `path` to the values that the challenge's rules allow.
-pub(crate) fn narrow(state: &mut ControlState, path: &str, rules: &[Editable]) {
-    for rule in rules.iter().filter(|rule| matches(&rule.path, path)) {
+pub(crate) fn restrict_field(state: &mut ControlState, path: &str, rules: &[Editable]) {
+    for rule in rules.iter().filter(|rule| matches_path(&rule.path, path)) {
         state.optional &=
             rule.max.is_none() && rule.values.is_empty() || rule.values.contains(&Value::Null);
         match &mut state.editor {
             Editor::Slider { kind, min, max, .. } => {
-                let (low, high) = rule.range(*kind).unwrap_or((*min, *max));
+                let (low, high) = rule.numeric_range(*kind).unwrap_or((*min, *max));
                 *min = min.max(low);
                 *max = max.min(high).max(*min);
             }
             Editor::Choice { options } | Editor::Several { options } if !rule.values.is_empty() => {
-                options.retain(|option| rule.values.iter().any(|value| typed(value) == *option));
+                options
+                    .retain(|option| rule.values.iter().any(|value| input_text(value) == *option));
             }
             _ => {}
         }
@@ -105,8 +107,8 @@ pub(crate) fn narrow(state: &mut ControlState, path: &str, rules: &[Editable]) {
 
 impl Document {
     pub(crate) fn challenge(&self) -> Option<Challenge> {
-        let challenge: Challenge = params::read(self.value().get(KEY)?).ok()?;
-        Some(challenge.canonical(self.value()))
+        let challenge: Challenge = params::read(self.value().get(CHALLENGE_KEY)?).ok()?;
+        Some(challenge.with_canonical_paths(self.value()))
     }
 
     /// The settings that a solution may change; none if the scenario is not a challenge.
@@ -124,7 +126,7 @@ impl Document {
 
 impl Editable {
     pub(crate) fn range_text(&self) -> String {
-        let format_bound = |end: &Option<Value>| end.as_ref().map(|end| shorten(&typed(end)));
+        let format_bound = |end: &Option<Value>| end.as_ref().map(|end| shorten(&input_text(end)));
         match (format_bound(&self.min), format_bound(&self.max)) {
             (Some(min), Some(max)) => format!("{min} to {max}"),
             (Some(min), None) => format!("at least {min}"),

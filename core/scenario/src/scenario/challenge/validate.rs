@@ -3,17 +3,17 @@
 use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, shorten};
 use serde_json::Value;
 
-use super::{Challenge, ChallengeSection, Editable, KEY, contains};
-use crate::scenario::{Call, Scenario, defaults, unknown_path};
+use super::{CHALLENGE_KEY, Challenge, ChallengeSection, Editable, matches_ancestor};
+use crate::scenario::{Call, Scenario, defaults, unknown_path_error};
 
 /// The maximum combined number of `editable` entries and their `values`. Checking each value parses the scenario again.
-const MAX_ENTRIES: usize = 200;
+const MAX_EDITABLE_ENTRIES: usize = 200;
 
 /// Keys that require an explicit `values` list, because a solution could otherwise use them to skip work or avoid its cost.
 const RESTRICTED_KEYS: [&str; 6] = ["kind", "price", "handlers", "steps", "fallback", "to"];
 
 /// Validates the `challenge` section while the scenario's top-level object is being parsed.
-pub(in crate::scenario) fn check(
+pub(in crate::scenario) fn check_section(
     object: &mut Object<'_>,
     source: &Value,
     scenario: Option<&Scenario>,
@@ -25,16 +25,20 @@ pub(in crate::scenario) fn check(
     let Some((challenge, scenario)) = challenge.zip(scenario) else {
         return;
     };
-    let challenge = challenge.canonical(source);
+    let challenge = challenge.with_canonical_paths(source);
     if scenario.objectives.is_empty() {
         let problem = "expected at least one SLO in a challenge, found none";
         issues.add(&root.child("objectives"), problem);
     }
-    let (rules, path) = (&challenge.editable, root.child(KEY).child("editable"));
+    let (rules, path) = (
+        &challenge.editable,
+        root.child(CHALLENGE_KEY).child("editable"),
+    );
     let entry_count: usize = rules.iter().map(|rule| 1 + rule.values.len()).sum();
-    if !(1..=MAX_ENTRIES).contains(&entry_count) {
-        let problem =
-            format!("expected 1 to {MAX_ENTRIES} settings and values, found {entry_count}");
+    if !(1..=MAX_EDITABLE_ENTRIES).contains(&entry_count) {
+        let problem = format!(
+            "expected 1 to {MAX_EDITABLE_ENTRIES} settings and values, found {entry_count}"
+        );
         return issues.add(&path, problem);
     }
     for (index, rule) in rules.iter().enumerate() {
@@ -61,7 +65,7 @@ fn check_rule(rule: &Editable, challenge: &Challenge, scenario: &Scenario) -> Re
     if keys[if has_values { 1 } else { 2 }..].contains(&"*") {
         return path_error("* only as the name of a node or call, and not with `values`");
     }
-    let kind = declaration(scenario, &rule.path).map(|param| param.kind);
+    let kind = first_matching_param(scenario, &rule.path).map(|param| param.kind);
     let needs_values = keys.get(2).is_none_or(|key| RESTRICTED_KEYS.contains(key))
         || kind == Some(Kind::Distribution);
     if needs_values && !has_values {
@@ -71,16 +75,16 @@ fn check_rule(rule: &Editable, challenge: &Challenge, scenario: &Scenario) -> Re
     }
     // The path may not exist yet if it belongs to a node or policy that the solution is allowed to add.
     let mut rules = challenge.editable.iter();
-    let is_parent_rule = |other: &Editable| contains(&other.path, &rule.path);
+    let is_parent_rule = |other: &Editable| matches_ancestor(&other.path, &rule.path);
     match kind {
-        Some(kind) => rule.range(kind).map(drop),
+        Some(kind) => rule.numeric_range(kind).map(drop),
         None if needs_values || rules.any(is_parent_rule) => Ok(()),
-        None => Err(unknown_path(scenario, &rule.path)),
+        None => Err(unknown_path_error(scenario, &rule.path)),
     }
 }
 
 /// The declaration of the first setting that a path matches.
-pub(crate) fn declaration(scenario: &Scenario, path: &str) -> Option<Param> {
+pub(crate) fn first_matching_param(scenario: &Scenario, path: &str) -> Option<Param> {
     let keys: Vec<_> = path.split('.').collect();
     let (name, rest) = (*keys.get(1)?, &keys[2..]);
     let is_match = |candidate: &&String| name == "*" || *candidate == name;
@@ -95,7 +99,7 @@ pub(crate) fn declaration(scenario: &Scenario, path: &str) -> Option<Param> {
 
 impl Editable {
     /// Returns `min` and `max` as numbers in the unit of `kind`.
-    pub(crate) fn range(&self, kind: Kind) -> Result<(f64, f64), String> {
+    pub(crate) fn numeric_range(&self, kind: Kind) -> Result<(f64, f64), String> {
         let parse_bound = |value: &Option<Value>, default| match value {
             Some(value) => kind.magnitude(value),
             None => Some(default),

@@ -100,7 +100,7 @@ declare! {
 
 impl InstanceLimits {
     /// True if the bulkhead treats the instances separately.
-    pub(crate) fn has_effect(&self) -> bool {
+    pub(crate) fn is_per_instance(&self) -> bool {
         self.sticky || self.instance_permits.iter().any(|limit| *limit > 0)
     }
 }
@@ -134,8 +134,11 @@ impl WholeCall {
             issue.path = issue.path.trim_start_matches(STANDALONE_PREFIX).to_owned();
         }
         let call = Call::read(&scenario["calls"]["call"], &Path::root(), issues)?;
-        let keys = CallKeys::decode(&settings?, "call");
-        Some(Self { call, keys })
+        let extension_keys = CallKeys::decode(&settings?, "call");
+        Some(Self {
+            call,
+            keys: extension_keys,
+        })
     }
 
     /// The JSON of the call, with every default.
@@ -164,10 +167,10 @@ impl WholeCall {
             json!({ "calls": { "call": self.call.write() } }),
             Vec::new(),
         );
-        for (group, owner) in owners::all(CallKeys::GROUPS, &scenario) {
+        for (group, owner) in owners::all_owner_paths(CallKeys::GROUPS, &scenario) {
             for (key, default) in Group::defaults(group) {
                 defaults.push((
-                    owners::join(&owner, key)[STANDALONE_PREFIX.len()..].to_owned(),
+                    owners::join_path(&owner, key)[STANDALONE_PREFIX.len()..].to_owned(),
                     default,
                 ));
             }

@@ -26,7 +26,7 @@ declare! {
 
 /// Enables `one_at_a_time` for the rollouts that default to it. This must happen before parsing, after which an omitted `min_available` is
 /// indistinguishable from 1.
-pub(super) fn default_restart_order(scenario: &mut Cow<'_, Value>) {
+pub(super) fn set_default_restart_order(scenario: &mut Cow<'_, Value>) {
     for index in 0..scenario["faults"].as_array().map_or(0, Vec::len) {
         let fault = &scenario["faults"][index];
         let node = &scenario["nodes"][fault["target"].as_str().unwrap_or_default()];

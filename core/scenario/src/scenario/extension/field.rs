@@ -7,7 +7,7 @@ use serde_json::{Map, Value, json};
 
 use super::storage::{self, Settings};
 use super::{GROUPS, Group, owners};
-use crate::scenario::document::get;
+use crate::scenario::document::value_at;
 use crate::scenario::{
     Scenario, VERSION, challenge, introduction, pattern, positions, question, recorded,
     unknown_keys,
@@ -34,14 +34,16 @@ impl Scenario {
 
     /// The declarations of all extension keys, grouped by the path of their owner.
     fn extension_params(&self) -> Vec<(String, Vec<(String, Param)>)> {
-        let settings = storage::below(self, "");
-        let group_owners = owners::all(&GROUPS, &self.base_fields()).into_iter();
+        let settings = storage::settings_with_prefix(self, "");
+        let group_owners = owners::all_owner_paths(&GROUPS, &self.base_fields()).into_iter();
         group_owners
             .filter(|(group, _)| !group.is_percentages)
             .map(|(group, owner)| {
                 let mut params = Vec::new();
                 let path = self.with_fault_name(&owner);
-                group.values(&settings, &owner).listed(&path, &mut params);
+                group
+                    .values_at(&settings, &owner)
+                    .listed(&path, &mut params);
                 (path, params)
             })
             .collect()
@@ -53,31 +55,32 @@ impl Field for Scenario {
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         let mut base_value = Cow::Borrowed(value);
-        super::fault::default_restart_order(&mut base_value);
+        super::fault::set_default_restart_order(&mut base_value);
         let settings = take(&GROUPS, &mut base_value, path, issues);
         let mut object = Object::open(&base_value, path, issues)?;
         let scenario = Self::read_fields(&mut object, issues);
         introduction::check(&mut object, path, issues);
         positions::check(&mut object, &value["nodes"], path, issues);
-        challenge::check(&mut object, value, scenario.as_ref(), path, issues);
+        challenge::check_section(&mut object, value, scenario.as_ref(), path, issues);
         recorded::check(&mut object, issues);
-        question::check(&mut object, issues);
+        question::check_keys(&mut object, issues);
         object.close(issues);
-        unknown_keys::explain(value, issues);
+        unknown_keys::improve_messages(value, issues);
         let mut scenario = scenario?;
-        storage::refuse_entries(&scenario, issues);
-        storage::store(&mut scenario, &settings?);
+        storage::reject_reserved_entries(&scenario, issues);
+        storage::store_settings(&mut scenario, &settings?);
         Some(scenario)
     }
 
     fn write(&self) -> Value {
-        let (mut json, stored_settings) = (self.base_fields(), storage::below(self, ""));
+        let (mut json, stored_settings) =
+            (self.base_fields(), storage::settings_with_prefix(self, ""));
         let mut orphaned_settings = stored_settings.clone();
         put(&GROUPS, &mut json, &mut orphaned_settings);
         let written_settings = stored_settings
             .iter()
             .filter(|(path, _)| !orphaned_settings.contains_key(*path));
-        storage::erase(&mut json, written_settings);
+        storage::remove_entries(&mut json, written_settings);
         if !stored_settings.is_empty() {
             json["v"] = VERSION.into();
         }
@@ -90,9 +93,9 @@ impl Field for Scenario {
         positions::describe(&mut schema);
         recorded::describe(&mut schema);
         question::describe(&mut schema);
-        challenge::describe(&mut schema);
+        challenge::add_to_schema(&mut schema);
         for group in GROUPS.iter() {
-            describe(group, group.owner, &mut schema);
+            add_group_to_schema(group, group.owner_pattern, &mut schema);
         }
         schema
     }
@@ -121,7 +124,7 @@ impl Field for Scenario {
         declared::list(Self::DECLARED, &self.held(), prefix, into);
         for (owner, params) in self.extension_params() {
             // Forms expect the parameters of an owner to be adjacent.
-            let owner_prefix = owners::join(prefix, &owners::join(&owner, ""));
+            let owner_prefix = owners::join_path(prefix, &owners::join_path(&owner, ""));
             let last_index = into
                 .iter()
                 .rposition(|(path, _)| path.starts_with(&owner_prefix));
@@ -129,22 +132,22 @@ impl Field for Scenario {
             let params = params.into_iter();
             into.splice(
                 insert_at..insert_at,
-                params.map(|(path, param)| (owners::join(prefix, &path), param)),
+                params.map(|(path, param)| (owners::join_path(prefix, &path), param)),
             );
         }
     }
 }
 
 /// Adds extension keys to the schema of a handler step. This is separate because the scenario schema only references the step schema.
-pub(in crate::scenario) fn describe_steps(step: &mut Value) {
+pub(in crate::scenario) fn extend_step_schema(step: &mut Value) {
     for group in GROUPS.iter() {
-        if let Some(wildcard) = group.owner.iter().position(|part| *part == "**") {
-            describe(group, &group.owner[wildcard + 1..], step);
+        if let Some(wildcard) = group.owner_pattern.iter().position(|part| *part == "**") {
+            add_group_to_schema(group, &group.owner_pattern[wildcard + 1..], step);
         }
     }
 }
 
-fn describe(group: &Group, owner: &[&str], schema: &mut Value) {
+fn add_group_to_schema(group: &Group, owner: &[&str], schema: &mut Value) {
     let group_schema = (group.schema)();
     pattern::each_schema(schema, owner, &mut |owner| {
         for (key, key_schema) in group_schema["properties"].as_object().into_iter().flatten() {
@@ -167,8 +170,8 @@ pub fn take(
     issues: &mut Issues,
 ) -> Option<Settings> {
     let (mut settings, mut is_valid) = (Settings::new(), true);
-    for (group, owner) in owners::all(groups, scenario) {
-        let object = get(scenario, &owner).unwrap_or(scenario);
+    for (group, owner) in owners::all_owner_paths(groups, scenario) {
+        let object = value_at(scenario, &owner).unwrap_or(scenario);
         let is_percentage = |value: &Value| value.as_str().is_some_and(|text| text.ends_with('%'));
         let is_present = |key: &&String| {
             object
@@ -179,7 +182,7 @@ pub fn take(
         if keys.is_empty() {
             continue;
         }
-        let object = owners::get_mut(scenario.to_mut(), &owner)?;
+        let object = owners::owner_mut(scenario.to_mut(), &owner)?;
         let entries: Map<_, _> = keys
             .iter()
             .filter_map(|key| object.remove_entry(*key))
@@ -187,7 +190,7 @@ pub fn take(
         let path = owner
             .split_terminator('.')
             .fold(root.clone(), |path, key| path.child(key));
-        match (group.read)(&entries.into(), &path, issues) {
+        match (group.parse_keys)(&entries.into(), &path, issues) {
             Some(values) => group.encode(&*values, &owner, &mut settings),
             None => is_valid = false,
         }
@@ -198,14 +201,14 @@ pub fn take(
 /// Writes the keys of `groups` into `scenario`, using defaults for unset keys. Written values are removed from `settings`, which leaves only values
 /// whose owner is missing.
 pub fn put(groups: &[&Group], scenario: &mut Value, settings: &mut Settings) {
-    for (group, owner) in owners::all(groups, scenario) {
-        let Some(object) = owners::get_mut(scenario, &owner) else {
+    for (group, owner) in owners::all_owner_paths(groups, scenario) {
+        let Some(object) = owners::owner_mut(scenario, &owner) else {
             continue;
         };
         for (key, default) in group.defaults() {
-            let stored =
-                (!settings.is_empty()).then(|| settings.remove(&owners::join(&owner, key)));
-            match stored.flatten() {
+            let stored_value =
+                (!settings.is_empty()).then(|| settings.remove(&owners::join_path(&owner, key)));
+            match stored_value.flatten() {
                 None if default.is_null() => {}
                 value => drop(object.insert(key.clone(), value.unwrap_or_else(|| default.clone()))),
             }

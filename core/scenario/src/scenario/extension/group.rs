@@ -12,12 +12,12 @@ use crate::scenario::defaults;
 /// A declared struct whose keys appear in other objects, called its *owners*. Each key's default must leave behaviour unchanged.
 pub struct Group {
     /// The [pattern](crate::scenario::pattern) of the owners' paths.
-    pub(super) owner: &'static [&'static str],
+    pub(super) owner_pattern: &'static [&'static str],
     /// True if the keys duplicate optional count fields of the owner, and this group stores a value only when it is a percentage.
     pub(super) is_percentages: bool,
     pub(super) schema: fn() -> Value,
     /// Validates the keys of one owner.
-    pub(super) read: fn(&Value, &Path, &mut Issues) -> Option<Box<dyn Held>>,
+    pub(super) parse_keys: fn(&Value, &Path, &mut Issues) -> Option<Box<dyn Held>>,
     /// The default values, cached because every read and write of a scenario needs them.
     defaults: &'static OnceLock<Map<String, Value>>,
 }
@@ -30,10 +30,10 @@ impl Group {
         defaults: &'static OnceLock<Map<String, Value>>,
     ) -> Self {
         Self {
-            owner,
+            owner_pattern: owner,
             is_percentages,
             schema: T::schema,
-            read: |keys, path, issues| Some(Box::new(T::read(keys, path, issues)?)),
+            parse_keys: |keys, path, issues| Some(Box::new(T::read(keys, path, issues)?)),
             defaults,
         }
     }
@@ -42,7 +42,7 @@ impl Group {
     pub(super) fn defaults(&self) -> &'static Map<String, Value> {
         self.defaults.get_or_init(|| {
             let mut params = Vec::new();
-            self.values(&Settings::new(), "").listed("", &mut params);
+            self.values_at(&Settings::new(), "").listed("", &mut params);
             let top_level = params
                 .into_iter()
                 .filter(|(path, param)| path == param.name);
@@ -51,8 +51,8 @@ impl Group {
     }
 
     /// Returns this group's values for the object at the path `owner`.
-    pub(super) fn values(&self, settings: &Settings, owner: &str) -> Box<dyn Held> {
-        let read = |keys| (self.read)(&keys, &Path::root(), &mut Issues::default());
+    pub(super) fn values_at(&self, settings: &Settings, owner: &str) -> Box<dyn Held> {
+        let read = |keys| (self.parse_keys)(&keys, &Path::root(), &mut Issues::default());
         let values = read(self.stored_values(settings, owner)).or_else(|| read(Map::new().into()));
         values.expect("every key has a default")
     }
@@ -64,7 +64,7 @@ impl Group {
         let stored_entry = |key: &String| {
             Some((
                 key.clone(),
-                settings.get(&owners::join(owner, key))?.clone(),
+                settings.get(&owners::join_path(owner, key))?.clone(),
             ))
         };
         self.defaults().keys().filter_map(stored_entry).collect()
@@ -73,8 +73,10 @@ impl Group {
     /// Decodes this group's values for the call, node, fault or step called `name`.
     pub fn decode<T: Field>(&self, settings: &Settings, name: &str) -> T {
         // The stored entries are invalid only if a program has edited them directly, which `check` rejects.
-        params::read(&self.stored_values(settings, &owners::path(self.owner, name)))
-            .unwrap_or_else(|_| defaults())
+        params::read(
+            &self.stored_values(settings, &owners::fill_wildcard(self.owner_pattern, name)),
+        )
+        .unwrap_or_else(|_| defaults())
     }
 
     /// Adds the non-default `values` to `settings`, under the path `owner`.
@@ -82,7 +84,7 @@ impl Group {
         let values = values.written();
         for (key, default) in self.defaults() {
             if values[key] != *default {
-                settings.insert(owners::join(owner, key), values[key].clone());
+                settings.insert(owners::join_path(owner, key), values[key].clone());
             }
         }
     }
@@ -114,8 +116,8 @@ macro_rules! groups {
 
             /// Reads the extension keys of the object called `name` in `scenario`.
             pub fn of(scenario: &crate::scenario::Scenario, name: &str) -> Self {
-                let owner = super::owners::path(&$root, name);
-                Self::decode(&super::storage::below(scenario, &owner), name)
+                let owner = super::owners::fill_wildcard(&$root, name);
+                Self::decode(&super::storage::settings_with_prefix(scenario, &owner), name)
             }
 
             fn decode(settings: &super::storage::Settings, name: &str) -> Self {
@@ -132,7 +134,7 @@ macro_rules! groups {
                 let mut settings = super::storage::Settings::new();
                 let fields: &[&dyn netsplit_base::params::Held] = &[$( &self.$field ),+];
                 for (group, values) in Self::GROUPS.iter().zip(fields) {
-                    group.encode(*values, &super::owners::path(group.owner, name), &mut settings);
+                    group.encode(*values, &super::owners::fill_wildcard(group.owner_pattern, name), &mut settings);
                 }
                 settings
             }

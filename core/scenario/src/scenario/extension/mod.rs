@@ -21,16 +21,16 @@ pub use fault::FaultKeys;
 pub use group::Group;
 pub use node::NodeKeys;
 pub use storage::Settings;
-pub(crate) use storage::check;
+pub(crate) use storage::check_entries_intact;
 
 /// Every group of keys.
 static GROUPS: LazyLock<Vec<&Group>> =
     LazyLock::new(|| [CallKeys::GROUPS, NodeKeys::GROUPS, FaultKeys::GROUPS].concat());
 
 /// The keys that extensions add to the object at a path.
-pub(super) fn keys(scenario: &Value, path: &str) -> Vec<String> {
+pub(super) fn keys_at(scenario: &Value, path: &str) -> Vec<String> {
     let mut keys = Vec::new();
-    for (group, owner) in owners::all(&GROUPS, scenario) {
+    for (group, owner) in owners::all_owner_paths(&GROUPS, scenario) {
         if owner == path && !group.is_percentages {
             keys.extend(group.defaults().keys().cloned());
         }

@@ -6,10 +6,10 @@
 use serde_json::{Map, Value};
 
 use super::Group;
-use crate::scenario::pattern::each_path;
+use crate::scenario::pattern::for_each_path;
 
 /// Appends `key` to the dotted path `owner`.
-pub(super) fn join(owner: &str, key: &str) -> String {
+pub(super) fn join_path(owner: &str, key: &str) -> String {
     if owner.is_empty() {
         key.to_owned()
     } else {
@@ -18,25 +18,33 @@ pub(super) fn join(owner: &str, key: &str) -> String {
 }
 
 /// Builds a path from `pattern` by replacing its wildcard with `name`.
-pub(super) fn path(pattern: &[&str], name: &str) -> String {
+pub(super) fn fill_wildcard(pattern: &[&str], name: &str) -> String {
     let parts = pattern.iter().filter(|part| !part.contains('='));
     let parts = parts.map(|part| if part.starts_with('*') { name } else { part });
     parts.collect::<Vec<_>>().join(".")
 }
 
 /// Returns every `(group, owner path)` pair in `scenario`. List items are identified by index.
-pub(super) fn all<'a>(groups: &[&'a Group], scenario: &Value) -> Vec<(&'a Group, String)> {
+pub(super) fn all_owner_paths<'a>(
+    groups: &[&'a Group],
+    scenario: &Value,
+) -> Vec<(&'a Group, String)> {
     let mut owners = Vec::new();
     for group in groups {
-        each_path(scenario, group.owner, &mut String::new(), &mut |path| {
-            owners.push((*group, path.to_owned()));
-        });
+        for_each_path(
+            scenario,
+            group.owner_pattern,
+            &mut String::new(),
+            &mut |path| {
+                owners.push((*group, path.to_owned()));
+            },
+        );
     }
     owners
 }
 
-/// The owner at a path that [`all`] returned.
-pub(super) fn get_mut<'a>(
+/// The owner at a path that [`all_owner_paths`] returned.
+pub(super) fn owner_mut<'a>(
     scenario: &'a mut Value,
     path: &str,
 ) -> Option<&'a mut Map<String, Value>> {

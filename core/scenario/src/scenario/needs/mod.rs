@@ -10,14 +10,14 @@ use netsplit_base::params::{Field, Kind, item_name};
 use netsplit_engine::plan::Notice;
 use serde_json::Value;
 
-use super::document::get;
-use super::pattern::{each_path, each_schema};
-use super::typed::typed;
+use super::document::value_at;
+use super::pattern::{each_schema, for_each_path};
+use super::typed::input_text;
 use super::{Document, FaultKind, Scenario, challenge, parameter};
-use table::{NEEDS, Need};
+use table::{NEEDS, Prerequisite};
 
 /// Appends each prerequisite to the schema descriptions of the keys that depend on it.
-pub(super) fn describe(schema: &mut Value) {
+pub(super) fn add_to_schema(schema: &mut Value) {
     for (owner, needs) in NEEDS {
         each_schema(schema, owner, &mut |object| {
             for (keys, _, reason) in *needs {
@@ -34,10 +34,10 @@ pub(super) fn describe(schema: &mut Value) {
 }
 
 /// Calls `visit(object path, key, prerequisite)` for each key in `scenario` that has a prerequisite.
-fn each_need(scenario: &Value, visit: &mut dyn FnMut(&str, &str, &Need)) {
+fn for_each_prerequisite(scenario: &Value, visit: &mut dyn FnMut(&str, &str, &Prerequisite)) {
     for (pattern, needs) in NEEDS {
-        each_path(scenario, pattern, &mut String::new(), &mut |owner| {
-            let object = get(scenario, owner).unwrap_or(&Value::Null);
+        for_each_path(scenario, pattern, &mut String::new(), &mut |owner| {
+            let object = value_at(scenario, owner).unwrap_or(&Value::Null);
             // Controls and the inspector refer to a fault by its name.
             let name = item_name(object).filter(|_| pattern[0] == "faults");
             let named_path = name.map(|name| format!("faults.{name}"));
@@ -58,9 +58,9 @@ pub fn inactive_parameters(document: &Document, part: &str) -> Vec<(String, Stri
         return Vec::new();
     };
     let (json, mutable_paths, mut inactive) =
-        (scenario.write(), fault_paths(&scenario), Vec::new());
-    each_need(&json, &mut |owner, key, (_, condition, reason)| {
-        if !may_hold(condition, owner, &json, &mutable_paths) {
+        (scenario.write(), paths_set_by_faults(&scenario), Vec::new());
+    for_each_prerequisite(&json, &mut |owner, key, (_, condition, reason)| {
+        if !condition_may_hold(condition, owner, &json, &mutable_paths) {
             inactive.push((format!("{owner}.{key}"), format!("No effect {reason}.")));
         }
     });
@@ -68,17 +68,17 @@ pub fn inactive_parameters(document: &Document, part: &str) -> Vec<(String, Stri
 }
 
 /// A notice for each key that is set but has no effect, unless a control or a `set` fault can meet its prerequisite.
-pub(crate) fn notices(document: &Document, scenario: &Scenario) -> Vec<Notice> {
+pub(crate) fn no_effect_notices(document: &Document, scenario: &Scenario) -> Vec<Notice> {
     // Serialise the scenario lazily, because doing so takes longer than the rest of planning.
     let (json, mutable_paths) = (
         LazyCell::new(|| scenario.write()),
         LazyCell::new(|| variable_paths(scenario)),
     );
     let mut notices: Vec<Notice> = Vec::new();
-    each_need(
+    for_each_prerequisite(
         document.value(),
         &mut |owner, key, (_, condition, reason)| {
-            if may_hold(condition, owner, &json, &mutable_paths)
+            if condition_may_hold(condition, owner, &json, &mutable_paths)
                 || !is_set_deliberately(document, scenario, &json, owner, key)
             {
                 return;
@@ -100,7 +100,7 @@ pub(crate) fn notices(document: &Document, scenario: &Scenario) -> Vec<Notice> {
     // In a challenge, drop notices about locked settings, because the user cannot change them.
     if let Some(challenge) = document.challenge().filter(|_| !notices.is_empty()) {
         let covers = |rule: &str, path: &str| {
-            challenge::matches(rule, path) || challenge::contains(rule, path)
+            challenge::matches_path(rule, path) || challenge::matches_ancestor(rule, path)
         };
         notices.retain(|notice| {
             challenge
@@ -122,20 +122,23 @@ fn is_set_deliberately(
     key: &str,
 ) -> bool {
     let path = format!("{owner}.{key}");
-    let (Some(value), Some(param)) = (get(json, &path), parameter::find(scenario, &path)) else {
+    let (Some(value), Some(param)) = (
+        value_at(json, &path),
+        parameter::find_param(scenario, &path),
+    ) else {
         return false;
     };
     let key_count = |root| {
-        get(root, owner)
+        value_at(root, owner)
             .and_then(Value::as_object)
             .map(serde_json::Map::len)
     };
-    let is_quantity = matches!(param.kind, Kind::Time | Kind::Share) && is_on(value);
+    let is_quantity = matches!(param.kind, Kind::Time | Kind::Share) && is_truthy(value);
     *value != param.default || is_quantity && key_count(document.value()) < key_count(json)
 }
 
 /// The paths that `set` faults change. A disabled fault counts if there are controls, which may enable it.
-fn fault_paths(scenario: &Scenario) -> Vec<&str> {
+fn paths_set_by_faults(scenario: &Scenario) -> Vec<&str> {
     let faults = scenario
         .faults
         .iter()
@@ -150,7 +153,7 @@ fn fault_paths(scenario: &Scenario) -> Vec<&str> {
 
 /// Returns the paths that `set` faults, controls, story steps and claims can change.
 fn variable_paths(scenario: &Scenario) -> Vec<&str> {
-    let mut paths = fault_paths(scenario);
+    let mut paths = paths_set_by_faults(scenario);
     let mut maps: Vec<_> = scenario
         .story
         .tries
@@ -175,15 +178,15 @@ pub(crate) fn is_variable(scenario: &Scenario, patterns: &[&str]) -> bool {
     let paths = variable_paths(scenario);
     patterns
         .iter()
-        .any(|pattern| overlaps(&pattern.split('.').collect::<Vec<_>>(), "", &paths))
+        .any(|pattern| overlaps_any_path(&pattern.split('.').collect::<Vec<_>>(), "", &paths))
 }
 
 /// Returns true if `condition` holds for the object at `owner`, or could hold because it depends on one of `mutable_paths`.
-fn may_hold(condition: &str, owner: &str, json: &Value, mutable_paths: &[&str]) -> bool {
+fn condition_may_hold(condition: &str, owner: &str, json: &Value, mutable_paths: &[&str]) -> bool {
     let name = owner.split('.').nth(1).unwrap_or_default();
     condition.split(" | ").any(|term| {
-        let test = term.trim_start_matches('!');
-        let (path, allowed_values) = test.split_once('=').unwrap_or((test, ""));
+        let predicate = term.trim_start_matches('!');
+        let (path, allowed_values) = predicate.split_once('=').unwrap_or((predicate, ""));
         let mut parts: Vec<_> = owner
             .split('.')
             .filter(|_| !path.starts_with('/'))
@@ -196,15 +199,17 @@ fn may_hold(condition: &str, owner: &str, json: &Value, mutable_paths: &[&str]) 
             }
         }
         let is_met = |value: &Value| match allowed_values {
-            "" => is_on(value),
-            _ => allowed_values.split('|').any(|word| word == typed(value)),
+            "" => is_truthy(value),
+            _ => allowed_values
+                .split('|')
+                .any(|word| word == input_text(value)),
         };
         any_match_at(json, &parts, name, &is_met) != term.starts_with('!')
-            || overlaps(&parts, name, mutable_paths)
+            || overlaps_any_path(&parts, name, mutable_paths)
     })
 }
 
-fn matches(part: &str, name: &str, key: &str) -> bool {
+fn segment_matches(part: &str, name: &str, key: &str) -> bool {
     part == "*"
         || part == key
         || part == "*->$"
@@ -213,12 +218,12 @@ fn matches(part: &str, name: &str, key: &str) -> bool {
                 .is_some_and(|(_, callee)| callee == name)
 }
 
-fn overlaps(parts: &[&str], name: &str, paths: &[&str]) -> bool {
+fn overlaps_any_path(parts: &[&str], name: &str, paths: &[&str]) -> bool {
     let overlaps = |path: &&str| {
         parts
             .iter()
             .zip(path.split('.'))
-            .all(|(part, key)| matches(part, name, key))
+            .all(|(part, key)| segment_matches(part, name, key))
     };
     paths.iter().any(overlaps)
 }
@@ -236,13 +241,13 @@ fn any_match_at(
     match value {
         Value::Object(map) if part.starts_with('*') => map
             .iter()
-            .any(|(key, inner)| matches(part, name, key) && child_matches(inner)),
+            .any(|(key, inner)| segment_matches(part, name, key) && child_matches(inner)),
         Value::Array(items) if *part == "*" => items.iter().any(child_matches),
-        _ => get(value, part).is_some_and(child_matches),
+        _ => value_at(value, part).is_some_and(child_matches),
     }
 }
 
-fn is_on(value: &Value) -> bool {
+fn is_truthy(value: &Value) -> bool {
     match value {
         Value::Null => false,
         Value::Bool(is_on) => *is_on,

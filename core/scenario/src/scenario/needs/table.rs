@@ -8,13 +8,13 @@ use crate::scenario::pattern::Pattern;
 /// empty, or `path=a|b`, which requires one of the listed values. A leading `!` negates an alternative. Paths are relative to the object that holds
 /// the keys; the prefix `^.` starts at its parent, and `/` at the root. In a path, `*` matches any entry, `$` is the name of the node or call, and
 /// `*->$` matches any call to the node.
-pub(super) type Need = (&'static str, &'static str, &'static str);
+pub(super) type Prerequisite = (&'static str, &'static str, &'static str);
 
 const NEEDS_RETRIES: &str = "unless `attempts` is above 1";
 
 /// The prerequisites, grouped by object. Only the first unmet prerequisite of a key is reported.
 #[rustfmt::skip]
-pub(super) static NEEDS: &[(Pattern, &[Need])] = &[
+pub(super) static NEEDS: &[(Pattern, &[Prerequisite])] = &[
     (&["calls", "*"], &[
         ("weights", "balance=weighted", "without `balance: weighted`"),
         ("request_size response_size", "/network.bandwidth | /network.links.$.bandwidth", "without a `bandwidth` in `network`"),

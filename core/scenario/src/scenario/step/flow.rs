@@ -106,7 +106,7 @@ impl Field for StepLists {
 }
 
 /// True if a `parallel` or `async` step holds step lists, not node names.
-pub(super) fn has_lists(step: &Value) -> bool {
+pub(super) fn has_step_lists(step: &Value) -> bool {
     step["parallel"][0].is_array() || step["async"][0].is_array()
 }
 

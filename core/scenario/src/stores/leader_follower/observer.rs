@@ -12,7 +12,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
 use netsplit_machines::replication::leader_follower::LeaderFollowerSettings;
 
-use crate::censoring::cut_off;
+use crate::censoring::censoring_time;
 
 /// The observer of leader-follower stores.
 pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
@@ -29,16 +29,16 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
             let (from, to) = facts.window();
             let is_measured = |lag: &&Lag| (from..to).contains(&lag.leader_applied);
             let lags = facts.get::<Lags>();
-            let (end, cut_off) = (facts.recording.end, cut_off(facts));
+            let (end, cut_off) = (facts.recording.end, censoring_time(facts));
             let span = |lag: &Lag| {
                 if lag.follower_applied == end {
                     cut_off - lag.leader_applied
                 } else {
-                    lag.span()
+                    lag.duration()
                 }
             };
-            let mut spans: Vec<_> = lags.0.iter().filter(is_measured).map(span).collect();
-            let [p99] = quantiles(&mut spans, [0.99]);
+            let mut lag_durations: Vec<_> = lags.0.iter().filter(is_measured).map(span).collect();
+            let [p99] = quantiles(&mut lag_durations, [0.99]);
             p99.map(Span::as_secs)
         },
         note: no_note,
@@ -48,18 +48,18 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
         title: "Replication lag",
         unit: Unit::Seconds,
         applies: has_leader_follower_store,
-        lines,
+        lines: lag_chart_lines,
     }],
     ..Observer::NONE
 };
 
-fn stores(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
+fn leader_follower_stores(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
     let stores = plan.nodes_with::<LeaderFollowerSettings>();
     stores.map(|(node, _)| node)
 }
 
 fn has_leader_follower_store(plan: &Plan) -> bool {
-    stores(plan).next().is_some()
+    leader_follower_stores(plan).next().is_some()
 }
 
 /// The replication lag of one entry at one follower.
@@ -72,7 +72,7 @@ struct Lag {
 }
 
 impl Lag {
-    fn span(&self) -> Span {
+    fn duration(&self) -> Span {
         self.follower_applied - self.leader_applied
     }
 }
@@ -83,12 +83,12 @@ struct Lags(Vec<Lag>);
 impl Derived for Lags {
     fn of(facts: &Facts<'_>) -> Self {
         let mut lags = Vec::new();
-        for store in stores(facts.plan) {
+        for store in leader_follower_stores(facts.plan) {
             let mut tracker = LagTracker::new(store);
             for observation in facts.observations_of(store) {
-                tracker.take(observation, &mut lags);
+                tracker.observe(observation, &mut lags);
             }
-            tracker.end(facts.recording.end, &mut lags);
+            tracker.add_unapplied_entries(facts.recording.end, &mut lags);
         }
         Self(lags)
     }
@@ -96,7 +96,7 @@ impl Derived for Lags {
 
 /// The state of a store's replicas, updated with each observation.
 struct LagTracker {
-    first: u32,
+    first_process: u32,
     /// The current leader.
     leader: Option<usize>,
     /// The time at which the leader applied each entry, by index from 1.
@@ -108,45 +108,45 @@ struct LagTracker {
 #[derive(Clone, Copy, Default)]
 struct Follower {
     /// The last applied index.
-    applied: u32,
+    applied_index: u32,
     /// The replica's current term.
     term: u32,
     /// When the replica started; `NEVER` while it is down.
-    since: Instant,
+    started_at: Instant,
 }
 
 impl LagTracker {
     fn new(store: &NodeShape) -> Self {
         Self {
-            first: store.first,
+            first_process: store.first,
             leader: None,
             leader_applied: Vec::new(),
             followers: vec![Follower::default(); store.members() as usize],
         }
     }
 
-    fn take(&mut self, observation: &Observation, lags: &mut Vec<Lag>) {
-        let replica = (observation.process - self.first) as usize;
+    fn observe(&mut self, observation: &Observation, lags: &mut Vec<Lag>) {
+        let replica = (observation.process - self.first_process) as usize;
         let Some(state) = self.followers.get_mut(replica) else {
             return;
         };
         match observation.what {
             Observed::Became { role, term } => {
                 state.term = term;
-                if state.since == Instant::NEVER {
-                    state.since = observation.at;
+                if state.started_at == Instant::NEVER {
+                    state.started_at = observation.at;
                 }
                 if role == ReplicaRole::Leader {
                     self.leader = Some(replica);
-                    self.leader_applied.truncate(state.applied as usize);
+                    self.leader_applied.truncate(state.applied_index as usize);
                 }
             }
             Observed::Applied { index } => {
-                let previous_index = std::mem::replace(&mut state.applied, index);
+                let previous_index = std::mem::replace(&mut state.applied_index, index);
                 if self.leader == Some(replica) {
                     self.apply_at_leader(replica, index, observation.at, lags);
                 } else {
-                    let started_at = state.since;
+                    let started_at = state.started_at;
                     lags.extend(self.lags_between(
                         previous_index,
                         index,
@@ -157,10 +157,14 @@ impl LagTracker {
             }
             Observed::Crashed { .. } => {
                 let crashed_state = Follower {
-                    since: Instant::NEVER,
+                    started_at: Instant::NEVER,
                     ..Follower::default()
                 };
-                let Follower { applied, since, .. } = std::mem::replace(state, crashed_state);
+                let Follower {
+                    applied_index: applied,
+                    started_at: since,
+                    ..
+                } = std::mem::replace(state, crashed_state);
                 // For entries that the follower had not applied, the lag is measured up to the crash.
                 if self.leader != Some(replica) {
                     lags.extend(self.lags_between(applied, u32::MAX, since, observation.at));
@@ -179,8 +183,8 @@ impl LagTracker {
             if replica != leader && follower.term == term {
                 lags.extend(self.lags_between(
                     previous_index,
-                    follower.applied,
-                    follower.since,
+                    follower.applied_index,
+                    follower.started_at,
                     now,
                 ));
             }
@@ -190,12 +194,12 @@ impl LagTracker {
     /// The lags of entries `from + 1..=to`, which a follower applies at `now`. Entries that the leader applied before `since` are skipped.
     fn lags_between(&self, from: u32, to: u32, since: Instant, now: Instant) -> Vec<Lag> {
         let to = self.leader_applied.len().min(to as usize);
-        let entries = self
+        let apply_times = self
             .leader_applied
             .get(from as usize..to)
             .unwrap_or_default();
         let recent_entries =
-            entries[entries.partition_point(|applied_at| *applied_at < since)..].iter();
+            apply_times[apply_times.partition_point(|applied_at| *applied_at < since)..].iter();
         let lag = |applied_at: &Instant| Lag {
             leader_applied: *applied_at,
             follower_applied: now,
@@ -204,28 +208,33 @@ impl LagTracker {
     }
 
     /// Adds the entries that followers have not applied when the run ends.
-    fn end(&self, end: Instant, lags: &mut Vec<Lag>) {
+    fn add_unapplied_entries(&self, end: Instant, lags: &mut Vec<Lag>) {
         let followers = self.followers.iter().enumerate();
         for (_, follower) in followers.filter(|(replica, _)| Some(*replica) != self.leader) {
-            lags.extend(self.lags_between(follower.applied, u32::MAX, follower.since, end));
+            lags.extend(self.lags_between(
+                follower.applied_index,
+                u32::MAX,
+                follower.started_at,
+                end,
+            ));
         }
     }
 }
 
 /// The maximum lag of the entries that followers applied in each window.
-fn lines(facts: &Facts<'_>) -> Vec<Line> {
+fn lag_chart_lines(facts: &Facts<'_>) -> Vec<Line> {
     let (course, lags) = (Course::of(facts.recording), facts.get::<Lags>());
     let mut max_lag_by_bin = vec![None; course.bins()];
     for lag in &lags.0 {
-        let bin = &mut max_lag_by_bin[course.bin_of(lag.follower_applied)];
-        *bin = (*bin).max(Some(lag.span()));
+        let bin_max_lag = &mut max_lag_by_bin[course.bin_of(lag.follower_applied)];
+        *bin_max_lag = (*bin_max_lag).max(Some(lag.duration()));
     }
     let max_lag_at = |moment| {
-        let window = max_lag_by_bin[course.bins_before(moment)]
+        let window_max_lag = max_lag_by_bin[course.bins_before(moment)]
             .iter()
             .flatten()
             .max();
-        window.map_or(f64::NAN, |lag| lag.as_secs())
+        window_max_lag.map_or(f64::NAN, |lag| lag.as_secs())
     };
     vec![Line::new(
         "longest",

@@ -22,40 +22,40 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
         id: "election-safety",
         name: "Election safety",
-        applies: has_groups,
-        check: |facts| judge(facts, |_, _| true, InvariantChecker::election_safety),
+        applies: has_consensus_groups,
+        check: |facts| check_property(facts, |_, _| true, InvariantChecker::election_safety),
     },
     VerdictDefinition {
         id: "leader-completeness",
         name: "Leader completeness",
-        applies: has_groups,
-        check: |facts| judge(facts, |_, _| true, InvariantChecker::leader_completeness),
+        applies: has_consensus_groups,
+        check: |facts| check_property(facts, |_, _| true, InvariantChecker::leader_completeness),
     },
     VerdictDefinition {
         id: "state-machine-safety",
         name: "State machine safety",
-        applies: has_groups,
-        check: |facts| judge(facts, |_, _| true, InvariantChecker::state_machine_safety),
+        applies: has_consensus_groups,
+        check: |facts| check_property(facts, |_, _| true, InvariantChecker::state_machine_safety),
     },
 ];
 
 /// The stores whose replicas elect a leader.
-fn groups(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
+fn consensus_groups(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
     let stores = plan.led_stores();
     let consensus_stores = stores.filter(|(_, leadership)| *leadership != Leadership::Appointed);
     consensus_stores.map(|(store, _)| store)
 }
 
-fn has_groups(plan: &Plan) -> bool {
-    groups(plan).next().is_some()
+fn has_consensus_groups(plan: &Plan) -> bool {
+    consensus_groups(plan).next().is_some()
 }
 
 /// The first process, label and final checker state of every consensus group.
-struct Groups(Vec<(u32, String, InvariantChecker)>);
+struct CheckedGroups(Vec<(u32, String, InvariantChecker)>);
 
-impl Derived for Groups {
+impl Derived for CheckedGroups {
     fn of(facts: &Facts<'_>) -> Self {
-        let groups = groups(facts.plan).map(|group| {
+        let groups = consensus_groups(facts.plan).map(|group| {
             let observations = facts.observations_of(group);
             let checker = InvariantChecker::of(group.first, group.replicas, observations);
             (group.first, group.label.clone(), checker)
@@ -65,12 +65,12 @@ impl Derived for Groups {
 }
 
 /// Checks a safety property in every group for whose first process `applies` is true. Returns a violation if any group has one.
-pub(in crate::stores) fn judge(
+pub(in crate::stores) fn check_property(
     facts: &Facts<'_>,
     applies: fn(&Plan, u32) -> bool,
     property: fn(&InvariantChecker) -> Finding,
 ) -> Judgement {
-    let groups = facts.get::<Groups>();
+    let groups = facts.get::<CheckedGroups>();
     let all_groups = groups.0.iter();
     let selected_groups =
         all_groups.filter(|(first_process, ..)| applies(facts.plan, *first_process));
@@ -78,12 +78,12 @@ pub(in crate::stores) fn judge(
     let worst_finding =
         findings.min_by_key(|(_, finding)| (finding.broken.is_none(), finding.cases.0 == 0));
     match worst_finding {
-        Some((label, finding)) => judgement(facts.plan, label, finding),
+        Some((label, finding)) => finding_to_judgement(facts.plan, label, finding),
         None => Judgement::empty("consensus groups"),
     }
 }
 
-fn judgement(plan: &Plan, label: &str, finding: Finding) -> Judgement {
+fn finding_to_judgement(plan: &Plan, label: &str, finding: Finding) -> Judgement {
     let evidence = finding.broken.map(|violation| {
         let names: Vec<_> = violation
             .processes

@@ -10,65 +10,71 @@ use netsplit_engine::plan::{Change, Plan};
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{GroupMembers, Observed, ReplicaRole};
 
-use super::log_lines::term_of;
+use super::log_lines::epoch_name;
 
 /// The latest observed state of a replica.
 #[derive(Clone, Copy)]
-struct Replica {
+struct ReplicaState {
     /// The replica's role and term, or `None` while it is down.
-    role: Option<(ReplicaRole, u32)>,
-    since: Instant,
+    role_and_term: Option<(ReplicaRole, u32)>,
+    role_since: Instant,
 }
 
 /// The periods of the measured window in which a store had no leader that could act.
-pub(super) struct Leaderless {
+pub(super) struct LeaderlessPeriods {
     /// Start of the window.
-    from: Instant,
+    window_start: Instant,
     /// The periods, sorted and not adjacent.
     time_ranges: Vec<(Instant, Instant)>,
 }
 
-impl Leaderless {
+impl LeaderlessPeriods {
     /// The total time without a leader.
-    pub(super) fn total(&self) -> Span {
+    pub(super) fn total_duration(&self) -> Span {
         let lengths = self.time_ranges.iter().map(|(from, to)| *to - *from);
         lengths.fold(Span::ZERO, |sum, length| sum + length)
     }
 
     /// Time from the beginning of the window to the first leader that could act.
-    pub(super) fn until_first_leader(&self) -> Span {
+    pub(super) fn time_to_first_leader(&self) -> Span {
         let initial_gap = self
             .time_ranges
             .first()
-            .filter(|(from, _)| *from == self.from);
+            .filter(|(from, _)| *from == self.window_start);
         initial_gap.map_or(Span::ZERO, |(from, to)| *to - *from)
     }
 }
 
 /// Periods in which each store was without a leader that could act.
-struct AllLeaderless(Vec<Leaderless>);
+struct LeaderlessByStore(Vec<LeaderlessPeriods>);
 
-impl Derived for AllLeaderless {
+impl Derived for LeaderlessByStore {
     fn of(facts: &Facts<'_>) -> Self {
-        let leaderless_periods = |(group, leadership)| Leaderless {
-            from: facts.plan.window.0,
-            time_ranges: without_leader(facts, group, leadership),
+        let leaderless_periods = |(group, leadership)| LeaderlessPeriods {
+            window_start: facts.plan.window.0,
+            time_ranges: leaderless_ranges(facts, group, leadership),
         };
         Self(facts.plan.led_stores().map(leaderless_periods).collect())
     }
 }
 
 /// The maximum of `time` over all stores, in seconds; `None` without a store.
-pub(super) fn longest(facts: &Facts<'_>, time: fn(&Leaderless) -> Span) -> Option<f64> {
-    let groups = facts.get::<AllLeaderless>();
+pub(super) fn max_leaderless_secs(
+    facts: &Facts<'_>,
+    time: fn(&LeaderlessPeriods) -> Span,
+) -> Option<f64> {
+    let groups = facts.get::<LeaderlessByStore>();
     groups.0.iter().map(time).max().map(Span::as_secs)
 }
 
 /// The number of terms that the stores began.
-pub(super) fn terms(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn count_terms(facts: &Facts<'_>) -> Option<f64> {
     let term_count = |(group, leadership)| {
-        let replicas = facts.observations_of(group).filter_map(Replica::after);
-        let terms = replicas.filter_map(|replica| replica.role.map(|(_, term)| term));
+        let replica_states = facts
+            .observations_of(group)
+            .filter_map(ReplicaState::after_observation);
+        let terms =
+            replica_states.filter_map(|replica| replica.role_and_term.map(|(_, term)| term));
         match leadership {
             // Each replica has ballots of its own, so their numbers have gaps.
             Leadership::ByQuorum(_) => {
@@ -88,14 +94,14 @@ pub(super) struct GroupState<'a> {
     recording: &'a Recording,
     group: &'a NodeShape,
     pub(super) leadership: Leadership,
-    active: Vec<bool>,
+    active_faults: Vec<bool>,
     pub(super) roles: Vec<Option<(ReplicaRole, u32)>>,
     /// Each replica's view of the membership.
-    members: Vec<GroupMembers>,
+    membership_views: Vec<GroupMembers>,
     /// For each (sender, receiver) pair of replicas, true if messages get through.
-    passes: Vec<bool>,
+    link_is_up: Vec<bool>,
     /// For each replica, true if no fault stops it.
-    works: Vec<bool>,
+    is_operational: Vec<bool>,
 }
 
 impl<'a> GroupState<'a> {
@@ -106,44 +112,46 @@ impl<'a> GroupState<'a> {
         group: &'a NodeShape,
         leadership: Leadership,
     ) -> Self {
-        let replicas = group.members() as usize;
+        let replica_count = group.members() as usize;
         Self {
             plan,
             recording,
             group,
             leadership,
-            active: vec![false; plan.faults.len()],
-            roles: vec![None; replicas],
-            members: vec![GroupMembers::first(group.members()); replicas],
-            passes: vec![true; replicas * replicas],
-            works: vec![true; replicas],
+            active_faults: vec![false; plan.faults.len()],
+            roles: vec![None; replica_count],
+            membership_views: vec![GroupMembers::first(group.members()); replica_count],
+            link_is_up: vec![true; replica_count * replica_count],
+            is_operational: vec![true; replica_count],
         }
     }
 
-    fn replica(&self, process: u32) -> Option<usize> {
+    fn replica_index(&self, process: u32) -> Option<usize> {
         let replica = process.wrapping_sub(self.group.first);
         (replica < self.group.members()).then_some(replica as usize)
     }
 
-    fn change(&mut self, change: Change) {
+    fn apply_change(&mut self, change: Change) {
         match change {
-            Change::Begin(fault) => self.active[fault as usize] = true,
-            Change::End(fault) => self.active[fault as usize] = false,
+            Change::Begin(fault) => self.active_faults[fault as usize] = true,
+            Change::End(fault) => self.active_faults[fault as usize] = false,
             Change::Settings(..) => return,
         }
         let resolved_targets = &self.recording.resolved_targets;
         let conditions = self
             .plan
-            .conditions(|fault| self.active[fault], resolved_targets);
+            .conditions(|fault| self.active_faults[fault], resolved_targets);
         let links = self.plan.shape.topology.links.iter();
         for (link, condition) in links.zip(&conditions.links) {
-            if let (Some(from), Some(to)) = (self.replica(link.from), self.replica(link.to)) {
-                self.passes[from * self.roles.len() + to] = !condition.cut;
+            if let (Some(from), Some(to)) =
+                (self.replica_index(link.from), self.replica_index(link.to))
+            {
+                self.link_is_up[from * self.roles.len() + to] = !condition.cut;
             }
         }
         let first_process = self.group.first as usize;
         for (is_working, condition) in self
-            .works
+            .is_operational
             .iter_mut()
             .zip(&conditions.processes[first_process..])
         {
@@ -152,25 +160,25 @@ impl<'a> GroupState<'a> {
     }
 
     fn observe(&mut self, observation: &Observation) {
-        let Some(replica) = self.replica(observation.process) else {
+        let Some(replica) = self.replica_index(observation.process) else {
             return;
         };
-        if let Some(new_state) = Replica::after(observation) {
-            self.roles[replica] = new_state.role;
+        if let Some(new_state) = ReplicaState::after_observation(observation) {
+            self.roles[replica] = new_state.role_and_term;
         }
         if let Observed::Configured(members) = observation.what {
-            self.members[replica] = members;
+            self.membership_views[replica] = members;
         }
     }
 
     pub(super) fn is_running(&self, replica: usize) -> bool {
-        self.works[replica] && self.roles[replica].is_some()
+        self.is_operational[replica] && self.roles[replica].is_some()
     }
 
     /// True if these replicas suffice for a leader to act.
     pub(super) fn is_quorum(&self, leader: usize, replicas: impl Iterator<Item = usize>) -> bool {
         match self.leadership {
-            Leadership::ByMajority => self.members[leader]
+            Leadership::ByMajority => self.membership_views[leader]
                 .is_decided_by(replicas.fold(0, |mask, replica| mask | 1 << replica)),
             Leadership::ByQuorum(quorum_size) => replicas.count() >= quorum_size as usize,
             Leadership::Appointed => true,
@@ -179,9 +187,10 @@ impl<'a> GroupState<'a> {
 
     /// True if a replica can exchange messages with a quorum of running replicas.
     pub(super) fn reaches_quorum(&self, replica: usize) -> bool {
-        let replicas = self.roles.len();
-        let can_send = |from: usize, to: usize| from == to || self.passes[from * replicas + to];
-        let reachable_replicas = (0..replicas).filter(|other| {
+        let replica_count = self.roles.len();
+        let can_send =
+            |from: usize, to: usize| from == to || self.link_is_up[from * replica_count + to];
+        let reachable_replicas = (0..replica_count).filter(|other| {
             self.is_running(*other) && can_send(replica, *other) && can_send(*other, replica)
         });
         self.is_quorum(replica, reachable_replicas)
@@ -191,14 +200,14 @@ impl<'a> GroupState<'a> {
     fn has_working_leader(&self) -> bool {
         (0..self.roles.len()).any(|replica| {
             matches!(self.roles[replica], Some((ReplicaRole::Leader, _)))
-                && self.works[replica]
+                && self.is_operational[replica]
                 && self.reaches_quorum(replica)
         })
     }
 }
 
 /// The periods of the measured window in which a group had no working leader.
-fn without_leader(
+fn leaderless_ranges(
     facts: &Facts<'_>,
     group: &NodeShape,
     leadership: Leadership,
@@ -209,8 +218,8 @@ fn without_leader(
     );
     let clamp_to_window = |moment: Instant| moment.clamp(from, to.max(from));
     let mut time_ranges = Vec::new();
-    walk(facts, group, leadership, &mut |_, since, until| {
-        extend(
+    visit_leaderless_periods(facts, group, leadership, &mut |_, since, until| {
+        push_merged_range(
             &mut time_ranges,
             clamp_to_window(since),
             clamp_to_window(until),
@@ -220,7 +229,7 @@ fn without_leader(
 }
 
 /// Visits each period in which a group had no working leader and its state was constant.
-pub(super) fn walk(
+pub(super) fn visit_leaderless_periods(
     facts: &Facts<'_>,
     group: &NodeShape,
     leadership: Leadership,
@@ -228,33 +237,34 @@ pub(super) fn walk(
 ) {
     let mut group_state = GroupState::new(facts, group, leadership);
     let (mut changes, end) = (facts.plan.changes.iter().peekable(), facts.recording.end);
-    let mut since = Instant::ZERO;
+    let mut period_start = Instant::ZERO;
     let mut advance_to = |group_state: &GroupState<'_>, at: Instant| {
-        if since < at && !group_state.has_working_leader() {
-            visit(group_state, since, at);
+        if period_start < at && !group_state.has_working_leader() {
+            visit(group_state, period_start, at);
         }
-        since = at;
+        period_start = at;
     };
     let is_relevant = |observation: &&Observation| {
-        Replica::after(observation).is_some() || matches!(observation.what, Observed::Configured(_))
+        ReplicaState::after_observation(observation).is_some()
+            || matches!(observation.what, Observed::Configured(_))
     };
     for observation in facts.observations_of(group).filter(is_relevant) {
         while let Some((at, change)) = changes.next_if(|(at, _)| *at <= observation.at) {
             advance_to(&group_state, *at);
-            group_state.change(*change);
+            group_state.apply_change(*change);
         }
         advance_to(&group_state, observation.at);
         group_state.observe(observation);
     }
     for (at, change) in changes.filter(|(at, _)| *at <= end) {
         advance_to(&group_state, *at);
-        group_state.change(*change);
+        group_state.apply_change(*change);
     }
     advance_to(&group_state, end);
 }
 
 /// Appends a time range, merging it with the previous one if they are adjacent.
-fn extend(time_ranges: &mut Vec<(Instant, Instant)>, from: Instant, to: Instant) {
+fn push_merged_range(time_ranges: &mut Vec<(Instant, Instant)>, from: Instant, to: Instant) {
     match time_ranges.last_mut() {
         _ if from == to => {}
         Some((_, end)) if *end == from => *end = to,
@@ -263,7 +273,7 @@ fn extend(time_ranges: &mut Vec<(Instant, Instant)>, from: Instant, to: Instant)
 }
 
 /// State timelines of the leaders and candidates of each store.
-pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+pub(super) fn role_timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let groups: Vec<_> = facts.plan.led_stores().map(|(group, _)| group).collect();
     let has_several_groups = groups.len() > 1;
     let group_timeline = |group: &&NodeShape| {
@@ -280,13 +290,13 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         },
         definition: "Shows when each replica was a leader, a candidate or down. Two replicas can act as leader in different terms until the older leader learns of the newer term."
             .to_owned(),
-        rows: rows(facts, group),
+        rows: timeline_rows(facts, group),
     }
     };
     groups.iter().map(group_timeline).collect()
 }
 
-fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
+fn timeline_rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     let mut rows: Vec<_> = group
         .member_processes()
         .map(|process| StateTimelineRow {
@@ -294,45 +304,46 @@ fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
             spans: Vec::new(),
         })
         .collect();
-    let term = term_of(facts.plan, group.first);
-    let start = Replica {
-        role: Some((ReplicaRole::Follower, 0)),
-        since: Instant::ZERO,
+    let term_name = epoch_name(facts.plan, group.first);
+    let initial_state = ReplicaState {
+        role_and_term: Some((ReplicaRole::Follower, 0)),
+        role_since: Instant::ZERO,
     };
-    let mut replicas = vec![start; rows.len()];
+    let mut replicas = vec![initial_state; rows.len()];
     for observation in facts.observations_of(group) {
         let index = (observation.process - group.first) as usize;
-        let Some(new_state) = Replica::after(observation) else {
+        let Some(new_state) = ReplicaState::after_observation(observation) else {
             continue;
         };
         rows[index]
             .spans
-            .extend(replicas[index].span(observation.at, term));
+            .extend(replicas[index].timeline_span(observation.at, term_name));
         replicas[index] = new_state;
     }
     for (row, replica) in rows.iter_mut().zip(&replicas) {
-        row.spans.extend(replica.span(facts.recording.end, term));
+        row.spans
+            .extend(replica.timeline_span(facts.recording.end, term_name));
     }
     rows
 }
 
-impl Replica {
+impl ReplicaState {
     /// The replica's state after an observation; `None` if the observation does not affect its role.
-    fn after(observation: &Observation) -> Option<Self> {
+    fn after_observation(observation: &Observation) -> Option<Self> {
         let role = match observation.what {
             Observed::Became { role, term } => Some((role, term)),
             Observed::Crashed { .. } => None,
             _ => return None,
         };
         Some(Self {
-            role,
-            since: observation.at,
+            role_and_term: role,
+            role_since: observation.at,
         })
     }
 
     /// The timeline span of the current role; `None` for a follower.
-    fn span(&self, now: Instant, term_name: &str) -> Option<StateTimelineSpan> {
-        let (label, tone) = match self.role {
+    fn timeline_span(&self, now: Instant, term_name: &str) -> Option<StateTimelineSpan> {
+        let (label, tone) = match self.role_and_term {
             Some((ReplicaRole::Follower, _)) => return None,
             Some((ReplicaRole::Leader, term)) => {
                 (format!("leader of {term_name} {term}"), Tone::Good)
@@ -345,8 +356,8 @@ impl Replica {
             }
             None => ("down".to_owned(), Tone::Bad),
         };
-        (self.since < now).then(|| StateTimelineSpan {
-            from: self.since.as_secs(),
+        (self.role_since < now).then(|| StateTimelineSpan {
+            from: self.role_since.as_secs(),
             to: now.as_secs(),
             says: label,
             tone,

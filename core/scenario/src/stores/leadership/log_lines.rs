@@ -7,28 +7,28 @@ use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{Observed, ReplicaRole, ReportName, Status};
 
 /// The badge of a leader.
-pub(super) fn mark(moment: &Moment<'_>, process: u32) -> Option<Mark> {
-    let leads = moment.report(process, ReportName::Role) == Some(ReplicaRole::Leader as u64);
+pub(super) fn leader_badge(moment: &Moment<'_>, process: u32) -> Option<Mark> {
+    let is_leader = moment.report(process, ReportName::Role) == Some(ReplicaRole::Leader as u64);
     let term = moment.report(process, ReportName::Term).unwrap_or_default();
-    (leads && moment.status(process) == Status::Up).then(|| Mark {
+    (is_leader && moment.status(process) == Status::Up).then(|| Mark {
         letter: "L".to_owned(),
-        says: format!("leader of {} {term}", term_of(moment.plan, process)),
+        says: format!("leader of {} {term}", epoch_name(moment.plan, process)),
         tone: Tone::Good,
     })
 }
 
 /// The store's name for a leadership epoch: `term` or `ballot`.
-pub(super) fn term_of(plan: &Plan, process: u32) -> &'static str {
+pub(super) fn epoch_name(plan: &Plan, process: u32) -> &'static str {
     let node = plan.shape.processes[process as usize].node;
     let machine = plan.settings[0].nodes[node as usize].machine.as_ref();
     machine.map_or("term", |machine| machine.term())
 }
 
 /// The log line for a role change, a truncation or an installed snapshot.
-pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+pub(super) fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Became { role, term } => {
-            let term_name = term_of(facts.plan, observation.process);
+            let term_name = epoch_name(facts.plan, observation.process);
             let term = format!("{term_name} {term}");
             Some(describe_role(facts.recording, observation, role, &term))
         }
@@ -61,8 +61,9 @@ fn describe_role(
 fn was_leader(recording: &Recording, observation: &Observation) -> bool {
     let observations = &recording.observations;
     let past_count = observations.partition_point(|other| other.at < observation.at);
-    let earlier = observations[..past_count].iter().rev();
-    let mut same_process = earlier.filter(|other| other.process == observation.process);
+    let earlier_observations = observations[..past_count].iter().rev();
+    let mut same_process =
+        earlier_observations.filter(|other| other.process == observation.process);
     let last_role_was_leader = same_process.find_map(|other| match other.what {
         Observed::Became { role, .. } => Some(role == ReplicaRole::Leader),
         Observed::Crashed { .. } => Some(false),

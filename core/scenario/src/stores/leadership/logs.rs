@@ -10,7 +10,7 @@ use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{Observed, Status};
 
 use super::LogEntry;
-use super::log_lines::term_of;
+use super::log_lines::epoch_name;
 use super::replica_log::{ReplicaLog, ReplicaLogs};
 
 /// The maximum number of indices shown.
@@ -23,13 +23,13 @@ const MAX_UNCOMMITTED_COLUMNS: u32 = 6;
 #[derive(Clone, Debug)]
 pub struct Group {
     /// The first process of the store.
-    first: u32,
+    first_process: u32,
     /// The store's name for a leadership epoch: `term` or `ballot`.
-    term: &'static str,
+    term_name: &'static str,
     /// For each replica, the indices of its observations.
-    places: Vec<Vec<u32>>,
+    observation_indices: Vec<Vec<u32>>,
     /// The committed entries, starting at index 1. Each is the first entry that any replica applied at its index.
-    committed: Vec<CommittedEntry>,
+    committed_entries: Vec<CommittedEntry>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -39,69 +39,73 @@ struct CommittedEntry {
 }
 
 /// The end of a replica's log at a moment.
-struct Tail {
+struct LogSuffix {
     /// The index before the first of `entries`.
-    before: u32,
+    previous_index: u32,
     entries: Vec<LogEntry>,
 }
 
 /// A summary of a replica's state at an instant.
 #[derive(Clone, Copy)]
-struct Head {
+struct LogProgress {
     /// The last index of the replica's log.
-    last: u32,
+    last_index: u32,
     /// The last applied index.
-    applied: u32,
+    applied_index: u32,
 }
 
 /// The logs of a node, if it is a store with a leader.
-pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+pub(super) fn build_table(
+    plan: &Plan,
+    recording: &Recording,
+    node: u32,
+) -> Option<Box<dyn NodeTable>> {
     let first = plan.shape.topology.nodes.get(node as usize)?.first;
     let (shape, _) = plan.led_stores().find(|(group, _)| group.first == first)?;
-    let term = term_of(plan, first);
+    let term_name = epoch_name(plan, first);
     Some(Box::new(Group::new(
         recording,
         first,
         shape.members(),
-        term,
+        term_name,
     )))
 }
 
 impl Group {
     pub fn new(recording: &Recording, first: u32, replicas: u32, term: &'static str) -> Self {
         let mut group = Self {
-            first,
-            term,
-            places: vec![Vec::new(); replicas as usize],
-            committed: Vec::new(),
+            first_process: first,
+            term_name: term,
+            observation_indices: vec![Vec::new(); replicas as usize],
+            committed_entries: Vec::new(),
         };
         let mut logs = ReplicaLogs::new(first, replicas);
         for (index, observation) in recording.observations.iter().enumerate() {
             if let Some(replica) = logs.take(observation) {
-                group.places[replica].push(index as u32);
-                group.commit(observation.at, &logs.all()[replica]);
+                group.observation_indices[replica].push(index as u32);
+                group.record_commits(observation.at, &logs.all()[replica]);
             }
         }
         group
     }
 
-    fn commit(&mut self, at: Instant, log: &ReplicaLog) {
-        while (self.committed.len() as u32) < log.applied {
-            let Some(entry) = log.get(self.committed.len() as u32 + 1) else {
+    fn record_commits(&mut self, at: Instant, log: &ReplicaLog) {
+        while (self.committed_entries.len() as u32) < log.applied {
+            let Some(entry) = log.get(self.committed_entries.len() as u32 + 1) else {
                 return;
             };
-            self.committed.push(CommittedEntry { at, entry });
+            self.committed_entries.push(CommittedEntry { at, entry });
         }
     }
 
     /// The entry at `index`, if it was committed by time `at`.
-    fn committed(&self, at: Instant, index: u32) -> Option<LogEntry> {
-        let committed = self.committed.get(index as usize - 1)?;
+    fn committed_entry(&self, at: Instant, index: u32) -> Option<LogEntry> {
+        let committed = self.committed_entries.get(index as usize - 1)?;
         (committed.at <= at).then_some(committed.entry)
     }
 
     /// A replica's observations up to time `at`, newest first.
-    fn newest_first<'a>(
+    fn observations_newest_first<'a>(
         &'a self,
         recording: &'a Recording,
         replica: usize,
@@ -109,7 +113,7 @@ impl Group {
     ) -> impl Iterator<Item = &'a Observed> {
         let observation_at =
             |index: &u32| -> &'a Observation { &recording.observations[*index as usize] };
-        let positions = &self.places[replica];
+        let positions = &self.observation_indices[replica];
         let past_count = positions.partition_point(|index| observation_at(index).at <= at);
         positions[..past_count]
             .iter()
@@ -117,9 +121,9 @@ impl Group {
             .map(move |index| &observation_at(index).what)
     }
 
-    fn head(&self, recording: &Recording, replica: usize, at: Instant) -> Head {
+    fn log_progress(&self, recording: &Recording, replica: usize, at: Instant) -> LogProgress {
         let (mut last_index, mut applied_index) = (None, None);
-        for observed in self.newest_first(recording, replica, at) {
+        for observed in self.observations_newest_first(recording, replica, at) {
             match *observed {
                 Observed::Appended { index, .. } | Observed::Installed { index, .. } => {
                     last_index = last_index.or(Some(index));
@@ -136,18 +140,24 @@ impl Group {
                 break;
             }
         }
-        Head {
-            last: last_index.unwrap_or(0),
-            applied: applied_index.unwrap_or(0),
+        LogProgress {
+            last_index: last_index.unwrap_or(0),
+            applied_index: applied_index.unwrap_or(0),
         }
     }
 
     /// The entries of a replica's log after index `before`.
-    fn tail(&self, recording: &Recording, replica: usize, at: Instant, before: u32) -> Tail {
-        let last_index = self.head(recording, replica, at).last;
+    fn log_suffix(
+        &self,
+        recording: &Recording,
+        replica: usize,
+        at: Instant,
+        before: u32,
+    ) -> LogSuffix {
+        let last_index = self.log_progress(recording, replica, at).last_index;
         let mut next_needed = last_index;
         let mut entries = Vec::new();
-        for observed in self.newest_first(recording, replica, at) {
+        for observed in self.observations_newest_first(recording, replica, at) {
             if next_needed <= before {
                 break;
             }
@@ -155,7 +165,8 @@ impl Group {
             if let Observed::Installed { index, .. } = *observed
                 && index == next_needed
             {
-                let committed_entry = |index| Some(self.committed.get(index as usize)?.entry);
+                let committed_entry =
+                    |index| Some(self.committed_entries.get(index as usize)?.entry);
                 let snapshot_entries = (before..next_needed).rev().map(committed_entry);
                 entries.extend(snapshot_entries.map(Option::unwrap_or_default));
                 next_needed = before;
@@ -174,7 +185,10 @@ impl Group {
             }
         }
         entries.reverse();
-        Tail { before, entries }
+        LogSuffix {
+            previous_index: before,
+            entries,
+        }
     }
 
     /// The first index at which a replica's log differs from the committed entry.
@@ -182,24 +196,28 @@ impl Group {
         &self,
         recording: &Recording,
         replica: usize,
-        head: Head,
+        head: LogProgress,
         at: Instant,
     ) -> Option<u32> {
-        let tail = self.tail(recording, replica, at, head.applied);
-        (head.applied + 1..=head.last).find(|index| {
-            let committed = self.committed(at, *index);
+        let tail = self.log_suffix(recording, replica, at, head.applied_index);
+        (head.applied_index + 1..=head.last_index).find(|index| {
+            let committed = self.committed_entry(at, *index);
             committed.is_some() && committed != tail.get(*index)
         })
     }
 
     /// The first index to show, so that the first conflict, or else the end of the log, is in view.
-    fn first_column(&self, recording: &Recording, heads: &[Head], at: Instant) -> u32 {
-        let max_applied = heads.iter().map(|head| head.applied).max().unwrap_or(0);
-        let max_index = heads.iter().map(|head| head.last).max().unwrap_or(0);
+    fn first_column(&self, recording: &Recording, heads: &[LogProgress], at: Instant) -> u32 {
+        let max_applied = heads
+            .iter()
+            .map(|head| head.applied_index)
+            .max()
+            .unwrap_or(0);
+        let max_index = heads.iter().map(|head| head.last_index).max().unwrap_or(0);
         let default_start =
             (max_index.min(max_applied + MAX_UNCOMMITTED_COLUMNS) + 1).saturating_sub(MAX_COLUMNS);
-        let conflicts = heads.iter().enumerate();
-        let conflict = conflicts
+        let indexed_heads = heads.iter().enumerate();
+        let conflict = indexed_heads
             .filter_map(|(replica, head)| self.first_conflict(recording, replica, *head, at))
             .min();
         conflict
@@ -235,31 +253,38 @@ pub struct VisibleLog {
 impl Group {
     /// The highest index that any replica has applied by an instant.
     pub fn commit_index(&self, at: Instant) -> u32 {
-        self.committed.partition_point(|entry| entry.at <= at) as u32
+        self.committed_entries
+            .partition_point(|entry| entry.at <= at) as u32
     }
 
     /// The visible part of each log at an instant.
     pub fn visible(&self, moment: &Moment<'_>) -> VisibleLogs {
         let (recording, at) = (moment.recording, moment.at);
-        let head = |replica| self.head(recording, replica, at);
-        let heads: Vec<_> = (0..self.places.len()).map(head).collect();
+        let progress_of = |replica| self.log_progress(recording, replica, at);
+        let heads: Vec<_> = (0..self.observation_indices.len())
+            .map(progress_of)
+            .collect();
         let first_index = self.first_column(recording, &heads, at);
-        let mut focus = heads.iter().map(|head| head.applied).max().unwrap_or(0);
+        let mut max_applied_index = heads
+            .iter()
+            .map(|head| head.applied_index)
+            .max()
+            .unwrap_or(0);
         let mut replicas = Vec::new();
         for (replica, head) in heads.into_iter().enumerate() {
-            let is_up = moment.status(self.first + replica as u32) == Status::Up;
+            let is_up = moment.status(self.first_process + replica as u32) == Status::Up;
             let (tail, mut entries) = (
-                self.tail(recording, replica, at, first_index - 1),
+                self.log_suffix(recording, replica, at, first_index - 1),
                 Vec::new(),
             );
             for (index, entry) in (first_index..first_index + MAX_COLUMNS).zip(tail.entries) {
-                let tone = cell(self, at, index, entry, (head, is_up)).tone;
+                let tone = entry_cell(self, at, index, entry, (head, is_up)).tone;
                 if tone == Tone::Bad {
-                    focus = focus.min(index);
+                    max_applied_index = max_applied_index.min(index);
                 }
                 entries.push((entry.term, tone));
             }
-            let (last, applied) = (head.last, head.applied);
+            let (last, applied) = (head.last_index, head.applied_index);
             replicas.push(VisibleLog {
                 entries,
                 last,
@@ -268,15 +293,15 @@ impl Group {
         }
         VisibleLogs {
             first: first_index,
-            focus,
+            focus: max_applied_index,
             replicas,
         }
     }
 }
 
-impl Tail {
+impl LogSuffix {
     fn get(&self, index: u32) -> Option<LogEntry> {
-        let index = index.checked_sub(self.before + 1)?;
+        let index = index.checked_sub(self.previous_index + 1)?;
         self.entries.get(index as usize).copied()
     }
 }
@@ -284,19 +309,19 @@ impl Tail {
 impl NodeTable for Group {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
         let (recording, at) = (moment.recording, moment.at);
-        let replicas = 0..self.places.len();
-        let head = |replica| self.head(recording, replica, at);
-        let heads: Vec<_> = replicas.map(head).collect();
+        let replicas = 0..self.observation_indices.len();
+        let progress_of = |replica| self.log_progress(recording, replica, at);
+        let heads: Vec<_> = replicas.map(progress_of).collect();
         let first_index = self.first_column(recording, &heads, at);
-        let max_index = heads.iter().map(|head| head.last).max().unwrap_or(0);
+        let max_index = heads.iter().map(|head| head.last_index).max().unwrap_or(0);
         let columns = first_index..=max_index.min(first_index + MAX_COLUMNS - 1);
-        let mut rows = vec![indices(columns.clone())];
+        let mut rows = vec![header_row(columns.clone())];
         for (replica, head) in heads.iter().enumerate() {
-            let process = self.first + replica as u32;
+            let process = self.first_process + replica as u32;
             let is_up = moment.status(process) == Status::Up;
-            let tail = self.tail(recording, replica, at, first_index - 1);
+            let tail = self.log_suffix(recording, replica, at, first_index - 1);
             let cell = |index| match tail.get(index) {
-                Some(entry) => cell(self, at, index, entry, (*head, is_up)),
+                Some(entry) => entry_cell(self, at, index, entry, (*head, is_up)),
                 None => Cell::default(),
             };
             rows.push(StateTableRow {
@@ -314,7 +339,7 @@ impl NodeTable for Group {
 }
 
 /// The header row, with the log indices.
-fn indices(columns: std::ops::RangeInclusive<u32>) -> StateTableRow {
+fn header_row(columns: std::ops::RangeInclusive<u32>) -> StateTableRow {
     let cell = |index: u32| Cell {
         text: index.to_string(),
         says: format!("index {index}"),
@@ -326,27 +351,27 @@ fn indices(columns: std::ops::RangeInclusive<u32>) -> StateTableRow {
     }
 }
 
-fn cell(
+fn entry_cell(
     group: &Group,
     at: Instant,
     index: u32,
     entry: LogEntry,
-    (head, is_up): (Head, bool),
+    (head, is_up): (LogProgress, bool),
 ) -> Cell {
     let conflict = group
-        .committed(at, index)
+        .committed_entry(at, index)
         .filter(|committed| *committed != entry);
     let (tone, status) = match conflict {
         Some(committed_entry) => {
             let description = format!(
                 "but conflicts with committed entry {index} of {} {}: {}",
-                group.term,
+                group.term_name,
                 committed_entry.term,
                 committed_entry.says()
             );
             (Tone::Bad, description)
         }
-        None if index <= head.applied => (Tone::Good, "committed".to_owned()),
+        None if index <= head.applied_index => (Tone::Good, "committed".to_owned()),
         None if is_up => (Tone::Busy, "not known to be committed".to_owned()),
         None => (Tone::Plain, "stored on disk".to_owned()),
     };
@@ -357,7 +382,7 @@ fn cell(
         },
         says: format!(
             "entry {index} of {} {}: {}, {status}",
-            group.term,
+            group.term_name,
             entry.term,
             entry.says()
         ),

@@ -16,16 +16,18 @@ use netsplit_engine::vocabulary::{Observed, ReplicaRole, TransactionChange};
 use super::ReplicaLogs;
 
 /// The losses of all stores with a leader.
-pub(super) fn find(facts: &Facts<'_>) -> Vec<Loss> {
+pub(super) fn find_losses(facts: &Facts<'_>) -> Vec<Loss> {
     let stores = facts.plan.led_stores();
-    stores.flat_map(|(store, _)| of(facts, store)).collect()
+    stores
+        .flat_map(|(store, _)| store_losses(facts, store))
+        .collect()
 }
 
 /// The log of a store's last leader at the end of the run.
 struct FinalLog {
     entries: Rc<[LogEntry]>,
     /// The number of entries that are on a replica that is running and can lead.
-    safe: usize,
+    safe_length: usize,
     /// True if the other entries can be lost in a failover, although they were acknowledged.
     is_lossy: bool,
 }
@@ -35,10 +37,10 @@ struct FinalLogs(SortedMap<u32, FinalLog>);
 
 impl Derived for FinalLogs {
     fn of(facts: &Facts<'_>) -> Self {
-        let log = |(store, leadership): (&NodeShape, Leadership)| {
-            Some((store.first, replay(facts, store, leadership)?))
+        let final_log_of = |(store, leadership): (&NodeShape, Leadership)| {
+            Some((store.first, rebuild_final_log(facts, store, leadership)?))
         };
-        Self(facts.plan.led_stores().filter_map(log).collect())
+        Self(facts.plan.led_stores().filter_map(final_log_of).collect())
     }
 }
 
@@ -51,18 +53,22 @@ pub(crate) fn final_log(facts: &Facts<'_>, store: &NodeShape) -> Option<Rc<[LogE
         .map(|log| Rc::clone(&log.entries))
 }
 
-fn replay(facts: &Facts<'_>, store: &NodeShape, leadership: Leadership) -> Option<FinalLog> {
+fn rebuild_final_log(
+    facts: &Facts<'_>,
+    store: &NodeShape,
+    leadership: Leadership,
+) -> Option<FinalLog> {
     let leadership_starts = facts.observations_of(store).filter_map(LeadershipStart::of);
     let last_leader = leadership_starts.max_by_key(|start| start.term)?;
-    let mut replicas = ReplicaLogs::of(store);
+    let mut replica_logs = ReplicaLogs::of(store);
     for observation in facts.observations_of(store) {
-        replicas.take(observation);
+        replica_logs.take(observation);
     }
-    let log = |process: u32| &replicas.all()[(process - store.first) as usize].entries;
+    let entries_of = |process: u32| &replica_logs.all()[(process - store.first) as usize].entries;
     let is_lossy = leadership == Leadership::Appointed;
     // A quorum of followers can commit an entry before the leader's fsync, so a crashed leader may lack its own last entries.
-    let mut longest_log = log(last_leader.process);
-    for other in replicas.all().iter().filter(|_| !is_lossy) {
+    let mut longest_log = entries_of(last_leader.process);
+    for other in replica_logs.all().iter().filter(|_| !is_lossy) {
         let is_newer = other
             .entries
             .last()
@@ -75,25 +81,25 @@ fn replay(facts: &Facts<'_>, store: &NodeShape, leadership: Leadership) -> Optio
         }
     }
     let mut entries = longest_log.clone();
-    let mut candidates = candidates(facts, store, is_lossy);
+    let mut candidates = eligible_leaders(facts, store, is_lossy);
     if is_lossy && candidates.contains(&last_leader.process) {
         candidates = vec![last_leader.process];
     }
     let common_prefix = |process| {
-        let pairs = log(process).iter().zip(&entries);
+        let pairs = entries_of(process).iter().zip(&entries);
         pairs.take_while(|(entry, other)| entry == other).count()
     };
     let safe_length = candidates.into_iter().map(common_prefix).max().unwrap_or(0);
     erase_superseded(facts, store, &mut entries);
     Some(FinalLog {
         entries: entries.into(),
-        safe: safe_length,
+        safe_length,
         is_lossy,
     })
 }
 
 /// The replicas that could lead at the end of the run. They must be running, and a failover monitor prefers replicas that it can reach.
-fn candidates(facts: &Facts<'_>, store: &NodeShape, has_monitor: bool) -> Vec<u32> {
+fn eligible_leaders(facts: &Facts<'_>, store: &NodeShape, has_monitor: bool) -> Vec<u32> {
     let (plan, recording) = (facts.plan, facts.recording);
     let monitor = store.first + store.members();
     let is_up = |process: &u32| !recording.unfinished.is_unready(*process);
@@ -152,23 +158,23 @@ fn acknowledged_writes<'a>(facts: &Facts<'a>, store: &NodeShape) -> Vec<&'a Stor
 /// The number of acknowledged writes that exist only on replicas that are down or unreachable at the end of the run.
 pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
     let final_logs = facts.get::<FinalLogs>();
-    let count = |(store, _): (&NodeShape, _)| {
+    let count_stranded = |(store, _): (&NodeShape, _)| {
         let log = final_logs.0.get(&store.first)?;
-        let tail = values(
+        let tail = key_value_pairs(
             log.entries
-                .get(log.safe..)
+                .get(log.safe_length..)
                 .filter(|tail| !tail.is_empty())?,
         );
         let calls = acknowledged_writes(facts, store).into_iter();
         let stranded_calls = calls.filter(|call| tail.contains(&(call.key, call.value)));
         Some(stranded_calls.count())
     };
-    facts.plan.led_stores().filter_map(count).sum()
+    facts.plan.led_stores().filter_map(count_stranded).sum()
 }
 
 /// Makes a passing check of the final data inconclusive if a pending failover may still discard commits.
-pub(crate) fn unless_failing_over(facts: &Facts<'_>, result: Judgement) -> Judgement {
-    let is_at_risk = |log: &FinalLog| log.is_lossy && log.safe < log.entries.len();
+pub(crate) fn inconclusive_during_failover(facts: &Facts<'_>, result: Judgement) -> Judgement {
+    let is_at_risk = |log: &FinalLog| log.is_lossy && log.safe_length < log.entries.len();
     if result.holds != Holds::Yes || !facts.get::<FinalLogs>().0.values().any(is_at_risk) {
         return result;
     }
@@ -179,15 +185,15 @@ pub(crate) fn unless_failing_over(facts: &Facts<'_>, result: Judgement) -> Judge
 }
 
 /// The acknowledged writes that are not in the last leader's log.
-fn of(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
+fn store_losses(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
     let Some(log) = final_log(facts, store) else {
         return Vec::new();
     };
-    let logged_values = values(&log);
+    let logged_values = key_value_pairs(&log);
     let writes = acknowledged_writes(facts, store).into_iter();
     let (surviving_writes, lost_writes): (Vec<_>, Vec<_>) =
         writes.partition(|call| logged_values.contains(&(call.key, call.value)));
-    let mut losses = date_losses(facts, store, lost_writes);
+    let mut losses = timestamp_losses(facts, store, lost_writes);
     losses.extend(masked_losses(facts, store, &surviving_writes, &log));
     losses
 }
@@ -239,34 +245,34 @@ fn masked_losses(
 }
 
 /// Assigns each loss the time at which the first leader without the write took over.
-fn date_losses(
+fn timestamp_losses(
     facts: &Facts<'_>,
     store: &NodeShape,
     mut lost_writes: Vec<&StoreCall>,
 ) -> Vec<Loss> {
-    let mut replicas = ReplicaLogs::of(store);
+    let mut replica_logs = ReplicaLogs::of(store);
     let mut losses = Vec::new();
     // Every index at which a lost value was appended, so that an election needs no scan of the log.
-    let mut indices: SortedMap<u32, Vec<u32>> = SortedMap::new();
+    let mut indices_by_value: SortedMap<u32, Vec<u32>> = SortedMap::new();
     for call in &lost_writes {
-        indices.entry(call.value).or_default();
+        indices_by_value.entry(call.value).or_default();
     }
     for observation in facts.observations_of(store) {
         if lost_writes.is_empty() {
             break;
         }
-        replicas.take(observation);
+        replica_logs.take(observation);
         if let Observed::Appended { index, value, .. } = observation.what
-            && let Some(appended_at) = indices.get_mut(&value)
+            && let Some(appended_at) = indices_by_value.get_mut(&value)
         {
             appended_at.push(index);
         }
         let Some(new_leader) = LeadershipStart::of(observation) else {
             continue;
         };
-        let log = &replicas.all()[(new_leader.process - store.first) as usize];
+        let log = &replica_logs.all()[(new_leader.process - store.first) as usize];
         let has_write = |call: &StoreCall| {
-            let mut entries = indices[&call.value]
+            let mut entries = indices_by_value[&call.value]
                 .iter()
                 .filter_map(|index| log.get(*index));
             entries.any(|entry| (entry.key, entry.value) == (call.key, call.value))
@@ -317,6 +323,6 @@ impl LeadershipStart {
 }
 
 /// Every value in the log of a replica, with its key: one request may write several keys.
-fn values(log: &[LogEntry]) -> SortedSet<(u32, u32)> {
+fn key_value_pairs(log: &[LogEntry]) -> SortedSet<(u32, u32)> {
     log.iter().map(|entry| (entry.key, entry.value)).collect()
 }

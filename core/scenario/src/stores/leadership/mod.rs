@@ -14,9 +14,9 @@ mod losses;
 mod replica_log;
 pub(crate) mod vacancies;
 
-pub(super) use guarantees::judge;
+pub(super) use guarantees::check_property;
 pub(super) use invariants::InvariantChecker;
-pub(crate) use losses::{final_log, stranded_writes, unless_failing_over};
+pub(crate) use losses::{final_log, inconclusive_during_failover, stranded_writes};
 pub use netsplit_engine::protocols::LogEntry;
 pub use replica_log::{ReplicaLog, ReplicaLogs};
 
@@ -27,7 +27,7 @@ use netsplit_engine::observer::{
 };
 use netsplit_engine::plan::Plan;
 
-use leaders::{Leaderless, longest};
+use leaders::{LeaderlessPeriods, max_leaderless_secs};
 
 /// The observer of stores with a leader.
 pub(super) const LEADERSHIP: Observer = Observer {
@@ -35,15 +35,15 @@ pub(super) const LEADERSHIP: Observer = Observer {
     verdicts: &guarantees::VERDICTS,
     timelines: &[TimelineDefinition {
         applies: has_leader,
-        find: leaders::timelines,
+        find: leaders::role_timelines,
     }],
     losses: &[LossDefinition {
         applies: has_leader,
-        find: losses::find,
+        find: losses::find_losses,
     }],
-    tables: &[logs::of],
-    tells: &[log_lines::tell],
-    marks: &[log_lines::mark],
+    tables: &[logs::build_table],
+    tells: &[log_lines::log_line],
+    marks: &[log_lines::leader_badge],
     ..Observer::NONE
 };
 
@@ -57,7 +57,7 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Total time in the measurement window during which a store had no working leader. A leader counts as working only while it is running and, under consensus, can reach a quorum. An isolated leader of a leader-follower store counts as working until it is replaced. If there are several stores, the longest time without a leader is reported.",
         applies: has_leader,
-        measure: |facts| longest(facts, Leaderless::total),
+        measure: |facts| max_leaderless_secs(facts, LeaderlessPeriods::total_duration),
         note: no_note,
     },
     MetricDefinition {
@@ -69,7 +69,7 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Time from the start of the measurement window until a store first has a leader. If the store never elects a leader, the whole length of the measurement window is reported. If there are several stores, the longest wait for a first leader is reported.",
         applies: has_leader,
-        measure: |facts| longest(facts, Leaderless::until_first_leader),
+        measure: |facts| max_leaderless_secs(facts, LeaderlessPeriods::time_to_first_leader),
         note: no_note,
     },
     MetricDefinition {
@@ -81,7 +81,7 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Number of leader terms (ballots in Multi-Paxos) started during the run. A new term starts with each election attempt or leader appointment.",
         applies: has_leader,
-        measure: leaders::terms,
+        measure: leaders::count_terms,
         note: no_note,
     },
 ];

@@ -50,7 +50,7 @@ impl ReplicaLog {
 /// The logs of all replicas of a store, rebuilt from observations.
 pub struct ReplicaLogs {
     /// The store's first process.
-    first: u32,
+    first_process: u32,
     logs: Vec<ReplicaLog>,
 }
 
@@ -63,7 +63,7 @@ impl ReplicaLogs {
     /// Creates empty logs for `replicas` processes, starting at process `first`.
     pub fn new(first: u32, replicas: u32) -> Self {
         Self {
-            first,
+            first_process: first,
             logs: vec![ReplicaLog::default(); replicas as usize],
         }
     }
@@ -75,16 +75,16 @@ impl ReplicaLogs {
 
     /// Applies the next recorded event. Returns the index of the affected replica, or `None` if the event is not from one of this store's replicas.
     pub fn take(&mut self, observation: &Observation) -> Option<usize> {
-        let replica = observation.process.wrapping_sub(self.first) as usize;
+        let replica = observation.process.wrapping_sub(self.first_process) as usize;
         self.logs.get_mut(replica)?.take(&observation.what);
         if let Observed::Installed { index, term } = observation.what {
-            self.install(replica, index, term);
+            self.install_snapshot(replica, index, term);
         }
         Some(replica)
     }
 
     /// Fills in the entries that a snapshot covers from another replica's log. If no replica has them, they stay unknown.
-    fn install(&mut self, replica: usize, index: u32, term: u32) {
+    fn install_snapshot(&mut self, replica: usize, index: u32, term: u32) {
         let known_length = self.logs[replica].entries.len();
         let matches_snapshot =
             |log: &&ReplicaLog| log.get(index).is_some_and(|last| last.term == term);

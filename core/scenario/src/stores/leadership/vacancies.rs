@@ -10,7 +10,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed, ReplicaRole};
 use netsplit_machines::consensus::{multi_paxos, raft};
 
-use super::leaders::{GroupState, walk};
+use super::leaders::{GroupState, visit_leaderless_periods};
 use crate::cause::{Delay, Mechanism, Part, Vacancy};
 
 /// A period in which a store had no working leader, for one reason.
@@ -29,15 +29,15 @@ pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
     let store_periods = |(group, leadership): (&NodeShape, Leadership)| {
         let (elections, mut periods) = (Elections::of(facts, group), Vec::<VacantPeriod>::new());
         let mut trigger = None;
-        walk(facts, group, leadership, &mut |group_state, from, to| {
+        visit_leaderless_periods(facts, group, leadership, &mut |group_state, from, to| {
             if periods.last().is_none_or(|last| last.to < from) {
                 trigger = elections
-                    .depositions
+                    .step_down_times
                     .contains(&from)
-                    .then(|| disruption(facts, group, from));
+                    .then(|| disruption_reason(facts, group, from));
             }
             // If a working leader was deposed, the period is attributed to the cause of that, unless the new election cannot be won.
-            let reason = match elections.reason(group_state) {
+            let reason = match elections.leaderless_reason(group_state) {
                 reason @ (Vacancy::NoMajority
                 | Vacancy::Partitioned
                 | Vacancy::SlowVotes
@@ -55,13 +55,13 @@ pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
 }
 
 /// The leaderless periods in the measurement window, for the store that is without a leader the longest.
-pub(crate) fn parts(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn attribute_leaderless_time(facts: &Facts<'_>) -> Vec<Part> {
     let (start, end) = facts.window();
     let store_parts = |(store, periods): (u32, Vec<VacantPeriod>)| -> Vec<Part> {
         let measured_periods = periods
             .iter()
             .filter(|period| period.from < end && start < period.to);
-        let part = |period: &VacantPeriod| {
+        let attribute_period = |period: &VacantPeriod| {
             let (cause, from) = (
                 Mechanism::Spent(Delay::Leaderless(period.reason)).at(store),
                 period.from.max(start),
@@ -71,22 +71,22 @@ pub(crate) fn parts(facts: &Facts<'_>) -> Vec<Part> {
                 ..cause.hits(NO_REQUEST, from)
             }
         };
-        measured_periods.map(part).collect()
+        measured_periods.map(attribute_period).collect()
     };
     let total = |parts: &[Part]| parts.iter().map(|part| part.amount).sum::<f64>();
-    let stores = vacancies(facts).into_iter().map(store_parts);
-    stores
+    let parts_by_store = vacancies(facts).into_iter().map(store_parts);
+    parts_by_store
         .max_by(|left, right| total(left).total_cmp(&total(right)))
         .unwrap_or_default()
 }
 
 /// Attributes each term of each store to the reason for its election.
-pub(crate) fn elections(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn attribute_elections(facts: &Facts<'_>) -> Vec<Part> {
     let mut parts = Vec::new();
     for ((group, leadership), (_, periods)) in facts.plan.led_stores().zip(vacancies(facts)) {
         let mut previous_term = 0;
         for (term, election) in Elections::of(facts, group)
-            .terms
+            .by_term
             .iter()
             .filter(|(term, _)| **term > 0)
         {
@@ -94,10 +94,12 @@ pub(crate) fn elections(facts: &Facts<'_>) -> Vec<Part> {
             let period = periods
                 .get(periods.partition_point(|period| period.to < at))
                 .filter(|period| period.from <= at);
-            let reason =
-                period.map_or_else(|| disruption(facts, group, at), |period| period.reason);
+            let reason = period.map_or_else(
+                || disruption_reason(facts, group, at),
+                |period| period.reason,
+            );
             // A gap in ballot numbers is normal, whereas every skipped term stands for an election.
-            let count = if matches!(leadership, Leadership::ByQuorum(_)) {
+            let term_count = if matches!(leadership, Leadership::ByQuorum(_)) {
                 1
             } else {
                 term - previous_term
@@ -106,7 +108,7 @@ pub(crate) fn elections(facts: &Facts<'_>) -> Vec<Part> {
                 Mechanism::NoLeader(reason)
                     .at(group.first)
                     .hits(NO_REQUEST, at)
-                    .weighing(count.into()),
+                    .weighing(term_count.into()),
             );
             previous_term = *term;
         }
@@ -115,7 +117,7 @@ pub(crate) fn elections(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// The reason for an election against a working leader.
-fn disruption(facts: &Facts<'_>, group: &NodeShape, at: Instant) -> Vacancy {
+fn disruption_reason(facts: &Facts<'_>, group: &NodeShape, at: Instant) -> Vacancy {
     let node = usize::from(facts.plan.shape.processes[group.first as usize].node);
     let parameters = settings_at(facts.plan, at).nodes[node].machine_as::<raft::Parameters>();
     if parameters.is_some_and(|raft| raft.election_min < raft.heartbeat) {
@@ -129,7 +131,7 @@ fn disruption(facts: &Facts<'_>, group: &NodeShape, at: Instant) -> Vacancy {
 #[derive(Default)]
 struct Election {
     start: Instant,
-    candidates: u32,
+    candidate_count: u32,
     is_won: bool,
     /// True if a candidate started another election in less than a round trip.
     is_cut_short: bool,
@@ -137,9 +139,9 @@ struct Election {
 
 /// The elections of a store.
 struct Elections {
-    terms: SortedMap<u32, Election>,
+    by_term: SortedMap<u32, Election>,
     /// The times at which a leader stepped down for a higher term.
-    depositions: SortedSet<Instant>,
+    step_down_times: SortedSet<Instant>,
     /// The election quorum size in Multi-Paxos, where it can differ from the commit quorum. It is 0 for other modes.
     quorum: usize,
 }
@@ -156,7 +158,8 @@ impl Elections {
             let replica = observation.process - group.first;
             if let Some((earlier_term, since)) = candidacies[replica as usize].take()
                 && matches!(role, ReplicaRole::Candidate | ReplicaRole::PreCandidate)
-                && observation.at.since(since).as_secs() < round_trip(facts, group, replica, since)
+                && observation.at.since(since).as_secs()
+                    < vote_round_trip_secs(facts, group, replica, since)
             {
                 by_term.entry(earlier_term).or_default().is_cut_short = true;
             }
@@ -173,7 +176,7 @@ impl Elections {
             });
             election.is_won |= role == ReplicaRole::Leader;
             if role == ReplicaRole::Candidate {
-                election.candidates += 1;
+                election.candidate_count += 1;
                 candidacies[replica as usize] = Some((term, observation.at));
             }
         }
@@ -181,13 +184,13 @@ impl Elections {
         let paxos_parameters =
             facts.plan.settings[0].nodes[node].machine_as::<multi_paxos::Parameters>();
         Self {
-            terms: by_term,
-            depositions,
+            by_term,
+            step_down_times: depositions,
             quorum: paxos_parameters.map_or(0, |parameters| parameters.election_quorum as usize),
         }
     }
 
-    fn reason(&self, group_state: &GroupState<'_>) -> Vacancy {
+    fn leaderless_reason(&self, group_state: &GroupState<'_>) -> Vacancy {
         let replicas = 0..group_state.roles.len();
         let running_replicas = || {
             replicas
@@ -213,7 +216,7 @@ impl Elections {
                 .map(|(_, term)| *term)
                 .max()
         };
-        match highest_term(ReplicaRole::Candidate).and_then(|term| self.terms.get(&term)) {
+        match highest_term(ReplicaRole::Candidate).and_then(|term| self.by_term.get(&term)) {
             None if roles.is_empty() => Vacancy::Partitioned,
             None if highest_term(ReplicaRole::PreCandidate).is_none() => Vacancy::Unnoticed,
             None | Some(Election { is_won: true, .. }) => Vacancy::Voting,
@@ -221,7 +224,8 @@ impl Elections {
                 is_cut_short: true, ..
             }) => Vacancy::SlowVotes,
             Some(Election {
-                candidates: 2.., ..
+                candidate_count: 2..,
+                ..
             }) => Vacancy::SplitVote,
             Some(_) => Vacancy::LostElection,
         }
@@ -229,7 +233,7 @@ impl Elections {
 }
 
 /// The mean time that a vote from a candidate's nearest peer takes, including the voter's disk sync, in seconds.
-fn round_trip(facts: &Facts<'_>, group: &NodeShape, candidate: u32, at: Instant) -> f64 {
+fn vote_round_trip_secs(facts: &Facts<'_>, group: &NodeShape, candidate: u32, at: Instant) -> f64 {
     let (plan, shape) = (facts.plan, &facts.plan.shape);
     let node = usize::from(shape.processes[group.first as usize].node);
     let Some(route) = shape.peer_routes[node] else {
@@ -251,6 +255,6 @@ fn round_trip(facts: &Facts<'_>, group: &NodeShape, candidate: u32, at: Instant)
     let min_round_trip = peers
         .map(|peer| latency(candidate, peer) + latency(peer, candidate))
         .reduce(f64::min);
-    let sync = settings.nodes[node].fsync.iter().filter_map(Sampler::mean);
-    min_round_trip.unwrap_or(0.0) + sync.sum::<f64>()
+    let fsync_means = settings.nodes[node].fsync.iter().filter_map(Sampler::mean);
+    min_round_trip.unwrap_or(0.0) + fsync_means.sum::<f64>()
 }

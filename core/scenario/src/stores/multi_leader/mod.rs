@@ -41,7 +41,7 @@ impl StoreMode for MultiLeader {
     }
 
     fn check(&self, path: &Path, issues: &mut Issues) {
-        let strategies = self.data.resolutions();
+        let strategies = self.data.supported_strategies();
         if !strategies.contains(&self.conflicts) {
             let (strategy, data) = (self.conflicts.word(), self.data.word());
             let strategy_list = listed(strategies.map(Conflicts::word));

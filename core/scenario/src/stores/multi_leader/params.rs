@@ -68,7 +68,7 @@ choices! {
 
 impl Data {
     /// The conflict resolution strategies that this data type supports.
-    pub(super) fn resolutions(self) -> [Conflicts; 3] {
+    pub(super) fn supported_strategies(self) -> [Conflicts; 3] {
         match self {
             Self::Register => [
                 Conflicts::LastWriteWins,

@@ -17,7 +17,7 @@ use params::{MultiPaxos, Reads};
 
 impl MultiPaxos {
     /// Sizes of the election quorum and of the commit quorum.
-    fn quorums(&self) -> (u32, u32) {
+    fn quorum_sizes(&self) -> (u32, u32) {
         let majority = majority(self.replicas.into()) as u32;
         let commit = self.commit_quorum.unwrap_or(majority);
         let min_election_quorum = (self.replicas + 1).saturating_sub(commit).max(1);
@@ -66,7 +66,7 @@ impl StoreMode for MultiPaxos {
     /// Reports quorums that exceed the replica count or do not intersect.
     fn check(&self, path: &Path, issues: &mut Issues) {
         let replicas = self.replicas;
-        let (election, commit) = self.quorums();
+        let (election, commit) = self.quorum_sizes();
         for (name, size) in [("commit_quorum", commit), ("election_quorum", election)] {
             if size > replicas {
                 let expectation =
@@ -86,7 +86,7 @@ impl StoreMode for MultiPaxos {
     }
 
     fn machine(&self) -> Arc<dyn MachineSettings> {
-        let (election_quorum, commit_quorum) = self.quorums();
+        let (election_quorum, commit_quorum) = self.quorum_sizes();
         Arc::new(Parameters {
             replicas: self.replicas,
             election_quorum,

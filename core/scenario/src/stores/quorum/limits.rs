@@ -11,17 +11,17 @@ use netsplit_engine::vocabulary::{Outcome, Verb};
 const BUSY_UTILISATION: f64 = 0.8;
 
 /// The settings of a quorum store. Returns `None` in a lab, because labs deliberately use the protocol as published.
-fn store(plan: &Plan, node: usize) -> Option<QuorumStore> {
+fn quorum_store(plan: &Plan, node: usize) -> Option<QuorumStore> {
     QuorumStore::of(plan, node).filter(|_| !PlanOptions::of(&plan.settings[0]).is_lab)
 }
 
-fn calls(recording: &Recording, node: usize) -> impl Iterator<Item = &StoreCall> {
+fn calls_to_store(recording: &Recording, node: usize) -> impl Iterator<Item = &StoreCall> {
     let calls = recording.store_calls.iter();
     calls.filter(move |call| usize::from(call.store) == node)
 }
 
 /// The faults that stop or delay a store's replicas, or the messages between its processes.
-fn disruptions<'a>(
+fn disruptive_faults<'a>(
     plan: &'a Plan,
     recording: &Recording,
     node: usize,
@@ -55,15 +55,16 @@ fn is_busy(plan: &Plan, recording: &Recording, node: usize) -> bool {
 
 /// True if reads that go to more than R replicas hide a fault or use scarce capacity.
 pub(crate) fn reads_every_replica(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    store(plan, node).is_some_and(|QuorumStore { settings, variants }| {
+    quorum_store(plan, node).is_some_and(|QuorumStore { settings, variants }| {
         variants.read_routing.is_none() && settings.spares == 0 && settings.read < settings.replicas
-    }) && (is_busy(plan, recording, node) || disruptions(plan, recording, node).next().is_some())
-        && calls(recording, node).any(|call| call.kind == Verb::Read)
+    }) && (is_busy(plan, recording, node)
+        || disruptive_faults(plan, recording, node).next().is_some())
+        && calls_to_store(recording, node).any(|call| call.kind == Verb::Read)
 }
 
 /// True if a store without a hash ring is busy, or suffers a fault that, with a ring, would cost only some keys their quorum.
-pub(crate) fn stores_every_key(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    if store(plan, node).is_none_or(|store| store.variants.nodes.is_some()) {
+pub(crate) fn needs_hash_ring(plan: &Plan, recording: &Recording, node: usize) -> bool {
+    if quorum_store(plan, node).is_none_or(|store| store.variants.nodes.is_some()) {
         return false;
     }
     let topology = &plan.shape.topology;
@@ -74,33 +75,37 @@ pub(crate) fn stores_every_key(plan: &Plan, recording: &Recording, node: usize) 
         .collect();
     let is_uneven = !replicas.len().is_multiple_of(zones.len());
     let disables_zone = |fault: &PlannedFault| {
-        let covers = |zone: &&str| {
+        let hits_whole_zone = |zone: &&str| {
             topology.nodes[node].processes().all(|process| {
                 topology.processes[process as usize].zone != *zone
                     || fault.processes.contains(&process)
             })
         };
-        matches!(fault.effect, Some(Effect::Cut)) || zones.iter().any(covers)
+        matches!(fault.effect, Some(Effect::Cut)) || zones.iter().any(hits_whole_zone)
     };
-    let lost_quorum =
-        || calls(recording, node).any(|call| matches!(call.outcome, Some(Outcome::Unavailable)));
+    let lost_quorum = || {
+        calls_to_store(recording, node)
+            .any(|call| matches!(call.outcome, Some(Outcome::Unavailable)))
+    };
     is_busy(plan, recording, node)
-        || disruptions(plan, recording, node).next().is_some() && lost_quorum()
-        || is_uneven && disruptions(plan, recording, node).any(disables_zone)
+        || disruptive_faults(plan, recording, node).next().is_some() && lost_quorum()
+        || is_uneven && disruptive_faults(plan, recording, node).any(disables_zone)
 }
 
 /// True if a replica returns from an outage, and no background task sends it the writes that it missed.
 pub(crate) fn returns_without_hints(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    let has_no_repair = store(plan, node).is_some_and(|QuorumStore { settings, variants }| {
-        !variants.coordinator_hints && settings.spares == 0 && settings.anti_entropy.is_none()
-    });
+    let has_no_repair =
+        quorum_store(plan, node).is_some_and(|QuorumStore { settings, variants }| {
+            !variants.coordinator_hints && settings.spares == 0 && settings.anti_entropy.is_none()
+        });
     if !has_no_repair {
         return false;
     }
-    let writes = calls(recording, node).filter(|call| crate::stores::is_acknowledged_write(call));
+    let writes =
+        calls_to_store(recording, node).filter(|call| crate::stores::is_acknowledged_write(call));
     let starts: Vec<_> = writes.map(|call| call.invoked).collect();
     let writes_before = |at| starts.partition_point(|start| *start < at);
-    disruptions(plan, recording, node).any(|fault| {
+    disruptive_faults(plan, recording, node).any(|fault| {
         matches!(fault.effect, Some(Effect::Crash | Effect::HostDown))
             && (fault.to < recording.end || fault.turns.is_some())
             && writes_before(fault.from) < writes_before(fault.to)

@@ -17,7 +17,7 @@ use serde_json::json;
 
 use crate::node_kinds::contract::{Promise, Weakness};
 use crate::stores::ReplicaWork;
-use crate::stores::{StoreMode, even_majority, majority};
+use crate::stores::{StoreMode, even_replica_warning, majority};
 use params::Quorum;
 
 /// The maximum number of processes whose regions the protocol can track.
@@ -86,7 +86,7 @@ impl StoreMode for Quorum {
 
     fn weaknesses(&self) -> Vec<Weakness> {
         [
-            self.missed_writes(),
+            self.stale_read_weakness(),
             self.ordering_weakness(),
             self.redundancy_weakness(),
         ]
@@ -118,13 +118,13 @@ impl StoreMode for Quorum {
             patience: self.patience,
             handoff: self.handoff,
             anti_entropy: self.anti_entropy,
-            regions: regions(if self.local { zones } else { &[] }),
+            regions: process_regions(if self.local { zones } else { &[] }),
         })
     }
 }
 
 /// The region of each process.
-fn regions(zones: &[String]) -> Regions {
+fn process_regions(zones: &[String]) -> Regions {
     Regions::of((0..MAX_PROCESSES).map(|process| region_of(zones, process)))
 }
 
@@ -149,11 +149,11 @@ impl Quorum {
             let is_local = |node: &u32| region_of(zones, *node) == region;
             let counts = (0..ring.nodes())
                 .map(|owner| ring.replicas_of_range(owner).filter(is_local).count());
-            let count = counts.min().unwrap_or(0) as u32;
+            let min_local_replicas = counts.min().unwrap_or(0) as u32;
             for (name, quorum) in [("write", self.write), ("read", self.read)] {
-                if quorum > count {
+                if quorum > min_local_replicas {
                     let problem = format!(
-                        "expected a local quorum of 1 to {count} (the number of replicas{scope} in {}), found {quorum}",
+                        "expected a local quorum of 1 to {min_local_replicas} (the number of replicas{scope} in {}), found {quorum}",
                         shorten(region)
                     );
                     issues.add(&path.child(name), problem);
@@ -162,7 +162,7 @@ impl Quorum {
         }
     }
 
-    fn missed_writes(&self) -> Option<Weakness> {
+    fn stale_read_weakness(&self) -> Option<Weakness> {
         let (n, w, r) = (self.replicas, self.write, self.read);
         if self.spares > 0 && w + r > n {
             let reason = "sloppy quorums count spare nodes in place of unreachable replicas, so a read quorum can miss the latest write";
@@ -180,10 +180,10 @@ impl Quorum {
                 w + r
             );
             // Avoid a read quorum of all replicas, which one failure would block.
-            let write = w.max(majority(n));
+            let write_quorum = w.max(majority(n));
             let fix = [
-                ("replication.write", json!(write)),
-                ("replication.read", json!(n + 1 - write)),
+                ("replication.write", json!(write_quorum)),
+                ("replication.read", json!(n + 1 - write_quorum)),
             ];
             Weakness::new(Promise::Fresh, reason, &fix)
         })
@@ -208,7 +208,7 @@ impl Quorum {
                 "a quorum needs {largest_quorum} of {n} replicas, so a single failure makes it unavailable"
             ))
         } else {
-            even_majority(n).filter(|_| largest_quorum == majority(n))
+            even_replica_warning(n).filter(|_| largest_quorum == majority(n))
         };
         problem.map(|reason| {
             let odd_replicas = n + 1 - n % 2;

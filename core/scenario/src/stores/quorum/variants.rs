@@ -8,7 +8,7 @@ use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::plan::Notice;
 use netsplit_machines::replication::quorum::{QuorumVariants, ReadRouting, Ring};
 
-use super::{MAX_PROCESSES, regions};
+use super::{MAX_PROCESSES, process_regions};
 use crate::node_kinds::contract::Site;
 use crate::scenario::Replication;
 use crate::scenario::extension::NodeKeys;
@@ -25,7 +25,7 @@ pub(crate) fn with_quorum_variants(
     let keys = NodeKeys::of(site.scenario, site.name).leaderless;
     let mut routing = ReadRouting::new(keys.down_after);
     routing.speculate_after = keys.speculate_after;
-    routing.regions = regions(site.zones_of(site.name));
+    routing.regions = process_regions(site.zones_of(site.name));
     let mut variants = QuorumVariants::default();
     variants.nodes = keys.nodes;
     variants.read_routing = (!keys.read_all_replicas).then_some(routing);

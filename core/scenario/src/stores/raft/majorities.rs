@@ -17,12 +17,12 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{GroupMembers, NO_REQUEST, Observed};
 use netsplit_machines::consensus::raft::Parameters;
 
-use super::groups;
+use super::raft_groups;
 use crate::cause::{Mechanism, Part};
 
 /// The Raft groups in which, at some point, not every replica is a member.
 pub(super) fn reconfigured_groups(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
-    groups(plan).filter(|group| {
+    raft_groups(plan).filter(|group| {
         let node = plan.shape.processes[group.first as usize].node as usize;
         let all_members = u64::from(GroupMembers::first(group.members()).members);
         let mut settings = plan.settings.iter();
@@ -41,21 +41,21 @@ pub(super) fn has_changing_membership(plan: &Plan) -> bool {
 
 /// A period with two disjoint quorums.
 #[derive(Clone, Debug)]
-struct Split {
+struct QuorumSplit {
     from: Instant,
     to: Instant,
     /// The first process of the group.
-    first: u32,
+    first_process: u32,
     /// For each side, its view of the membership and its replicas.
     sides: [(GroupMembers, u16); 2],
 }
 
 /// Every split of every group.
-struct Splits(Vec<Split>);
+struct QuorumSplits(Vec<QuorumSplit>);
 
-impl Derived for Splits {
+impl Derived for QuorumSplits {
     fn of(facts: &Facts<'_>) -> Self {
-        let splits = reconfigured_groups(facts.plan).flat_map(|group| splits(facts, group));
+        let splits = reconfigured_groups(facts.plan).flat_map(|group| find_splits(facts, group));
         Self(splits.collect())
     }
 }
@@ -70,7 +70,7 @@ impl MembershipViews {
     }
 
     /// Applies an observation. Returns true if it changes the voting members.
-    fn take(&mut self, group: &NodeShape, observation: &Observation) -> bool {
+    fn observe(&mut self, group: &NodeShape, observation: &Observation) -> bool {
         let Observed::Configured(members) = observation.what else {
             return false;
         };
@@ -93,12 +93,12 @@ impl MembershipViews {
     }
 }
 
-fn splits(facts: &Facts<'_>, group: &NodeShape) -> Vec<Split> {
+fn find_splits(facts: &Facts<'_>, group: &NodeShape) -> Vec<QuorumSplit> {
     let mut views = MembershipViews::initial(group);
-    let mut splits: Vec<Split> = Vec::new();
+    let mut splits: Vec<QuorumSplit> = Vec::new();
     let mut is_split = false;
     for observation in facts.observations_of(group) {
-        if !views.take(group, observation) {
+        if !views.observe(group, observation) {
             continue;
         }
         if let Some(current_split) = splits.last_mut().filter(|_| is_split) {
@@ -107,10 +107,10 @@ fn splits(facts: &Facts<'_>, group: &NodeShape) -> Vec<Split> {
         let sides = views.quorum_views();
         is_split = sides.len() > 1;
         if is_split {
-            splits.push(Split {
+            splits.push(QuorumSplit {
                 from: observation.at,
                 to: facts.recording.end,
-                first: group.first,
+                first_process: group.first,
                 sides: [sides[0], sides[1]],
             });
         }
@@ -122,25 +122,25 @@ fn splits(facts: &Facts<'_>, group: &NodeShape) -> Vec<Split> {
 
 /// The total time during which two majorities could commit independently, in seconds.
 pub(super) fn split_time(facts: &Facts<'_>) -> Option<f64> {
-    let splits = facts.get::<Splits>();
+    let splits = facts.get::<QuorumSplits>();
     let lengths = splits.0.iter().map(|split| split.to - split.from);
     let time = lengths.fold(Span::ZERO, |sum, length| sum + length);
     has_changing_membership(facts.plan).then(|| time.as_secs())
 }
 
-pub(crate) fn split_majorities(facts: &Facts<'_>) -> Vec<Part> {
-    let part = |split: &Split| {
+pub(crate) fn attribute_splits(facts: &Facts<'_>) -> Vec<Part> {
+    let part = |split: &QuorumSplit| {
         Mechanism::DisjointMajorities
-            .at(split.first)
+            .at(split.first_process)
             .hits(NO_REQUEST, split.from)
             .weighing((split.to - split.from).as_secs())
     };
-    facts.get::<Splits>().0.iter().map(part).collect()
+    facts.get::<QuorumSplits>().0.iter().map(part).collect()
 }
 
 /// Checks that any two majorities have a replica in common.
 pub(super) fn check_quorum_overlap(facts: &Facts<'_>) -> Judgement {
-    let splits = facts.get::<Splits>();
+    let splits = facts.get::<QuorumSplits>();
     let Some(split) = splits.0.first() else {
         let summary = "Throughout the run, any two Raft quorums (majorities) overlapped in at least one replica.";
         let observations =
@@ -158,7 +158,7 @@ pub(super) fn check_quorum_overlap(facts: &Facts<'_>) -> Judgement {
     let processes_of = |side: u16| {
         let is_on_side = move |replica: &u32| side >> replica & 1 == 1;
         let replicas = (0..u16::BITS).filter(is_on_side);
-        replicas.map(|replica| split.first + replica)
+        replicas.map(|replica| split.first_process + replica)
     };
     let descriptions = split.sides.map(|(members, side)| {
         let topology = &facts.plan.shape.topology;
@@ -185,14 +185,14 @@ pub(super) fn check_quorum_overlap(facts: &Facts<'_>) -> Judgement {
 }
 
 /// Builds one timeline per group, which shows each replica's view of the membership.
-pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+pub(super) fn membership_timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let group_timeline = |group: &NodeShape| {
         StateTimeline {
         id: format!("members-{}", group.name),
         title: format!("Members of {}", group.label),
         definition: "Shows the Raft membership configuration that each replica uses, even if that configuration is not yet committed. During joint consensus, elections and commits need separate majorities in both the old and the new configuration. A leader also tracks learners, which receive the log but do not vote."
             .to_owned(),
-        rows: rows(facts, group),
+        rows: timeline_rows(facts, group),
     }
     };
     reconfigured_groups(facts.plan)
@@ -200,10 +200,10 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         .collect()
 }
 
-fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
+fn timeline_rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     let processes = &facts.plan.shape.topology.processes;
     let mut views = MembershipViews::initial(group);
-    let mut since = vec![Instant::ZERO; views.0.len()];
+    let mut view_start_times = vec![Instant::ZERO; views.0.len()];
     let mut rows: Vec<_> = group
         .member_processes()
         .map(|process| StateTimelineRow {
@@ -214,21 +214,31 @@ fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     for observation in facts.observations_of(group) {
         if matches!(observation.what, Observed::Configured(_)) {
             let index = (observation.process - group.first) as usize;
-            let previous_span = span(views.0[index], index, since[index], observation.at);
+            let previous_span = timeline_span(
+                views.0[index],
+                index,
+                view_start_times[index],
+                observation.at,
+            );
             rows[index].spans.extend(previous_span);
-            since[index] = observation.at;
-            views.take(group, observation);
+            view_start_times[index] = observation.at;
+            views.observe(group, observation);
         }
     }
     for (index, row) in rows.iter_mut().enumerate() {
-        let final_span = span(views.0[index], index, since[index], facts.recording.end);
+        let final_span = timeline_span(
+            views.0[index],
+            index,
+            view_start_times[index],
+            facts.recording.end,
+        );
         row.spans.extend(final_span);
     }
     rows
 }
 
 /// The timeline span of one replica's view of the membership.
-fn span(
+fn timeline_span(
     members: GroupMembers,
     replica: usize,
     from: Instant,

@@ -133,6 +133,6 @@ impl StoreMode for Raft {
 }
 
 /// The stores that Raft replicates.
-fn groups(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
+fn raft_groups(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
     plan.nodes_with::<Parameters>().map(|(node, _)| node)
 }

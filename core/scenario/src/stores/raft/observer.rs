@@ -9,8 +9,8 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::consensus::raft::Parameters;
 
-use super::{groups, majorities};
-use crate::stores::leadership::{InvariantChecker, judge};
+use super::{majorities, raft_groups};
+use crate::stores::leadership::{InvariantChecker, check_property};
 
 /// The observer of Raft groups.
 pub(in crate::stores) const RAFT: Observer = Observer {
@@ -44,8 +44,8 @@ pub(in crate::stores) const RAFT: Observer = Observer {
         VerdictDefinition {
             id: "log-matching",
             name: "Log matching",
-            applies: |plan| groups(plan).next().is_some(),
-            check: |facts| judge(facts, is_group, InvariantChecker::log_matching),
+            applies: |plan| raft_groups(plan).next().is_some(),
+            check: |facts| check_property(facts, is_raft_group, InvariantChecker::log_matching),
         },
         VerdictDefinition {
             id: "one-majority",
@@ -56,7 +56,7 @@ pub(in crate::stores) const RAFT: Observer = Observer {
     ],
     timelines: &[TimelineDefinition {
         applies: majorities::has_changing_membership,
-        find: majorities::timelines,
+        find: majorities::membership_timelines,
     }],
     ..Observer::NONE
 };
@@ -67,13 +67,13 @@ fn takes_snapshots(plan: &Plan) -> bool {
 }
 
 fn snapshots_installed(facts: &Facts<'_>) -> usize {
-    groups(facts.plan)
+    raft_groups(facts.plan)
         .flat_map(|group| facts.observations_of(group))
         .filter(|observation| matches!(observation.what, Observed::Installed { .. }))
         .count()
 }
 
 /// True if `process` is the first process of a Raft group.
-fn is_group(plan: &Plan, process: u32) -> bool {
-    groups(plan).any(|group| group.first == process)
+fn is_raft_group(plan: &Plan, process: u32) -> bool {
+    raft_groups(plan).any(|group| group.first == process)
 }

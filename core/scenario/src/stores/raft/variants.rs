@@ -49,7 +49,7 @@ pub(crate) fn check_first_leader(keys: &NodeKeys, replicas: u32, path: &Path, is
 }
 
 /// The settings of a Raft store. Returns `None` in a lab, because labs deliberately use the protocol as published.
-fn group(plan: &Plan, node: usize) -> Option<(&Parameters, RaftOptions)> {
+fn raft_settings(plan: &Plan, node: usize) -> Option<(&Parameters, RaftOptions)> {
     let settings: &NodeSettings = &plan.settings[0].nodes[node];
     let options = RaftOptions::of(settings.machine.as_deref()?)?;
     (!PlanOptions::of(&plan.settings[0]).is_lab).then_some((settings.machine_as()?, options))
@@ -68,7 +68,7 @@ pub(crate) fn fails_over_as_in_paper(plan: &Plan, recording: &Recording, node: u
                 }
             )
     });
-    group(plan, node).is_some_and(|(parameters, options)| {
+    raft_settings(plan, node).is_some_and(|(parameters, options)| {
         parameters.election_min >= LONG_TIMEOUT
             && !options.sticky_followers
             && !options.announce_commits
@@ -77,7 +77,7 @@ pub(crate) fn fails_over_as_in_paper(plan: &Plan, recording: &Recording, node: u
 
 /// True if a follower read has missed a write that was acknowledged less than a heartbeat earlier.
 pub(crate) fn reads_before_heartbeat(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    let Some((parameters, options)) = group(plan, node) else {
+    let Some((parameters, options)) = raft_settings(plan, node) else {
         return false;
     };
     if options.announce_commits || !matches!(parameters.read_mode, ReadMode::Any | ReadMode::Causal)
@@ -105,7 +105,7 @@ pub(crate) fn has_random_leader_region(plan: &Plan, _: &Recording, node: usize) 
     let topology = &plan.shape.topology;
     let region = |process: u32| topology.processes[process as usize].zone.split('/').next();
     let store = &topology.nodes[node];
-    group(plan, node).is_some_and(|(_, options)| options.first_leader.is_none())
+    raft_settings(plan, node).is_some_and(|(_, options)| options.first_leader.is_none())
         && store
             .processes()
             .any(|process| region(process) != region(store.first))
@@ -113,7 +113,7 @@ pub(crate) fn has_random_leader_region(plan: &Plan, _: &Recording, node: usize) 
 
 /// True if an fsync has outlasted the election timeout.
 pub(crate) fn has_disk_stall(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    group(plan, node).is_some_and(|(parameters, _)| {
+    raft_settings(plan, node).is_some_and(|(parameters, _)| {
         longest_disk_stall(recording, node) > parameters.election_min
     })
 }
@@ -133,6 +133,6 @@ pub(crate) fn reads_at_unconfirmed_leader(plan: &Plan, node: usize) -> bool {
 
 /// The read mode of a store with several replicas.
 fn read_mode(plan: &Plan, node: usize) -> Option<ReadMode> {
-    let (parameters, _) = group(plan, node)?;
+    let (parameters, _) = raft_settings(plan, node)?;
     (plan.shape.topology.nodes[node].replicas > 1).then_some(parameters.read_mode)
 }

@@ -10,7 +10,7 @@ use netsplit_engine::vocabulary::{Observed, Outcome, ReportName, Verb, written_b
 use netsplit_machines::replication::{Input, Output, Record, Single, SingleReply};
 
 use super::SingleSettings;
-use super::keys::Keys;
+use super::keys::Deduplicator;
 
 /// The machine and its disk.
 #[derive(Default)]
@@ -22,7 +22,7 @@ pub(super) struct SingleDriver {
     /// A buffer that every step reuses.
     outputs: Vec<Output<TaskId>>,
     /// Each request writes a unique value, so its record serves as its idempotency key.
-    keys: Option<Keys<Record>>,
+    idempotency_keys: Option<Deduplicator<Record>>,
 }
 
 /// A reply that waits for the disk.
@@ -35,7 +35,7 @@ struct PendingReply {
 }
 
 impl PendingReply {
-    fn send(self, keys: Option<&mut Keys<Record>>, run: &mut dyn Runtime) {
+    fn send(self, keys: Option<&mut Deduplicator<Record>>, run: &mut dyn Runtime) {
         let (outcome, value) = match self.reply {
             SingleReply::Value(value) => (Outcome::Success, value.unwrap_or(0)),
             SingleReply::Written => (Outcome::Success, 0),
@@ -44,7 +44,7 @@ impl PendingReply {
         run.reply(self.task, outcome, value);
         if let Some((keys, record)) = keys.zip(self.write) {
             let request = record.value.saturating_sub(written_by(0));
-            keys.finish(record, request, (outcome, 0), run);
+            keys.record_outcome(record, request, (outcome, 0), run);
         }
     }
 }
@@ -53,7 +53,7 @@ impl SingleDriver {
     pub(super) fn new(settings: &SingleSettings) -> Self {
         Self {
             durable: settings.durable,
-            keys: settings.idempotency.clone().map(Keys::new),
+            idempotency_keys: settings.idempotency.clone().map(Deduplicator::new),
             ..Self::default()
         }
     }
@@ -83,7 +83,7 @@ impl SingleDriver {
         }
         self.outputs = outputs;
         begin_sync(&mut self.disk, run);
-        self.report(run);
+        self.report_gauges(run);
     }
 
     fn send_reply(&mut self, reply: PendingReply, needs_sync: bool, run: &mut dyn Runtime) {
@@ -93,11 +93,11 @@ impl SingleDriver {
             Some(reply)
         };
         if let Some(reply) = ready_reply {
-            reply.send(self.keys.as_mut(), run);
+            reply.send(self.idempotency_keys.as_mut(), run);
         }
     }
 
-    fn report(&self, run: &mut dyn Runtime) {
+    fn report_gauges(&self, run: &mut dyn Runtime) {
         run.report(&[
             (ReportName::Keys, self.machine.keys()),
             (ReportName::Unsynced, self.machine.unsynced()),
@@ -113,7 +113,7 @@ impl Driver for SingleDriver {
                 latest.insert(record.key, record);
             });
         self.machine = Single::recover(&log);
-        self.report(run);
+        self.report_gauges(run);
     }
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
@@ -122,8 +122,11 @@ impl Driver for SingleDriver {
             key,
             value: request.written(),
         };
-        let keys = self.keys.as_mut().filter(|_| request.verb.mutates());
-        if keys.is_some_and(|keys| !keys.admits(task, record, run)) {
+        let keys = self
+            .idempotency_keys
+            .as_mut()
+            .filter(|_| request.verb.mutates());
+        if keys.is_some_and(|keys| !keys.admit_write(task, record, run)) {
             return;
         }
         let input = match request.verb {
@@ -150,7 +153,7 @@ impl Driver for SingleDriver {
         let records = self.disk.end_sync();
         self.step(Input::Synced { records }, run);
         while let Some(reply) = self.disk.next_ready() {
-            reply.send(self.keys.as_mut(), run);
+            reply.send(self.idempotency_keys.as_mut(), run);
         }
     }
 
@@ -161,11 +164,11 @@ impl Driver for SingleDriver {
             }
         }
         self.disk.crash();
-        if let Some(keys) = &mut self.keys {
+        if let Some(keys) = &mut self.idempotency_keys {
             keys.crash(self.disk.durable());
         }
         self.machine = Single::default();
-        self.report(run);
+        self.report_gauges(run);
     }
 
     fn lose_disk(&mut self) {

@@ -7,14 +7,16 @@ use netsplit_engine::payload::Payload;
 use netsplit_engine::vocabulary::{EventId, HealthChange, Observed, Outcome, RequestKind};
 use netsplit_machines::events::{EventChange, Input, Output};
 
-use super::{BrokerDriver, RetainedEvent, TimerPurpose, driver_timer, observe, observe_published};
-use crate::node_kinds::broker::log::{Enclosed, Log, Published, Record};
+use super::{
+    BrokerDriver, RetainedEvent, TimerPurpose, driver_timer, observe_event, observe_published,
+};
+use crate::node_kinds::broker::log::{Log, LogRecord, PublishedEvent, TransactionalEvents};
 use crate::node_kinds::broker::members::GroupInput;
 use crate::node_kinds::broker::plan::SubscriptionPlan;
 
 impl BrokerDriver {
     /// Records a stored event as published and passes it to its subscriptions.
-    pub(super) fn announce(&mut self, event: &Request, run: &mut dyn Runtime) {
+    pub(super) fn publish_stored_event(&mut self, event: &Request, run: &mut dyn Runtime) {
         observe_published(event, run);
         self.dispatch(event, run);
     }
@@ -30,7 +32,7 @@ impl BrokerDriver {
                 event: id.number(),
                 key: event.key,
             };
-            self.step(index, input, run);
+            self.step_subscription(index, input, run);
         }
     }
 
@@ -42,7 +44,7 @@ impl BrokerDriver {
         let new_event = RetainedEvent {
             request: *event,
             references: 0,
-            since: run.now(),
+            retained_at: run.now(),
         };
         entry.or_insert(new_event).references += 1;
         self.backlog += 1;
@@ -50,11 +52,11 @@ impl BrokerDriver {
     }
 
     /// Passes an input to a subscription and executes its outputs.
-    pub(super) fn step(&mut self, index: usize, input: Input, run: &mut dyn Runtime) {
-        self.steps(index, [input], run);
+    pub(super) fn step_subscription(&mut self, index: usize, input: Input, run: &mut dyn Runtime) {
+        self.apply_inputs(index, [input], run);
     }
 
-    pub(super) fn steps(
+    pub(super) fn apply_inputs(
         &mut self,
         index: usize,
         inputs: impl IntoIterator<Item = Input>,
@@ -68,22 +70,28 @@ impl BrokerDriver {
             self.execute_output(index, output, run);
         }
         self.log.begin_sync(run);
-        self.report(run);
+        self.report_backlog(run);
     }
 
     fn execute_output(&mut self, index: usize, output: Output, run: &mut dyn Runtime) {
-        let to = self.settings.subscriptions[index].route;
+        let route = self.settings.subscriptions[index].route;
         match output {
             Output::Deliver { event, delivery } => self.deliver(index, event, delivery, run),
             Output::Pause { event, pause } => {
                 let generation = self.register_timer(TimerPurpose::Redelivery(index, event));
                 run.wake_after(pause, driver_timer(generation));
             }
-            Output::Commit(event) => self.log.forget(index, event, run),
-            Output::Done(event) => self.release_event(event, EventChange::Acknowledged { to }, run),
-            Output::Dead(event) => self.release_event(event, EventChange::Dead { to }, run),
-            Output::Lost(event) => self.release_event(event, EventChange::Dropped { to }, run),
-            Output::Expired(event) => self.release_event(event, EventChange::Expired { to }, run),
+            Output::Commit(event) => self.log.commit_consumption(index, event, run),
+            Output::Done(event) => {
+                self.release_event(event, EventChange::Acknowledged { to: route }, run)
+            }
+            Output::Dead(event) => self.release_event(event, EventChange::Dead { to: route }, run),
+            Output::Lost(event) => {
+                self.release_event(event, EventChange::Dropped { to: route }, run)
+            }
+            Output::Expired(event) => {
+                self.release_event(event, EventChange::Expired { to: route }, run)
+            }
         }
     }
 
@@ -95,19 +103,20 @@ impl BrokerDriver {
         else {
             return;
         };
-        let to = self.settings.subscriptions[index].route;
-        observe(&event, EventChange::Delivered { to }, run);
+        let route = self.settings.subscriptions[index].route;
+        observe_event(&event, EventChange::Delivered { to: route }, run);
         let request = Request {
             attempt: delivery.min(u32::from(u16::MAX)) as u16,
             original: event.original && delivery == 1,
             ..event
         };
         run.start(index as u16, &request);
-        let id = (event.event_id().number(), request.attempt);
+        let delivery_id = (event.event_id().number(), request.attempt);
         if let Some(group) = self.groups.get_mut(&index)
-            && let Some(interval) = group.delivered(id, self.subscriptions[index].lane(event.key))
+            && let Some(interval) =
+                group.begin_delivery(delivery_id, self.subscriptions[index].lane(event.key))
         {
-            let generation = self.register_timer(TimerPurpose::PollDue(index, id));
+            let generation = self.register_timer(TimerPurpose::PollDue(index, delivery_id));
             run.set_timer(driver_timer(generation), interval, interval);
         }
     }
@@ -117,8 +126,8 @@ impl BrokerDriver {
         let Some(retained_event) = self.events.get_mut(&event) else {
             return;
         };
-        observe(&retained_event.request, change, run);
-        run.left(retained_event.since);
+        observe_event(&retained_event.request, change, run);
+        run.left(retained_event.retained_at);
         self.backlog -= 1;
         retained_event.references -= 1;
         if retained_event.references == 0 {
@@ -135,7 +144,7 @@ impl BrokerDriver {
     ) {
         let (events, now) = (&self.events, run.local_now());
         let is_open = |event| events.contains_key(&event);
-        if let Some(delay) = self.ages.add(event, (arrived_at, now), is_open) {
+        if let Some(delay) = self.retention.track(event, (arrived_at, now), is_open) {
             self.schedule_retention_check(event.topic(), delay, run);
         }
     }
@@ -147,10 +156,10 @@ impl BrokerDriver {
 
     /// Drops the events of a topic that are too old.
     pub(super) fn drop_expired(&mut self, topic: RequestKind, run: &mut dyn Runtime) {
-        let (expired_events, next_check) = self.ages.take_expired(topic, run.local_now());
+        let (expired_events, next_check) = self.retention.take_expired(topic, run.local_now());
         for index in self.subscription_indices(topic) {
             let inputs: Vec<_> = expired_events.iter().copied().map(Input::Expired).collect();
-            self.steps(index, inputs, run);
+            self.apply_inputs(index, inputs, run);
         }
         if let Some(delay) = next_check {
             self.schedule_retention_check(topic, delay, run);
@@ -167,7 +176,7 @@ impl BrokerDriver {
         };
         let outputs = group.step(run.monotonic_now(), input);
         let SubscriptionPlan { topic, route, .. } = self.settings.subscriptions[index];
-        if let Some(process) = outputs.stalled {
+        if let Some(process) = outputs.stalled_process {
             let change = HealthChange::MissedPoll;
             run.observe(Observed::Health {
                 of: process,
@@ -182,15 +191,17 @@ impl BrokerDriver {
             });
         }
         let inputs = outputs.changes.iter();
-        let mut inputs: Vec<_> = inputs.filter_map(|change| group.input(*change)).collect();
+        let mut inputs: Vec<_> = inputs
+            .filter_map(|change| group.subscription_input(*change))
+            .collect();
         if let GroupInput::Heard { process, .. } = input {
             inputs.extend(group.heartbeat_inputs(process));
         }
-        for (wake, delay) in outputs.wakes {
+        for (wake, delay) in outputs.session_timers {
             let generation = self.register_timer(TimerPurpose::SessionTimeout(index, wake));
             run.set_timer(driver_timer(generation), delay, delay);
         }
-        self.steps(index, inputs, run);
+        self.apply_inputs(index, inputs, run);
     }
 
     /// Starts the consumer groups. Only assigned partitions may deliver.
@@ -198,8 +209,8 @@ impl BrokerDriver {
         let indices: Vec<_> = self.groups.keys().copied().collect();
         for index in indices {
             let partitions = self.settings.subscriptions[index].settings.parallel;
-            let close_inputs = self.groups[&index].closed(partitions);
-            self.steps(index, close_inputs, run);
+            let close_inputs = self.groups[&index].initial_close_inputs(partitions);
+            self.apply_inputs(index, close_inputs, run);
             self.step_group(
                 index,
                 GroupInput::Up {
@@ -220,11 +231,11 @@ impl BrokerDriver {
         if let Log::Replicated(log) = &self.log
             && log.replica.leads().is_none()
         {
-            return run.reply(task, Outcome::NotLeader, log.hint());
+            return run.reply(task, Outcome::NotLeader, log.leader_hint());
         }
         run.reply(task, Outcome::Success, 0);
         // A new leader assigns partitions only once it can deliver. Until then it assumes that all consumers are up.
-        if matches!(&self.log, Log::Replicated(log) if !log.delivers()) {
+        if matches!(&self.log, Log::Replicated(log) if !log.can_deliver()) {
             return;
         }
         let indices: Vec<_> = self.groups.keys().copied().collect();
@@ -255,36 +266,36 @@ impl BrokerDriver {
         topics: u32,
         run: &mut dyn Runtime,
     ) {
-        let mut enclosed = Enclosed {
-            cause: *cause,
-            topics,
-            numbers: (0, 1),
+        let mut transactional_events = TransactionalEvents {
+            consumed_event: *cause,
+            packed_topics: topics,
+            numbering: (0, 1),
         };
         if topics == 0 {
             return;
         }
         if let Log::Replicated(log) = &mut self.log {
             let since = Instant::ZERO;
-            let record = Record::Handled {
+            let record = LogRecord::Handled {
                 subscription,
-                enclosed,
+                enclosed: transactional_events,
                 since,
             };
             return log.append(record, run);
         }
-        enclosed.numbers.0 = self.last_event_number + 1;
-        for event in enclosed.events() {
+        transactional_events.numbering.0 = self.last_event_number + 1;
+        for event in transactional_events.events() {
             self.last_event_number += 1;
             if let Log::Disk(log) = &mut self.log {
                 // No publisher waits for an acknowledgement.
-                let published = Published {
+                let published = PublishedEvent {
                     event,
                     call: event.call,
-                    since: run.local_now(),
+                    arrived_at: run.local_now(),
                 };
                 log.publish(TaskId::default(), published);
             } else {
-                self.announce(&event, run);
+                self.publish_stored_event(&event, run);
             }
         }
     }

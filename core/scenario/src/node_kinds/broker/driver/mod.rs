@@ -15,8 +15,8 @@ use netsplit_machines::detection::Wake;
 use netsplit_machines::events::{End, EventChange, Input, Subscription};
 
 use super::ages::RetentionTracker;
-use super::log::{self, Log, Published};
-use super::members::{DeliveryId, GroupInput, Members};
+use super::log::{self, Log, PublishedEvent};
+use super::members::{DeliveryId, GroupInput, GroupMembership};
 use super::plan::{Settings, SubscriptionPlan};
 
 /// A broker's subscriptions and the events that they still need.
@@ -24,19 +24,19 @@ pub(super) struct BrokerDriver {
     settings: Settings,
     subscriptions: Vec<Subscription>,
     /// The consumer group of each subscription that has one.
-    groups: SortedMap<usize, Members>,
+    groups: SortedMap<usize, GroupMembership>,
     /// The index range of each topic's subscriptions.
-    topics: SortedMap<RequestKind, Range<usize>>,
+    subscriptions_by_topic: SortedMap<RequestKind, Range<usize>>,
     /// Events by number, as long as any subscription needs them.
     events: SortedMap<u32, RetainedEvent>,
     /// The events that are subject to retention.
-    ages: RetentionTracker,
+    retention: RetentionTracker,
     log: Log,
     /// The publish calls seen so far, for the idempotent producer. A replicated log keeps its own set.
-    known: SortedSet<CallId>,
+    seen_publish_calls: SortedSet<CallId>,
     /// The purpose of each running timer, by generation.
     timer_purposes: SortedMap<u32, TimerPurpose>,
-    timers: u32,
+    timer_generation: u32,
     /// The last event number. It survives restarts, so numbers are never reused.
     last_event_number: u32,
     /// Number of unfinished events, counted once per subscription.
@@ -66,27 +66,30 @@ struct RetainedEvent {
     /// The number of subscriptions that still need the event.
     references: u32,
     /// When the event entered memory.
-    since: Instant,
+    retained_at: Instant,
 }
 
 impl BrokerDriver {
     /// Creates the driver of process `number`.
     pub(super) fn new(settings: Settings, number: u32) -> Self {
-        let mut topics: SortedMap<_, Range<usize>> = SortedMap::new();
+        let mut subscriptions_by_topic: SortedMap<_, Range<usize>> = SortedMap::new();
         for (index, subscription) in settings.subscriptions.iter().enumerate() {
-            topics.entry(subscription.topic).or_insert(index..index).end = index + 1;
+            subscriptions_by_topic
+                .entry(subscription.topic)
+                .or_insert(index..index)
+                .end = index + 1;
         }
         Self {
-            subscriptions: subscriptions(&settings.subscriptions),
-            groups: groups(&settings.subscriptions),
-            ages: RetentionTracker::new(&settings.subscriptions),
+            subscriptions: new_subscriptions(&settings.subscriptions),
+            groups: new_consumer_groups(&settings.subscriptions),
+            retention: RetentionTracker::new(&settings.subscriptions),
             log: Log::new(&settings, number),
             settings,
-            topics,
+            subscriptions_by_topic,
             events: SortedMap::new(),
-            known: SortedSet::new(),
+            seen_publish_calls: SortedSet::new(),
             timer_purposes: SortedMap::new(),
-            timers: 0,
+            timer_generation: 0,
             last_event_number: 0,
             backlog: 0,
         }
@@ -94,23 +97,23 @@ impl BrokerDriver {
 
     /// Handles a publish request at an unreplicated broker.
     fn handle_publish(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
-        if self.settings.idempotent && !self.known.insert(request.call) {
+        if self.settings.idempotent && !self.seen_publish_calls.insert(request.call) {
             return self.acknowledge_duplicate(task, run);
         }
         self.last_event_number += 1;
         let topic = request.event_id().topic();
-        let event = log::event(request, topic, self.last_event_number);
+        let event = log::delivery_request(request, topic, self.last_event_number);
         if let Log::Disk(log) = &mut self.log {
-            let published = Published {
+            let published = PublishedEvent {
                 event,
                 call: request.call,
-                since: run.local_now(),
+                arrived_at: run.local_now(),
             };
             log.publish(task, published);
             self.log.begin_sync(run);
         } else {
             run.reply(task, Outcome::Success, 0);
-            self.announce(&event, run);
+            self.publish_stored_event(&event, run);
         }
     }
 
@@ -135,7 +138,7 @@ impl BrokerDriver {
         for (task, event) in durable_publishes {
             run.reply(task, Outcome::Success, 0);
             if let Some(event) = event {
-                self.announce(&event, run);
+                self.publish_stored_event(&event, run);
             }
         }
         self.log.begin_sync(run);
@@ -147,7 +150,10 @@ impl BrokerDriver {
     }
 
     fn subscription_indices(&self, topic: RequestKind) -> Range<usize> {
-        self.topics.get(&topic).cloned().unwrap_or_default()
+        self.subscriptions_by_topic
+            .get(&topic)
+            .cloned()
+            .unwrap_or_default()
     }
 
     /// The subscription that delivers an event on a route.
@@ -158,12 +164,12 @@ impl BrokerDriver {
 
     /// Registers the purpose of a timer and returns its generation.
     fn register_timer(&mut self, purpose: TimerPurpose) -> u32 {
-        self.timers += 1;
-        self.timer_purposes.insert(self.timers, purpose);
-        self.timers
+        self.timer_generation += 1;
+        self.timer_purposes.insert(self.timer_generation, purpose);
+        self.timer_generation
     }
 
-    fn report(&self, run: &mut dyn Runtime) {
+    fn report_backlog(&self, run: &mut dyn Runtime) {
         run.note_load();
         run.report(&[(ReportName::Backlog, self.backlog)]);
     }
@@ -179,25 +185,25 @@ fn driver_timer(generation: u32) -> TimerKey {
 
 fn observe_published(event: &Request, run: &mut dyn Runtime) {
     let request = event.request;
-    observe(event, EventChange::Published { request }, run);
+    observe_event(event, EventChange::Published { request }, run);
 }
 
-fn subscriptions(plans: &[SubscriptionPlan]) -> Vec<Subscription> {
+fn new_subscriptions(plans: &[SubscriptionPlan]) -> Vec<Subscription> {
     let settings = plans.iter().map(|plan| plan.settings);
     settings.map(Subscription::new).collect()
 }
 
 /// Creates the consumer groups, keyed by subscription index.
-fn groups(plans: &[SubscriptionPlan]) -> SortedMap<usize, Members> {
+fn new_consumer_groups(plans: &[SubscriptionPlan]) -> SortedMap<usize, GroupMembership> {
     let indexed_plans = plans.iter().enumerate();
     let groups = indexed_plans.filter_map(|(index, plan)| {
-        let members = Members::new(plan.group?, plan.settings.parallel);
+        let members = GroupMembership::new(plan.group?, plan.settings.parallel);
         Some((index, members))
     });
     groups.collect()
 }
 
-fn observe(event: &Request, change: EventChange, run: &mut dyn Runtime) {
+fn observe_event(event: &Request, change: EventChange, run: &mut dyn Runtime) {
     let event = event.event_id();
     run.observe(Observed::Event { event, change });
 }
@@ -238,27 +244,29 @@ impl Driver for BrokerDriver {
         output_topics: u32,
         run: &mut dyn Runtime,
     ) {
-        let index = program as usize;
+        let subscription_index = program as usize;
         let end = match outcome {
             _ if outcome.is_success() => End::Acknowledged,
             // The partition's owner is down, and no other member may get the event before a rebalance.
-            Outcome::Refused if self.groups.contains_key(&index) => End::Unreached,
+            Outcome::Refused if self.groups.contains_key(&subscription_index) => End::Unreached,
             _ => End::Failed,
         };
         let (number, delivery) = (event.event_id().number(), event.attempt.into());
-        if let Some(group) = self.groups.get_mut(&index) {
-            group.finished((number, event.attempt));
+        if let Some(group) = self.groups.get_mut(&subscription_index) {
+            group.end_delivery((number, event.attempt));
         }
         // Discard the output events of a delivery that the broker has abandoned.
-        if end == End::Acknowledged && self.subscriptions[index].awaits(number, delivery) {
-            self.store_transactional_events(index, event, output_topics, run);
+        if end == End::Acknowledged
+            && self.subscriptions[subscription_index].awaits(number, delivery)
+        {
+            self.store_transactional_events(subscription_index, event, output_topics, run);
         }
         let input = Input::Ended {
             event: number,
             delivery,
             end,
         };
-        self.step(index, input, run);
+        self.step_subscription(subscription_index, input, run);
         self.drain_log_events(run);
     }
 
@@ -278,7 +286,7 @@ impl Driver for BrokerDriver {
         }
         match self.timer_purposes.remove(&key.setting) {
             Some(TimerPurpose::Redelivery(index, event)) => {
-                self.step(index, Input::Waited(event), run);
+                self.step_subscription(index, Input::Waited(event), run);
             }
             Some(TimerPurpose::SessionTimeout(index, wake)) => {
                 self.step_group(index, GroupInput::Woken(wake), run);
@@ -310,7 +318,7 @@ impl Driver for BrokerDriver {
             Log::Replicated(log) => log.crash(run),
         }
         self.record_lost_events(run);
-        self.clear(run);
+        self.clear_volatile_state(run);
     }
 
     fn lose_disk(&mut self) {
@@ -318,7 +326,7 @@ impl Driver for BrokerDriver {
     }
 
     fn records(&self) -> u64 {
-        self.log.records() + self.events.len() as u64
+        self.log.record_count() + self.events.len() as u64
     }
 
     fn stored_events(&self) -> Vec<(u16, u32)> {
@@ -331,8 +339,11 @@ impl Driver for BrokerDriver {
                     })
                     .collect()
             }
-            Log::Disk(log) => self.open(log.disk.durable()).into_keys().collect(),
-            Log::Replicated(log) => self.open(&log.records()).into_keys().collect(),
+            Log::Disk(log) => self
+                .unfinished_events(log.disk.durable())
+                .into_keys()
+                .collect(),
+            Log::Replicated(log) => self.unfinished_events(&log.records()).into_keys().collect(),
         };
         let plans = &self.settings.subscriptions;
         unfinished_events
@@ -388,7 +399,7 @@ impl Driver for BrokerDriver {
     fn under_way(&self) -> Vec<Instant> {
         let events = self.events.values();
         let arrival_times =
-            events.map(|event| std::iter::repeat_n(event.since, event.references as usize));
+            events.map(|event| std::iter::repeat_n(event.retained_at, event.references as usize));
         arrival_times.flatten().collect()
     }
 

@@ -6,12 +6,12 @@ use netsplit_engine::observer::{Derived, Facts, IN_TRANSIT};
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
 use netsplit_machines::replication::in_sync::Acknowledge;
 
-use super::histories::{DeliveryHistories, DeliveryHistory, Fate};
+use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
 use crate::node_kinds::broker::plan::Settings;
 
 /// The state of a pending event.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Pending {
+pub(super) enum PendingState {
     /// The event is stored durably, or its delivery is in progress.
     Safe,
     /// The event exists only in memory, or its survival depends on the next leader election.
@@ -21,7 +21,7 @@ pub(super) enum Pending {
 }
 
 #[derive(Clone, Copy)]
-struct Storage {
+struct BrokerStorage {
     /// The leader of the highest term, or the only process.
     leader: u32,
     /// True if the broker acknowledges an event only after an fsync.
@@ -29,19 +29,19 @@ struct Storage {
 }
 
 /// The storage of each broker, by its first process.
-struct Brokers(SortedMap<u32, Storage>);
+struct StorageByBroker(SortedMap<u32, BrokerStorage>);
 
-impl Derived for Brokers {
+impl Derived for StorageByBroker {
     fn of(facts: &Facts<'_>) -> Self {
         let storage = |(node, settings): (&NodeShape, &Settings)| {
-            let (leader, is_durable) = match settings.replicated {
+            let (leader, is_durable) = match settings.replication {
                 None => (node.first, settings.durable),
                 Some(log) => (
                     last_leader(facts, node),
                     log.acknowledge != Acknowledge::None,
                 ),
             };
-            (node.first, Storage { leader, is_durable })
+            (node.first, BrokerStorage { leader, is_durable })
         };
         Self(facts.plan.nodes_with().map(storage).collect())
     }
@@ -61,45 +61,46 @@ fn last_leader(facts: &Facts<'_>, broker: &NodeShape) -> u32 {
 }
 
 /// Classifies an event that its subscriber has not processed, and that its broker has not reported as discarded.
-pub(super) fn classify(facts: &Facts<'_>, history: &DeliveryHistory) -> Pending {
+pub(super) fn classify(facts: &Facts<'_>, history: &DeliveryHistory) -> PendingState {
     let (shape, unfinished) = (&facts.plan.shape, &facts.recording.unfinished);
-    let route = &shape.routes[history.to as usize];
+    let route = &shape.routes[history.route as usize];
     let broker = &shape.topology.nodes[route.from as usize];
-    let Storage { leader, is_durable } = facts.get::<Brokers>().0[&broker.first];
-    let has_work = |node| history.delivered.is_some() && unfinished.has_at(history.request, node);
+    let BrokerStorage { leader, is_durable } = facts.get::<StorageByBroker>().0[&broker.first];
+    let has_work =
+        |node| history.first_delivered_at.is_some() && unfinished.has_at(history.request, node);
     let is_recent = |at| facts.recording.end - at < IN_TRANSIT;
-    let is_in_transit = history.delivered.is_some_and(is_recent);
+    let is_in_transit = history.first_delivered_at.is_some_and(is_recent);
     if has_work(route.to) || has_work(route.from) && is_in_transit {
-        return Pending::Safe;
+        return PendingState::Safe;
     }
     let stores_event =
-        |process| unfinished.stores_event(process, history.to, history.event.number());
+        |process| unfinished.stores_event(process, history.route, history.event.number());
     // If the leader is down, any running replica may succeed it.
     let replicas = broker.first..broker.first + broker.members();
     let mut successors = replicas
         .filter(|process| unfinished.is_unready(leader) && !unfinished.is_unready(*process));
     if successors.any(|process| stores_event(process) != stores_event(leader)) {
-        Pending::AtRisk
-    } else if stores_event(leader) && (is_durable || is_recent(history.published)) {
-        Pending::Safe
+        PendingState::AtRisk
+    } else if stores_event(leader) && (is_durable || is_recent(history.published_at)) {
+        PendingState::Safe
     } else if stores_event(leader) || has_work(route.from) || is_in_transit {
-        Pending::AtRisk
+        PendingState::AtRisk
     } else {
-        Pending::Lost
+        PendingState::Lost
     }
 }
 
-/// Describes the events that [`at_risk`] counts.
-pub(super) const AT_RISK: &str = "events that may not be durable";
+/// Describes the events that [`at_risk_count`] counts.
+pub(super) const AT_RISK_DESCRIPTION: &str = "events that may not be durable";
 
 /// The number of pending deliveries that are not safe, and so keep an objective from passing.
-pub(super) fn at_risk(facts: &Facts<'_>) -> usize {
+pub(super) fn at_risk_count(facts: &Facts<'_>) -> usize {
     let histories = facts.get::<DeliveryHistories>();
     let pending = histories
         .0
         .iter()
-        .filter(|history| history.fate() == Fate::Pending);
+        .filter(|history| history.outcome() == DeliveryOutcome::Pending);
     pending
-        .filter(|history| classify(facts, history) != Pending::Safe)
+        .filter(|history| classify(facts, history) != PendingState::Safe)
         .count()
 }

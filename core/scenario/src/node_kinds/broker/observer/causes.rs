@@ -5,7 +5,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
 use netsplit_machines::events::EventChange;
 
-use super::histories::{DeliveryHistories, DeliveryHistory, Fate};
+use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
 use super::longest_backlog;
 use crate::cause::{Cause, Mechanism, Part};
 
@@ -22,7 +22,7 @@ pub(crate) fn peak_backlog(facts: &Facts<'_>) -> Vec<Part> {
         .filter(|history| {
             history
                 .finished_at()
-                .is_none_or(|at| at > histories[peak_index].published)
+                .is_none_or(|at| at > histories[peak_index].published_at)
         })
         .collect();
     let time_span = |time: &dyn Fn(&DeliveryHistory) -> Instant| {
@@ -31,7 +31,7 @@ pub(crate) fn peak_backlog(facts: &Facts<'_>) -> Vec<Part> {
     };
     let arrival_span =
         time_span(&|history| facts.recording.operations[history.request as usize].arrived);
-    let mechanism = if arrival_span > time_span(&|history| history.published) * BURST_FACTOR {
+    let mechanism = if arrival_span > time_span(&|history| history.published_at) * BURST_FACTOR {
         Mechanism::Burst
     } else {
         Mechanism::Unknown
@@ -40,26 +40,26 @@ pub(crate) fn peak_backlog(facts: &Facts<'_>) -> Vec<Part> {
         .iter()
         .map(|history| {
             mechanism
-                .on(history.to)
-                .hits(history.request, history.published)
+                .on(history.route)
+                .hits(history.request, history.published_at)
         })
         .collect()
 }
 
 /// The reason why a broker finished with an event that was never handled.
 fn loss_cause(history: &DeliveryHistory) -> Cause {
-    let mechanism = match history.end {
+    let mechanism = match history.final_change {
         Some((EventChange::Expired { .. }, _)) => Mechanism::Expired,
         Some((EventChange::Dead { .. }, _)) => Mechanism::DeadLetter,
-        _ if history.deliveries == 1 => Mechanism::AtMostOnce,
+        _ if history.delivery_count == 1 => Mechanism::AtMostOnce,
         _ => Mechanism::Discarded,
     };
-    mechanism.on(history.to)
+    mechanism.on(history.route)
 }
 
 pub(crate) fn lost_events(facts: &Facts<'_>) -> Vec<Part> {
     let part = |history: &DeliveryHistory| {
-        let Fate::Lost(at) = history.fate() else {
+        let DeliveryOutcome::Lost(at) = history.outcome() else {
             return None;
         };
         Some(loss_cause(history).hits(history.request, at))
@@ -74,15 +74,15 @@ pub(crate) fn lost_events(facts: &Facts<'_>) -> Vec<Part> {
 
 pub(crate) fn repeated_events(facts: &Facts<'_>) -> Vec<Part> {
     let part = |history: &DeliveryHistory| {
-        let mechanism = if history.deliveries > 1 {
+        let mechanism = if history.delivery_count > 1 {
             Mechanism::Redelivered
         } else {
             Mechanism::DuplicatedMessage
         };
         Some(
             mechanism
-                .on(history.to)
-                .hits(history.request, history.handled[1]?),
+                .on(history.route)
+                .hits(history.request, history.handled_at[1]?),
         )
     };
     facts
@@ -97,17 +97,17 @@ pub(crate) fn repeated_events(facts: &Facts<'_>) -> Vec<Part> {
 pub(crate) fn misdeliveries(facts: &Facts<'_>) -> SortedMap<u32, Cause> {
     let (mut causes, mut last_handled) = (SortedMap::new(), SortedMap::new());
     for history in &facts.get::<DeliveryHistories>().0 {
-        if let Some(handled_at) = history.handled[0] {
+        if let Some(handled_at) = history.handled_at[0] {
             let previous_at = last_handled
-                .entry((history.request, history.to))
+                .entry((history.request, history.route))
                 .or_insert(handled_at);
             if handled_at < *previous_at {
                 causes
                     .entry(history.request)
-                    .or_insert(Mechanism::Reordered.on(history.to));
+                    .or_insert(Mechanism::Reordered.on(history.route));
             }
             *previous_at = handled_at.max(*previous_at);
-        } else if history.end.is_some() {
+        } else if history.final_change.is_some() {
             causes.insert(history.request, loss_cause(history));
         }
     }

@@ -9,11 +9,11 @@ use netsplit_engine::observer::{Facts, MetricDefinition, Shown, mean, no_note, q
 use netsplit_engine::plan::{Op, Plan, Program};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
-use super::histories::{DeliveryHistories, DeliveryHistory, Fate};
-use super::transforms::{published, transforms};
-use crate::censoring::cut_off;
+use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
+use super::transforms::{event_counts_by_request, transforms};
+use crate::censoring::censoring_time;
 use crate::node_kinds::broker::plan::Settings;
-use crate::node_kinds::table::excluded_delay;
+use crate::node_kinds::table::excluded_delay_note;
 
 pub(super) const METRICS: [MetricDefinition; 3] = [
     MetricDefinition {
@@ -26,10 +26,10 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         text: "End-to-end latency (p99): the time from a request's first event until subscribers had processed every event that the request caused. If some of a request's events are never processed, the request's end-to-end latency is measured up to the end of the run. Requests with a lost or dead-lettered event are excluded from end-to-end latency, and so is an event that is still in an outbox.",
         applies: has_several_deliveries,
         measure: |facts| {
-            let [p99] = quantiles(&mut chains(facts), [0.99]);
+            let [p99] = quantiles(&mut chain_durations(facts), [0.99]);
             p99.map(Span::as_secs)
         },
-        note: excluded_delay,
+        note: excluded_delay_note,
     },
     MetricDefinition {
         id: "chain_mean",
@@ -40,8 +40,8 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "The mean time from a request's first event until subscribers had processed every event that the request caused.",
         applies: has_several_deliveries,
-        measure: |facts| mean(&chains(facts)),
-        note: excluded_delay,
+        measure: |facts| mean(&chain_durations(facts)),
+        note: excluded_delay_note,
     },
     MetricDefinition {
         id: "published_twice",
@@ -52,7 +52,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Duplicate publishes: the number of requests in the measurement window whose event a broker stored more than once because the publisher retried. Events from an outbox or an endpoint handler are not counted, so with those, zero is not reported; see `events_repeated`.",
         applies: |plan| plan.nodes_with::<Settings>().next().is_some(),
-        measure: published_twice,
+        measure: count_duplicate_publishes,
         note: no_note,
     },
 ];
@@ -65,19 +65,19 @@ fn has_several_deliveries(plan: &Plan) -> bool {
 }
 
 /// For each request in the measurement window, the time from its first event until all of its events were handled.
-fn chains(facts: &Facts<'_>) -> Vec<Span> {
-    let ((from, to), end) = (facts.window(), cut_off(facts));
-    let finished_at = |history: &DeliveryHistory| match history.fate() {
-        Fate::Handled => history.handled[0],
-        Fate::Pending => Some(end),
-        Fate::DeadLettered | Fate::Lost(_) => None,
+fn chain_durations(facts: &Facts<'_>) -> Vec<Span> {
+    let ((from, to), end) = (facts.window(), censoring_time(facts));
+    let finished_at = |history: &DeliveryHistory| match history.outcome() {
+        DeliveryOutcome::Handled => history.handled_at[0],
+        DeliveryOutcome::Pending => Some(end),
+        DeliveryOutcome::DeadLettered | DeliveryOutcome::Lost(_) => None,
     };
     // Maps a request to the times when its first event was published and its last event finished. The end time is `None` if an event failed.
     let mut chains: SortedMap<u32, (Instant, Option<Instant>)> = SortedMap::new();
     for history in &facts.get::<DeliveryHistories>().0 {
         let (_, chain_end) = chains
             .entry(history.request)
-            .or_insert((history.published, Some(history.published)));
+            .or_insert((history.published_at, Some(history.published_at)));
         *chain_end = chain_end
             .zip(finished_at(history))
             .map(|(chain_end, finished_at)| chain_end.max(finished_at));
@@ -90,7 +90,7 @@ fn chains(facts: &Facts<'_>) -> Vec<Span> {
 
 /// Counts the requests that have more events in a topic than their handlers should publish. Topics that event handlers publish to are left to the
 /// exactly-once check.
-fn published_twice(facts: &Facts<'_>) -> Option<f64> {
+fn count_duplicate_publishes(facts: &Facts<'_>) -> Option<f64> {
     let (plan, histories) = (facts.plan, facts.get::<DeliveryHistories>());
     let ((from, to), operations) = (facts.window(), &facts.recording.operations);
     let (all_transforms, excluded_topics) = (transforms(plan), uncounted_topics(plan));
@@ -104,11 +104,11 @@ fn published_twice(facts: &Facts<'_>) -> Option<f64> {
         !excluded_topics.contains(topic)
             && all_transforms
                 .iter()
-                .all(|transform| transform.to != *topic)
+                .all(|transform| transform.output_topic != *topic)
     });
     let mut duplicated_requests: Vec<u32> = Vec::new();
     for topic in topics {
-        for (request, events) in published(&histories, topic) {
+        for (request, events) in event_counts_by_request(&histories, topic) {
             if events > 1
                 && (from..to).contains(&operations[request as usize].arrived)
                 && events > expected_events(facts, request, topic)
@@ -144,7 +144,7 @@ fn topics_of(program: &Program) -> impl Iterator<Item = RequestKind> {
 }
 
 /// Every node's handler for a client request.
-pub(in crate::node_kinds) fn handlers<'a>(
+pub(in crate::node_kinds) fn request_handlers<'a>(
     facts: &Facts<'a>,
     request: u32,
 ) -> impl Iterator<Item = &'a Program> + use<'a> {
@@ -164,6 +164,6 @@ pub(in crate::node_kinds) fn expected_events(
     request: u32,
     topic: RequestKind,
 ) -> usize {
-    let topics = handlers(facts, request).flat_map(topics_of);
+    let topics = request_handlers(facts, request).flat_map(topics_of);
     topics.filter(|candidate| *candidate == topic).count()
 }

@@ -8,7 +8,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::{EventChange, GroupChange, Order};
 
-use super::histories::{DeliveryHistories, DeliveryHistory, Fate};
+use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 use crate::node_kinds::log_history::{
     Assignment, Counter, LogHistory, PartitionHistory, Series, SubscriptionHistory,
@@ -20,7 +20,7 @@ struct SubscriptionRecords<'a> {
     histories: Vec<&'a DeliveryHistory>,
     /// The event number and time of every delivery.
     deliveries: Vec<(u32, Instant)>,
-    group: Vec<(Instant, GroupChange)>,
+    group_changes: Vec<(Instant, GroupChange)>,
 }
 
 /// Adds the subscriptions of `node`, if it is a broker.
@@ -35,7 +35,7 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
     };
     let mut records = vec![SubscriptionRecords::default(); plans.len()];
     for history in &histories.0 {
-        if let Some(index) = subscription_index(history.event.topic(), history.to) {
+        if let Some(index) = subscription_index(history.event.topic(), history.route) {
             records[index].histories.push(history);
         }
     }
@@ -63,14 +63,14 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
                 change,
             } => {
                 if let Some(index) = subscription_index(topic, route) {
-                    records[index].group.push((at, change));
+                    records[index].group_changes.push((at, change));
                 }
             }
             _ => {}
         }
     }
     for (plan, records) in plans.iter().zip(records) {
-        log.add(subscription(facts, plan, records));
+        log.add(subscription_history(facts, plan, records));
     }
 }
 
@@ -95,24 +95,24 @@ impl PartitionDeltas {
     ) {
         let (offset, end) = (
             partition.published.len() as u32,
-            event.end.map(|(_, at)| at),
+            event.final_change.map(|(_, at)| at),
         );
-        partition.published.push(event.published);
+        partition.published.push(event.published_at);
         partition
             .deliveries
             .extend(deliveries.iter().map(|(_, at)| (offset, *at)));
-        let delivery = |index: usize| deliveries.get(index).map(|(_, at)| *at);
+        let delivery_time = |index: usize| deliveries.get(index).map(|(_, at)| *at);
         for (changes, from) in [
-            (&mut self.lag, Some(event.published)),
-            (&mut self.in_flight, delivery(0)),
-            (&mut self.redelivered, delivery(1)),
+            (&mut self.lag, Some(event.published_at)),
+            (&mut self.in_flight, delivery_time(0)),
+            (&mut self.redelivered, delivery_time(1)),
         ] {
             if let Some(from) = from {
                 changes.push((from, 1));
                 changes.extend(end.map(|end| (end.max(from), -1)));
             }
         }
-        if let Some((EventChange::Acknowledged { .. }, at)) = event.end {
+        if let Some((EventChange::Acknowledged { .. }, at)) = event.final_change {
             self.consumed.push((at, 1));
         }
         match end {
@@ -122,7 +122,7 @@ impl PartitionDeltas {
     }
 }
 
-fn subscription(
+fn subscription_history(
     facts: &Facts<'_>,
     plan: &SubscriptionPlan,
     mut records: SubscriptionRecords<'_>,
@@ -149,8 +149,8 @@ fn subscription(
         let index = event.key as usize % partition_count;
         changes[index].append(&mut partitions[index], event, &deliveries[from..to]);
         redeliveries.extend(deliveries[from..to].iter().skip(1).map(|(_, at)| (*at, 1)));
-        match (event.fate(), event.end) {
-            (Fate::Lost(at), _) => losses.push((at, 1)),
+        match (event.outcome(), event.final_change) {
+            (DeliveryOutcome::Lost(at), _) => losses.push((at, 1)),
             (_, Some((EventChange::Dead { .. }, at))) => dead_letters.push((at, 1)),
             _ => {}
         }
@@ -161,7 +161,7 @@ fn subscription(
         partition.redelivered = Series::sum(changes.redelivered);
         partition.consumed = Series::sum(changes.consumed);
     }
-    for (at, change) in records.group {
+    for (at, change) in records.group_changes {
         match change {
             GroupChange::Rebalances => rebalances.push((at, 1)),
             GroupChange::Owned { partition, by } => partitions[partition as usize]

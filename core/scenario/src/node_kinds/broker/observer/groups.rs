@@ -15,7 +15,7 @@ use netsplit_machines::detection::Opinion;
 use netsplit_machines::events::GroupChange;
 
 use super::histories::{DeliveryHistories, DeliveryHistory};
-use super::{longest_backlog, waiting};
+use super::{backlog_series, longest_backlog};
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 
 /// The maximum number of partitions of one subscriber that are drawn.
@@ -31,7 +31,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Number of consumer group rebalances over the whole run. A rebalance starts when a consumer's session times out or a consumer rejoins.",
         applies: has_groups,
-        measure: |facts| Some(f64::from(facts.get::<Owners>().rebalances)),
+        measure: |facts| Some(f64::from(facts.get::<PartitionOwners>().rebalances)),
         note: no_note,
     },
     MetricDefinition {
@@ -44,8 +44,11 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         text: "The longest time that a partition was unassigned or assigned to a crashed consumer.",
         applies: has_groups,
         measure: |facts| {
-            let owners = facts.get::<Owners>();
-            let gaps = owners.partitions.values().map(Partition::longest_gap);
+            let owners = facts.get::<PartitionOwners>();
+            let gaps = owners
+                .partitions
+                .values()
+                .map(OwnershipHistory::longest_unowned_time);
             Some(gaps.max().unwrap_or(Span::ZERO).as_secs())
         },
         note: no_note,
@@ -60,8 +63,10 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         text: "Peak consumer lag on a single partition: the largest number of published events that were waiting to be processed.",
         applies: has_groups,
         measure: |facts| {
-            let lags = by_partition(facts);
-            let lags = lags.values().map(|histories| longest_backlog(histories).0);
+            let partition_histories = deliveries_by_partition(facts);
+            let lags = partition_histories
+                .values()
+                .map(|histories| longest_backlog(histories).0);
             Some(lags.max().unwrap_or(0) as f64)
         },
         note: no_note,
@@ -74,14 +79,17 @@ pub(super) const CHART: ChartDefinition = ChartDefinition {
     unit: Unit::Count,
     applies: |plan| {
         has_groups(plan)
-            && groups(plan)
+            && group_subscriptions(plan)
                 .all(|subscription| subscription.settings.parallel <= MAX_DRAWN_PARTITIONS)
     },
     lines: |facts| {
-        let partitions = by_partition(facts);
+        let partitions = deliveries_by_partition(facts);
         let lines = partitions.iter();
         let lines = lines.map(|(partition_id, histories)| {
-            Line::new(name(facts.plan, *partition_id), waiting(facts, histories))
+            Line::new(
+                name(facts.plan, *partition_id),
+                backlog_series(facts, histories),
+            )
         });
         lines.collect()
     },
@@ -92,14 +100,14 @@ pub(super) const TIMELINE: TimelineDefinition = TimelineDefinition {
     find: timelines,
 };
 
-fn groups(plan: &Plan) -> impl Iterator<Item = &SubscriptionPlan> {
+fn group_subscriptions(plan: &Plan) -> impl Iterator<Item = &SubscriptionPlan> {
     let brokers = plan.nodes_with::<Settings>();
     let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
     subscriptions.filter(|subscription| subscription.group.is_some())
 }
 
 pub(super) fn has_groups(plan: &Plan) -> bool {
-    groups(plan).next().is_some()
+    group_subscriptions(plan).next().is_some()
 }
 
 /// Identifies a partition: its topic, the route to the subscriber, and its number.
@@ -111,8 +119,8 @@ fn name(plan: &Plan, (topic, _, partition): PartitionId) -> String {
 }
 
 /// The deliveries in each partition of a consumer group.
-fn by_partition(facts: &Facts<'_>) -> SortedMap<PartitionId, Vec<DeliveryHistory>> {
-    let partition_counts = groups(facts.plan).map(|subscription| {
+fn deliveries_by_partition(facts: &Facts<'_>) -> SortedMap<PartitionId, Vec<DeliveryHistory>> {
+    let partition_counts = group_subscriptions(facts.plan).map(|subscription| {
         (
             (subscription.topic, subscription.route),
             subscription.settings.parallel,
@@ -121,10 +129,11 @@ fn by_partition(facts: &Facts<'_>) -> SortedMap<PartitionId, Vec<DeliveryHistory
     let partition_counts: SortedMap<_, _> = partition_counts.collect();
     let mut partitions: SortedMap<_, Vec<DeliveryHistory>> = SortedMap::new();
     for history in &facts.get::<DeliveryHistories>().0 {
-        if let Some(partition_count) = partition_counts.get(&(history.event.topic(), history.to)) {
+        if let Some(partition_count) = partition_counts.get(&(history.event.topic(), history.route))
+        {
             let partition_id = (
                 history.event.topic(),
-                history.to,
+                history.route,
                 (history.key % partition_count) as u16,
             );
             partitions.entry(partition_id).or_default().push(*history);
@@ -135,16 +144,16 @@ fn by_partition(facts: &Facts<'_>) -> SortedMap<PartitionId, Vec<DeliveryHistory
 
 /// The owners of each partition over the run.
 #[derive(Default)]
-struct Owners {
+struct PartitionOwners {
     rebalances: u32,
-    partitions: SortedMap<PartitionId, Partition>,
+    partitions: SortedMap<PartitionId, OwnershipHistory>,
 }
 
 #[derive(Default)]
-struct Partition {
+struct OwnershipHistory {
     state: Ownership,
     since: Instant,
-    spans: Vec<OwnershipPeriod>,
+    periods: Vec<OwnershipPeriod>,
 }
 
 /// The ownership state of a partition.
@@ -167,11 +176,11 @@ struct OwnershipPeriod {
     state: Ownership,
 }
 
-impl Partition {
+impl OwnershipHistory {
     /// The longest continuous time without a running owner.
-    fn longest_gap(&self) -> Span {
+    fn longest_unowned_time(&self) -> Span {
         let (mut gap_start, mut longest) = (None, Span::ZERO);
-        for span in &self.spans {
+        for span in &self.periods {
             if span.state.running_owner().is_some() {
                 gap_start = None;
             } else {
@@ -187,14 +196,14 @@ impl Partition {
     fn revoke(&mut self, at: Instant, session: Span) {
         let (owner, is_recent) = (self.state.owner, at - self.since < session);
         let was_down = |last: &mut OwnershipPeriod| last.state.is_down && last.state.owner == owner;
-        if is_recent && let Some(outage) = self.spans.pop_if(was_down) {
+        if is_recent && let Some(outage) = self.periods.pop_if(was_down) {
             (self.since, self.state) = (outage.from, outage.state);
         }
     }
 
-    fn change(&mut self, at: Instant, state: Ownership) {
+    fn set_ownership(&mut self, at: Instant, state: Ownership) {
         if state != self.state && self.since < at {
-            self.spans.push(OwnershipPeriod {
+            self.periods.push(OwnershipPeriod {
                 from: self.since,
                 to: at,
                 state: self.state,
@@ -205,7 +214,7 @@ impl Partition {
     }
 }
 
-impl Derived for Owners {
+impl Derived for PartitionOwners {
     fn of(facts: &Facts<'_>) -> Self {
         let mut owners = Self::default();
         let mut is_process_down = SortedMap::new();
@@ -215,7 +224,7 @@ impl Derived for Owners {
         let end = facts.recording.end;
         for partition in owners.partitions.values_mut() {
             let (from, state) = (partition.since, partition.state);
-            partition.spans.push(OwnershipPeriod {
+            partition.periods.push(OwnershipPeriod {
                 from,
                 to: end,
                 state,
@@ -225,7 +234,7 @@ impl Derived for Owners {
     }
 }
 
-impl Owners {
+impl PartitionOwners {
     fn observe(
         &mut self,
         plan: &Plan,
@@ -240,7 +249,7 @@ impl Owners {
                 let partitions = self.partitions.values_mut();
                 for partition in partitions.filter(|partition| partition.state.owner == Some(of)) {
                     let owner = Some(of);
-                    partition.change(observation.at, Ownership { owner, is_down });
+                    partition.set_ownership(observation.at, Ownership { owner, is_down });
                 }
             }
             Observed::Group {
@@ -265,16 +274,16 @@ impl Owners {
                     .entry((topic, route, partition))
                     .or_default();
                 if matches!(change, GroupChange::Orphaned { .. })
-                    && let Some(group) = groups(plan)
+                    && let Some(group) = group_subscriptions(plan)
                         .find(|subscription| {
                             (subscription.topic, subscription.route) == (topic, route)
                         })
                         .and_then(|subscription| subscription.group)
                     && !group.is_static
                 {
-                    ownership.revoke(observation.at, group.session);
+                    ownership.revoke(observation.at, group.session_timeout);
                 }
-                ownership.change(observation.at, Ownership { owner, is_down });
+                ownership.set_ownership(observation.at, Ownership { owner, is_down });
             }
             _ => {}
         }
@@ -283,7 +292,7 @@ impl Owners {
 
 /// Builds one timeline per consumer group, which shows the owner of each partition.
 fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
-    let owners = facts.get::<Owners>();
+    let owners = facts.get::<PartitionOwners>();
     let plan = facts.plan;
     let group_timeline = |group: &SubscriptionPlan| {
         let node = plan.shape.routes[group.route as usize].to;
@@ -295,7 +304,7 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
                 .partitions
                 .get(&(group.topic, group.route, partition))
                 .into_iter()
-                .flat_map(|ownership| &ownership.spans)
+                .flat_map(|ownership| &ownership.periods)
                 .map(|span| timeline_span(plan, span))
                 .collect(),
         };
@@ -316,7 +325,7 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
             rows: partitions.map(row).collect(),
         }
     };
-    groups(plan).map(group_timeline).collect()
+    group_subscriptions(plan).map(group_timeline).collect()
 }
 
 fn timeline_span(plan: &Plan, span: &OwnershipPeriod) -> StateTimelineSpan {
@@ -335,7 +344,7 @@ fn timeline_span(plan: &Plan, span: &OwnershipPeriod) -> StateTimelineSpan {
 }
 
 /// The log line for a rebalance.
-pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+pub(super) fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Group {
         topic,
         route,

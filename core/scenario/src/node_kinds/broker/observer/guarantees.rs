@@ -11,7 +11,7 @@ use netsplit_engine::plan::Shape;
 use super::backlog;
 use super::groups::has_groups;
 use super::has_brokers;
-use super::histories::{DeliveryHistories, DeliveryHistory, Fate};
+use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
 
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
@@ -38,11 +38,11 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
 /// Checks that no event is lost.
 fn check_losses(facts: &Facts<'_>) -> Judgement {
     let histories = facts.get::<DeliveryHistories>();
-    let count = |fate: Fate| {
+    let count = |fate: DeliveryOutcome| {
         histories
             .0
             .iter()
-            .filter(|history| history.fate() == fate)
+            .filter(|history| history.outcome() == fate)
             .count()
     };
     let dead_letters = histories
@@ -51,14 +51,17 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
         .filter(|history| history.is_dead_letter())
         .count();
     // An event that was both dead-lettered and handled late counts only as a dead letter.
-    let handled_count = count(Fate::Handled) + count(Fate::DeadLettered) - dead_letters;
-    let pending_count = count(Fate::Pending);
+    let handled_count =
+        count(DeliveryOutcome::Handled) + count(DeliveryOutcome::DeadLettered) - dead_letters;
+    let pending_count = count(DeliveryOutcome::Pending);
     let losses = histories
         .0
         .iter()
-        .filter_map(|history| match history.fate() {
-            Fate::Lost(at) => Some((history, at)),
-            Fate::Handled | Fate::DeadLettered | Fate::Pending => None,
+        .filter_map(|history| match history.outcome() {
+            DeliveryOutcome::Lost(at) => Some((history, at)),
+            DeliveryOutcome::Handled | DeliveryOutcome::DeadLettered | DeliveryOutcome::Pending => {
+                None
+            }
         });
     let losses: Vec<_> = losses.collect();
     let summary = format!(
@@ -75,9 +78,9 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
         let shape = &facts.plan.shape;
         let description = format!(
             "Event {}, published at {:.3} s, was never processed by {}. The broker no longer had the event at {:.3} s.",
-            name(shape, history),
-            history.published.as_secs(),
-            subscriber(shape, history),
+            event_name(shape, history),
+            history.published_at.as_secs(),
+            subscriber_label(shape, history),
             at.as_secs()
         );
         evidence(shape, history, *at, requests, description)
@@ -88,7 +91,7 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
         summary,
         evidence,
     )
-    .unless_unfinished(backlog::at_risk(facts), backlog::AT_RISK)
+    .unless_unfinished(backlog::at_risk_count(facts), backlog::AT_RISK_DESCRIPTION)
 }
 
 fn check_duplicates(facts: &Facts<'_>) -> Judgement {
@@ -96,7 +99,7 @@ fn check_duplicates(facts: &Facts<'_>) -> Judgement {
     let duplicates = histories
         .0
         .iter()
-        .filter_map(|history| match history.handled {
+        .filter_map(|history| match history.handled_at {
             [Some(first), Some(second)] => Some((history, first, second)),
             _ => None,
         });
@@ -114,8 +117,8 @@ fn check_duplicates(facts: &Facts<'_>) -> Judgement {
         let shape = &facts.plan.shape;
         let description = format!(
             "{} processed event {} at {:.3} s and again at {:.3} s.",
-            subscriber(shape, history),
-            name(shape, history),
+            subscriber_label(shape, history),
+            event_name(shape, history),
             first_at.as_secs(),
             second_at.as_secs()
         );
@@ -124,7 +127,7 @@ fn check_duplicates(facts: &Facts<'_>) -> Judgement {
     let handled_events = histories
         .0
         .iter()
-        .filter(|history| history.fate() == Fate::Handled);
+        .filter(|history| history.outcome() == DeliveryOutcome::Handled);
     Judgement::checked(
         handled_events.count(),
         "processed events",
@@ -139,17 +142,18 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
     let handled_events = histories
         .0
         .iter()
-        .filter_map(|history| Some((history, history.handled[0]?)));
+        .filter_map(|history| Some((history, history.handled_at[0]?)));
     let mut handled_events: Vec<_> = handled_events.collect();
     sort::by_key(&mut handled_events, |(history, _)| {
         (
-            history.to,
+            history.route,
             history.event.topic(),
             history.key,
             history.event,
         )
     });
-    let ordering_key = |history: &DeliveryHistory| (history.to, history.event.topic(), history.key);
+    let ordering_key =
+        |history: &DeliveryHistory| (history.route, history.event.topic(), history.key);
     let inversions = handled_events.windows(2).filter_map(|pair| {
         let [(older, older_handled_at), (newer, newer_handled_at)] = *pair else {
             return None;
@@ -169,10 +173,10 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
         let shape = &facts.plan.shape;
         let description = format!(
             "{} processed event {} at {:.3} s, but processed the earlier event {} with the same key only at {:.3} s.",
-            subscriber(shape, newer),
-            name(shape, newer),
+            subscriber_label(shape, newer),
+            event_name(shape, newer),
             newer_handled_at.as_secs(),
-            name(shape, older),
+            event_name(shape, older),
             older_handled_at.as_secs()
         );
         let requests = vec![older.request, newer.request];
@@ -190,13 +194,13 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
 }
 
 /// The event's display name: `order-created 17`.
-pub(super) fn name(shape: &Shape, history: &DeliveryHistory) -> String {
+pub(super) fn event_name(shape: &Shape, history: &DeliveryHistory) -> String {
     let topic = shape.topic_name(history.event.topic());
     format!("{topic} {}", history.event.number())
 }
 
-pub(super) fn subscriber<'a>(shape: &'a Shape, history: &DeliveryHistory) -> &'a str {
-    let node = shape.routes[history.to as usize].to;
+pub(super) fn subscriber_label<'a>(shape: &'a Shape, history: &DeliveryHistory) -> &'a str {
+    let node = shape.routes[history.route as usize].to;
     &shape.topology.nodes[node as usize].label
 }
 
@@ -207,7 +211,7 @@ pub(super) fn evidence(
     requests: Vec<u32>,
     description: String,
 ) -> Evidence {
-    let route = &shape.routes[history.to as usize];
+    let route = &shape.routes[history.route as usize];
     let first_process = |node: u16| shape.topology.nodes[node as usize].first;
     Evidence {
         at: at.as_secs(),

@@ -8,7 +8,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{EventId, Observed, RequestKind};
 use netsplit_machines::events::EventChange;
 
-use super::backlog::{self, Pending};
+use super::backlog::{self, PendingState};
 use crate::node_kinds::broker::plan::Settings;
 
 /// The delivery history of one event to one subscriber.
@@ -20,20 +20,20 @@ pub(super) struct DeliveryHistory {
     /// The event's partition key.
     pub(super) key: u32,
     /// The route to the subscriber.
-    pub(super) to: u16,
-    pub(super) published: Instant,
+    pub(super) route: u16,
+    pub(super) published_at: Instant,
     /// Time of the first delivery.
-    pub(super) delivered: Option<Instant>,
-    pub(super) deliveries: u32,
+    pub(super) first_delivered_at: Option<Instant>,
+    pub(super) delivery_count: u32,
     /// The first and second time that the subscriber finished handling the event.
-    pub(super) handled: [Option<Instant>; 2],
+    pub(super) handled_at: [Option<Instant>; 2],
     /// How and when the broker finished with the event.
-    pub(super) end: Option<(EventChange, Instant)>,
+    pub(super) final_change: Option<(EventChange, Instant)>,
 }
 
 /// The outcome of an event at one subscriber.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Fate {
+pub(super) enum DeliveryOutcome {
     /// The event was handled at least once.
     Handled,
     /// The event was moved to the dead-letter queue.
@@ -45,24 +45,24 @@ pub(super) enum Fate {
 }
 
 impl DeliveryHistory {
-    pub(super) fn fate(&self) -> Fate {
-        match (self.handled[0], self.end) {
-            (Some(_), _) => Fate::Handled,
-            (None, Some((EventChange::Dead { .. }, _))) => Fate::DeadLettered,
-            (None, Some((_, at))) => Fate::Lost(at),
-            (None, None) => Fate::Pending,
+    pub(super) fn outcome(&self) -> DeliveryOutcome {
+        match (self.handled_at[0], self.final_change) {
+            (Some(_), _) => DeliveryOutcome::Handled,
+            (None, Some((EventChange::Dead { .. }, _))) => DeliveryOutcome::DeadLettered,
+            (None, Some((_, at))) => DeliveryOutcome::Lost(at),
+            (None, None) => DeliveryOutcome::Pending,
         }
     }
 
     /// True if the broker moved the event to the dead-letter queue. The subscriber may still have handled the event, but too late for its
     /// acknowledgement to count.
     pub(super) fn is_dead_letter(&self) -> bool {
-        matches!(self.end, Some((EventChange::Dead { .. }, _)))
+        matches!(self.final_change, Some((EventChange::Dead { .. }, _)))
     }
 
     /// When the event was handled or discarded.
     pub(super) fn finished_at(&self) -> Option<Instant> {
-        self.handled[0].or(self.end.map(|(_, at)| at))
+        self.handled_at[0].or(self.final_change.map(|(_, at)| at))
     }
 }
 
@@ -71,27 +71,30 @@ pub(super) struct DeliveryHistories(pub(super) Vec<DeliveryHistory>);
 
 impl Derived for DeliveryHistories {
     fn of(facts: &Facts<'_>) -> Self {
-        let routes = routes(facts.plan);
+        let routes = routes_by_topic(facts.plan);
         let mut builder = HistoryBuilder {
-            subscribers: subscribers(&facts.plan.shape, &routes),
+            subscriber_indices: subscriber_indices(&facts.plan.shape, &routes),
             shape: &facts.plan.shape,
             routes,
-            places: SortedMap::new(),
+            first_history_index: SortedMap::new(),
             histories: Vec::new(),
         };
         for observation in &facts.recording.observations {
             if let Observed::Event { event, change } = observation.what {
                 let key = |request: u32| facts.recording.operations[request as usize].key;
-                builder.take(observation, event, change, key);
+                builder.record_change(observation, event, change, key);
             }
         }
         for history in &mut builder.histories {
             if is_being_delivered(facts, history) {
-                history.end = None;
-            } else if history.fate() == Fate::Pending
-                && backlog::classify(facts, history) == Pending::Lost
+                history.final_change = None;
+            } else if history.outcome() == DeliveryOutcome::Pending
+                && backlog::classify(facts, history) == PendingState::Lost
             {
-                history.end = Some((EventChange::Dropped { to: history.to }, facts.recording.end));
+                history.final_change = Some((
+                    EventChange::Dropped { to: history.route },
+                    facts.recording.end,
+                ));
             }
         }
         Self(builder.histories)
@@ -100,28 +103,28 @@ impl Derived for DeliveryHistories {
 
 /// True if the broker has discarded an at-most-once event that is still in transit, or queued at the subscriber, when the run ends.
 fn is_being_delivered(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
-    let (Fate::Lost(at), recording) = (history.fate(), facts.recording) else {
+    let (DeliveryOutcome::Lost(at), recording) = (history.outcome(), facts.recording) else {
         return false;
     };
-    let route = &facts.plan.shape.routes[history.to as usize];
+    let route = &facts.plan.shape.routes[history.route as usize];
     let has_work = |node| recording.unfinished.has_at(history.request, node);
     has_work(route.to) || has_work(route.from) && recording.end - at < IN_TRANSIT
 }
 
 /// Returns a predicate that is true for client requests with unfinished work or undelivered events at the end of the run.
-pub(crate) fn is_pending<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> bool + use<'a> {
+pub(crate) fn pending_predicate<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> bool + use<'a> {
     let histories = facts.get::<DeliveryHistories>();
     let pending_events = histories
         .0
         .iter()
-        .filter(|history| history.fate() == Fate::Pending);
+        .filter(|history| history.outcome() == DeliveryOutcome::Pending);
     let pending_requests: SortedSet<u32> = pending_events.map(|history| history.request).collect();
     let unfinished = &facts.recording.unfinished;
     move |request| pending_requests.contains(&request) || unfinished.has(request)
 }
 
 /// The routes to the subscribers of each topic.
-fn routes(plan: &Plan) -> SortedMap<RequestKind, Vec<u16>> {
+fn routes_by_topic(plan: &Plan) -> SortedMap<RequestKind, Vec<u16>> {
     let mut routes: SortedMap<_, Vec<u16>> = SortedMap::new();
     let brokers = plan.nodes_with::<Settings>();
     for subscription in brokers.flat_map(|(_, settings)| &settings.subscriptions) {
@@ -134,7 +137,7 @@ fn routes(plan: &Plan) -> SortedMap<RequestKind, Vec<u16>> {
 }
 
 /// The index of each subscriber within its topic, by topic and node.
-fn subscribers(
+fn subscriber_indices(
     shape: &Shape,
     routes: &SortedMap<RequestKind, Vec<u16>>,
 ) -> SortedMap<(RequestKind, u16), usize> {
@@ -146,16 +149,16 @@ fn subscribers(
 }
 
 struct HistoryBuilder<'a> {
-    subscribers: SortedMap<(RequestKind, u16), usize>,
+    subscriber_indices: SortedMap<(RequestKind, u16), usize>,
     shape: &'a Shape,
     routes: SortedMap<RequestKind, Vec<u16>>,
     /// Index of the first delivery history of each event.
-    places: SortedMap<EventId, usize>,
+    first_history_index: SortedMap<EventId, usize>,
     histories: Vec<DeliveryHistory>,
 }
 
 impl HistoryBuilder<'_> {
-    fn take(
+    fn record_change(
         &mut self,
         observation: &Observation,
         event: EventId,
@@ -164,17 +167,19 @@ impl HistoryBuilder<'_> {
     ) {
         let at = observation.at;
         match change {
-            EventChange::Published { request } => self.publish(at, event, request, key(request)),
+            EventChange::Published { request } => {
+                self.record_publication(at, event, request, key(request))
+            }
             EventChange::Delivered { to } => {
-                if let Some(history) = self.find(event, self.callee(to)) {
-                    history.delivered.get_or_insert(at);
-                    history.deliveries += 1;
+                if let Some(history) = self.history_mut(event, self.callee(to)) {
+                    history.first_delivered_at.get_or_insert(at);
+                    history.delivery_count += 1;
                 }
             }
             EventChange::Handled => {
                 let node = self.shape.processes[observation.process as usize].node;
-                if let Some(history) = self.find(event, node)
-                    && let Some(time) = history.handled.iter_mut().find(|time| time.is_none())
+                if let Some(history) = self.history_mut(event, node)
+                    && let Some(time) = history.handled_at.iter_mut().find(|time| time.is_none())
                 {
                     *time = Some(at);
                 }
@@ -183,8 +188,8 @@ impl HistoryBuilder<'_> {
             | EventChange::Dead { to }
             | EventChange::Dropped { to }
             | EventChange::Expired { to } => {
-                if let Some(history) = self.find(event, self.callee(to)) {
-                    history.end = Some((change, at));
+                if let Some(history) = self.history_mut(event, self.callee(to)) {
+                    history.final_change = Some((change, at));
                 }
             }
             EventChange::Led => self.mark_lost_after(observation, event),
@@ -195,36 +200,42 @@ impl HistoryBuilder<'_> {
     fn mark_lost_after(&mut self, observation: &Observation, last: EventId) {
         let node = self.shape.processes[observation.process as usize].node;
         for history in self.histories.iter_mut().rev() {
-            if self.shape.routes[history.to as usize].from != node {
+            if self.shape.routes[history.route as usize].from != node {
                 continue;
             }
             if history.event.number() <= last.number() {
                 return;
             }
-            let to = history.to;
+            let to = history.route;
             history
-                .end
+                .final_change
                 .get_or_insert((EventChange::Dropped { to }, observation.at));
         }
     }
 
     /// Records a publication. Duplicates, which a new leader may report, are ignored.
-    fn publish(&mut self, published_at: Instant, event: EventId, request: u32, key: u32) {
-        if self.places.contains_key(&event) {
+    fn record_publication(
+        &mut self,
+        published_at: Instant,
+        event: EventId,
+        request: u32,
+        key: u32,
+    ) {
+        if self.first_history_index.contains_key(&event) {
             return;
         }
-        self.places.insert(event, self.histories.len());
+        self.first_history_index.insert(event, self.histories.len());
         let routes = self.routes.get(&event.topic()).into_iter().flatten();
         self.histories.extend(routes.map(|to| DeliveryHistory {
             event,
             request,
             key,
-            to: *to,
-            published: published_at,
-            delivered: None,
-            deliveries: 0,
-            handled: [None; 2],
-            end: None,
+            route: *to,
+            published_at,
+            first_delivered_at: None,
+            delivery_count: 0,
+            handled_at: [None; 2],
+            final_change: None,
         }));
     }
 
@@ -234,9 +245,9 @@ impl HistoryBuilder<'_> {
     }
 
     /// The delivery history of an event to a subscriber.
-    fn find(&mut self, event: EventId, subscriber: u16) -> Option<&mut DeliveryHistory> {
-        let index = self.subscribers.get(&(event.topic(), subscriber))?;
-        let first_index = self.places.get(&event)?;
+    fn history_mut(&mut self, event: EventId, subscriber: u16) -> Option<&mut DeliveryHistory> {
+        let index = self.subscriber_indices.get(&(event.topic(), subscriber))?;
+        let first_index = self.first_history_index.get(&event)?;
         self.histories.get_mut(first_index + index)
     }
 }

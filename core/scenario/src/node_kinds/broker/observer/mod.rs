@@ -26,13 +26,13 @@ use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::EventChange;
 
 use super::plan::Settings;
-pub(in crate::node_kinds) use chains::{expected_events, handlers};
-pub(crate) use histories::is_pending;
-use histories::{DeliveryHistories, DeliveryHistory, Fate};
+pub(in crate::node_kinds) use chains::{expected_events, request_handlers};
+pub(crate) use histories::pending_predicate;
+use histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
 pub(crate) use waits::longest_wait;
 
-use crate::censoring::cut_off;
-use crate::node_kinds::table::{excluded_delay, outboxes_flushed};
+use crate::censoring::censoring_time;
+use crate::node_kinds::table::{excluded_delay_note, outboxes_flushed_at};
 
 /// The observer of event delivery.
 pub(in crate::node_kinds) const EVENTS: Observer = Observer {
@@ -43,7 +43,7 @@ pub(in crate::node_kinds) const EVENTS: Observer = Observer {
         title: "Consumer lag",
         unit: Unit::Count,
         applies: has_brokers,
-        lines,
+        lines: backlog_lines,
     }],
     tells: &[tell],
     ..Observer::NONE
@@ -54,7 +54,7 @@ pub(in crate::node_kinds) const GROUPS: Observer = Observer {
     metrics: &groups::METRICS,
     charts: &[groups::CHART],
     timelines: &[groups::TIMELINE],
-    tells: &[groups::tell],
+    tells: &[groups::log_line],
     ..Observer::NONE
 };
 
@@ -82,11 +82,11 @@ const METRICS: [MetricDefinition; 8] = [
         text: "The 99th percentile of the time from a broker storing an event until a subscriber processed it. If an event is still waiting to be processed when the run ends, its latency is the time that it has waited so far. Lost and dead-lettered events are excluded from event latency. Event latency excludes the time that an event waits in an outbox, which the metric `outbox_p99` reports.",
         applies: has_brokers,
         measure: |facts| {
-            let mut latencies = waits(facts);
+            let mut latencies = event_latencies(facts);
             let [p99] = quantiles(&mut latencies, [0.99]);
             p99.map(Span::as_secs)
         },
-        note: excluded_delay,
+        note: excluded_delay_note,
     },
     MetricDefinition {
         id: "event_mean",
@@ -97,7 +97,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: None,
         text: "The mean time from a broker storing an event until a subscriber processed it. Event latency excludes the time that an event waits in an outbox.",
         applies: has_brokers,
-        measure: |facts| mean(&waits(facts)),
+        measure: |facts| mean(&event_latencies(facts)),
         note: no_note,
     },
     MetricDefinition {
@@ -134,8 +134,8 @@ const METRICS: [MetricDefinition; 8] = [
         text: "Lost events: the number of events that a broker acknowledged but discarded before a subscriber processed them, over the whole run. An event that is lost for several subscribers is counted once for each of those subscribers.",
         applies: has_brokers,
         measure: |facts| {
-            Some(count(facts, |history| {
-                matches!(history.fate(), Fate::Lost(_))
+            Some(count_deliveries(facts, |history| {
+                matches!(history.outcome(), DeliveryOutcome::Lost(_))
             }))
         },
         note: no_note,
@@ -149,7 +149,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: None,
         text: "Number of events moved to the dead-letter queue after too many failed deliveries, over the whole run. An event can be both dead-lettered and processed, if the subscriber finishes processing it after the delivery timeout.",
         applies: has_brokers,
-        measure: |facts| Some(count(facts, DeliveryHistory::is_dead_letter)),
+        measure: |facts| Some(count_deliveries(facts, DeliveryHistory::is_dead_letter)),
         note: no_note,
     },
     MetricDefinition {
@@ -163,7 +163,7 @@ const METRICS: [MetricDefinition; 8] = [
         applies: has_brokers,
         measure: |facts| {
             let redeliveries =
-                |history: &DeliveryHistory| u64::from(history.deliveries.saturating_sub(1));
+                |history: &DeliveryHistory| u64::from(history.delivery_count.saturating_sub(1));
             let histories = facts.get::<DeliveryHistories>();
             Some(histories.0.iter().map(redeliveries).sum::<u64>() as f64)
         },
@@ -178,11 +178,16 @@ const METRICS: [MetricDefinition; 8] = [
         line: None,
         text: "Duplicate processing: the number of events that a subscriber processed more than once because the acknowledgement was lost or late, over the whole run.",
         applies: has_brokers,
-        measure: |facts| Some(count(facts, |history| history.handled[1].is_some())),
+        measure: |facts| {
+            Some(count_deliveries(facts, |history| {
+                history.handled_at[1].is_some()
+            }))
+        },
         note: |facts| {
-            let is_cut_short =
-                |history: &DeliveryHistory| history.deliveries > 1 && history.handled[1].is_none();
-            (count(facts, is_cut_short) > 0.0)
+            let is_cut_short = |history: &DeliveryHistory| {
+                history.delivery_count > 1 && history.handled_at[1].is_none()
+            };
+            (count_deliveries(facts, is_cut_short) > 0.0)
                 .then(|| "Counts only handlers that ran to their end twice.".to_owned())
         },
     },
@@ -192,7 +197,7 @@ fn has_brokers(plan: &Plan) -> bool {
     plan.nodes_with::<Settings>().next().is_some()
 }
 
-fn count(facts: &Facts<'_>, predicate: impl Fn(&DeliveryHistory) -> bool) -> f64 {
+fn count_deliveries(facts: &Facts<'_>, predicate: impl Fn(&DeliveryHistory) -> bool) -> f64 {
     let histories = facts.get::<DeliveryHistories>();
     histories
         .0
@@ -202,17 +207,17 @@ fn count(facts: &Facts<'_>, predicate: impl Fn(&DeliveryHistory) -> bool) -> f64
 }
 
 /// The latency of each event in the measurement window. For a pending event, it is measured up to the end of the run.
-fn waits(facts: &Facts<'_>) -> Vec<Span> {
-    let ((from, to), end) = (facts.window(), cut_off(facts));
+fn event_latencies(facts: &Facts<'_>) -> Vec<Span> {
+    let ((from, to), end) = (facts.window(), censoring_time(facts));
     let histories = facts.get::<DeliveryHistories>();
     let measured_events = histories
         .0
         .iter()
-        .filter(|history| (from..to).contains(&history.published));
-    let latency = |history: &DeliveryHistory| match history.fate() {
-        Fate::Handled => history.handled[0].map(|at| at - history.published),
-        Fate::Pending => Some(end - history.published),
-        Fate::DeadLettered | Fate::Lost(_) => None,
+        .filter(|history| (from..to).contains(&history.published_at));
+    let latency = |history: &DeliveryHistory| match history.outcome() {
+        DeliveryOutcome::Handled => history.handled_at[0].map(|at| at - history.published_at),
+        DeliveryOutcome::Pending => Some(end - history.published_at),
+        DeliveryOutcome::DeadLettered | DeliveryOutcome::Lost(_) => None,
     };
     measured_events.filter_map(latency).collect()
 }
@@ -226,12 +231,12 @@ fn sorted(times: impl Iterator<Item = Instant>) -> Vec<Instant> {
 
 /// The peak backlog, and the index of the delivery history that first reaches it.
 fn longest_backlog(histories: &[DeliveryHistory]) -> (usize, usize) {
-    let ends = sorted(histories.iter().filter_map(DeliveryHistory::finished_at));
+    let finish_times = sorted(histories.iter().filter_map(DeliveryHistory::finished_at));
     let (mut finished_count, mut peak) = (0, (0, 0));
     for (index, history) in histories.iter().enumerate() {
-        while ends
+        while finish_times
             .get(finished_count)
-            .is_some_and(|at| *at <= history.published)
+            .is_some_and(|at| *at <= history.published_at)
         {
             finished_count += 1;
         }
@@ -254,40 +259,41 @@ fn last_fault_end(plan: &Plan) -> Option<Instant> {
 fn drain_time(facts: &Facts<'_>) -> Option<f64> {
     let fault_end = last_fault_end(facts.plan)?;
     // A broker that has just restarted looks empty until the outboxes reach it.
-    let flushed_at = outboxes_flushed(facts, fault_end)?;
+    let flushed_at = outboxes_flushed_at(facts, fault_end)?;
     let histories = facts.get::<DeliveryHistories>();
     let published_by = |at: Instant| {
         histories
             .0
-            .partition_point(|history| history.published <= at)
+            .partition_point(|history| history.published_at <= at)
     };
-    let dequeued_at = |history: &DeliveryHistory| history.delivered.or(history.finished_at());
-    let ends = sorted(histories.0.iter().filter_map(dequeued_at));
-    let dequeued_count = ends.partition_point(|end| *end <= flushed_at);
+    let dequeued_at =
+        |history: &DeliveryHistory| history.first_delivered_at.or(history.finished_at());
+    let dequeue_times = sorted(histories.0.iter().filter_map(dequeued_at));
+    let dequeued_count = dequeue_times.partition_point(|end| *end <= flushed_at);
     if published_by(flushed_at) == dequeued_count {
         return Some((flushed_at - fault_end).as_secs());
     }
-    let later_ends = ends.iter().enumerate().skip(dequeued_count);
+    let later_ends = dequeue_times.iter().enumerate().skip(dequeued_count);
     let drain_points = later_ends.filter(|(index, end)| published_by(**end) == index + 1);
     let duration = drain_points.map(|(_, end)| *end - fault_end).next();
     duration.map(Span::as_secs)
 }
 
 /// The number of events in `histories` that are pending at each sample point.
-fn waiting(facts: &Facts<'_>, histories: &[DeliveryHistory]) -> Vec<f64> {
-    let course = Course::of(facts.recording);
-    let mut changes = vec![0; course.bins()];
+fn backlog_series(facts: &Facts<'_>, histories: &[DeliveryHistory]) -> Vec<f64> {
+    let time_axis = Course::of(facts.recording);
+    let mut changes = vec![0; time_axis.bins()];
     for history in histories {
-        changes[course.bin_of(history.published)] += 1;
+        changes[time_axis.bin_of(history.published_at)] += 1;
         if let Some(finished_at) = history.finished_at() {
-            changes[course.bin_of(finished_at)] -= 1;
+            changes[time_axis.bin_of(finished_at)] -= 1;
         }
     }
     levels(0, &changes)
 }
 
 /// The backlog over time: in total, and per subscriber if there are several.
-fn lines(facts: &Facts<'_>) -> Vec<Line> {
+fn backlog_lines(facts: &Facts<'_>) -> Vec<Line> {
     let (course, histories) = (
         Course::of(facts.recording),
         facts.get::<DeliveryHistories>(),
@@ -299,18 +305,18 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let mut changes: SortedMap<u16, Vec<i64>> = subscriptions
         .map(|subscription| (subscription.route, zeroed_bins()))
         .collect();
-    let mut sum = zeroed_bins();
+    let mut total_deltas = zeroed_bins();
     for history in &histories.0 {
-        let Some(change) = changes.get_mut(&history.to) else {
+        let Some(change) = changes.get_mut(&history.route) else {
             continue;
         };
-        let deltas = [(Some(history.published), 1), (history.finished_at(), -1)];
+        let deltas = [(Some(history.published_at), 1), (history.finished_at(), -1)];
         for (at, delta) in deltas
             .into_iter()
             .filter_map(|(at, delta)| Some((at?, delta)))
         {
             change[course.bin_of(at)] += delta;
-            sum[course.bin_of(at)] += delta;
+            total_deltas[course.bin_of(at)] += delta;
         }
     }
     let shape = &facts.plan.shape;
@@ -322,7 +328,7 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let per_subscriber = changes.iter().filter(|_| !has_single_subscriber);
     let per_subscriber =
         per_subscriber.map(|(route, changes)| Line::new(label(*route), levels(0, changes)));
-    let total = Line::new("all", levels(0, &sum));
+    let total = Line::new("all", levels(0, &total_deltas));
     std::iter::once(total).chain(per_subscriber).collect()
 }
 
@@ -333,23 +339,23 @@ fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> 
     };
     let shape = &facts.plan.shape;
     let event_name = format!("{} {}", shape.topic_name(event.topic()), event.number());
-    let name = |route: u16| {
+    let subscriber_label = |route: u16| {
         let node = shape.routes[route as usize].to;
         &shape.topology.nodes[node as usize].label
     };
     let message = match change {
         EventChange::Dead { to } => format!(
             "moves event {event_name} to the dead-letter queue after repeated failures at {}",
-            name(to)
+            subscriber_label(to)
         ),
         EventChange::Dropped { to } => format!(
             "drops event {event_name} without an acknowledgement from {}",
-            name(to)
+            subscriber_label(to)
         ),
         EventChange::Expired { to } => {
             format!(
                 "deletes event {event_name} at the end of its retention period, unacknowledged by {}",
-                name(to)
+                subscriber_label(to)
             )
         }
         EventChange::Published { .. }

@@ -42,7 +42,7 @@ pub(super) const METRICS: [MetricDefinition; 2] = [
 
 fn has_replicas(plan: &Plan) -> bool {
     let mut brokers = plan.nodes_with::<Settings>();
-    brokers.any(|(_, settings)| settings.replicated.is_some())
+    brokers.any(|(_, settings)| settings.replication.is_some())
 }
 
 /// Every observed ISR size.

@@ -9,7 +9,7 @@ use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement, VerdictDefinition}
 use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
-use super::histories::{DeliveryHistories, DeliveryHistory, Fate, is_pending};
+use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome, pending_predicate};
 use super::{backlog, guarantees};
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 
@@ -22,12 +22,12 @@ pub(super) const VERDICT: VerdictDefinition = VerdictDefinition {
 
 /// The events that the handler of a topic publishes.
 pub(super) struct Transform {
-    from: RequestKind,
+    input_topic: RequestKind,
     /// The route to the subscriber.
-    by: u16,
-    pub(super) to: RequestKind,
+    route: u16,
+    pub(super) output_topic: RequestKind,
     /// The number of output events per input event.
-    times: usize,
+    outputs_per_input: usize,
 }
 
 /// The events that each handler publishes, according to its steps.
@@ -44,10 +44,10 @@ pub(super) fn transforms(plan: &Plan) -> Vec<Transform> {
             }
         }
         let outputs = topics.into_iter().map(|(to, times)| Transform {
-            from: subscription.topic,
-            by: subscription.route,
-            to,
-            times,
+            input_topic: subscription.topic,
+            route: subscription.route,
+            output_topic: to,
+            outputs_per_input: times,
         });
         outputs.collect::<Vec<_>>()
     };
@@ -55,7 +55,7 @@ pub(super) fn transforms(plan: &Plan) -> Vec<Transform> {
 }
 
 /// The number of distinct events in a topic, by request.
-pub(super) fn published(
+pub(super) fn event_counts_by_request(
     histories: &DeliveryHistories,
     topic: RequestKind,
 ) -> SortedMap<u32, usize> {
@@ -77,8 +77,9 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let (histories, transforms) = (facts.get::<DeliveryHistories>(), transforms(facts.plan));
     let is_sink = |history: &&DeliveryHistory| {
         let mut candidates = transforms.iter();
-        !candidates
-            .any(|transform| transform.from == history.event.topic() && transform.by == history.to)
+        !candidates.any(|transform| {
+            transform.input_topic == history.event.topic() && transform.route == history.route
+        })
     };
     let sinks = histories.0.iter().filter(is_sink);
     let result = if transforms.is_empty() {
@@ -91,7 +92,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
             check_sinks(facts, sinks),
         )
     };
-    result.unless_unfinished(backlog::at_risk(facts), backlog::AT_RISK)
+    result.unless_unfinished(backlog::at_risk_count(facts), backlog::AT_RISK_DESCRIPTION)
 }
 
 /// Returns the worse of two results. If both are conclusive, their summaries are joined.
@@ -116,14 +117,20 @@ fn check_sinks<'a>(
     facts: &Facts<'_>,
     histories: impl Iterator<Item = &'a DeliveryHistory> + Clone,
 ) -> Judgement {
-    let duplicates = histories
-        .clone()
-        .filter_map(|history| Some((history, history.handled[1]?, "was processed a second time")));
+    let duplicates = histories.clone().filter_map(|history| {
+        Some((
+            history,
+            history.handled_at[1]?,
+            "was processed a second time",
+        ))
+    });
     let losses = histories
         .clone()
-        .filter_map(|history| match history.fate() {
-            Fate::Lost(at) => Some((history, at, "was lost")),
-            Fate::Handled | Fate::DeadLettered | Fate::Pending => None,
+        .filter_map(|history| match history.outcome() {
+            DeliveryOutcome::Lost(at) => Some((history, at, "was lost")),
+            DeliveryOutcome::Handled | DeliveryOutcome::DeadLettered | DeliveryOutcome::Pending => {
+                None
+            }
         });
     let dead_letters = histories
         .clone()
@@ -131,7 +138,7 @@ fn check_sinks<'a>(
     let dead_letters = dead_letters
         .filter_map(|history| Some((history, history.finished_at()?, "was dead-lettered")));
     let handled_count = histories
-        .filter(|history| history.fate() == Fate::Handled)
+        .filter(|history| history.outcome() == DeliveryOutcome::Handled)
         .count();
     let (duplicate_count, lost_count) = (duplicates.clone().count(), losses.clone().count());
     let summary = format!(
@@ -146,8 +153,8 @@ fn check_sinks<'a>(
     let violation = first_problem.map(|(history, at, problem)| {
         let shape = &facts.plan.shape;
         let (event, to) = (
-            guarantees::name(shape, history),
-            guarantees::subscriber(shape, history),
+            guarantees::event_name(shape, history),
+            guarantees::subscriber_label(shape, history),
         );
         let description = format!("Event {event} for {to} {problem} at {:.3} s.", at.as_secs());
         guarantees::evidence(shape, history, at, vec![history.request], description)
@@ -157,8 +164,8 @@ fn check_sinks<'a>(
 
 /// True if an event was dead-lettered, and its subscriber is not still processing it.
 fn is_abandoned(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
-    let subscriber = facts.plan.shape.routes[history.to as usize].to;
-    history.fate() == Fate::DeadLettered
+    let subscriber = facts.plan.shape.routes[history.route as usize].to;
+    history.outcome() == DeliveryOutcome::DeadLettered
         && !facts
             .recording
             .unfinished
@@ -172,7 +179,7 @@ fn check_transforms(
     transforms: &[Transform],
 ) -> Judgement {
     let (_, cool_down) = facts.window();
-    let is_pending = is_pending(facts);
+    let is_pending = pending_predicate(facts);
     let is_recent = |history: &DeliveryHistory| {
         history
             .finished_at()
@@ -181,23 +188,28 @@ fn check_transforms(
     let (mut exact_count, mut missing, mut duplicated, mut pending) = (0, 0, 0, 0);
     let mut first_mismatch: Option<(&DeliveryHistory, RequestKind, usize)> = None;
     for transform in transforms {
-        let outputs = published(histories, transform.to);
-        let inputs = published(histories, transform.from);
+        let output_counts = event_counts_by_request(histories, transform.output_topic);
+        let input_counts = event_counts_by_request(histories, transform.input_topic);
         let finished_events = histories.0.iter().filter(|history| {
-            history.event.topic() == transform.from
-                && history.to == transform.by
-                && (matches!(history.fate(), Fate::Handled | Fate::Lost(_))
-                    || is_abandoned(facts, history))
+            history.event.topic() == transform.input_topic
+                && history.route == transform.route
+                && (matches!(
+                    history.outcome(),
+                    DeliveryOutcome::Handled | DeliveryOutcome::Lost(_)
+                ) || is_abandoned(facts, history))
         });
         for history in finished_events {
             let count =
                 |counts: &SortedMap<u32, usize>| counts.get(&history.request).copied().unwrap_or(0);
-            let (actual, expected) = (count(&outputs), count(&inputs) * transform.times);
+            let (actual, expected) = (
+                count(&output_counts),
+                count(&input_counts) * transform.outputs_per_input,
+            );
             match actual.cmp(&expected) {
                 std::cmp::Ordering::Equal => exact_count += 1,
                 // The output of an event published during the cool-down may still be in flight.
                 std::cmp::Ordering::Less
-                    if history.published >= cool_down
+                    if history.published_at >= cool_down
                         && (is_pending(history.request) || is_recent(history)) =>
                 {
                     continue;
@@ -210,7 +222,7 @@ fn check_transforms(
                 std::cmp::Ordering::Greater => duplicated += 1,
             }
             if actual != expected {
-                first_mismatch.get_or_insert((history, transform.to, actual));
+                first_mismatch.get_or_insert((history, transform.output_topic, actual));
             }
         }
     }
@@ -231,13 +243,16 @@ fn evidence(
     output_count: usize,
 ) -> Evidence {
     let shape = &facts.plan.shape;
-    let route = &shape.routes[history.to as usize];
+    let route = &shape.routes[history.route as usize];
     let node = |node: u16| &shape.topology.nodes[node as usize];
     let (input_topic, output_topic) = (
         shape.topic_name(history.event.topic()),
         shape.topic_name(to),
     );
-    let at = history.finished_at().unwrap_or(history.published).as_secs();
+    let at = history
+        .finished_at()
+        .unwrap_or(history.published_at)
+        .as_secs();
     Evidence {
         at,
         requests: vec![history.request],

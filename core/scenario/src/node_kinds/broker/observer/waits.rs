@@ -6,7 +6,7 @@ use netsplit_engine::observer::Facts;
 use super::histories::{DeliveryHistories, DeliveryHistory};
 
 /// The longest wait of an event for its first delivery.
-pub(crate) struct Wait {
+pub(crate) struct DeliveryWait {
     /// The route to the subscriber.
     pub(crate) route: u16,
     pub(crate) from: Instant,
@@ -15,16 +15,21 @@ pub(crate) struct Wait {
     pub(crate) in_flight: f64,
 }
 
-pub(crate) fn longest_wait(facts: &Facts<'_>) -> Option<Wait> {
+pub(crate) fn longest_wait(facts: &Facts<'_>) -> Option<DeliveryWait> {
     let (histories, end) = (facts.get::<DeliveryHistories>(), facts.recording.end);
-    let sent_at = |event: &DeliveryHistory| event.delivered.or(event.finished_at()).unwrap_or(end);
+    let sent_at = |event: &DeliveryHistory| {
+        event
+            .first_delivered_at
+            .or(event.finished_at())
+            .unwrap_or(end)
+    };
     let slowest_event = histories
         .0
         .iter()
-        .max_by_key(|event| sent_at(event).since(event.published))?;
-    let (from, to) = (slowest_event.published, sent_at(slowest_event));
+        .max_by_key(|event| sent_at(event).since(event.published_at))?;
+    let (from, to) = (slowest_event.published_at, sent_at(slowest_event));
     let overlap = |event: &DeliveryHistory| {
-        let acknowledged_at = event.end.map_or(end, |(_, at)| at);
+        let acknowledged_at = event.final_change.map_or(end, |(_, at)| at);
         acknowledged_at
             .min(to)
             .since(sent_at(event).max(from))
@@ -33,9 +38,9 @@ pub(crate) fn longest_wait(facts: &Facts<'_>) -> Option<Wait> {
     let route_events = histories
         .0
         .iter()
-        .filter(|event| event.to == slowest_event.to && event.deliveries == 1);
-    (from < to).then(|| Wait {
-        route: slowest_event.to,
+        .filter(|event| event.route == slowest_event.route && event.delivery_count == 1);
+    (from < to).then(|| DeliveryWait {
+        route: slowest_event.route,
         from,
         to,
         in_flight: route_events.map(overlap).sum::<f64>() / (to - from).as_secs(),

@@ -16,7 +16,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReportName};
 
 use super::plan::Settings;
-use fold::{Crash, DetectionHistories, State};
+use fold::{Crash, DetectionHistories, MemberState};
 
 /// The observer of clusters.
 pub(in crate::node_kinds) const CLUSTERS: Observer = Observer {
@@ -32,15 +32,15 @@ pub(in crate::node_kinds) const CLUSTERS: Observer = Observer {
         title: "Crashed and declared failed",
         unit: Unit::Count,
         applies: has_clusters,
-        lines,
+        lines: member_state_lines,
     }],
     timelines: &[TimelineDefinition {
         applies: has_clusters,
         find: timelines,
     }],
-    tables: &[opinions::of],
-    tells: &[tell],
-    marks: &[mark],
+    tables: &[opinions::node_table],
+    tells: &[log_line],
+    marks: &[leader_badge],
     ..Observer::NONE
 };
 
@@ -78,7 +78,7 @@ const METRICS: [MetricDefinition; 5] = [
         line: Some(("failed", "declared failed")),
         text: "False positives: the number of times in the measurement window that a running or paused member was declared failed. If several members wrongly declare the same member failed at the same time, that counts as one false positive.",
         applies: has_clusters,
-        measure: |facts| Some(count(facts, |history| &history.false_positives)),
+        measure: |facts| Some(count_in_window(facts, |history| &history.false_positives)),
         note: no_note,
     },
     MetricDefinition {
@@ -90,7 +90,7 @@ const METRICS: [MetricDefinition; 5] = [
         line: None,
         text: "The mean number of messages per second that each member sent to other members in the measurement window.",
         applies: has_clusters,
-        measure: messages,
+        measure: message_rate_per_member,
         note: no_note,
     },
     MetricDefinition {
@@ -102,7 +102,7 @@ const METRICS: [MetricDefinition; 5] = [
         line: None,
         text: "False suspicions: the number of times in the measurement window that a running member was suspected or declared failed. If several members wrongly suspect the same member, each suspicion is counted.",
         applies: has_clusters,
-        measure: |facts| Some(count(facts, |history| &history.suspicions)),
+        measure: |facts| Some(count_in_window(facts, |history| &history.false_suspicions)),
         note: no_note,
     },
 ];
@@ -125,7 +125,7 @@ fn mean_detection_time(
     detected_at: fn(&Crash) -> Option<Instant>,
 ) -> Option<f64> {
     let crashes = crashes(facts);
-    let delay = |crash: &Crash| match (detected_at(crash), crash.restarted) {
+    let delay = |crash: &Crash| match (detected_at(crash), crash.restarted_at) {
         (Some(at), _) => Some(at - crash.at),
         (None, None) => Some(facts.recording.end - crash.at),
         (None, Some(_)) => None,
@@ -147,14 +147,17 @@ fn undetected_note(facts: &Facts<'_>) -> Option<String> {
 }
 
 /// Counts the selected instants that fall in the measured window.
-fn count(facts: &Facts<'_>, select_times: fn(&fold::DetectionHistory) -> &Vec<Instant>) -> f64 {
+fn count_in_window(
+    facts: &Facts<'_>,
+    select_times: fn(&fold::DetectionHistory) -> &Vec<Instant>,
+) -> f64 {
     let (from, to) = facts.window();
     let histories = facts.get::<DetectionHistories>();
     let times = histories.0.iter().flat_map(select_times);
     times.filter(|at| (from..to).contains(at)).count() as f64
 }
 
-fn messages(facts: &Facts<'_>) -> Option<f64> {
+fn message_rate_per_member(facts: &Facts<'_>) -> Option<f64> {
     let shape = &facts.plan.shape;
     let clusters = facts.plan.nodes_with::<Settings>();
     let (mut messages, mut members) = (0, 0);
@@ -202,17 +205,17 @@ fn check_single_leader(facts: &Facts<'_>) -> Judgement {
 }
 
 /// Chart lines for the members that are down, and for those declared failed.
-fn lines(facts: &Facts<'_>) -> Vec<Line> {
-    let course = Course::of(facts.recording);
+fn member_state_lines(facts: &Facts<'_>) -> Vec<Line> {
+    let time_axis = Course::of(facts.recording);
     let histories = facts.get::<DetectionHistories>();
-    let count = |is_counted: fn(State) -> bool| {
-        let mut changes = vec![0_i32; course.bins()];
+    let count_series = |is_counted: fn(MemberState) -> bool| {
+        let mut changes = vec![0_i32; time_axis.bins()];
         for cluster in &histories.0 {
             let mut counted_members = netsplit_base::internal::SortedMap::new();
-            for (at, member, state) in &cluster.states {
+            for (at, member, state) in &cluster.state_changes {
                 let current = i32::from(is_counted(*state));
                 let previous = counted_members.insert(*member, current).unwrap_or(0);
-                changes[course.bin_of(*at)] += current - previous;
+                changes[time_axis.bin_of(*at)] += current - previous;
             }
         }
         let sums = changes.iter().scan(0, |sum, change| {
@@ -221,11 +224,12 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
         });
         std::iter::once(0.0).chain(sums).collect()
     };
-    let is_down = |state| matches!(state, State::Undetected | State::Detected);
-    let is_declared_failed = |state| matches!(state, State::FalsePositive | State::Detected);
+    let is_down = |state| matches!(state, MemberState::Undetected | MemberState::Detected);
+    let is_declared_failed =
+        |state| matches!(state, MemberState::FalsePositive | MemberState::Detected);
     vec![
-        Line::new("down", count(is_down)),
-        Line::new("declared failed", count(is_declared_failed)),
+        Line::new("down", count_series(is_down)),
+        Line::new("declared failed", count_series(is_declared_failed)),
     ]
 }
 
@@ -242,16 +246,17 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
             spans: Vec::new(),
         });
         let mut rows: Vec<_> = rows.collect();
-        let mut last_changes = vec![(Instant::ZERO, State::Healthy); rows.len()];
-        for (at, member, state) in &history.states {
+        let mut last_changes = vec![(Instant::ZERO, MemberState::Healthy); rows.len()];
+        for (at, member, state) in &history.state_changes {
             let previous_change =
                 std::mem::replace(&mut last_changes[*member as usize], (*at, *state));
             rows[*member as usize]
                 .spans
-                .extend(span(previous_change, *at));
+                .extend(timeline_span(previous_change, *at));
         }
         for (row, last_change) in rows.iter_mut().zip(last_changes) {
-            row.spans.extend(span(last_change, facts.recording.end));
+            row.spans
+                .extend(timeline_span(last_change, facts.recording.end));
         }
         StateTimeline {
             id: format!("members-{}", node.name),
@@ -263,13 +268,13 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     clusters.map(cluster_timeline).collect()
 }
 
-fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpan> {
+fn timeline_span((from, state): (Instant, MemberState), to: Instant) -> Option<StateTimelineSpan> {
     let (label, tone) = match state {
-        State::Healthy => return None,
-        State::Suspected => ("up, but suspected", Tone::Busy),
-        State::FalsePositive => ("up, but declared failed", Tone::Bad),
-        State::Undetected => ("down, undetected", Tone::Bad),
-        State::Detected => ("down, detected", Tone::Good),
+        MemberState::Healthy => return None,
+        MemberState::Suspected => ("up, but suspected", Tone::Busy),
+        MemberState::FalsePositive => ("up, but declared failed", Tone::Bad),
+        MemberState::Undetected => ("down, undetected", Tone::Bad),
+        MemberState::Detected => ("down, detected", Tone::Good),
     };
     (from < to).then(|| StateTimelineSpan {
         from: from.as_secs(),
@@ -279,7 +284,7 @@ fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpa
     })
 }
 
-fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     use netsplit_machines::detection::Opinion;
     let Observed::Thinks { of, opinion } = observation.what else {
         return None;
@@ -295,7 +300,7 @@ fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> 
 }
 
 /// Marks the members that consider themselves the leader.
-fn mark(moment: &Moment<'_>, process: u32) -> Option<Mark> {
+fn leader_badge(moment: &Moment<'_>, process: u32) -> Option<Mark> {
     let replica = moment.plan.shape.processes[process as usize].replica;
     let leader = moment.report(process, ReportName::Leader)?;
     let is_up = moment.condition(process).is_running();

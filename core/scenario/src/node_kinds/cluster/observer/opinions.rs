@@ -12,18 +12,22 @@ use super::Settings;
 
 /// The changes to the members' views of each other in one cluster, in time order.
 #[derive(Debug)]
-struct Opinions {
-    first: u32,
-    size: u32,
+struct MembershipViews {
+    first_process: u32,
+    cluster_size: u32,
     /// The time, the observing member, the observed member and the new opinion.
     changes: Vec<(Instant, u32, u32, Opinion)>,
 }
 
 /// The table of a node, if it is a cluster.
-pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+pub(super) fn node_table(
+    plan: &Plan,
+    recording: &Recording,
+    node: u32,
+) -> Option<Box<dyn NodeTable>> {
     plan.settings[0].nodes[node as usize].machine_as::<Settings>()?;
-    let shape = &plan.shape.topology.nodes[node as usize];
-    let (first, size) = (shape.first, shape.replicas);
+    let node_info = &plan.shape.topology.nodes[node as usize];
+    let (first, size) = (node_info.first, node_info.replicas);
     let observations = recording.observations.iter();
     let observations =
         observations.filter(|observation| (first..first + size).contains(&observation.process));
@@ -36,27 +40,27 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
         )),
         _ => None,
     });
-    Some(Box::new(Opinions {
-        first,
-        size,
+    Some(Box::new(MembershipViews {
+        first_process: first,
+        cluster_size: size,
         changes: changes.collect(),
     }))
 }
 
-impl NodeTable for Opinions {
+impl NodeTable for MembershipViews {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let size = self.size as usize;
+        let size = self.cluster_size as usize;
         let mut opinions = vec![Opinion::Up; size * size];
         let change_count = self.changes.partition_point(|change| change.0 <= moment.at);
         for (_, observer, subject, opinion) in &self.changes[..change_count] {
-            let row = *observer as usize * size;
+            let row_offset = *observer as usize * size;
             if observer == subject {
                 // A crash resets the member's view of the others.
-                opinions[row..row + size].fill(Opinion::Up);
+                opinions[row_offset..row_offset + size].fill(Opinion::Up);
             }
-            opinions[row + *subject as usize] = *opinion;
+            opinions[row_offset + *subject as usize] = *opinion;
         }
-        let name = |member: usize| moment.name(self.first + member as u32);
+        let name = |member: usize| moment.name(self.first_process + member as u32);
         let row = |observer: usize| StateTableRow {
             label: name(observer).to_owned(),
             cells: (0..size)

@@ -17,7 +17,7 @@ use netsplit_engine::protocols::saga::commands::Sender;
 use netsplit_engine::vocabulary::{Observed, Outcome, written_by};
 use netsplit_machines::transactions::two_phase::Answer;
 
-use super::wal::{Committed, Lsn, Record};
+use super::wal::{CommitRecord, Lsn, Record};
 use super::{DatabaseDriver, Query};
 
 /// An action that is deferred until the log is acknowledged.
@@ -36,18 +36,18 @@ impl DatabaseDriver {
     /// Logs a commit, and runs `completion` once the record is acknowledged.
     pub(super) fn commit(
         &mut self,
-        commit: Committed,
+        commit: CommitRecord,
         mut observations: Vec<Observed>,
         completion: Completion,
         run: &mut dyn Runtime,
     ) {
         let (request, changes_data) = (commit.request, commit.changes_data());
         if changes_data && self.settings.observes_rows {
-            self.writes += 1;
+            self.reported_writes += 1;
             observations.push(Observed::Stored {
                 key: request.key,
                 value: commit.value.unwrap_or(written_by(request.request)),
-                timestamp: self.writes,
+                timestamp: self.reported_writes,
                 coordinator: 0,
             });
         }
@@ -65,24 +65,24 @@ impl DatabaseDriver {
 
     /// Defers `completion` until all records appended so far are acknowledged.
     pub(super) fn when_acknowledged(&mut self, completion: Completion, run: &mut dyn Runtime) {
-        let last_lsn = self.log.last();
-        if last_lsn == self.log.acknowledged() {
+        let last_lsn = self.log.last_lsn();
+        if last_lsn == self.log.acknowledged_lsn() {
             self.complete(completion, run);
         } else {
             self.completions.push_back((last_lsn, completion));
         }
     }
 
-    pub(super) fn acknowledged(&mut self, run: &mut dyn Runtime) {
-        let acknowledged_lsn = self.log.acknowledged();
+    pub(super) fn complete_acknowledged(&mut self, run: &mut dyn Runtime) {
+        let acknowledged_lsn = self.log.acknowledged_lsn();
         while let Some((lsn, _)) = self.completions.front()
             && *lsn <= acknowledged_lsn
             && let Some((lsn, completion)) = self.completions.pop_front()
         {
-            self.log.expose(lsn, run);
+            self.log.emit_observations(lsn, run);
             self.complete(completion, run);
         }
-        self.log.expose(acknowledged_lsn, run);
+        self.log.emit_observations(acknowledged_lsn, run);
     }
 
     pub(super) fn complete(&mut self, completion: Completion, run: &mut dyn Runtime) {
@@ -91,18 +91,20 @@ impl DatabaseDriver {
             Completion::Unlock => self.database.finish_commit(),
             Completion::Reply(query, outcome, value) => self.reply(query, outcome, value, run),
             Completion::Answer(coordinator, answer) => {
-                self.settings.coordinators.answer(coordinator, answer, run);
+                self.settings
+                    .coordinators
+                    .send_response(coordinator, answer, run);
             }
-            Completion::Stored(lsn, request) => self.stored(lsn, request, run),
+            Completion::Stored(lsn, request) => self.handle_stored(lsn, request, run),
         }
     }
 
-    pub(super) fn stored(&mut self, lsn: Lsn, request: Request, run: &mut dyn Runtime) {
-        if let Some(keys) = &mut self.keys
+    pub(super) fn handle_stored(&mut self, lsn: Lsn, request: Request, run: &mut dyn Runtime) {
+        if let Some(keys) = &mut self.stored_keys
             && self
                 .log
                 .wal()
-                .value(self.recovered.head, request.key)
+                .value_at(self.promotion_checkpoint.head, request.key)
                 .is_none()
         {
             keys.insert(request.key);
@@ -118,7 +120,7 @@ impl DatabaseDriver {
         run: &mut dyn Runtime,
     ) {
         if query.request.verb.mutates() {
-            run.note_seen(query.task, self.log.position());
+            run.note_seen(query.task, self.log.session_position());
         }
         run.reply(query.task, outcome, value);
         self.store_response(&query.request, outcome, run);

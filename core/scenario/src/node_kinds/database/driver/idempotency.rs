@@ -5,7 +5,7 @@ use netsplit_engine::packet::Request;
 use netsplit_engine::payload::Payload;
 use netsplit_engine::vocabulary::{NO_REQUEST, Outcome, written_by};
 
-use super::wal::Subject;
+use super::wal::CommitLookupKey;
 use super::{DatabaseDriver, Query};
 
 /// Identifies a write across retries. All attempts have the same key, value, transaction and saga step.
@@ -15,7 +15,7 @@ pub(super) struct IdempotencyKey {
     value: u32,
     transaction: Option<u32>,
     /// The step of a saga, and whether the write compensates it. Several steps may run the same transaction.
-    step: Option<(u32, bool)>,
+    saga_step: Option<(u32, bool)>,
 }
 
 impl IdempotencyKey {
@@ -33,7 +33,7 @@ impl IdempotencyKey {
             key: request.key,
             value,
             transaction,
-            step: step.map(|call| (call.key.step, call.compensates)),
+            saga_step: step.map(|call| (call.key.step, call.compensates)),
         })
     }
 }
@@ -47,11 +47,15 @@ impl DatabaseDriver {
         let Some(key) = IdempotencyKey::of(&query.request, run) else {
             return true;
         };
-        run.note_seen(query.task, self.log.position());
+        run.note_seen(query.task, self.log.session_position());
         let wal = self.log.wal();
-        let earlier_commit = wal.find(self.recovered.head, Subject::Idempotency(key));
-        earlier_commit.is_none_or(|commit| keys.admits_recovered(query.task, key, commit.at, run))
-            && keys.admits(query.task, key, run)
+        let earlier_commit = wal.find_commit(
+            self.promotion_checkpoint.head,
+            CommitLookupKey::Idempotency(key),
+        );
+        earlier_commit
+            .is_none_or(|commit| keys.admit_recovered_write(query.task, key, commit.at, run))
+            && keys.admit_write(query.task, key, run)
     }
 
     pub(super) fn store_response(
@@ -63,7 +67,12 @@ impl DatabaseDriver {
         if let Some(keys) = &mut self.idempotency
             && let Some(key) = IdempotencyKey::of(request, run)
         {
-            keys.finish(key, request.request, (outcome, self.log.position()), run);
+            keys.record_outcome(
+                key,
+                request.request,
+                (outcome, self.log.session_position()),
+                run,
+            );
         }
     }
 }

@@ -32,7 +32,7 @@ pub(super) struct Log {
     wal: Rc<RefCell<Wal>>,
     /// The timeline and the last record, while this process is the primary.
     tail: Option<(usize, Lsn)>,
-    acknowledged: Lsn,
+    acknowledged_lsn: Lsn,
     /// The records of an unreplicated database.
     disk: Disk<Lsn, ()>,
     /// True if records are acknowledged before they reach the disk.
@@ -52,7 +52,7 @@ impl Log {
         Self {
             wal: Rc::default(),
             tail: None,
-            acknowledged: Lsn::default(),
+            acknowledged_lsn: Lsn::default(),
             disk: Disk::default(),
             is_volatile: matches!(settings.storage, Storage::Memory),
             replication,
@@ -82,18 +82,20 @@ impl Log {
     }
 
     /// The last record of the primary, durable or not.
-    pub(super) fn last(&self) -> Lsn {
+    pub(super) fn last_lsn(&self) -> Lsn {
         self.tail
-            .map_or(self.acknowledged, |(_, last_lsn)| last_lsn)
+            .map_or(self.acknowledged_lsn, |(_, last_lsn)| last_lsn)
     }
 
-    pub(super) fn acknowledged(&self) -> Lsn {
-        self.acknowledged
+    pub(super) fn acknowledged_lsn(&self) -> Lsn {
+        self.acknowledged_lsn
     }
 
     /// The session position that includes all acknowledged records.
-    pub(super) fn position(&self) -> u32 {
-        self.replication.as_ref().map_or(0, Replication::position)
+    pub(super) fn session_position(&self) -> u32 {
+        self.replication
+            .as_ref()
+            .map_or(0, Replication::session_position)
     }
 
     /// Appends a record on the primary. `observations` are emitted when a replica first makes the record visible.
@@ -104,7 +106,7 @@ impl Log {
         run: &mut dyn Runtime,
     ) -> Lsn {
         let Some((timeline, previous)) = self.tail else {
-            return self.acknowledged;
+            return self.acknowledged_lsn;
         };
         let tail = (timeline, previous);
         let lsn = self.wal.borrow_mut().append(tail, record, observations);
@@ -121,25 +123,25 @@ impl Log {
     }
 
     /// Asks how much of the log a read may see. The read fails instead if this replica may not serve it.
-    pub(super) fn read(&mut self, query: Query, run: &mut dyn Runtime) {
+    pub(super) fn request_read(&mut self, query: Query, run: &mut dyn Runtime) {
         if let Some(replication) = &mut self.replication {
             replication.read(query, &self.wal.borrow(), run);
         } else {
-            let event = LogEvent::Readable(query, self.acknowledged);
+            let event = LogEvent::Readable(query, self.acknowledged_lsn);
             self.events.push_back(event);
         }
     }
 
     /// Handles a write that arrives while this process is not the primary.
-    pub(super) fn redirect(&mut self, query: Query, run: &mut dyn Runtime) {
+    pub(super) fn redirect_write(&mut self, query: Query, run: &mut dyn Runtime) {
         if let Some(replication) = &mut self.replication {
-            replication.redirect(query, &self.wal.borrow(), run);
+            replication.redirect_write(query, &self.wal.borrow(), run);
         }
     }
 
     /// Emits the observations of the records up to `head`, whose effects are about to become visible.
-    pub(super) fn expose(&self, head: Lsn, run: &mut dyn Runtime) {
-        self.wal.borrow_mut().expose(head, run);
+    pub(super) fn emit_observations(&self, head: Lsn, run: &mut dyn Runtime) {
+        self.wal.borrow_mut().emit_observations(head, run);
     }
 
     /// Returns the next log event. If there is none, starts one fsync for all new records (group commit).
@@ -150,15 +152,15 @@ impl Log {
         };
         match event {
             Some(LogEvent::Promoted(head)) => {
-                self.tail = Some((self.wal.borrow_mut().fork(head, run), head));
-                self.acknowledged = head;
+                self.tail = Some((self.wal.borrow_mut().fork_timeline(head, run), head));
+                self.acknowledged_lsn = head;
             }
             Some(LogEvent::Demoted) => self.tail = None,
             Some(LogEvent::Acknowledged(lsn)) => {
-                self.acknowledged = self.acknowledged.max(lsn);
+                self.acknowledged_lsn = self.acknowledged_lsn.max(lsn);
                 if let Some((timeline, _)) = self.tail {
                     let mut wal = self.wal.borrow_mut();
-                    wal.acknowledge(timeline, self.acknowledged);
+                    wal.acknowledge(timeline, self.acknowledged_lsn);
                 }
             }
             Some(LogEvent::Readable(..) | LogEvent::Writable(_)) => {}
@@ -168,7 +170,7 @@ impl Log {
     }
 
     /// Passes an input to the replication protocol, if there is one.
-    pub(super) fn drive(
+    pub(super) fn drive_replication(
         &mut self,
         run: &mut dyn Runtime,
         action: impl FnOnce(&mut dyn Driver, &mut dyn Runtime),
@@ -178,25 +180,26 @@ impl Log {
         }
     }
 
-    fn durable(&self) -> Lsn {
+    fn durable_lsn(&self) -> Lsn {
         self.disk.durable().last().copied().unwrap_or_default()
     }
 
     pub(super) fn recover(&mut self, node: u16, incarnation: u32, run: &mut dyn Runtime) {
         if self.replication.is_some() {
             self.wal = run.letters().shared(node);
-            self.drive(run, |store, run| store.recover(incarnation, run));
+            self.drive_replication(run, |store, run| store.recover(incarnation, run));
         } else {
-            self.events.push_back(LogEvent::Promoted(self.durable()));
+            self.events
+                .push_back(LogEvent::Promoted(self.durable_lsn()));
         }
     }
 
-    pub(super) fn synced(&mut self, run: &mut dyn Runtime) {
+    pub(super) fn handle_synced(&mut self, run: &mut dyn Runtime) {
         if self.replication.is_some() {
-            self.drive(run, |store, run| store.synced(run));
+            self.drive_replication(run, |store, run| store.synced(run));
         } else {
             self.disk.end_sync();
-            let event = LogEvent::Acknowledged(self.durable());
+            let event = LogEvent::Acknowledged(self.durable_lsn());
             self.events.push_back(event);
         }
     }
@@ -221,9 +224,9 @@ impl Log {
     /// The LSN from which the next primary is expected to start.
     pub(super) fn surviving_head(&self) -> Lsn {
         if self.replication.is_some() || self.is_primary() {
-            self.wal().acknowledged()
+            self.wal().acknowledged_lsn()
         } else {
-            self.durable()
+            self.durable_lsn()
         }
     }
 
@@ -232,7 +235,7 @@ impl Log {
         self.wal().stored_commits()
     }
 
-    pub(super) fn records(&self) -> u64 {
+    pub(super) fn record_count(&self) -> u64 {
         let replication = self.replication.as_ref();
         replication.map_or(self.disk.records(), |replication| {
             replication.store().records()
@@ -243,7 +246,7 @@ impl Log {
         self.replication.as_ref()?.store().must_hand_over()
     }
 
-    pub(super) fn leads(&self) -> Option<u64> {
+    pub(super) fn leader_term(&self) -> Option<u64> {
         let replication = self.replication.as_ref();
         replication.map_or(Some(0), |replication| replication.store().leads())
     }

@@ -27,7 +27,7 @@ use netsplit_machines::transactions::database::Database;
 use netsplit_machines::transactions::leases::Fence;
 
 use super::settings::{Settings, Storage};
-use crate::stores::Keys;
+use crate::stores::Deduplicator;
 use commit::Completion;
 use idempotency::IdempotencyKey;
 use log::{Log, LogEvent};
@@ -38,8 +38,8 @@ use wal::{Checkpoint, Lsn};
 /// Timer numbers. The outbox relay uses 0.
 mod timers {
     pub(super) const STATEMENT: u32 = 1;
-    pub(super) const DEADLOCK: u32 = 2;
-    pub(super) const PLAIN: u32 = 3;
+    pub(super) const DEADLOCK_CHECK: u32 = 2;
+    pub(super) const PLAIN_REQUEST: u32 = 3;
     pub(super) const INQUIRY: u32 = 4;
 }
 
@@ -66,7 +66,7 @@ pub(super) struct DatabaseDriver {
     settings: Settings,
     log: Log,
     /// The state of the log when this process became primary. The tables below hold only later changes and entries that have been looked up since.
-    recovered: Checkpoint,
+    promotion_checkpoint: Checkpoint,
     /// False for the failover monitor.
     is_replica: bool,
     /// True if a crash or failover can undo a commit that was observed.
@@ -74,17 +74,17 @@ pub(super) struct DatabaseDriver {
     /// Actions that are deferred until a record is acknowledged, in log order.
     completions: VecDeque<(Lsn, Completion)>,
     /// The plain requests that are being served and their service times, keyed by request number.
-    plain: SortedMap<u32, (Query, Span)>,
+    plain_requests: SortedMap<u32, (Query, Span)>,
     /// The keys that have a value. They are tracked only for an unreplicated database without transactions, whose key count the inspector shows.
-    keys: Option<SortedSet<u32>>,
+    stored_keys: Option<SortedSet<u32>>,
     database: Database,
     /// For each commit of `database`, the commit number that is reported to observers.
-    commits: Vec<u32>,
+    commit_numbers: Vec<u32>,
     /// The client request that last held each distributed lock.
     fence: Fence<u32>,
     /// The open transactions, by number.
-    running: SortedMap<u32, OpenTransaction>,
-    idempotency: Option<Keys<IdempotencyKey>>,
+    open_transactions: SortedMap<u32, OpenTransaction>,
+    idempotency: Option<Deduplicator<IdempotencyKey>>,
     relay: Relay,
     /// Events published since the relay last logged its progress.
     since_checkpoint: u32,
@@ -92,62 +92,64 @@ pub(super) struct DatabaseDriver {
     last_published: Lsn,
     branches: Branches,
     /// The last number assigned to a transaction or plain request. The numbers identify timers and continue across restarts.
-    begun: u32,
+    last_request_number: u32,
     /// The number of row writes reported to observers, across restarts.
-    writes: u64,
+    reported_writes: u64,
 }
 
 impl DatabaseDriver {
     pub(super) fn new(settings: Settings, number: u32, processes: u32) -> Self {
         Self {
             log: Log::new(&settings, number, processes),
-            recovered: Checkpoint::default(),
+            promotion_checkpoint: Checkpoint::default(),
             is_replica: number < settings.replicas,
             can_lose_commits: !matches!(settings.storage, Storage::Disk),
             completions: VecDeque::new(),
-            plain: SortedMap::new(),
-            keys: (number == 0 && settings.replicas == 1 && settings.transactions.is_empty())
-                .then(SortedSet::new),
-            database: Database::recover(settings.isolation, settings.start.clone(), &[]),
-            commits: Vec::new(),
+            plain_requests: SortedMap::new(),
+            stored_keys: (number == 0
+                && settings.replicas == 1
+                && settings.transactions.is_empty())
+            .then(SortedSet::new),
+            database: Database::recover(settings.isolation, settings.initial_row.clone(), &[]),
+            commit_numbers: Vec::new(),
             fence: Fence::default(),
-            running: SortedMap::new(),
-            idempotency: settings.idempotency.clone().map(Keys::new),
+            open_transactions: SortedMap::new(),
+            idempotency: settings.idempotency.clone().map(Deduplicator::new),
             relay: Relay::batching(),
             since_checkpoint: 0,
             last_published: Lsn::default(),
             branches: Branches::new(),
-            begun: 0,
-            writes: 0,
+            last_request_number: 0,
+            reported_writes: 0,
             settings,
         }
     }
 
     /// Any replica may serve a read. Writes and transactions under a distributed lock need the primary.
-    fn route(&mut self, query: Query, run: &mut dyn Runtime) {
+    fn dispatch_query(&mut self, query: Query, run: &mut dyn Runtime) {
         let request = &query.request;
-        if !request.verb.mutates() && transactions::token(request) == 0 {
-            self.log.read(query, run);
+        if !request.verb.mutates() && transactions::fencing_token(request) == 0 {
+            self.log.request_read(query, run);
         } else if !self.log.is_primary() {
-            self.log.redirect(query, run);
+            self.log.redirect_write(query, run);
         } else {
-            self.write(query, run);
+            self.begin_write(query, run);
         }
     }
 
     /// Starts a write on the primary, unless its saga step or its idempotency key decides the response.
-    fn write(&mut self, query: Query, run: &mut dyn Runtime) {
+    fn begin_write(&mut self, query: Query, run: &mut dyn Runtime) {
         let saga_outcome =
             run.check_saga_transaction(query.task, &query.request, self.log.timeline());
         // A conflict is not returned yet, because the database's idempotency keys may let the retry wait for the first attempt.
         if let Some(outcome) = saga_outcome.filter(|outcome| *outcome != Outcome::Conflict) {
-            run.note_seen(query.task, self.log.position());
+            run.note_seen(query.task, self.log.session_position());
             run.reply(query.task, outcome, 0);
         } else if self.is_first_attempt(query, run) {
             match (saga_outcome, query.procedure()) {
                 (Some(conflict), _) => self.reply(query, conflict, 0, run),
                 (None, Some(index)) => {
-                    self.begin_for_caller(query, index, self.log.acknowledged(), run);
+                    self.begin_for_caller(query, index, self.log.acknowledged_lsn(), run);
                 }
                 (None, None) => self.write_plain(query, run),
             }
@@ -158,10 +160,10 @@ impl DatabaseDriver {
     fn drain_events(&mut self, run: &mut dyn Runtime) {
         loop {
             while let Some(transaction) = self.database.next_woken() {
-                self.execute(transaction, run);
+                self.execute_statement(transaction, run);
             }
             while let Some(transaction) = self.database.next_new_wait() {
-                self.begin_wait(transaction, run);
+                self.begin_lock_wait(transaction, run);
             }
             match self.log.poll(run) {
                 Some(LogEvent::Promoted(head)) => self.promote(head, run),
@@ -170,15 +172,15 @@ impl DatabaseDriver {
                     self.roll_back_open(run);
                     self.clear_primary_state(run);
                 }
-                Some(LogEvent::Acknowledged(_)) => self.acknowledged(run),
+                Some(LogEvent::Acknowledged(_)) => self.complete_acknowledged(run),
                 Some(LogEvent::Readable(query, head)) => {
-                    self.log.expose(head, run);
+                    self.log.emit_observations(head, run);
                     match query.procedure() {
                         Some(procedure) => self.begin_for_caller(query, procedure, head, run),
                         None => self.read_plain(query, head, run),
                     }
                 }
-                Some(LogEvent::Writable(query)) => self.route(query, run),
+                Some(LogEvent::Writable(query)) => self.dispatch_query(query, run),
                 None => return,
             }
         }
@@ -186,12 +188,15 @@ impl DatabaseDriver {
 
     /// Resumes the prepared transactions and the outbox of a log.
     fn promote(&mut self, head: Lsn, run: &mut dyn Runtime) {
-        self.recovered = self.log.checkpoint(head, run);
-        self.database =
-            Database::recover(self.settings.isolation, self.settings.start.clone(), &[]);
+        self.promotion_checkpoint = self.log.checkpoint(head, run);
+        self.database = Database::recover(
+            self.settings.isolation,
+            self.settings.initial_row.clone(),
+            &[],
+        );
         self.recover_branches(run);
         if self.settings.outbox.is_some() {
-            let events = self.log.wal().unpublished(head);
+            let events = self.log.wal().unpublished_events(head);
             for (lsn, request) in events {
                 self.relay_event(lsn, request, run);
             }
@@ -201,12 +206,12 @@ impl DatabaseDriver {
     /// Drops the primary's state.
     fn clear_primary_state(&mut self, run: &mut dyn Runtime) {
         let settings = &self.settings;
-        self.database = Database::recover(settings.isolation, settings.start.clone(), &[]);
-        self.idempotency = settings.idempotency.clone().map(Keys::new);
-        self.recovered = Checkpoint::default();
+        self.database = Database::recover(settings.isolation, settings.initial_row.clone(), &[]);
+        self.idempotency = settings.idempotency.clone().map(Deduplicator::new);
+        self.promotion_checkpoint = Checkpoint::default();
         self.completions.clear();
-        self.keys.iter_mut().for_each(SortedSet::clear);
-        self.commits.clear();
+        self.stored_keys.iter_mut().for_each(SortedSet::clear);
+        self.commit_numbers.clear();
         self.fence = Fence::default();
         self.relay.crash();
         (self.since_checkpoint, self.last_published) = (0, Lsn::default());
@@ -216,18 +221,24 @@ impl DatabaseDriver {
     fn report_transactions(&self, run: &mut dyn Runtime) {
         if self.is_replica && !self.settings.transactions.is_empty() {
             run.report(&[
-                (ReportName::Transactions, self.running.len() as u64),
+                (
+                    ReportName::Transactions,
+                    self.open_transactions.len() as u64,
+                ),
                 (ReportName::Waiting, self.database.waiting() as u64),
             ]);
         }
         if self.is_replica && !self.settings.coordinators.is_empty() {
-            run.report(&[(ReportName::InDoubt, self.branches.in_doubt())]);
+            run.report(&[(ReportName::InDoubt, self.branches.in_doubt_count())]);
         }
     }
 
     fn report_rows(&self, run: &mut dyn Runtime) {
-        if let Some(keys) = &self.keys {
-            run.report(&[(ReportName::Keys, self.recovered.keys + keys.len() as u64)]);
+        if let Some(keys) = &self.stored_keys {
+            run.report(&[(
+                ReportName::Keys,
+                self.promotion_checkpoint.key_count + keys.len() as u64,
+            )]);
         }
         if self.is_replica && self.settings.outbox.is_some() {
             run.report(&[(ReportName::Backlog, self.relay.waiting())]);
@@ -251,7 +262,7 @@ impl Driver for DatabaseDriver {
         let request = *request;
         let query = Query { task, request };
         match query.procedure() {
-            Some(_) => self.route(query, run),
+            Some(_) => self.dispatch_query(query, run),
             None => self.begin_plain(query, run),
         }
         self.drain_events(run);
@@ -266,14 +277,14 @@ impl Driver for DatabaseDriver {
         _: u32,
         run: &mut dyn Runtime,
     ) {
-        self.publish_finished(request, outcome, run);
+        self.handle_publish_response(request, outcome, run);
         self.drain_events(run);
         self.report_rows(run);
     }
 
     fn job_ended(&mut self, number: u32, done: bool, run: &mut dyn Runtime) {
         self.log
-            .drive(run, |store, run| store.job_ended(number, done, run));
+            .drive_replication(run, |store, run| store.job_ended(number, done, run));
         self.drain_and_report(run);
     }
 
@@ -282,18 +293,20 @@ impl Driver for DatabaseDriver {
             Some(command) => self.handle_coordinator_command(from, packet, command, run),
             None => self
                 .log
-                .drive(run, |store, run| store.receive(from, packet, payload, run)),
+                .drive_replication(run, |store, run| store.receive(from, packet, payload, run)),
         }
         self.drain_and_report(run);
     }
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         match (EmbeddedStore::timer_key(key), key.timer) {
-            (Some(key), _) => self.log.drive(run, |store, run| store.timer(key, run)),
+            (Some(key), _) => self
+                .log
+                .drive_replication(run, |store, run| store.timer(key, run)),
             (None, timers::STATEMENT) => self.finish_statement_work(key.setting, run),
-            (None, timers::DEADLOCK) => self.check_deadlock(key.setting, run),
-            (None, timers::PLAIN) => self.finish_plain_work(key.setting, run),
-            (None, timers::INQUIRY) => self.inquiry_due(key, run),
+            (None, timers::DEADLOCK_CHECK) => self.check_deadlock(key.setting, run),
+            (None, timers::PLAIN_REQUEST) => self.finish_plain_work(key.setting, run),
+            (None, timers::INQUIRY) => self.handle_inquiry_timer(key, run),
             (None, _) => self.poll_outbox(key, run),
         }
         self.drain_events(run);
@@ -301,15 +314,15 @@ impl Driver for DatabaseDriver {
     }
 
     fn synced(&mut self, run: &mut dyn Runtime) {
-        self.log.synced(run);
+        self.log.handle_synced(run);
         self.drain_and_report(run);
     }
 
     /// Discards the open transactions.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.log.crash(run);
-        self.running.clear();
-        self.plain.clear();
+        self.open_transactions.clear();
+        self.plain_requests.clear();
         self.clear_primary_state(run);
         self.report_transactions(run);
         self.report_rows(run);
@@ -320,11 +333,12 @@ impl Driver for DatabaseDriver {
     }
 
     fn records(&self) -> u64 {
-        self.log.records()
+        self.log.record_count()
     }
 
     fn deregister(&mut self, run: &mut dyn Runtime) {
-        self.log.drive(run, |store, run| store.deregister(run));
+        self.log
+            .drive_replication(run, |store, run| store.deregister(run));
         self.drain_and_report(run);
     }
 
@@ -333,7 +347,7 @@ impl Driver for DatabaseDriver {
     }
 
     fn leads(&self) -> Option<u64> {
-        self.log.leads()
+        self.log.leader_term()
     }
 
     /// Applies new settings. Service times may change during a run, but transactions and options may not.
@@ -346,12 +360,13 @@ impl Driver for DatabaseDriver {
     }
 
     fn configured(&mut self, run: &mut dyn Runtime) {
-        self.log.drive(run, |store, run| store.configured(run));
+        self.log
+            .drive_replication(run, |store, run| store.configured(run));
         self.drain_events(run);
     }
 
     fn under_way(&self) -> Vec<Instant> {
-        self.branches.arrivals()
+        self.branches.arrival_times()
     }
 
     fn stored_commits(&self) -> Option<Vec<(u32, u32, u32)>> {

@@ -18,19 +18,21 @@ impl DatabaseDriver {
                 program: 0,
                 request,
             };
-            let delay = outbox.checkpoint.map_or(outbox.poll, |_| Span::ZERO);
+            let delay = outbox
+                .events_per_checkpoint
+                .map_or(outbox.poll_interval, |_| Span::ZERO);
             self.relay.add(lsn.0, event, delay, run);
         }
     }
 
     pub(super) fn poll_outbox(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         if let Some(outbox) = self.settings.outbox {
-            self.relay.timer(key, outbox.poll, run);
+            self.relay.timer(key, outbox.poll_interval, run);
         }
     }
 
     /// Handles the broker's response to a publish. A publish that began before a demotion is ignored.
-    pub(super) fn publish_finished(
+    pub(super) fn handle_publish_response(
         &mut self,
         request: &Request,
         outcome: Outcome,
@@ -39,7 +41,10 @@ impl DatabaseDriver {
         let Some(outbox) = self.settings.outbox else {
             return;
         };
-        let Some(event) = self.relay.attempt_ended(request, outcome, outbox.poll, run) else {
+        let Some(event) = self
+            .relay
+            .attempt_ended(request, outcome, outbox.poll_interval, run)
+        else {
             return;
         };
         self.log.mark_published(Lsn(event));
@@ -48,7 +53,7 @@ impl DatabaseDriver {
         // The logged position must not pass an event that is still in flight.
         let oldest_pending = self.relay.oldest();
         let has_advanced = oldest_pending.is_none_or(|oldest| event < oldest);
-        if has_advanced && self.since_checkpoint >= outbox.checkpoint.unwrap_or(1) {
+        if has_advanced && self.since_checkpoint >= outbox.events_per_checkpoint.unwrap_or(1) {
             self.since_checkpoint = 0;
             let position = oldest_pending.map_or(self.last_published, |oldest| Lsn(oldest - 1));
             let record = Rc::new(Record::Relayed(position));
@@ -62,7 +67,7 @@ impl DatabaseDriver {
             return Vec::new();
         }
         let wal = self.log.wal();
-        let mut events = wal.unpublished(self.log.surviving_head());
+        let mut events = wal.unpublished_events(self.log.surviving_head());
         events.retain(|(lsn, _)| !wal.is_published(*lsn));
         events.iter().map(|(_, request)| request.request).collect()
     }

@@ -5,14 +5,14 @@ use netsplit_engine::driver::{Runtime, TimerKey};
 use netsplit_engine::vocabulary::{Outcome, Verb};
 
 use super::commit::Completion;
-use super::wal::{Committed, Lsn};
+use super::wal::{CommitRecord, Lsn};
 use super::{DatabaseDriver, Query, timers};
 
 impl DatabaseDriver {
     /// Spends the service time of a plain request, unless the node's handlers have done so.
     pub(super) fn begin_plain(&mut self, query: Query, run: &mut dyn Runtime) {
         let Some(times) = &self.settings.plain_times else {
-            return self.route(query, run);
+            return self.dispatch_query(query, run);
         };
         let request = &query.request;
         let sampler = if request.verb.mutates() {
@@ -22,38 +22,39 @@ impl DatabaseDriver {
         };
         let service_time = run.work(DrawKey::leg(request.fortune, request.attempt, 0), sampler);
         run.note_work(query.task, request.request, service_time);
-        self.begun += 1;
-        self.plain.insert(self.begun, (query, service_time));
+        self.last_request_number += 1;
+        self.plain_requests
+            .insert(self.last_request_number, (query, service_time));
         let key = TimerKey {
-            timer: timers::PLAIN,
-            setting: self.begun,
+            timer: timers::PLAIN_REQUEST,
+            setting: self.last_request_number,
         };
         run.wake_after(service_time, key);
     }
 
     pub(super) fn finish_plain_work(&mut self, number: u32, run: &mut dyn Runtime) {
-        if let Some((query, service_time)) = self.plain.remove(&number) {
+        if let Some((query, service_time)) = self.plain_requests.remove(&number) {
             run.note_worked(query.task, service_time);
-            self.route(query, run);
+            self.dispatch_query(query, run);
         }
     }
 
     pub(super) fn read_plain(&self, query: Query, head: Lsn, run: &mut dyn Runtime) {
-        let value = self.log.wal().value(head, query.request.key);
+        let value = self.log.wal().value_at(head, query.request.key);
         run.reply(query.task, Outcome::Success, value.unwrap_or(0));
     }
 
     pub(super) fn write_plain(&mut self, query: Query, run: &mut dyn Runtime) {
         let request = query.request;
         if request.verb == Verb::CompareAndSet
-            && self.log.wal().value(self.log.last(), request.key) != request.expected()
+            && self.log.wal().value_at(self.log.last_lsn(), request.key) != request.expected()
         {
             return self.when_acknowledged(Completion::Reply(query, Outcome::Conflict, 0), run);
         }
-        let commit = Committed {
+        let commit = CommitRecord {
             request,
             at: run.local_now(),
-            commit: 0,
+            number: 0,
             writes: Vec::new(),
             value: Some(request.written()),
             branch: None,

@@ -24,11 +24,11 @@ use super::log::LogEvent;
 use super::wal::{Lsn, Record, Wal};
 
 /// The store's keys.
-const HEAD: u32 = 0;
-const BARRIER: u32 = 1;
+const HEAD_KEY: u32 = 0;
+const BARRIER_KEY: u32 = 1;
 
 /// The reason for a request to the store.
-enum Purpose {
+enum RequestPurpose {
     /// The first step of a promotion in this term: writes the barrier.
     Barrier(u64),
     /// The second step of the promotion: reads the head.
@@ -44,17 +44,17 @@ pub(super) struct Replication {
     store: EmbeddedStore,
     replica: u32,
     /// The term in which the store leads.
-    term: Option<u64>,
+    leader_term: Option<u64>,
     is_promoted: bool,
-    pending: SortedMap<TaskId, Purpose>,
+    pending: SortedMap<TaskId, RequestPurpose>,
     /// Writes that arrived during the promotion.
-    held: VecDeque<Query>,
+    deferred_writes: VecDeque<Query>,
 }
 
 /// The key and value of the user write that an entry in the store's log represents, or zeros if it represents none.
 fn user_write(wal: &Wal, key: u32, value: u32) -> (u32, u32) {
     match wal.record(Lsn(value)) {
-        Some(Record::Committed(commit)) if key == HEAD => commit
+        Some(Record::Committed(commit)) if key == HEAD_KEY => commit
             .value
             .map_or((0, 0), |value| (commit.request.key, value)),
         Some(_) | None => (0, 0),
@@ -66,10 +66,10 @@ impl Replication {
         Self {
             store: EmbeddedStore::new(store),
             replica,
-            term: None,
+            leader_term: None,
             is_promoted: false,
             pending: SortedMap::new(),
-            held: VecDeque::new(),
+            deferred_writes: VecDeque::new(),
         }
     }
 
@@ -81,7 +81,7 @@ impl Replication {
         self.store.driver_mut()
     }
 
-    pub(super) fn position(&self) -> u32 {
+    pub(super) fn session_position(&self) -> u32 {
         self.store.position()
     }
 
@@ -95,25 +95,27 @@ impl Replication {
             .drive(run, &|key, value| user_write(wal, key, value), action);
     }
 
-    fn submit(&mut self, purpose: Purpose, wal: &Wal, run: &mut dyn Runtime) {
+    fn submit(&mut self, purpose: RequestPurpose, wal: &Wal, run: &mut dyn Runtime) {
         let (internal_task, number) = self.store.internal_task();
         // Consensus modes deduplicate writes by this number.
-        let fortune = Fortune::of_request(Entity::named("wal"), self.replica, number);
+        let random_key = Fortune::of_request(Entity::named("wal"), self.replica, number);
         let (task, verb, key, payload) = match &purpose {
-            Purpose::Barrier(_) | Purpose::Redirect(_) => {
-                (internal_task, Verb::Write, BARRIER, Payload::Value(1))
+            RequestPurpose::Barrier(_) | RequestPurpose::Redirect(_) => {
+                (internal_task, Verb::Write, BARRIER_KEY, Payload::Value(1))
             }
-            Purpose::Head(_) => (internal_task, Verb::Read, HEAD, Payload::NONE),
-            Purpose::Append(_, lsn) => (internal_task, Verb::Write, HEAD, Payload::Value(lsn.0)),
-            Purpose::Read(query) => {
+            RequestPurpose::Head(_) => (internal_task, Verb::Read, HEAD_KEY, Payload::NONE),
+            RequestPurpose::Append(_, lsn) => {
+                (internal_task, Verb::Write, HEAD_KEY, Payload::Value(lsn.0))
+            }
+            RequestPurpose::Read(query) => {
                 let session = Payload::Session(query.request.payload().session());
-                (query.task, Verb::Read, HEAD, session)
+                (query.task, Verb::Read, HEAD_KEY, session)
             }
         };
         let request = Request {
             verb,
             key,
-            ..Request::internal(fortune).with_payload(payload)
+            ..Request::internal(random_key).with_payload(payload)
         };
         self.pending.insert(task, purpose);
         self.drive(wal, run, |store, run| store.act(task, &request, run));
@@ -121,21 +123,24 @@ impl Replication {
 
     /// Replicates a record. If the term has just ended, the record is dropped, and the next poll reports the demotion.
     pub(super) fn append(&mut self, lsn: Lsn, wal: &Wal, run: &mut dyn Runtime) {
-        if let Some(term) = self.term.filter(|term| self.store().leads() == Some(*term)) {
-            self.submit(Purpose::Append(term, lsn), wal, run);
+        if let Some(term) = self
+            .leader_term
+            .filter(|term| self.store().leads() == Some(*term))
+        {
+            self.submit(RequestPurpose::Append(term, lsn), wal, run);
         }
     }
 
     pub(super) fn read(&mut self, query: Query, wal: &Wal, run: &mut dyn Runtime) {
-        self.submit(Purpose::Read(query), wal, run);
+        self.submit(RequestPurpose::Read(query), wal, run);
     }
 
     /// Holds a write during a promotion. On a follower, passes the write to the store, which rejects it and names the leader.
-    pub(super) fn redirect(&mut self, query: Query, wal: &Wal, run: &mut dyn Runtime) {
+    pub(super) fn redirect_write(&mut self, query: Query, wal: &Wal, run: &mut dyn Runtime) {
         if self.store().leads().is_some() {
-            self.held.push_back(query);
+            self.deferred_writes.push_back(query);
         } else {
-            self.submit(Purpose::Redirect(query), wal, run);
+            self.submit(RequestPurpose::Redirect(query), wal, run);
         }
     }
 
@@ -146,14 +151,14 @@ impl Replication {
                 if let Some(event) = self.handle_reply(reply, wal, run) {
                     return Some(event);
                 }
-            } else if self.term.is_some() && self.term != leader_term {
-                (self.term, self.is_promoted) = (None, false);
+            } else if self.leader_term.is_some() && self.leader_term != leader_term {
+                (self.leader_term, self.is_promoted) = (None, false);
                 return Some(LogEvent::Demoted);
-            } else if let (None, Some(term)) = (self.term, leader_term) {
-                self.term = leader_term;
-                self.submit(Purpose::Barrier(term), wal, run);
-            } else if self.is_promoted || self.term.is_none() {
-                return self.held.pop_front().map(LogEvent::Writable);
+            } else if let (None, Some(term)) = (self.leader_term, leader_term) {
+                self.leader_term = leader_term;
+                self.submit(RequestPurpose::Barrier(term), wal, run);
+            } else if self.is_promoted || self.leader_term.is_none() {
+                return self.deferred_writes.pop_front().map(LogEvent::Writable);
             } else {
                 return None;
             }
@@ -167,33 +172,33 @@ impl Replication {
         run: &mut dyn Runtime,
     ) -> Option<LogEvent> {
         let succeeded = reply.outcome.is_success();
-        let confirmed_term = self.term.filter(|_| succeeded);
+        let confirmed_term = self.leader_term.filter(|_| succeeded);
         match self.pending.remove(&reply.task)? {
-            Purpose::Barrier(term) if confirmed_term == Some(term) => {
-                self.submit(Purpose::Head(term), wal, run);
+            RequestPurpose::Barrier(term) if confirmed_term == Some(term) => {
+                self.submit(RequestPurpose::Head(term), wal, run);
             }
-            Purpose::Head(term) if confirmed_term == Some(term) => {
+            RequestPurpose::Head(term) if confirmed_term == Some(term) => {
                 self.is_promoted = true;
                 return Some(LogEvent::Promoted(Lsn(reply.value)));
             }
-            Purpose::Append(term, lsn) if confirmed_term == Some(term) => {
+            RequestPurpose::Append(term, lsn) if confirmed_term == Some(term) => {
                 return Some(LogEvent::Acknowledged(lsn));
             }
-            Purpose::Read(query) if succeeded => {
+            RequestPurpose::Read(query) if succeeded => {
                 return Some(LogEvent::Readable(query, Lsn(reply.value)));
             }
-            Purpose::Read(query) | Purpose::Redirect(query) => {
+            RequestPurpose::Read(query) | RequestPurpose::Redirect(query) => {
                 run.reply(query.task, reply.outcome, reply.value);
             }
-            Purpose::Barrier(_) | Purpose::Head(_) | Purpose::Append(..) => {}
+            RequestPurpose::Barrier(_) | RequestPurpose::Head(_) | RequestPurpose::Append(..) => {}
         }
         None
     }
 
     pub(super) fn crash(&mut self, wal: &Wal, run: &mut dyn Runtime) {
-        (self.term, self.is_promoted) = (None, false);
+        (self.leader_term, self.is_promoted) = (None, false);
         self.pending.clear();
-        self.held.clear();
+        self.deferred_writes.clear();
         self.drive(wal, run, |store, run| store.crash(run));
     }
 }

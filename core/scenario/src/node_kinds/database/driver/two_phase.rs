@@ -24,18 +24,18 @@ use netsplit_machines::transactions::database::{Abort, Commit};
 use netsplit_machines::transactions::two_phase::{Answer, Key, Order, Turn};
 
 use super::commit::Completion;
-use super::transactions::{Owner, observations};
-use super::wal::{Committed, Prepared, Record, Subject};
+use super::transactions::{TransactionOwner, transaction_observations};
+use super::wal::{CommitLookupKey, CommitRecord, PrepareRecord, Record};
 use super::{DatabaseDriver, timers};
-use crate::node_kinds::two_phase::branch::reached;
+use crate::node_kinds::two_phase::branch::state_observation;
 
 /// The primary's branches. A branch is this database's part of a distributed transaction.
 pub(super) struct Branches {
     /// The branches that are executing their statements.
     executing: SortedMap<Key, ExecutingBranch>,
-    in_doubt: SortedMap<Key, InDoubt>,
+    in_doubt: SortedMap<Key, InDoubtBranch>,
     /// The inquiry timers of the branches in doubt.
-    timers: Alarms<Key>,
+    inquiry_timers: Alarms<Key>,
     committed: SortedSet<Key>,
 }
 
@@ -45,14 +45,14 @@ struct ExecutingBranch {
     arrived: Instant,
 }
 
-struct InDoubt {
+struct InDoubtBranch {
     transaction: u32,
     coordinator: Sender,
     request: Request,
     /// The item versions that the branch read.
     reads: Vec<(u32, u32)>,
     /// The number of inquiry timeouts so far, for the backoff.
-    waits: u32,
+    inquiry_timeouts: u32,
 }
 
 impl Branches {
@@ -60,40 +60,40 @@ impl Branches {
         Self {
             executing: SortedMap::new(),
             in_doubt: SortedMap::new(),
-            timers: Alarms::new(timers::INQUIRY),
+            inquiry_timers: Alarms::new(timers::INQUIRY),
             committed: SortedSet::new(),
         }
     }
 
-    pub(super) fn arrivals(&self) -> Vec<Instant> {
+    pub(super) fn arrival_times(&self) -> Vec<Instant> {
         self.executing
             .values()
             .map(|branch| branch.arrived)
             .collect()
     }
 
-    pub(super) fn in_doubt(&self) -> u64 {
+    pub(super) fn in_doubt_count(&self) -> u64 {
         self.in_doubt.len() as u64
     }
 
     /// Drops all branches after a crash or a demotion.
     pub(super) fn clear(&mut self, run: &mut dyn Runtime) {
         for branch in std::mem::take(&mut self.executing).into_values() {
-            branch.end(run);
+            branch.record_departure(run);
         }
         self.in_doubt.clear();
-        self.timers.clear();
+        self.inquiry_timers.clear();
         self.committed.clear();
     }
 
-    fn remove_in_doubt(&mut self, branch: Key) -> Option<InDoubt> {
-        self.timers.cancel(branch);
+    fn remove_in_doubt(&mut self, branch: Key) -> Option<InDoubtBranch> {
+        self.inquiry_timers.cancel(branch);
         self.in_doubt.remove(&branch)
     }
 }
 
 impl ExecutingBranch {
-    fn end(&self, run: &mut dyn Runtime) {
+    fn record_departure(&self, run: &mut dyn Runtime) {
         run.left(self.arrived);
         run.note_load();
     }
@@ -146,7 +146,12 @@ impl DatabaseDriver {
             verb: Verb::Write,
             ..Request::internal(packet.fortune)
         };
-        let transaction = self.begin(Owner::Branch(branch), request, command.transaction, None);
+        let transaction = self.begin_transaction(
+            TransactionOwner::Branch(branch),
+            request,
+            command.transaction,
+            None,
+        );
         let state = ExecutingBranch {
             transaction,
             coordinator,
@@ -155,7 +160,7 @@ impl DatabaseDriver {
         self.branches.executing.insert(branch, state);
         run.entered();
         run.note_load();
-        self.next_statement(transaction, run);
+        self.start_next_statement(transaction, run);
     }
 
     /// Votes on a branch whose statements have finished.
@@ -170,11 +175,11 @@ impl DatabaseDriver {
         let Some(state) = self.branches.executing.remove(&branch) else {
             return;
         };
-        state.end(run);
+        state.record_departure(run);
         let coordinator = state.coordinator;
         let answer = match result.and_then(|()| self.database.vote(transaction)) {
             Ok(vote) => {
-                let prepared = Prepared {
+                let prepared = PrepareRecord {
                     branch,
                     coordinator,
                     request,
@@ -183,12 +188,12 @@ impl DatabaseDriver {
                 self.await_decision(transaction, &prepared, run);
                 let record = Rc::new(Record::Prepared(prepared));
                 self.log
-                    .append(record, vec![reached(branch, Turn::Prepared)], run);
+                    .append(record, vec![state_observation(branch, Turn::Prepared)], run);
                 Answer::Yes(branch)
             }
             Err(reason) => {
                 self.database.abort(transaction);
-                for observation in observations(request.request, &Err(reason)) {
+                for observation in transaction_observations(request.request, &Err(reason)) {
                     self.when_acknowledged(Completion::Observe(observation), run);
                 }
                 Answer::No(branch)
@@ -197,13 +202,18 @@ impl DatabaseDriver {
         self.when_acknowledged(Completion::Answer(coordinator, answer), run);
     }
 
-    fn await_decision(&mut self, transaction: u32, prepared: &Prepared, run: &mut dyn Runtime) {
-        let in_doubt = InDoubt {
+    fn await_decision(
+        &mut self,
+        transaction: u32,
+        prepared: &PrepareRecord,
+        run: &mut dyn Runtime,
+    ) {
+        let in_doubt = InDoubtBranch {
             transaction,
             coordinator: prepared.coordinator,
             request: prepared.request,
             reads: prepared.vote.reads.clone(),
-            waits: 0,
+            inquiry_timeouts: 0,
         };
         self.branches.in_doubt.insert(prepared.branch, in_doubt);
         self.set_inquiry_timer(prepared.branch, run);
@@ -213,26 +223,28 @@ impl DatabaseDriver {
         if let Some(in_doubt) = self.branches.in_doubt.get_mut(&branch)
             && let Some(timeouts) = self.settings.coordinators.timeouts(in_doubt.coordinator)
         {
-            in_doubt.waits += 1;
-            let (min, max) = timeouts.wait(in_doubt.waits);
-            run.set_timer(self.branches.timers.set(branch), min, max);
+            in_doubt.inquiry_timeouts += 1;
+            let (min, max) = timeouts.wait(in_doubt.inquiry_timeouts);
+            run.set_timer(self.branches.inquiry_timers.set(branch), min, max);
         }
     }
 
     /// Handles an expired inquiry timer: asks for the decision and restarts the timer.
-    pub(super) fn inquiry_due(&mut self, timer: TimerKey, run: &mut dyn Runtime) {
-        if let Some(branch) = self.branches.timers.ran_out(timer) {
-            self.inquire(branch, run);
+    pub(super) fn handle_inquiry_timer(&mut self, timer: TimerKey, run: &mut dyn Runtime) {
+        if let Some(branch) = self.branches.inquiry_timers.ran_out(timer) {
+            self.request_decision(branch, run);
             self.set_inquiry_timer(branch, run);
         }
     }
 
     /// Asks the coordinator for the decision on a branch in doubt.
-    fn inquire(&self, branch: Key, run: &mut dyn Runtime) {
+    fn request_decision(&self, branch: Key, run: &mut dyn Runtime) {
         if let Some(in_doubt) = self.branches.in_doubt.get(&branch) {
-            self.settings
-                .coordinators
-                .answer(in_doubt.coordinator, Answer::Ask(branch), run);
+            self.settings.coordinators.send_response(
+                in_doubt.coordinator,
+                Answer::Ask(branch),
+                run,
+            );
         }
     }
 
@@ -256,29 +268,29 @@ impl DatabaseDriver {
             reads: in_doubt.reads,
             ..self.renumber_commit(Commit { reads, ..commit })
         };
-        let record = Committed {
+        let record = CommitRecord {
             request: in_doubt.request,
             at: run.local_now(),
-            commit: commit.number,
+            number: commit.number,
             writes: commit.writes.clone(),
             value: None,
             branch: Some(branch),
         };
         let mut commit_observations = self.commit_observations(&in_doubt.request, &Ok(commit));
-        commit_observations.push(reached(branch, Turn::Committed));
+        commit_observations.push(state_observation(branch, Turn::Committed));
         self.commit(record, commit_observations, acknowledgement, run);
     }
 
     fn abort_branch(&mut self, branch: Key, run: &mut dyn Runtime) {
         if let Some(state) = self.branches.executing.remove(&branch) {
-            state.end(run);
-            self.running.remove(&state.transaction);
+            state.record_departure(run);
+            self.open_transactions.remove(&state.transaction);
             self.database.abort(state.transaction);
         } else if let Some(in_doubt) = self.branches.remove_in_doubt(branch) {
             self.database.abort(in_doubt.transaction);
             let record = Rc::new(Record::RolledBack(branch));
             self.log
-                .append(record, vec![reached(branch, Turn::Aborted)], run);
+                .append(record, vec![state_observation(branch, Turn::Aborted)], run);
         }
     }
 
@@ -286,23 +298,27 @@ impl DatabaseDriver {
         let wal = self.log.wal();
         self.branches.committed.contains(&branch)
             || wal
-                .find(self.recovered.head, Subject::Branch(branch))
+                .find_commit(
+                    self.promotion_checkpoint.head,
+                    CommitLookupKey::Branch(branch),
+                )
                 .is_some()
     }
 
     /// Restores the branches that were in doubt at the promotion.
     pub(super) fn recover_branches(&mut self, run: &mut dyn Runtime) {
-        for record in std::mem::take(&mut self.recovered.in_doubt).into_values() {
+        for record in std::mem::take(&mut self.promotion_checkpoint.in_doubt).into_values() {
             let Record::Prepared(prepared) = &*record else {
                 continue;
             };
             self.load_row(prepared.request.key);
-            self.begun += 1;
-            self.database.restore_prepared(self.begun, &prepared.vote);
+            self.last_request_number += 1;
+            self.database
+                .restore_prepared(self.last_request_number, &prepared.vote);
             // The failover may have lost the branch's commit, so tell observers that the branch is in doubt again.
-            run.observe(reached(prepared.branch, Turn::Prepared));
-            self.await_decision(self.begun, prepared, run);
-            self.inquire(prepared.branch, run);
+            run.observe(state_observation(prepared.branch, Turn::Prepared));
+            self.await_decision(self.last_request_number, prepared, run);
+            self.request_decision(prepared.branch, run);
         }
     }
 }

@@ -25,8 +25,8 @@ use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use netsplit_machines::transactions::database::{Commit, Version};
 use netsplit_machines::transactions::two_phase::{Key, Turn};
 
-use crate::node_kinds::two_phase::branch::{lost, reached};
-pub(super) use checkpoint::{Checkpoint, Subject};
+use crate::node_kinds::two_phase::branch::{loss_observation, state_observation};
+pub(super) use checkpoint::{Checkpoint, CommitLookupKey};
 use timelines::Timelines;
 
 /// A log sequence number. The default is the empty log.
@@ -37,9 +37,9 @@ pub struct Lsn(pub u32);
 #[derive(Debug)]
 pub(super) enum Record {
     /// A plain write or a transaction, with its idempotency key and its outbox event.
-    Committed(Committed),
+    Committed(CommitRecord),
     /// A yes vote in a two-phase commit.
-    Prepared(Prepared),
+    Prepared(PrepareRecord),
     /// A prepared transaction was aborted.
     RolledBack(Key),
     /// The outbox events up to this record are published.
@@ -47,12 +47,12 @@ pub(super) enum Record {
 }
 
 #[derive(Debug)]
-pub(super) struct Committed {
+pub(super) struct CommitRecord {
     pub(super) request: Request,
     /// The local time of the commit.
     pub(super) at: Instant,
     /// The commit number reported to observers, or 0 unless this is a transaction that wrote.
-    pub(super) commit: u32,
+    pub(super) number: u32,
     /// Columns that a transaction wrote.
     pub(super) writes: Vec<(u32, i64)>,
     /// The new value of the request's key. A two-phase commit has none.
@@ -62,14 +62,14 @@ pub(super) struct Committed {
 }
 
 #[derive(Debug)]
-pub(super) struct Prepared {
+pub(super) struct PrepareRecord {
     pub(super) branch: Key,
     pub(super) coordinator: Sender,
     pub(super) request: Request,
     pub(super) vote: Commit,
 }
 
-impl Committed {
+impl CommitRecord {
     /// False for a transaction that wrote nothing.
     pub(super) fn changes_data(&self) -> bool {
         !self.writes.is_empty() || self.value.is_some() && !self.is_transaction()
@@ -84,7 +84,7 @@ struct Entry {
     record: Rc<Record>,
     previous: Lsn,
     timeline: usize,
-    status: Status,
+    visibility: Visibility,
     /// True once a broker has acknowledged the record's outbox event. The relay itself knows only its last checkpoint.
     is_published: bool,
     /// Set if a primary has started from this record.
@@ -92,7 +92,7 @@ struct Entry {
 }
 
 /// The visibility of a record to observers.
-enum Status {
+enum Visibility {
     /// Not yet visible. These observations are emitted when a replica exposes the record.
     Hidden(Vec<Observed>),
     Exposed,
@@ -106,15 +106,15 @@ pub(super) struct Wal {
     entries: Vec<Entry>,
     timelines: Timelines,
     /// An index of the commits by subject. It is extended only during a promotion.
-    subjects: SortedMap<Subject, Vec<(Lsn, ())>>,
+    commits_by_key: SortedMap<CommitLookupKey, Vec<(Lsn, ())>>,
     /// The number of records that `subjects` covers.
-    indexed: u32,
+    indexed_count: u32,
     /// Versions by key.
-    values: SortedMap<u32, Vec<(Lsn, u32)>>,
+    key_versions: SortedMap<u32, Vec<(Lsn, u32)>>,
     /// Versions by item, which is a column of a row.
-    items: SortedMap<u32, Vec<(Lsn, Version)>>,
+    item_versions: SortedMap<u32, Vec<(Lsn, Version)>>,
     /// The last acknowledged record of the newest timeline.
-    acknowledged: Lsn,
+    acknowledged_lsn: Lsn,
     /// The last record of the newest timeline.
     tail: Lsn,
 }
@@ -137,41 +137,43 @@ impl Wal {
     }
 
     /// The LSN of the next record.
-    pub(super) fn next(&self) -> Lsn {
+    pub(super) fn next_lsn(&self) -> Lsn {
         Lsn(self.entries.len() as u32 + 1)
     }
 
-    pub(super) fn acknowledged(&self) -> Lsn {
-        self.acknowledged
+    pub(super) fn acknowledged_lsn(&self) -> Lsn {
+        self.acknowledged_lsn
     }
 
     pub(super) fn acknowledge(&mut self, timeline: usize, lsn: Lsn) {
         if timeline + 1 == self.timelines.len() {
-            self.acknowledged = lsn;
+            self.acknowledged_lsn = lsn;
         }
     }
 
     /// Starts a new timeline at `head`. Visible records that are not in the new timeline's log are marked as lost.
     ///
     /// After two quick failovers, `head` may belong to an older timeline. The lost records of that timeline are then restored.
-    pub(super) fn fork(&mut self, head: Lsn, run: &mut dyn Runtime) -> usize {
-        let (dropped_lsns, restored_lsns) =
-            (self.missing(self.tail, head), self.missing(head, self.tail));
+    pub(super) fn fork_timeline(&mut self, head: Lsn, run: &mut dyn Runtime) -> usize {
+        let (dropped_lsns, restored_lsns) = (
+            self.records_missing_from(self.tail, head),
+            self.records_missing_from(head, self.tail),
+        );
         for lsn in &restored_lsns {
             let entry = &mut self.entries[lsn.0 as usize - 1];
-            entry.expose(false, run);
+            entry.emit_observations(false, run);
         }
-        self.expose(head, run);
+        self.emit_observations(head, run);
         run.note_timeline(self.timelines.len() as u32);
         self.timelines
             .push(head, self.entry(head).map(|entry| entry.timeline));
-        (self.acknowledged, self.tail) = (head, head);
+        (self.acknowledged_lsn, self.tail) = (head, head);
         for lsn in dropped_lsns {
             let entry = &mut self.entries[lsn.0 as usize - 1];
-            if matches!(entry.status, Status::Exposed) {
-                entry.lose(run);
+            if matches!(entry.visibility, Visibility::Exposed) {
+                entry.mark_lost(run);
                 if let Some(branch) = entry.record.branch() {
-                    run.observe(lost(branch));
+                    run.observe(loss_observation(branch));
                 }
             }
         }
@@ -179,14 +181,14 @@ impl Wal {
             if let Some(Record::Committed(commit)) = self.record(lsn)
                 && let Some(branch) = commit.branch
             {
-                run.observe(reached(branch, Turn::Committed));
+                run.observe(state_observation(branch, Turn::Committed));
             }
         }
         self.timelines.len() - 1
     }
 
     /// The records that are in the log ending at `head` but not in the log ending at `other_head`, oldest first.
-    fn missing(&self, head: Lsn, other_head: Lsn) -> Vec<Lsn> {
+    fn records_missing_from(&self, head: Lsn, other_head: Lsn) -> Vec<Lsn> {
         let is_missing = |lsn: &Lsn| *lsn > other_head || !self.contains(other_head, *lsn);
         let lsns = self.walk_back(head).map(|(lsn, _)| lsn);
         let mut missing_lsns: Vec<_> = lsns.take_while(is_missing).collect();
@@ -200,7 +202,7 @@ impl Wal {
             Record::Committed(committed) => Some((
                 committed.request.key,
                 committed.value.unwrap_or(0),
-                committed.commit,
+                committed.number,
             )),
             Record::Prepared(_) | Record::RolledBack(_) | Record::Relayed(_) => None,
         };
@@ -213,15 +215,15 @@ impl Wal {
         record: Rc<Record>,
         observations: Vec<Observed>,
     ) -> Lsn {
-        let lsn = self.next();
+        let lsn = self.next_lsn();
         if let Record::Committed(committed) = &*record {
             if let Some(value) = committed.value {
-                let versions = self.values.entry(committed.request.key).or_default();
+                let versions = self.key_versions.entry(committed.request.key).or_default();
                 versions.push((lsn, value));
             }
             for &(item, value) in &committed.writes {
-                let commit = committed.commit;
-                let versions = self.items.entry(item).or_default();
+                let commit = committed.number;
+                let versions = self.item_versions.entry(item).or_default();
                 versions.push((lsn, Version { commit, value }));
             }
         }
@@ -232,7 +234,7 @@ impl Wal {
             record,
             previous,
             timeline,
-            status: Status::Hidden(observations),
+            visibility: Visibility::Hidden(observations),
             is_published: false,
             checkpoint: None,
         });
@@ -240,15 +242,16 @@ impl Wal {
     }
 
     /// Emits the observations of the records up to `head`, unless another replica has already done so.
-    pub(super) fn expose(&mut self, head: Lsn, run: &mut dyn Runtime) {
-        let is_hidden = |(_, entry): &(Lsn, &Entry)| matches!(entry.status, Status::Hidden(_));
+    pub(super) fn emit_observations(&mut self, head: Lsn, run: &mut dyn Runtime) {
+        let is_hidden =
+            |(_, entry): &(Lsn, &Entry)| matches!(entry.visibility, Visibility::Hidden(_));
         let hidden_entries = self.walk_back(head).take_while(is_hidden);
         let hidden_lsns: Vec<_> = hidden_entries.map(|(lsn, _)| lsn).collect();
         let timeline_count = self.timelines.len();
         for lsn in hidden_lsns.into_iter().rev() {
             let entry = &mut self.entries[lsn.0 as usize - 1];
             // The newest primary exposed its whole log when it started, so a hidden record on an older timeline exists only on a replaced primary.
-            entry.expose(entry.timeline + 1 < timeline_count, run);
+            entry.emit_observations(entry.timeline + 1 < timeline_count, run);
         }
     }
 
@@ -258,7 +261,7 @@ impl Wal {
     }
 
     /// The outbox events that the log ending at `head` does not mark as published, oldest first.
-    pub(super) fn unpublished(&self, head: Lsn) -> Vec<(Lsn, Request)> {
+    pub(super) fn unpublished_events(&self, head: Lsn) -> Vec<(Lsn, Request)> {
         let (mut events, mut relayed_lsn) = (Vec::new(), Lsn::default());
         for (lsn, entry) in self.walk_back(head) {
             match &*entry.record {
@@ -296,21 +299,21 @@ impl Wal {
     }
 
     /// The value of a key as of a head.
-    pub(super) fn value(&self, head: Lsn, key: u32) -> Option<u32> {
-        Some(self.latest_version(head, self.values.get(&key)?)?.1)
+    pub(super) fn value_at(&self, head: Lsn, key: u32) -> Option<u32> {
+        Some(self.latest_version(head, self.key_versions.get(&key)?)?.1)
     }
 
     /// The version of an item as of a head; `None` if it has its initial value.
-    pub(super) fn item(&self, head: Lsn, item: u32) -> Option<Version> {
-        Some(self.latest_version(head, self.items.get(&item)?)?.1)
+    pub(super) fn item_version_at(&self, head: Lsn, item: u32) -> Option<Version> {
+        Some(self.latest_version(head, self.item_versions.get(&item)?)?.1)
     }
 }
 
 impl Entry {
     /// Makes the record visible to observers. `is_stale` is true if the newest primary does not have the record.
-    fn expose(&mut self, is_stale: bool, run: &mut dyn Runtime) {
-        if let Status::Hidden(mut observations) =
-            std::mem::replace(&mut self.status, Status::Exposed)
+    fn emit_observations(&mut self, is_stale: bool, run: &mut dyn Runtime) {
+        if let Visibility::Hidden(mut observations) =
+            std::mem::replace(&mut self.visibility, Visibility::Exposed)
         {
             // Only the newest primary determines the state of a 2PC branch.
             observations.retain(|observation| {
@@ -321,22 +324,22 @@ impl Entry {
             }
         }
         if let Record::Committed(committed) = &*self.record {
-            run.note_commit(&committed.request, committed.commit, false);
+            run.note_commit(&committed.request, committed.number, false);
         }
         if is_stale {
-            self.lose(run);
+            self.mark_lost(run);
         }
     }
 
-    fn lose(&mut self, run: &mut dyn Runtime) {
-        self.status = Status::Lost;
+    fn mark_lost(&mut self, run: &mut dyn Runtime) {
+        self.visibility = Visibility::Lost;
         let Record::Committed(committed) = &*self.record else {
             return;
         };
-        run.note_commit(&committed.request, committed.commit, true);
+        run.note_commit(&committed.request, committed.number, true);
         if committed.changes_data() {
             let change = TransactionChange::Lost {
-                commit: committed.commit,
+                commit: committed.number,
             };
             let request = committed.request.request;
             run.observe(Observed::Transaction { request, change });

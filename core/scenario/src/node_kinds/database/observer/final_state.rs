@@ -9,14 +9,14 @@ use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement};
 use netsplit_machines::transactions::database::Formula;
 
 use super::fold::Transactions;
-use super::rules::{Row, breach, evidence, holds, written};
-use super::transactional;
+use super::rules::{RowVersion, evidence, holds, new_violation, row_versions};
+use super::transactional_databases;
 use crate::node_kinds::{broker, saga, two_phase};
-use crate::stores::leadership::unless_failing_over;
+use crate::stores::leadership::inconclusive_during_failover;
 
 /// The progress of a client request at the end of the run, with all the work that it caused.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Progress {
+enum RequestProgress {
     Finished,
     /// The request arrived too late to finish.
     InFlight,
@@ -25,47 +25,47 @@ enum Progress {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Finding {
+enum InvariantResult {
     Holds,
     Violated,
     Unknown,
 }
 
-fn progress<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> Progress + use<'a> {
-    let is_pending = broker::is_pending(facts);
+fn progress_lookup<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> RequestProgress + use<'a> {
+    let is_pending = broker::pending_predicate(facts);
     let mut open_requests: SortedSet<u32> = saga::observer::unfinished_requests(facts);
     open_requests.extend(two_phase::requests_in_doubt(facts));
     let (recording, (_, cool_down)) = (facts.recording, facts.window());
     move |number| {
         let Some(request) = recording.operations.get(number as usize) else {
-            return Progress::Finished;
+            return RequestProgress::Finished;
         };
         if request.outcome.is_some() && !is_pending(number) && !open_requests.contains(&number) {
-            Progress::Finished
+            RequestProgress::Finished
         } else if request.arrived >= cool_down || request.arrived + IN_TRANSIT >= recording.end {
-            Progress::InFlight
+            RequestProgress::InFlight
         } else {
-            Progress::Overdue
+            RequestProgress::Overdue
         }
     }
 }
 
 /// The surviving versions of one row, oldest first, each with the progress of the request that wrote it.
 #[derive(Default)]
-struct Versions<'a>(Vec<(Row<'a>, Progress)>);
+struct RowVersions<'a>(Vec<(RowVersion<'a>, RequestProgress)>);
 
-impl Versions<'_> {
+impl RowVersions<'_> {
     /// The index of the latest version that contains no partial changes of a request.
     fn last_at_rest(&self) -> Option<usize> {
-        let requests = self.0.iter().map(|(row, _)| row.ended.request);
+        let requests = self.0.iter().map(|(row, _)| row.transaction.request);
         let last_version_of: SortedMap<_, _> = requests.zip(0..).collect();
         let finished_versions = self
             .0
             .iter()
-            .take_while(|(_, progress)| *progress == Progress::Finished);
+            .take_while(|(_, progress)| *progress == RequestProgress::Finished);
         let (mut open_until, mut at_rest) = (0, None);
         for (index, (row, _)) in finished_versions.enumerate() {
-            open_until = last_version_of[&row.ended.request].max(open_until);
+            open_until = last_version_of[&row.transaction.request].max(open_until);
             if open_until == index {
                 at_rest = Some(index);
             }
@@ -74,12 +74,12 @@ impl Versions<'_> {
     }
 
     /// The final values, minus the changes made by in-flight requests.
-    fn without_in_flight(&self, final_row: &Row<'_>) -> Vec<i64> {
+    fn without_in_flight(&self, final_row: &RowVersion<'_>) -> Vec<i64> {
         let mut values = final_row.after.clone();
         for (row, _) in self
             .0
             .iter()
-            .filter(|(_, progress)| *progress == Progress::InFlight)
+            .filter(|(_, progress)| *progress == RequestProgress::InFlight)
         {
             for (value, (before, after)) in values.iter_mut().zip(row.before.iter().zip(&row.after))
             {
@@ -89,7 +89,7 @@ impl Versions<'_> {
         values
     }
 
-    fn check(&self, invariant: &Formula, final_row: &Row<'_>) -> Finding {
+    fn check(&self, invariant: &Formula, final_row: &RowVersion<'_>) -> InvariantResult {
         let holds_finally = holds(invariant, &final_row.after);
         let count = |target| {
             self.0
@@ -97,38 +97,38 @@ impl Versions<'_> {
                 .filter(|(_, progress)| *progress == target)
                 .count()
         };
-        if count(Progress::Finished) == self.0.len() {
+        if count(RequestProgress::Finished) == self.0.len() {
             return if holds_finally {
-                Finding::Holds
+                InvariantResult::Holds
             } else {
-                Finding::Violated
+                InvariantResult::Violated
             };
         }
         // The initial values need not meet an invariant of the final state.
-        let is_untouched = count(Progress::InFlight) == self.0.len();
+        let is_untouched = count(RequestProgress::InFlight) == self.0.len();
         if is_untouched || holds(invariant, &self.without_in_flight(final_row)) {
-            return Finding::Holds;
+            return InvariantResult::Holds;
         }
         let at_rest = self.last_at_rest().map(|index| &self.0[index].0.after);
         let held_at_rest = at_rest.is_none_or(|values| holds(invariant, values));
         if held_at_rest || holds_finally {
-            Finding::Unknown
+            InvariantResult::Unknown
         } else {
-            Finding::Violated
+            InvariantResult::Violated
         }
     }
 }
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    let (transactions, progress) = (facts.get::<Transactions>(), progress(facts));
+    let (transactions, progress) = (facts.get::<Transactions>(), progress_lookup(facts));
     let (mut checked_rows, mut unknown_rows, mut violations) = (0, 0, Vec::new());
-    let databases = transactional(facts.plan).zip(&transactions.0);
+    let databases = transactional_databases(facts.plan).zip(&transactions.0);
     for ((_, settings), history) in
         databases.filter(|((_, settings), _)| !settings.at_rest.is_empty())
     {
-        let mut rows: SortedMap<u32, Versions<'_>> = SortedMap::new();
-        for row in written(settings, history).filter(|row| !row.ended.is_lost) {
-            let (number, progress) = (row.number, progress(row.ended.request));
+        let mut rows: SortedMap<u32, RowVersions<'_>> = SortedMap::new();
+        for row in row_versions(settings, history).filter(|row| !row.transaction.is_lost) {
+            let (number, progress) = (row.number, progress(row.transaction.request));
             rows.entry(number).or_default().0.push((row, progress));
         }
         for versions in rows.values() {
@@ -138,20 +138,21 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
                 .map(|invariant| (invariant, versions.check(invariant, final_row)))
                 .collect();
             let find = |target| findings.iter().find(|(_, finding)| *finding == target);
-            let violation = find(Finding::Violated);
+            let violation = find(InvariantResult::Violated);
             violations.extend(
-                violation.map(|(invariant, _)| breach(settings, invariant, final_row.clone())),
+                violation
+                    .map(|(invariant, _)| new_violation(settings, invariant, final_row.clone())),
             );
-            unknown_rows += usize::from(find(Finding::Unknown).is_some());
+            unknown_rows += usize::from(find(InvariantResult::Unknown).is_some());
             checked_rows += usize::from(
                 versions
                     .0
                     .iter()
-                    .any(|(_, progress)| *progress == Progress::Finished),
+                    .any(|(_, progress)| *progress == RequestProgress::Finished),
             );
         }
     }
-    let first_violation = violations.iter().min_by_key(|breach| breach.ended.at);
+    let first_violation = violations.iter().min_by_key(|breach| breach.transaction.at);
     let checked_count = Unit::Count.print(checked_rows as f64);
     let summary = match first_violation {
         None => format!(
@@ -165,7 +166,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     };
     let cases = "rows written by a finished request";
     let result = Judgement::checked(checked_rows, cases, summary, first_violation.map(evidence));
-    unless_failing_over(facts, result)
+    inconclusive_during_failover(facts, result)
         .unless_unfinished(unknown_rows, "rows")
         .of_final_state(facts)
 }

@@ -7,7 +7,7 @@ use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use netsplit_machines::transactions::database::Abort;
 
-use super::transactional;
+use super::transactional_databases;
 
 /// A transaction that has ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -57,7 +57,7 @@ impl Transactions {
 
 impl Derived for Transactions {
     fn of(facts: &Facts<'_>) -> Self {
-        let databases = transactional(facts.plan);
+        let databases = transactional_databases(facts.plan);
         let per_database = databases.map(|(node, _)| {
             let (mut transactions, mut reads, mut writes) = (Vec::new(), Vec::new(), Vec::new());
             let (mut previous_commit, mut lost_commits) = (None, SortedSet::new());

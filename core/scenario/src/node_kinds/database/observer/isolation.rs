@@ -12,12 +12,12 @@ use netsplit_checker::verdicts::isolation::{
 use netsplit_engine::observer::{Derived, Facts, Judgement};
 
 use super::fold::{Ended, Transactions};
-use super::{Settings, transactional};
+use super::{Settings, transactional_databases};
 
 /// Reports on the dependencies in each database, in the order of the plan.
-pub(super) struct Reports(Vec<Report>);
+pub(super) struct IsolationReports(Vec<Report>);
 
-impl Derived for Reports {
+impl Derived for IsolationReports {
     fn of(facts: &Facts<'_>) -> Self {
         let transactions = facts.get::<Transactions>();
         let report = |ended: &Vec<Ended>| isolation::check(&history(ended));
@@ -25,7 +25,7 @@ impl Derived for Reports {
     }
 }
 
-impl Reports {
+impl IsolationReports {
     /// The transactions that are part of a dependency cycle.
     pub(super) fn in_cycles<'a>(
         &self,
@@ -68,13 +68,13 @@ pub fn history(ended: &[Ended]) -> History {
 }
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    let (transactions, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());
+    let (transactions, reports) = (facts.get::<Transactions>(), facts.get::<IsolationReports>());
     let count = transactions
         .ended()
         .filter(|transaction| transaction.commit().is_some())
         .count();
     let committed_count = Unit::Count.print(count as f64);
-    let databases = transactional(facts.plan);
+    let databases = transactional_databases(facts.plan);
     let mut per_database = databases.zip(transactions.0.iter().zip(&reports.0));
     let violation = per_database.find_map(|((_, settings), (ended, report))| {
         Some((settings, ended, report.finding.as_ref()?))
@@ -121,7 +121,7 @@ fn evidence(settings: &Settings, transactions: &[Ended], finding: &Finding) -> E
 /// Describes a dependency edge.
 fn describe_edge(settings: &Settings, transactions: &[Ended], edge: &Edge) -> String {
     let [from, to] = [edge.from, edge.to].map(|index| transactions[index as usize].request);
-    let item = settings.name_of(edge.item);
+    let item = settings.item_name(edge.item);
     match edge.dependency {
         Dependency::Overwritten => {
             format!("request {to} overwrote {item} after request {from} wrote it")

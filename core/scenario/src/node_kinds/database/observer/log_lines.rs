@@ -5,7 +5,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use netsplit_machines::transactions::database::Abort;
 
-pub(super) fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+pub(super) fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Transaction { request, change } = observation.what else {
         return None;
     };

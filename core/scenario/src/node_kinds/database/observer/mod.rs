@@ -22,11 +22,11 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::transactions::database::Abort;
 
-use super::settings::{Settings, transactional};
-use crate::cause::{Mechanism, Part, out_of};
+use super::settings::{Settings, transactional_databases};
+use crate::cause::{Mechanism, Part, divide_by_total};
 pub(in crate::node_kinds) use fold::surviving_commits;
 use fold::{Ended, Transactions};
-use isolation::Reports;
+use isolation::IsolationReports;
 
 /// The observer of databases.
 pub(in crate::node_kinds) const DATABASES: Observer = Observer {
@@ -41,14 +41,14 @@ pub(in crate::node_kinds) const DATABASES: Observer = Observer {
         VerdictDefinition {
             id: "rules-hold",
             name: "Data invariants",
-            applies: has_rules,
+            applies: has_invariants,
             check: rules::check_after_each_commit,
         },
         VerdictDefinition {
             id: "adds-up",
             name: "Final-state invariants",
             applies: |plan| {
-                let mut databases = transactional(plan);
+                let mut databases = transactional_databases(plan);
                 databases.any(|(_, settings)| !settings.at_rest.is_empty())
             },
             check: final_state::check,
@@ -73,8 +73,8 @@ pub(in crate::node_kinds) const DATABASES: Observer = Observer {
             )]
         },
     }],
-    tables: &[table::of],
-    tells: &[log_lines::tell],
+    tables: &[table::node_table],
+    tells: &[log_lines::log_line],
     ..Observer::NONE
 };
 
@@ -109,7 +109,8 @@ const METRICS: [MetricDefinition; 2] = [
         text: "Serialization anomalies: the percentage of committed transactions in the measurement window that are part of a dependency cycle. Transactions in a dependency cycle produce results that no serial execution could produce.",
         applies: has_databases,
         measure: |facts| {
-            let (transactions, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());
+            let (transactions, reports) =
+                (facts.get::<Transactions>(), facts.get::<IsolationReports>());
             let committed = measured_transactions(facts, &transactions)
                 .filter(|transaction| transaction.commit().is_some());
             let in_cycles = reports.in_cycles(&transactions);
@@ -122,12 +123,12 @@ const METRICS: [MetricDefinition; 2] = [
 ];
 
 fn has_databases(plan: &Plan) -> bool {
-    transactional(plan).next().is_some()
+    transactional_databases(plan).next().is_some()
 }
 
-fn has_rules(plan: &Plan) -> bool {
-    let mut databases = transactional(plan);
-    databases.any(|(_, settings)| !settings.rules.is_empty())
+fn has_invariants(plan: &Plan) -> bool {
+    let mut databases = transactional_databases(plan);
+    databases.any(|(_, settings)| !settings.invariants.is_empty())
 }
 
 /// Transactions that ended in the measured window.
@@ -156,7 +157,7 @@ pub(crate) fn aborts(facts: &Facts<'_>) -> Vec<Part> {
                 .at(transaction.process)
                 .hits(transaction.request, transaction.at)
         });
-    out_of(
+    divide_by_total(
         measured_transactions(facts, &transactions).count(),
         parts.collect(),
     )
@@ -165,7 +166,7 @@ pub(crate) fn aborts(facts: &Facts<'_>) -> Vec<Part> {
 pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
     let (transactions, reports, (from, to)) = (
         facts.get::<Transactions>(),
-        facts.get::<Reports>(),
+        facts.get::<IsolationReports>(),
         facts.window(),
     );
     let mut mechanisms = SortedMap::new();
@@ -190,7 +191,7 @@ pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
     });
     let committed = measured_transactions(facts, &transactions)
         .filter(|transaction| transaction.commit().is_some());
-    out_of(committed.count(), parts.collect())
+    divide_by_total(committed.count(), parts.collect())
 }
 
 /// The finished requests that committed at least one write transaction, but fewer than the median of such requests.
@@ -212,11 +213,11 @@ pub(crate) fn partial_requests(facts: &Facts<'_>) -> Vec<Part> {
             .or_insert((0_u32, transaction))
             .0 += 1;
     }
-    let mut counts: Vec<_> = commits.values().map(|(count, _)| *count).collect();
-    netsplit_base::sort::ascending(&mut counts);
+    let mut commit_counts: Vec<_> = commits.values().map(|(count, _)| *count).collect();
+    netsplit_base::sort::ascending(&mut commit_counts);
     let below_median = commits
         .values()
-        .filter(|(count, _)| *count < counts[counts.len() / 2]);
+        .filter(|(count, _)| *count < commit_counts[commit_counts.len() / 2]);
     below_median
         .map(|(_, first_commit)| {
             Mechanism::Unknown

@@ -6,7 +6,7 @@ use netsplit_machines::transactions::database::Abort;
 
 use super::fold::{Ended, Transactions};
 use super::rules;
-use super::{Settings, transactional};
+use super::{Settings, transactional_databases};
 
 /// The number of neighbouring transactions, in commit order, that are searched for a conflict. The limit keeps the search linear.
 const SEARCH_WINDOW: usize = 32;
@@ -49,15 +49,15 @@ pub struct Access {
 pub fn races(facts: &Facts<'_>) -> Vec<Race> {
     let transactions = facts.get::<Transactions>();
     let mut races = Vec::new();
-    for ((_, settings), history) in transactional(facts.plan).zip(&transactions.0) {
+    for ((_, settings), history) in transactional_databases(facts.plan).zip(&transactions.0) {
         races.extend(
-            rules::breaches(settings, history)
+            rules::find_violations(settings, history)
                 .iter()
                 .map(|breach| Race {
                     kind: RaceKind::Violation,
-                    at: breach.ended.at,
-                    request: breach.ended.request,
-                    rival: breach.ended.request,
+                    at: breach.transaction.at,
+                    request: breach.transaction.request,
+                    rival: breach.transaction.request,
                 }),
         );
         for (index, transaction) in history.iter().enumerate() {
@@ -130,7 +130,7 @@ fn contends(facts: &Facts<'_>, settings: &Settings, aborted: &Ended, other: &End
         .writes
         .first()
         .map(|(item, _)| item / settings.columns.len() as u32);
-    row == Some(victim.key % settings.rows)
+    row == Some(victim.key % settings.row_count)
         && aborted.request != other.request
         && victim.arrived < other.at
         && rival.arrived < aborted.at
@@ -140,12 +140,12 @@ fn contends(facts: &Facts<'_>, settings: &Settings, aborted: &Ended, other: &End
 pub fn accesses(facts: &Facts<'_>, request: u32, focus: Option<u32>) -> Vec<Access> {
     let transactions = facts.get::<Transactions>();
     let mut accesses = Vec::new();
-    for ((_, settings), history) in transactional(facts.plan).zip(&transactions.0) {
-        let breaches = rules::breaches(settings, history);
+    for ((_, settings), history) in transactional_databases(facts.plan).zip(&transactions.0) {
+        let breaches = rules::find_violations(settings, history);
         let column = |item: u32| item as usize % settings.columns.len();
         let version = |&(item, commit): &(u32, u32)| {
             if commit == 0 {
-                return Some((item, settings.start[column(item)]));
+                return Some((item, settings.initial_row[column(item)]));
             }
             let writer = history
                 .iter()
@@ -159,10 +159,13 @@ pub fn accesses(facts: &Facts<'_>, request: u32, focus: Option<u32>) -> Vec<Acce
             let focus = focus.filter(|item| written_value(transaction, *item).is_some());
             let format_values = |values: &mut dyn Iterator<Item = (u32, i64)>| {
                 let values = values.filter(|(item, _)| focus.is_none_or(|focus| focus == *item));
-                let print = |(item, value)| format!("{} = {value}", settings.columns[column(item)]);
-                values.map(print).collect::<Vec<_>>().join(", ")
+                let format_item =
+                    |(item, value)| format!("{} = {value}", settings.columns[column(item)]);
+                values.map(format_item).collect::<Vec<_>>().join(", ")
             };
-            let breach = breaches.iter().find(|breach| breach.ended == transaction);
+            let breach = breaches
+                .iter()
+                .find(|breach| breach.transaction == transaction);
             accesses.push(Access {
                 at: transaction.at,
                 process: transaction.process,

@@ -7,12 +7,12 @@ use netsplit_engine::observer::{Facts, Judgement};
 use netsplit_machines::transactions::database::Formula;
 
 use super::fold::{Ended, Transactions};
-use super::{Settings, transactional};
+use super::{Settings, transactional_databases};
 
 /// A violated invariant, and the commit that violated it.
 pub(super) struct Violation<'a> {
     settings: &'a Settings,
-    pub(super) ended: &'a Ended,
+    pub(super) transaction: &'a Ended,
     pub(super) condition: &'a Formula,
     row: u32,
     /// The row after the commit.
@@ -21,19 +21,22 @@ pub(super) struct Violation<'a> {
 
 /// A row after a commit.
 #[derive(Clone)]
-pub(super) struct Row<'a> {
+pub(super) struct RowVersion<'a> {
     pub(super) number: u32,
     pub(super) before: Vec<i64>,
     pub(super) after: Vec<i64>,
-    pub(super) ended: &'a Ended,
+    pub(super) transaction: &'a Ended,
 }
 
 /// The row version that each commit wrote, in commit order.
-pub(super) fn written<'a>(
+pub(super) fn row_versions<'a>(
     settings: &Settings,
     transactions: &'a [Ended],
-) -> impl Iterator<Item = Row<'a>> {
-    let (columns, initial_row) = (settings.start.len() as u32, settings.start.clone());
+) -> impl Iterator<Item = RowVersion<'a>> {
+    let (columns, initial_row) = (
+        settings.initial_row.len() as u32,
+        settings.initial_row.clone(),
+    );
     let mut rows: SortedMap<u32, Vec<i64>> = SortedMap::new();
     let mut by_commit: SortedMap<u32, Vec<i64>> = SortedMap::new();
     let commits = transactions
@@ -52,11 +55,11 @@ pub(super) fn written<'a>(
         if let (Some(_), Some(commit)) = (transaction.follows, transaction.commit()) {
             by_commit.insert(commit, values.clone());
         }
-        Row {
+        RowVersion {
             number,
             before,
             after: values.clone(),
-            ended: transaction,
+            transaction,
         }
     })
 }
@@ -67,14 +70,14 @@ pub(super) fn holds(condition: &Formula, values: &[i64]) -> bool {
 }
 
 /// The commits that violated an invariant which held before them.
-pub(super) fn breaches<'a>(
+pub(super) fn find_violations<'a>(
     settings: &'a Settings,
     transactions: &'a [Ended],
 ) -> Vec<Violation<'a>> {
-    let violations = written(settings, transactions).filter_map(|row| {
-        let mut rules = settings.rules.iter();
+    let violations = row_versions(settings, transactions).filter_map(|row| {
+        let mut rules = settings.invariants.iter();
         let violated_rule = rules.find(|rule| holds(rule, &row.before) && !holds(rule, &row.after));
-        violated_rule.map(|condition| breach(settings, condition, row))
+        violated_rule.map(|condition| new_violation(settings, condition, row))
     });
     violations.collect()
 }
@@ -83,10 +86,10 @@ pub(super) fn breaches<'a>(
 pub(super) fn check_after_each_commit(facts: &Facts<'_>) -> Judgement {
     let transactions = facts.get::<Transactions>();
     let databases = || {
-        let databases = transactional(facts.plan).zip(&transactions.0);
-        databases.filter(|((_, settings), _)| !settings.rules.is_empty())
+        let databases = transactional_databases(facts.plan).zip(&transactions.0);
+        databases.filter(|((_, settings), _)| !settings.invariants.is_empty())
     };
-    let breaches = databases().flat_map(|((_, settings), ended)| breaches(settings, ended));
+    let breaches = databases().flat_map(|((_, settings), ended)| find_violations(settings, ended));
     let breaches: Vec<_> = breaches.collect();
     let ended = databases().flat_map(|(_, ended)| ended);
     let count = ended
@@ -111,14 +114,14 @@ pub(super) fn check_after_each_commit(facts: &Facts<'_>) -> Judgement {
     )
 }
 
-pub(super) fn breach<'a>(
+pub(super) fn new_violation<'a>(
     settings: &'a Settings,
     condition: &'a Formula,
-    row: Row<'a>,
+    row: RowVersion<'a>,
 ) -> Violation<'a> {
     Violation {
         settings,
-        ended: row.ended,
+        transaction: row.transaction,
         condition,
         row: row.number,
         values: row.after,
@@ -127,13 +130,15 @@ pub(super) fn breach<'a>(
 
 pub(super) fn evidence(violation: &Violation<'_>) -> Evidence {
     let Violation {
-        settings, ended, ..
+        settings,
+        transaction: ended,
+        ..
     } = violation;
     let columns = settings.columns.iter().zip(&violation.values);
     let values: Vec<_> = columns
         .map(|(name, value)| format!("{name} = {value}"))
         .collect();
-    let row_suffix = match settings.rows {
+    let row_suffix = match settings.row_count {
         1 => String::new(),
         _ => format!(" in row {}", violation.row),
     };

@@ -15,14 +15,18 @@ const MAX_ROWS: usize = 12;
 
 /// Writes to a database.
 #[derive(Debug)]
-struct Rows {
+struct RowTable {
     settings: Settings,
     /// Time, item and value of each write.
     writes: Vec<(Instant, u32, i64)>,
 }
 
 /// The rows of a node, if it is a database.
-pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+pub(super) fn node_table(
+    plan: &Plan,
+    recording: &Recording,
+    node: u32,
+) -> Option<Box<dyn NodeTable>> {
     let settings: &Settings = plan.settings[0].nodes.get(node as usize)?.machine_as()?;
     settings.transactions.first()?;
     let processes = plan.shape.topology.nodes[node as usize].processes();
@@ -35,16 +39,16 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
         } => Some((observation.at, item, value)),
         _ => None,
     });
-    Some(Box::new(Rows {
+    Some(Box::new(RowTable {
         settings: settings.clone(),
         writes: writes.collect(),
     }))
 }
 
-impl NodeTable for Rows {
+impl NodeTable for RowTable {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
         let write_count = self.writes.partition_point(|(at, ..)| *at <= moment.at);
-        let columns = self.settings.start.len() as u32;
+        let columns = self.settings.initial_row.len() as u32;
         // Pick the most recently written rows, then replay all their writes.
         let mut shown_rows: Vec<u32> = Vec::new();
         for (_, item, _) in self.writes[..write_count].iter().rev() {
@@ -60,7 +64,7 @@ impl NodeTable for Rows {
         for (_, item, value) in &self.writes[..write_count] {
             let row = item / columns;
             if shown_rows.contains(&row) {
-                let initial_row = || self.settings.start.clone();
+                let initial_row = || self.settings.initial_row.clone();
                 rows.entry(row).or_insert_with(initial_row)[(item % columns) as usize] = *value;
             }
         }
@@ -73,9 +77,9 @@ impl NodeTable for Rows {
     }
 }
 
-impl Rows {
+impl RowTable {
     fn row(&self, number: u32, values: &[i64]) -> StateTableRow {
-        let mut rules = self.settings.rules.iter();
+        let mut rules = self.settings.invariants.iter();
         let violated_rule =
             rules.find(|rule| rule.evaluate(|column| values[column as usize]) != Some(1));
         let cells = self.settings.columns.iter().zip(values).zip(0..);

@@ -16,7 +16,7 @@ use netsplit_engine::vocabulary::{NO_REQUEST, Observed, Outcome, Verb, written_b
 use netsplit_machines::events::SourceChange;
 
 use super::table;
-use crate::cause::{Mechanism, Part, out_of};
+use crate::cause::{Mechanism, Part, divide_by_total};
 use crate::node_kinds::event_store::plan::Settings;
 use netsplit_base::params::counted;
 
@@ -35,18 +35,18 @@ pub(in crate::node_kinds) const ENTITIES: Observer = Observer {
             title: "Events since the snapshot",
             unit: Unit::Count,
             applies: has_event_stores,
-            lines: |facts| lines(facts, History::to_replay),
+            lines: |facts| chart_lines(facts, History::replay_backlog_at),
         },
         ChartDefinition {
             id: "wrong_states",
             title: "Wrong balances",
             unit: Unit::Count,
             applies: has_event_stores,
-            lines: |facts| lines(facts, |history, at| history.wrong_at(at) as f64),
+            lines: |facts| chart_lines(facts, |history, at| history.wrong_count_at(at) as f64),
         },
     ],
-    tables: &[table::of],
-    tells: &[tell],
+    tables: &[table::node_table],
+    tells: &[log_line],
     ..Observer::NONE
 };
 
@@ -96,7 +96,7 @@ const METRICS: [MetricDefinition; 4] = [
                 .get::<Histories>()
                 .0
                 .iter()
-                .map(History::wrong)
+                .map(History::final_wrong_count)
                 .sum::<usize>();
             Some(wrong_count as f64)
         },
@@ -111,7 +111,7 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "The percentage of successful event store reads in the measurement window that saw a wrong balance. A balance is wrong if it differs from the sum of the amounts in the entity's events.",
         applies: has_event_stores,
-        measure: wrong_answers,
+        measure: wrong_read_ratio,
         note: no_note,
     },
 ];
@@ -139,29 +139,29 @@ fn replays<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (u32, Span)> + use<'a>
 /// An entity's expected balance from its events, and the balance that its store reports.
 #[derive(Clone, Debug, Default)]
 struct Account {
-    events: u32,
-    sum: i32,
-    balance: i32,
+    event_count: u32,
+    expected_balance: i32,
+    reported_balance: i32,
     /// The times at which `sum` and `balance` alternately diverged and converged. Each time comes with the event that caused the change, if any.
-    turns: Vec<(Instant, Option<u32>)>,
+    divergence_changes: Vec<(Instant, Option<u32>)>,
 }
 
 impl Account {
     fn is_wrong(&self) -> bool {
-        self.sum != self.balance
+        self.expected_balance != self.reported_balance
     }
 
     fn was_wrong_at(&self, at: Instant) -> bool {
-        self.turns
+        self.divergence_changes
             .partition_point(|(changed_at, _)| *changed_at <= at)
             % 2
             == 1
     }
 
     /// Records whether the balances have diverged or converged after an event or a restart.
-    fn note(&mut self, at: Instant, event: Option<u32>) {
-        if self.is_wrong() != (self.turns.len() % 2 == 1) {
-            self.turns.push((at, event));
+    fn track_divergence(&mut self, at: Instant, event: Option<u32>) {
+        if self.is_wrong() != (self.divergence_changes.len() % 2 == 1) {
+            self.divergence_changes.push((at, event));
         }
     }
 }
@@ -172,12 +172,12 @@ struct History {
     node: usize,
     accounts: SortedMap<u32, Account>,
     /// Time of each event.
-    appended: Vec<Instant>,
+    append_times: Vec<Instant>,
     /// Snapshots: the time, and the number of events that each covers.
     snapshots: Vec<(Instant, u32)>,
     /// The times at which a balance became wrong. `met` holds the times at which a balance became correct again.
-    diverged: Vec<Instant>,
-    met: Vec<Instant>,
+    diverged_at: Vec<Instant>,
+    converged_at: Vec<Instant>,
 }
 
 impl History {
@@ -185,27 +185,27 @@ impl History {
         let mut history = Self {
             node,
             accounts: SortedMap::new(),
-            appended: Vec::new(),
+            append_times: Vec::new(),
             snapshots: Vec::new(),
-            diverged: Vec::new(),
-            met: Vec::new(),
+            diverged_at: Vec::new(),
+            converged_at: Vec::new(),
         };
         for observation in facts.observations_of(shape) {
             if let Observed::Source(change) = observation.what {
-                history.take(observation.at, change);
+                history.record_change(observation.at, change);
             }
         }
         for account in history.accounts.values() {
-            let change_times = account.turns.iter().map(|(at, _)| *at);
-            history.diverged.extend(change_times.clone().step_by(2));
-            history.met.extend(change_times.skip(1).step_by(2));
+            let change_times = account.divergence_changes.iter().map(|(at, _)| *at);
+            history.diverged_at.extend(change_times.clone().step_by(2));
+            history.converged_at.extend(change_times.skip(1).step_by(2));
         }
-        sort::ascending(&mut history.diverged);
-        sort::ascending(&mut history.met);
+        sort::ascending(&mut history.diverged_at);
+        sort::ascending(&mut history.converged_at);
         history
     }
 
-    fn take(&mut self, at: Instant, change: SourceChange) {
+    fn record_change(&mut self, at: Instant, change: SourceChange) {
         match change {
             SourceChange::Appended {
                 entity,
@@ -213,17 +213,17 @@ impl History {
                 amount,
                 balance,
             } => {
-                self.appended.push(at);
+                self.append_times.push(at);
                 let account = self.accounts.entry(entity).or_default();
-                account.events += 1;
-                account.sum += amount;
-                account.balance = balance;
-                account.note(at, Some(id));
+                account.event_count += 1;
+                account.expected_balance += amount;
+                account.reported_balance = balance;
+                account.track_divergence(at, Some(id));
             }
             SourceChange::Restored { entity, balance } => {
                 let account = self.accounts.entry(entity).or_default();
-                account.balance = balance;
-                account.note(at, None);
+                account.reported_balance = balance;
+                account.track_divergence(at, None);
             }
             SourceChange::Snapshot { events } => self.snapshots.push((at, events)),
             SourceChange::Replayed { .. }
@@ -233,19 +233,19 @@ impl History {
     }
 
     /// Number of balances that are wrong at the end.
-    fn wrong(&self) -> usize {
-        self.diverged.len() - self.met.len()
+    fn final_wrong_count(&self) -> usize {
+        self.diverged_at.len() - self.converged_at.len()
     }
 
-    fn wrong_at(&self, at: Instant) -> usize {
+    fn wrong_count_at(&self, at: Instant) -> usize {
         let count_so_far = |times: &[Instant]| times.partition_point(|time| *time <= at);
-        count_so_far(&self.diverged) - count_so_far(&self.met)
+        count_so_far(&self.diverged_at) - count_so_far(&self.converged_at)
     }
 
     /// The number of events that a restart at time `at` would have to replay.
-    fn to_replay(&self, at: Instant) -> f64 {
+    fn replay_backlog_at(&self, at: Instant) -> f64 {
         let events = self
-            .appended
+            .append_times
             .partition_point(|appended_at| *appended_at <= at);
         let snapshots = self
             .snapshots
@@ -279,7 +279,7 @@ pub(crate) fn wrong_states(facts: &Facts<'_>) -> Vec<Part> {
             .accounts
             .values()
             .filter(|account| account.is_wrong());
-        for (at, event) in wrong_accounts.filter_map(|account| account.turns.last()) {
+        for (at, event) in wrong_accounts.filter_map(|account| account.divergence_changes.last()) {
             let request = event.and_then(|id| id.checked_sub(written_by(0)));
             parts.push(cause.hits(request.unwrap_or(NO_REQUEST), *at));
         }
@@ -290,14 +290,14 @@ pub(crate) fn wrong_states(facts: &Facts<'_>) -> Vec<Part> {
 /// Every change in the number of wrong balances of an event store.
 pub(super) fn wrong_balances(facts: &Facts<'_>, node: usize) -> Vec<(Instant, i64)> {
     let history = History::of(facts, node, &facts.plan.shape.topology.nodes[node]);
-    let increments = history.diverged.iter().map(|at| (*at, 1));
+    let increments = history.diverged_at.iter().map(|at| (*at, 1));
     increments
-        .chain(history.met.iter().map(|at| (*at, -1)))
+        .chain(history.converged_at.iter().map(|at| (*at, -1)))
         .collect()
 }
 
 /// Chart lines for a value of the event stores over time.
-fn lines(facts: &Facts<'_>, value: impl Fn(&History, Instant) -> f64) -> Vec<Line> {
+fn chart_lines(facts: &Facts<'_>, value: impl Fn(&History, Instant) -> f64) -> Vec<Line> {
     let (course, histories) = (Course::of(facts.recording), facts.get::<Histories>());
     let bin = facts.recording.bin.0;
     let sample_time = |sample: usize| Instant(sample as u64 * bin).min(facts.recording.end);
@@ -310,14 +310,14 @@ fn lines(facts: &Facts<'_>, value: impl Fn(&History, Instant) -> f64) -> Vec<Lin
     vec![Line::new("all", course.moments().map(sum).collect())]
 }
 
-fn wrong_answers(facts: &Facts<'_>) -> Option<f64> {
+fn wrong_read_ratio(facts: &Facts<'_>) -> Option<f64> {
     let (bad_reads, total) = check_reads(facts);
     share(bad_reads.len() as u64, total as u64)
 }
 
 pub(crate) fn wrong_reads(facts: &Facts<'_>) -> Vec<Part> {
     let (bad_reads, total) = check_reads(facts);
-    out_of(total, bad_reads)
+    divide_by_total(total, bad_reads)
 }
 
 /// The measured reads of a wrong balance, and the number of all measured reads.
@@ -359,7 +359,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
             .filter(|account| account.is_wrong())
             .count(),
     );
-    let events: u32 = accounts.map(|account| account.events).sum();
+    let events: u32 = accounts.map(|account| account.event_count).sum();
     let summary = if wrong_count == 0 {
         format!(
             "Every entity's balance equals the sum of its event amounts (entities: {entities}; events: {events})."
@@ -383,7 +383,7 @@ fn evidence(facts: &Facts<'_>, history: &History) -> Option<Evidence> {
         .accounts
         .iter()
         .filter(|(_, account)| account.is_wrong());
-    let last_divergence = |account: &Account| account.turns.last().copied();
+    let last_divergence = |account: &Account| account.divergence_changes.last().copied();
     let (entity, account) =
         wrong_accounts.min_by_key(|(_, account)| last_divergence(account).map(|(at, _)| at))?;
     let (at, event) = last_divergence(account)?;
@@ -400,16 +400,16 @@ fn evidence(facts: &Facts<'_>, history: &History) -> Option<Evidence> {
         says: format!(
             "{}, entity {entity}: the sum of {} is {}, but the balance is {}. The balance has been wrong {origin} at {:.3} s.",
             store.label,
-            counted(account.events, "event"),
-            account.sum,
-            account.balance,
+            counted(account.event_count, "event"),
+            account.expected_balance,
+            account.reported_balance,
             at.as_secs()
         ),
     })
 }
 
 /// The log line for a replay.
-fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Source(SourceChange::Replayed { events, took }) => Some((
             format!(

@@ -62,7 +62,8 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
                     let remaining_events =
                         (u64::from(events) * u64::from(step) / u64::from(REPLAY_STEPS)) as u32;
                     let at =
-                        time_before(at, settings.replay * u64::from(remaining_events)).max(start);
+                        time_before(at, settings.replay_event_time * u64::from(remaining_events))
+                            .max(start);
                     (at, log_length.saturating_sub(remaining_events))
                 }));
             }
@@ -92,7 +93,7 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
             ..reader("Current state", &state_offsets)
         });
     }
-    if settings.snapshots.is_some() {
+    if settings.events_per_snapshot.is_some() {
         log.add(SubscriptionHistory {
             assignment: Assignment::Snapshot,
             ..reader("Snapshot", &snapshots)
@@ -132,7 +133,7 @@ fn index_projections(
             log.add(SubscriptionHistory {
                 processes: process..process + 1,
                 route: Some(settings.route),
-                poll: Some(settings.poll),
+                poll: Some(settings.poll_interval),
                 replaying,
                 ..reader(facts.plan.process_label(process), &offsets)
             });

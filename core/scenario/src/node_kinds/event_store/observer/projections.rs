@@ -11,7 +11,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::SourceChange;
 
-use crate::censoring::cut_off;
+use crate::censoring::censoring_time;
 use crate::node_kinds::event_store::plan::{ProjectionSettings, Settings};
 
 /// The observer of projections.
@@ -87,7 +87,7 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
         title: "Projection backlog",
         unit: Unit::Count,
         applies: has_projections,
-        lines,
+        lines: lag_lines,
     }],
     ..Observer::NONE
 };
@@ -97,25 +97,25 @@ fn has_projections(plan: &Plan) -> bool {
 }
 
 /// A process that follows an event store.
-struct Follower {
+struct ProjectionReplica {
     process: u32,
     /// The route to the event store.
     route: u16,
-    /// Index of the event store in [`ProjectionHistories::appended`].
+    /// Index of the event store in [`ProjectionHistories::append_times`].
     store: usize,
     /// When each event first became visible in the projection.
-    shown: Vec<Instant>,
+    visible_at: Vec<Instant>,
     /// The time and new value of each change of the offset.
-    steps: Vec<(Instant, u32)>,
+    offset_history: Vec<(Instant, u32)>,
 }
 
 /// The history of all event stores and their projections.
 struct ProjectionHistories {
     /// When each event was appended, by event store.
-    appended: Vec<Vec<Instant>>,
+    append_times: Vec<Vec<Instant>>,
     /// The event ids, indexed like `appended`.
-    ids: Vec<Vec<u32>>,
-    followers: Vec<Follower>,
+    event_ids: Vec<Vec<u32>>,
+    replicas: Vec<ProjectionReplica>,
 }
 
 impl Derived for ProjectionHistories {
@@ -138,91 +138,102 @@ impl Derived for ProjectionHistories {
             let store = stores
                 .iter()
                 .position(|(store, _)| store.first == store_process);
-            let instances = node.processes().map(|process| Follower {
+            let instances = node.processes().map(|process| ProjectionReplica {
                 process,
                 route: settings.route,
                 store: store.unwrap_or_default(),
-                shown: Vec::new(),
-                steps: Vec::new(),
+                visible_at: Vec::new(),
+                offset_history: Vec::new(),
             });
             let first_follower = followers.len();
             followers.extend(instances);
             for observation in facts.observations_of(node) {
                 if let Observed::Source(SourceChange::Shown { events }) = observation.what {
                     followers[first_follower + (observation.process - node.first) as usize]
-                        .take(observation.at, events);
+                        .record_offset(observation.at, events);
                 }
             }
         }
         Self {
-            appended,
-            ids,
-            followers,
+            append_times: appended,
+            event_ids: ids,
+            replicas: followers,
         }
     }
 }
 
-impl Follower {
-    fn take(&mut self, at: Instant, events: u32) {
-        self.steps.push((at, events));
-        let highest_offset = self.shown.len().max(events as usize);
-        self.shown.resize(highest_offset, at);
+impl ProjectionReplica {
+    fn record_offset(&mut self, at: Instant, events: u32) {
+        self.offset_history.push((at, events));
+        let highest_offset = self.visible_at.len().max(events as usize);
+        self.visible_at.resize(highest_offset, at);
     }
 
     /// True if the projection made no progress during the cool-down, and has been idle for more than twice its longest earlier pause.
     fn has_stalled(&self, cool_down: Instant, end: Instant) -> bool {
-        let last_progress = self.steps.last().map_or(Instant::ZERO, |(at, _)| *at);
-        let pauses = self.steps.windows(2).map(|pair| pair[1].0 - pair[0].0);
+        let last_progress = self
+            .offset_history
+            .last()
+            .map_or(Instant::ZERO, |(at, _)| *at);
+        let pauses = self
+            .offset_history
+            .windows(2)
+            .map(|pair| pair[1].0 - pair[0].0);
         last_progress < cool_down && end - last_progress > pauses.max().unwrap_or(Span::ZERO) * 2
     }
 
     /// The projection's offset at an instant.
-    fn at(&self, at: Instant) -> u32 {
-        let steps = self.steps.partition_point(|(step, _)| *step <= at);
-        steps.checked_sub(1).map_or(0, |last| self.steps[last].1)
+    fn offset_at(&self, at: Instant) -> u32 {
+        let steps = self.offset_history.partition_point(|(step, _)| *step <= at);
+        steps
+            .checked_sub(1)
+            .map_or(0, |last| self.offset_history[last].1)
     }
 }
 
 /// For each event in the measurement window, the time until a projection applied it, or until the end of the run if it never did.
 fn event_lags(facts: &Facts<'_>) -> Vec<Span> {
-    let ((from, to), end) = (facts.window(), cut_off(facts));
+    let ((from, to), end) = (facts.window(), censoring_time(facts));
     let histories = facts.get::<ProjectionHistories>();
-    let follower_lags = |follower: &Follower| {
-        let append_times = histories.appended[follower.store].iter().enumerate();
+    let follower_lags = |follower: &ProjectionReplica| {
+        let append_times = histories.append_times[follower.store].iter().enumerate();
         let measured_events = append_times.filter(|(_, at)| (from..to).contains(*at));
-        let lag = |(event, at): (usize, &Instant)| *follower.shown.get(event).unwrap_or(&end) - *at;
+        let lag =
+            |(event, at): (usize, &Instant)| *follower.visible_at.get(event).unwrap_or(&end) - *at;
         measured_events.map(lag).collect::<Vec<_>>()
     };
-    histories.followers.iter().flat_map(follower_lags).collect()
+    histories.replicas.iter().flat_map(follower_lags).collect()
 }
 
 fn max_lag(facts: &Facts<'_>) -> Option<f64> {
     let ((from, to), histories) = (facts.window(), facts.get::<ProjectionHistories>());
-    let peak_backlog = |follower: &Follower| {
-        let append_times = (1_u32..).zip(&histories.appended[follower.store]);
+    let peak_backlog = |follower: &ProjectionReplica| {
+        let append_times = (1_u32..).zip(&histories.append_times[follower.store]);
         let measured_events = append_times.filter(|(_, at)| (from..to).contains(*at));
-        let backlogs = measured_events.map(|(events, at)| events.saturating_sub(follower.at(*at)));
+        let backlogs =
+            measured_events.map(|(events, at)| events.saturating_sub(follower.offset_at(*at)));
         backlogs.max()
     };
-    let max = histories.followers.iter().filter_map(peak_backlog).max();
+    let max = histories.replicas.iter().filter_map(peak_backlog).max();
     max.map(f64::from)
 }
 
 /// The lag of the slowest projection instance over time, in events.
-fn lines(facts: &Facts<'_>) -> Vec<Line> {
+fn lag_lines(facts: &Facts<'_>) -> Vec<Line> {
     let (course, histories) = (
         Course::of(facts.recording),
         facts.get::<ProjectionHistories>(),
     );
     let bin = facts.recording.bin.0;
-    let backlog = |follower: &Follower, at: Instant| {
-        let log_length = histories.appended[follower.store].partition_point(|event| *event <= at);
-        log_length as f64 - f64::from(follower.at(at))
+    let backlog = |follower: &ProjectionReplica, at: Instant| {
+        let log_length =
+            histories.append_times[follower.store].partition_point(|event| *event <= at);
+        log_length as f64 - f64::from(follower.offset_at(at))
     };
     let max_backlog = |sample: usize| {
         let at = Instant(sample as u64 * bin).min(facts.recording.end);
         let lags = histories
-            .followers
+            .replicas
             .iter()
             .map(|follower| backlog(follower, at));
         lags.fold(0.0, f64::max)
@@ -238,17 +249,18 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
 /// A projection that is behind at the end fails the check only if it has stalled. If it is still making progress, it counts as unfinished.
 fn check(facts: &Facts<'_>) -> Judgement {
     let (histories, (_, to)) = (facts.get::<ProjectionHistories>(), facts.window());
-    let expected_events =
-        |follower: &Follower| histories.appended[follower.store].partition_point(|at| *at < to);
+    let expected_events = |follower: &ProjectionReplica| {
+        histories.append_times[follower.store].partition_point(|at| *at < to)
+    };
     let end = facts.recording.end;
-    let lagging_followers = histories.followers.iter().filter_map(|follower| {
+    let lagging_followers = histories.replicas.iter().filter_map(|follower| {
         let is_missing = |id: &u32| {
             !facts
                 .recording
                 .unfinished
                 .stores_event(follower.process, follower.route, *id)
         };
-        let first_missing = histories.ids[follower.store][..expected_events(follower)]
+        let first_missing = histories.event_ids[follower.store][..expected_events(follower)]
             .iter()
             .position(is_missing)?;
         Some((follower, first_missing))
@@ -259,7 +271,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
         .find(|(follower, _)| follower.has_stalled(to, end))
     else {
         let summary = "Every projection applied all events of the measurement window.".to_owned();
-        let events = histories.followers.iter().map(expected_events).sum();
+        let events = histories.replicas.iter().map(expected_events).sum();
         return Judgement::checked(events, "events to project", summary, None)
             .unless_unfinished(lagging_followers.len(), "projections")
             .of_final_state(facts);
@@ -269,7 +281,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let summary = format!(
         "{name} had stalled at event {applied_count} of {expected_count} when the run ended."
     );
-    let appended_at = histories.appended[follower.store][applied_count];
+    let appended_at = histories.append_times[follower.store][applied_count];
     let evidence = Evidence {
         at: appended_at.as_secs(),
         requests: Vec::new(),

@@ -21,14 +21,14 @@ const MAX_EVENTS: usize = 8;
 #[derive(Debug)]
 struct Balances {
     /// The changes in time order.
-    changes: Vec<Change>,
+    changes: Vec<BalanceChange>,
     /// Indices in `changes` by entity.
-    places: SortedMap<u32, Vec<u32>>,
+    indices_by_entity: SortedMap<u32, Vec<u32>>,
 }
 
 /// One change to an entity's balance.
 #[derive(Clone, Copy, Debug)]
-struct Change {
+struct BalanceChange {
     at: Instant,
     entity: u32,
     /// The event, and its amount; `None` for a restart.
@@ -37,7 +37,11 @@ struct Change {
 }
 
 /// The entities of a node, if it is an event store.
-pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+pub(super) fn node_table(
+    plan: &Plan,
+    recording: &Recording,
+    node: u32,
+) -> Option<Box<dyn NodeTable>> {
     let _: &Settings = plan.settings[0].nodes.get(node as usize)?.machine_as()?;
     let process = plan.shape.topology.nodes[node as usize].first;
     let observations = recording.observations.iter();
@@ -53,7 +57,7 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
             Observed::Source(SourceChange::Restored { entity, balance }) => (entity, None, balance),
             _ => return None,
         };
-        Some(Change {
+        Some(BalanceChange {
             at: observation.at,
             entity,
             event,
@@ -67,7 +71,7 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
     }
     Some(Box::new(Balances {
         changes,
-        places: indices,
+        indices_by_entity: indices,
     }))
 }
 
@@ -81,7 +85,7 @@ impl NodeTable for Balances {
             if !shown_entities.contains(&change.entity) {
                 shown_entities.push(change.entity);
             }
-            if shown_entities.len() == MAX_ENTITIES.min(self.places.len()) {
+            if shown_entities.len() == MAX_ENTITIES.min(self.indices_by_entity.len()) {
                 break;
             }
         }
@@ -97,7 +101,7 @@ impl NodeTable for Balances {
 impl Balances {
     /// The table row with an entity's latest events, considering only the first `change_count` changes.
     fn row(&self, entity: u32, change_count: u32) -> StateTableRow {
-        let indices = &self.places[&entity];
+        let indices = &self.indices_by_entity[&entity];
         let end = indices.partition_point(|index| *index < change_count);
         let start = end.saturating_sub(MAX_EVENTS);
         let cells = (start..end).rev().map(|index| {
@@ -115,7 +119,7 @@ impl Balances {
     }
 }
 
-fn cell(change: &Change, old_balance: i32) -> Cell {
+fn cell(change: &BalanceChange, old_balance: i32) -> Cell {
     let (at, balance) = (change.at.as_secs(), change.balance);
     let Some((id, amount)) = change.event else {
         return Cell {

@@ -7,8 +7,8 @@ use netsplit_machines::events::Effect;
 use super::{Order, Orders, Settings};
 
 /// The maximum number of units that a ledger takes for an order on any legal path through its states.
-fn price(ledger: &Settings) -> u32 {
-    let mut max_units_by_state: Vec<Option<u32>> = vec![None; ledger.states.len()];
+fn max_units_per_order(ledger: &Settings) -> u32 {
+    let mut max_units_by_state: Vec<Option<u32>> = vec![None; ledger.state_names.len()];
     max_units_by_state[0] = Some(0);
     let mut relax_once = || {
         for transition in &ledger.transitions {
@@ -30,7 +30,7 @@ fn price(ledger: &Settings) -> u32 {
             .max()
             .unwrap_or(0)
     };
-    let mut relax_all = || ledger.states.iter().fold(0, |_, _| relax_once());
+    let mut relax_all = || ledger.state_names.iter().fold(0, |_, _| relax_once());
     // The first round covers every acyclic path. A second round raises the maximum only if a cycle reserves units.
     let acyclic_max = relax_all();
     if relax_all() == acyclic_max {
@@ -44,16 +44,16 @@ pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
     let orders = facts.get::<Orders>();
     let ledgers = facts.plan.nodes_with::<Settings>();
     let ledgers: Vec<_> = ledgers
-        .map(|(node, ledger)| (node, price(ledger)))
+        .map(|(node, ledger)| (node, max_units_per_order(ledger)))
         .collect();
     let excess = |(number, order): (&u32, &Order)| {
         let mut order_states = ledgers.iter().zip(&order.0);
         let is_completed = order_states
             .clone()
-            .all(|((_, price), order_state)| *price == 0 || order_state.taken > 0);
+            .all(|((_, price), order_state)| *price == 0 || order_state.reserved_units > 0);
         order_states.find_map(|((node, price), order_state)| {
             let allowed_units = if is_completed { *price } else { 0 };
-            (order_state.taken > allowed_units).then_some((
+            (order_state.reserved_units > allowed_units).then_some((
                 *number,
                 *node,
                 *order_state,
@@ -70,12 +70,12 @@ pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
     let evidence = overcharges
         .first()
         .map(|(number, node, order_state, allowed_units)| Evidence {
-            at: order_state.at.as_secs(),
+            at: order_state.changed_at.as_secs(),
             requests: vec![*number],
             processes: vec![node.first],
             says: format!(
                 "{} has taken too much for order {number} (units taken: {}, due: {allowed_units}).",
-                node.label, order_state.taken
+                node.label, order_state.reserved_units
             ),
         });
     Judgement::checked(orders.0.len(), "orders", summary, evidence)

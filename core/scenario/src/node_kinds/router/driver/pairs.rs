@@ -29,18 +29,18 @@ impl RouterDriver {
             Reach::Two if forwarded_request.verb.mutates() => Work::Write(Pair { request, keys }),
             Reach::Two => Work::Read(Pair { request, keys }),
         };
-        self.step(run, |pairs, out| pairs.begin(forwarded_request, work, out));
+        self.step_transactions(run, |pairs, out| pairs.begin(forwarded_request, work, out));
     }
 
     /// Releases the lock of a finished single-key request.
-    pub(super) fn leave(&mut self, request: ForwardedRequest, run: &mut dyn Runtime) {
+    pub(super) fn release_lock(&mut self, request: ForwardedRequest, run: &mut dyn Runtime) {
         self.release_key(request.key, run);
-        if let Some(ticket) = request.ticket {
-            self.step(run, |pairs, out| pairs.leave(ticket, out));
+        if let Some(ticket) = request.lock_ticket {
+            self.step_transactions(run, |pairs, out| pairs.leave(ticket, out));
         }
     }
 
-    pub(super) fn recover_pairs(&mut self, run: &mut dyn Runtime) {
+    pub(super) fn recover_transactions(&mut self, run: &mut dyn Runtime) {
         let records = self
             .disk
             .durable()
@@ -50,7 +50,7 @@ impl RouterDriver {
                 LogRecord::Moved(_) => None,
             });
         let log: Vec<_> = records.collect();
-        self.step(run, |pairs, out| *pairs = Pairs::recover(&log, out));
+        self.step_transactions(run, |pairs, out| *pairs = Pairs::recover(&log, out));
     }
 
     /// Continues a transaction whose commit decision is durable.
@@ -67,12 +67,12 @@ impl RouterDriver {
             keys,
             apart: is_cross_shard,
         });
-        self.step(run, |pairs, out| pairs.durable(ticket, out));
+        self.step_transactions(run, |pairs, out| pairs.durable(ticket, out));
     }
 
     /// Handles the result of a transaction's read or write. A conflict counts as success, because the key then holds the value from an earlier attempt
     /// or a newer write.
-    pub(super) fn part_ended(
+    pub(super) fn handle_part_result(
         &mut self,
         part: Part,
         call: Errand,
@@ -82,19 +82,19 @@ impl RouterDriver {
         self.release_key(part.key, run);
         if !call.verb.mutates() {
             let value = (outcome == Outcome::Success).then_some(value);
-            self.step(run, |pairs, out| pairs.read(part, value, out));
+            self.step_transactions(run, |pairs, out| pairs.read(part, value, out));
         } else if matches!(outcome, Outcome::Success | Outcome::Conflict) {
-            self.step(run, |pairs, out| pairs.written(part.ticket, out));
+            self.step_transactions(run, |pairs, out| pairs.written(part.ticket, out));
         } else {
             self.call_count += 1;
-            self.failed
+            self.writes_to_retry
                 .insert(self.call_count, KeyOperation::Part(part, call));
             run.wake_after(RETRY_DELAY, Timer::Retry.key(self.call_count));
         }
     }
 
     /// Writes a migrating key by compare-and-set: a plain write that has timed out could arrive late, and undo half of a transaction.
-    pub(super) fn replace(
+    pub(super) fn migrate_by_cas(
         &mut self,
         migration: Move,
         current_value: u32,
@@ -106,17 +106,17 @@ impl RouterDriver {
         }
         let Move { key, to, .. } = migration;
         run.observe(Observed::Copied { key, to });
-        let call = compare_and_set(value - written_by(0), key, current_value);
-        self.call(to, CallPurpose::Write(migration), call, run);
+        let call = cas_call(value - written_by(0), key, current_value);
+        self.call_shard(to, CallPurpose::Write(migration), call, run);
     }
 
-    fn step(
+    fn step_transactions(
         &mut self,
         run: &mut dyn Runtime,
         input: impl FnOnce(&mut Pairs<ForwardedRequest>, &mut Vec<Output<ForwardedRequest>>),
     ) {
         let mut outputs = Vec::new();
-        input(&mut self.pairs, &mut outputs);
+        input(&mut self.transactions, &mut outputs);
         for output in outputs {
             self.execute_output(output, run);
         }
@@ -127,11 +127,14 @@ impl RouterDriver {
             Output::Admit(request, ticket) => {
                 let ticket = Some(ticket);
                 self.route_to_shard(
-                    KeyOperation::Request(ForwardedRequest { ticket, ..request }),
+                    KeyOperation::Request(ForwardedRequest {
+                        lock_ticket: ticket,
+                        ..request
+                    }),
                     run,
                 );
             }
-            Output::Read(request, part) => self.route_to_shard(read(request, part), run),
+            Output::Read(request, part) => self.route_to_shard(read_operation(request, part), run),
             Output::Found(Pair { request, keys }, values) => {
                 for (key, value) in keys.into_iter().zip(values) {
                     run.observe(Observed::Found {
@@ -143,7 +146,7 @@ impl RouterDriver {
             }
             Output::Persist(record, ticket) => self.persist(record, ticket, run),
             Output::Swap(pair, part, expected) => {
-                let call = compare_and_set(pair.request, part.key, expected);
+                let call = cas_call(pair.request, part.key, expected);
                 self.route_to_shard(KeyOperation::Part(part, call), run);
             }
             Output::Reply(request, Some(value)) => run.reply(request.task, Outcome::Success, value),
@@ -162,18 +165,18 @@ impl RouterDriver {
     }
 }
 
-fn read(request: ForwardedRequest, part: Part) -> KeyOperation {
+fn read_operation(request: ForwardedRequest, part: Part) -> KeyOperation {
     let call = Errand {
         verb: Verb::Read,
         key: part.key,
         value: 0,
-        ..request.errand()
+        ..request.outbound_call()
     };
     KeyOperation::Part(part, call)
 }
 
 /// Builds a compare-and-set call. It belongs to no task, because it must outlast the request's deadline.
-fn compare_and_set(request: u32, key: u32, expected: u32) -> Errand {
+fn cas_call(request: u32, key: u32, expected: u32) -> Errand {
     Errand {
         number: 0,
         route: 0,

@@ -59,7 +59,7 @@ enum KeyEvent<'a> {
 }
 
 /// Writes of clients that were acknowledged at a shard.
-fn writes<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a StoreCall> {
+fn acknowledged_writes<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a StoreCall> {
     client_calls(facts, shard)
         .filter(|call| call.kind != Verb::Read && call.outcome == Some(Outcome::Success))
 }
@@ -98,11 +98,12 @@ fn key_events<'a>(
     let nodes: SortedSet<usize> = (0..settings.routes.len()).map(node_of_shard).collect();
     let mut key_events = Vec::new();
     for (node, router) in routers(facts.plan) {
-        key_events
-            .extend(moves(facts, node, router).filter(|(_, _, shard, _)| nodes.contains(shard)));
+        key_events.extend(
+            migration_events(facts, node, router).filter(|(_, _, shard, _)| nodes.contains(shard)),
+        );
     }
     for shard in nodes {
-        let shard_writes = writes(facts, shard);
+        let shard_writes = acknowledged_writes(facts, shard);
         key_events.extend(
             shard_writes.map(|call| (call.invoked, call.key, shard, KeyEvent::Written(call))),
         );
@@ -114,7 +115,7 @@ fn key_events<'a>(
     key_events
 }
 
-fn moves<'a>(
+fn migration_events<'a>(
     facts: &Facts<'a>,
     node: &NodeShape,
     router: &RouterSettings,
@@ -158,7 +159,7 @@ fn check_residency(facts: &Facts<'_>) -> Judgement {
     let mut first_violation: Option<(&StoreCall, usize)> = None;
     for shard in shards(plan) {
         let shard_region = region_of(plan, shard);
-        for call in writes(facts, shard) {
+        for call in acknowledged_writes(facts, shard) {
             let client = facts.recording.operations[call.request as usize].client;
             total += 1;
             if region_of(plan, client as usize) != shard_region {

@@ -15,11 +15,11 @@ use super::routers;
 pub(super) const BOTH_OR_NEITHER: VerdictDefinition = VerdictDefinition {
     id: "both-or-neither",
     name: "Cross-shard atomicity",
-    applies: has_pairs,
+    applies: has_two_key_transactions,
     check,
 };
 
-fn has_pairs(plan: &Plan) -> bool {
+fn has_two_key_transactions(plan: &Plan) -> bool {
     plan.shape.traits.iter().any(|traits| traits.pairs_keys)
 }
 
@@ -166,7 +166,7 @@ fn first_violation(facts: &Facts<'_>) -> Option<Evidence> {
 }
 
 /// The numbers of all commits and of cross-shard commits.
-fn commits(facts: &Facts<'_>) -> [u32; 2] {
+fn commit_counts(facts: &Facts<'_>) -> [u32; 2] {
     let observations = facts.recording.observations.iter();
     observations.fold(
         [0; 2],
@@ -182,7 +182,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
         let summary = "A two-key transaction was not atomic.".to_owned();
         return Judgement::failed(summary, violation);
     }
-    let counts = commits(facts);
+    let counts = commit_counts(facts);
     let [total, cross_shard] = counts.map(|count| Unit::Count.print(f64::from(count)));
     Judgement::checked(
         counts[0] as usize,

@@ -11,15 +11,15 @@ use super::super::settings::RouterSettings;
 
 /// The shards of a router.
 #[derive(Debug)]
-struct Shards {
+struct ShardTable {
     process: u32,
     router: RouterSettings,
 }
 
 /// The shards of a node, if it is a router.
-pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+pub(super) fn node_table(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
     let router: &RouterSettings = plan.settings[0].nodes.get(node as usize)?.machine_as()?;
-    Some(Box::new(Shards {
+    Some(Box::new(ShardTable {
         process: plan.shape.topology.nodes[node as usize].first,
         router: router.clone(),
     }))
@@ -28,13 +28,13 @@ pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTa
 /// A shard's current and target key counts.
 #[derive(Clone, Copy, Default)]
 struct KeyCounts {
-    has: i64,
-    wanted: i64,
+    current: i64,
+    target: i64,
 }
 
-impl Shards {
+impl ShardTable {
     /// The keys of each shard at a moment.
-    fn keys(&self, moment: &Moment<'_>) -> Vec<KeyCounts> {
+    fn key_counts(&self, moment: &Moment<'_>) -> Vec<KeyCounts> {
         let mut shards = vec![KeyCounts::default(); self.router.routes.len()];
         let observations = moment.recording.observations.iter();
         let past_observations = observations.take_while(|observation| observation.at <= moment.at);
@@ -46,14 +46,14 @@ impl Shards {
             match observation.what {
                 Observed::Placed { shard, keys } => {
                     let counts = &mut shards[shard as usize];
-                    counts.wanted = i64::from(keys);
+                    counts.target = i64::from(keys);
                     if !std::mem::replace(&mut is_initialised[shard as usize], true) {
-                        counts.has = counts.wanted;
+                        counts.current = counts.target;
                     }
                 }
                 Observed::Moved { from, to, .. } => {
-                    shards[from as usize].has -= 1;
-                    shards[to as usize].has += 1;
+                    shards[from as usize].current -= 1;
+                    shards[to as usize].current += 1;
                 }
                 _ => {}
             }
@@ -62,7 +62,7 @@ impl Shards {
     }
 }
 
-impl NodeTable for Shards {
+impl NodeTable for ShardTable {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
         let row = |(index, keys): (u16, KeyCounts)| StateTableRow {
             label: self.router.shard(moment.plan, index).label.clone(),
@@ -72,24 +72,24 @@ impl NodeTable for Shards {
             title: "Shards".to_owned(),
             help: "Shows the number of keys on each shard, and how many keys still have to migrate to (+) or from (-) that shard."
                 .to_owned(),
-            rows: (0..).zip(self.keys(moment)).map(row).collect(),
+            rows: (0..).zip(self.key_counts(moment)).map(row).collect(),
         }
     }
 }
 
 fn cells(keys: KeyCounts) -> Vec<Cell> {
-    let count = |keys: i64| Unit::Count.print(keys as f64);
-    let current = count(keys.has);
-    let change = keys.wanted - keys.has;
+    let format_count = |keys: i64| Unit::Count.print(keys as f64);
+    let current = format_count(keys.current);
+    let change = keys.target - keys.current;
     let (text, says) = match change {
         0 => (String::new(), "no keys to migrate".to_owned()),
         1.. => (
-            format!("+{}", count(change)),
-            format!("keys to migrate in: {}", count(change)),
+            format!("+{}", format_count(change)),
+            format!("keys to migrate in: {}", format_count(change)),
         ),
         _ => (
-            count(change),
-            format!("keys to migrate out: {}", count(-change)),
+            format_count(change),
+            format!("keys to migrate out: {}", format_count(-change)),
         ),
     };
     vec![

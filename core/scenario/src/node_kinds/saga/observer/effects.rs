@@ -15,9 +15,9 @@ use netsplit_engine::recording::SagaWrite;
 use netsplit_engine::vocabulary::{Observed, RequestKind, SagaChange};
 use netsplit_machines::transactions::saga::{Effect, Key, SagaOutcome};
 
-use super::untracked::{LostWrites, Untracked};
+use super::untracked::{LostWrites, UntrackedEffects};
 use super::{Saga, SagaStep};
-use crate::node_kinds::database::{commute, surviving_commits};
+use crate::node_kinds::database::{surviving_commits, transactions_commute};
 use crate::node_kinds::saga::params::Moves;
 
 /// A way in which a step contradicts the outcome of its saga.
@@ -53,34 +53,34 @@ pub(super) enum UnknownReason {
 }
 
 /// The effects of all saga steps in a run.
-pub(super) struct Effects<'a> {
+pub(super) struct StepEffects<'a> {
     facts: &'a Facts<'a>,
     pairings: Pairings,
     /// The untracked effects, cached by orchestrator process, step and request type.
-    untracked: SortedMap<(u32, u32, RequestKind), Untracked>,
-    surviving: SortedSet<(u16, u32)>,
-    executions: SortedMap<Key, Executions>,
+    untracked_cache: SortedMap<(u32, u32, RequestKind), UntrackedEffects>,
+    surviving_commits: SortedSet<(u16, u32)>,
+    executions: SortedMap<Key, ExecutionCounts>,
 }
 
 /// How often the action and the compensation of a call have run to their end.
 #[derive(Clone, Copy, Default)]
-struct Executions {
-    done: usize,
-    undone: usize,
+struct ExecutionCounts {
+    actions: usize,
+    compensations: usize,
     /// True if the action ended after the last compensation.
     is_late: bool,
 }
 
-impl Executions {
+impl ExecutionCounts {
     /// Checks a rolled-back action without transactions, whose compensation took effect `undo_count` times.
     fn check(self, undo_count: usize) -> Option<Anomaly> {
-        check_balance(self.done, undo_count).or(self.is_late.then_some(Anomaly::Late))
+        check_balance(self.actions, undo_count).or(self.is_late.then_some(Anomaly::Late))
     }
 }
 
-impl<'a> Effects<'a> {
+impl<'a> StepEffects<'a> {
     pub(super) fn of(facts: &'a Facts<'a>) -> Self {
-        let mut executions: SortedMap<_, Executions> = SortedMap::new();
+        let mut executions: SortedMap<_, ExecutionCounts> = SortedMap::new();
         for observation in &facts.recording.observations {
             if let Observed::Saga { saga, change } = observation.what
                 && let SagaChange::Step {
@@ -90,18 +90,18 @@ impl<'a> Effects<'a> {
                 } = change
             {
                 let count = executions.entry(Key { saga, step }).or_default();
-                count.done += usize::from(effect == Effect::Acted);
-                count.undone += usize::from(effect == Effect::Compensated);
+                count.actions += usize::from(effect == Effect::Acted);
+                count.compensations += usize::from(effect == Effect::Compensated);
                 if effect != Effect::Refused {
-                    count.is_late = effect == Effect::Acted && count.undone > 0;
+                    count.is_late = effect == Effect::Acted && count.compensations > 0;
                 }
             }
         }
         Self {
             facts,
             pairings: Pairings::default(),
-            untracked: SortedMap::new(),
-            surviving: surviving_commits(facts),
+            untracked_cache: SortedMap::new(),
+            surviving_commits: surviving_commits(facts),
             executions,
         }
     }
@@ -131,8 +131,9 @@ impl<'a> Effects<'a> {
             .get(saga.request() as usize)
             .copied()
             .unwrap_or_default();
-        let untracked = self.untracked.entry((saga.process, step, kind));
-        let untracked = untracked.or_insert_with(|| Untracked::of(self.facts.plan, call, kind));
+        let untracked = self.untracked_cache.entry((saga.process, step, kind));
+        let untracked =
+            untracked.or_insert_with(|| UntrackedEffects::of(self.facts.plan, call, kind));
         let effect = saga.steps[step as usize].effect.map(|(effect, _)| effect);
         // An event may perform the action or compensation that is missing from the tracked commits.
         let undone_by_event = untracked.undoes_by_event && effect == Some(Effect::Compensated);
@@ -178,13 +179,13 @@ impl<'a> Effects<'a> {
         let saga_writes = self.facts.recording.saga_writes();
         let remaining_writes =
             &saga_writes[saga_writes.partition_point(|write| write.step < key)..];
-        let data = StepData {
+        let data = StepTransactions {
             pairing: self
                 .pairings
                 .get(self.facts.plan, key, kind.unwrap_or_default()),
             writes: &remaining_writes
                 [..remaining_writes.partition_point(|write| write.step == key)],
-            surviving: &self.surviving,
+            surviving_commits: &self.surviving_commits,
             executions,
         };
         let action_writes = !data.pairing.actions.is_empty();
@@ -192,18 +193,24 @@ impl<'a> Effects<'a> {
             let is_pending = self.facts.recording.unfinished.has(saga.request());
             state_anomaly.or(data.check_completed(is_pending))
         } else if !is_completed && (action_writes || !data.pairing.compensations.is_empty()) {
-            let late_anomaly = || data.is_late(self.facts.plan).then_some(Anomaly::Late);
+            let late_anomaly = || {
+                data.commits_after_compensation(self.facts.plan)
+                    .then_some(Anomaly::Late)
+            };
             data.check_rolled_back()
                 .into_iter()
                 .chain(late_anomaly())
                 .min()
-                .or_else(|| data.doubt(self.facts.plan).map(Anomaly::Unknown))
+                .or_else(|| {
+                    data.unverifiable_reason(self.facts.plan)
+                        .map(Anomaly::Unknown)
+                })
         } else if call.idempotent {
             state_anomaly
         } else if is_completed {
-            state_anomaly.or((executions.done > 1).then_some(Anomaly::Duplicated))
+            state_anomaly.or((executions.actions > 1).then_some(Anomaly::Duplicated))
         } else {
-            executions.check(executions.undone)
+            executions.check(executions.compensations)
         }
     }
 }
@@ -231,23 +238,23 @@ fn check_balance(action_count: usize, undo_count: usize) -> Option<Anomaly> {
 }
 
 /// The transactions of one step.
-struct StepData<'a> {
+struct StepTransactions<'a> {
     pairing: &'a Pairing,
     writes: &'a [SagaWrite],
-    surviving: &'a SortedSet<(u16, u32)>,
-    executions: Executions,
+    surviving_commits: &'a SortedSet<(u16, u32)>,
+    executions: ExecutionCounts,
 }
 
-impl StepData<'_> {
+impl StepTransactions<'_> {
     fn surviving_count(&self, write: &SagaWrite) -> usize {
         let commits = write.commits.iter();
         commits
-            .filter(|commit| self.surviving.contains(commit))
+            .filter(|commit| self.surviving_commits.contains(commit))
             .count()
     }
 
     /// The surviving commits of each selected transaction of the action, or of the compensation.
-    fn commits(
+    fn commit_counts(
         &self,
         compensates: bool,
         select: impl Fn(&Procedure) -> bool,
@@ -259,20 +266,21 @@ impl StepData<'_> {
     }
 
     /// True if a transaction of the action committed after a compensating one, and their order affects the row.
-    fn is_late(&self, plan: &Plan) -> bool {
+    fn commits_after_compensation(&self, plan: &Plan) -> bool {
         let last_commits = |compensates: bool| {
             let writes = self.writes.iter();
             let writes = writes.filter(move |write| write.compensates == compensates);
             writes.filter_map(|write| {
                 let mut commits = write.commits.iter();
-                let last_commit = commits.rfind(|commit| self.surviving.contains(commit))?;
+                let last_commit =
+                    commits.rfind(|commit| self.surviving_commits.contains(commit))?;
                 Some((*last_commit, transaction_index(write)))
             })
         };
         last_commits(false).any(|((node, commit), action)| {
             let database = &plan.settings[0].nodes[usize::from(node)];
             let conflicts = last_commits(true).filter(|(undo_commit, undo)| {
-                undo_commit.0 == node && !commute(database, action, *undo)
+                undo_commit.0 == node && !transactions_commute(database, action, *undo)
             });
             let last_undo = conflicts.map(|((_, undo_commit), _)| undo_commit).max();
             last_undo.is_some_and(|undo_commit| undo_commit < commit)
@@ -280,7 +288,7 @@ impl StepData<'_> {
     }
 
     /// The reason why a committed transaction's compensations cannot be expected to undo it, if there is such a transaction.
-    fn doubt(&self, plan: &Plan) -> Option<UnknownReason> {
+    fn unverifiable_reason(&self, plan: &Plan) -> Option<UnknownReason> {
         let committed_actions = self
             .writes
             .iter()
@@ -312,7 +320,7 @@ impl StepData<'_> {
 
     /// Checks a step of a completed saga. `is_pending` is true if an asynchronous transaction may still commit.
     fn check_completed(&self, is_pending: bool) -> Option<Anomaly> {
-        match self.commits(false, |_| true).max()? {
+        match self.commit_counts(false, |_| true).max()? {
             2.. => Some(Anomaly::Duplicated),
             0 if !is_pending => Some(Anomaly::Missing),
             _ => self.has_lost_write().then_some(Anomaly::Missing),
@@ -327,7 +335,10 @@ impl StepData<'_> {
                 .clone()
                 .any(|(_, undo)| undo.actions.contains(action))
         };
-        if self.commits(false, has_no_undo).any(|count| count > 0) {
+        if self
+            .commit_counts(false, has_no_undo)
+            .any(|count| count > 0)
+        {
             return Some(Anomaly::NotUndone);
         }
         required_undos
@@ -336,25 +347,26 @@ impl StepData<'_> {
     }
 
     fn check_undo(&self, procedure: Procedure, undo: &Undo) -> Option<Anomaly> {
-        let action_commits = self.commits(false, |action| undo.actions.contains(action));
+        let action_commits = self.commit_counts(false, |action| undo.actions.contains(action));
         if undo.scope == Scope::Commit {
             let is_equivalent = |compensation: &Procedure| {
                 self.pairing.compensations.get(compensation) == Some(undo)
             };
             return check_balance(
                 action_commits.sum(),
-                self.commits(true, is_equivalent).sum(),
+                self.commit_counts(true, is_equivalent).sum(),
             );
         }
         let undo_count = self
-            .commits(true, |compensation| *compensation == procedure)
+            .commit_counts(true, |compensation| *compensation == procedure)
             .max()
             .unwrap_or(0);
         if undo.actions.is_empty() {
             return self.executions.check(undo_count);
         }
         let action_commits: Vec<_> = action_commits.collect();
-        let is_interrupted = self.executions.done == 0 && action_commits.len() < undo.actions.len();
+        let is_interrupted =
+            self.executions.actions == 0 && action_commits.len() < undo.actions.len();
         let is_partial = is_interrupted || action_commits.iter().any(|count| *count != undo_count);
         let imbalance = check_balance(action_commits.into_iter().max().unwrap_or(0), undo_count);
         imbalance

@@ -110,7 +110,7 @@ impl Saga {
         }
     }
 
-    fn take(&mut self, at: Instant, change: SagaChange) {
+    fn record_change(&mut self, at: Instant, change: SagaChange) {
         match change {
             SagaChange::Phase(phase) => {
                 (self.phase, self.progress, self.given_up) = (phase, at, false);
@@ -141,7 +141,10 @@ pub fn sagas(plan: &Plan, recording: &Recording, until: Instant) -> Vec<Saga> {
         if let Observed::Saga { saga, change } = what {
             // A saga's first observation comes from its orchestrator, which logs before it sends any command.
             let begin = || Saga::begin(plan, at, process, saga);
-            sagas.entry(saga).or_insert_with(begin).take(at, change);
+            sagas
+                .entry(saga)
+                .or_insert_with(begin)
+                .record_change(at, change);
         }
     }
     sagas.into_values().collect()

@@ -11,18 +11,20 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::saga::SagaOutcome;
 
-use super::effects::{Anomaly, Effects, UnknownReason};
+use super::effects::{Anomaly, StepEffects, UnknownReason};
 use super::{AllSagas, Saga, separated};
 use crate::node_kinds::saga::{OrchestratorSettings, ParticipantSettings};
 use crate::node_kinds::{ledger, two_phase};
-use crate::stores::leadership::unless_failing_over;
+use crate::stores::leadership::inconclusive_during_failover;
 
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     VerdictDefinition {
         id: "all-or-compensated",
         name: "Saga atomicity",
         applies: Plan::has_sagas,
-        check: |facts| unless_stalled(facts, all_or_compensated(facts, &facts.get::<AllSagas>().0)),
+        check: |facts| {
+            inconclusive_if_stalled(facts, all_or_compensated(facts, &facts.get::<AllSagas>().0))
+        },
     },
     VerdictDefinition {
         id: "money-conserved",
@@ -38,7 +40,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         applies: Plan::has_sagas,
         check: |facts| {
             let result = nothing_stuck(facts.plan, facts.recording, &facts.get::<AllSagas>().0);
-            unless_stalled(facts, result).of_final_state(facts)
+            inconclusive_if_stalled(facts, result).of_final_state(facts)
         },
     },
 ];
@@ -47,7 +49,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
 const STALL_TIMEOUT_FACTOR: f64 = (1.0 + 2.0 + 4.0) * 1.5;
 
 /// Makes a pass inconclusive if the run ends with sagas that may never finish, because they cannot reach a participant or keep failing.
-fn unless_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
+fn inconclusive_if_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
     if result.holds != Holds::Yes {
         return result;
     }
@@ -73,7 +75,7 @@ fn unless_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
     };
     let stalled_count = facts.get::<AllSagas>().0.iter().filter(is_stalled).count();
     if stalled_count == 0 {
-        return unless_failing_over(facts, result);
+        return inconclusive_during_failover(facts, result);
     }
     Judgement::inconclusive(format!(
         "No violation was found, but the run ended with stalled sagas that may be half done (sagas: {stalled_count}). To let them finish, end the faults earlier or raise `cool_down`."
@@ -81,7 +83,7 @@ fn unless_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
 }
 
 pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
-    let mut effects = Effects::of(facts);
+    let mut effects = StepEffects::of(facts);
     let finished_sagas = sagas.iter().filter(|saga| !saga.is_under_way());
     let anomalies = finished_sagas
         .clone()
@@ -94,10 +96,13 @@ pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
             violations.len(),
             sagas.len()
         );
-        return Judgement::failed(summary, evidence(saga, describe(facts.plan, saga, anomaly)));
+        return Judgement::failed(
+            summary,
+            evidence(saga, describe_anomaly(facts.plan, saga, anomaly)),
+        );
     }
     if let Some(&(saga, anomaly)) = unchecked_sagas.first() {
-        return Judgement::inconclusive(describe(facts.plan, saga, anomaly));
+        return Judgement::inconclusive(describe_anomaly(facts.plan, saga, anomaly));
     }
     let [completed, compensation_rate] =
         [SagaOutcome::Completed, SagaOutcome::Compensated].map(|outcome| {
@@ -114,7 +119,7 @@ pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
     Judgement::checked(finished_sagas.count(), "finished sagas", summary, None)
 }
 
-fn describe(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -> String {
+fn describe_anomaly(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -> String {
     let outcome = match saga.outcome() {
         Some(SagaOutcome::Completed) => "completed",
         Some(SagaOutcome::Compensated) => "was rolled back",
@@ -157,11 +162,15 @@ fn has_accounts(plan: &Plan) -> bool {
 /// The worst result of orchestrated sagas, choreographed sagas and atomic commit.
 fn check_money_in_all_protocols(facts: &Facts<'_>) -> Judgement {
     let plan = facts.plan;
-    let accounts = has_accounts(plan)
-        .then(|| unless_stalled(facts, money_conserved(plan, &facts.get::<AllSagas>().0)));
-    let ledgers = ledger::has_ledgers(plan).then(|| ledger::money_conserved(facts));
-    let transfers = two_phase::has_transfers(plan).then(|| two_phase::money_conserved(facts));
-    let results = accounts.into_iter().chain(ledgers).chain(transfers);
+    let saga_result = has_accounts(plan)
+        .then(|| inconclusive_if_stalled(facts, money_conserved(plan, &facts.get::<AllSagas>().0)));
+    let ledger_result = ledger::has_ledgers(plan).then(|| ledger::money_conserved(facts));
+    let two_phase_result =
+        two_phase::has_transfers(plan).then(|| two_phase::check_money_conserved(facts));
+    let results = saga_result
+        .into_iter()
+        .chain(ledger_result)
+        .chain(two_phase_result);
     let worst_result =
         results.min_by_key(|result| (result.holds != Holds::No, result.holds == Holds::Yes));
     worst_result.unwrap_or_else(|| Judgement::empty("finished sagas"))
@@ -179,15 +188,18 @@ pub fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
     // Money that one saga creates does not make up for money that another loses.
     let unaccounted = finished_sagas.iter().map(|saga| saga.moved().abs()).sum();
     let first_unbalanced = finished_sagas.iter().find(|saga| saga.moved() != 0);
-    let balance = format!(
+    let balance_text = format!(
         "The accounts held {} at the start and {} at the end, and unfinished sagas are still transferring {}",
         dollars(opening_balance),
         dollars(opening_balance + running_net + finished_net),
         dollars(-running_net)
     );
     let summary = match first_unbalanced {
-        None => format!("{balance}."),
-        Some(_) => format!("{balance}: {} is unaccounted for.", dollars(unaccounted)),
+        None => format!("{balance_text}."),
+        Some(_) => format!(
+            "{balance_text}: {} is unaccounted for.",
+            dollars(unaccounted)
+        ),
     };
     let evidence = first_unbalanced.map(|saga| {
         let description = format!(

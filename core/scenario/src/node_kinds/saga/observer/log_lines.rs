@@ -5,7 +5,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, SagaChange};
 use netsplit_machines::transactions::saga::{Phase, SagaOutcome};
 
-pub(super) fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+pub(super) fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Saga { saga, change } = observation.what else {
         return None;
     };

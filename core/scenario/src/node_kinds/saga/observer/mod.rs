@@ -22,15 +22,15 @@ use netsplit_engine::observer::{
 use netsplit_engine::plan::Plan;
 use netsplit_machines::transactions::saga::SagaOutcome;
 
-use crate::cause::{Mechanism, Part, out_of};
-use crate::censoring::cut_off;
+use crate::cause::{Mechanism, Part, divide_by_total};
+use crate::censoring::censoring_time;
 
 /// The observer (metric, check and chart definitions) for sagas.
 pub const SAGAS: Observer = Observer {
     metrics: &METRICS,
     verdicts: &guarantees::VERDICTS,
-    tables: &[table::of],
-    tells: &[log_lines::tell],
+    tables: &[table::node_table],
+    tells: &[log_lines::log_line],
     ..Observer::NONE
 };
 
@@ -56,7 +56,7 @@ const METRICS: [MetricDefinition; 2] = [
         line: None,
         text: "Saga duration (p99): the 99th percentile of the time from a saga's logged start to its end, for sagas started in the measurement window. A saga that is abandoned, or still running when the run ends, counts with its age.",
         applies: Plan::has_sagas,
-        measure: |facts| slow_saga(facts).map(|part| part.amount),
+        measure: |facts| p99_saga(facts).map(|part| part.amount),
         note: no_note,
     },
 ];
@@ -72,7 +72,7 @@ impl Derived for AllSagas {
 
 impl AllSagas {
     /// The sagas that started in the measured window and have ended.
-    fn ended(&self, facts: &Facts<'_>) -> impl Iterator<Item = &Saga> {
+    fn measured_finished(&self, facts: &Facts<'_>) -> impl Iterator<Item = &Saga> {
         let (from, to) = facts.window();
         let ended_sagas = self.0.iter().filter(|saga| saga.outcome().is_some());
         ended_sagas.filter(move |saga| (from..to).contains(&saga.begun))
@@ -89,28 +89,34 @@ pub(in crate::node_kinds) fn unfinished_requests(facts: &Facts<'_>) -> SortedSet
 fn compensation_rate(facts: &Facts<'_>) -> Option<f64> {
     let sagas = facts.get::<AllSagas>();
     let is_compensated = |saga: &&Saga| saga.outcome() == Some(SagaOutcome::Compensated);
-    let compensated_count = sagas.ended(facts).filter(is_compensated).count();
-    share(compensated_count as u64, sagas.ended(facts).count() as u64)
+    let compensated_count = sagas
+        .measured_finished(facts)
+        .filter(is_compensated)
+        .count();
+    share(
+        compensated_count as u64,
+        sagas.measured_finished(facts).count() as u64,
+    )
 }
 
 /// The compensated sagas, each at its orchestrator.
 pub(crate) fn compensations(facts: &Facts<'_>) -> Vec<Part> {
     let sagas = facts.get::<AllSagas>();
     let compensated_sagas = sagas
-        .ended(facts)
+        .measured_finished(facts)
         .filter(|saga| saga.outcome() == Some(SagaOutcome::Compensated));
     let parts = compensated_sagas.map(|saga| {
         Mechanism::Unknown
             .at(saga.process)
             .hits(saga.request(), saga.begun)
     });
-    out_of(sagas.ended(facts).count(), parts.collect())
+    divide_by_total(sagas.measured_finished(facts).count(), parts.collect())
 }
 
 /// The saga at the 99th percentile of duration.
-pub(crate) fn slow_saga(facts: &Facts<'_>) -> Option<Part> {
+pub(crate) fn p99_saga(facts: &Facts<'_>) -> Option<Part> {
     let sagas = facts.get::<AllSagas>();
-    let ((from, to), end) = (facts.window(), cut_off(facts));
+    let ((from, to), end) = (facts.window(), censoring_time(facts));
     let duration = |saga: &Saga| saga.outcome().map_or(end, |_| saga.progress) - saga.begun;
     let mut measured_sagas = sagas
         .0

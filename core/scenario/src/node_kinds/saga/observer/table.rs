@@ -16,18 +16,18 @@ const MAX_ROWS: usize = 10;
 
 /// The sagas of an orchestrator.
 #[derive(Debug)]
-struct Orchestrator {
+struct SagaTable {
     process: u32,
 }
 
 /// The sagas of a node, if it is an orchestrator.
-pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+pub(super) fn node_table(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
     let process = plan.shape.topology.nodes.get(node as usize)?.first;
     plan.orchestrator(process)?;
-    Some(Box::new(Orchestrator { process }))
+    Some(Box::new(SagaTable { process }))
 }
 
-impl NodeTable for Orchestrator {
+impl NodeTable for SagaTable {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
         let mut own_sagas = sagas(moment.plan, moment.recording, moment.at);
         let node = |process: u32| moment.plan.shape.processes[process as usize].node;
@@ -44,14 +44,14 @@ impl NodeTable for Orchestrator {
 
 fn saga_row(moment: &Moment<'_>, saga: &Saga) -> StateTableRow {
     let steps = saga.steps.iter().enumerate();
-    let cells = steps.map(|(index, step)| saga_step(moment, saga, index as u32, step));
+    let cells = steps.map(|(index, step)| step_cell(moment, saga, index as u32, step));
     StateTableRow {
         label: format!("request {}", saga.request()),
         cells: cells.chain([status_cell(saga)]).collect(),
     }
 }
 
-fn saga_step(moment: &Moment<'_>, saga: &Saga, index: u32, step: &SagaStep) -> Cell {
+fn step_cell(moment: &Moment<'_>, saga: &Saga, index: u32, step: &SagaStep) -> Cell {
     let participant = moment.name(step.participant);
     let verb = step.moves.word();
     let description = format!("step {}, {verb} at {participant}", index + 1);

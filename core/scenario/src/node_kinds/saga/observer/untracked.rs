@@ -11,13 +11,13 @@ use crate::node_kinds::broker::subscriber_routes;
 use crate::stores::losses::StoreLosses;
 
 /// The untracked effects that one step can have.
-pub(super) struct Untracked {
+pub(super) struct UntrackedEffects {
     pub(super) acts_by_event: bool,
     pub(super) undoes_by_event: bool,
     pub(super) stores: Vec<u16>,
 }
 
-impl Untracked {
+impl UntrackedEffects {
     pub(super) fn of(plan: &Plan, step: CallStep, kind: RequestKind) -> Self {
         let footprint = |target| Footprint::of_call(plan, target, kind);
         let (action, undo) = (

@@ -7,7 +7,7 @@ use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{CommitmentChange, Observed};
 use netsplit_machines::transactions::two_phase::{Decision, Turn};
 
-use super::coordinator;
+use super::coordinator_settings;
 use crate::node_kinds::saga::OrderPlan;
 
 /// A transaction at one instant. A retry after a coordinator crash counts as a separate transaction.
@@ -79,8 +79,8 @@ impl Transaction {
     /// The in-doubt periods of all branches.
     pub fn doubts(&self) -> impl Iterator<Item = Doubt> + '_ {
         let parts = self.parts.iter();
-        let doubts = parts.filter_map(|part| part.doubt(Instant::NEVER));
-        doubts.chain(self.earlier.iter().copied())
+        let in_doubt_periods = parts.filter_map(|part| part.doubt(Instant::NEVER));
+        in_doubt_periods.chain(self.earlier.iter().copied())
     }
 
     /// True if any branch ended in this state.
@@ -101,7 +101,7 @@ impl Transaction {
     }
 
     pub fn begin(plan: &Plan, at: Instant, process: u32, number: u64) -> Self {
-        let parts = coordinator(plan, process).map_or(&[][..], |settings| &settings.parts);
+        let parts = coordinator_settings(plan, process).map_or(&[][..], |settings| &settings.parts);
         let part = |step: &OrderPlan| Part::at(plan.participant(*step));
         Self {
             number,

@@ -8,7 +8,7 @@ use netsplit_machines::transactions::two_phase::{Decision, Turn};
 
 use super::fold::{Part, Transaction};
 use super::{AllTransactions, has_transactions};
-use crate::stores::leadership::unless_failing_over;
+use crate::stores::leadership::inconclusive_during_failover;
 
 pub(super) const VERDICTS: [VerdictDefinition; 2] = [
     VerdictDefinition {
@@ -16,7 +16,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 2] = [
         name: "Atomicity",
         applies: has_transactions,
         check: |facts| {
-            unless_failing_over(
+            inconclusive_during_failover(
                 facts,
                 check_atomicity(facts.plan, &facts.get::<AllTransactions>().0),
             )
@@ -46,7 +46,7 @@ fn lost_branch_evidence(plan: &Plan, transaction: &Transaction) -> Option<Eviden
     let description = format!(
         "The transaction of request {} committed, but {} no longer has its write: the participant's store acknowledged the write and then lost it.",
         transaction.request(),
-        label(plan, participant)
+        node_label(plan, participant)
     );
     (transaction.decision == Some(Decision::Committed))
         .then(|| evidence(transaction, at, description))
@@ -83,10 +83,10 @@ fn check_atomicity(plan: &Plan, transactions: &[Transaction]) -> Judgement {
         let is_committed = |part: &&Part| matches!(part.end, Some((Turn::Committed, _)));
         let committed_parts = transaction.parts.iter().filter(is_committed);
         let names: Vec<_> = committed_parts
-            .map(|part| label(plan, part.participant))
+            .map(|part| node_label(plan, part.participant))
             .collect();
         let committers = if names.is_empty() {
-            label(plan, transaction.process)
+            node_label(plan, transaction.process)
         } else {
             names.join(", ")
         };
@@ -103,7 +103,7 @@ fn check_atomicity(plan: &Plan, transactions: &[Transaction]) -> Judgement {
     Judgement::checked(count, "decided transactions", summary, evidence)
 }
 
-pub(super) fn label(plan: &Plan, process: u32) -> String {
+pub(super) fn node_label(plan: &Plan, process: u32) -> String {
     let node = plan.shape.processes[process as usize].node;
     plan.shape.topology.nodes[node as usize].label.clone()
 }

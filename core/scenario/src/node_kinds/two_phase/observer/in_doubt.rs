@@ -7,8 +7,8 @@ use netsplit_engine::observer::{Facts, Judgement};
 use netsplit_machines::transactions::two_phase::Patience;
 
 use super::fold::Transaction;
-use super::guarantees::{evidence, label};
-use super::{AllTransactions, coordinator};
+use super::guarantees::{evidence, node_label};
+use super::{AllTransactions, coordinator_settings};
 use crate::node_kinds::saga::observer::separated;
 
 /// The participants of a transaction that are in doubt, each with the time of its vote.
@@ -39,7 +39,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let (mut blocked_transactions, mut slow_count) = (Vec::new(), 0);
     for transaction in &transactions.0 {
         let Some(timeouts) =
-            coordinator(facts.plan, transaction.process).map(|settings| settings.patience)
+            coordinator_settings(facts.plan, transaction.process).map(|settings| settings.timeouts)
         else {
             continue;
         };
@@ -73,7 +73,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
             "The transaction of request {} has been in doubt since {:.3} s, waiting for the decision of {}.",
             transaction.request(),
             since.as_secs(),
-            label(facts.plan, transaction.process)
+            node_label(facts.plan, transaction.process)
         );
         evidence(transaction, *since, description)
     });

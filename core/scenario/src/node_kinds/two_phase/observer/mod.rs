@@ -9,7 +9,7 @@ mod money;
 mod table;
 
 pub(in crate::node_kinds) use in_doubt::requests_in_doubt;
-pub(in crate::node_kinds) use money::{has_transfers, money_conserved};
+pub(in crate::node_kinds) use money::{check_money_conserved, has_transfers};
 
 use fold::{Doubt, Transaction, transactions};
 
@@ -24,8 +24,8 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{CommitmentChange, Observed};
 use netsplit_machines::transactions::two_phase::Decision;
 
-use super::settings::{CoordinatorSettings, coordinator};
-use crate::cause::{Mechanism, Part, out_of};
+use super::settings::{CoordinatorSettings, coordinator_settings};
+use crate::cause::{Mechanism, Part, divide_by_total};
 
 /// The observer of atomic commit.
 pub(in crate::node_kinds) const TRANSACTIONS: Observer = Observer {
@@ -36,10 +36,10 @@ pub(in crate::node_kinds) const TRANSACTIONS: Observer = Observer {
         title: "Locks held in doubt",
         unit: Unit::Count,
         applies: has_transactions,
-        lines,
+        lines: in_doubt_lines,
     }],
-    tables: &[table::of],
-    tells: &[tell],
+    tables: &[table::node_table],
+    tells: &[log_line],
     ..Observer::NONE
 };
 
@@ -53,7 +53,7 @@ const METRICS: [MetricDefinition; 7] = [
         line: None,
         text: "Percentage of the transactions started in the measurement window that involve more than one participant.",
         applies: has_shards,
-        measure: cross_shard,
+        measure: cross_shard_ratio,
         note: no_note,
     },
     MetricDefinition {
@@ -65,7 +65,7 @@ const METRICS: [MetricDefinition; 7] = [
         line: Some(("in_doubt", "in doubt")),
         text: "In-doubt time: the longest time that a participant held a lock between voting yes and learning the commit or abort decision. If a participant never learns the decision, its in-doubt time is measured until the run ends.",
         applies: has_transactions,
-        measure: |facts| longest_doubt(facts).map(|part| part.amount),
+        measure: |facts| longest_in_doubt(facts).map(|part| part.amount),
         note: no_note,
     },
     MetricDefinition {
@@ -93,8 +93,8 @@ const METRICS: [MetricDefinition; 7] = [
             let transactions = facts.get::<AllTransactions>();
             Some(
                 transactions
-                    .doubts()
-                    .map(|doubt| doubt.span(facts).as_secs())
+                    .in_doubt_periods()
+                    .map(|doubt| doubt.duration(facts).as_secs())
                     .sum(),
             )
         },
@@ -121,7 +121,7 @@ const METRICS: [MetricDefinition; 7] = [
         line: None,
         text: "Mean number of messages between the coordinator and all participants, per fully committed transaction.",
         applies: has_transactions,
-        measure: |facts| messages(facts, |_| 1),
+        measure: |facts| mean_message_count(facts, |_| 1),
         note: no_note,
     },
     MetricDefinition {
@@ -133,7 +133,7 @@ const METRICS: [MetricDefinition; 7] = [
         line: None,
         text: "Mean number of round trips between the coordinator and each participant, per fully committed transaction.",
         applies: has_transactions,
-        measure: |facts| messages(facts, |settings| 2 * settings.parts.len() as u64),
+        measure: |facts| mean_message_count(facts, |settings| 2 * settings.parts.len() as u64),
         note: no_note,
     },
 ];
@@ -158,13 +158,13 @@ impl Derived for AllTransactions {
 
 impl AllTransactions {
     /// The in-doubt periods of all branches.
-    fn doubts(&self) -> impl Iterator<Item = Doubt> + '_ {
+    fn in_doubt_periods(&self) -> impl Iterator<Item = Doubt> + '_ {
         self.0.iter().flat_map(Transaction::doubts)
     }
 }
 
 impl Doubt {
-    fn span(self, facts: &Facts<'_>) -> Span {
+    fn duration(self, facts: &Facts<'_>) -> Span {
         self.until.min(facts.recording.end) - self.since
     }
 }
@@ -172,10 +172,10 @@ impl Doubt {
 fn blocked_count(facts: &Facts<'_>) -> usize {
     let transactions = facts.get::<AllTransactions>();
     let is_blocked = |transaction: &&Transaction| {
-        let timeout =
-            coordinator(facts.plan, transaction.process).map(|settings| settings.patience.timeout);
+        let timeout = coordinator_settings(facts.plan, transaction.process)
+            .map(|settings| settings.timeouts.timeout);
         let mut doubts = transaction.doubts();
-        doubts.any(|doubt| Some(doubt.span(facts)) > timeout)
+        doubts.any(|doubt| Some(doubt.duration(facts)) > timeout)
     };
     transactions.0.iter().filter(is_blocked).count()
 }
@@ -194,7 +194,7 @@ fn abort_rate(facts: &Facts<'_>) -> Option<f64> {
     share(aborts.count() as u64, decisions.len() as u64)
 }
 
-fn cross_shard(facts: &Facts<'_>) -> Option<f64> {
+fn cross_shard_ratio(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let transactions = facts.get::<AllTransactions>();
     let in_window = transactions
@@ -209,7 +209,10 @@ fn cross_shard(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// The number of messages of all ended transactions, divided by the sum of `weight_of` over those transactions.
-fn messages(facts: &Facts<'_>, weight_of: fn(&CoordinatorSettings) -> u64) -> Option<f64> {
+fn mean_message_count(
+    facts: &Facts<'_>,
+    weight_of: fn(&CoordinatorSettings) -> u64,
+) -> Option<f64> {
     let samples = facts
         .recording
         .observations
@@ -220,7 +223,7 @@ fn messages(facts: &Facts<'_>, weight_of: fn(&CoordinatorSettings) -> u64) -> Op
                 ..
             } => Some((
                 u64::from(messages),
-                weight_of(coordinator(facts.plan, observation.process)?),
+                weight_of(coordinator_settings(facts.plan, observation.process)?),
             )),
             _ => None,
         });
@@ -231,28 +234,28 @@ fn messages(facts: &Facts<'_>, weight_of: fn(&CoordinatorSettings) -> u64) -> Op
 }
 
 /// The number of branches in doubt at the end of each time bin.
-fn lines(facts: &Facts<'_>) -> Vec<Line> {
-    let course = Course::of(facts.recording);
+fn in_doubt_lines(facts: &Facts<'_>) -> Vec<Line> {
+    let time_axis = Course::of(facts.recording);
     let transactions = facts.get::<AllTransactions>();
-    let mut changes = vec![0_i64; course.bins() + 1];
-    for Doubt { since, until } in transactions.doubts() {
-        changes[course.bin_of(since)] += 1;
+    let mut changes = vec![0_i64; time_axis.bins() + 1];
+    for Doubt { since, until } in transactions.in_doubt_periods() {
+        changes[time_axis.bin_of(since)] += 1;
         if until < facts.recording.end {
-            changes[course.bin_of(until)] -= 1;
+            changes[time_axis.bin_of(until)] -= 1;
         }
     }
-    let mut level = 0;
-    let in_doubt = course.moments().map(|moment| {
+    let mut in_doubt_count = 0;
+    let in_doubt = time_axis.moments().map(|moment| {
         if let Some(bin) = moment.checked_sub(1) {
-            level += changes[bin];
+            in_doubt_count += changes[bin];
         }
-        level as f64
+        in_doubt_count as f64
     });
     vec![Line::new("in doubt", in_doubt.collect())]
 }
 
 /// The log line for a coordinator's decision.
-fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Commitment {
         transaction,
         change: CommitmentChange::Decided(decision),
@@ -272,7 +275,7 @@ fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
 }
 
 /// The aborted transactions, each attributed to its coordinator.
-pub(crate) fn commit_aborts(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn aborted_transactions(facts: &Facts<'_>) -> Vec<Part> {
     let ((from, to), transactions) = (facts.window(), facts.get::<AllTransactions>());
     let decided_transactions = transactions.0.iter().filter(|transaction| {
         (from..to).contains(&transaction.begun) && transaction.outcome().is_some()
@@ -288,20 +291,20 @@ pub(crate) fn commit_aborts(facts: &Facts<'_>) -> Vec<Part> {
             .at(transaction.process)
             .hits(transaction.request(), transaction.begun)
     });
-    out_of(decided_transactions.count(), parts.collect())
+    divide_by_total(decided_transactions.count(), parts.collect())
 }
 
 /// The longest in-doubt period, attributed to the coordinator whose decision was awaited.
-pub(crate) fn longest_doubt(facts: &Facts<'_>) -> Option<Part> {
+pub(crate) fn longest_in_doubt(facts: &Facts<'_>) -> Option<Part> {
     let transactions = facts.get::<AllTransactions>();
-    let doubts = transactions
+    let in_doubt_periods = transactions
         .0
         .iter()
         .flat_map(|transaction| transaction.doubts().map(move |doubt| (transaction, doubt)));
-    let (transaction, doubt) = doubts.max_by_key(|(_, doubt)| doubt.span(facts))?;
+    let (transaction, doubt) = in_doubt_periods.max_by_key(|(_, doubt)| doubt.duration(facts))?;
     let cause = Mechanism::Unknown.at(transaction.process);
     Some(Part {
-        amount: doubt.span(facts).as_secs(),
+        amount: doubt.duration(facts).as_secs(),
         ..cause.hits(transaction.request(), doubt.since)
     })
 }

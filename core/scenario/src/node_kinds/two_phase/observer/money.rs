@@ -7,7 +7,7 @@ use netsplit_machines::transactions::two_phase::{Decision, Turn};
 
 use super::fold::{Part, Transaction};
 use super::guarantees::evidence;
-use super::{AllTransactions, CoordinatorSettings, coordinator};
+use super::{AllTransactions, CoordinatorSettings, coordinator_settings};
 
 fn moves_money(coordinator: &CoordinatorSettings) -> bool {
     coordinator
@@ -24,10 +24,11 @@ pub(in crate::node_kinds) fn has_transfers(plan: &Plan) -> bool {
 
 /// True if as many debits as credits take effect. A branch that is still in doubt will follow the decision.
 fn is_balanced(transfer: &Transaction, steps: &[OrderPlan]) -> bool {
-    let commits = transfer.decision == Some(Decision::Committed) || transfer.has(Turn::Committed);
+    let is_committed =
+        transfer.decision == Some(Decision::Committed) || transfer.has(Turn::Committed);
     let takes_effect = |part: &Part| match part.end {
         Some((turn, _)) => turn == Turn::Committed,
-        None => commits && part.promised.is_some(),
+        None => is_committed && part.promised.is_some(),
     };
     let count = |moves: Moves| {
         let branches = transfer.parts.iter().zip(steps);
@@ -38,7 +39,7 @@ fn is_balanced(transfer: &Transaction, steps: &[OrderPlan]) -> bool {
     count(Moves::Debit) == count(Moves::Credit)
 }
 
-pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
+pub(in crate::node_kinds) fn check_money_conserved(facts: &Facts<'_>) -> Judgement {
     let transactions = facts.get::<AllTransactions>();
     let (mut decided_count, mut violations) = (0, Vec::new());
     for transfer in transactions
@@ -46,8 +47,8 @@ pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
         .iter()
         .filter(|transfer| transfer.is_decided())
     {
-        if let Some(settings) =
-            coordinator(facts.plan, transfer.process).filter(|settings| moves_money(settings))
+        if let Some(settings) = coordinator_settings(facts.plan, transfer.process)
+            .filter(|settings| moves_money(settings))
         {
             decided_count += 1;
             if !is_balanced(transfer, &settings.parts) {

@@ -10,7 +10,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::two_phase::{Decision, Turn};
 
-use super::coordinator;
+use super::coordinator_settings;
 use super::fold::{Part, Transaction, transactions};
 
 /// The maximum number of transactions shown.
@@ -18,18 +18,18 @@ const MAX_ROWS: usize = 10;
 
 /// The transactions of a coordinator.
 #[derive(Debug)]
-struct Transactions {
+struct TransactionTable {
     process: u32,
 }
 
 /// The transactions of a node, if it is a coordinator.
-pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+pub(super) fn node_table(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
     let process = plan.shape.topology.nodes.get(node as usize)?.first;
-    coordinator(plan, process)?;
-    Some(Box::new(Transactions { process }))
+    coordinator_settings(plan, process)?;
+    Some(Box::new(TransactionTable { process }))
 }
 
-impl NodeTable for Transactions {
+impl NodeTable for TransactionTable {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
         let mut own_transactions = transactions(moment.plan, moment.recording, moment.at);
         let node = |process: u32| moment.plan.shape.processes[process as usize].node;
@@ -37,12 +37,12 @@ impl NodeTable for Transactions {
         // In-doubt transactions come first, oldest on top; the others follow, newest on top.
         sort::by_key(&mut own_transactions, |transaction| {
             let in_doubt = is_in_doubt(transaction);
-            let order = if in_doubt {
+            let sort_key = if in_doubt {
                 transaction.begun.0
             } else {
                 u64::MAX - transaction.begun.0
             };
-            (Reverse(in_doubt), order)
+            (Reverse(in_doubt), sort_key)
         });
         own_transactions.truncate(MAX_ROWS);
         StateTable {
@@ -61,14 +61,14 @@ fn is_in_doubt(transaction: &Transaction) -> bool {
 
 fn row(moment: &Moment<'_>, transaction: &Transaction) -> StateTableRow {
     let parts = (0..).zip(&transaction.parts);
-    let cells = parts.map(|(index, part)| part_cell(moment, index, part));
+    let cells = parts.map(|(index, part)| branch_cell(moment, index, part));
     StateTableRow {
         label: format!("request {}", transaction.request()),
-        cells: cells.chain([decision(transaction)]).collect(),
+        cells: cells.chain([decision_cell(transaction)]).collect(),
     }
 }
 
-fn part_cell(moment: &Moment<'_>, index: u32, part: &Part) -> Cell {
+fn branch_cell(moment: &Moment<'_>, index: u32, part: &Part) -> Cell {
     let participant = moment.name(part.participant);
     let format_time = |at: Instant| format!("{:.3} s", at.as_secs());
     let (text, status, tone) = match (part.end, part.ready.or(part.promised)) {
@@ -106,7 +106,7 @@ fn part_cell(moment: &Moment<'_>, index: u32, part: &Part) -> Cell {
     }
 }
 
-fn decision(transaction: &Transaction) -> Cell {
+fn decision_cell(transaction: &Transaction) -> Cell {
     let (text, description, tone) = match transaction.decision {
         Some(Decision::Committed) => ("committed", "the coordinator decided to commit", Tone::Good),
         Some(Decision::Aborted) => ("aborted", "the coordinator decided to abort", Tone::Plain),

@@ -23,9 +23,9 @@ pub(crate) const BREAKERS: Observer = Observer {
         applies: has_breakers,
         find: timeline::timelines,
     }],
-    tells: &[tell],
+    tells: &[log_line],
     rows: &[rows],
-    route_marks: &[mark],
+    route_marks: &[route_badge],
     ..Observer::NONE
 };
 
@@ -35,7 +35,7 @@ pub fn has_breakers(plan: &Plan) -> bool {
 }
 
 /// The badge of a route whose breakers are not all closed.
-fn mark(moment: &Moment<'_>, route: u32) -> Option<Mark> {
+fn route_badge(moment: &Moment<'_>, route: u32) -> Option<Mark> {
     let plan = moment.plan;
     if !plan.has_breaker(route as usize) {
         return None;
@@ -69,7 +69,7 @@ fn mark(moment: &Moment<'_>, route: u32) -> Option<Mark> {
 }
 
 /// The log line for a breaker's state change.
-fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Breaker { route, to, .. } = observation.what else {
         return None;
     };

@@ -20,7 +20,7 @@ type Changes = Vec<(Instant, BreakerState)>;
 
 /// The state timeline of all breakers.
 pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
-    let mut breakers = changes(facts.plan, facts.recording);
+    let mut breakers = breaker_histories(facts.plan, facts.recording);
     let end = facts.recording.end;
     let total = breakers.len();
     // Breakers that changed state come first, so that truncation drops the least informative rows.
@@ -54,7 +54,7 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
 }
 
 /// Every breaker, by the name of its process and route, with its changes.
-fn changes(plan: &Plan, recording: &Recording) -> Vec<(String, Changes)> {
+fn breaker_histories(plan: &Plan, recording: &Recording) -> Vec<(String, Changes)> {
     let mut changes_by_breaker: SortedMap<(u16, u32), Changes> = SortedMap::new();
     for observation in &recording.observations {
         if let Observed::Breaker { route, to, .. } = observation.what {

@@ -53,36 +53,36 @@ pub enum How {
 struct CommittedEntry {
     entry: LogEntry,
     /// The process that first applied the entry.
-    by: u32,
+    applied_by: u32,
     /// A term by which the entry is known to have been committed.
     known_in: u32,
 }
 
 /// The first entry that any replica appended for a given index and term.
 struct FirstAppend {
-    by: u32,
+    appended_by: u32,
     entry: LogEntry,
     /// The term of the preceding entry.
-    after: u32,
+    previous_term: u32,
 }
 
 /// Checks the observations of a group one by one.
 pub struct InvariantChecker {
-    first: u32,
+    first_process: u32,
     logs: ReplicaLogs,
     /// For each replica, the index up to which its log is known to match the committed entries.
-    agreed: Vec<u32>,
+    matching_lengths: Vec<u32>,
     /// The leader of each term.
-    leaders: SortedMap<u32, u32>,
+    leader_by_term: SortedMap<u32, u32>,
     /// The number of elections won.
-    elections: u32,
+    elections_won: u32,
     /// The first entry seen for each index and term.
-    originals: SortedMap<(u32, u32), FirstAppend>,
-    committed: Vec<CommittedEntry>,
+    first_appends: SortedMap<(u32, u32), FirstAppend>,
+    committed_entries: Vec<CommittedEntry>,
     two_leaders: Option<Breach>,
-    mismatch: Option<Breach>,
-    incomplete: Option<Breach>,
-    differs: Option<Breach>,
+    log_matching_violation: Option<Breach>,
+    completeness_violation: Option<Breach>,
+    state_machine_violation: Option<Breach>,
 }
 
 impl InvariantChecker {
@@ -93,17 +93,17 @@ impl InvariantChecker {
         observations: impl IntoIterator<Item = &'a Observation>,
     ) -> Self {
         let mut checker = Self {
-            first,
+            first_process: first,
             logs: ReplicaLogs::new(first, replicas),
-            agreed: vec![0; replicas as usize],
-            leaders: SortedMap::new(),
-            elections: 0,
-            originals: SortedMap::new(),
-            committed: Vec::new(),
+            matching_lengths: vec![0; replicas as usize],
+            leader_by_term: SortedMap::new(),
+            elections_won: 0,
+            first_appends: SortedMap::new(),
+            committed_entries: Vec::new(),
             two_leaders: None,
-            mismatch: None,
-            incomplete: None,
-            differs: None,
+            log_matching_violation: None,
+            completeness_violation: None,
+            state_machine_violation: None,
         };
         for observation in observations {
             checker.watch(observation);
@@ -112,13 +112,13 @@ impl InvariantChecker {
     }
 
     pub fn watch(&mut self, observation: &Observation) {
-        let replica = observation.process.wrapping_sub(self.first) as usize;
+        let replica = observation.process.wrapping_sub(self.first_process) as usize;
         let previous_applied = self.logs.all().get(replica).map_or(0, |log| log.applied);
         if self.logs.take(observation).is_none() {
             return;
         }
         let length = self.logs.all()[replica].length();
-        self.agreed[replica] = self.agreed[replica].min(length);
+        self.matching_lengths[replica] = self.matching_lengths[replica].min(length);
         match observation.what {
             Observed::Became {
                 role: ReplicaRole::Leader,
@@ -133,9 +133,9 @@ impl InvariantChecker {
     }
 
     pub fn elected(&mut self, at: Instant, replica: usize, term: u32) {
-        let process = self.first + replica as u32;
-        self.elections += 1;
-        let leader = *self.leaders.entry(term).or_insert(process);
+        let process = self.first_process + replica as u32;
+        self.elections_won += 1;
+        let leader = *self.leader_by_term.entry(term).or_insert(process);
         if leader != process {
             self.two_leaders.get_or_insert(Breach {
                 at,
@@ -144,12 +144,12 @@ impl InvariantChecker {
             });
         }
         self.agree(replica);
-        let index = self.agreed[replica];
-        let first_missing = self.committed.get(index as usize);
+        let index = self.matching_lengths[replica];
+        let first_missing = self.committed_entries.get(index as usize);
         if let Some(committed) = first_missing.filter(|committed| committed.known_in < term) {
-            self.incomplete.get_or_insert(Breach {
+            self.completeness_violation.get_or_insert(Breach {
                 at,
-                processes: vec![process, committed.by],
+                processes: vec![process, committed.applied_by],
                 how: How::Incomplete {
                     term,
                     index: index + 1,
@@ -161,8 +161,11 @@ impl InvariantChecker {
 
     /// Extends the prefix of a replica's log that is known to match the committed entries.
     pub fn agree(&mut self, replica: usize) {
-        let matching_length = &mut self.agreed[replica];
-        let unchecked_commits = self.committed.iter().skip(*matching_length as usize);
+        let matching_length = &mut self.matching_lengths[replica];
+        let unchecked_commits = self
+            .committed_entries
+            .iter()
+            .skip(*matching_length as usize);
         let entries = self.logs.all()[replica].entries.iter();
         let pairs = unchecked_commits.zip(entries.skip(*matching_length as usize));
         *matching_length += pairs
@@ -171,20 +174,20 @@ impl InvariantChecker {
     }
 
     pub fn appended(&mut self, at: Instant, replica: usize, index: u32) {
-        let process = self.first + replica as u32;
+        let process = self.first_process + replica as u32;
         let log = &self.logs.all()[replica];
         let Some(entry) = log.get(index) else { return };
         let previous_term = log.get(index - 1).map_or(0, |previous| previous.term);
         let position = (index, entry.term);
-        let original = self.originals.entry(position).or_insert(FirstAppend {
-            by: process,
+        let first_append = self.first_appends.entry(position).or_insert(FirstAppend {
+            appended_by: process,
             entry,
-            after: previous_term,
+            previous_term,
         });
-        if (original.entry, original.after) != (entry, previous_term) {
-            self.mismatch.get_or_insert(Breach {
+        if (first_append.entry, first_append.previous_term) != (entry, previous_term) {
+            self.log_matching_violation.get_or_insert(Breach {
                 at,
-                processes: vec![original.by, process],
+                processes: vec![first_append.appended_by, process],
                 how: How::Mismatch {
                     index,
                     term: entry.term,
@@ -198,20 +201,20 @@ impl InvariantChecker {
         if index > previous_index + 1 {
             self.agree(replica);
         }
-        for index in previous_index.max(self.agreed[replica]) + 1..=index {
+        for index in previous_index.max(self.matching_lengths[replica]) + 1..=index {
             self.check_applied_entry(at, replica, index);
         }
     }
 
     pub fn check_applied_entry(&mut self, at: Instant, replica: usize, index: u32) {
-        let process = self.first + replica as u32;
+        let process = self.first_process + replica as u32;
         let log = &self.logs.all()[replica];
         let entry = log.get(index);
-        match (self.committed.get(index as usize - 1), entry) {
+        match (self.committed_entries.get(index as usize - 1), entry) {
             (Some(committed_entry), entry) if entry != Some(committed_entry.entry) => {
-                self.differs.get_or_insert(Breach {
+                self.state_machine_violation.get_or_insert(Breach {
                     at,
-                    processes: vec![committed_entry.by, process],
+                    processes: vec![committed_entry.applied_by, process],
                     how: How::Differs {
                         index,
                         first: committed_entry.entry,
@@ -220,11 +223,14 @@ impl InvariantChecker {
                 });
             }
             (None, Some(entry)) => {
-                let previous_term = self.committed.last().map_or(0, |last| last.known_in);
+                let previous_term = self
+                    .committed_entries
+                    .last()
+                    .map_or(0, |last| last.known_in);
                 let term = log.role.map_or(0, |(_, term)| term);
-                self.committed.push(CommittedEntry {
+                self.committed_entries.push(CommittedEntry {
                     entry,
-                    by: process,
+                    applied_by: process,
                     known_in: previous_term.max(term),
                 });
             }
@@ -235,39 +241,39 @@ impl InvariantChecker {
     pub fn election_safety(&self) -> Finding {
         Finding {
             broken: self.two_leaders.clone(),
-            cases: (self.leaders.len(), "elected leaders"),
+            cases: (self.leader_by_term.len(), "elected leaders"),
             says: format!(
                 "{} a leader, and no term had two.",
-                counted(self.leaders.len(), "term had", "terms had")
+                format_count(self.leader_by_term.len(), "term had", "terms had")
             ),
         }
     }
 
     pub fn log_matching(&self) -> Finding {
-        let entries = counted(self.originals.len(), "entry is", "entries are");
+        let entries = format_count(self.first_appends.len(), "entry is", "entries are");
         Finding {
-            broken: self.mismatch.clone(),
-            cases: (self.originals.len(), "log entries"),
+            broken: self.log_matching_violation.clone(),
+            cases: (self.first_appends.len(), "log entries"),
             says: format!("{entries} identical in all logs, including all preceding entries."),
         }
     }
 
     pub fn leader_completeness(&self) -> Finding {
         Finding {
-            broken: self.incomplete.clone(),
-            cases: (self.elections as usize, "elected leaders"),
+            broken: self.completeness_violation.clone(),
+            cases: (self.elections_won as usize, "elected leaders"),
             says: format!(
                 "in {}, the new leader had every committed entry.",
-                counted(self.elections as usize, "election", "elections")
+                format_count(self.elections_won as usize, "election", "elections")
             ),
         }
     }
 
     pub fn state_machine_safety(&self) -> Finding {
-        let entries = counted(self.committed.len(), "entry was", "entries were");
+        let entries = format_count(self.committed_entries.len(), "entry was", "entries were");
         Finding {
-            broken: self.differs.clone(),
-            cases: (self.committed.len(), "committed entries"),
+            broken: self.state_machine_violation.clone(),
+            cases: (self.committed_entries.len(), "committed entries"),
             says: format!(
                 "{entries} applied, and no replica applied a different entry at the same index."
             ),
@@ -275,7 +281,7 @@ impl InvariantChecker {
     }
 }
 
-fn counted(count: usize, singular: &str, plural: &str) -> String {
+fn format_count(count: usize, singular: &str, plural: &str) -> String {
     format!("{count} {}", if count == 1 { singular } else { plural })
 }
 

@@ -4,16 +4,20 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
 
-use super::guarantees::request;
+use super::guarantees::writer_request;
 use super::updates::UndoneUpdates;
-use super::writes::{AcceptedWrite, AllWrites, Writes};
-use crate::cause::{Mechanism, Part, out_of};
+use super::writes::{AcceptedWrite, AllWrites, WriteHistory};
+use crate::cause::{Mechanism, Part, divide_by_total};
 
 /// Attributes one occurrence of `mechanism` to the replica that accepted a write.
-pub(super) fn part(mechanism: Mechanism, store: &Writes, write: &AcceptedWrite) -> Part {
+pub(super) fn attribute_write(
+    mechanism: Mechanism,
+    store: &WriteHistory,
+    write: &AcceptedWrite,
+) -> Part {
     mechanism
-        .at(store.first + write.dot.replica)
-        .hits(request(write).unwrap_or(NO_REQUEST), write.at)
+        .at(store.first_process + write.dot.replica)
+        .hits(writer_request(write).unwrap_or(NO_REQUEST), write.at)
 }
 
 pub(crate) fn lost_updates(facts: &Facts<'_>) -> Vec<Part> {
@@ -28,18 +32,18 @@ pub(crate) fn conflicting_writes(facts: &Facts<'_>) -> Vec<Part> {
     let ((from, to), mut parts, mut total) = (facts.window(), Vec::new(), 0);
     for store in &facts.get::<AllWrites>().0 {
         for (index, write) in store
-            .durable()
+            .durable_writes()
             .filter(|(_, write)| (from..to).contains(&write.at))
         {
             total += 1;
             parts.extend(
                 store
                     .concurrent_write(index)
-                    .map(|_| part(Mechanism::ConcurrentWrite, store, write)),
+                    .map(|_| attribute_write(Mechanism::ConcurrentWrite, store, write)),
             );
         }
     }
-    out_of(total, parts)
+    divide_by_total(total, parts)
 }
 
 /// The values that a replica discarded in favour of a write that was accepted earlier.

@@ -6,7 +6,7 @@ use netsplit_engine::internal::writer_of;
 use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement};
 use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
 
-use super::writes::{AcceptedWrite, AllWrites, CausalViolation, Writes};
+use super::writes::{AcceptedWrite, AllWrites, CausalViolation, WriteHistory};
 
 /// Checks that every measured write reaches all replicas, and that replicas with the same writes have the same values.
 pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
@@ -15,28 +15,32 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
     let mut stores = writes.0.iter();
     let divergence = stores.find_map(|store| {
         store
-            .unequal
+            .diverged_key
             .map(|(key, at)| divergence_evidence(store, key, at))
     });
     if let Some(evidence) = divergence {
         return Judgement::failed(evidence.says.clone(), evidence);
     }
     let (mut converged_count, mut pending_count, mut first_overdue) = (0, 0, None);
-    let healed_at = last_repair(facts);
+    let healed_at = last_fault_end_time(facts);
     let settings = facts.plan.nodes_with::<MultiLeaderSettings>();
     for (store, (_, settings)) in writes.0.iter().zip(settings) {
         // Allow for the replication lag and two rounds of anti-entropy. An interval that is at least as long as the run disables anti-entropy.
         let has_anti_entropy = settings.exchange < facts.plan.duration;
         let allowed_delay =
             settings.lag + IN_TRANSIT + settings.exchange * (2 * u64::from(has_anti_entropy));
-        for (write, accepted) in store.durable().take_while(|(_, accepted)| accepted.at < to) {
-            match store.lacking(write) {
+        for (write, accepted) in store
+            .durable_writes()
+            .take_while(|(_, accepted)| accepted.at < to)
+        {
+            match store.replica_missing(write) {
                 None => converged_count += 1,
                 Some(_) if accepted.at.max(healed_at) + allowed_delay > facts.recording.end => {
                     pending_count += 1;
                 }
                 Some(replica) => {
-                    first_overdue = first_overdue.or(Some((store.first + replica, accepted)));
+                    first_overdue =
+                        first_overdue.or(Some((store.first_process + replica, accepted)));
                 }
             }
         }
@@ -58,17 +62,17 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
 }
 
 /// The latest time at which a fault ends within the run.
-fn last_repair(facts: &Facts<'_>) -> Instant {
+fn last_fault_end_time(facts: &Facts<'_>) -> Instant {
     let ends = facts.plan.faults.iter().map(|fault| fault.to);
     let ends = ends.filter(|end| *end <= facts.recording.end);
     ends.max().unwrap_or(Instant::ZERO)
 }
 
-fn divergence_evidence(store: &Writes, key: u32, at: Instant) -> Evidence {
+fn divergence_evidence(store: &WriteHistory, key: u32, at: Instant) -> Evidence {
     Evidence {
         at: at.as_secs(),
         requests: Vec::new(),
-        processes: vec![store.first],
+        processes: vec![store.first_process],
         says: format!(
             "At {:.3} s, every replica had received all writes to key {key}, but the replicas held different values.",
             at.as_secs()
@@ -81,7 +85,7 @@ fn missing_write_evidence(facts: &Facts<'_>, process: u32, write: &AcceptedWrite
     let name = facts.plan.process_label(process);
     Evidence {
         at: facts.recording.end.as_secs(),
-        requests: request(write).into_iter().collect(),
+        requests: writer_request(write).into_iter().collect(),
         processes: vec![process],
         says: format!(
             "At the end of the run, {name} still lacks the write of {} to key {}, accepted at {:.3} s.",
@@ -92,40 +96,52 @@ fn missing_write_evidence(facts: &Facts<'_>, process: u32, write: &AcceptedWrite
     }
 }
 
-pub(super) fn request(write: &AcceptedWrite) -> Option<u32> {
+pub(super) fn writer_request(write: &AcceptedWrite) -> Option<u32> {
     writer_of(write.value)
 }
 
 /// Checks that no replica exposes a write before its causal dependencies.
-pub(super) fn check_order(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check_causal_order(facts: &Facts<'_>) -> Judgement {
     let writes = facts.get::<AllWrites>();
-    let count: usize = writes.0.iter().map(|store| store.disorders.len()).sum();
+    let violation_count: usize = writes
+        .0
+        .iter()
+        .map(|store| store.causal_violations.len())
+        .sum();
     let first_evidence = writes.0.iter().find_map(|store| {
-        let violation = store.disorders.first()?;
-        Some(causal_violation(facts, store, violation))
+        let violation = store.causal_violations.first()?;
+        Some(causal_violation_evidence(facts, store, violation))
     });
     let summary = match &first_evidence {
         None => {
             "Every replica made each write visible only after the writes that it causally depends on.".to_owned()
         }
-        Some(evidence) if count == 1 => evidence.says.clone(),
-        Some(evidence) => format!("Found {count} causal order violations. {}", evidence.says),
+        Some(evidence) if violation_count == 1 => evidence.says.clone(),
+        Some(evidence) => format!("Found {violation_count} causal order violations. {}", evidence.says),
     };
-    let write_count = writes.0.iter().map(|store| store.accepted.len()).sum();
+    let write_count = writes
+        .0
+        .iter()
+        .map(|store| store.accepted_writes.len())
+        .sum();
     Judgement::checked(write_count, "stored writes", summary, first_evidence)
 }
 
-fn causal_violation(facts: &Facts<'_>, store: &Writes, violation: &CausalViolation) -> Evidence {
-    let [visible_write, dependency] =
-        [violation.shown, violation.missing].map(|index| &store.accepted[index as usize]);
+fn causal_violation_evidence(
+    facts: &Facts<'_>,
+    store: &WriteHistory,
+    violation: &CausalViolation,
+) -> Evidence {
+    let [visible_write, dependency] = [violation.visible_write, violation.missing_dependency]
+        .map(|index| &store.accepted_writes[index as usize]);
     let processes =
-        [violation.replica, visible_write.dot.replica].map(|replica| store.first + replica);
+        [violation.replica, visible_write.dot.replica].map(|replica| store.first_process + replica);
     let [replica_name, origin_name] = processes.map(|process| facts.plan.process_label(process));
     Evidence {
         at: violation.at.as_secs(),
         requests: [dependency, visible_write]
             .into_iter()
-            .filter_map(request)
+            .filter_map(writer_request)
             .collect(),
         processes: processes.to_vec(),
         says: format!(

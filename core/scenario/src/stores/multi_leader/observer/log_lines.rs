@@ -7,7 +7,7 @@ use netsplit_engine::vocabulary::Observed;
 use super::writes::AllWrites;
 
 /// The log line for a replicated write that loses to the existing value.
-pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+pub(super) fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Merged {
         key,
         value,
@@ -19,7 +19,7 @@ pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(Stri
     };
     let writes = facts.get::<AllWrites>();
     let mut stores = writes.0.iter();
-    let is_lost = stores.any(|store| store.loses(value));
+    let is_lost = stores.any(|store| store.is_value_lost(value));
     Some((
         format!("discards the write of {value} to key {key} in favour of another write"),
         is_lost,

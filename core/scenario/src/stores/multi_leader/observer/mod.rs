@@ -22,9 +22,9 @@ use netsplit_engine::plan::Plan;
 use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
 
 use updates::UndoneUpdates;
-use writes::{AcceptedWrite, AllWrites, Writes};
+use writes::{AcceptedWrite, AllWrites, WriteHistory};
 
-use crate::censoring::cut_off;
+use crate::censoring::censoring_time;
 
 /// The observer of multi-leader stores.
 pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
@@ -42,13 +42,13 @@ pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
             applies: |plan| {
                 has_multi_leader_store(plan) && (is_causal(plan) || plan.wants("causal"))
             },
-            check: guarantees::check_order,
+            check: guarantees::check_causal_order,
         },
         VerdictDefinition {
             id: "updates-kept",
             name: "Update preservation",
-            applies: has_updates,
-            check: updates::check,
+            applies: has_counters_or_sets,
+            check: updates::check_updates_preserved,
         },
     ],
     charts: &[ChartDefinition {
@@ -56,14 +56,14 @@ pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
         title: "Divergent keys",
         unit: Unit::Count,
         applies: has_multi_leader_store,
-        lines,
+        lines: divergence_chart_lines,
     }],
     losses: &[LossDefinition {
-        applies: |plan| has_data(plan, Data::Register),
+        applies: |plan| has_data_type(plan, Data::Register),
         find: losses,
     }],
-    tables: &[table::of],
-    tells: &[log_lines::tell],
+    tables: &[table::build_table],
+    tells: &[log_lines::log_line],
     ..Observer::NONE
 };
 
@@ -76,7 +76,7 @@ const METRICS: [MetricDefinition; 6] = [
         shown: Shown::First,
         line: None,
         text: "Number of counter increments and set additions that were lost in a merge, over the whole run. An update counts as lost if a replica received it but the merged value does not include it.",
-        applies: has_updates,
+        applies: has_counters_or_sets,
         measure: |facts| Some(facts.get::<UndoneUpdates>().lost.len() as f64),
         note: no_note,
     },
@@ -88,7 +88,7 @@ const METRICS: [MetricDefinition; 6] = [
         shown: Shown::First,
         line: None,
         text: "Number of times that a merge of replica states brought a deleted item back into a set (a resurrected item), over the whole run.",
-        applies: has_updates,
+        applies: has_counters_or_sets,
         measure: |facts| Some(facts.get::<UndoneUpdates>().resurrected.len() as f64),
         note: no_note,
     },
@@ -102,7 +102,7 @@ const METRICS: [MetricDefinition; 6] = [
         text: "Conflict rate: the percentage of multi-leader writes in the measurement window that were concurrent with another write to the same key.",
         applies: has_multi_leader_store,
         measure: |facts| {
-            let (conflicting, total, _) = conflicts(facts);
+            let (conflicting, total, _) = conflict_counts(facts);
             share(conflicting, total)
         },
         note: no_note,
@@ -117,7 +117,7 @@ const METRICS: [MetricDefinition; 6] = [
         text: "Percentage of conflicting writes that a replica kept as siblings for the application to resolve. Last-write-wins (LWW) never reports a conflict: it silently discards one of the concurrent writes.",
         applies: has_multi_leader_store,
         measure: |facts| {
-            let (conflicting, _, detected) = conflicts(facts);
+            let (conflicting, _, detected) = conflict_counts(facts);
             share(detected, conflicting)
         },
         note: no_note,
@@ -131,7 +131,7 @@ const METRICS: [MetricDefinition; 6] = [
         line: None,
         text: "The 99th percentile of the time that a multi-leader write took to reach every replica, in the measurement window. If a write never reaches every replica, its replication time is measured until the run ends.",
         applies: has_multi_leader_store,
-        measure: everywhere,
+        measure: full_replication_p99,
         note: no_note,
     },
     MetricDefinition {
@@ -143,39 +143,39 @@ const METRICS: [MetricDefinition; 6] = [
         line: Some(("differing", "keys")),
         text: "Convergence time: the time from the last fault until every replica of a multi-leader store had received all earlier writes. Convergence time is not reported if the replicas never caught up.",
         applies: |plan| has_multi_leader_store(plan) && last_fault_end(plan).is_some(),
-        measure: |facts| convergence(facts).map(Span::as_secs),
+        measure: |facts| convergence_time(facts).map(Span::as_secs),
         note: no_note,
     },
 ];
 
-fn stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &MultiLeaderSettings)> {
+fn multi_leader_stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &MultiLeaderSettings)> {
     plan.nodes_with::<MultiLeaderSettings>()
 }
 
 fn has_multi_leader_store(plan: &Plan) -> bool {
-    stores(plan).next().is_some()
+    multi_leader_stores(plan).next().is_some()
 }
 
-fn has_data(plan: &Plan, data: Data) -> bool {
-    stores(plan).any(|(_, settings)| settings.data == data)
+fn has_data_type(plan: &Plan, data: Data) -> bool {
+    multi_leader_stores(plan).any(|(_, settings)| settings.data == data)
 }
 
-fn has_updates(plan: &Plan) -> bool {
-    has_data(plan, Data::Counter) || has_data(plan, Data::Set)
+fn has_counters_or_sets(plan: &Plan) -> bool {
+    has_data_type(plan, Data::Counter) || has_data_type(plan, Data::Set)
 }
 
 /// True if a store guarantees causal order.
 fn is_causal(plan: &Plan) -> bool {
-    stores(plan).any(|(_, settings)| settings.causal)
+    multi_leader_stores(plan).any(|(_, settings)| settings.causal)
 }
 
 /// The numbers of conflicting writes, all writes and detected conflicts in the measured window.
-fn conflicts(facts: &Facts<'_>) -> (u64, u64, u64) {
+fn conflict_counts(facts: &Facts<'_>) -> (u64, u64, u64) {
     let (from, to) = facts.window();
     let (mut conflicting, mut total, mut detected) = (0, 0, 0);
     for store in &facts.get::<AllWrites>().0 {
         let measured_writes = store
-            .durable()
+            .durable_writes()
             .filter(|(_, write)| (from..to).contains(&write.at));
         for (write, accepted) in measured_writes {
             let has_conflict = store.concurrent_write(write).is_some();
@@ -187,19 +187,19 @@ fn conflicts(facts: &Facts<'_>) -> (u64, u64, u64) {
     (conflicting, total, detected)
 }
 
-fn everywhere(facts: &Facts<'_>) -> Option<f64> {
-    let ((from, to), end) = (facts.window(), cut_off(facts));
-    let mut spans = Vec::new();
+fn full_replication_p99(facts: &Facts<'_>) -> Option<f64> {
+    let ((from, to), end) = (facts.window(), censoring_time(facts));
+    let mut replication_delays = Vec::new();
     for store in &facts.get::<AllWrites>().0 {
         let measured_writes = store
-            .durable()
+            .durable_writes()
             .filter(|(_, write)| (from..to).contains(&write.at));
-        spans.extend(measured_writes.map(|(write, accepted)| {
-            let replicated_at = store.everywhere(write).min(end);
+        replication_delays.extend(measured_writes.map(|(write, accepted)| {
+            let replicated_at = store.fully_replicated_at(write).min(end);
             replicated_at - accepted.at
         }));
     }
-    let [p99] = quantiles(&mut spans, [0.99]);
+    let [p99] = quantiles(&mut replication_delays, [0.99]);
     p99.map(Span::as_secs)
 }
 
@@ -213,13 +213,15 @@ fn last_fault_end(plan: &Plan) -> Option<Instant> {
 }
 
 /// The time from the end of the last fault until every replica had all earlier writes.
-fn convergence(facts: &Facts<'_>) -> Option<Span> {
+fn convergence_time(facts: &Facts<'_>) -> Option<Span> {
     let healed_at = last_fault_end(facts.plan)?;
     let writes = facts.get::<AllWrites>();
-    let catch_up_time = |store: &Writes| {
-        let earlier_writes = store.durable().filter(|(_, write)| write.at < healed_at);
+    let catch_up_time = |store: &WriteHistory| {
+        let earlier_writes = store
+            .durable_writes()
+            .filter(|(_, write)| write.at < healed_at);
         earlier_writes
-            .map(|(write, _)| store.everywhere(write))
+            .map(|(write, _)| store.fully_replicated_at(write))
             .max()
     };
     let converged_at = writes
@@ -232,20 +234,20 @@ fn convergence(facts: &Facts<'_>) -> Option<Span> {
 }
 
 /// The number of keys that differ between replicas over time, summed over all stores.
-fn lines(facts: &Facts<'_>) -> Vec<Line> {
-    let course = Course::of(facts.recording);
-    let mut keys = vec![0.0; course.bins() + 1];
+fn divergence_chart_lines(facts: &Facts<'_>) -> Vec<Line> {
+    let time_bins = Course::of(facts.recording);
+    let mut divergent_key_counts = vec![0.0; time_bins.bins() + 1];
     for store in &facts.get::<AllWrites>().0 {
-        let mut changes = store.differing.iter().peekable();
+        let mut changes = store.divergent_key_counts.iter().peekable();
         let mut divergent_keys = 0;
-        for moment in course.moments().skip(1) {
-            while let Some((_, count)) = changes.next_if(|(at, _)| course.bin_of(*at) < moment) {
+        for moment in time_bins.moments().skip(1) {
+            while let Some((_, count)) = changes.next_if(|(at, _)| time_bins.bin_of(*at) < moment) {
                 divergent_keys = *count;
             }
-            keys[moment] += f64::from(divergent_keys);
+            divergent_key_counts[moment] += f64::from(divergent_keys);
         }
     }
-    vec![Line::new("keys", keys)]
+    vec![Line::new("keys", divergent_key_counts)]
 }
 
 /// Acknowledged register writes that lost to a concurrent write.
@@ -254,19 +256,20 @@ fn losses(facts: &Facts<'_>) -> Vec<Loss> {
     writes
         .0
         .iter()
-        .filter(|store| store.applied.is_empty())
-        .flat_map(|store| lost(facts, store))
+        .filter(|store| store.applied_updates.is_empty())
+        .flat_map(|store| store_losses(facts, store))
         .collect()
 }
 
-fn lost(facts: &Facts<'_>, store: &Writes) -> Vec<Loss> {
-    let acknowledged_values = confirmed_values(facts, store);
+fn store_losses(facts: &Facts<'_>, store: &WriteHistory) -> Vec<Loss> {
+    let acknowledged_values = acknowledged_write_values(facts, store);
     // All attempts of a request write the same value, which survives if any attempt does.
-    let mut by_value: Vec<&AcceptedWrite> = store.durable().map(|(_, write)| write).collect();
+    let mut by_value: Vec<&AcceptedWrite> =
+        store.durable_writes().map(|(_, write)| write).collect();
     sort::by_key(&mut by_value, |write| write.value);
     let attempts = by_value.chunk_by(|left, right| left.value == right.value);
     let lost_writes = attempts.filter_map(|attempts| {
-        let loss_times = attempts.iter().map(|attempt| attempt.lost());
+        let loss_times = attempts.iter().map(|attempt| attempt.lost_at());
         let at = loss_times.collect::<Option<Vec<_>>>()?.into_iter().max()?;
         let first_attempt = attempts[0];
         acknowledged_values
@@ -274,7 +277,7 @@ fn lost(facts: &Facts<'_>, store: &Writes) -> Vec<Loss> {
             .ok()?;
         Some(Loss {
             at,
-            process: store.first + first_attempt.dot.replica,
+            process: store.first_process + first_attempt.dot.replica,
             key: first_attempt.key,
             value: first_attempt.value,
         })
@@ -283,8 +286,8 @@ fn lost(facts: &Facts<'_>, store: &Writes) -> Vec<Loss> {
 }
 
 /// The values of a store's acknowledged writes, sorted.
-fn confirmed_values(facts: &Facts<'_>, store: &Writes) -> Vec<u32> {
-    let node = facts.plan.shape.processes[store.first as usize].node;
+fn acknowledged_write_values(facts: &Facts<'_>, store: &WriteHistory) -> Vec<u32> {
+    let node = facts.plan.shape.processes[store.first_process as usize].node;
     let calls = facts.calls_of(node as usize);
     let acknowledged_calls = calls.iter().filter(|call| is_acknowledged_write(call));
     let mut values: Vec<_> = acknowledged_calls.map(|call| call.value).collect();
@@ -295,10 +298,10 @@ fn confirmed_values(facts: &Facts<'_>, store: &Writes) -> Vec<u32> {
 /// The number of acknowledged writes that exist only on replicas that are down at the end of the run.
 pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
     let is_down = |process| facts.recording.unfinished.is_unready(process);
-    let count = |store: &Writes| {
+    let count_stranded = |store: &WriteHistory| {
         let is_stranded = |(write, _): &(u32, &AcceptedWrite)| store.holders(*write).all(is_down);
         let (at_risk_writes, safe_writes): (Vec<_>, Vec<_>) =
-            store.durable().partition(is_stranded);
+            store.durable_writes().partition(is_stranded);
         if at_risk_writes.is_empty() {
             return 0;
         }
@@ -310,10 +313,10 @@ pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
         for (_, write) in safe_writes {
             values.remove(&write.value);
         }
-        let acknowledged_values = confirmed_values(facts, store).into_iter();
+        let acknowledged_values = acknowledged_write_values(facts, store).into_iter();
         acknowledged_values
             .filter(|value| values.contains(value))
             .count()
     };
-    facts.get::<AllWrites>().0.iter().map(count).sum()
+    facts.get::<AllWrites>().0.iter().map(count_stranded).sum()
 }

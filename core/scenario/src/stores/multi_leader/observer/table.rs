@@ -8,7 +8,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::replication::multi_leader::{Data, ITEMS, MultiLeaderSettings};
 
-use super::updates::letter;
+use super::updates::item_letter;
 
 /// The number of most recently written keys to show.
 const MAX_KEYS: usize = 8;
@@ -20,57 +20,63 @@ const SCAN_LIMIT: usize = 4096;
 const MAX_SIBLINGS: usize = 2;
 
 /// The values of the most recently written keys, by key and replica, newest first. A counter or set has a single value: its content.
-type Values = SortedMap<u32, Vec<Vec<u32>>>;
+type ValuesByKey = SortedMap<u32, Vec<Vec<u32>>>;
 
 #[derive(Debug)]
-struct Store {
+struct MultiLeaderTable {
     node: u32,
-    data: Data,
+    data_type: Data,
 }
 
 /// The state table of a node, if it is a multi-leader store.
-pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+pub(super) fn build_table(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
     let settings = plan.settings[0].nodes.get(node as usize)?;
     let data = settings.machine_as::<MultiLeaderSettings>()?.data;
-    Some(Box::new(Store { node, data }))
+    Some(Box::new(MultiLeaderTable {
+        node,
+        data_type: data,
+    }))
 }
 
-impl NodeTable for Store {
+impl NodeTable for MultiLeaderTable {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let values = self.values(moment);
-        let shape = &moment.plan.shape.topology.nodes[self.node as usize];
-        let rows = (0..shape.members()).map(|replica| StateTableRow {
-            label: moment.name(shape.first + replica).to_owned(),
+        let values = self.current_values(moment);
+        let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
+        let rows = (0..node_info.members()).map(|replica| StateTableRow {
+            label: moment.name(node_info.first + replica).to_owned(),
             cells: values
                 .iter()
-                .map(|(key, by_replica)| cell(self.data, *key, by_replica, replica as usize))
+                .map(|(key, by_replica)| {
+                    value_cell(self.data_type, *key, by_replica, replica as usize)
+                })
                 .collect(),
         });
         StateTable {
             title: "Values".to_owned(),
             help: "Each row is a replica, and each column is a recently written key. Several values in one cell are siblings: conflicting values from concurrent writes. A cell is highlighted if another replica has a different value for that key."
                 .to_owned(),
-            rows: std::iter::once(keys(&values)).chain(rows).collect(),
+            rows: std::iter::once(header_row(&values)).chain(rows).collect(),
         }
     }
 }
 
-impl Store {
+impl MultiLeaderTable {
     /// Scans backwards for the merged values that have not been replaced since.
-    fn values(&self, moment: &Moment<'_>) -> Values {
-        let shape = &moment.plan.shape.topology.nodes[self.node as usize];
+    fn current_values(&self, moment: &Moment<'_>) -> ValuesByKey {
+        let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
         let past_count = observations.partition_point(|observation| observation.at <= moment.at);
         let newest_first = observations[..past_count]
             .iter()
             .rev()
             .filter(|observation| {
-                (shape.first..shape.first + shape.members()).contains(&observation.process)
+                (node_info.first..node_info.first + node_info.members())
+                    .contains(&observation.process)
             });
-        let (mut values, mut replaced_writes) = (Values::new(), SortedSet::new());
+        let (mut values, mut replaced_writes) = (ValuesByKey::new(), SortedSet::new());
         for observation in newest_first.take(SCAN_LIMIT) {
-            let local_replica = observation.process - shape.first;
-            let is_register = self.data == Data::Register;
+            let local_replica = observation.process - node_info.first;
+            let is_register = self.data_type == Data::Register;
             let (key, value) = match observation.what {
                 Observed::Replaced {
                     number, replica, ..
@@ -94,7 +100,7 @@ impl Store {
             if values.len() < MAX_KEYS || values.contains_key(&key) {
                 let entry = values.entry(key);
                 let by_replica =
-                    entry.or_insert_with(|| vec![Vec::new(); shape.members() as usize]);
+                    entry.or_insert_with(|| vec![Vec::new(); node_info.members() as usize]);
                 let siblings = &mut by_replica[local_replica as usize];
                 siblings.extend(value.filter(|_| is_register || siblings.is_empty()));
             }
@@ -104,7 +110,7 @@ impl Store {
 }
 
 /// The header row, with the keys.
-fn keys(values: &Values) -> StateTableRow {
+fn header_row(values: &ValuesByKey) -> StateTableRow {
     let cell = |key: &u32| Cell {
         text: key.to_string(),
         says: format!("key {key}"),
@@ -116,7 +122,7 @@ fn keys(values: &Values) -> StateTableRow {
     }
 }
 
-fn cell(data: Data, key: u32, by_replica: &[Vec<u32>], replica: usize) -> Cell {
+fn value_cell(data: Data, key: u32, by_replica: &[Vec<u32>], replica: usize) -> Cell {
     let sorted = |values: &Vec<u32>| values.iter().copied().collect::<SortedSet<_>>();
     let local_values = sorted(&by_replica[replica]);
     let differs = by_replica.iter().any(|other| sorted(other) != local_values);
@@ -159,7 +165,7 @@ fn format_value(data: Data, value: u32) -> String {
         Data::Set if value == 0 => "empty".to_owned(),
         Data::Set => (0..ITEMS)
             .filter(|item| value & 1 << item != 0)
-            .map(letter)
+            .map(item_letter)
             .collect(),
     }
 }

@@ -11,9 +11,9 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, Facts, Judgement};
 use netsplit_machines::replication::multi_leader::{ITEMS, Update, Vector};
 
-use super::causes::part;
-use super::guarantees::request;
-use super::writes::{AcceptedWrite, AllWrites, Applied, Writes};
+use super::causes::attribute_write;
+use super::guarantees::writer_request;
+use super::writes::{AcceptedWrite, AllWrites, AppliedUpdate, WriteHistory};
 use crate::cause::{Mechanism, Part};
 
 /// Updates that merges have undone, in all stores.
@@ -23,73 +23,79 @@ pub(super) struct UndoneUpdates {
     pub(super) lost: Vec<Part>,
     /// Undone removals (resurrected items).
     pub(super) resurrected: Vec<Part>,
-    first: Option<Evidence>,
+    first_violation: Option<Evidence>,
     /// The number of replicas that could not be fully checked, because they still lack a dependency of an update from before the cool-down.
-    unchecked: usize,
+    unchecked_replicas: usize,
 }
 
 impl Derived for UndoneUpdates {
     fn of(facts: &Facts<'_>) -> Self {
         let mut undone = Self::default();
         for store in &facts.get::<AllWrites>().0 {
-            let mut audit = Audit::default();
-            for applied in &store.applied {
+            let mut audit = UpdateChecker::default();
+            for applied in &store.applied_updates {
                 let first_mismatch = audit
-                    .take(store, applied)
-                    .filter(|_| undone.first.is_none());
+                    .apply_and_check(store, applied)
+                    .filter(|_| undone.first_violation.is_none());
                 if let Some(mismatch) = first_mismatch {
-                    undone.first = Some(evidence(facts, store, applied, mismatch));
+                    undone.first_violation =
+                        Some(mismatch_evidence(facts, store, applied, mismatch));
                 }
             }
-            let part =
-                |write: &u32| part(Mechanism::Merged, store, &store.accepted[*write as usize]);
+            let attribute_to_merge = |write: &u32| {
+                attribute_write(
+                    Mechanism::Merged,
+                    store,
+                    &store.accepted_writes[*write as usize],
+                )
+            };
             undone.lost.extend(
                 audit
                     .lost_increments
                     .values()
                     .flatten()
-                    .chain(audit.gone.iter())
-                    .map(part),
+                    .chain(audit.undone_additions.iter())
+                    .map(attribute_to_merge),
             );
-            undone.unchecked += audit
-                .incomplete
+            undone.unchecked_replicas += audit
+                .incomplete_since
                 .values()
                 .filter(|since| **since < facts.window().1)
                 .count();
             undone
                 .resurrected
-                .extend(audit.resurrected.iter().map(part));
+                .extend(audit.undone_removals.iter().map(attribute_to_merge));
         }
         undone
     }
 }
 
-pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    let first_violation = facts.get::<UndoneUpdates>().first.clone();
+pub(super) fn check_updates_preserved(facts: &Facts<'_>) -> Judgement {
+    let first_violation = facts.get::<UndoneUpdates>().first_violation.clone();
     let pass_summary = "On every replica, each counter and set reflected all the updates that the replica had received.";
     let summary = first_violation
         .as_ref()
         .map_or(pass_summary, |evidence| &evidence.says);
-    let updates = facts
+    let update_count = facts
         .get::<AllWrites>()
         .0
         .iter()
-        .map(|store| store.applied.len())
+        .map(|store| store.applied_updates.len())
         .sum();
     Judgement::checked(
-        updates,
+        update_count,
         "counter or set updates",
         summary.to_owned(),
         first_violation,
     )
     .unless_unfinished(
-        facts.get::<UndoneUpdates>().unchecked,
+        facts.get::<UndoneUpdates>().unchecked_replicas,
         "replicas with missing updates",
     )
 }
 
 /// Name of an item of a set.
-pub(super) fn letter(item: u8) -> char {
+pub(super) fn item_letter(item: u8) -> char {
     char::from(b'A' + item)
 }
 
@@ -106,19 +112,19 @@ enum Mismatch {
 
 /// The updates of a store up to some moment.
 #[derive(Default)]
-struct Audit {
+struct UpdateChecker {
     /// For each replica, the version vectors of the writes that it has merged and of their dependencies.
-    replicas: SortedMap<u32, (Vector, Vector)>,
+    version_vectors: SortedMap<u32, (Vector, Vector)>,
     /// For each replica that lacks a causal dependency, the time since which it has lacked one.
-    incomplete: SortedMap<u32, Instant>,
+    incomplete_since: SortedMap<u32, Instant>,
     /// The applied updates, keyed by replica and key.
-    keys: SortedMap<(u32, u32), KeyUpdates>,
+    key_updates: SortedMap<(u32, u32), KeyUpdates>,
     /// For each key, the write whose merge revealed each lost increment. The list's length is the largest deficit seen at any replica.
     lost_increments: SortedMap<u32, Vec<u32>>,
     /// Additions that were undone.
-    gone: SortedSet<u32>,
+    undone_additions: SortedSet<u32>,
     /// Removals that were undone.
-    resurrected: SortedSet<u32>,
+    undone_removals: SortedSet<u32>,
 }
 
 /// The updates of a key at a replica.
@@ -126,75 +132,83 @@ struct Audit {
 struct KeyUpdates {
     increments: u32,
     /// The last addition, by item and originating replica.
-    added: SortedMap<(u8, u32), u32>,
+    last_additions: SortedMap<(u8, u32), u32>,
     /// The last removal, by item and originating replica.
-    removed: SortedMap<(u8, u32), u32>,
+    last_removals: SortedMap<(u8, u32), u32>,
 }
 
-impl Audit {
+impl UpdateChecker {
     /// Applies an update, and returns the first resulting mismatch of its key.
-    fn take(&mut self, store: &Writes, applied: &Applied) -> Option<Mismatch> {
-        let accepted = &store.accepted[applied.write as usize];
-        let (merged_writes, required_writes) = self.replicas.entry(applied.replica).or_default();
+    fn apply_and_check(
+        &mut self,
+        store: &WriteHistory,
+        applied: &AppliedUpdate,
+    ) -> Option<Mismatch> {
+        let accepted = &store.accepted_writes[applied.write as usize];
+        let (merged_writes, required_writes) =
+            self.version_vectors.entry(applied.replica).or_default();
         merged_writes.add(accepted.dot);
         required_writes.join(&accepted.dependencies);
         let key = self
-            .keys
+            .key_updates
             .entry((applied.replica, accepted.key))
             .or_default();
-        key.take(applied, accepted.dot.replica);
+        key.record_update(applied, accepted.dot.replica);
         if !merged_writes.includes(required_writes) {
-            self.incomplete.entry(applied.replica).or_insert(applied.at);
+            self.incomplete_since
+                .entry(applied.replica)
+                .or_insert(applied.at);
             return None;
         }
-        self.incomplete.remove(&applied.replica);
-        let mismatches = key.wrong(store, applied);
+        self.incomplete_since.remove(&applied.replica);
+        let mismatches = key.find_mismatches(store, applied);
         for mismatch in &mismatches {
             self.record_mismatch(*mismatch, accepted.key, applied);
         }
         mismatches.first().copied()
     }
 
-    fn record_mismatch(&mut self, mismatch: Mismatch, key: u32, applied: &Applied) {
+    fn record_mismatch(&mut self, mismatch: Mismatch, key: u32, applied: &AppliedUpdate) {
         match mismatch {
             Mismatch::Count(expected_count) => {
                 let lost_increments = self.lost_increments.entry(key).or_default();
                 let count = lost_increments
                     .len()
-                    .max(expected_count.saturating_sub(applied.content) as usize);
+                    .max(expected_count.saturating_sub(applied.value_after) as usize);
                 lost_increments.resize(count, applied.write);
             }
-            Mismatch::Missing(_, write) => drop(self.gone.insert(write)),
-            Mismatch::Resurrected(_, write) => drop(self.resurrected.insert(write)),
+            Mismatch::Missing(_, write) => drop(self.undone_additions.insert(write)),
+            Mismatch::Resurrected(_, write) => drop(self.undone_removals.insert(write)),
         }
     }
 }
 
 impl KeyUpdates {
-    fn take(&mut self, applied: &Applied, origin: u32) {
+    fn record_update(&mut self, applied: &AppliedUpdate, origin: u32) {
         match applied.update {
             Update::Increment => self.increments += 1,
-            Update::Add(item) => drop(self.added.insert((item, origin), applied.write)),
-            Update::Remove(item) => drop(self.removed.insert((item, origin), applied.write)),
+            Update::Add(item) => drop(self.last_additions.insert((item, origin), applied.write)),
+            Update::Remove(item) => drop(self.last_removals.insert((item, origin), applied.write)),
         }
     }
 
-    fn wrong(&self, store: &Writes, applied: &Applied) -> Vec<Mismatch> {
+    fn find_mismatches(&self, store: &WriteHistory, applied: &AppliedUpdate) -> Vec<Mismatch> {
         if applied.update == Update::Increment {
-            let is_wrong = applied.content != self.increments;
+            let is_wrong = applied.value_after != self.increments;
             return Vec::from_iter(is_wrong.then_some(Mismatch::Count(self.increments)));
         }
-        let mismatch_of = |item| self.item_mismatch(store, item, applied.content & 1 << item != 0);
+        let mismatch_of =
+            |item| self.item_mismatch(store, item, applied.value_after & 1 << item != 0);
         (0..ITEMS).filter_map(mismatch_of).collect()
     }
 
-    fn item_mismatch(&self, store: &Writes, item: u8, is_present: bool) -> Option<Mismatch> {
-        let [additions, removals] = [&self.added, &self.removed].map(|updates| {
+    fn item_mismatch(&self, store: &WriteHistory, item: u8, is_present: bool) -> Option<Mismatch> {
+        let [additions, removals] = [&self.last_additions, &self.last_removals].map(|updates| {
             updates
                 .range((item, 0)..(item + 1, 0))
                 .map(|(_, write)| *write)
         });
-        let write_at = |write: u32| &store.accepted[write as usize];
+        let write_at = |write: u32| &store.accepted_writes[write as usize];
         let is_unremoved = |addition: &u32| {
             !removals
                 .clone()
@@ -216,13 +230,21 @@ fn causally_follows(later: &AcceptedWrite, earlier: &AcceptedWrite) -> bool {
         || later.dot.replica == earlier.dot.replica && later.dot > earlier.dot
 }
 
-fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, mismatch: Mismatch) -> Evidence {
-    let write_at = |write: u32| &store.accepted[write as usize];
-    let (key, process) = (write_at(applied.write).key, store.first + applied.replica);
+fn mismatch_evidence(
+    facts: &Facts<'_>,
+    store: &WriteHistory,
+    applied: &AppliedUpdate,
+    mismatch: Mismatch,
+) -> Evidence {
+    let write_at = |write: u32| &store.accepted_writes[write as usize];
+    let (key, process) = (
+        write_at(applied.write).key,
+        store.first_process + applied.replica,
+    );
     let replica_name = facts.plan.process_label(process);
     let (write, description) = match mismatch {
         Mismatch::Count(expected_count) => {
-            let count = applied.content;
+            let count = applied.value_after;
             (
                 applied.write,
                 format!(
@@ -231,7 +253,7 @@ fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, mismatch: Mism
             )
         }
         Mismatch::Missing(item, write) => {
-            let (item, at) = (letter(item), write_at(write).at.as_secs());
+            let (item, at) = (item_letter(item), write_at(write).at.as_secs());
             (
                 write,
                 format!(
@@ -240,7 +262,7 @@ fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, mismatch: Mism
             )
         }
         Mismatch::Resurrected(item, write) => {
-            let (item, at) = (letter(item), write_at(write).at.as_secs());
+            let (item, at) = (item_letter(item), write_at(write).at.as_secs());
             (
                 write,
                 format!(
@@ -252,7 +274,7 @@ fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, mismatch: Mism
     let writes = SortedSet::from([write, applied.write]).into_iter();
     Evidence {
         at: applied.at.as_secs(),
-        requests: writes.map(write_at).filter_map(request).collect(),
+        requests: writes.map(write_at).filter_map(writer_request).collect(),
         processes: vec![process],
         says: format!(
             "At {:.3} s, {replica_name} {description}.",

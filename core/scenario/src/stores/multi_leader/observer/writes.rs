@@ -23,13 +23,13 @@ pub(super) struct AcceptedWrite {
     pub(super) value: u32,
     /// When the replica accepted the write.
     pub(super) at: Instant,
-    turn: u32,
+    sequence_number: u32,
     /// The version vector of the writes that the replica had merged when it accepted this write.
     pub(super) dependencies: Vector,
     /// The number of replicas at which the write is a current value.
-    counts: u32,
+    current_replica_count: u32,
     /// The time since which no replica has had the write as a current value.
-    gone: Instant,
+    superseded_at: Instant,
     /// True if a later write to the key observed this write.
     was_seen: bool,
     /// True if the write was ever a sibling of another value.
@@ -40,21 +40,23 @@ pub(super) struct AcceptedWrite {
 
 impl AcceptedWrite {
     /// The time at which the write was lost, if every replica discarded it and no later write observed it.
-    pub(super) fn lost(&self) -> Option<Instant> {
-        let is_lost = self.counts == 0 && !self.was_seen && self.gone != Instant::NEVER;
-        is_lost.then_some(self.gone)
+    pub(super) fn lost_at(&self) -> Option<Instant> {
+        let is_lost = self.current_replica_count == 0
+            && !self.was_seen
+            && self.superseded_at != Instant::NEVER;
+        is_lost.then_some(self.superseded_at)
     }
 }
 
 /// Time at which a replica merged a write.
 #[derive(Clone, Copy, Debug)]
-struct Merged {
-    turn: u32,
+struct MergeTime {
+    sequence_number: u32,
     at: Instant,
 }
 
-const NOT_MERGED: Merged = Merged {
-    turn: u32::MAX,
+const NOT_MERGED: MergeTime = MergeTime {
+    sequence_number: u32::MAX,
     at: Instant::NEVER,
 };
 
@@ -65,60 +67,64 @@ pub(super) struct CausalViolation {
     /// The replica that exposes the write.
     pub(super) replica: u32,
     /// The indices of the visible write and of its missing dependency.
-    pub(super) shown: u32,
-    pub(super) missing: u32,
+    pub(super) visible_write: u32,
+    pub(super) missing_dependency: u32,
 }
 
 /// An update of a counter or a set, applied at a replica.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Applied {
+pub(super) struct AppliedUpdate {
     pub(super) at: Instant,
     pub(super) replica: u32,
     /// The index of the write that made the update.
     pub(super) write: u32,
     pub(super) update: Update,
     /// The key's value at the replica after the update.
-    pub(super) content: u32,
+    pub(super) value_after: u32,
 }
 
 /// All writes of a store.
-pub(super) struct Writes {
+pub(super) struct WriteHistory {
     /// The first process of the store.
-    pub(super) first: u32,
-    members: u32,
-    pub(super) accepted: Vec<AcceptedWrite>,
+    pub(super) first_process: u32,
+    replica_count: u32,
+    pub(super) accepted_writes: Vec<AcceptedWrite>,
     /// The merge times, by write and replica.
-    merged: Vec<Merged>,
+    merge_times: Vec<MergeTime>,
     /// The writes in order, by key and originating replica.
     by_key: SortedMap<(u32, u32), Vec<u32>>,
     /// Each change in the number of keys whose values differ between replicas, as (time, new count).
-    pub(super) differing: Vec<(Instant, u32)>,
-    pub(super) disorders: Vec<CausalViolation>,
+    pub(super) divergent_key_counts: Vec<(Instant, u32)>,
+    pub(super) causal_violations: Vec<CausalViolation>,
     /// The applied counter and set updates; empty if the keys are registers.
-    pub(super) applied: Vec<Applied>,
+    pub(super) applied_updates: Vec<AppliedUpdate>,
     /// A key whose values differed although all replicas had the same writes, and the time.
-    pub(super) unequal: Option<(u32, Instant)>,
+    pub(super) diverged_key: Option<(u32, Instant)>,
 }
 
 /// The writes of all stores with several leaders.
-pub(super) struct AllWrites(pub(super) Vec<Writes>);
+pub(super) struct AllWrites(pub(super) Vec<WriteHistory>);
 
 impl Derived for AllWrites {
     fn of(facts: &Facts<'_>) -> Self {
         let stores = facts.plan.nodes_with::<MultiLeaderSettings>();
-        Self(stores.map(|(store, _)| Writes::of(facts, store)).collect())
+        Self(
+            stores
+                .map(|(store, _)| WriteHistory::of(facts, store))
+                .collect(),
+        )
     }
 }
 
-impl Writes {
+impl WriteHistory {
     pub(super) fn of(facts: &Facts<'_>, store: &NodeShape) -> Self {
         let mut builder = WritesBuilder::new(store);
         for (sequence_number, observation) in facts.observations_of(store).enumerate() {
-            builder.take(sequence_number as u32, observation);
+            builder.observe(sequence_number as u32, observation);
         }
         let mut writes = builder.writes;
         for (index, write) in writes
-            .accepted
+            .accepted_writes
             .iter()
             .enumerate()
             .filter(|(_, write)| !write.lost_in_crash)
@@ -133,32 +139,32 @@ impl Writes {
         writes
     }
 
-    fn merged_at(&self, write: u32, replica: u32) -> Merged {
-        self.merged[(write * self.members + replica) as usize]
+    fn merged_at(&self, write: u32, replica: u32) -> MergeTime {
+        self.merge_times[(write * self.replica_count + replica) as usize]
     }
 
     /// When the last replica received a write; `NEVER` if some replica never did.
-    pub(super) fn everywhere(&self, write: u32) -> Instant {
-        let merge_times = (0..self.members).map(|replica| self.merged_at(write, replica).at);
+    pub(super) fn fully_replicated_at(&self, write: u32) -> Instant {
+        let merge_times = (0..self.replica_count).map(|replica| self.merged_at(write, replica).at);
         merge_times.max().unwrap_or(Instant::NEVER)
     }
 
     /// The processes that have a write.
     pub(super) fn holders(&self, write: u32) -> impl Iterator<Item = u32> {
         let has_merged = move |replica: &u32| self.merged_at(write, *replica).at != Instant::NEVER;
-        (0..self.members)
+        (0..self.replica_count)
             .filter(has_merged)
-            .map(|replica| self.first + replica)
+            .map(|replica| self.first_process + replica)
     }
 
     /// A replica that does not have a write.
-    pub(super) fn lacking(&self, write: u32) -> Option<u32> {
-        (0..self.members).find(|replica| self.merged_at(write, *replica).at == Instant::NEVER)
+    pub(super) fn replica_missing(&self, write: u32) -> Option<u32> {
+        (0..self.replica_count).find(|replica| self.merged_at(write, *replica).at == Instant::NEVER)
     }
 
     /// All writes except those lost in a crash before they were durable.
-    pub(super) fn durable(&self) -> impl Iterator<Item = (u32, &AcceptedWrite)> {
-        let writes = (0..).zip(&self.accepted);
+    pub(super) fn durable_writes(&self) -> impl Iterator<Item = (u32, &AcceptedWrite)> {
+        let writes = (0..).zip(&self.accepted_writes);
         writes.filter(|(_, write)| !write.lost_in_crash)
     }
 
@@ -166,25 +172,31 @@ impl Writes {
     ///
     /// Another replica's write is concurrent if that replica accepted it before receiving this write, and this write's replica had not yet merged it.
     pub(super) fn concurrent_write(&self, write: u32) -> Option<u32> {
-        let accepted = &self.accepted[write as usize];
-        let other_replicas = (0..self.members).filter(|other| *other != accepted.dot.replica);
+        let accepted = &self.accepted_writes[write as usize];
+        let other_replicas = (0..self.replica_count).filter(|other| *other != accepted.dot.replica);
         let mut conflicts = other_replicas.filter_map(|other| {
             let other_writes = self.by_key.get(&(accepted.key, other))?;
             let was_known = |candidate: &u32| {
-                self.merged_at(*candidate, accepted.dot.replica).turn < accepted.turn
+                self.merged_at(*candidate, accepted.dot.replica)
+                    .sequence_number
+                    < accepted.sequence_number
             };
             let known_count = other_writes.partition_point(was_known);
             let first_unknown = *other_writes.get(known_count)?;
-            let merged_turn = self.merged_at(write, other).turn;
-            (self.accepted[first_unknown as usize].turn < merged_turn).then_some(first_unknown)
+            let merged_turn = self.merged_at(write, other).sequence_number;
+            (self.accepted_writes[first_unknown as usize].sequence_number < merged_turn)
+                .then_some(first_unknown)
         });
         conflicts.next()
     }
 
     /// True if a write of that value is lost.
-    pub(super) fn loses(&self, value: u32) -> bool {
-        let mut matching_writes = self.accepted.iter().filter(|write| write.value == value);
-        matching_writes.any(|write| write.lost().is_some())
+    pub(super) fn is_value_lost(&self, value: u32) -> bool {
+        let mut matching_writes = self
+            .accepted_writes
+            .iter()
+            .filter(|write| write.value == value);
+        matching_writes.any(|write| write.lost_at().is_some())
     }
 }
 
@@ -192,66 +204,69 @@ impl Writes {
 #[derive(Default)]
 struct KeyState {
     /// The writes that are visible, or will be once durable, and that no later write has observed.
-    unseen: Vec<u32>,
+    unobserved_writes: Vec<u32>,
     /// Number of current values.
-    counts: u32,
+    current_value_count: u32,
     /// The current value's write, if there are no siblings.
-    alone: Option<u32>,
+    sole_write: Option<u32>,
 }
 
 /// The replication progress of a key across all replicas.
 #[derive(Default)]
 struct KeyProgress {
     /// The number of (write, replica) pairs that are still to be merged.
-    missing: u32,
+    pending_merges: u32,
     /// Number of writes that are current at only some replicas.
-    partial: u32,
+    partially_current_writes: u32,
 }
 
 /// The state accumulated from a store's observations so far.
 struct WritesBuilder {
-    writes: Writes,
+    writes: WriteHistory,
     /// Indices of writes by replica and number.
-    numbers: Vec<Vec<u32>>,
+    write_indices: Vec<Vec<u32>>,
     /// Writes that each replica has merged.
-    has: Vec<Vector>,
-    shown: SortedMap<(u32, u32), KeyState>,
-    spread: SortedMap<u32, KeyProgress>,
+    version_vectors: Vec<Vector>,
+    key_states: SortedMap<(u32, u32), KeyState>,
+    key_progress: SortedMap<u32, KeyProgress>,
     /// Number of keys whose values differ between replicas.
-    differing: u32,
+    divergent_key_count: u32,
     /// The write that was merged last.
-    last: Option<u32>,
+    last_merged_write: Option<u32>,
 }
 
 impl WritesBuilder {
     fn new(store: &NodeShape) -> Self {
         let members = store.members();
         Self {
-            writes: Writes {
-                first: store.first,
-                members,
-                accepted: Vec::new(),
-                merged: Vec::new(),
+            writes: WriteHistory {
+                first_process: store.first,
+                replica_count: members,
+                accepted_writes: Vec::new(),
+                merge_times: Vec::new(),
                 by_key: SortedMap::new(),
-                differing: Vec::new(),
-                disorders: Vec::new(),
-                applied: Vec::new(),
-                unequal: None,
+                divergent_key_counts: Vec::new(),
+                causal_violations: Vec::new(),
+                applied_updates: Vec::new(),
+                diverged_key: None,
             },
-            numbers: vec![Vec::new(); members as usize],
-            has: vec![Vector::default(); members as usize],
-            shown: SortedMap::new(),
-            spread: SortedMap::new(),
-            differing: 0,
-            last: None,
+            write_indices: vec![Vec::new(); members as usize],
+            version_vectors: vec![Vector::default(); members as usize],
+            key_states: SortedMap::new(),
+            key_progress: SortedMap::new(),
+            divergent_key_count: 0,
+            last_merged_write: None,
         }
     }
 
-    fn take(&mut self, turn: u32, observation: &Observation) {
-        let (at, local_replica) = (observation.at, observation.process - self.writes.first);
-        let index = |fold: &Self, replica: u8, number: u32| {
-            let numbers = &fold.numbers[replica as usize];
-            numbers.get(number as usize - 1).copied()
+    fn observe(&mut self, turn: u32, observation: &Observation) {
+        let (at, local_replica) = (
+            observation.at,
+            observation.process - self.writes.first_process,
+        );
+        let write_index_of = |fold: &Self, replica: u8, number: u32| {
+            let write_indices = &fold.write_indices[replica as usize];
+            write_indices.get(number as usize - 1).copied()
         };
         match observation.what {
             Observed::Written { key, value, number } => {
@@ -265,157 +280,181 @@ impl WritesBuilder {
                 counts,
                 ..
             } => {
-                self.last = index(self, replica, number);
-                if let Some(write) = self.last {
-                    self.record_merge(Merged { turn, at }, local_replica, write, counts);
+                self.last_merged_write = write_index_of(self, replica, number);
+                if let Some(write) = self.last_merged_write {
+                    self.record_merge(
+                        MergeTime {
+                            sequence_number: turn,
+                            at,
+                        },
+                        local_replica,
+                        write,
+                        counts,
+                    );
                 }
             }
             Observed::Replaced {
                 number, replica, ..
             } => {
-                if let Some(write) = index(self, replica, number) {
+                if let Some(write) = write_index_of(self, replica, number) {
                     self.record_replacement(at, local_replica, write);
                 }
             }
             Observed::Updated {
                 update, content, ..
             } => {
-                let applied = self.last.map(|write| Applied {
+                let applied = self.last_merged_write.map(|write| AppliedUpdate {
                     at,
                     replica: local_replica,
                     write,
                     update,
-                    content,
+                    value_after: content,
                 });
-                self.writes.applied.extend(applied);
+                self.writes.applied_updates.extend(applied);
             }
             _ => {}
         }
     }
 
     fn record_write(&mut self, (turn, at): (u32, Instant), dot: Dot, key: u32, value: u32) {
-        let members = self.writes.members;
-        let numbers = &mut self.numbers[dot.replica as usize];
-        let crashed_writes = numbers.split_off((dot.number as usize - 1).min(numbers.len()));
-        let write = self.writes.accepted.len() as u32;
-        numbers.push(write);
+        let members = self.writes.replica_count;
+        let write_indices = &mut self.write_indices[dot.replica as usize];
+        let crashed_writes =
+            write_indices.split_off((dot.number as usize - 1).min(write_indices.len()));
+        let write = self.writes.accepted_writes.len() as u32;
+        write_indices.push(write);
         for index in crashed_writes {
-            let lost_write = &mut self.writes.accepted[index as usize];
+            let lost_write = &mut self.writes.accepted_writes[index as usize];
             lost_write.lost_in_crash = true;
-            self.spread.entry(lost_write.key).or_default().missing -= members;
+            self.key_progress
+                .entry(lost_write.key)
+                .or_default()
+                .pending_merges -= members;
         }
-        self.writes.accepted.push(AcceptedWrite {
+        self.writes.accepted_writes.push(AcceptedWrite {
             dot,
             key,
             value,
             at,
-            turn,
-            dependencies: self.has[dot.replica as usize],
-            counts: 0,
-            gone: Instant::NEVER,
+            sequence_number: turn,
+            dependencies: self.version_vectors[dot.replica as usize],
+            current_replica_count: 0,
+            superseded_at: Instant::NEVER,
             was_seen: false,
             had_sibling: false,
             lost_in_crash: false,
         });
-        let new_length = self.writes.merged.len() + members as usize;
-        self.writes.merged.resize(new_length, NOT_MERGED);
-        self.spread.entry(key).or_default().missing += members;
-        let state = self.shown.entry((dot.replica, key)).or_default();
-        for seen_write in std::mem::replace(&mut state.unseen, vec![write]) {
-            self.writes.accepted[seen_write as usize].was_seen = true;
+        let new_length = self.writes.merge_times.len() + members as usize;
+        self.writes.merge_times.resize(new_length, NOT_MERGED);
+        self.key_progress.entry(key).or_default().pending_merges += members;
+        let state = self.key_states.entry((dot.replica, key)).or_default();
+        for seen_write in std::mem::replace(&mut state.unobserved_writes, vec![write]) {
+            self.writes.accepted_writes[seen_write as usize].was_seen = true;
         }
     }
 
-    fn record_merge(&mut self, now: Merged, local_replica: u32, write: u32, is_current: bool) {
-        let index = write * self.writes.members + local_replica;
-        self.writes.merged[index as usize] = now;
+    fn record_merge(&mut self, now: MergeTime, local_replica: u32, write: u32, is_current: bool) {
+        let index = write * self.writes.replica_count + local_replica;
+        self.writes.merge_times[index as usize] = now;
         let AcceptedWrite {
             key,
             dot,
             dependencies,
             ..
-        } = self.writes.accepted[write as usize];
-        self.check_order(now.at, local_replica, write, &dependencies);
-        self.has[local_replica as usize].add(dot);
-        let state = self.shown.entry((local_replica, key)).or_default();
+        } = self.writes.accepted_writes[write as usize];
+        self.check_causal_order(now.at, local_replica, write, &dependencies);
+        self.version_vectors[local_replica as usize].add(dot);
+        let state = self.key_states.entry((local_replica, key)).or_default();
         if is_current {
             if dot.replica != local_replica {
-                state.unseen.push(write);
+                state.unobserved_writes.push(write);
             }
-            let previous_value = state.alone.take();
-            state.counts += 1;
-            if state.counts == 1 {
-                state.alone = Some(write);
+            let previous_value = state.sole_write.take();
+            state.current_value_count += 1;
+            if state.current_value_count == 1 {
+                state.sole_write = Some(write);
             } else {
                 for sibling in previous_value.into_iter().chain([write]) {
-                    self.writes.accepted[sibling as usize].had_sibling = true;
+                    self.writes.accepted_writes[sibling as usize].had_sibling = true;
                 }
             }
-            self.count(now.at, write, 1);
+            self.adjust_current_replicas(now.at, write, 1);
         } else {
-            state.unseen.retain(|other| *other != write);
-            let accepted = &mut self.writes.accepted[write as usize];
-            if accepted.counts == 0 {
-                accepted.gone = now.at;
+            state.unobserved_writes.retain(|other| *other != write);
+            let accepted = &mut self.writes.accepted_writes[write as usize];
+            if accepted.current_replica_count == 0 {
+                accepted.superseded_at = now.at;
             }
         }
-        let progress = self.spread.entry(key).or_default();
-        progress.missing -= 1;
-        if progress.missing == 0 && progress.partial > 0 {
-            self.writes.unequal.get_or_insert((key, now.at));
+        let progress = self.key_progress.entry(key).or_default();
+        progress.pending_merges -= 1;
+        if progress.pending_merges == 0 && progress.partially_current_writes > 0 {
+            self.writes.diverged_key.get_or_insert((key, now.at));
         }
     }
 
     fn record_replacement(&mut self, at: Instant, local_replica: u32, write: u32) {
-        let key = self.writes.accepted[write as usize].key;
-        let state = self.shown.entry((local_replica, key)).or_default();
-        state.unseen.retain(|other| *other != write);
-        state.counts -= 1;
-        state.alone = state.alone.filter(|only_write| *only_write != write);
-        self.count(at, write, -1);
+        let key = self.writes.accepted_writes[write as usize].key;
+        let state = self.key_states.entry((local_replica, key)).or_default();
+        state.unobserved_writes.retain(|other| *other != write);
+        state.current_value_count -= 1;
+        state.sole_write = state.sole_write.filter(|only_write| *only_write != write);
+        self.adjust_current_replicas(at, write, -1);
     }
 
     /// Adjusts the number of replicas at which a write is current.
-    fn count(&mut self, at: Instant, write: u32, change: i32) {
-        let members = self.writes.members;
-        let accepted = &mut self.writes.accepted[write as usize];
+    fn adjust_current_replicas(&mut self, at: Instant, write: u32, change: i32) {
+        let members = self.writes.replica_count;
+        let accepted = &mut self.writes.accepted_writes[write as usize];
         let is_partial = |replica_count: u32| u32::from((1..members).contains(&replica_count));
-        let was_partial = is_partial(accepted.counts);
-        accepted.counts = accepted.counts.saturating_add_signed(change);
-        accepted.gone = if accepted.counts == 0 {
+        let was_partial = is_partial(accepted.current_replica_count);
+        accepted.current_replica_count =
+            accepted.current_replica_count.saturating_add_signed(change);
+        accepted.superseded_at = if accepted.current_replica_count == 0 {
             at
         } else {
             Instant::NEVER
         };
-        let progress = self.spread.entry(accepted.key).or_default();
-        let differed = progress.partial > 0;
-        progress.partial = progress.partial + is_partial(accepted.counts) - was_partial;
-        let differs = progress.partial > 0;
+        let progress = self.key_progress.entry(accepted.key).or_default();
+        let differed = progress.partially_current_writes > 0;
+        progress.partially_current_writes = progress.partially_current_writes
+            + is_partial(accepted.current_replica_count)
+            - was_partial;
+        let differs = progress.partially_current_writes > 0;
         if differs != differed {
-            self.differing = self.differing + u32::from(differs) - u32::from(differed);
-            self.writes.differing.push((at, self.differing));
+            self.divergent_key_count =
+                self.divergent_key_count + u32::from(differs) - u32::from(differed);
+            self.writes
+                .divergent_key_counts
+                .push((at, self.divergent_key_count));
         }
     }
 
     /// Checks that a replica has merged a write's dependencies before the write.
-    fn check_order(&mut self, at: Instant, local_replica: u32, write: u32, dependencies: &Vector) {
-        let merged = &self.has[local_replica as usize];
+    fn check_causal_order(
+        &mut self,
+        at: Instant,
+        local_replica: u32,
+        write: u32,
+        dependencies: &Vector,
+    ) {
+        let merged = &self.version_vectors[local_replica as usize];
         if merged.includes(dependencies) {
             return;
         }
-        let mut origins = 0..self.writes.members;
+        let mut origins = 0..self.writes.replica_count;
         let lagging_origin = origins.find(|other| merged.of(*other) < dependencies.of(*other));
         let missing_write = lagging_origin.map(|other| {
             let first_unmerged = merged.of(other) as usize;
-            self.numbers[other as usize][first_unmerged]
+            self.write_indices[other as usize][first_unmerged]
         });
         self.writes
-            .disorders
+            .causal_violations
             .extend(missing_write.map(|missing| CausalViolation {
                 at,
                 replica: local_replica,
-                shown: write,
-                missing,
+                visible_write: write,
+                missing_dependency: missing,
             }));
     }
 }

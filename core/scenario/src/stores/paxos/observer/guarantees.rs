@@ -18,17 +18,17 @@ pub(super) fn check_agreement(facts: &Facts<'_>) -> Judgement {
     let worst_store = stores
         .0
         .iter()
-        .min_by_key(|(_, store)| store.breach.is_none());
+        .min_by_key(|(_, store)| store.first_violation.is_none());
     let Some((label, store)) = worst_store else {
         return Judgement::empty("Paxos stores");
     };
-    let evidence = store.breach.as_ref();
-    let evidence = evidence.map(|violation| evidence_of(facts.plan, store, violation));
+    let first_violation = store.first_violation.as_ref();
+    let evidence = first_violation.map(|violation| evidence_of(facts.plan, store, violation));
     let summary = match &evidence {
         Some(evidence) => evidence.says.clone(),
         None => pass_summary(store),
     };
-    let decrees = stores.0.iter().flat_map(|(_, store)| store.all());
+    let decrees = stores.0.iter().flat_map(|(_, store)| store.instances());
     let chosen_count = decrees.filter(|decree| decree.chosen.is_some()).count();
     Judgement::checked(
         chosen_count,
@@ -39,10 +39,10 @@ pub(super) fn check_agreement(facts: &Facts<'_>) -> Judgement {
 }
 
 fn pass_summary(store: &Decrees) -> String {
-    let decided_slots = store.all().filter(|decree| decree.chosen.is_some());
+    let decided_slots = store.instances().filter(|decree| decree.chosen.is_some());
     format!(
         "each decided slot has exactly one chosen value, which was proposed (slots: {}, decided: {}).",
-        store.all().count(),
+        store.instances().count(),
         decided_slots.count()
     )
 }
@@ -50,11 +50,11 @@ fn pass_summary(store: &Decrees) -> String {
 fn evidence_of(plan: &Plan, store: &Decrees, violation: &Violation) -> Evidence {
     let name = plan.process_label(violation.processes[0]);
     let (decree, value) = (violation.decree, describe_value(violation.value));
-    let description = match &violation.how {
+    let description = match &violation.kind {
         ViolationKind::Changed { first } => format!(
             "{name} completes a majority for {value} in slot {decree}, but {} was already chosen in {}",
             describe_value(first.value),
-            describe_ballot(plan, store.first, first.ballot)
+            describe_ballot(plan, store.first_process, first.ballot)
         ),
         ViolationKind::NeverProposed => {
             format!("{name} accepts {value} in slot {decree}, but no proposer proposed it")

@@ -6,7 +6,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{BallotId, DecreeChange, DecreeValue, Observed};
 
 /// Describes a process's step in a decree.
-pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+pub(super) fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Decree {
         decree,
         ballot,

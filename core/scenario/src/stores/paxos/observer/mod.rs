@@ -27,8 +27,8 @@ pub(in crate::stores) const PAXOS: Observer = Observer {
         applies: has_paxos_store,
         check: guarantees::check_agreement,
     }],
-    tables: &[table::of],
-    tells: &[log_lines::tell],
+    tables: &[table::build_table],
+    tells: &[log_lines::log_line],
     ..Observer::NONE
 };
 
@@ -43,8 +43,8 @@ const METRICS: [MetricDefinition; 3] = [
         text: "Mean number of Paxos ballots needed to choose the value of a log slot, for slots started in the measurement window. Without competing proposers, each log slot needs only 1 ballot. If a log slot has no chosen value yet, the metric counts the Paxos ballots started for that slot so far.",
         applies: has_paxos_store,
         measure: |facts| {
-            let decrees = facts.get::<AllDecrees>().measured(facts);
-            let ballots = decrees.iter().map(Decree::ballots).sum::<usize>();
+            let decrees = facts.get::<AllDecrees>().in_measured_window(facts);
+            let ballots = decrees.iter().map(Decree::ballot_count).sum::<usize>();
             share(ballots as u64, decrees.len() as u64)
         },
         note: no_note,
@@ -59,7 +59,7 @@ const METRICS: [MetricDefinition; 3] = [
         text: "Percentage of the Paxos log slots started in the measurement window for which two or more proposers competed.",
         applies: has_paxos_store,
         measure: |facts| {
-            let decrees = facts.get::<AllDecrees>().measured(facts);
+            let decrees = facts.get::<AllDecrees>().in_measured_window(facts);
             let contested_decrees = decrees.iter().filter(|decree| decree.is_contested());
             share(contested_decrees.count() as u64, decrees.len() as u64)
         },
@@ -75,7 +75,7 @@ const METRICS: [MetricDefinition; 3] = [
         text: "Longest time from a log slot's first ballot until its value was chosen. If Paxos never chooses a value for a slot, the time to decide is measured until the run ends.",
         applies: has_paxos_store,
         measure: |facts| {
-            let decrees = facts.get::<AllDecrees>().measured(facts);
+            let decrees = facts.get::<AllDecrees>().in_measured_window(facts);
             let times = decrees
                 .iter()
                 .map(|decree| decree.time_to_decide(facts.recording.end));
@@ -85,12 +85,12 @@ const METRICS: [MetricDefinition; 3] = [
     },
 ];
 
-fn stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &Parameters)> {
+fn paxos_stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, &Parameters)> {
     plan.nodes_with::<Parameters>()
 }
 
 fn has_paxos_store(plan: &Plan) -> bool {
-    stores(plan).next().is_some()
+    paxos_stores(plan).next().is_some()
 }
 
 /// The decrees of every Paxos store, with the store's label.
@@ -98,7 +98,7 @@ struct AllDecrees(Vec<(String, Decrees)>);
 
 impl Derived for AllDecrees {
     fn of(facts: &Facts<'_>) -> Self {
-        let stores = stores(facts.plan).map(|(store, parameters)| {
+        let stores = paxos_stores(facts.plan).map(|(store, parameters)| {
             let mut decrees = Decrees::new(store.first, parameters.acceptors);
             for observation in facts.observations_of(store) {
                 decrees.take(observation);
@@ -111,11 +111,11 @@ impl Derived for AllDecrees {
 
 impl AllDecrees {
     /// Decrees whose first ballot began in the measured window.
-    fn measured(&self, facts: &Facts<'_>) -> Vec<Decree> {
+    fn in_measured_window(&self, facts: &Facts<'_>) -> Vec<Decree> {
         let (from, to) = facts.window();
-        let decrees = self.0.iter().flat_map(|(_, store)| store.all());
+        let decrees = self.0.iter().flat_map(|(_, store)| store.instances());
         let in_window = decrees.filter(|decree| {
-            let started_at = decree.begun();
+            let started_at = decree.started_at();
             started_at.is_some_and(|at| (from..to).contains(&at))
         });
         in_window.cloned().collect()

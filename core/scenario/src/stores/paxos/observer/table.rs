@@ -18,7 +18,7 @@ const MAX_DECREES: u32 = 8;
 const SCAN_LIMIT: usize = 4096;
 
 #[derive(Debug)]
-struct Store {
+struct PaxosTable {
     node: u32,
     decrees: Decrees,
 }
@@ -28,25 +28,29 @@ struct Store {
 struct ProcessState {
     ballot: Option<BallotId>,
     accepted: Option<(BallotId, DecreeValue)>,
-    knows: bool,
+    has_learned: bool,
 }
 
 /// The state table of a node, if it is a leaderless Paxos store.
-pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+pub(super) fn build_table(
+    plan: &Plan,
+    recording: &Recording,
+    node: u32,
+) -> Option<Box<dyn NodeTable>> {
     let settings = plan.settings[0].nodes.get(node as usize)?;
     let acceptors = settings.machine_as::<Parameters>()?.acceptors;
-    let shape = &plan.shape.topology.nodes[node as usize];
-    let mut decrees = Decrees::new(shape.first, acceptors);
+    let node_info = &plan.shape.topology.nodes[node as usize];
+    let mut decrees = Decrees::new(node_info.first, acceptors);
     let observations = recording.observations.iter();
     let observations =
-        observations.filter(|observation| shape.processes().contains(&observation.process));
+        observations.filter(|observation| node_info.processes().contains(&observation.process));
     observations.for_each(|observation| decrees.take(observation));
-    Some(Box::new(Store { node, decrees }))
+    Some(Box::new(PaxosTable { node, decrees }))
 }
 
-impl NodeTable for Store {
+impl NodeTable for PaxosTable {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let parts = self.parts(moment);
+        let parts = self.process_states(moment);
         let last_decree = parts.keys().map(|(decree, _)| *decree).max().unwrap_or(0);
         let columns = last_decree.saturating_sub(MAX_DECREES - 1).max(1)..=last_decree;
         let header_cells = columns.clone().map(|decree| Cell {
@@ -58,15 +62,15 @@ impl NodeTable for Store {
             label: "slot".to_owned(),
             cells: header_cells.collect(),
         }];
-        let shape = &moment.plan.shape.topology.nodes[self.node as usize];
-        rows.extend(shape.processes().map(|process| {
+        let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
+        rows.extend(node_info.processes().map(|process| {
             StateTableRow {
                 label: moment.name(process).to_owned(),
                 cells: columns
                     .clone()
                     .map(|decree| {
-                        let part = parts.get(&(decree, process)).copied();
-                        self.cell(moment, decree, part.unwrap_or_default())
+                        let process_state = parts.get(&(decree, process)).copied();
+                        self.cell(moment, decree, process_state.unwrap_or_default())
                     })
                     .collect(),
             }
@@ -80,15 +84,15 @@ impl NodeTable for Store {
     }
 }
 
-impl Store {
-    fn parts(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), ProcessState> {
-        let shape = &moment.plan.shape.topology.nodes[self.node as usize];
+impl PaxosTable {
+    fn process_states(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), ProcessState> {
+        let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
         let past_count = observations.partition_point(|observation| observation.at <= moment.at);
         let newest_first = observations[..past_count].iter().rev();
         let store_observations =
-            newest_first.filter(|observation| shape.processes().contains(&observation.process));
-        let mut parts = SortedMap::<_, ProcessState>::new();
+            newest_first.filter(|observation| node_info.processes().contains(&observation.process));
+        let mut process_states = SortedMap::<_, ProcessState>::new();
         for observation in store_observations.take(SCAN_LIMIT) {
             let Observed::Decree {
                 decree,
@@ -98,22 +102,24 @@ impl Store {
             else {
                 continue;
             };
-            let part = parts.entry((decree, observation.process)).or_default();
+            let process_state = process_states
+                .entry((decree, observation.process))
+                .or_default();
             match change {
                 DecreeChange::Begun | DecreeChange::Promised => {
-                    part.ballot.get_or_insert(ballot);
+                    process_state.ballot.get_or_insert(ballot);
                 }
                 DecreeChange::Accepted(value) => {
-                    part.accepted.get_or_insert((ballot, value));
+                    process_state.accepted.get_or_insert((ballot, value));
                 }
-                DecreeChange::Learned(_) => part.knows = true,
+                DecreeChange::Learned(_) => process_state.has_learned = true,
             }
         }
-        parts
+        process_states
     }
 
     fn cell(&self, moment: &Moment<'_>, decree: u32, part: ProcessState) -> Cell {
-        let ballot_name = |ballot| describe_ballot(moment.plan, self.decrees.first, ballot);
+        let ballot_name = |ballot| describe_ballot(moment.plan, self.decrees.first_process, ballot);
         let chosen = self
             .decrees
             .get(decree)
@@ -129,7 +135,9 @@ impl Store {
                 ballot_name(ballot)
             )
         });
-        let learn_text = part.knows.then(|| "learned the chosen value".to_owned());
+        let learn_text = part
+            .has_learned
+            .then(|| "learned the chosen value".to_owned());
         let clauses: Vec<_> = [promise_text, accept_text, learn_text]
             .into_iter()
             .flatten()

@@ -29,39 +29,39 @@ pub(super) const FRESHNESS: ExpectationDefinition = ExpectationDefinition {
     name: "dashed: predicted from network and disk latency",
     says: "The dashed line is the prediction of the WARS staleness model (Bailis et al. 2012), from 1,000 samples of network, processing and disk latency. The predicted staleness ignores queueing, faults, read repair and later writes.",
     applies: |plan| {
-        super::stores(plan).count() == 1
-            && super::stores(plan).all(|(_, store)| store.variants.read_routing.is_none())
+        super::quorum_stores(plan).count() == 1
+            && super::quorum_stores(plan).all(|(_, store)| store.variants.read_routing.is_none())
     },
     values: |facts, ages| {
-        let model = super::stores(facts.plan)
+        let model = super::quorum_stores(facts.plan)
             .next()
-            .and_then(|(node, quorums)| Model::new(facts.plan, node, quorums));
-        model.map_or_else(Vec::new, |model| model.shares(ages))
+            .and_then(|(node, quorums)| FreshnessModel::new(facts.plan, node, quorums));
+        model.map_or_else(Vec::new, |model| model.fresh_read_ratios(ages))
     },
 };
 
 /// A quorum store and its routes.
-struct Model<'a> {
+struct FreshnessModel<'a> {
     plan: &'a Plan,
     settings: QuorumSettings,
     ring: Ring,
     /// The route between the store's processes, and the route from its callers.
-    peers: usize,
-    calls: usize,
+    peer_route: usize,
+    caller_route: usize,
     node: &'a NodeSettings,
 }
 
 /// The random draws of one trial.
 struct TrialDraws {
-    luck: Luck,
-    next: u64,
+    randomness: Luck,
+    draw_index: u64,
 }
 
 impl TrialDraws {
     fn draw(&mut self) -> Draw {
-        self.next += 1;
-        let key = DrawKey::ordinal(self.next);
-        self.luck.draw(MODEL_ENTITY, Purpose::Latency, key)
+        self.draw_index += 1;
+        let key = DrawKey::ordinal(self.draw_index);
+        self.randomness.draw(MODEL_ENTITY, Purpose::Latency, key)
     }
 
     fn sample(&mut self, sampler: &Sampler) -> Span {
@@ -69,7 +69,7 @@ impl TrialDraws {
     }
 }
 
-impl<'a> Model<'a> {
+impl<'a> FreshnessModel<'a> {
     fn new(plan: &'a Plan, node: &NodeShape, quorums: QuorumStore) -> Option<Self> {
         let shape = &plan.shape;
         let store = shape.processes[node.first as usize].node;
@@ -81,15 +81,16 @@ impl<'a> Model<'a> {
             plan,
             settings: quorums.settings,
             ring: quorums.ring(),
-            peers: route(true)?,
-            calls: route(false)?,
+            peer_route: route(true)?,
+            caller_route: route(false)?,
             node: &plan.settings[0].nodes[store as usize],
         })
     }
 
     /// The fraction of reads that are fresh at each of these ages, in seconds.
-    fn shares(&self, ages: &[f64]) -> Vec<f64> {
-        let mut thresholds: Vec<Span> = (0..TRIALS).map(|trial| self.fresh_after(trial)).collect();
+    fn fresh_read_ratios(&self, ages: &[f64]) -> Vec<f64> {
+        let mut thresholds: Vec<Span> =
+            (0..TRIALS).map(|trial| self.min_fresh_age(trial)).collect();
         thresholds.sort_unstable();
         let fresh_ratio = |age: &f64| {
             let fresh_count = thresholds.partition_point(|threshold| threshold.as_secs() <= *age);
@@ -99,14 +100,14 @@ impl<'a> Model<'a> {
     }
 
     /// For one trial, the minimum time from the write's response to the read's request at which the read is fresh.
-    fn fresh_after(&self, trial: u64) -> Span {
+    fn min_fresh_age(&self, trial: u64) -> Span {
         let mut draws = TrialDraws {
-            luck: Luck::new(Seed(1)),
-            next: trial * DRAWS_PER_TRIAL,
+            randomness: Luck::new(Seed(1)),
+            draw_index: trial * DRAWS_PER_TRIAL,
         };
-        let (start, end) = self.plan.shape.routes[self.calls].endpoints;
-        let mut coordinator = || start + draws.draw().below(end - start);
-        let (writer, reader) = (coordinator(), coordinator());
+        let (start, end) = self.plan.shape.routes[self.caller_route].endpoints;
+        let mut pick_coordinator = || start + draws.draw().below(end - start);
+        let (writer, reader) = (pick_coordinator(), pick_coordinator());
         let trip = |replica| {
             let mut delay =
                 |coordinator, kind| self.message_latency(coordinator, replica, kind, &mut draws);
@@ -119,9 +120,9 @@ impl<'a> Model<'a> {
                 delay(reader, MessageKind::Value),
             );
             let fsync = self.node.fsync.as_ref();
-            let disk = fsync.map_or(Span::ZERO, |fsync| draws.sample(fsync));
+            let fsync_time = fsync.map_or(Span::ZERO, |fsync| draws.sample(fsync));
             Trip {
-                write: write + self.service_time(Job::Write, &mut draws) + disk,
+                write: write + self.service_time(Job::Write, &mut draws) + fsync_time,
                 acknowledgement,
                 read: read + self.service_time(Job::Read, &mut draws),
                 answer,
@@ -129,8 +130,9 @@ impl<'a> Model<'a> {
         };
         let mut trips: Vec<Trip> = self.ring.replicas_of(trial as u32).map(trip).collect();
         let min_age = fresh_after(&mut trips, self.settings.write, self.settings.read);
-        let caller = self.profile(self.calls, 0, reader);
-        let client_latency = draws.sample(&caller.latency) + draws.sample(&caller.latency);
+        let caller_link = self.link_profile(self.caller_route, 0, reader);
+        let client_latency =
+            draws.sample(&caller_link.latency) + draws.sample(&caller_link.latency);
         Span(min_age.0.saturating_sub(client_latency.0))
     }
 
@@ -154,12 +156,16 @@ impl<'a> Model<'a> {
         if coordinator == replica {
             return Span::ZERO;
         }
-        let latency = draws.sample(&self.profile(self.peers, coordinator, replica).latency);
-        let extra_delay = self.plan.settings[0].message_times[self.peers].of(kind);
+        let latency = draws.sample(
+            &self
+                .link_profile(self.peer_route, coordinator, replica)
+                .latency,
+        );
+        let extra_delay = self.plan.settings[0].message_times[self.peer_route].of(kind);
         latency + extra_delay.map_or(Span::ZERO, |sampler| draws.sample(sampler))
     }
 
-    fn profile(&self, route: usize, from: u32, to: u32) -> &LinkProfile {
+    fn link_profile(&self, route: usize, from: u32, to: u32) -> &LinkProfile {
         let shape = &self.plan.shape;
         let link = shape.routes[route].link(from, to) as usize;
         &self.plan.settings[0].profiles[shape.link_profiles[link] as usize]

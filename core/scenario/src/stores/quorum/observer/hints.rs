@@ -8,14 +8,14 @@ use netsplit_engine::observer::{Derived, Facts, quantiles};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 
-use super::stores;
-use crate::censoring::cut_off;
+use super::quorum_stores;
+use crate::censoring::censoring_time;
 
 /// A hinted write that a process holds for an unreachable replica. A newer write of the key may replace it.
 struct Hint {
-    from: Instant,
+    stored_at: Instant,
     /// When the hint was delivered; [`Instant::NEVER`] if it never was.
-    to: Instant,
+    delivered_at: Instant,
 }
 
 /// All hints of a run.
@@ -34,41 +34,44 @@ impl Derived for Hints {
                 Observed::HandedOver { key, home } => {
                     if let Some(from) = pending_hints.remove(&(observation.process, home, key)) {
                         hints.push(Hint {
-                            from,
-                            to: observation.at,
+                            stored_at: from,
+                            delivered_at: observation.at,
                         });
                     }
                 }
                 _ => {}
             }
         }
-        let to = Instant::NEVER;
-        hints.extend(pending_hints.into_values().map(|from| Hint { from, to }));
+        let delivered_at = Instant::NEVER;
+        hints.extend(pending_hints.into_values().map(|from| Hint {
+            stored_at: from,
+            delivered_at,
+        }));
         Self(hints)
     }
 }
 
 fn observations<'a>(facts: &Facts<'a>) -> impl Iterator<Item = &'a Observation> {
-    let stores = stores(facts.plan);
+    let stores = quorum_stores(facts.plan);
     stores.flat_map(move |(store, _)| facts.observations_of(store))
 }
 
 /// The changes in the number of hints, in time order.
-fn changes(hints: &Hints) -> Vec<(Instant, i64)> {
+fn hint_count_changes(hints: &Hints) -> Vec<(Instant, i64)> {
     let changes = hints
         .0
         .iter()
-        .flat_map(|hint| [(hint.from, 1), (hint.to, -1)]);
+        .flat_map(|hint| [(hint.stored_at, 1), (hint.delivered_at, -1)]);
     let mut changes: Vec<_> = changes.collect();
     sort::ascending(&mut changes);
     changes
 }
 
 /// The peak number of hints in the measured window.
-pub(super) fn peak(facts: &Facts<'_>) -> i64 {
+pub(super) fn peak_hint_count(facts: &Facts<'_>) -> i64 {
     let (from, to) = facts.window();
     let (mut pending_count, mut peak) = (0, 0);
-    for (at, change) in changes(&facts.get::<Hints>()) {
+    for (at, change) in hint_count_changes(&facts.get::<Hints>()) {
         if at >= to {
             break;
         }
@@ -82,21 +85,21 @@ pub(super) fn peak(facts: &Facts<'_>) -> i64 {
 }
 
 /// The p99 handoff delay of the hints created in the measured window.
-pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn handoff_delay_p99(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let hints = facts.get::<Hints>();
     let measured_hints = hints
         .0
         .iter()
-        .filter(|hint| (from..to).contains(&hint.from));
-    let end = cut_off(facts);
-    let delays = measured_hints.map(|hint| hint.to.min(end) - hint.from);
+        .filter(|hint| (from..to).contains(&hint.stored_at));
+    let end = censoring_time(facts);
+    let delays = measured_hints.map(|hint| hint.delivered_at.min(end) - hint.stored_at);
     let [p99] = quantiles(&mut delays.collect::<Vec<_>>(), [0.99]);
     p99.map(Span::as_secs)
 }
 
 /// A chart line of the pending hints of each store.
-pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
+pub(super) fn chart_lines(facts: &Facts<'_>) -> Vec<Line> {
     let mut hints_by_process: SortedMap<u32, SortedSet<(u8, u32)>> = SortedMap::new();
     let hint_counts = observations(facts).filter_map(|observation| {
         let held_hints = hints_by_process.entry(observation.process).or_default();

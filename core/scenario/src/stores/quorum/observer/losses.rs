@@ -11,7 +11,7 @@ use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::observer::{Facts, Loss};
 use netsplit_engine::recording::StoreCall;
 
-use super::stores;
+use super::quorum_stores;
 use super::under_replicated::{Version, stored_version};
 
 /// The acknowledged writes by key and value. If a write was retried, its last call is used.
@@ -25,8 +25,8 @@ fn acknowledged_writes<'a>(
     writes.map(|call| ((call.key, call.value), call)).collect()
 }
 
-pub(super) fn find(facts: &Facts<'_>) -> Vec<Loss> {
-    let stores = stores(facts.plan);
+pub(super) fn find_losses(facts: &Facts<'_>) -> Vec<Loss> {
+    let stores = quorum_stores(facts.plan);
     stores
         .flat_map(|(store, _)| discarded_writes(facts, store))
         .collect()
@@ -72,16 +72,16 @@ fn discarded_writes(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
 /// The number of keys whose newest acknowledged write exists only on processes that are down at the end of the run.
 pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
     let is_down = |process| facts.recording.unfinished.is_unready(process);
-    let count = |(store, quorums): (&NodeShape, QuorumStore)| {
+    let count_stranded = |(store, quorums): (&NodeShape, QuorumStore)| {
         let writes = acknowledged_writes(facts, store);
-        let mut keys: SortedMap<u32, (Version, Version)> = SortedMap::new();
+        let mut versions_by_key: SortedMap<u32, (Version, Version)> = SortedMap::new();
         for observation in facts.observations_of(store) {
             let Some((key, version)) =
                 stored_version(observation).filter(|_| quorums.is_readable(&observation.what))
             else {
                 continue;
             };
-            let (required, available) = keys.entry(key).or_default();
+            let (required, available) = versions_by_key.entry(key).or_default();
             if !is_down(observation.process) {
                 *available = version.max(*available);
             } else if writes.contains_key(&(key, version.2)) {
@@ -89,10 +89,12 @@ pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
             }
         }
         // A retry stores the same value under another timestamp.
-        keys.values()
+        versions_by_key
+            .values()
             .filter(|(required, available)| available < required && available.2 != required.2)
             .count()
     };
-    let degraded_stores = stores(facts.plan).filter(|(store, _)| store.processes().any(is_down));
-    degraded_stores.map(count).sum()
+    let degraded_stores =
+        quorum_stores(facts.plan).filter(|(store, _)| store.processes().any(is_down));
+    degraded_stores.map(count_stranded).sum()
 }

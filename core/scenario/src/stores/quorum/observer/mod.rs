@@ -24,7 +24,7 @@ pub(in crate::stores) const QUORUM: Observer = Observer {
         id: "complete",
         name: "Complete replication",
         applies: |plan| has_anti_entropy(plan) || has_quorum_store(plan) && plan.wants("complete"),
-        check: under_replicated::check,
+        check: under_replicated::check_convergence,
     }],
     charts: &[
         ChartDefinition {
@@ -39,17 +39,17 @@ pub(in crate::stores) const QUORUM: Observer = Observer {
             title: "Pending hints",
             unit: Unit::Count,
             applies: has_hints,
-            lines: hints::lines,
+            lines: hints::chart_lines,
         },
     ],
     losses: &[LossDefinition {
         applies: |plan| {
             has_quorum_store(plan) && (plan.wants("nothing-lost") || plan.wants("writes_lost"))
         },
-        find: losses::find,
+        find: losses::find_losses,
     }],
     expectations: &[expected::FRESHNESS],
-    tables: &[table::of],
+    tables: &[table::build_table],
     ..Observer::NONE
 };
 
@@ -63,7 +63,7 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Under-replicated writes: the number of writes that are still missing from a replica of a quorum store at the end of the run. An under-replicated write is counted once for each replica that has neither that write nor a newer version of its key. Writes stored after the measurement window do not count as under-replicated.",
         applies: has_quorum_store,
-        measure: |facts| Some(under_replicated::count(facts) as f64),
+        measure: |facts| Some(under_replicated::count_missing_writes(facts) as f64),
         note: no_note,
     },
     MetricDefinition {
@@ -75,7 +75,7 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "The peak number of writes that spare nodes or coordinators held for hinted handoff in the measurement window. For hinted handoff, a node keeps only the newest write (hint) for each combination of key and unreachable replica.",
         applies: has_hints,
-        measure: |facts| Some(hints::peak(facts) as f64),
+        measure: |facts| Some(hints::peak_hint_count(facts) as f64),
         note: no_note,
     },
     MetricDefinition {
@@ -87,24 +87,25 @@ const METRICS: [MetricDefinition; 3] = [
         line: None,
         text: "Hinted handoff time (p99): how long a write stayed on a spare node or coordinator before it reached its intended replica, in the measurement window. If a write never reaches its intended replica, its hinted handoff time is measured until the run ends.",
         applies: has_hints,
-        measure: hints::p99,
+        measure: hints::handoff_delay_p99,
         note: no_note,
     },
 ];
 
-fn stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, QuorumStore)> {
+fn quorum_stores(plan: &Plan) -> impl Iterator<Item = (&NodeShape, QuorumStore)> {
     QuorumStore::all(plan)
 }
 
 fn has_quorum_store(plan: &Plan) -> bool {
-    stores(plan).next().is_some()
+    quorum_stores(plan).next().is_some()
 }
 
 fn has_hints(plan: &Plan) -> bool {
-    stores(plan).any(|(_, store)| store.settings.spares > 0 || store.variants.coordinator_hints)
+    quorum_stores(plan)
+        .any(|(_, store)| store.settings.spares > 0 || store.variants.coordinator_hints)
 }
 
 /// True if a store runs anti-entropy, and so guarantees convergence.
 fn has_anti_entropy(plan: &Plan) -> bool {
-    stores(plan).any(|(_, store)| store.settings.anti_entropy.is_some())
+    quorum_stores(plan).any(|(_, store)| store.settings.anti_entropy.is_some())
 }

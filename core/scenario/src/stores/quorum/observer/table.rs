@@ -31,15 +31,15 @@ type ReplicaVersions = SortedMap<u32, Vec<Option<StoredVersion>>>;
 
 /// The state table of a quorum store.
 #[derive(Debug)]
-struct Store {
+struct QuorumTable {
     node: u32,
     ring: Ring,
 }
 
 /// The state table of a node, if it is a quorum store.
-pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
+pub(super) fn build_table(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
     let ring = QuorumStore::of(plan, node as usize)?.ring();
-    Some(Box::new(Store { node, ring }))
+    Some(Box::new(QuorumTable { node, ring }))
 }
 
 fn settings(plan: &Plan, node: u32) -> Option<&QuorumSettings> {
@@ -47,21 +47,21 @@ fn settings(plan: &Plan, node: u32) -> Option<&QuorumSettings> {
 }
 
 /// The process indices of the spare nodes.
-fn spares(plan: &Plan, node: u32) -> Range<u32> {
-    let shape = &plan.shape.topology.nodes[node as usize];
+fn spare_processes(plan: &Plan, node: u32) -> Range<u32> {
+    let node_info = &plan.shape.topology.nodes[node as usize];
     let count = settings(plan, node).map_or(0, |settings| settings.spares);
-    let first_spare = shape.first + shape.members();
+    let first_spare = node_info.first + node_info.members();
     first_spare..first_spare + count
 }
 
-impl NodeTable for Store {
+impl NodeTable for QuorumTable {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
         let versions = self.newest_versions(moment);
-        let shape = &moment.plan.shape.topology.nodes[self.node as usize];
-        let rows = (0..shape.members()).map(|replica| {
+        let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
+        let rows = (0..node_info.members()).map(|replica| {
             let cell = |(key, key_versions): (&u32, &Vec<Option<StoredVersion>>)| {
                 if self.ring.stores(replica, *key) {
-                    cell(*key, key_versions, replica)
+                    version_cell(*key, key_versions, replica)
                 } else {
                     Cell {
                         says: format!("not a replica of key {key}"),
@@ -70,29 +70,29 @@ impl NodeTable for Store {
                 }
             };
             StateTableRow {
-                label: moment.name(shape.first + replica).to_owned(),
+                label: moment.name(node_info.first + replica).to_owned(),
                 cells: versions.iter().map(cell).collect(),
             }
         });
-        let rows = std::iter::once(keys(&versions)).chain(rows);
+        let rows = std::iter::once(header_row(&versions)).chain(rows);
         StateTable {
             title: "Replica values".to_owned(),
             help: "Each row is a replica, each column is a recently written key, and each cell shows the value on that replica's disk. Cells with the same version have the same colour, and stale values are highlighted. A spare node holds only hints: writes intended for unreachable replicas."
                 .to_owned(),
-            rows: rows.chain(self.spares(&versions, moment)).collect(),
+            rows: rows.chain(self.spare_rows(&versions, moment)).collect(),
         }
     }
 }
 
-impl Store {
+impl QuorumTable {
     /// The rows of the spare nodes, if there are any.
-    fn spares(&self, versions: &ReplicaVersions, moment: &Moment<'_>) -> Vec<StateTableRow> {
-        let shape = &moment.plan.shape.topology.nodes[self.node as usize];
-        let hints = self.hints(moment);
-        let rows = spares(moment.plan, self.node).map(|spare| {
+    fn spare_rows(&self, versions: &ReplicaVersions, moment: &Moment<'_>) -> Vec<StateTableRow> {
+        let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
+        let hints = self.latest_hints(moment);
+        let rows = spare_processes(moment.plan, self.node).map(|spare| {
             let hint_cell = |key: &u32| {
                 let (target, value) = hints.get(&(spare, *key))?;
-                let target_name = moment.name(shape.first + u32::from(*target));
+                let target_name = moment.name(node_info.first + u32::from(*target));
                 Some(Cell {
                     text: value.to_string(),
                     says: format!("key {key} = {value}, a hint for {target_name}"),
@@ -112,8 +112,8 @@ impl Store {
     }
 
     /// The intended replica and the value of the latest hint, keyed by spare node and key.
-    fn hints(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), (u8, u32)> {
-        let spares = spares(moment.plan, self.node);
+    fn latest_hints(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), (u8, u32)> {
+        let spares = spare_processes(moment.plan, self.node);
         let observations = &moment.recording.observations;
         let past_count = observations.partition_point(|observation| observation.at <= moment.at);
         let newest_first = observations[..past_count].iter().rev();
@@ -141,15 +141,15 @@ impl Store {
 
     /// The newest versions of the recently written keys, from a scan of recent observations.
     fn newest_versions(&self, moment: &Moment<'_>) -> ReplicaVersions {
-        let shape = &moment.plan.shape.topology.nodes[self.node as usize];
+        let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
         let past_count = observations.partition_point(|observation| observation.at <= moment.at);
         let newest_first = observations[..past_count]
             .iter()
             .rev()
             .filter_map(|observation| {
-                let replica = observation.process.wrapping_sub(shape.first);
-                (replica < shape.members()).then_some((replica, observation.what))
+                let replica = observation.process.wrapping_sub(node_info.first);
+                (replica < node_info.members()).then_some((replica, observation.what))
             });
         let mut versions = ReplicaVersions::new();
         for (replica, observed) in newest_first.take(SCAN_LIMIT) {
@@ -161,7 +161,7 @@ impl Store {
             }
             let key_versions = versions
                 .entry(key)
-                .or_insert_with(|| vec![None; shape.members() as usize]);
+                .or_insert_with(|| vec![None; node_info.members() as usize]);
             let newest = &mut key_versions[replica as usize];
             *newest = Some(version).max(*newest);
         }
@@ -189,7 +189,7 @@ fn stored_version(observed: Observed) -> Option<(u32, StoredVersion)> {
 }
 
 /// The header row, with the keys.
-fn keys(versions: &ReplicaVersions) -> StateTableRow {
+fn header_row(versions: &ReplicaVersions) -> StateTableRow {
     let cell = |key: &u32| Cell {
         text: key.to_string(),
         says: format!("key {key}"),
@@ -201,7 +201,7 @@ fn keys(versions: &ReplicaVersions) -> StateTableRow {
     }
 }
 
-fn cell(key: u32, versions: &[Option<StoredVersion>], replica: u32) -> Cell {
+fn version_cell(key: u32, versions: &[Option<StoredVersion>], replica: u32) -> Cell {
     let newest = versions.iter().copied().max().flatten();
     let local = versions[replica as usize];
     // Every write has a value of its own, so the value stands for the version.

@@ -10,7 +10,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::replication::quorum::Ring;
 
-use super::stores;
+use super::quorum_stores;
 
 /// The version of a write: its timestamp, coordinator and unique value. Replicas order writes by this tuple.
 pub(super) type Version = (u64, u8, u32);
@@ -36,34 +36,34 @@ pub fn stored_version(observation: &Observation) -> Option<(u32, Version)> {
 }
 
 /// All versions of a key.
-struct Versions {
+struct KeyVersions {
     /// Every durable version, oldest first, with the time at which it first became durable.
-    known: Vec<(Version, Instant)>,
+    durable_history: Vec<(Version, Instant)>,
     /// The newest durable version at each replica.
-    newest: Vec<Option<Version>>,
+    newest_by_replica: Vec<Option<Version>>,
 }
 
-impl Versions {
+impl KeyVersions {
     /// Number of known versions up to and including `version`.
-    fn up_to(&self, version: Option<Version>) -> usize {
-        self.known
+    fn count_up_to(&self, version: Option<Version>) -> usize {
+        self.durable_history
             .partition_point(|(candidate, _)| Some(*candidate) <= version)
     }
 
     /// The versions that are newer than a replica's own.
-    fn lacking(&self, replica: usize) -> &[(Version, Instant)] {
-        &self.known[self.up_to(self.newest[replica])..]
+    fn missing_versions(&self, replica: usize) -> &[(Version, Instant)] {
+        &self.durable_history[self.count_up_to(self.newest_by_replica[replica])..]
     }
 }
 
 /// The durable versions in one store.
 struct ReplicaVersions {
     /// The process index of the store's first replica.
-    first: u32,
+    first_process: u32,
     ring: Ring,
-    keys: SortedMap<u32, Versions>,
+    keys: SortedMap<u32, KeyVersions>,
     /// The number of writes that each replica currently lacks.
-    lacking: Vec<i64>,
+    missing_write_counts: Vec<i64>,
     /// The number of writes that each replica lacked at each sample point.
     over_time: Vec<Vec<f64>>,
 }
@@ -72,61 +72,68 @@ impl ReplicaVersions {
     fn new(store: &NodeShape, ring: Ring) -> Self {
         let replicas = store.members() as usize;
         Self {
-            first: store.first,
+            first_process: store.first,
             ring,
             keys: SortedMap::new(),
-            lacking: vec![0; replicas],
+            missing_write_counts: vec![0; replicas],
             over_time: vec![Vec::new(); replicas],
         }
     }
 
     /// Extends each series with its current value up to a sample point.
     fn extend_series(&mut self, moment: usize) {
-        for (values, missing_count) in self.over_time.iter_mut().zip(&self.lacking) {
+        for (values, missing_count) in self.over_time.iter_mut().zip(&self.missing_write_counts) {
             values.resize(values.len().max(moment + 1), *missing_count as f64);
         }
     }
 
-    fn take(&mut self, observation: &Observation) {
+    fn observe(&mut self, observation: &Observation) {
         let Some((key, version)) = stored_version(observation) else {
             return;
         };
-        let replicas = self.lacking.len();
-        let versions = self.keys.entry(key).or_insert_with(|| Versions {
-            known: Vec::new(),
-            newest: vec![None; replicas],
+        let replicas = self.missing_write_counts.len();
+        let versions = self.keys.entry(key).or_insert_with(|| KeyVersions {
+            durable_history: Vec::new(),
+            newest_by_replica: vec![None; replicas],
         });
-        let index = versions.up_to(Some(version));
-        let is_known = index > 0 && versions.known[index - 1].0 == version;
+        let index = versions.count_up_to(Some(version));
+        let is_known = index > 0 && versions.durable_history[index - 1].0 == version;
         if !is_known {
-            versions.known.insert(index, (version, observation.at));
+            versions
+                .durable_history
+                .insert(index, (version, observation.at));
             for replica in self.ring.replicas_of(key).map(|replica| replica as usize) {
-                self.lacking[replica] += i64::from(versions.newest[replica] < Some(version));
+                self.missing_write_counts[replica] +=
+                    i64::from(versions.newest_by_replica[replica] < Some(version));
             }
         }
         let is_hint = matches!(observation.what, Observed::Hinted { .. });
-        let replica = (observation.process - self.first) as usize;
-        if !is_hint && versions.newest[replica] < Some(version) {
-            let previous_count = versions.up_to(versions.newest[replica]);
-            versions.newest[replica] = Some(version);
-            self.lacking[replica] -=
-                i64::from((versions.up_to(Some(version)) - previous_count) as u32);
+        let replica = (observation.process - self.first_process) as usize;
+        if !is_hint && versions.newest_by_replica[replica] < Some(version) {
+            let previous_count = versions.count_up_to(versions.newest_by_replica[replica]);
+            versions.newest_by_replica[replica] = Some(version);
+            self.missing_write_counts[replica] -=
+                i64::from((versions.count_up_to(Some(version)) - previous_count) as u32);
         }
     }
 
     /// The writes from before an instant that replicas lack: replica, key, version, and when the version first became durable.
-    fn missing(&self, before: Instant) -> impl Iterator<Item = (u32, u32, Version, Instant)> {
-        let replicas = 0..self.lacking.len();
+    fn missing_writes(
+        &self,
+        before: Instant,
+    ) -> impl Iterator<Item = (u32, u32, Version, Instant)> {
+        let replicas = 0..self.missing_write_counts.len();
         replicas.flat_map(move |replica| {
             let owned_keys = self
                 .keys
                 .iter()
                 .filter(move |(key, _)| self.ring.stores(replica as u32, **key));
             owned_keys.flat_map(move |(key, versions)| {
-                let missing_versions = versions.lacking(replica).iter();
+                let missing_versions = versions.missing_versions(replica).iter();
                 let overdue_versions = missing_versions.filter(move |(_, at)| *at < before);
-                overdue_versions
-                    .map(move |(version, at)| (self.first + replica as u32, *key, *version, *at))
+                overdue_versions.map(move |(version, at)| {
+                    (self.first_process + replica as u32, *key, *version, *at)
+                })
             })
         })
     }
@@ -137,18 +144,18 @@ struct AllReplicaVersions(Vec<ReplicaVersions>);
 
 impl Derived for AllReplicaVersions {
     fn of(facts: &Facts<'_>) -> Self {
-        let course = Course::of(facts.recording);
+        let time_bins = Course::of(facts.recording);
         let store_versions = |store: &NodeShape, ring| {
             let mut versions = ReplicaVersions::new(store, ring);
             for observation in facts.observations_of(store) {
-                versions.extend_series(course.bin_of(observation.at));
-                versions.take(observation);
+                versions.extend_series(time_bins.bin_of(observation.at));
+                versions.observe(observation);
             }
-            versions.extend_series(course.bins());
+            versions.extend_series(time_bins.bins());
             versions
         };
         Self(
-            stores(facts.plan)
+            quorum_stores(facts.plan)
                 .map(|(store, quorums)| store_versions(store, quorums.ring()))
                 .collect(),
         )
@@ -156,13 +163,13 @@ impl Derived for AllReplicaVersions {
 }
 
 /// Counts the writes from before the cool-down that are missing at the end of the run, once for each replica that lacks them.
-pub(super) fn count(facts: &Facts<'_>) -> usize {
+pub(super) fn count_missing_writes(facts: &Facts<'_>) -> usize {
     let (_, to) = facts.window();
     let versions = facts.get::<AllReplicaVersions>();
     versions
         .0
         .iter()
-        .map(|store| store.missing(to).count())
+        .map(|store| store.missing_writes(to).count())
         .sum()
 }
 
@@ -171,7 +178,7 @@ pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let processes = &facts.plan.shape.topology.processes;
     let versions = facts.get::<AllReplicaVersions>();
     let lines = versions.0.iter().flat_map(|store| {
-        let replicas = processes[store.first as usize..].iter();
+        let replicas = processes[store.first_process as usize..].iter();
         replicas
             .zip(&store.over_time)
             .map(|(process, values)| Line::new(&process.label, values.clone()))
@@ -180,14 +187,14 @@ pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
 }
 
 /// Checks that every replica ends the run with every measured write, or a newer version of its key.
-pub(super) fn check(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
     let (_, to) = facts.window();
     let versions = facts.get::<AllReplicaVersions>();
     let cutoff = to.min(Instant(facts.recording.end.0.saturating_sub(IN_TRANSIT.0)));
     let first_missing_write = versions
         .0
         .iter()
-        .find_map(|store| store.missing(cutoff).next());
+        .find_map(|store| store.missing_writes(cutoff).next());
     let violation = first_missing_write.map(|(replica, key, (.., value), at)| {
         let name = facts.plan.process_label(replica);
         Evidence {
@@ -205,13 +212,13 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         .as_ref()
         .map_or(pass_summary, |evidence| &evidence.says);
     let keys = versions.0.iter().flat_map(|store| store.keys.values());
-    let written_keys = keys.filter(|key| key.known.iter().any(|(_, at)| *at < to));
+    let written_keys = keys.filter(|key| key.durable_history.iter().any(|(_, at)| *at < to));
     Judgement::checked(
         written_keys.count(),
         "stored writes",
         summary.to_owned(),
         violation,
     )
-    .unless_unfinished(count(facts), "replication of writes")
+    .unless_unfinished(count_missing_writes(facts), "replication of writes")
     .of_final_state(facts)
 }

@@ -4,10 +4,10 @@ use super::Lsn;
 
 struct Timeline {
     /// The last record that this timeline shares with its parent.
-    start: Lsn,
+    fork_lsn: Lsn,
     /// A timeline that starts from the empty log is its own parent.
     parent: usize,
-    jump: usize,
+    skip_ancestor: usize,
     depth: u32,
 }
 
@@ -24,13 +24,13 @@ impl Timelines {
     pub fn push(&mut self, start: Lsn, parent: Option<usize>) {
         let (parent, jump, depth) = parent.map_or((self.len(), self.len(), 0), |parent| {
             let parent_node = &self.0[parent];
-            let jump_node = &self.0[parent_node.jump];
+            let jump_node = &self.0[parent_node.skip_ancestor];
             let has_equal_jumps = parent_node.depth - jump_node.depth
-                == jump_node.depth - self.0[jump_node.jump].depth;
+                == jump_node.depth - self.0[jump_node.skip_ancestor].depth;
             (
                 parent,
                 if has_equal_jumps {
-                    jump_node.jump
+                    jump_node.skip_ancestor
                 } else {
                     parent
                 },
@@ -38,9 +38,9 @@ impl Timelines {
             )
         });
         self.0.push(Timeline {
-            start,
+            fork_lsn: start,
             parent,
-            jump,
+            skip_ancestor: jump,
             depth,
         });
     }
@@ -49,14 +49,14 @@ impl Timelines {
     pub fn fork_point(&self, timeline: usize, ancestor: usize) -> Lsn {
         let mut current = &self.0[timeline];
         while current.depth > 0 && current.parent > ancestor {
-            current = &self.0[if current.jump > ancestor {
-                current.jump
+            current = &self.0[if current.skip_ancestor > ancestor {
+                current.skip_ancestor
             } else {
                 current.parent
             }];
         }
         if current.parent == ancestor {
-            current.start
+            current.fork_lsn
         } else {
             Lsn::default()
         }

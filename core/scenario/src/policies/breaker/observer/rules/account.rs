@@ -7,7 +7,7 @@ use netsplit_engine::recording::{Guarded, Told};
 use netsplit_engine::vocabulary::{BreakerState, Cause, Feedback};
 use netsplit_machines::resilience::{BreakerSettings, Trip, Window};
 
-use super::{BreakerEvent, Changed, Step};
+use super::{BreakerEvent, SequencedEvent, StateChange};
 
 /// The number of buckets in a time-based window, according to the breaker's documentation.
 const WINDOW_BUCKETS: u64 = 20;
@@ -32,7 +32,7 @@ pub(super) enum Violation {
 }
 
 impl Violation {
-    pub(super) fn says(self) -> String {
+    pub(super) fn description(self) -> String {
         match self {
             Self::PassedWhileOpen => "admitted a call while open".to_owned(),
             Self::TooManyProbes => "admitted more probes than its limit".to_owned(),
@@ -69,47 +69,49 @@ struct FinishedCall {
 /// State of one breaker.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReferenceBreaker {
-    pub(super) changes: u64,
+    pub(super) transition_count: u64,
     pub(super) passed_closed: u64,
     pub(super) passed_half_open: u64,
-    pub(super) refused: u64,
+    pub(super) rejected_calls: u64,
     state: BreakerState,
     /// The sequence number of the event that began the current state.
-    began: u32,
-    since: Instant,
+    state_start_sequence: u32,
+    state_entered_at: Instant,
     /// The state that the breaker must enter before its next event.
-    due: Option<BreakerState>,
+    required_state: Option<BreakerState>,
     window: VecDeque<FinishedCall>,
     /// The numbers of failed calls and of slow calls in the window.
-    sums: (u64, u64),
+    failed_and_slow_counts: (u64, u64),
     /// The length of the window, if it is time-based.
     window_length: Option<Span>,
     /// The number of probes admitted in the current half-open state.
-    probes: u32,
-    succeeded: u32,
-    failed: u32,
+    admitted_probes: u32,
+    successful_probes: u32,
+    failed_probes: u32,
     /// The number of transitions from half-open to open since the breaker was last closed.
     reopenings: u32,
 }
 
 impl ReferenceBreaker {
     /// Applies the next event, or returns the rule that it violates.
-    pub(super) fn take(
+    pub(super) fn apply_event(
         &mut self,
-        step: &Step,
+        step: &SequencedEvent,
         settings: &BreakerSettings,
     ) -> Result<(), Violation> {
         self.sync_window(settings.trip);
-        match step.what {
-            BreakerEvent::Changed(change) => self.changed(step.turn, change, settings),
-            BreakerEvent::Asked(_) | BreakerEvent::Finished(_) if self.due.is_some() => {
-                self.missed().map_or(Ok(()), Err)
+        match step.event {
+            BreakerEvent::Changed(change) => {
+                self.apply_transition(step.sequence_number, change, settings)
+            }
+            BreakerEvent::Asked(_) | BreakerEvent::Finished(_) if self.required_state.is_some() => {
+                self.missed_transition().map_or(Ok(()), Err)
             }
             BreakerEvent::Asked(call) if call.asked.passed => self.check_admission(settings),
             BreakerEvent::Asked(call) => self.check_rejection(&call, settings),
             BreakerEvent::Finished(call) => {
                 // Ignore the result of a call that was admitted in an earlier state.
-                if let Some(result) = call.told.filter(|_| call.turn > self.began) {
+                if let Some(result) = call.told.filter(|_| call.turn > self.state_start_sequence) {
                     self.record_result(&call, &result, settings);
                 }
                 Ok(())
@@ -118,8 +120,8 @@ impl ReferenceBreaker {
     }
 
     /// The violation if a required transition is still outstanding.
-    pub(super) fn missed(&self) -> Option<Violation> {
-        self.due
+    pub(super) fn missed_transition(&self) -> Option<Violation> {
+        self.required_state
             .map(|required_state| Violation::MissedTransition(self.state, required_state))
     }
 
@@ -140,10 +142,10 @@ impl ReferenceBreaker {
     /// leave the trial undecided.
     fn may_probe(&self, settings: &BreakerSettings) -> bool {
         let trial = settings.trial;
-        let in_flight = self.probes - self.succeeded - self.failed;
+        let in_flight = self.admitted_probes - self.successful_probes - self.failed_probes;
         let max_undecided_probes =
             trial.successes.saturating_sub(1) + trial.failures.saturating_sub(1);
-        in_flight == 0 || in_flight < trial.probes && self.probes <= max_undecided_probes
+        in_flight == 0 || in_flight < trial.probes && self.admitted_probes <= max_undecided_probes
     }
 
     /// Empties the window if its kind or duration has changed.
@@ -155,7 +157,7 @@ impl ReferenceBreaker {
         };
         if std::mem::replace(&mut self.window_length, length) != length {
             self.window.clear();
-            self.sums = (0, 0);
+            self.failed_and_slow_counts = (0, 0);
         }
     }
 
@@ -168,7 +170,7 @@ impl ReferenceBreaker {
             }
             BreakerState::HalfOpen => {
                 self.passed_half_open += 1;
-                self.probes += 1;
+                self.admitted_probes += 1;
             }
         }
         Ok(())
@@ -179,10 +181,12 @@ impl ReferenceBreaker {
         call: &Guarded,
         settings: &BreakerSettings,
     ) -> Result<(), Violation> {
-        self.refused += 1;
+        self.rejected_calls += 1;
         match self.state {
             BreakerState::Closed => Err(Violation::RefusedWhileClosed),
-            BreakerState::Open if call.asked.local >= self.since + self.open_time(settings) => {
+            BreakerState::Open
+                if call.asked.local >= self.state_entered_at + self.open_time(settings) =>
+            {
                 Err(Violation::RefusedProbe)
             }
             BreakerState::HalfOpen if self.may_probe(settings) => Err(Violation::RefusedProbe),
@@ -193,7 +197,7 @@ impl ReferenceBreaker {
     fn record_result(&mut self, call: &Guarded, result: &Told, settings: &BreakerSettings) {
         if result.shows == Feedback::Nothing {
             // Free the probe's slot.
-            self.probes = self.probes.saturating_sub(1);
+            self.admitted_probes = self.admitted_probes.saturating_sub(1);
             return;
         }
         let success = result.shows == Feedback::Success;
@@ -206,12 +210,12 @@ impl ReferenceBreaker {
             }
             BreakerState::HalfOpen => {
                 let failed = !success || slow.is_some();
-                self.succeeded += u32::from(!failed);
-                self.failed += u32::from(failed);
-                if self.failed >= settings.trial.failures {
-                    self.due = Some(BreakerState::Open);
-                } else if self.succeeded >= settings.trial.successes {
-                    self.due = Some(BreakerState::Closed);
+                self.successful_probes += u32::from(!failed);
+                self.failed_probes += u32::from(failed);
+                if self.failed_probes >= settings.trial.failures {
+                    self.required_state = Some(BreakerState::Open);
+                } else if self.successful_probes >= settings.trial.successes {
+                    self.required_state = Some(BreakerState::Closed);
                 }
             }
             BreakerState::Open => {}
@@ -234,22 +238,23 @@ impl ReferenceBreaker {
             failed,
             slow,
         });
-        self.sums.0 += u64::from(failed);
-        self.sums.1 += u64::from(slow);
+        self.failed_and_slow_counts.0 += u64::from(failed);
+        self.failed_and_slow_counts.1 += u64::from(slow);
         while let Some(oldest_call) = self.window.front().copied()
             && (oldest_call.at < start || self.window.len() > capacity)
         {
             self.window.pop_front();
-            self.sums.0 -= u64::from(oldest_call.failed);
-            self.sums.1 -= u64::from(oldest_call.slow);
+            self.failed_and_slow_counts.0 -= u64::from(oldest_call.failed);
+            self.failed_and_slow_counts.1 -= u64::from(oldest_call.slow);
         }
         if self.is_threshold_reached(trip, self.window.len() == capacity) {
-            self.due = Some(BreakerState::Open);
+            self.required_state = Some(BreakerState::Open);
         }
     }
 
     fn is_threshold_reached(&self, trip: Trip, is_full: bool) -> bool {
-        let (total, (failed_calls, slow_calls)) = (self.window.len() as u64, self.sums);
+        let (total, (failed_calls, slow_calls)) =
+            (self.window.len() as u64, self.failed_and_slow_counts);
         let reaches_rate =
             |count: u64, thousandths: u32| count * 1000 >= u64::from(thousandths) * total;
         match trip {
@@ -267,21 +272,25 @@ impl ReferenceBreaker {
         }
     }
 
-    fn changed(
+    fn apply_transition(
         &mut self,
         sequence_number: u32,
-        changed: Changed,
+        changed: StateChange,
         settings: &BreakerSettings,
     ) -> Result<(), Violation> {
-        let Changed { to, cause, local } = changed;
+        let StateChange {
+            to,
+            cause,
+            local_time: local,
+        } = changed;
         let from = self.state;
         let is_justified = match (from, to, cause) {
             (_, BreakerState::Closed, Cause::Crash) => true,
             (BreakerState::Closed | BreakerState::HalfOpen, _, Cause::Calls) => {
-                self.due == Some(to)
+                self.required_state == Some(to)
             }
             (BreakerState::Open, BreakerState::HalfOpen, Cause::Time) => {
-                if local < self.since + self.open_time(settings) {
+                if local < self.state_entered_at + self.open_time(settings) {
                     return Err(Violation::TooEarly);
                 }
                 true
@@ -292,18 +301,18 @@ impl ReferenceBreaker {
             return Err(Violation::UnjustifiedTransition(from, to));
         }
         *self = Self {
-            changes: self.changes + u64::from(from != to),
+            transition_count: self.transition_count + u64::from(from != to),
             passed_closed: self.passed_closed,
             passed_half_open: self.passed_half_open,
-            refused: self.refused,
+            rejected_calls: self.rejected_calls,
             reopenings: match (from, to) {
                 (BreakerState::HalfOpen, BreakerState::Open) => self.reopenings + 1,
                 (_, BreakerState::Closed) => 0,
                 (_, BreakerState::Open | BreakerState::HalfOpen) => self.reopenings,
             },
             state: to,
-            began: sequence_number,
-            since: local,
+            state_start_sequence: sequence_number,
+            state_entered_at: local,
             ..Self::default()
         };
         Ok(())

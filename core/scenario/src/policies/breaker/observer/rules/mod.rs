@@ -23,34 +23,34 @@ use account::{ReferenceBreaker, Violation};
 
 /// An event of one circuit breaker.
 #[derive(Clone, Copy, Debug)]
-struct Step {
+struct SequencedEvent {
     /// The event's sequence number among all circuit breaker events.
-    turn: u32,
+    sequence_number: u32,
     at: Instant,
     process: u32,
     route: u16,
-    what: BreakerEvent,
+    event: BreakerEvent,
 }
 
 #[derive(Clone, Copy, Debug)]
 enum BreakerEvent {
     Asked(Guarded),
     Finished(Guarded),
-    Changed(Changed),
+    Changed(StateChange),
 }
 
 /// A state change, timed by the caller's clock.
 #[derive(Clone, Copy, Debug)]
-struct Changed {
+struct StateChange {
     to: BreakerState,
     cause: Cause,
-    local: Instant,
+    local_time: Instant,
 }
 
 /// Checks the breakers of a recording.
 pub fn check(facts: &Facts<'_>) -> Judgement {
     let mut models = SortedMap::new();
-    match replay(facts.plan, &steps(facts.recording), &mut models) {
+    match replay(facts.plan, &breaker_events(facts.recording), &mut models) {
         Ok(()) => Judgement::checked(
             models.len(),
             "calls through a circuit breaker",
@@ -65,16 +65,16 @@ pub fn check(facts: &Facts<'_>) -> Judgement {
 }
 
 /// All circuit breaker events, in order.
-fn steps(recording: &Recording) -> Vec<Step> {
+fn breaker_events(recording: &Recording) -> Vec<SequencedEvent> {
     let mut steps = Vec::with_capacity(recording.guarded.len() * 2);
     for call in &recording.guarded {
         let (process, route) = (call.asked.process, call.asked.route);
-        let step = |turn, at, event| Step {
-            turn,
+        let step = |turn, at, event| SequencedEvent {
+            sequence_number: turn,
             at,
             process,
             route,
-            what: event,
+            event,
         };
         steps.push(step(call.turn, call.asked.at, BreakerEvent::Asked(*call)));
         steps.extend(
@@ -91,16 +91,20 @@ fn steps(recording: &Recording) -> Vec<Step> {
             turn,
         } = observation.what
         {
-            steps.push(Step {
-                turn,
+            steps.push(SequencedEvent {
+                sequence_number: turn,
                 at: observation.at,
                 process: observation.process,
                 route,
-                what: BreakerEvent::Changed(Changed { to, cause, local }),
+                event: BreakerEvent::Changed(StateChange {
+                    to,
+                    cause,
+                    local_time: local,
+                }),
             });
         }
     }
-    sort::by_key(&mut steps, |step| step.turn);
+    sort::by_key(&mut steps, |step| step.sequence_number);
     steps
 }
 
@@ -108,9 +112,9 @@ type ReferenceBreakers = SortedMap<(u32, u16), ReferenceBreaker>;
 
 fn replay(
     plan: &Plan,
-    steps: &[Step],
+    steps: &[SequencedEvent],
     models: &mut ReferenceBreakers,
-) -> Result<(), (Step, Violation)> {
+) -> Result<(), (SequencedEvent, Violation)> {
     let mut last_steps = SortedMap::new();
     let timetable = Timetable::new(plan);
     for step in steps {
@@ -121,14 +125,14 @@ fn replay(
         let breaker_id = (step.process, step.route);
         let model = models.entry(breaker_id).or_default();
         model
-            .take(step, settings)
+            .apply_event(step, settings)
             .map_err(|violation| (*step, violation))?;
         last_steps.insert(breaker_id, *step);
     }
     // A transition that is due at the end of the run has no later event to reveal that it was missed.
     let missed_transition = models
         .iter()
-        .find_map(|(breaker_id, model)| Some((last_steps[breaker_id], model.missed()?)));
+        .find_map(|(breaker_id, model)| Some((last_steps[breaker_id], model.missed_transition()?)));
     missed_transition.map_or(Ok(()), Err)
 }
 
@@ -136,16 +140,16 @@ fn summary(models: &ReferenceBreakers) -> String {
     let sum = |counter: fn(&ReferenceBreaker) -> u64| models.values().map(counter).sum::<u64>();
     format!(
         "Every state change of the circuit breaker was valid ({} in total). Calls admitted: {} while closed, {} while half-open, none while open. Calls rejected: {}.",
-        sum(|model| model.changes),
+        sum(|model| model.transition_count),
         sum(|model| model.passed_closed),
         sum(|model| model.passed_half_open),
-        sum(|model| model.refused),
+        sum(|model| model.rejected_calls),
     )
 }
 
-fn evidence(plan: &Plan, step: &Step, violation: Violation) -> Evidence {
+fn evidence(plan: &Plan, step: &SequencedEvent, violation: Violation) -> Evidence {
     let topology = &plan.shape.topology;
-    let request = match step.what {
+    let request = match step.event {
         BreakerEvent::Asked(call) | BreakerEvent::Finished(call) => Some(call.asked.request),
         BreakerEvent::Changed(_) => None,
     };
@@ -160,7 +164,7 @@ fn evidence(plan: &Plan, step: &Step, violation: Violation) -> Evidence {
             step.at.as_secs(),
             topology.processes[step.process as usize].label,
             topology.routes[step.route as usize].label,
-            violation.says(),
+            violation.description(),
         ),
     }
 }
