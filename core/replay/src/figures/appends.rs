@@ -13,8 +13,8 @@ use super::consensus::message_label;
 use super::drawing::Message;
 use super::traffic::{Traffic, Transit};
 
-const APPENDS: [MessageKind; 2] = [MessageKind::Entries, MessageKind::Accept];
-const ACKNOWLEDGEMENTS: [MessageKind; 2] = [MessageKind::Acknowledge, MessageKind::Accepted];
+const APPEND_KINDS: [MessageKind; 2] = [MessageKind::Entries, MessageKind::Accept];
+const ACK_KINDS: [MessageKind; 2] = [MessageKind::Acknowledge, MessageKind::Accepted];
 
 /// One replica's copy of a log entry.
 #[derive(Clone, Copy, Debug)]
@@ -28,12 +28,12 @@ pub(super) struct Append {
 }
 
 #[derive(Debug)]
-pub(super) struct Appends {
+pub(super) struct AppendHistory {
     processes: Range<u32>,
     /// The copies at each log index, in order of time.
     by_index: Vec<Vec<Append>>,
     /// For each replica, the time and new value of each change to its applied index.
-    applied: Vec<Vec<(Instant, u32)>>,
+    applied_index_history: Vec<Vec<(Instant, u32)>>,
     /// The first entry that each truncation removed, with the time of the truncation.
     pub overwritten: Vec<Append>,
     pub traffic: Traffic,
@@ -50,11 +50,11 @@ pub(super) struct WritePath {
     pub transits: Vec<Transit>,
 }
 
-impl Appends {
+impl AppendHistory {
     pub(super) fn new(plan: &Plan, recording: &Recording, processes: Range<u32>) -> Self {
         let mut appends = Self {
             by_index: Vec::new(),
-            applied: vec![Vec::new(); processes.len()],
+            applied_index_history: vec![Vec::new(); processes.len()],
             overwritten: Vec::new(),
             traffic: Traffic::new(plan, recording, &processes),
             processes,
@@ -77,10 +77,11 @@ impl Appends {
                     });
                 }
                 Observed::Applied { index } => {
-                    appends.applied[(process - appends.processes.start) as usize].push((at, index));
+                    appends.applied_index_history[(process - appends.processes.start) as usize]
+                        .push((at, index));
                 }
                 Observed::Truncated { after } => {
-                    let removed = appends.latest(process, after + 1, at);
+                    let removed = appends.latest_append(process, after + 1, at);
                     appends
                         .overwritten
                         .extend(removed.map(|entry| Append { at, ..entry }));
@@ -91,20 +92,20 @@ impl Appends {
         appends
     }
 
-    fn copies(&self, index: u32) -> &[Append] {
+    fn appends_at_index(&self, index: u32) -> &[Append] {
         self.by_index.get(index as usize).map_or(&[], Vec::as_slice)
     }
 
     /// The last entry that a process has appended at an index. Its log may have become shorter since.
-    pub(super) fn latest(&self, process: u32, index: u32, at: Instant) -> Option<Append> {
-        let mut copies = self.copies(index).iter();
+    pub(super) fn latest_append(&self, process: u32, index: u32, at: Instant) -> Option<Append> {
+        let mut copies = self.appends_at_index(index).iter();
         copies
             .rfind(|copy| copy.process == process && copy.at <= at)
             .copied()
     }
 
     /// The path of a request's write. If retries have appended it several times, this is the latest entry by `at`, or else the first.
-    pub(super) fn path(
+    pub(super) fn write_path(
         &self,
         recording: &Recording,
         request: u32,
@@ -115,20 +116,20 @@ impl Appends {
             .iter()
             .filter_map(|copies| copies.iter().find(|copy| copy.request == Some(request)));
         let entry = *originals.min_by_key(|entry| (entry.at > at, entry.at.0.abs_diff(at.0)))?;
-        let applied = &self.applied[(entry.process - self.processes.start) as usize];
+        let applied = &self.applied_index_history[(entry.process - self.processes.start) as usize];
         let mut later = applied[applied.partition_point(|(time, _)| *time < entry.at)..].iter();
-        let committed = later
+        let commit_time = later
             .find(|(_, index)| *index >= entry.index)
             .map(|(time, _)| *time);
         let is_kept = |time: &Instant| {
-            self.latest(entry.process, entry.index, *time)
+            self.latest_append(entry.process, entry.index, *time)
                 .is_some_and(|kept| kept.term == entry.term)
         };
         let mut path = WritePath {
             request,
             entry,
-            committed: committed.filter(is_kept).unwrap_or(Instant::NEVER),
-            transits: self.traffic.of_request(recording, request),
+            committed: commit_time.filter(is_kept).unwrap_or(Instant::NEVER),
+            transits: self.traffic.request_transits(recording, request),
         };
         for follower in self
             .processes
@@ -145,24 +146,28 @@ impl Appends {
     fn add_replication(&self, path: &mut WritePath, follower: u32) {
         let (entry, traffic) = (path.entry, &self.traffic);
         let (outward, back) = ([entry.process, follower], [follower, entry.process]);
-        let mut copies = self.copies(entry.index).iter();
-        let copy = copies.find(|copy| (copy.process, copy.term) == (follower, entry.term));
-        let first_attempt = traffic.first(
+        let mut copies = self.appends_at_index(entry.index).iter();
+        let follower_append =
+            copies.find(|copy| (copy.process, copy.term) == (follower, entry.term));
+        let first_attempt = traffic.first_sent(
             outward,
-            &APPENDS,
-            (entry.at, copy.map_or(path.committed, |copy| copy.at)),
+            &APPEND_KINDS,
+            (
+                entry.at,
+                follower_append.map_or(path.committed, |copy| copy.at),
+            ),
         );
         path.transits
             .extend(first_attempt.filter(|first| first.is_lost));
-        if let Some(copy) = copy
-            && let Some(append) = traffic.last_arrived(outward, &APPENDS, (entry.at, copy.at))
+        if let Some(copy) = follower_append
+            && let Some(append) = traffic.last_arrived(outward, &APPEND_KINDS, (entry.at, copy.at))
         {
-            let last_ack = traffic.last_arrived(back, &ACKNOWLEDGEMENTS, (copy.at, path.committed));
+            let last_ack = traffic.last_arrived(back, &ACK_KINDS, (copy.at, path.committed));
             let committing_ack = last_ack.filter(|ack| ack.arrives == path.committed);
             path.transits.push(append);
-            path.transits.extend(committing_ack.or(traffic.first(
+            path.transits.extend(committing_ack.or(traffic.first_sent(
                 back,
-                &ACKNOWLEDGEMENTS,
+                &ACK_KINDS,
                 (copy.at, Instant::NEVER),
             )));
         }
@@ -176,11 +181,11 @@ impl WritePath {
         let meaning = match transit.kind {
             MessageKind::Write => return transit.message(plan, &write),
             MessageKind::Success => format!("It confirms {write}."),
-            kind if APPENDS.contains(&kind) => format!(
+            kind if APPEND_KINDS.contains(&kind) => format!(
                 "It carries {write}, which is log entry {}.",
                 self.entry.index
             ),
-            kind if !ACKNOWLEDGEMENTS.contains(&kind) => String::new(),
+            kind if !ACK_KINDS.contains(&kind) => String::new(),
             _ if transit.arrives == self.committed => {
                 format!("It completes the quorum, so {write} commits.")
             }

@@ -4,7 +4,7 @@ use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 
-use super::consensus::fraction;
+use super::consensus::time_fraction;
 use super::cursor::{Cursor, Focus};
 use super::drawing::Drawing;
 use super::episode::Episode;
@@ -36,10 +36,10 @@ impl Axis {
         Self(events)
     }
 
-    pub(super) fn x(&self, at: Instant) -> f64 {
+    pub(super) fn x_at(&self, at: Instant) -> f64 {
         let next = self.0.partition_point(|(time, _)| *time <= at);
         match (self.0[..next].last(), self.0.get(next)) {
-            (Some(&(from, x)), Some(&(to, end))) => x + (end - x) * fraction(from, to, at),
+            (Some(&(from, x)), Some(&(to, end))) => x + (end - x) * time_fraction(from, to, at),
             (Some(&(last, x)), None) if last == at => x,
             (Some(_), None) => 1.0,
             (None, _) => 0.0,
@@ -62,14 +62,14 @@ impl Axis {
     }
 
     /// The position of the cursor.
-    pub(super) fn now(&self, at: Instant) -> f64 {
+    pub(super) fn cursor_x(&self, at: Instant) -> f64 {
         let padded = Self(self.padded_events());
-        padded.x(padded.0.last().map_or(at, |last| at.min(last.0)))
+        padded.x_at(padded.0.last().map_or(at, |last| at.min(last.0)))
     }
 
     /// Adds the cursor to a drawing. If the cursor is off the axis, the callout states the time that is drawn.
-    pub(super) fn place(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
-        drawing.now = self.now(cursor.at);
+    pub(super) fn place_cursor(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
+        drawing.now = self.cursor_x(cursor.at);
         let is_off_axis = cursor.focus.is_none() && !shows_cursor(drawing);
         if let Some((first, _)) = self.0.first().filter(|_| is_off_axis) {
             drawing.callout.text =
@@ -112,7 +112,7 @@ pub(super) fn shows_cursor(drawing: &Drawing) -> bool {
 }
 
 /// Round times on a linear axis, in seconds. With `is_relative`, all but the first count from the start.
-pub(super) fn ticks(from: f64, length: f64, is_relative: bool) -> Vec<(f64, String)> {
+pub(super) fn linear_ticks(from: f64, length: f64, is_relative: bool) -> Vec<(f64, String)> {
     let mut step = 1e-6;
     for factor in [2.0, 2.5, 2.0].into_iter().cycle().take(48) {
         if step * 6.0 < length {

@@ -24,10 +24,10 @@ pub struct RequestCause {
 /// True if a liveness probe began the latest of a process's outages.
 pub fn was_killed(recording: &Recording, outages: &[Outage], process: u32, at: Instant) -> bool {
     let outages = outages.chunk_by(|earlier, later| earlier.to == later.from);
-    let latest = outages
+    let latest_outage_start = outages
         .map(|phases| phases[0].from)
         .rfind(|start| *start <= at);
-    latest.is_some_and(|start| {
+    latest_outage_start.is_some_and(|start| {
         let observations = &recording.observations;
         let later = observations[observations.partition_point(|seen| seen.at < start)..].iter();
         later.take_while(|seen| seen.at == start).any(|seen| {
@@ -38,20 +38,20 @@ pub fn was_killed(recording: &Recording, outages: &[Outage], process: u32, at: I
 
 impl Cursor<'_> {
     /// The cause of a harm to the requests that ended in a time range, and its callout. The witness's cause is preferred to the most frequent.
-    pub(super) fn blame(
+    pub(super) fn cause_and_callout(
         &self,
         harm: Harm,
         (from, to): (Instant, Instant),
     ) -> Option<(Cause, String)> {
         let shape = &self.plan.shape;
-        let group = |cause: Cause| (cause.mechanism, cause.place.of_node(shape));
+        let group_key = |cause: Cause| (cause.mechanism, cause.place.of_node(shape));
         // Each group's first cause, its size, and whether all of it is at one place.
         let (mut groups, mut witness_group) = (Vec::<(Cause, u32, bool)>::new(), None);
         for &RequestCause { request, cause, .. } in
             self.causes.iter().filter(|known| known.harm == harm)
         {
-            if Some(request) == self.witness() {
-                witness_group = Some(group(cause));
+            if Some(request) == self.focused_request() {
+                witness_group = Some(group_key(cause));
             }
             let ended = self.recording.operations[request as usize].completed;
             if !(from..=to).contains(&ended) || self.has_recovered(cause) {
@@ -59,7 +59,7 @@ impl Cursor<'_> {
             }
             match groups
                 .iter_mut()
-                .find(|(first, ..)| group(*first) == group(cause))
+                .find(|(first, ..)| group_key(*first) == group_key(cause))
             {
                 Some((first, count, is_exact)) => {
                     *count += 1;
@@ -70,7 +70,7 @@ impl Cursor<'_> {
         }
         let (cause, _, is_exact) = groups
             .into_iter()
-            .max_by_key(|&(cause, count, _)| (Some(group(cause)) == witness_group, count))?;
+            .max_by_key(|&(cause, count, _)| (Some(group_key(cause)) == witness_group, count))?;
         let phrase = words::requests::callout(harm, cause.mechanism)?;
         let text = words::locate(&phrase, cause.place, is_exact, shape);
         Some((

@@ -131,12 +131,12 @@ impl<'a> Deref for Cursor<'a> {
 
 impl<'a> Cursor<'a> {
     /// The request in focus.
-    pub(super) fn witness(&self) -> Option<u32> {
+    pub(super) fn focused_request(&self) -> Option<u32> {
         self.focus?.request
     }
 
     /// The last time at which a fault began or ended. No sample reaches back beyond it.
-    fn last_change(&self) -> Instant {
+    fn last_fault_change(&self) -> Instant {
         let faults = self
             .plan
             .faults
@@ -151,21 +151,21 @@ impl<'a> Cursor<'a> {
 
     fn sample_time(&self, interval: Span) -> Instant {
         if self.is_playing {
-            Instant(self.at.0 / interval.0 * interval.0).max(self.last_change())
+            Instant(self.at.0 / interval.0 * interval.0).max(self.last_fault_change())
         } else {
             self.at
         }
     }
 
     /// The moment at which to read a value that would flicker during playback.
-    pub(super) fn steady(&self) -> Moment<'a> {
+    pub(super) fn sampled_moment(&self) -> Moment<'a> {
         let at = self.sample_time(Span(playback_second(self.plan).0 / 5 + 1));
         Moment { at, ..*self.moment }
     }
 
     /// The time range over which recent outcomes are counted: at most one playback second, since the last fault change.
-    pub(super) fn recent(&self) -> (Instant, Instant) {
-        let (steady, change) = (self.steady().at, self.last_change());
+    pub(super) fn recent_time_range(&self) -> (Instant, Instant) {
+        let (steady, change) = (self.sampled_moment().at, self.last_fault_change());
         let from = Instant(steady.0.saturating_sub(playback_second(self.plan).0));
         // A sample just after a change would cover no request.
         let is_early = steady - change < playback_second(self.plan).scaled(0.1);

@@ -12,7 +12,7 @@ use netsplit_engine::vocabulary::Status;
 use serde::{Deserialize, Serialize};
 
 use super::axis::Axis;
-use super::consensus::outage;
+use super::consensus::outage_label;
 use super::cursor::Focus;
 use super::history::ProcessState;
 pub use super::message::{Delivery, Message};
@@ -63,7 +63,7 @@ pub struct Label {
 }
 
 impl Style {
-    pub(super) fn says(self, text: impl AsRef<str>) -> Label {
+    pub(super) fn label(self, text: impl AsRef<str>) -> Label {
         let text = text.as_ref().to_owned();
         Label { style: self, text }
     }
@@ -302,7 +302,7 @@ impl Arrow {
 }
 
 impl Label {
-    pub(super) fn during(self, from: f64, to: f64) -> Bar {
+    pub(super) fn bar_over(self, from: f64, to: f64) -> Bar {
         Bar {
             from,
             to,
@@ -311,14 +311,14 @@ impl Label {
         }
     }
 
-    pub(super) fn at(self, x: f64) -> Bar {
-        self.during(x, x)
+    pub(super) fn marker_at(self, x: f64) -> Bar {
+        self.bar_over(x, x)
     }
 }
 
 impl Bar {
     /// The message that leaves one lane at the start of the bar, and reaches another at its end.
-    pub(super) fn between(self, from: u32, to: u32) -> Arrow {
+    pub(super) fn arrow_between(self, from: u32, to: u32) -> Arrow {
         Arrow {
             lanes: [from, to],
             bar: self,
@@ -332,18 +332,18 @@ impl Lane {
     /// Adds the outages of a process with this history.
     pub(super) fn add_outages(&mut self, history: &[ProcessState], axis: &Axis) {
         for (index, state) in history.iter().enumerate() {
-            let from = axis.x(state.since);
+            let from = axis.x_at(state.since);
             let to = history
                 .get(index + 1)
-                .map_or(1.0, |next| axis.x(next.since));
-            if outage(state.status).is_some() && from < to {
-                self.interrupt(state.status, from, to);
+                .map_or(1.0, |next| axis.x_at(next.since));
+            if outage_label(state.status).is_some() && from < to {
+                self.overlay_outage(state.status, from, to);
             }
         }
     }
 
     /// Adds an outage, and removes the parts of other bars that it covers.
-    pub(super) fn interrupt(&mut self, status: Status, from: f64, to: f64) {
+    pub(super) fn overlay_outage(&mut self, status: Status, from: f64, to: f64) {
         for bar in std::mem::take(&mut self.bars) {
             if bar.from >= bar.to {
                 self.bars.push(bar);
@@ -360,16 +360,16 @@ impl Lane {
             }
         }
         let label = match status {
-            Status::Paused => Style::Waiting.says("paused"),
-            _ => Style::Bad.says("down"),
+            Status::Paused => Style::Waiting.label("paused"),
+            _ => Style::Bad.label("down"),
         };
-        self.bars.push(label.during(from, to));
+        self.bars.push(label.bar_over(from, to));
     }
 
     pub(super) fn new(id: &str, name: &str) -> Self {
         Self {
             id: id.to_owned(),
-            name: Style::Plain.says(name),
+            name: Style::Plain.label(name),
             ..Self::default()
         }
     }
@@ -415,7 +415,7 @@ impl Drawing {
                 .iter()
                 .filter(|state| state.style != Style::Idle);
             add(
-                &Style::Plain.says(&gate.name),
+                &Style::Plain.label(&gate.name),
                 &mut current.chain(gate.gauges.iter().map(|(label, _)| label)),
             );
         }

@@ -6,7 +6,7 @@ use netsplit_engine::recording::{Recording, What};
 use netsplit_engine::vocabulary::{MessageKind, ReplicaRole, ReportName, Status};
 
 use super::cursor::{Cursor, playback_second};
-use crate::replay::spares::is_rolled_out;
+use crate::replay::spares::is_rollout_target;
 
 /// The state of a process from an instant on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -20,14 +20,14 @@ pub(super) struct ProcessState {
 }
 
 /// The busy threads and the queue length of a process from an instant on.
-pub(super) type Load = (Instant, u32, u32);
+pub(super) type LoadSample = (Instant, u32, u32);
 
 #[derive(Debug)]
 pub(super) struct History {
     /// The state history of each process, from time zero.
     pub process_states: Vec<Vec<ProcessState>>,
     /// The load of each process: five samples per playback second to avoid flicker, plus one at each large change.
-    pub loads: Vec<Vec<Load>>,
+    pub loads: Vec<Vec<LoadSample>>,
     /// By link: the number of messages that start an exchange.
     pub sent: Vec<u32>,
     /// The times at which each link carried a protocol message, at most one per playback second.
@@ -39,7 +39,7 @@ impl History {
         let (processes, links) = (plan.shape.processes.len(), &plan.shape.topology.links);
         let mut history = Self {
             process_states: vec![vec![ProcessState::default()]; processes],
-            loads: vec![vec![Load::default()]; processes],
+            loads: vec![vec![LoadSample::default()]; processes],
             sent: vec![0; links.len()],
             protocol_sends: vec![Vec::new(); links.len()],
         };
@@ -48,7 +48,7 @@ impl History {
         }
         let playback_second = playback_second(plan);
         // By process: its load, and the time of its next sample.
-        let mut current = vec![Load::default(); processes];
+        let mut current = vec![LoadSample::default(); processes];
         for entry in &recording.entries {
             match entry.what {
                 What::Load {
@@ -65,14 +65,14 @@ impl History {
                     );
                 }
                 What::Sent { link, kind, .. } => {
-                    history.send(plan, entry.at, link, kind, playback_second);
+                    history.record_send(plan, entry.at, link, kind, playback_second);
                 }
                 What::Status { process, .. }
                 | What::Report {
                     process,
                     name: ReportName::Version | ReportName::Role | ReportName::Leader,
                     ..
-                } => history.change(plan, entry.at, process, entry.what),
+                } => history.record_state_change(plan, entry.at, process, entry.what),
                 _ => {}
             }
         }
@@ -83,7 +83,7 @@ impl History {
     }
 
     #[inline]
-    fn send(
+    fn record_send(
         &mut self,
         plan: &Plan,
         now: Instant,
@@ -119,14 +119,14 @@ impl History {
         }
     }
 
-    fn change(&mut self, plan: &Plan, now: Instant, process: u32, what: What) {
-        let before = self.life(process, Instant::NEVER);
+    fn record_state_change(&mut self, plan: &Plan, now: Instant, process: u32, what: What) {
+        let before = self.process_state_at(process, Instant::NEVER);
         let mut state = before;
         match what {
             What::Status {
                 status: Status::Crashed,
                 ..
-            } if now == Instant::ZERO && is_rolled_out(plan, process) => {
+            } if now == Instant::ZERO && is_rollout_target(plan, process) => {
                 state.status = Status::Absent;
             }
             What::Status { status, .. } => state.status = status,
@@ -150,13 +150,13 @@ impl History {
         }
     }
 
-    pub(super) fn life(&self, process: u32, at: Instant) -> ProcessState {
+    pub(super) fn process_state_at(&self, process: u32, at: Instant) -> ProcessState {
         let process_states = &self.process_states[process as usize];
         process_states[process_states.partition_point(|state| state.since <= at) - 1]
     }
 
     /// The load at the cursor, or its last sample during playback.
-    pub(super) fn load(&self, process: u32, cursor: &Cursor<'_>) -> Load {
+    pub(super) fn load_at(&self, process: u32, cursor: &Cursor<'_>) -> LoadSample {
         let (at, state) = (cursor.at, &cursor.state.processes[process as usize]);
         if !cursor.is_playing || !cursor.condition(process).is_running() {
             return (at, state.busy, state.queued);
@@ -166,7 +166,7 @@ impl History {
     }
 
     /// True if a process takes part in the run. A spare replica is absent from the start to the end.
-    pub(super) fn exists(&self, process: u32) -> bool {
+    pub(super) fn ever_exists(&self, process: u32) -> bool {
         let mut process_states = self.process_states[process as usize].iter();
         process_states.any(|state| state.status != Status::Absent)
     }
@@ -174,9 +174,9 @@ impl History {
 
 #[inline]
 fn sample_load(
-    loads: &mut Vec<Load>,
-    current: &mut Load,
-    (now, busy, queued): Load,
+    loads: &mut Vec<LoadSample>,
+    current: &mut LoadSample,
+    (now, busy, queued): LoadSample,
     playback_second: Span,
 ) {
     if now > current.0 {

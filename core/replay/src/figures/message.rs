@@ -9,7 +9,7 @@ use super::cursor::Focus;
 use super::drawing::Drawing;
 
 /// The resolution of the time in a link, in nanoseconds.
-const MICROSECOND: u64 = 1000;
+const NANOS_PER_MICROSECOND: u64 = 1000;
 
 /// A message of the run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -76,7 +76,7 @@ impl Message {
 
     /// The instant at which stepping shows the message in flight.
     pub fn stop(&self) -> Instant {
-        stop(self.ends, self.sent, self.arrives)
+        mid_flight_time(self.ends, self.sent, self.arrives)
     }
 
     /// Identifies the message among those of a run.
@@ -112,21 +112,21 @@ impl Message {
     /// The start and duration of the one-way network partition that loses the message as it arrives.
     pub fn loss(&self) -> (Instant, Span) {
         (
-            Instant(self.arrives.0 / MICROSECOND * MICROSECOND),
+            Instant(self.arrives.0 / NANOS_PER_MICROSECOND * NANOS_PER_MICROSECOND),
             MESSAGE_LOSS,
         )
     }
 }
 
 /// The middle of a flight, in whole microseconds. An offset keeps the messages of a broadcast apart.
-pub(super) fn stop([from, to]: [u32; 2], sent: Instant, arrives: Instant) -> Instant {
-    let middle = sent.0.midpoint(arrives.0).div_ceil(MICROSECOND);
+pub(super) fn mid_flight_time([from, to]: [u32; 2], sent: Instant, arrives: Instant) -> Instant {
+    let middle = sent.0.midpoint(arrives.0).div_ceil(NANOS_PER_MICROSECOND);
     let offset = u64::from((from + 2 * to) % 31);
-    let stop = Instant((middle + offset) * MICROSECOND);
+    let stop = Instant((middle + offset) * NANOS_PER_MICROSECOND);
     if stop < arrives || sent == arrives {
         stop
     } else {
-        Instant(middle * MICROSECOND)
+        Instant(middle * NANOS_PER_MICROSECOND)
     }
 }
 
@@ -154,7 +154,7 @@ impl Drawing {
             .iter()
             .map(|message| message.arrives.0)
             .max()?;
-        let end = Instant(last.next_multiple_of(MICROSECOND));
+        let end = Instant(last.next_multiple_of(NANOS_PER_MICROSECOND));
         (forward && Instant::from_secs(cursor) < end).then_some(end.as_secs())
     }
 

@@ -115,14 +115,14 @@ trait Source: fmt::Debug + Send + Sync {
 }
 
 #[derive(Debug)]
-struct Family {
-    word: &'static str,
+struct FigureFamily {
+    id_prefix: &'static str,
     subjects: fn(&Plan) -> Vec<Subject>,
-    prepare: fn(&Plan, &Recording, &Subject) -> Box<dyn Source>,
+    build_source: fn(&Plan, &Recording, &Subject) -> Box<dyn Source>,
 }
 
 /// The most specific family comes first.
-static FAMILIES: [Family; 9] = [
+static FAMILIES: [FigureFamily; 9] = [
     consensus::FAMILY,
     transaction::FAMILY,
     log::FAMILY,
@@ -141,7 +141,7 @@ pub(crate) struct Figures(Vec<LazyFigure>);
 #[derive(Debug)]
 struct LazyFigure {
     name: FigureName,
-    family: &'static Family,
+    family: &'static FigureFamily,
     subject: Subject,
     source: OnceLock<Box<dyn Source>>,
 }
@@ -155,7 +155,7 @@ impl Figures {
                     .into_iter()
                     .map(|subject| LazyFigure {
                         name: FigureName {
-                            id: format!("{}:{}", family.word, subject.name),
+                            id: format!("{}:{}", family.id_prefix, subject.name),
                             title: subject.title.clone(),
                         },
                         family,
@@ -179,10 +179,10 @@ impl Figures {
     ) -> Option<(&FigureName, &dyn Source)> {
         let figure = self.0.iter().find(|offered| offered.name.matches(id))?;
         // Tracing needs a finished run that can be simulated again.
-        if figure.family.word == request::FAMILY.word {
+        if figure.family.id_prefix == request::FAMILY.id_prefix {
             recording.seed()?;
         }
-        let prepare = || (figure.family.prepare)(plan, recording, &figure.subject);
+        let prepare = || (figure.family.build_source)(plan, recording, &figure.subject);
         Some((&figure.name, &**figure.source.get_or_init(prepare)))
     }
 
@@ -217,14 +217,14 @@ impl Figures {
         };
         let (body, mut description) = source.at(&cursor);
         let mut drawing = source.draw(&cursor, &body);
-        transmissions::complete(&cursor, &mut drawing);
+        transmissions::add_message_details(&cursor, &mut drawing);
         let processes = &moment.plan.shape.topology.processes;
         let shows_cursor = axis::shows_cursor(&drawing);
         for lane in &mut drawing.lanes {
             if shows_cursor
                 && let Some(process) = processes.iter().position(|process| process.name == lane.id)
             {
-                lane.name.style = system::cards::status(moment, process as u32).0.style;
+                lane.name.style = system::cards::fault_status(moment, process as u32).0.style;
             }
         }
         // Lanes follow one operation, which need not be the one that the body describes.

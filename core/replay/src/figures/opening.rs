@@ -9,6 +9,10 @@ use super::{DIAGRAM, system};
 pub fn opening_figure(document: &Document) -> &str {
     let count = |key: &str| Some(document.get(key)?.as_object()?.len());
     let fits = count("workload") > Some(0) && count("nodes") <= Some(system::graph::MAX_NODES);
-    let named = document.get("story.figure").and_then(|id| id.as_str());
-    named.unwrap_or(if fits { system::FAMILY.word } else { DIAGRAM })
+    let story_figure = document.get("story.figure").and_then(|id| id.as_str());
+    story_figure.unwrap_or(if fits {
+        system::FAMILY.id_prefix
+    } else {
+        DIAGRAM
+    })
 }

@@ -33,10 +33,10 @@ impl Transit {
     }
 
     pub(super) fn arrow(&self, axis: &Axis, label: Label, [from, to]: [u32; 2]) -> Arrow {
-        let bar = label.during(axis.x(self.sent), axis.x(self.arrives));
+        let bar = label.bar_over(axis.x_at(self.sent), axis.x_at(self.arrives));
         Arrow {
             is_lost: self.is_lost,
-            ..bar.between(from, to)
+            ..bar.arrow_between(from, to)
         }
     }
 }
@@ -115,21 +115,21 @@ impl Traffic {
     }
 
     /// The transmissions between two processes that start in a closed time range.
-    pub(super) fn sent(&self, ends: [u32; 2], range: (Instant, Instant)) -> &[Transit] {
+    pub(super) fn sent_between(&self, ends: [u32; 2], range: (Instant, Instant)) -> &[Transit] {
         let link = self
             .0
             .binary_search_by_key(&ends, |transits| transits[0].ends);
-        link.map_or(&[], |link| during(&self.0[link], range))
+        link.map_or(&[], |link| sent_during(&self.0[link], range))
     }
 
     /// The first transmission of one of these kinds that starts in a closed time range.
-    pub(super) fn first(
+    pub(super) fn first_sent(
         &self,
         ends: [u32; 2],
         kinds: &[MessageKind],
         range: (Instant, Instant),
     ) -> Option<Transit> {
-        let mut sent = self.sent(ends, range).iter();
+        let mut sent = self.sent_between(ends, range).iter();
         sent.find(|transit| kinds.contains(&transit.kind)).copied()
     }
 
@@ -140,7 +140,7 @@ impl Traffic {
         kinds: &[MessageKind],
         range: (Instant, Instant),
     ) -> Option<Transit> {
-        let sent = self.sent(ends, range).iter();
+        let sent = self.sent_between(ends, range).iter();
         let arrived = sent.filter(|transit| {
             kinds.contains(&transit.kind) && !transit.is_lost && transit.arrives <= range.1
         });
@@ -148,10 +148,13 @@ impl Traffic {
     }
 
     /// The attempts of a client request at the store, and their responses.
-    pub(super) fn of_request(&self, recording: &Recording, request: u32) -> Vec<Transit> {
+    pub(super) fn request_transits(&self, recording: &Recording, request: u32) -> Vec<Transit> {
         let operation = &recording.operations[request as usize];
         let range = (operation.arrived, operation.completed);
-        let transits = self.0.iter().flat_map(|transits| during(transits, range));
+        let transits = self
+            .0
+            .iter()
+            .flat_map(|transits| sent_during(transits, range));
         transits
             .filter(|transit| transit.request == request)
             .copied()
@@ -159,7 +162,7 @@ impl Traffic {
     }
 }
 
-fn during(transits: &[Transit], (from, to): (Instant, Instant)) -> &[Transit] {
+fn sent_during(transits: &[Transit], (from, to): (Instant, Instant)) -> &[Transit] {
     let later = &transits[transits.partition_point(|transit| transit.sent < from)..];
     &later[..later.partition_point(|transit| transit.sent <= to)]
 }

@@ -16,13 +16,13 @@ const MAX_ENTRIES: usize = 50_000;
 const MAX_CANDIDATES: usize = 64;
 
 /// The number of messages listed on each side of the cursor, because the reader may step faster than figures are drawn.
-const NEIGHBOURS: usize = 3;
+const MESSAGES_PER_SIDE: usize = 3;
 
 /// A message as the trace records it.
 #[derive(Clone, Copy)]
 struct Transmission {
     link: u32,
-    ends: [u32; 2],
+    endpoints: [u32; 2],
     kind: MessageKind,
     request: u32,
     attempt: u16,
@@ -44,10 +44,10 @@ impl Transmission {
         else {
             return None;
         };
-        let ends = ends(plan, link);
+        let ends = link_endpoints(plan, link);
         (ends[0] != ends[1]).then_some(Self {
             link,
-            ends,
+            endpoints: ends,
             kind,
             request,
             attempt,
@@ -56,8 +56,8 @@ impl Transmission {
         })
     }
 
-    fn stop(&self) -> Instant {
-        message::stop(self.ends, self.sent, self.arrives)
+    fn cursor_stop(&self) -> Instant {
+        message::mid_flight_time(self.endpoints, self.sent, self.arrives)
     }
 
     fn message(&self, cursor: &Cursor<'_>, is_cluster: bool) -> Message {
@@ -66,7 +66,8 @@ impl Transmission {
         } else {
             self.kind.word()
         };
-        let mut message = Message::new(cursor.plan, name, self.ends, (self.sent, self.arrives));
+        let mut message =
+            Message::new(cursor.plan, name, self.endpoints, (self.sent, self.arrives));
         message.request = Focus::request(cursor.recording, self.request).filter(|_| !is_cluster);
         match message.request {
             Some(_) => message.meaning(format!("It belongs to request #{}.", self.request)),
@@ -75,13 +76,13 @@ impl Transmission {
     }
 }
 
-fn ends(plan: &Plan, link: u32) -> [u32; 2] {
+fn link_endpoints(plan: &Plan, link: u32) -> [u32; 2] {
     let link = &plan.shape.topology.links[link as usize];
     [link.from, link.to]
 }
 
 /// The entries of a time range, including both ends.
-fn entries(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
+fn entries_between(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
     let later = &recording.entries[recording.entries.partition_point(|entry| entry.at < from)..];
     &later[..later
         .partition_point(|entry| entry.at <= to)
@@ -89,8 +90,8 @@ fn entries(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
 }
 
 /// The first message that is sent on a link at an instant.
-pub(super) fn sent_on(cursor: &Cursor<'_>, link: u32, at: Instant) -> Option<Message> {
-    let mut sent = entries(cursor.recording, at, at)
+pub(super) fn message_sent_on(cursor: &Cursor<'_>, link: u32, at: Instant) -> Option<Message> {
+    let mut sent = entries_between(cursor.recording, at, at)
         .iter()
         .filter_map(|entry| Transmission::of(cursor.plan, entry));
     Some(sent.find(|sent| sent.link == link)?.message(cursor, false))
@@ -98,17 +99,17 @@ pub(super) fn sent_on(cursor: &Cursor<'_>, link: u32, at: Instant) -> Option<Mes
 
 /// True if `id` names a process or its node.
 fn names_process(plan: &Plan, id: &str, process: u32) -> bool {
-    let rest = plan.shape.topology.processes[process as usize]
+    let name_suffix = plan.shape.topology.processes[process as usize]
         .name
         .strip_prefix(id);
-    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+    name_suffix.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
-pub(super) fn complete(cursor: &Cursor<'_>, drawing: &mut Drawing) {
+pub(super) fn add_message_details(cursor: &Cursor<'_>, drawing: &mut Drawing) {
     for index in 0..drawing.tokens.len() {
         let token = &drawing.tokens[index];
         if token.message.is_none() && token.is_on_wire && token.attempt > 0 {
-            drawing.tokens[index].message = of_request_token(cursor, drawing, token);
+            drawing.tokens[index].message = token_message(cursor, drawing, token);
         }
     }
     if drawing.messages.is_empty() {
@@ -120,28 +121,32 @@ pub(super) fn complete(cursor: &Cursor<'_>, drawing: &mut Drawing) {
         );
     }
     if drawing.messages.is_empty() {
-        drawing.messages = around_cursor(cursor, drawing);
+        drawing.messages = messages_around_cursor(cursor, drawing);
     }
-    let tokens = drawing.tokens.iter_mut().map(|token| &mut token.message);
-    let arrows = drawing.arrows.iter_mut().map(|arrow| &mut arrow.message);
-    for message in tokens.chain(arrows).flatten().chain(&mut drawing.messages) {
+    let token_messages = drawing.tokens.iter_mut().map(|token| &mut token.message);
+    let arrow_messages = drawing.arrows.iter_mut().map(|arrow| &mut arrow.message);
+    for message in token_messages
+        .chain(arrow_messages)
+        .flatten()
+        .chain(&mut drawing.messages)
+    {
         message.delivery = delivery(cursor, message);
     }
 }
 
 fn delivery(cursor: &Cursor<'_>, message: &Message) -> Delivery {
     let (plan, recording) = (cursor.plan, cursor.recording);
-    let is_loss = |entry: &Entry| matches!(entry.what, What::Lost { link, .. } if ends(plan, link) == message.ends);
-    if entries(recording, message.arrives, message.arrives)
+    let is_loss = |entry: &Entry| matches!(entry.what, What::Lost { link, .. } if link_endpoints(plan, link) == message.ends);
+    if entries_between(recording, message.arrives, message.arrives)
         .iter()
         .any(is_loss)
     {
         return Delivery::Lost;
     }
-    let Some(sent) = entries(recording, message.sent, message.sent)
+    let Some(sent) = entries_between(recording, message.sent, message.sent)
         .iter()
         .filter_map(|entry| Transmission::of(plan, entry))
-        .find(|sent| (sent.ends, sent.arrives) == (message.ends, message.arrives))
+        .find(|sent| (sent.endpoints, sent.arrives) == (message.ends, message.arrives))
     else {
         return Delivery::Untraced;
     };
@@ -156,11 +161,11 @@ fn delivery(cursor: &Cursor<'_>, message: &Message) -> Delivery {
 }
 
 /// The messages of a client request until it completes.
-fn of_request(cursor: &Cursor<'_>, id: u32) -> Vec<Transmission> {
+fn request_transmissions(cursor: &Cursor<'_>, id: u32) -> Vec<Transmission> {
     let Some(request) = cursor.recording.operations.get(id as usize) else {
         return Vec::new();
     };
-    entries(cursor.recording, request.arrived, request.completed)
+    entries_between(cursor.recording, request.arrived, request.completed)
         .iter()
         .filter(|entry| matches!(entry.what, What::Sent { request, .. } if request == id))
         .filter_map(|entry| Transmission::of(cursor.plan, entry))
@@ -169,7 +174,7 @@ fn of_request(cursor: &Cursor<'_>, id: u32) -> Vec<Transmission> {
 }
 
 /// The message that a request on a wire stands for. During playback, the token is slower than its message.
-fn of_request_token(cursor: &Cursor<'_>, drawing: &Drawing, token: &Token) -> Option<Message> {
+fn token_message(cursor: &Cursor<'_>, drawing: &Drawing, token: &Token) -> Option<Message> {
     let path = &drawing.wires.get(token.place as usize)?.path;
     let cards = match token.way {
         [Stop::Exit, Stop::Entrance] => [*path.first()?, *path.last()?],
@@ -181,41 +186,43 @@ fn of_request_token(cursor: &Cursor<'_>, drawing: &Drawing, token: &Token) -> Op
             names_process(
                 cursor.plan,
                 &drawing.cards[cards[end] as usize].id,
-                sent.ends[end],
+                sent.endpoints[end],
             )
         })
     };
-    let sent = of_request(cursor, token.serial)
+    let sent = request_transmissions(cursor, token.serial)
         .into_iter()
         .filter(is_on_wire)
         .min_by_key(|sent| {
             (
                 u32::from(sent.attempt) != token.attempt,
-                sent.stop().0.abs_diff(cursor.at.0),
+                sent.cursor_stop().0.abs_diff(cursor.at.0),
             )
         })?;
     Some(sent.message(cursor, false))
 }
 
 /// The messages next to the cursor between the cards, or between any processes. A followed request hides the others while it lasts.
-fn around_cursor(cursor: &Cursor<'_>, drawing: &Drawing) -> Vec<Message> {
+fn messages_around_cursor(cursor: &Cursor<'_>, drawing: &Drawing) -> Vec<Message> {
     let has_card = |process: &u32| {
         drawing
             .cards
             .iter()
             .any(|card| names_process(cursor.plan, &card.id, *process))
     };
-    let is_drawn = |sent: &Transmission| drawing.cards.is_empty() || sent.ends.iter().all(has_card);
-    let followed = drawing
+    let is_drawn =
+        |sent: &Transmission| drawing.cards.is_empty() || sent.endpoints.iter().all(has_card);
+    let focused_request = drawing
         .focus
         .and_then(|focus| focus.request)
         .filter(|_| !drawing.is_cluster);
-    let mut found = followed.map_or_else(Vec::new, |id| of_request(cursor, id));
-    found.retain(is_drawn);
-    let hidden_range = found
+    let mut transmissions =
+        focused_request.map_or_else(Vec::new, |id| request_transmissions(cursor, id));
+    transmissions.retain(is_drawn);
+    let hidden_range = transmissions
         .first()
-        .zip(found.last())
-        .map(|(first, last)| first.stop()..=last.stop());
+        .zip(transmissions.last())
+        .map(|(first, last)| first.cursor_stop()..=last.cursor_stop());
     let mut search = |entries: &mut dyn Iterator<Item = &Entry>| {
         let others = entries
             .take(MAX_ENTRIES)
@@ -223,17 +230,18 @@ fn around_cursor(cursor: &Cursor<'_>, drawing: &Drawing) -> Vec<Message> {
             .filter(|sent| {
                 hidden_range
                     .as_ref()
-                    .is_none_or(|range| !range.contains(&sent.stop()))
+                    .is_none_or(|range| !range.contains(&sent.cursor_stop()))
                     && is_drawn(sent)
             });
-        found.extend(others.take(MAX_CANDIDATES));
+        transmissions.extend(others.take(MAX_CANDIDATES));
     };
     let (past, future) = cursor.recording.entries.split_at(cursor.state.applied);
     search(&mut past.iter().rev());
     search(&mut future.iter());
-    sort::by_key(&mut found, |sent| sent.stop().0);
-    let next = found.partition_point(|sent| sent.stop() < cursor.at);
-    found[next.saturating_sub(NEIGHBOURS)..found.len().min(next + NEIGHBOURS + 1)]
+    sort::by_key(&mut transmissions, |sent| sent.cursor_stop().0);
+    let next = transmissions.partition_point(|sent| sent.cursor_stop() < cursor.at);
+    transmissions[next.saturating_sub(MESSAGES_PER_SIDE)
+        ..transmissions.len().min(next + MESSAGES_PER_SIDE + 1)]
         .iter()
         .map(|sent| sent.message(cursor, drawing.is_cluster))
         .collect()

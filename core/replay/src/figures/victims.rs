@@ -8,9 +8,9 @@ use netsplit_scenario::internal::cause::{Cause, Harm, Part, Place, words};
 
 /// The requests that suffered a harm at one store, sorted by id.
 #[derive(Debug, Default)]
-pub(super) struct Victims(Vec<Part>);
+pub(super) struct HarmedRequests(Vec<Part>);
 
-impl Victims {
+impl HarmedRequests {
     /// `store` is the store's first process. An unfinished run has no known victims.
     pub(super) fn new((plan, recording): (&Plan, &Recording), harm: Harm, store: u32) -> Self {
         if recording.seed().is_none() {
@@ -31,7 +31,7 @@ impl Victims {
 }
 
 /// An effect, followed by its cause if that is known: `Aborted: Shard 1 is down`.
-pub(super) fn explained(plan: &Plan, effect: &str, cause: Option<Cause>) -> String {
+pub(super) fn effect_with_cause(plan: &Plan, effect: &str, cause: Option<Cause>) -> String {
     let clause = cause.and_then(|cause| {
         let phrase = words::protocols::clause(cause.mechanism)?;
         Some(words::locate(phrase, cause.place, true, &plan.shape))

@@ -27,7 +27,7 @@ use crate::figures::episode::Episode;
 use crate::figures::{Figure, FigureName, Figures};
 use impairment::RouteLinks;
 use netsplit_scenario::evaluation;
-use retries::{Repeat, Window};
+use retries::{RepeatKind, RetryWindow};
 
 /// The number of trace entries between two keyframes.
 const KEYFRAME_INTERVAL: usize = 2048;
@@ -40,7 +40,7 @@ pub struct Replay {
     /// State tables, each with its node; built on first use.
     tables: OnceLock<Vec<(u32, Box<dyn NodeTable>)>>,
     figures: Figures,
-    pub(crate) causes: OnceLock<Vec<RequestCause>>,
+    pub(crate) request_causes: OnceLock<Vec<RequestCause>>,
     keyframes: Vec<State>,
 }
 
@@ -51,14 +51,14 @@ impl Clone for Replay {
             recording: Arc::clone(&self.recording),
             tables: OnceLock::new(),
             figures: Figures::of(&self.plan),
-            causes: self.causes.clone(),
+            request_causes: self.request_causes.clone(),
             keyframes: self.keyframes.clone(),
         }
     }
 }
 
 /// The tables of every node.
-fn tables(plan: &Plan, recording: &Recording) -> Vec<(u32, Box<dyn NodeTable>)> {
+fn build_tables(plan: &Plan, recording: &Recording) -> Vec<(u32, Box<dyn NodeTable>)> {
     let nodes = 0..plan.shape.topology.nodes.len() as u32;
     let tables_of_node = |node| {
         let table_builders = evaluation::all().flat_map(|observer| observer.tables);
@@ -81,7 +81,7 @@ impl Replay {
         Self {
             tables: OnceLock::new(),
             figures: Figures::of(&plan),
-            causes: OnceLock::new(),
+            request_causes: OnceLock::new(),
             plan,
             recording,
             keyframes,
@@ -111,7 +111,7 @@ impl Replay {
         Self {
             tables: OnceLock::new(),
             figures: Figures::of(plan),
-            causes: OnceLock::new(),
+            request_causes: OnceLock::new(),
             plan: Arc::clone(plan),
             recording: Arc::clone(recording),
             keyframes: vec![State::start(plan)],
@@ -123,7 +123,7 @@ impl Replay {
     pub fn state_tables(&self, at: Instant, node: u32) -> Vec<StateTable> {
         let all_tables = self
             .tables
-            .get_or_init(|| tables(&self.plan, &self.recording));
+            .get_or_init(|| build_tables(&self.plan, &self.recording));
         let node_tables = all_tables.iter().filter(|(owner, _)| *owner == node);
         self.with_moment(at, |moment| {
             node_tables.map(|(_, table)| table.at(moment)).collect()
@@ -138,7 +138,7 @@ impl Replay {
     /// The data of a figure at `at`. `id` is a full id such as `consensus:db`, or a family such as `consensus`, which
     /// selects that family's first figure.
     pub fn figure(&self, id: &str, at: Instant) -> Option<Figure> {
-        let causes = self.causes.get().map_or(&[][..], Vec::as_slice);
+        let causes = self.request_causes.get().map_or(&[][..], Vec::as_slice);
         self.with_moment(at, |moment| self.figures.at(id, moment, causes))
     }
 
@@ -158,7 +158,7 @@ impl Replay {
     }
 
     fn with_moment<T>(&self, at: Instant, callback: impl FnOnce(&Moment<'_>) -> T) -> T {
-        let state = self.state(at);
+        let state = self.state_at(at);
         let conditions = self.plan.conditions(
             |fault| state.active[fault],
             &self.recording.resolved_targets,
@@ -179,7 +179,7 @@ impl Replay {
             conditions,
             ..
         } = *moment;
-        let (links, window) = (self.links(conditions), OnceCell::new());
+        let (links, window) = (self.route_links(conditions), OnceCell::new());
         Frame {
             at: at.as_secs(),
             window: Course::of(&self.recording).window().as_secs(),
@@ -187,7 +187,7 @@ impl Replay {
                 .map(|process| process_frame(moment, process))
                 .collect(),
             routes: (0..self.plan.shape.routes.len())
-                .map(|index| self.route(moment, &links[index], index, &window))
+                .map(|index| self.route_frame(moment, &links[index], index, &window))
                 .collect(),
             messages: state
                 .flights
@@ -218,7 +218,7 @@ impl Replay {
         partitioned_links.map(|(index, _)| index as u32).collect()
     }
 
-    fn state(&self, at: Instant) -> State {
+    fn state_at(&self, at: Instant) -> State {
         let entries = &self.recording.entries;
         let entry_count = entries.partition_point(|entry| entry.at <= at);
         let keyframe_index = (entry_count / KEYFRAME_INTERVAL).min(self.keyframes.len() - 1);
@@ -230,7 +230,7 @@ impl Replay {
     }
 
     /// The combined link condition of each route.
-    fn links(&self, conditions: &Conditions) -> Vec<RouteLinks> {
+    fn route_links(&self, conditions: &Conditions) -> Vec<RouteLinks> {
         let shape = &self.plan.shape;
         let mut routes = vec![RouteLinks::default(); shape.routes.len()];
         let links = shape.topology.links.iter().zip(&conditions.links);
@@ -241,32 +241,35 @@ impl Replay {
         routes
     }
 
-    fn route(
+    fn route_frame(
         &self,
         moment: &Moment<'_>,
         links: &RouteLinks,
         index: usize,
-        window: &OnceCell<Window>,
+        window: &OnceCell<RetryWindow>,
     ) -> RouteFrame {
         let series = &self.recording.routes[index];
-        let course = Course::of(&self.recording);
-        let position = course.before(moment.at);
-        let sum = |counts: &[u32]| course.sum(position, |bin| u64::from(counts[bin]));
+        let time_bins = Course::of(&self.recording);
+        let position = time_bins.before(moment.at);
+        let window_sum = |counts: &[u32]| time_bins.sum(position, |bin| u64::from(counts[bin]));
         let zero_if_nan = |value: f64| if value.is_nan() { 0.0 } else { value };
         let retry_badge = || {
-            let failures = sum(&series.failures);
-            Repeat::on(&self.plan, index)
-                .filter(|repeat| *repeat != Repeat::Hedge && failures > 0.0)?;
+            let failures = window_sum(&series.failures);
+            RepeatKind::for_route(&self.plan, index)
+                .filter(|repeat| *repeat != RepeatKind::Hedge && failures > 0.0)?;
             window
-                .get_or_init(|| Window::before(moment))
-                .mark(index, failures)
+                .get_or_init(|| RetryWindow::before(moment))
+                .retry_badge(index, failures)
         };
         RouteFrame {
             rate: zero_if_nan(ratio(
-                sum(&series.attempts),
-                course.time_before(position) / 1e9,
+                window_sum(&series.attempts),
+                time_bins.time_before(position) / 1e9,
             )),
-            failed: zero_if_nan(ratio(sum(&series.failures), sum(&series.ended))),
+            failed: zero_if_nan(ratio(
+                window_sum(&series.failures),
+                window_sum(&series.ended),
+            )),
             cut: links.cut(),
             mark: evaluation::all()
                 .flat_map(|observer| observer.route_marks)
@@ -316,17 +319,17 @@ fn utilisation(moment: &Moment<'_>, process: u32) -> f64 {
     let Some(capacity) = Capacity::of(moment.plan, node) else {
         return 0.0;
     };
-    let course = Course::of(moment.recording);
-    let position = course.before(moment.at);
+    let time_bins = Course::of(moment.recording);
+    let position = time_bins.before(moment.at);
     let bins = &moment.recording.processes[process as usize].bins;
-    let busy_time = course.sum(position, |bin| bins[bin].slot_area);
-    let busy_ratio = capacity.utilisation(busy_time, 1, course.range_before(position));
+    let busy_time = time_bins.sum(position, |bin| bins[bin].slot_area);
+    let busy_ratio = capacity.utilisation(busy_time, 1, time_bins.range_before(position));
     busy_ratio.unwrap_or(0.0)
 }
 
 /// Combines two badges of a process, keeping the worse tone.
 fn merge_marks(first: Mark, second: &Mark) -> Mark {
-    let rank = |tone: Tone| match tone {
+    let severity = |tone: Tone| match tone {
         Tone::Plain => 0,
         Tone::Good => 1,
         Tone::Busy => 2,
@@ -335,7 +338,7 @@ fn merge_marks(first: Mark, second: &Mark) -> Mark {
     Mark {
         letter: first.letter + &second.letter,
         says: format!("{}, {}", first.says, second.says),
-        tone: if rank(first.tone) < rank(second.tone) {
+        tone: if severity(first.tone) < severity(second.tone) {
             second.tone
         } else {
             first.tone
@@ -346,11 +349,11 @@ fn merge_marks(first: Mark, second: &Mark) -> Mark {
 /// A message in flight at a moment.
 fn flight_at(flight: &FlightState, at: Instant) -> Flight {
     let elapsed = (at - flight.sent).0 as f64;
-    let transit = (flight.arrives - flight.sent).0 as f64;
+    let transit_nanos = (flight.arrives - flight.sent).0 as f64;
     Flight {
         link: flight.link,
-        progress: if transit > 0.0 {
-            (elapsed / transit).clamp(0.0, 1.0)
+        progress: if transit_nanos > 0.0 {
+            (elapsed / transit_nanos).clamp(0.0, 1.0)
         } else {
             1.0
         },

@@ -9,16 +9,16 @@ use netsplit_engine::vocabulary::MessageKind;
 
 /// Whether a call's additional attempts are retries or hedges.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Repeat {
+pub(crate) enum RepeatKind {
     Retry,
     Hedge,
     /// The call has both policies, and the trace does not tell them apart.
     Either,
 }
 
-impl Repeat {
+impl RepeatKind {
     /// The kind of additional attempts made on `route`; `None` if its calls make only one attempt each.
-    pub(crate) fn on(plan: &Plan, route: usize) -> Option<Self> {
+    pub(crate) fn for_route(plan: &Plan, route: usize) -> Option<Self> {
         let policies = || plan.settings.iter().map(|settings| &settings.routes[route]);
         let has_retries = policies().any(|policy| policy.retry.attempts > 1);
         match (has_retries, policies().any(|policy| policy.hedge.is_some())) {
@@ -41,7 +41,7 @@ impl Repeat {
 }
 
 /// The trace of a time range.
-pub(super) fn entries(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
+pub(super) fn entries_between(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
     let entries = &recording.entries;
     let [from, to] = [from, to.max(from)].map(|at| entries.partition_point(|entry| entry.at < at));
     &entries[from..to]
@@ -62,38 +62,38 @@ pub(super) fn repeated_route(plan: &Plan, entry: &Entry) -> Option<usize> {
 }
 
 /// Retry counts and request outcomes in the trailing window over which rates are measured.
-pub(crate) struct Window {
+pub(crate) struct RetryWindow {
     /// The number of retries and hedges sent on each route.
-    repeats: Vec<u32>,
+    repeats_by_route: Vec<u32>,
     /// True if requests completed, and all of them succeeded. False if the trace is sampled.
     pub(crate) all_succeeded: bool,
 }
 
-impl Window {
+impl RetryWindow {
     pub(crate) fn before(moment: &Moment<'_>) -> Self {
-        let course = Course::of(moment.recording);
-        let (from, to) = course.range_before(course.before(moment.at));
-        let mut repeats = vec![0; moment.plan.shape.routes.len()];
+        let time_bins = Course::of(moment.recording);
+        let (from, to) = time_bins.range_before(time_bins.before(moment.at));
+        let mut repeats_by_route = vec![0; moment.plan.shape.routes.len()];
         let (mut any_succeeded, mut any_failed) = (false, false);
-        for entry in entries(moment.recording, from, to) {
+        for entry in entries_between(moment.recording, from, to) {
             if let Some(route) = repeated_route(moment.plan, entry) {
-                repeats[route] += 1;
+                repeats_by_route[route] += 1;
             } else if let What::Completed { outcome, .. } = entry.what {
                 any_succeeded |= outcome.is_success();
                 any_failed |= !outcome.is_success();
             }
         }
         Self {
-            repeats,
+            repeats_by_route,
             all_succeeded: any_succeeded && !any_failed && moment.plan.tracing.share >= 1.0,
         }
     }
 
     /// The badge of a route that retries. Its tone is `Busy` if the retries hide the route's `failures` from the clients.
-    pub(super) fn mark(&self, route: usize, failures: f64) -> Option<Mark> {
+    pub(super) fn retry_badge(&self, route: usize, failures: f64) -> Option<Mark> {
         /// The minimum ratio of retries to failures. It is below 1 because a failure's retry may fall into the next window.
         const MIN_RETRY_RATIO: f64 = 0.9;
-        let repeats = f64::from(self.repeats[route]);
+        let repeats = f64::from(self.repeats_by_route[route]);
         if repeats == 0.0 {
             return None;
         }

@@ -9,14 +9,15 @@ use netsplit_engine::vocabulary::Status;
 /// True while a crash at time zero keeps a process from starting.
 pub(crate) fn is_unstarted(moment: &Moment<'_>, process: u32) -> bool {
     let faults = moment.plan.faults.iter().zip(&moment.state.active);
-    let mut active = faults.filter(|(fault, active)| **active && fault.from == Instant::ZERO);
-    active.any(|(fault, _)| {
+    let mut initial_faults =
+        faults.filter(|(fault, active)| **active && fault.from == Instant::ZERO);
+    initial_faults.any(|(fault, _)| {
         matches!(fault.effect, Some(Effect::Crash)) && fault.processes.contains(&process)
     })
 }
 
 /// True if a rollout targets the process. Such a process is a spare while a crash at time zero keeps it from starting.
-pub(crate) fn is_rolled_out(plan: &Plan, process: u32) -> bool {
+pub(crate) fn is_rollout_target(plan: &Plan, process: u32) -> bool {
     plan.faults.iter().any(|fault| {
         matches!(fault.turns, Some(Turns::Rollout(_))) && fault.processes.contains(&process)
     })
@@ -25,7 +26,9 @@ pub(crate) fn is_rolled_out(plan: &Plan, process: u32) -> bool {
 /// The status of a process as pictures show it. A process that only a rollout would start is a spare, and so is absent.
 pub(crate) fn shown_status(moment: &Moment<'_>, process: u32) -> Status {
     match moment.status(process) {
-        Status::Crashed if is_unstarted(moment, process) && is_rolled_out(moment.plan, process) => {
+        Status::Crashed
+            if is_unstarted(moment, process) && is_rollout_target(moment.plan, process) =>
+        {
             Status::Absent
         }
         status => status,

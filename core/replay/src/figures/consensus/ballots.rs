@@ -8,8 +8,8 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{BallotId, DecreeChange, MessageKind, Observed};
 use netsplit_machines::consensus::paxos::Parameters;
 
-use super::sequence::Sequence;
-use super::{Caption, Consensus, Event, Member, Timeline, elapsed, fraction};
+use super::sequence::BallotDiagram;
+use super::{Caption, Consensus, Event, Member, Timeline, format_elapsed, time_fraction};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Lane, Style};
 use crate::figures::episode::Episode;
@@ -23,7 +23,7 @@ use netsplit_scenario::internal::Decrees;
 const TIMELINE_BALLOTS: usize = 4;
 
 #[derive(Debug)]
-pub(super) struct Ballots {
+pub(super) struct BallotHistory {
     pub processes: Range<u32>,
     pub acceptors: u32,
     /// The time after which a proposer gives up a ballot.
@@ -40,19 +40,19 @@ pub(super) struct Ballots {
 #[derive(Clone, Debug)]
 pub(super) struct Slot {
     pub started: Instant,
-    pub steps: Vec<Step>,
+    pub steps: Vec<BallotEvent>,
     /// The positions of the steps that start a ballot.
     pub ballots: Vec<usize>,
     /// The acceptance that completed the first majority.
-    pub chosen: Option<Step>,
+    pub chosen: Option<BallotEvent>,
     /// The promises and acceptances, sorted by ballot. In a livelock, `steps` is too long to scan for every frame.
-    pub votes: Vec<Step>,
+    pub votes: Vec<BallotEvent>,
     /// The acceptances, in the order of time.
-    pub acceptances: Vec<Step>,
+    pub acceptances: Vec<BallotEvent>,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Step {
+pub(super) struct BallotEvent {
     /// When the step became durable.
     pub at: Instant,
     /// When the process took the step. An acceptor rejects lower ballots while its promise still waits for the disk.
@@ -64,10 +64,10 @@ pub(super) struct Step {
 
 impl Slot {
     /// Dates each promise and acceptance to the arrival of its request, and indexes them.
-    fn date_votes(&mut self, traffic: &Traffic, processes: &Range<u32>) {
+    fn backdate_votes(&mut self, traffic: &Traffic, processes: &Range<u32>) {
         // By member: the ballots that it has started, and the time of its last step.
         let (mut starts, mut last_step_times) = (
-            vec![Vec::<Step>::new(); processes.len()],
+            vec![Vec::<BallotEvent>::new(); processes.len()],
             vec![Instant::ZERO; processes.len()],
         );
         for step in &mut self.steps {
@@ -81,7 +81,7 @@ impl Slot {
                 let start = starts[proposer as usize]
                     .iter()
                     .rfind(|start| start.ballot == step.ballot)?;
-                traffic.first(
+                traffic.first_sent(
                     [proposer, step.member].map(|end| processes.start + end),
                     &[kind],
                     (start.at, step.at),
@@ -95,19 +95,20 @@ impl Slot {
                 starts[member].push(*step);
             }
             self.votes.extend(kind.map(|_| *step));
-            self.acceptances.extend(step.value().map(|_| *step));
+            self.acceptances
+                .extend(step.accepted_value().map(|_| *step));
         }
         netsplit_base::sort::by_key(&mut self.votes, |vote| vote.ballot);
     }
 
     /// The number of ballots that have started by an instant.
-    pub(super) fn ballots_by(&self, at: Instant) -> usize {
+    pub(super) fn ballots_started_by(&self, at: Instant) -> usize {
         self.ballots
             .partition_point(|start| self.steps[*start].at <= at)
     }
 }
 
-impl Ballots {
+impl BallotHistory {
     pub(super) fn new(
         plan: &Plan,
         recording: &Recording,
@@ -140,7 +141,7 @@ impl Ballots {
                     slot.ballots.push(slot.steps.len());
                     starts[(observation.process - processes.start) as usize].push(observation.at);
                 }
-                slot.steps.push(Step {
+                slot.steps.push(BallotEvent {
                     at: observation.at,
                     taken: observation.at,
                     member: observation.process - processes.start,
@@ -154,7 +155,7 @@ impl Ballots {
         }
         let traffic = Traffic::new(plan, recording, &processes);
         for slot in &mut slots {
-            slot.date_votes(&traffic, &processes);
+            slot.backdate_votes(&traffic, &processes);
         }
         Self {
             traffic,
@@ -177,42 +178,47 @@ impl Ballots {
     }
 
     /// The round, and the number of the proposer that breaks ties: `7.2`.
-    pub(super) fn ballot(&self, ballot: BallotId) -> String {
-        format!("{}.{}", ballot.round(), self.proposer(ballot) + 1)
+    pub(super) fn ballot_label(&self, ballot: BallotId) -> String {
+        format!("{}.{}", ballot.round(), self.proposer_index(ballot) + 1)
     }
 
     /// The position of a ballot's proposer among the proposers.
-    pub(super) fn proposer(&self, ballot: BallotId) -> u32 {
+    pub(super) fn proposer_index(&self, ballot: BallotId) -> u32 {
         let member = ballot.proposer();
         member.checked_sub(self.acceptors).unwrap_or(member)
     }
 
-    fn add_timeline(&self, figure: &mut Consensus, steps: &[Step], chosen: Option<BallotId>) {
-        let is_vote = |step: &&Step| !matches!(step.change, DecreeChange::Learned(_));
+    fn add_timeline(
+        &self,
+        figure: &mut Consensus,
+        steps: &[BallotEvent],
+        chosen: Option<BallotId>,
+    ) {
+        let is_vote = |step: &&BallotEvent| !matches!(step.change, DecreeChange::Learned(_));
         let steps: Vec<_> = steps.iter().filter(is_vote).collect();
         let (Some(first), Some(last)) = (steps.first(), steps.last()) else {
             return;
         };
-        let x = |step: &Step| fraction(first.at, last.at, step.at);
+        let x = |step: &BallotEvent| time_fraction(first.at, last.at, step.at);
         let promised = steps
             .iter()
             .filter(|step| step.change != DecreeChange::Begun);
-        let highest = promised.map(|step| step.ballot).max();
+        let highest_promised = promised.map(|step| step.ballot).max();
         let mut events = Vec::new();
         for step in &steps {
-            let ballot = self.ballot(step.ballot);
+            let ballot = self.ballot_label(step.ballot);
             let (label, tone, note) = match step.change {
                 DecreeChange::Begun if chosen == Some(step.ballot) => {
                     (&*ballot, Tone::Good, "chosen")
                 }
-                DecreeChange::Begun if highest > Some(step.ballot) => {
+                DecreeChange::Begun if highest_promised > Some(step.ballot) => {
                     (&*ballot, Tone::Bad, "preempted")
                 }
                 DecreeChange::Begun => (&*ballot, Tone::Busy, "proposing"),
                 DecreeChange::Promised => ("promise", Tone::Busy, "promised"),
                 _ => ("accept", Tone::Good, "accepted"),
             };
-            let is_start = |earlier: &&&Step| {
+            let is_start = |earlier: &&&BallotEvent| {
                 earlier.change == DecreeChange::Begun && earlier.ballot == step.ballot
             };
             let start = steps.iter().find(is_start);
@@ -230,19 +236,19 @@ impl Ballots {
             (member.vote, member.term) = (note.to_owned(), ballot);
         }
         figure.timeline = Timeline {
-            title: format!("Last ballots: {}", elapsed(first.at, last.at)),
+            title: format!("Last ballots: {}", format_elapsed(first.at, last.at)),
             events,
         };
     }
 }
 
-impl Source for Ballots {
+impl Source for BallotHistory {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let at = moment.at;
         let members = 0..self.processes.len() as u32;
-        let quorum = format!("{} of {} acceptors", self.acceptors / 2 + 1, self.acceptors);
+        let quorum_text = format!("{} of {} acceptors", self.acceptors / 2 + 1, self.acceptors);
         let rule = format!(
-            "A Paxos proposer needs promises from {quorum}, and then the same number of acceptors must accept its value."
+            "A Paxos proposer needs promises from {quorum_text}, and then the same number of acceptors must accept its value."
         );
         let mut figure = Consensus {
             caption: Caption::new(Tone::Plain, "No proposal yet".to_owned(), rule.clone()),
@@ -253,8 +259,9 @@ impl Source for Ballots {
         let slot_number = self.slots.partition_point(|slot| slot.started <= at);
         if let Some(slot) = self.slots[..slot_number].last() {
             let end = slot.steps.partition_point(|step| step.at <= at);
-            let count = slot.ballots_by(at);
-            let start = slot.ballots[count.saturating_sub(TIMELINE_BALLOTS)..count].first();
+            let ballot_count = slot.ballots_started_by(at);
+            let start =
+                slot.ballots[ballot_count.saturating_sub(TIMELINE_BALLOTS)..ballot_count].first();
             let chosen = slot
                 .chosen
                 .filter(|step| step.at <= at)
@@ -266,41 +273,41 @@ impl Source for Ballots {
                     Tone::Good,
                     format!("Slot {slot_number}: value chosen"),
                     format!(
-                        "At least {quorum} accepted the value of ballot {}, so that value is chosen and can never change.",
-                        self.ballot(ballot)
+                        "At least {quorum_text} accepted the value of ballot {}, so that value is chosen and can never change.",
+                        self.ballot_label(ballot)
                     ),
                 ),
-                None if count > TIMELINE_BALLOTS => Caption::new(
+                None if ballot_count > TIMELINE_BALLOTS => Caption::new(
                     Tone::Bad,
-                    format!("Slot {slot_number}: {count} ballots, no value chosen"),
+                    format!("Slot {slot_number}: {ballot_count} ballots, no value chosen"),
                     format!(
-                        "No ballot in the last {} has been accepted by {quorum}. After an acceptor promises a ballot, it rejects all lower-numbered ballots.",
-                        elapsed(slot.started, at)
+                        "No ballot in the last {} has been accepted by {quorum_text}. After an acceptor promises a ballot, it rejects all lower-numbered ballots.",
+                        format_elapsed(slot.started, at)
                     ),
                 ),
                 None => Caption::new(Tone::Busy, format!("Slot {slot_number}: voting"), rule),
             };
         }
-        figure.finish(moment, &self.processes)
+        figure.finish_figure(moment, &self.processes)
     }
 
     fn episode(&self, (_, recording): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
-        let sequence = Sequence::of(self, recording, focus)?;
+        let sequence = BallotDiagram::for_focus(self, recording, focus)?;
         Some(Episode {
-            clutter: sequence.clutter(),
+            clutter: sequence.clutter_penalty(),
             ..sequence.axis.episode(focus)?
         })
     }
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
         let mut drawing = Drawing {
-            callout: Style::Plain.says("No proposal yet"),
+            callout: Style::Plain.label("No proposal yet"),
             ..Drawing::default()
         };
         for (process, rank) in self.processes.clone().zip(0..) {
-            let role = rank + 1 - self.acceptors * u32::from(rank >= self.acceptors);
+            let number_in_role = rank + 1 - self.acceptors * u32::from(rank >= self.acceptors);
             let name = format!(
-                "{} {role}",
+                "{} {number_in_role}",
                 if rank < self.acceptors {
                     "Acceptor"
                 } else {
@@ -314,8 +321,8 @@ impl Source for Ballots {
         }
         let focused = moment
             .focus
-            .and_then(|focus| Sequence::of(self, moment.recording, focus));
-        if let Some(sequence) = focused.or_else(|| Sequence::at(self, moment.example_time())) {
+            .and_then(|focus| BallotDiagram::for_focus(self, moment.recording, focus));
+        if let Some(sequence) = focused.or_else(|| BallotDiagram::at(self, moment.example_time())) {
             sequence.draw(moment, &mut drawing);
         }
         // With proposers on both sides of the acceptors, their messages cross fewer lanes.

@@ -5,23 +5,23 @@ use netsplit_engine::vocabulary::{MessageKind, ReplicaRole};
 use netsplit_scenario::internal::cause::{Delay, Mechanism};
 
 use super::elections::Election;
-use super::leaders::{RECENT, View};
+use super::leaders::{HIGHLIGHT_DURATION, StoreView};
 use super::{Consensus, network};
 use crate::figures::appends::{Append, WritePath};
 use crate::figures::cursor::Cursor;
 use crate::figures::drawing::{Card, Content, Drawing, Label, LogTable, Row, Style};
 use crate::figures::system::cards;
-use crate::figures::victims::explained;
+use crate::figures::victims::effect_with_cause;
 
 /// The number of log indexes shown, and the maximum number of them after the index in focus.
-const COLUMNS: u32 = 10;
+const LOG_COLUMNS: u32 = 10;
 const COLUMNS_AFTER_FOCUS: u32 = 4;
 
 /// The logs scroll by this many indexes at a time, so that a new entry fills an empty cell.
 const SCROLL_STEP: u32 = 4;
 
-struct Cluster<'a> {
-    view: &'a View<'a>,
+struct ClusterPainter<'a> {
+    view: &'a StoreView<'a>,
     cursor: &'a Cursor<'a>,
     state: &'a Consensus,
     /// The election in progress.
@@ -29,40 +29,45 @@ struct Cluster<'a> {
     /// The working leader of the highest term.
     leader: Option<u32>,
     /// The highest index that any replica has committed so far.
-    committed: u32,
+    max_commit_index: u32,
 }
 
-pub(super) fn draw(view: &View<'_>, cursor: &Cursor<'_>, state: &Consensus) -> Drawing {
-    let (store, at, leaders) = (view.store, cursor.at, view.with_role(ReplicaRole::Leader));
-    let leaders = view.all().filter(|replica| leaders >> replica & 1 == 1);
-    let cluster = Cluster {
+pub(super) fn draw(view: &StoreView<'_>, cursor: &Cursor<'_>, state: &Consensus) -> Drawing {
+    let (store, at, leaders) = (view.store, cursor.at, view.role_mask(ReplicaRole::Leader));
+    let leaders = view
+        .replicas()
+        .filter(|replica| leaders >> replica & 1 == 1);
+    let cluster = ClusterPainter {
         view,
         cursor,
         state,
         election: store
             .elections
-            .last(at)
-            .filter(|_| view.with_role(ReplicaRole::Candidate) != 0),
-        leader: leaders.max_by_key(|leader| store.elections.state(*leader, at).term),
-        committed: store.logs.commit_index(at),
+            .latest_started(at)
+            .filter(|_| view.role_mask(ReplicaRole::Candidate) != 0),
+        leader: leaders.max_by_key(|leader| store.elections.state_at(*leader, at).term),
+        max_commit_index: store.logs.commit_index(at),
     };
     let path = cursor
-        .witness()
-        .and_then(|request| store.appends.path(cursor.recording, request, at));
+        .focused_request()
+        .and_then(|request| store.appends.write_path(cursor.recording, request, at));
     let active_write = path.as_ref().filter(|path| cluster.is_in_progress(path));
-    let table = cluster.table(active_write);
+    let table = cluster.log_table(active_write);
     let mut drawing = Drawing {
         callout: cluster.callout(active_write),
         cards: view
-            .all()
-            .map(|replica| cluster.server(replica, table.first))
+            .replicas()
+            .map(|replica| cluster.server_card(replica, table.first))
             .collect(),
         is_cluster: true,
         logs: table,
         ..Drawing::default()
     };
-    let votes: Vec<_> = view.all().map(|voter| cluster.choice(voter)).collect();
-    network::add(&mut drawing, cursor, &store.processes, &votes, active_write);
+    let votes: Vec<_> = view
+        .replicas()
+        .map(|voter| cluster.voted_for(voter))
+        .collect();
+    network::add_to_drawing(&mut drawing, cursor, &store.processes, &votes, active_write);
     // A stuck write has no messages to step through, so the election or catch-up messages are kept instead.
     if let Some(path) =
         active_write.filter(|path| path.committed.since(path.entry.at) < store.max_timeout)
@@ -72,8 +77,8 @@ pub(super) fn draw(view: &View<'_>, cursor: &Cursor<'_>, state: &Consensus) -> D
     drawing
 }
 
-impl Cluster<'_> {
-    fn process(&self, replica: u32) -> u32 {
+impl ClusterPainter<'_> {
+    fn process_of(&self, replica: u32) -> u32 {
         self.view.store.processes.start + replica
     }
 
@@ -88,25 +93,25 @@ impl Cluster<'_> {
     }
 
     /// The candidate that a replica voted for, unless that candidacy has ended.
-    fn choice(&self, voter: u32) -> Option<u32> {
-        let candidates = self.view.with_role(ReplicaRole::Candidate);
+    fn voted_for(&self, voter: u32) -> Option<u32> {
+        let candidates = self.view.role_mask(ReplicaRole::Candidate);
         self.election?
-            .choice(voter, self.cursor.at)
+            .voted_for(voter, self.cursor.at)
             .filter(|choice| candidates >> choice & 1 == 1)
     }
 
     /// The votes that have reached a candidate, and its own.
-    fn votes(&self, election: &Election, candidate: u32) -> u32 {
+    fn votes_received(&self, election: &Election, candidate: u32) -> u32 {
         let (traffic, kinds) = (
             &self.view.store.appends.traffic,
             [MessageKind::Granted, MessageKind::Promise],
         );
         let granted = election
-            .ballots
+            .vote_events
             .iter()
             .filter(|ballot| ballot.candidate == candidate && ballot.granted);
         let arrived = granted.filter(|ballot| {
-            let ends = [ballot.voter, candidate].map(|replica| self.process(replica));
+            let ends = [ballot.voter, candidate].map(|replica| self.process_of(replica));
             traffic
                 .last_arrived(ends, &kinds, (ballot.at, self.cursor.at))
                 .is_some()
@@ -119,16 +124,16 @@ impl Cluster<'_> {
     }
 
     fn entry(&self, replica: u32, index: u32) -> Option<Append> {
-        let latest = self
-            .view
-            .store
-            .appends
-            .latest(self.process(replica), index, self.cursor.at);
+        let latest =
+            self.view
+                .store
+                .appends
+                .latest_append(self.process_of(replica), index, self.cursor.at);
         latest.filter(|_| index <= self.state.members[replica as usize].last_index)
     }
 
     /// The replicas whose logs hold an entry.
-    fn holders(&self, entry: Append) -> u16 {
+    fn replicas_with_entry(&self, entry: Append) -> u16 {
         self.view.mask_of(|replica| {
             self.entry(replica, entry.index)
                 .is_some_and(|held| held.term == entry.term)
@@ -137,68 +142,73 @@ impl Cluster<'_> {
 
     /// The leader's first entry that is not committed.
     fn first_uncommitted(&self) -> Option<Append> {
-        self.entry(self.leader?, self.committed + 1)
+        self.entry(self.leader?, self.max_commit_index + 1)
     }
 
     /// The entries that replicas have just overwritten, the latest first.
-    fn overwritten(&self) -> impl Iterator<Item = &Append> {
+    fn recently_overwritten(&self) -> impl Iterator<Item = &Append> {
         let (all, at) = (&self.view.store.appends.overwritten, self.cursor.at);
         let past = all[..all.partition_point(|entry| entry.at <= at)].iter();
-        past.rev().take_while(move |entry| at - entry.at < RECENT)
+        past.rev()
+            .take_while(move |entry| at - entry.at < HIGHLIGHT_DURATION)
     }
 
-    fn table(&self, path: Option<&WritePath>) -> LogTable {
+    fn log_table(&self, path: Option<&WritePath>) -> LogTable {
         let state = self.state;
-        let longest = state
+        let longest_log = state
             .members
             .iter()
             .map(|member| member.log.len() as u32)
             .max()
             .unwrap_or(0);
-        let end = (state.first_index + longest).min(state.focus_index + 1 + COLUMNS_AFTER_FOCUS);
-        let followed = path
+        let end =
+            (state.first_index + longest_log).min(state.focus_index + 1 + COLUMNS_AFTER_FOCUS);
+        let followed_entry = path
             .map(|path| path.entry)
             .filter(|entry| entry.at <= self.cursor.at);
-        let marked = followed.or(self
+        let marked_entry = followed_entry.or(self
             .first_uncommitted()
             .filter(|_| !self.cursor.is_playing && path.is_none()));
         LogTable {
             first: end
-                .saturating_sub(COLUMNS)
+                .saturating_sub(LOG_COLUMNS)
                 .next_multiple_of(SCROLL_STEP)
                 .max(state.first_index),
-            epoch: self.view.epoch().to_owned(),
-            marked: marked.map(|entry| {
+            epoch: self.view.epoch_word().to_owned(),
+            marked: marked_entry.map(|entry| {
                 let is_committed = path.is_some_and(|path| path.committed <= self.cursor.at);
                 let style = if is_committed {
                     Style::Good
                 } else {
                     Style::Active
                 };
-                let copies = format!(
+                let replication_text = format!(
                     "on {} of {}",
-                    self.holders(entry).count_ones(),
+                    self.replicas_with_entry(entry).count_ones(),
                     state.members.len()
                 );
-                (entry.index, style.says(copies))
+                (entry.index, style.label(replication_text))
             }),
         }
     }
 
-    fn server(&self, replica: u32, first_index: u32) -> Card {
-        let (member, process) = (&self.state.members[replica as usize], self.process(replica));
-        let status = cards::status(self.cursor, process).0;
+    fn server_card(&self, replica: u32, first_index: u32) -> Card {
+        let (member, process) = (
+            &self.state.members[replica as usize],
+            self.process_of(replica),
+        );
+        let status = cards::fault_status(self.cursor, process).0;
         let hears_leader =
-            self.view.reachable[replica as usize] & self.view.with_role(ReplicaRole::Leader) != 0;
+            self.view.reachable[replica as usize] & self.view.role_mask(ReplicaRole::Leader) != 0;
         Card {
             id: member.id.clone(),
-            name: status.style.says(&member.name),
-            tag: Style::from(member.tone).says(&member.role),
+            name: status.style.label(&member.name),
+            tag: Style::from(member.tone).label(&member.role),
             // Heartbeats reset a follower's timer many times a second.
             timer: member.timer.filter(|_| !hears_leader),
-            rows: vec![self.log(replica, first_index)],
+            rows: vec![self.log_row(replica, first_index)],
             notes: vec![
-                Style::Plain.says(&member.term),
+                Style::Plain.label(&member.term),
                 self.role_note(replica),
                 self.log_note(replica),
             ],
@@ -215,51 +225,53 @@ impl Cluster<'_> {
                 Ok(()) if view.reachable[replica as usize] == view.mask_of(|_| true) => {
                     Label::default()
                 }
-                Ok(()) => Style::Good.says(format!("has {}", view.quorum_word())),
-                Err(None) => Style::Bad.says(format!("no {}", view.quorum_word())),
-                Err(Some(_)) => Style::Bad.says("stalled"),
+                Ok(()) => Style::Good.label(format!("has {}", view.quorum_word())),
+                Err(None) => Style::Bad.label(format!("no {}", view.quorum_word())),
+                Err(Some(_)) => Style::Bad.label("stalled"),
             },
-            (Tone::Busy, Some(election)) if self.choice(replica) == Some(replica) => {
-                let needed = view.quorums(replica).0;
-                Style::Waiting.says(format!(
-                    "{} of {needed} votes",
-                    self.votes(election, replica).min(needed)
+            (Tone::Busy, Some(election)) if self.voted_for(replica) == Some(replica) => {
+                let election_quorum = view.quorum_sizes(replica).0;
+                Style::Waiting.label(format!(
+                    "{} of {election_quorum} votes",
+                    self.votes_received(election, replica).min(election_quorum)
                 ))
             }
-            (Tone::Plain, _) => self.choice(replica).map_or_else(Label::default, |choice| {
-                Style::Good.says(format!("votes for {}", choice + 1))
-            }),
+            (Tone::Plain, _) => self
+                .voted_for(replica)
+                .map_or_else(Label::default, |choice| {
+                    Style::Good.label(format!("votes for {}", choice + 1))
+                }),
             _ => Label::default(),
         }
     }
 
     fn log_note(&self, replica: u32) -> Label {
         let lag = self
-            .committed
+            .max_commit_index
             .saturating_sub(self.state.members[replica as usize].last_index);
         match self
-            .overwritten()
-            .find(|entry| entry.process == self.process(replica))
+            .recently_overwritten()
+            .find(|entry| entry.process == self.process_of(replica))
         {
-            Some(entry) => Style::Bad.says(format!(
+            Some(entry) => Style::Bad.label(format!(
                 "lost entry {} of {} {}",
                 entry.index,
-                self.view.epoch(),
+                self.view.epoch_word(),
                 entry.term
             )),
-            None if lag >= COLUMNS - SCROLL_STEP => {
-                Style::Waiting.says(format!("{lag} entries behind"))
+            None if lag >= LOG_COLUMNS - SCROLL_STEP => {
+                Style::Waiting.label(format!("{lag} entries behind"))
             }
             None => Label::default(),
         }
     }
 
-    fn log(&self, replica: u32, first_index: u32) -> Row {
+    fn log_row(&self, replica: u32, first_index: u32) -> Row {
         let mut row = Row {
             content: Content::Log,
             ..Row::default()
         };
-        for index in first_index..first_index + COLUMNS {
+        for index in first_index..first_index + LOG_COLUMNS {
             let entry = self.state.members[replica as usize]
                 .log
                 .get((index - self.state.first_index) as usize);
@@ -268,11 +280,11 @@ impl Cluster<'_> {
                 .push(entry.map_or_else(Label::default, |&(term, tone)| {
                     let style = match tone {
                         // A replica that is down has no commit index.
-                        Tone::Plain if index <= self.committed => Style::Good,
+                        Tone::Plain if index <= self.max_commit_index => Style::Good,
                         Tone::Plain => Style::Waiting,
                         tone => tone.into(),
                     };
-                    style.says(term.to_string())
+                    style.label(term.to_string())
                 }));
         }
         row
@@ -280,38 +292,42 @@ impl Cluster<'_> {
 
     fn callout(&self, path: Option<&WritePath>) -> Label {
         let (view, caption) = (self.view, &self.state.caption);
-        let headline = Style::from(caption.tone).says(&caption.headline);
+        let headline = Style::from(caption.tone).label(&caption.headline);
         let Some(leader) = self
             .leader
-            .filter(|_| view.with_role(ReplicaRole::Leader).is_power_of_two())
+            .filter(|_| view.role_mask(ReplicaRole::Leader).is_power_of_two())
         else {
             return headline;
         };
         if let Err(follower) = view.check_can_commit(leader, &self.state.members) {
             let cause = follower
-                .map(|follower| Mechanism::Spent(Delay::FollowerLag).at(self.process(follower)));
-            return match view.vacancy().filter(|_| cause.is_none()) {
-                Some((tone, headline)) => Style::from(tone).says(headline),
-                None => Style::Bad.says(explained(self.cursor.plan, "No write commits", cause)),
+                .map(|follower| Mechanism::Spent(Delay::FollowerLag).at(self.process_of(follower)));
+            return match view.leaderless_headline().filter(|_| cause.is_none()) {
+                Some((tone, headline)) => Style::from(tone).label(headline),
+                None => Style::Bad.label(effect_with_cause(
+                    self.cursor.plan,
+                    "No write commits",
+                    cause,
+                )),
             };
         }
-        let term = view.store.elections.state(leader, self.cursor.at).term;
+        let term = view.store.elections.state_at(leader, self.cursor.at).term;
         let old_term_entry = self.first_uncommitted().filter(|entry| {
             view.store.quorums.is_none()
                 && entry.term < term
-                && view.commits(leader, self.holders(*entry))
+                && view.is_commit_quorum(leader, self.replicas_with_entry(*entry))
         });
         if let Some(path) = path.filter(|path| path.entry.term == term) {
-            self.narrate(leader, path)
-        } else if let Some(entry) = self.overwritten().next() {
-            Style::Bad.says(format!(
+            self.write_stage_label(leader, path)
+        } else if let Some(entry) = self.recently_overwritten().next() {
+            Style::Bad.label(format!(
                 "Entry {} of {} {} is overwritten",
                 entry.index,
-                view.epoch(),
+                view.epoch_word(),
                 entry.term
             ))
         } else if let Some(entry) = old_term_entry {
-            Style::Waiting.says(format!(
+            Style::Waiting.label(format!(
                 "Entry {} is on a majority, but its term is too old to commit",
                 entry.index
             ))
@@ -321,17 +337,20 @@ impl Cluster<'_> {
     }
 
     /// The stage that a write has reached.
-    fn narrate(&self, leader: u32, path: &WritePath) -> Label {
+    fn write_stage_label(&self, leader: u32, path: &WritePath) -> Label {
         let (at, request, index) = (self.cursor.at, path.request, path.entry.index);
-        let (holders, quorum) = (self.holders(path.entry), self.view.quorum_word());
+        let (holders, quorum) = (
+            self.replicas_with_entry(path.entry),
+            self.view.quorum_word(),
+        );
         if path.committed <= at {
-            return Style::Good.says(format!(
+            return Style::Good.label(format!(
                 "A {quorum} has acknowledged: write #{request} is committed"
             ));
         }
-        Style::Active.says(if at < path.entry.at {
+        Style::Active.label(if at < path.entry.at {
             format!("The client sends write #{request}")
-        } else if self.view.commits(leader, holders) {
+        } else if self.view.is_commit_quorum(leader, holders) {
             format!("A {quorum} has entry {index}; the leader awaits their acks")
         } else {
             format!("The leader appends write #{request} as entry {index} and replicates it")

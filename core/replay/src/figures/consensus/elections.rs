@@ -10,11 +10,11 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, What};
 use netsplit_engine::vocabulary::{GroupMembers, MessageKind, Observed, ReplicaRole};
 
-use super::{ends, fraction};
+use super::{link_endpoints, time_fraction};
 
 /// The state of a replica from an instant on.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct State {
+pub(super) struct ReplicaState {
     since: Instant,
     /// `None` while the replica is down.
     pub(super) role: Option<ReplicaRole>,
@@ -28,12 +28,12 @@ pub(super) struct State {
 
 /// A timeout that made a replica a candidate, or a candidate's request that reached another replica.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Ballot {
+pub(super) struct VoteEvent {
     pub(super) at: Instant,
     pub(super) voter: u32,
     pub(super) candidate: u32,
     /// When the candidate started.
-    pub(super) started: Instant,
+    pub(super) candidacy_start: Instant,
     pub(super) granted: bool,
 }
 
@@ -42,18 +42,18 @@ pub(super) struct Ballot {
 pub(super) struct Election {
     pub(super) round: u32,
     pub(super) started: Instant,
-    pub(super) ballots: Vec<Ballot>,
+    pub(super) vote_events: Vec<VoteEvent>,
     pub(super) winner: Option<(u32, Instant)>,
 }
 
 #[derive(Debug)]
 pub(super) struct Elections {
     /// The state history of each replica.
-    states: Vec<Vec<State>>,
+    state_histories: Vec<Vec<ReplicaState>>,
     /// By replica: each restart of its timer, and whether the timer had fired.
-    resets: Vec<Vec<(Instant, bool)>>,
+    timer_resets: Vec<Vec<(Instant, bool)>>,
     /// All elections, ordered by start time.
-    all: Vec<Election>,
+    by_start_time: Vec<Election>,
 }
 
 impl Elections {
@@ -64,7 +64,7 @@ impl Elections {
         processes: &Range<u32>,
         per_round: u32,
     ) -> Self {
-        let start = State {
+        let initial_state = ReplicaState {
             since: Instant::ZERO,
             role: Some(ReplicaRole::Follower),
             term: 0,
@@ -73,9 +73,9 @@ impl Elections {
             candidacy: None,
         };
         let mut elections = Self {
-            states: vec![vec![start]; processes.len()],
-            resets: vec![vec![(Instant::ZERO, false)]; processes.len()],
-            all: Vec::new(),
+            state_histories: vec![vec![initial_state]; processes.len()],
+            timer_resets: vec![vec![(Instant::ZERO, false)]; processes.len()],
+            by_start_time: Vec::new(),
         };
         // By round: the position of its election.
         let mut rounds = Vec::new();
@@ -91,7 +91,7 @@ impl Elections {
             }
         }
         elections.read_trace(plan, recording, processes);
-        for resets in &mut elections.resets {
+        for resets in &mut elections.timer_resets {
             sort::by_key(resets, |(at, fired)| (*at, !fired));
         }
         elections
@@ -104,8 +104,8 @@ impl Elections {
         what: Observed,
         (per_round, rounds): (u32, &mut Vec<Option<usize>>),
     ) {
-        let before = self.state(replica, Instant::NEVER);
-        let mut state = State {
+        let before = self.state_at(replica, Instant::NEVER);
+        let mut state = ReplicaState {
             since: at,
             ..before
         };
@@ -115,43 +115,43 @@ impl Elections {
             Observed::Configured(members) => state.members = members,
             _ => return,
         }
-        let resets = &mut self.resets[replica as usize];
+        let resets = &mut self.timer_resets[replica as usize];
         match (before.role, state.role) {
             _ if !matches!(what, Observed::Became { .. }) => {}
             (_, Some(ReplicaRole::Candidate)) => {
                 resets.push((at, before.role != Some(ReplicaRole::PreCandidate)));
                 let round = state.term / per_round;
                 rounds.resize(rounds.len().max(round as usize + 1), None);
-                let election = *rounds[round as usize].get_or_insert(self.all.len());
+                let election = *rounds[round as usize].get_or_insert(self.by_start_time.len());
                 self.start_candidacy(election, round, replica, at);
                 state.candidacy = Some((election, at));
             }
             (_, Some(ReplicaRole::Leader)) => {
                 state.last_led_term = Some(state.term);
                 if let Some((election, _)) = state.candidacy {
-                    self.all[election].winner = Some((replica, at));
+                    self.by_start_time[election].winner = Some((replica, at));
                 }
             }
             (None | Some(ReplicaRole::Leader), _) => resets.push((at, false)),
             _ => {}
         }
-        self.states[replica as usize].push(state);
+        self.state_histories[replica as usize].push(state);
     }
 
     fn start_candidacy(&mut self, election: usize, round: u32, candidate: u32, at: Instant) {
-        if election == self.all.len() {
-            self.all.push(Election {
+        if election == self.by_start_time.len() {
+            self.by_start_time.push(Election {
                 round,
                 started: at,
-                ballots: Vec::new(),
+                vote_events: Vec::new(),
                 winner: None,
             });
         }
-        self.all[election].ballots.push(Ballot {
+        self.by_start_time[election].vote_events.push(VoteEvent {
             at,
             voter: candidate,
             candidate,
-            started: at,
+            candidacy_start: at,
             granted: true,
         });
     }
@@ -160,7 +160,7 @@ impl Elections {
         use MessageKind as Kind;
         // By voter and candidate: the unanswered request, as positions of the election and of the ballot.
         let mut pending_requests = vec![None; processes.len() * processes.len()];
-        let pair =
+        let pair_index =
             |voter: u32, candidate: u32| voter as usize * processes.len() + candidate as usize;
         for entry in &recording.entries {
             let (What::Sent { link, kind, .. }
@@ -169,28 +169,31 @@ impl Elections {
             else {
                 continue;
             };
-            let Some((from, to)) = ends(plan, processes, link) else {
+            let Some((from, to)) = link_endpoints(plan, processes, link) else {
                 continue;
             };
             let (at, arrived) = (entry.at, matches!(entry.what, What::Received { .. }));
             match (kind, arrived) {
                 (Kind::Heartbeat | Kind::Entries | Kind::Accept | Kind::Snapshot, true)
-                    if self.state(from, at).last_led_term == Some(self.state(to, at).term) =>
+                    if self.state_at(from, at).last_led_term
+                        == Some(self.state_at(to, at).term) =>
                 {
-                    self.resets[to as usize].push((at, false));
+                    self.timer_resets[to as usize].push((at, false));
                 }
                 (Kind::PreVote, false) if matches!(entry.what, What::Sent { .. }) => {
-                    self.resets[from as usize].push((at, true));
+                    self.timer_resets[from as usize].push((at, true));
                 }
-                (Kind::PreVote, true) => pending_requests[pair(to, from)] = None,
+                (Kind::PreVote, true) => pending_requests[pair_index(to, from)] = None,
                 (Kind::Vote | Kind::Prepare, true) => {
-                    pending_requests[pair(to, from)] = self.record_vote_request(from, to, at);
+                    pending_requests[pair_index(to, from)] = self.record_vote_request(from, to, at);
                 }
                 (Kind::Granted | Kind::Promise, false) => {
-                    if let Some((election, ballot)) = pending_requests[pair(from, to)].take() {
-                        let ballot: &mut Ballot = &mut self.all[election].ballots[ballot];
+                    if let Some((election, ballot)) = pending_requests[pair_index(from, to)].take()
+                    {
+                        let ballot: &mut VoteEvent =
+                            &mut self.by_start_time[election].vote_events[ballot];
                         ballot.granted = true;
-                        self.resets[from as usize].push((ballot.at, false));
+                        self.timer_resets[from as usize].push((ballot.at, false));
                     }
                 }
                 _ => {}
@@ -205,48 +208,51 @@ impl Elections {
         voter: u32,
         at: Instant,
     ) -> Option<(usize, usize)> {
-        let term = self.state(voter, at).term;
-        let states = &self.states[candidate as usize];
+        let term = self.state_at(voter, at).term;
+        let states = &self.state_histories[candidate as usize];
         let known_count = states.partition_point(|state| state.since <= at && state.term <= term);
         let (election, started) = states[known_count.checked_sub(1)?].candidacy?;
-        let ballots = &mut self.all[election].ballots;
-        ballots.push(Ballot {
+        let ballots = &mut self.by_start_time[election].vote_events;
+        ballots.push(VoteEvent {
             at,
             voter,
             candidate,
-            started,
+            candidacy_start: started,
             granted: false,
         });
         Some((election, ballots.len() - 1))
     }
 
-    pub(super) fn state(&self, replica: u32, at: Instant) -> State {
-        let states = &self.states[replica as usize];
+    pub(super) fn state_at(&self, replica: u32, at: Instant) -> ReplicaState {
+        let states = &self.state_histories[replica as usize];
         states[states.partition_point(|state| state.since <= at) - 1]
     }
 
     /// The remaining fraction of an election timer, relative to its actual timeout if it fires, and otherwise to `max`.
-    pub(super) fn timer(&self, replica: u32, at: Instant, max: Span) -> Option<f64> {
-        let resets = &self.resets[replica as usize];
+    pub(super) fn timer_fraction_left(&self, replica: u32, at: Instant, max: Span) -> Option<f64> {
+        let resets = &self.timer_resets[replica as usize];
         let next = resets.partition_point(|(reset, _)| *reset <= at);
         let started = resets[next - 1].0;
         let deadline = match resets.get(next) {
             Some((fires, true)) => *fires,
             _ => started + max,
         };
-        (at < deadline).then(|| 1.0 - fraction(started, deadline, at))
+        (at < deadline).then(|| 1.0 - time_fraction(started, deadline, at))
     }
 
     /// The last election that has started.
-    pub(super) fn last(&self, at: Instant) -> Option<&Election> {
-        self.all[..self.all.partition_point(|election| election.started <= at)].last()
+    pub(super) fn latest_started(&self, at: Instant) -> Option<&Election> {
+        self.by_start_time[..self
+            .by_start_time
+            .partition_point(|election| election.started <= at)]
+            .last()
     }
 }
 
 impl Election {
     /// The candidate that has a replica's vote. In Multi-Paxos a later promise replaces an earlier one.
-    pub(super) fn choice(&self, voter: u32, at: Instant) -> Option<u32> {
-        let ballots = self.ballots.iter();
+    pub(super) fn voted_for(&self, voter: u32, at: Instant) -> Option<u32> {
+        let ballots = self.vote_events.iter();
         let votes_cast =
             ballots.filter(|ballot| ballot.voter == voter && ballot.granted && ballot.at <= at);
         votes_cast

@@ -20,12 +20,12 @@ use netsplit_engine::vocabulary::{MessageKind, Status};
 use netsplit_machines::consensus::{multi_paxos, paxos, raft};
 use serde::{Deserialize, Serialize};
 
-use super::{Body, Family, Source, Subject};
+use super::{Body, FigureFamily, Source, Subject};
 
-pub(super) const FAMILY: Family = Family {
-    word: "consensus",
+pub(super) const FAMILY: FigureFamily = FigureFamily {
+    id_prefix: "consensus",
     subjects,
-    prepare,
+    build_source,
 };
 
 /// The maximum number of messages in flight that a figure holds.
@@ -157,24 +157,24 @@ impl Caption {
 
 impl Consensus {
     /// Adds the state of the network and the processes, and describes the figure.
-    fn finish(mut self, moment: &Moment<'_>, processes: &Range<u32>) -> (Body, String) {
+    fn finish_figure(mut self, moment: &Moment<'_>, processes: &Range<u32>) -> (Body, String) {
         let links = &moment.plan.shape.topology.links;
         for flight in &moment.state.flights {
-            let ends = ends(moment.plan, processes, flight.link);
+            let ends = link_endpoints(moment.plan, processes, flight.link);
             let is_shown = flight.arrives > moment.at && self.messages.len() < MAX_MESSAGES;
             if let Some((from, to)) = ends.filter(|_| is_shown) {
                 let (label, tone) = message_label(flight.kind);
                 self.messages.push(Message {
                     from,
                     to,
-                    progress: fraction(flight.sent, flight.arrives, moment.at),
+                    progress: time_fraction(flight.sent, flight.arrives, moment.at),
                     label: label.to_owned(),
                     tone,
                 });
             }
         }
         for link in (0..links.len()).filter(|link| moment.conditions.links[*link].cut) {
-            if let Some((from, to)) = ends(moment.plan, processes, link as u32) {
+            if let Some((from, to)) = link_endpoints(moment.plan, processes, link as u32) {
                 let pair = (from.min(to), from.max(to));
                 if !self.partitioned.contains(&pair) {
                     self.partitioned.push(pair);
@@ -184,7 +184,7 @@ impl Consensus {
         for (member, process) in self.members.iter_mut().zip(processes.clone()) {
             member.id = super::process_id(moment, process);
             moment.name(process).clone_into(&mut member.name);
-            if let Some(status) = outage(moment.status(process)) {
+            if let Some(status) = outage_label(moment.status(process)) {
                 status.clone_into(&mut member.role);
                 (member.tone, member.timer) = (Tone::Bad, None);
             }
@@ -210,17 +210,19 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
     subjects.collect()
 }
 
-fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
+fn build_source(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
     let node = subject.index as usize;
     let processes = plan.shape.topology.nodes[node].processes();
     match plan.settings[0].nodes[node].machine_as::<paxos::Parameters>() {
-        Some(settings) => Box::new(ballots::Ballots::new(plan, recording, processes, settings)),
-        None => Box::new(leaders::Leaders::new(plan, recording, node)),
+        Some(settings) => Box::new(ballots::BallotHistory::new(
+            plan, recording, processes, settings,
+        )),
+        None => Box::new(leaders::LeadershipHistory::new(plan, recording, node)),
     }
 }
 
 /// The sender and receiver of a link between two different processes of the store, counted from its first process.
-fn ends(plan: &Plan, processes: &Range<u32>, link: u32) -> Option<(u32, u32)> {
+fn link_endpoints(plan: &Plan, processes: &Range<u32>, link: u32) -> Option<(u32, u32)> {
     let link = &plan.shape.topology.links[link as usize];
     let is_inside = processes.contains(&link.from) && processes.contains(&link.to);
     (is_inside && link.from != link.to)
@@ -244,7 +246,7 @@ pub(super) fn message_label(kind: MessageKind) -> (&'static str, Tone) {
 }
 
 /// The status label of a process that is not running.
-pub(super) fn outage(status: Status) -> Option<&'static str> {
+pub(super) fn outage_label(status: Status) -> Option<&'static str> {
     match status {
         Status::Up | Status::Starting | Status::Terminating => None,
         Status::Paused => Some("paused"),
@@ -253,12 +255,12 @@ pub(super) fn outage(status: Status) -> Option<&'static str> {
 }
 
 /// The position of an instant in a time range, from 0 to 1.
-pub(super) fn fraction(from: Instant, to: Instant, at: Instant) -> f64 {
+pub(super) fn time_fraction(from: Instant, to: Instant, at: Instant) -> f64 {
     (at.since(from).0 as f64 / to.since(from).0.max(1) as f64).min(1.0)
 }
 
 /// Joins names as `A`, `A and B`, or `A, B and C`.
-pub(super) fn joined(names: &[String]) -> String {
+pub(super) fn join_names(names: &[String]) -> String {
     match names {
         [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
         _ => names.concat(),
@@ -266,7 +268,7 @@ pub(super) fn joined(names: &[String]) -> String {
 }
 
 /// The time between two instants, as text.
-pub(super) fn elapsed(from: Instant, to: Instant) -> String {
+pub(super) fn format_elapsed(from: Instant, to: Instant) -> String {
     match to.since(from).as_millis() {
         millis @ ..10.0 => format!("{millis:.1} ms"),
         millis @ ..1000.0 => format!("{millis:.0} ms"),

@@ -5,7 +5,7 @@ use std::ops::Range;
 use netsplit_base::panel::Tone;
 use netsplit_engine::vocabulary::MessageKind;
 
-use super::{MAX_MESSAGES, fraction, message_label};
+use super::{MAX_MESSAGES, message_label, time_fraction};
 use crate::figures::appends::WritePath;
 use crate::figures::cursor::Cursor;
 use crate::figures::drawing::{Card, Drawing, Message, Stop, Style, Token, Wire};
@@ -15,7 +15,7 @@ const MAX_CLIENTS: usize = 2;
 
 /// Adds the network to a drawing that already has a card for each of the `servers`. During an election, `votes` holds the candidate that each server
 /// voted for.
-pub(super) fn add(
+pub(super) fn add_to_drawing(
     drawing: &mut Drawing,
     cursor: &Cursor<'_>,
     servers: &Range<u32>,
@@ -23,7 +23,7 @@ pub(super) fn add(
     path: Option<&WritePath>,
 ) {
     let topology = &cursor.plan.shape.topology;
-    let store = topology.processes[servers.start as usize].node;
+    let store_node = topology.processes[servers.start as usize].node;
     // The processes of each card.
     let mut processes: Vec<_> = servers
         .clone()
@@ -32,23 +32,23 @@ pub(super) fn add(
             end: server + 1,
         })
         .collect();
-    let calls = topology
+    let inbound_routes = topology
         .routes
         .iter()
-        .filter(|route| route.to == store && route.from != store);
-    for route in calls.take(MAX_CLIENTS) {
+        .filter(|route| route.to == store_node && route.from != store_node);
+    for route in inbound_routes.take(MAX_CLIENTS) {
         let client = &topology.nodes[route.from as usize];
         processes.push(client.processes());
         drawing.cards.push(Card {
             id: client.name.clone(),
-            name: Style::Plain.says(&client.label),
+            name: Style::Plain.label(&client.label),
             ..Card::default()
         });
     }
     let cards_of = |link: u32| {
         let link = &topology.links[link as usize];
-        let card = |process| processes.iter().position(|range| range.contains(&process));
-        Some([card(link.from)? as u32, card(link.to)? as u32])
+        let card_index = |process| processes.iter().position(|range| range.contains(&process));
+        Some([card_index(link.from)? as u32, card_index(link.to)? as u32])
     };
     let cut_links = (0..)
         .zip(&cursor.conditions.links)
@@ -63,11 +63,11 @@ pub(super) fn add(
 
 /// Adds the wires. A voter's wire points at its candidate. A client's wire is idle unless it leads to a reachable leader.
 fn add_wires(drawing: &mut Drawing, votes: &[Option<u32>], is_cut: &dyn Fn(u32, u32) -> bool) {
-    let servers = votes.len() as u32;
+    let server_count = votes.len() as u32;
     for high in 0..drawing.cards.len() as u32 {
-        for low in 0..high.min(servers) {
+        for low in 0..high.min(server_count) {
             let is_leader = drawing.cards[low as usize].tag.style == Style::Good;
-            let (style, path) = match (high < servers, is_cut(low, high)) {
+            let (style, path) = match (high < server_count, is_cut(low, high)) {
                 (false, false) if is_leader => (Style::Active, [high, low]),
                 (false, _) => (Style::Idle, [high, low]),
                 (true, true) => (Style::Bad, [low, high]),
@@ -77,7 +77,7 @@ fn add_wires(drawing: &mut Drawing, votes: &[Option<u32>], is_cut: &dyn Fn(u32, 
             };
             drawing.wires.push(Wire {
                 path: path.to_vec(),
-                label: style.says(""),
+                label: style.label(""),
                 ..Wire::default()
             });
         }
@@ -94,13 +94,13 @@ fn assign_sides(cards: &mut [Card], servers: u32, is_cut: &dyn Fn(u32, u32) -> b
         }
     }
     let (server_groups, client_groups) = groups.split_at_mut(servers as usize);
-    let size = |group: &u32| server_groups.iter().filter(|other| *other == group).count();
-    let largest = (0..servers).max_by_key(size);
+    let group_size = |group: &u32| server_groups.iter().filter(|other| *other == group).count();
+    let largest = (0..servers).max_by_key(group_size);
     for client in client_groups {
         let reached = (0..servers).filter(|server| !is_cut(*client, *server));
         *client = reached
             .map(|server| server_groups[server as usize])
-            .max_by_key(size)
+            .max_by_key(group_size)
             .unwrap_or(*client);
     }
     if groups.iter().any(|group| Some(*group) != largest) {
@@ -135,30 +135,30 @@ fn add_messages(
         let Some([from, to]) = cards_of(flight.link) else {
             continue;
         };
-        let joins = |wire: &Wire| wire.path == [from, to] || wire.path == [to, from];
+        let connects_cards = |wire: &Wire| wire.path == [from, to] || wire.path == [to, from];
         let Some(wire) = drawing
             .wires
             .iter()
-            .position(joins)
+            .position(connects_cards)
             .filter(|_| drawing.tokens.len() < MAX_MESSAGES)
         else {
             continue;
         };
         let link = &plan.shape.topology.links[flight.link as usize];
         let (ends, name) = ([link.from, link.to], message_label(flight.kind).0);
-        let followed = path.and_then(|path| {
+        let followed_message = path.and_then(|path| {
             let mut transits = path.transits.iter();
             let transit = transits.find(|transit| {
                 (transit.ends, transit.sent, transit.kind) == (ends, flight.sent, flight.kind)
             })?;
             Some(path.message(plan, transit))
         });
-        let style = if path.is_some() && followed.is_none() {
+        let style = if path.is_some() && followed_message.is_none() {
             Style::Network
         } else {
-            message_style(flight.kind, followed.is_some())
+            message_style(flight.kind, followed_message.is_some())
         };
-        let is_named = followed.is_some() || should_label_all;
+        let is_named = followed_message.is_some() || should_label_all;
         drawing.tokens.push(Token {
             serial: drawing.tokens.len() as u32,
             is_on_wire: true,
@@ -168,9 +168,9 @@ fn add_messages(
             } else {
                 [Stop::Entrance, Stop::Exit]
             },
-            progress: fraction(flight.sent, flight.arrives, cursor.at),
-            label: style.says(if is_named { name } else { "" }),
-            message: followed.or_else(|| {
+            progress: time_fraction(flight.sent, flight.arrives, cursor.at),
+            label: style.label(if is_named { name } else { "" }),
+            message: followed_message.or_else(|| {
                 Some(Message::new(
                     plan,
                     name,

@@ -7,8 +7,8 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, What};
 
-use super::ends;
-use super::leaders::Leaders;
+use super::leaders::LeadershipHistory;
+use super::link_endpoints;
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Focus, playback_second};
 use crate::figures::episode::Episode;
@@ -24,7 +24,7 @@ const WRITE_SLOWDOWN: f64 = 1.6;
 const MAX_MESSAGES: usize = 400;
 
 /// A playback schedule that slows down while messages between `processes` are in flight, and speeds up between them.
-pub(super) fn of_messages(
+pub(super) fn message_schedule(
     (plan, recording): (&Plan, &Recording),
     processes: &Range<u32>,
     from: Instant,
@@ -35,7 +35,7 @@ pub(super) fn of_messages(
         .take_while(|entry| entry.at < horizon)
         .filter_map(|entry| match entry.what {
             What::Sent { link, arrives, .. } if entry.at < arrives && arrives < horizon => {
-                ends(plan, processes, link).map(|_| (entry.at, arrives - entry.at))
+                link_endpoints(plan, processes, link).map(|_| (entry.at, arrives - entry.at))
             }
             _ => None,
         });
@@ -62,8 +62,14 @@ pub(super) fn of_messages(
 }
 
 /// The episode of a write that commits without waiting for an election. Its still frame is just before the commit.
-pub(super) fn of_write(store: &Leaders, recording: &Recording, focus: Focus) -> Option<Episode> {
-    let path = store.appends.path(recording, focus.request?, focus.at)?;
+pub(super) fn write_episode(
+    store: &LeadershipHistory,
+    recording: &Recording,
+    focus: Focus,
+) -> Option<Episode> {
+    let path = store
+        .appends
+        .write_path(recording, focus.request?, focus.at)?;
     let (completed, limit) = (
         recording.operations[path.request as usize].completed,
         focus.at + store.max_timeout.scaled(0.5),
@@ -80,9 +86,9 @@ pub(super) fn of_write(store: &Leaders, recording: &Recording, focus: Focus) -> 
     for (_, seconds) in &mut pace {
         *seconds *= WRITE_SLOWDOWN;
     }
-    let still = path.entry.at + (path.committed - path.entry.at).scaled(0.8);
+    let still_frame_time = path.entry.at + (path.committed - path.entry.at).scaled(0.8);
     Some(Episode {
         pace,
-        ..Episode::at(focus, still)
+        ..Episode::at(focus, still_frame_time)
     })
 }

@@ -7,13 +7,13 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DecreeChange, MessageKind};
 use netsplit_scenario::internal::cause::{Delay, Mechanism};
 
-use super::ballots::{Ballots, Slot, Step};
+use super::ballots::{BallotEvent, BallotHistory, Slot};
 use super::message_label;
-use super::proposal::{Proposal, Value};
+use super::proposal::{Proposal, ValueId};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Bar, Drawing, Label, Style};
-use crate::figures::victims::explained;
+use crate::figures::victims::effect_with_cause;
 
 /// The number of ballots that are searched for one that reaches phase 2, or for an earlier attempt.
 const NEARBY_BALLOTS: usize = 4;
@@ -24,19 +24,19 @@ const LIVELOCK_BALLOTS: usize = 12;
 /// The maximum number of states in a lane.
 const MAX_STATES: usize = 16;
 
-pub(super) struct Sequence<'a> {
-    store: &'a Ballots,
+pub(super) struct BallotDiagram<'a> {
+    store: &'a BallotHistory,
     slot: &'a Slot,
     ballot: Proposal,
     /// The same proposer's previous ballot, if it failed for a lost message.
-    earlier: Option<Proposal>,
-    range: (Instant, Instant),
+    previous_ballot: Option<Proposal>,
+    time_range: (Instant, Instant),
     pub axis: Axis,
 }
 
-impl<'a> Sequence<'a> {
+impl<'a> BallotDiagram<'a> {
     /// `number` is the ballot's position among those of its slot.
-    fn new(store: &'a Ballots, slot: &'a Slot, number: usize) -> Option<Self> {
+    fn new(store: &'a BallotHistory, slot: &'a Slot, number: usize) -> Option<Self> {
         let ballot = Proposal::new(store, slot, *slot.ballots.get(number)?);
         let mut before = slot.ballots[..number].iter().rev().take(NEARBY_BALLOTS);
         let earlier = before.find(|position| slot.steps[**position].member == ballot.start.member);
@@ -62,19 +62,23 @@ impl<'a> Sequence<'a> {
             store,
             slot,
             ballot,
-            earlier,
-            range,
+            previous_ballot: earlier,
+            time_range: range,
             axis: Axis::new(times, (0.06, 0.14)),
         })
     }
 
     /// The ballot that chose the value of a request, or else the next ballot.
-    pub(super) fn of(store: &'a Ballots, recording: &Recording, focus: Focus) -> Option<Self> {
+    pub(super) fn for_focus(
+        store: &'a BallotHistory,
+        recording: &Recording,
+        focus: Focus,
+    ) -> Option<Self> {
         let Some(id) = focus
             .request
             .filter(|id| recording.operations[*id as usize].is_success())
         else {
-            return Self::next(store, focus.at);
+            return Self::next_ballot(store, focus.at);
         };
         let request_span = focus.at..=recording.operations[id as usize].completed;
         let decided = store.slots.iter().filter_map(|slot| {
@@ -84,7 +88,7 @@ impl<'a> Sequence<'a> {
             ))
         });
         // Only the first write of a batch is recorded.
-        let has_write = |step: &Step| matches!(step.change, DecreeChange::Accepted(value) if writer_of(value.writes) == Some(id));
+        let has_write = |step: &BallotEvent| matches!(step.change, DecreeChange::Accepted(value) if writer_of(value.writes) == Some(id));
         let (slot, chosen) = decided.max_by_key(|(_, chosen)| has_write(chosen))?;
         let mut starts = slot.ballots.iter();
         Self::new(
@@ -95,7 +99,7 @@ impl<'a> Sequence<'a> {
     }
 
     /// The ballot that starts at an instant, or else the next one, preferably one that reaches phase 2.
-    fn next(store: &'a Ballots, at: Instant) -> Option<Self> {
+    fn next_ballot(store: &'a BallotHistory, at: Instant) -> Option<Self> {
         let current = store
             .slots
             .partition_point(|slot| slot.started <= at)
@@ -113,34 +117,35 @@ impl<'a> Sequence<'a> {
     }
 
     /// The newest slot's winning ballot if it has started, or else a ballot in progress.
-    pub(super) fn at(store: &'a Ballots, at: Instant) -> Option<Self> {
+    pub(super) fn at(store: &'a BallotHistory, at: Instant) -> Option<Self> {
         let slot = store.slots[..store.slots.partition_point(|slot| slot.started <= at)].last()?;
-        let started = (0..slot.ballots_by(at)).rev().take(NEARBY_BALLOTS);
+        let started = (0..slot.ballots_started_by(at)).rev().take(NEARBY_BALLOTS);
         let recent = started.filter_map(|number| Self::new(store, slot, number));
         recent.min_by_key(|recent| {
             (
-                recent.chosen(&recent.ballot).is_none(),
-                recent.range.1 < at,
+                recent.chosen_at(&recent.ballot).is_none(),
+                recent.time_range.1 < at,
                 recent.ballot.proposed.is_none(),
             )
         })
     }
 
     /// A penalty for a less instructive ballot: it adopts no value, has no rival, or needs an earlier ballot drawn too.
-    pub(super) fn clutter(&self) -> u64 {
-        4 * u64::from(!self.ballot.adopts())
+    pub(super) fn clutter_penalty(&self) -> u64 {
+        4 * u64::from(!self.ballot.adopts_other_value())
             + 3 * u64::from(!self.is_contested())
-            + 2 * u64::from(self.earlier.is_some())
+            + 2 * u64::from(self.previous_ballot.is_some())
     }
 
     /// True if another proposer competes for the slot.
     fn is_contested(&self) -> bool {
-        let mut starts = self.slot.ballots[..self.slot.ballots_by(self.range.1)].iter();
+        let mut starts =
+            self.slot.ballots[..self.slot.ballots_started_by(self.time_range.1)].iter();
         starts.any(|start| self.slot.steps[*start].member != self.ballot.start.member)
     }
 
     /// The time at which a ballot's value was chosen in that ballot.
-    fn chosen(&self, ballot: &Proposal) -> Option<Instant> {
+    fn chosen_at(&self, ballot: &Proposal) -> Option<Instant> {
         self.slot
             .chosen
             .filter(|step| step.ballot == ballot.start.ballot)
@@ -148,14 +153,14 @@ impl<'a> Sequence<'a> {
     }
 
     /// The letter that stands for a value, such as `A` for a value of proposer 1.
-    fn letter(&self, value: Value) -> char {
-        char::from(b'A' + self.store.proposer(value) as u8)
+    fn value_letter(&self, value: ValueId) -> char {
+        char::from(b'A' + self.store.proposer_index(value) as u8)
     }
 
     /// Fills the lanes, of which there is one for each process.
     pub(super) fn draw(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
         for (lane, member) in drawing.lanes.iter_mut().zip(0..) {
-            lane.bars = self.states(member);
+            lane.bars = self.state_bars(member);
             lane.rank =
                 u32::from(member >= self.store.acceptors && member != self.ballot.start.member);
             lane.add_outages(
@@ -163,42 +168,42 @@ impl<'a> Sequence<'a> {
                 &self.axis,
             );
         }
-        for ballot in self.earlier.iter().chain([&self.ballot]) {
+        for ballot in self.previous_ballot.iter().chain([&self.ballot]) {
             self.add_messages(cursor.plan, ballot, drawing);
         }
         let proposer = &drawing.lanes[self.ballot.start.member as usize].name.text;
         drawing.callout = self.callout(
             cursor.plan,
             proposer,
-            cursor.at.clamp(self.range.0, self.range.1),
+            cursor.at.clamp(self.time_range.0, self.time_range.1),
         );
         drawing.focus = cursor.focus.or(Some(Focus::instant(self.ballot.start.at)));
         drawing.ticks = self.axis.ticks();
-        self.axis.place(cursor, drawing);
+        self.axis.place_cursor(cursor, drawing);
     }
 
     /// The bars of a process, from its state at the start of the axis.
-    fn states(&self, member: u32) -> Vec<Bar> {
+    fn state_bars(&self, member: u32) -> Vec<Bar> {
         let steps = self.slot.steps.iter().enumerate();
         let steps: Vec<_> = steps
-            .filter(|(_, step)| step.member == member && step.taken <= self.range.1)
+            .filter(|(_, step)| step.member == member && step.taken <= self.time_range.1)
             .collect();
         let first = steps
-            .partition_point(|(_, step)| step.taken <= self.range.0)
+            .partition_point(|(_, step)| step.taken <= self.time_range.0)
             .saturating_sub(1);
         let mut bars = Vec::new();
         for (index, &(position, step)) in steps.iter().enumerate().skip(first).take(MAX_STATES) {
-            let from = self.axis.x(step.taken);
+            let from = self.axis.x_at(step.taken);
             let to = steps
                 .get(index + 1)
-                .map_or(1.0, |(_, next)| self.axis.x(next.taken));
-            let name = self.store.ballot(step.ballot);
+                .map_or(1.0, |(_, next)| self.axis.x_at(next.taken));
+            let name = self.store.ballot_label(step.ballot);
             let accepted_letter = steps[..=index]
                 .iter()
                 .rev()
-                .find_map(|(_, step)| step.value())
-                .map(|value| self.letter(value));
-            let promise = if step.ballot > self.ballot.start.ballot {
+                .find_map(|(_, step)| step.accepted_value())
+                .map(|value| self.value_letter(value));
+            let promise_style = if step.ballot > self.ballot.start.ballot {
                 Style::Waiting
             } else {
                 Style::Plain
@@ -213,25 +218,25 @@ impl<'a> Sequence<'a> {
                     continue;
                 }
                 (DecreeChange::Learned(value), _) => {
-                    let letter = self.letter(value.proposed);
+                    let letter = self.value_letter(value.proposed);
                     (
-                        Style::Good.says(format!("learned {letter}")),
+                        Style::Good.label(format!("learned {letter}")),
                         letter.to_string(),
                     )
                 }
                 (DecreeChange::Accepted(_), Some(letter)) => (
-                    Style::Good.says(format!("accepted {letter} in {name}")),
+                    Style::Good.label(format!("accepted {letter} in {name}")),
                     letter.to_string(),
                 ),
                 (_, Some(letter)) => (
-                    Style::Good.says(format!("holds {letter}, promised {name}")),
+                    Style::Good.label(format!("holds {letter}, promised {name}")),
                     format!("{letter}, {name}"),
                 ),
-                (_, None) => (promise.says(format!("promised {name}")), name),
+                (_, None) => (promise_style.label(format!("promised {name}")), name),
             };
             bars.extend((from < to).then(|| Bar {
                 short,
-                ..label.during(from, to)
+                ..label.bar_over(from, to)
             }));
         }
         bars
@@ -248,46 +253,50 @@ impl<'a> Sequence<'a> {
         } else {
             Style::Plain
         };
-        let (name, own_value) = (self.store.ballot(start.ballot), self.letter(start.ballot));
-        let (from, middle) = (
-            axis.x(start.at),
-            ballot.proposed.map_or(to, |(at, _)| axis.x(at).min(to)),
+        let (name, own_value) = (
+            self.store.ballot_label(start.ballot),
+            self.value_letter(start.ballot),
         );
-        let label = style.says(if is_followed {
+        let (from, middle) = (
+            axis.x_at(start.at),
+            ballot.proposed.map_or(to, |(at, _)| axis.x_at(at).min(to)),
+        );
+        let label = style.label(if is_followed {
             format!("ballot {name} for {own_value}")
         } else {
             format!("{name}: {own_value}")
         });
         bars.extend((from < middle).then(|| Bar {
             short: format!("{name}: {own_value}"),
-            ..label.during(from, middle)
+            ..label.bar_over(from, middle)
         }));
         if let Some((_, value)) = ballot.proposed.filter(|_| middle < to) {
-            let letter = self.letter(value);
-            let label = if ballot.adopts() {
-                Style::Active.says(format!("adopts {letter}"))
+            let letter = self.value_letter(value);
+            let label = if ballot.adopts_other_value() {
+                Style::Active.label(format!("adopts {letter}"))
             } else {
-                style.says(format!("proposes {letter}"))
+                style.label(format!("proposes {letter}"))
             };
             bars.push(Bar {
                 short: letter.to_string(),
-                ..label.during(middle, to)
+                ..label.bar_over(middle, to)
             });
         }
-        let fate = match self.chosen(ballot) {
-            Some(at) => Some((at, Style::Good.says("chosen"))),
+        let outcome_mark = match self.chosen_at(ballot) {
+            Some(at) => Some((at, Style::Good.label("chosen"))),
             None => ballot
                 .preempted
                 .filter(|at| is_followed && *at < ballot.until)
-                .map(|at| (at, Style::Bad.says("preempted"))),
+                .map(|at| (at, Style::Bad.label("preempted"))),
         };
-        let fate = fate.filter(|(at, _)| (self.range.0..=self.range.1).contains(at));
-        bars.extend(fate.map(|(at, label)| label.at(axis.x(at))));
+        let outcome_mark =
+            outcome_mark.filter(|(at, _)| (self.time_range.0..=self.time_range.1).contains(at));
+        bars.extend(outcome_mark.map(|(at, label)| label.marker_at(axis.x_at(at))));
     }
 
     fn add_messages(&self, plan: &Plan, ballot: &Proposal, drawing: &mut Drawing) {
-        let number = self.store.ballot(ballot.start.ballot);
-        let value = self.letter(
+        let ballot_label = self.store.ballot_label(ballot.start.ballot);
+        let value = self.value_letter(
             ballot
                 .proposed
                 .map_or(ballot.start.ballot, |(_, value)| value),
@@ -297,7 +306,7 @@ impl<'a> Sequence<'a> {
             let (style, meaning) = match (transit.kind, reported) {
                 (MessageKind::Prepare, _) => (
                     Style::Network,
-                    format!("It asks for a promise to reject ballots below {number}."),
+                    format!("It asks for a promise to reject ballots below {ballot_label}."),
                 ),
                 (MessageKind::Promise, None) => (
                     Style::Network,
@@ -307,12 +316,12 @@ impl<'a> Sequence<'a> {
                     Style::Good,
                     format!(
                         "It reports that the acceptor has accepted {}.",
-                        self.letter(*held)
+                        self.value_letter(*held)
                     ),
                 ),
                 (MessageKind::Accept, _) => (
                     Style::Active,
-                    format!("It proposes {value} in ballot {number}."),
+                    format!("It proposes {value} in ballot {ballot_label}."),
                 ),
                 (MessageKind::Accepted, _) => {
                     (Style::Good, format!("The acceptor has stored {value}."))
@@ -322,11 +331,11 @@ impl<'a> Sequence<'a> {
                 }
                 _ => (
                     Style::Bad,
-                    format!("The acceptor has promised a ballot above {number}."),
+                    format!("The acceptor has promised a ballot above {ballot_label}."),
                 ),
             };
             let name = message_label(transit.kind).0;
-            let label = style.says(if labelled_kinds.contains(&transit.kind) {
+            let label = style.label(if labelled_kinds.contains(&transit.kind) {
                 ""
             } else {
                 name
@@ -343,48 +352,50 @@ impl<'a> Sequence<'a> {
 
     fn callout(&self, plan: &Plan, proposer: &str, now: Instant) -> Label {
         let ballot = self
-            .earlier
+            .previous_ballot
             .as_ref()
             .filter(|_| now < self.ballot.start.at)
             .unwrap_or(&self.ballot);
         let (count, name) = (
-            self.slot.ballots_by(now),
-            self.store.ballot(ballot.start.ballot),
+            self.slot.ballots_started_by(now),
+            self.store.ballot_label(ballot.start.ballot),
         );
         let proposed = ballot
             .proposed
             .filter(|(at, _)| *at <= now)
-            .map(|(_, value)| self.letter(value));
+            .map(|(_, value)| self.value_letter(value));
         let chosen = self
             .slot
             .chosen
             .filter(|step| step.at <= now)
-            .and_then(|step| step.value());
-        match (chosen.map(|value| self.letter(value)), proposed) {
-            (Some(value), Some(adopted)) if ballot.adopts() => Style::Good.says(format!(
-                "{proposer} has adopted {adopted}, and {value} is chosen"
-            )),
+            .and_then(|step| step.accepted_value());
+        match (chosen.map(|value| self.value_letter(value)), proposed) {
+            (Some(value), Some(adopted)) if ballot.adopts_other_value() => Style::Good.label(
+                format!("{proposer} has adopted {adopted}, and {value} is chosen"),
+            ),
             (Some(value), _) => {
-                Style::Good.says(format!("{value} is chosen: a majority has accepted it"))
+                Style::Good.label(format!("{value} is chosen: a majority has accepted it"))
             }
             _ if count > LIVELOCK_BALLOTS
-                && ballot.preempted.is_some_and(|at| at <= self.range.1) =>
+                && ballot.preempted.is_some_and(|at| at <= self.time_range.1) =>
             {
-                Style::Bad.says(format!("Livelock: {count} ballots, no value chosen"))
+                Style::Bad.label(format!("Livelock: {count} ballots, no value chosen"))
             }
             _ if ballot.preempted.is_some_and(|at| at <= now) => {
                 let cause = Mechanism::Spent(Delay::Preempted).at(self.store.processes.start);
-                Style::Bad.says(explained(
+                Style::Bad.label(effect_with_cause(
                     plan,
                     &format!("Ballot {name} fails"),
                     Some(cause),
                 ))
             }
-            (_, Some(value)) if ballot.adopts() => Style::Active.says(format!(
+            (_, Some(value)) if ballot.adopts_other_value() => Style::Active.label(format!(
                 "{proposer} adopts {value}, which a promise has reported"
             )),
-            (_, Some(value)) => Style::Active.says(format!("Phase 2: {proposer} proposes {value}")),
-            (_, None) => Style::Active.says(format!("Phase 1: {proposer} collects promises")),
+            (_, Some(value)) => {
+                Style::Active.label(format!("Phase 2: {proposer} proposes {value}"))
+            }
+            (_, None) => Style::Active.label(format!("Phase 1: {proposer} collects promises")),
         }
     }
 }

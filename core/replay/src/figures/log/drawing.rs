@@ -5,7 +5,7 @@ use netsplit_base::params::{capital, counted};
 use netsplit_engine::observer::Moment;
 use netsplit_scenario::internal::log_history::{Assignment, SubscriptionHistory};
 
-use super::{Index, Partition, Subscription, subscription};
+use super::{LogSource, Partition, Subscription, describe_subscription};
 use crate::figures::cursor::Cursor;
 use crate::figures::drawing::{Content, Drawing, Label, Row, Style};
 
@@ -13,15 +13,15 @@ use crate::figures::drawing::{Content, Drawing, Label, Row, Style};
 const MAX_ROWS: usize = 4;
 const MAX_ROW_EVENTS: u32 = 10;
 
-pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
-    let (log, system, steady_moment) = (&index.log, &index.system, moment.steady());
+pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
+    let (log, system, steady_moment) = (&index.log, &index.system, moment.sampled_moment());
     let mut drawing = system.drawing(moment);
-    let active_subscriptions = subscriptions(index, &steady_moment);
+    let active_subscriptions = active_subscriptions_at(index, &steady_moment);
     let (mut rows, mut notes, mut worst_status) = (Vec::new(), Vec::new(), (0, Label::default()));
     for (history, state) in active_subscriptions.iter().take(MAX_ROWS) {
         let lag: u32 = state.partitions.iter().map(|partition| partition.lag).sum();
-        notes.extend(state.counters.iter().map(counter));
-        let mut status = status(history, state, active_subscriptions.len());
+        notes.extend(state.counters.iter().map(counter_label));
+        let mut status = status_label(history, state, active_subscriptions.len());
         match (history.route, &state.partitions[..]) {
             (None, [only]) => rows.push(Row {
                 label: history.subscriber.clone(),
@@ -32,13 +32,13 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
             }),
             (_, [only]) if history.poll.is_some() => {
                 rows = vec![event_row(only.end, only.end)];
-                if let Some(card) = system.card(&mut drawing, history.processes.start) {
+                if let Some(card) = system.card_mut(&mut drawing, history.processes.start) {
                     card.rows = vec![event_row(only.offset, only.end)];
                     card.notes = vec![staleness_label(lag)];
                 }
                 if lag > 0 && state.tone != Tone::Bad {
                     let reader = &history.subscriber;
-                    status = Style::Waiting.says(format!("{reader} lacks the newest events"));
+                    status = Style::Waiting.label(format!("{reader} lacks the newest events"));
                 }
             }
             _ => {
@@ -50,7 +50,7 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
                         .map(|partition| backlog_row(index, &steady_moment, history, partition)),
                 );
                 if lag >= super::SIGNIFICANT_LAG && state.tone != Tone::Good {
-                    notes.push(Style::Waiting.says(format!("{} waiting", counted(lag, "event"))));
+                    notes.push(Style::Waiting.label(format!("{} waiting", counted(lag, "event"))));
                 }
             }
         }
@@ -62,7 +62,7 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
             .first()
             .filter(|&&(_, tone)| tone == Tone::Bad && state.tone != Tone::Bad);
         let (rank, label) = error_counter.map_or((state.severity() * 2, status), |(text, _)| {
-            (3, Style::Bad.says(format!("{text} so far")))
+            (3, Style::Bad.label(format!("{text} so far")))
         });
         if rank.max(2 * u32::from(history.poll.is_some() && lag > 0)) > worst_status.0 {
             worst_status = (rank.max(2), label);
@@ -70,7 +70,7 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
     }
     // Order the rows so that each queue is drawn opposite its consumer.
     netsplit_base::sort::by_key(&mut rows, |row| row.callees.first().copied());
-    let card = system.card(&mut drawing, log.leader(moment.at));
+    let card = system.card_mut(&mut drawing, log.leader(moment.at));
     if let Some(card) = card.filter(|_| !rows.is_empty()) {
         (card.rows, card.notes) = (rows, notes);
     }
@@ -82,8 +82,8 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
 }
 
 /// The subscriptions that receive events, each with its state. Subscriptions that lose or repeat an event at any time in the run come first.
-fn subscriptions<'a>(
-    index: &'a Index,
+fn active_subscriptions_at<'a>(
+    index: &'a LogSource,
     moment: &Moment<'_>,
 ) -> Vec<(&'a SubscriptionHistory, Subscription)> {
     let log = &index.log;
@@ -91,7 +91,7 @@ fn subscriptions<'a>(
         .subscriptions
         .iter()
         .filter(|history| history.assignment != Assignment::Snapshot)
-        .map(|history| (history, subscription(log, history, moment).0))
+        .map(|history| (history, describe_subscription(log, history, moment).0))
         .collect();
     active.retain(|(history, _)| {
         history
@@ -108,15 +108,15 @@ fn subscriptions<'a>(
     active
 }
 
-fn counter((text, tone): &(String, Tone)) -> Label {
+fn counter_label((text, tone): &(String, Tone)) -> Label {
     let is_error = *tone == Tone::Bad;
-    if is_error { Style::Bad } else { Style::Repeat }.says(text)
+    if is_error { Style::Bad } else { Style::Repeat }.label(text)
 }
 
 fn staleness_label(lag: u32) -> Label {
     match lag {
-        0 => Style::Good.says("up to date"),
-        _ => Style::Waiting.says(format!("stale: {} behind", counted(lag, "event"))),
+        0 => Style::Good.label("up to date"),
+        _ => Style::Waiting.label(format!("stale: {} behind", counted(lag, "event"))),
     }
 }
 
@@ -124,7 +124,7 @@ fn staleness_label(lag: u32) -> Label {
 fn event_row(offset: u32, end: u32) -> Row {
     let chip = |event: u32| {
         if event <= offset {
-            Style::Active.says(event.to_string())
+            Style::Active.label(event.to_string())
         } else {
             Label::default()
         }
@@ -139,18 +139,18 @@ fn event_row(offset: u32, end: u32) -> Row {
 }
 
 /// The status label of a subscription. It names the subscriber if `count`, the number of subscriptions, is more than one.
-fn status(history: &SubscriptionHistory, state: &Subscription, count: usize) -> Label {
+fn status_label(history: &SubscriptionHistory, state: &Subscription, count: usize) -> Label {
     let style = Style::from(state.tone);
     if count > 1 {
-        style.says(format!("{}: {}", history.subscriber, state.status))
+        style.label(format!("{}: {}", history.subscriber, state.status))
     } else {
-        style.says(&state.status)
+        style.label(&state.status)
     }
 }
 
 /// The row of a partition. It is named after its topic, or after its subscriber if the topic has several.
 fn backlog_row(
-    index: &Index,
+    index: &LogSource,
     moment: &Moment<'_>,
     history: &SubscriptionHistory,
     partition: &Partition,

@@ -12,8 +12,8 @@ use netsplit_engine::recording::Recording;
 use serde::{Deserialize, Serialize};
 
 use super::drawing::Drawing;
-use super::system::System;
-use super::{Body, Family, Source, Subject};
+use super::system::SystemSource;
+use super::{Body, FigureFamily, Source, Subject};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::episode::Episode;
 use netsplit_base::params::counted;
@@ -23,10 +23,10 @@ use netsplit_scenario::internal::log_history::{
 use netsplit_scenario::internal::{index_broker, index_event_store};
 use status::Health;
 
-pub(super) const FAMILY: Family = Family {
-    word: "log",
+pub(super) const FAMILY: FigureFamily = FigureFamily {
+    id_prefix: "log",
     subjects,
-    prepare,
+    build_source,
 };
 
 /// The maximum number of subscriptions in the figure. The same limit applies to each subscription's partitions and consumers.
@@ -172,26 +172,26 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
     subjects.collect()
 }
 
-fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
+fn build_source(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
     let (facts, node) = (Facts::new(plan, recording), subject.index as usize);
     let mut log = LogHistory::new(&plan.shape.topology.nodes[node]);
     index_broker(&facts, node, &mut log);
     index_event_store(&facts, node, &mut log);
-    let system = System::new(plan, recording, Some(node), &[]);
-    Box::new(Index { log, system })
+    let system = SystemSource::new(plan, recording, Some(node), &[]);
+    Box::new(LogSource { log, system })
 }
 
 #[derive(Debug)]
-struct Index {
+struct LogSource {
     log: LogHistory,
-    system: System,
+    system: SystemSource,
 }
 
-impl Source for Index {
+impl Source for LogSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let histories = self.log.subscriptions.iter();
         let (subscriptions, sentences): (Vec<_>, Vec<_>) = histories
-            .map(|history| subscription(&self.log, history, moment))
+            .map(|history| describe_subscription(&self.log, history, moment))
             .unzip();
         let ranks = subscriptions.iter().map(Subscription::severity);
         let most_severe = highest_ranked(ranks.collect(), 2).into_iter();
@@ -215,7 +215,7 @@ impl Source for Index {
 }
 
 /// The state of a subscription, and a sentence about it.
-fn subscription(
+fn describe_subscription(
     log: &LogHistory,
     history: &SubscriptionHistory,
     moment: &Moment<'_>,
@@ -223,14 +223,14 @@ fn subscription(
     let at = moment.at.min(moment.recording.end);
     let partitions = (1..).zip(&history.partitions);
     let partitions = partitions
-        .map(|(number, partition_history)| partition(number, partition_history, history, at));
+        .map(|(number, partition_history)| partition_at(number, partition_history, history, at));
     let partitions: Vec<_> = partitions.collect();
     let processes = history.processes.clone();
     let health: Vec<_> = processes
         .map(|process| Health::of(moment, log.leader(at), history.route, process))
         .collect();
-    let cause = status::cause(log, history, &partitions, &health, moment);
-    let mut consumers = status::consumers(history, &partitions, &health, moment);
+    let cause = status::lag_cause(log, history, &partitions, &health, moment);
+    let mut consumers = status::consumer_states(history, &partitions, &health, moment);
     let total_consumers = consumers.len() as u32;
     consumers.truncate(MAX_ROWS);
     let counters = history.counters.iter().filter_map(|counter| {
@@ -238,7 +238,7 @@ fn subscription(
         (count > 0).then(|| (counted(count, counter.noun), counter.tone))
     });
     let counters: Vec<_> = counters.collect();
-    let sentence = status::sentence(history, &partitions, &cause, &counters);
+    let sentence = status::text_alternative(history, &partitions, &cause, &counters);
     let mut state = Subscription {
         topic: history.topic.clone(),
         status: cause.label,
@@ -253,7 +253,7 @@ fn subscription(
     (state, sentence)
 }
 
-fn partition(
+fn partition_at(
     number: u32,
     history: &PartitionHistory,
     subscription: &SubscriptionHistory,

@@ -54,24 +54,24 @@ impl Health {
 }
 
 /// The cause of a lag.
-pub(super) struct Cause {
+pub(super) struct LagCause {
     pub(super) label: String,
     pub(super) tone: Tone,
     /// The consequence, as a clause to append to the label.
-    detail: &'static str,
+    consequence: &'static str,
 }
 
-fn new_cause(tone: Tone, label: impl Into<String>, detail: &'static str) -> Cause {
+fn new_cause(tone: Tone, label: impl Into<String>, detail: &'static str) -> LagCause {
     let label = label.into();
-    Cause {
+    LagCause {
         label,
         tone,
-        detail,
+        consequence: detail,
     }
 }
 
 /// The total lag, produce rate and consume rate.
-fn totals(partitions: &[Partition]) -> (u32, f64, f64) {
+fn total_lag_and_rates(partitions: &[Partition]) -> (u32, f64, f64) {
     partitions.iter().fold((0, 0.0, 0.0), |sum, partition| {
         let (produced, consumed) = (
             sum.1 + partition.produce_rate,
@@ -82,15 +82,15 @@ fn totals(partitions: &[Partition]) -> (u32, f64, f64) {
 }
 
 /// Finds the cause of a subscription's lag. Checks for outages first, then for blocked partitions, then for a lack of capacity.
-pub(super) fn cause(
+pub(super) fn lag_cause(
     log: &LogHistory,
     history: &SubscriptionHistory,
     partitions: &[Partition],
     health: &[Health],
     moment: &Moment<'_>,
-) -> Cause {
+) -> LagCause {
     if history.assignment == Assignment::Snapshot {
-        let events = counted(totals(partitions).0, "event");
+        let events = counted(total_lag_and_rates(partitions).0, "event");
         return new_cause(Tone::Plain, format!("{events} since the snapshot"), "");
     }
     let leader = log.leader(moment.at);
@@ -118,7 +118,7 @@ fn blocking_cause(
     history: &SubscriptionHistory,
     partitions: &[Partition],
     health: &[Health],
-) -> Option<Cause> {
+) -> Option<LagCause> {
     if history.assignment == Assignment::Group {
         if partitions.iter().any(|partition| partition.owner.is_none()) {
             let detail = ", and unassigned partitions wait until every consumer has rejoined";
@@ -148,8 +148,8 @@ fn capacity_cause(
     history: &SubscriptionHistory,
     partitions: &[Partition],
     moment: &Moment<'_>,
-) -> Cause {
-    let (lag, total_produce_rate, total_consume_rate) = totals(partitions);
+) -> LagCause {
+    let (lag, total_produce_rate, total_consume_rate) = total_lag_and_rates(partitions);
     let backlog = |partition: &Partition| partition.lag.saturating_sub(partition.in_flight);
     let Some(worst_partition) = partitions.iter().max_by_key(|partition| backlog(partition)) else {
         return new_cause(Tone::Plain, "no partitions", "");
@@ -203,7 +203,7 @@ fn capacity_cause(
     }
 }
 
-pub(super) fn consumers(
+pub(super) fn consumer_states(
     history: &SubscriptionHistory,
     partitions: &[Partition],
     health: &[Health],
@@ -234,7 +234,11 @@ pub(super) fn consumers(
             Some(failure) if count == total => (failure.word().to_owned(), Tone::Bad),
             Some(failure) => (format!("{count} of {total} {}", failure.word()), Tone::Busy),
         };
-        return vec![consumer(&history.subscriber, state, totals(partitions).2)];
+        return vec![consumer(
+            &history.subscriber,
+            state,
+            total_lag_and_rates(partitions).2,
+        )];
     }
     // A member without a partition has no rate.
     let mut rates = vec![None; health.len()];
@@ -263,13 +267,13 @@ pub(super) fn consumers(
 }
 
 /// The text alternative of a subscription.
-pub(super) fn sentence(
+pub(super) fn text_alternative(
     history: &SubscriptionHistory,
     partitions: &[Partition],
-    cause: &Cause,
+    cause: &LagCause,
     counters: &[(String, Tone)],
 ) -> String {
-    let (lag, produced, consumed) = totals(partitions);
+    let (lag, produced, consumed) = total_lag_and_rates(partitions);
     let (events, topic) = (counted(lag, "event"), &history.topic);
     if history.assignment == Assignment::Snapshot {
         return format!("The snapshot of {topic} is {events} behind the end of the log.");
@@ -281,6 +285,6 @@ pub(super) fn sentence(
         history.subscriber,
         counters.join(", "),
         cause.label,
-        cause.detail
+        cause.consequence
     )
 }

@@ -68,17 +68,17 @@ pub(in crate::figures) struct Attempts {
     /// The indices of the attempts that each process received, in order.
     pub received: Vec<Vec<usize>>,
     /// The longest time that each process waited for an attempt.
-    longest: Vec<Span>,
+    longest_waits: Vec<Span>,
 }
 
 /// The queue of one process.
 #[derive(Clone, Default)]
 struct ProcessQueue {
     /// One queue per priority. Requests that have already left are skipped on dequeue.
-    classes: Vec<VecDeque<usize>>,
+    by_priority: Vec<VecDeque<usize>>,
     length: u32,
     /// When the queue was last empty.
-    since: Instant,
+    non_empty_since: Instant,
     /// The numbers of attempts sent and received before the last crash.
     crashed_after: (usize, usize),
 }
@@ -89,9 +89,9 @@ struct TraceReader<'a> {
     settings: &'a Settings,
     attempts: Attempts,
     queues: Vec<ProcessQueue>,
-    latest: Latest,
+    latest_sent: Latest,
     /// The latest attempt that each process has received for each request. The key is `(process, request, 0)`.
-    handling: Latest,
+    latest_received: Latest,
     /// True once a request has been lost. Only then can a message be a retransmission.
     any_lost: bool,
 }
@@ -118,8 +118,8 @@ impl Attempts {
                 ..Self::default()
             },
             queues: vec![ProcessQueue::default(); process_count],
-            latest: Latest::with_capacity(request_count),
-            handling: Latest::with_capacity(request_count),
+            latest_sent: Latest::with_capacity(request_count),
+            latest_received: Latest::with_capacity(request_count),
             any_lost: false,
         };
         for entry in &recording.entries {
@@ -138,7 +138,7 @@ impl Attempts {
         let wait_time = |index: &usize| attempts.all[*index].ended - attempts.all[*index].sent;
         let longest_wait =
             |sent: &Vec<usize>| sent.iter().map(wait_time).max().unwrap_or(Span::ZERO);
-        attempts.longest = attempts.sent.iter().map(longest_wait).collect();
+        attempts.longest_waits = attempts.sent.iter().map(longest_wait).collect();
         attempts
     }
 
@@ -159,7 +159,7 @@ impl Attempts {
         process: u32,
         at: Instant,
     ) -> impl Iterator<Item = &Attempt> {
-        let longest = self.longest[process as usize];
+        let longest = self.longest_waits[process as usize];
         self.sent_by(process, at)
             .take_while(move |attempt| at - attempt.sent <= longest)
             .filter(move |attempt| attempt.ended > at && !attempt.is_handshake())
@@ -192,26 +192,26 @@ impl TraceReader<'_> {
                 kind,
                 attempt,
                 ..
-            } => self.send(now, (link, request, attempt), kind),
+            } => self.record_send(now, (link, request, attempt), kind),
             What::Received {
                 link,
                 request,
                 kind,
                 attempt,
-            } => self.receive(now, (link, request, attempt), kind),
+            } => self.record_receive(now, (link, request, attempt), kind),
             What::Lost {
                 link,
                 request,
                 kind,
                 attempt,
-            } => self.lose(now, (link, request, attempt), kind),
+            } => self.mark_lost(now, (link, request, attempt), kind),
             What::Load {
                 process, queued, ..
             } => self.dequeue(now, process, queued),
             What::Status {
                 process,
                 status: Status::Crashed | Status::HostDown | Status::Absent,
-            } => self.crash(now, process),
+            } => self.record_crash(now, process),
             What::Fault { .. } if self.plan.settings.len() > 1 => {
                 self.settings = settings_at(self.plan, now);
             }
@@ -221,8 +221,8 @@ impl TraceReader<'_> {
 
     /// The index of the oldest recent attempt that has `key` and satisfies `predicate`.
     #[inline]
-    fn find(&self, key: Key, predicate: impl Fn(&Attempt) -> bool) -> Option<usize> {
-        let (mut next, mut oldest) = (self.latest.get(key), None);
+    fn find_attempt(&self, key: Key, predicate: impl Fn(&Attempt) -> bool) -> Option<usize> {
+        let (mut next, mut oldest) = (self.latest_sent.get(key), None);
         for _ in 0..MAX_SAME_KEY {
             let Some(index) = next else { break };
             let attempt = &self.attempts.all[index];
@@ -236,32 +236,36 @@ impl TraceReader<'_> {
 
     /// Marks an attempt as lost. A request sent into a network partition has no send entry in the trace, but its caller still waits, so the attempt is
     /// created here.
-    fn lose(&mut self, now: Instant, key: Key, kind: MessageKind) {
+    fn mark_lost(&mut self, now: Instant, key: Key, kind: MessageKind) {
         let is_in_transit = |attempt: &Attempt| attempt.arrived == NEVER;
-        if is_request(kind) && self.find(key, is_in_transit).is_none() {
-            self.send(now, key, kind);
+        if is_request(kind) && self.find_attempt(key, is_in_transit).is_none() {
+            self.record_send(now, key, kind);
         }
-        if let Some(index) = self.find(key, is_in_transit) {
+        if let Some(index) = self.find_attempt(key, is_in_transit) {
             let attempt = &mut self.attempts.all[index];
             (attempt.is_lost, attempt.was_lost) = (true, true);
             self.any_lost = true;
         }
     }
 
-    fn send(&mut self, now: Instant, key: Key, kind: MessageKind) {
+    fn record_send(&mut self, now: Instant, key: Key, kind: MessageKind) {
         let link = &self.plan.shape.topology.links[key.0 as usize];
         if kind.is_response() {
             let key = (key.0 ^ 1, key.1, key.2);
             let is_at_callee =
                 |attempt: &Attempt| attempt.arrived != NEVER && attempt.left == NEVER;
             let is_rejected = |attempt: &Attempt| attempt.arrived == now && is_at_callee(attempt);
-            let rejected_attempt = kind.is_bad().then(|| self.find(key, is_rejected)).flatten();
-            if let Some(index) = rejected_attempt.or_else(|| self.find(key, is_at_callee)) {
-                self.leave(now, link.from, index);
+            let rejected_attempt = kind
+                .is_bad()
+                .then(|| self.find_attempt(key, is_rejected))
+                .flatten();
+            if let Some(index) = rejected_attempt.or_else(|| self.find_attempt(key, is_at_callee)) {
+                self.record_departure(now, link.from, index);
                 self.attempts.all[index].succeeded = Some(!kind.is_bad());
             }
         } else if self.any_lost
-            && let Some(index) = self.find(key, |attempt| attempt.is_lost && attempt.ended > now)
+            && let Some(index) =
+                self.find_attempt(key, |attempt| attempt.is_lost && attempt.ended > now)
         {
             self.attempts.all[index].is_lost = false;
         } else if is_request(kind) && !self.plan.shape.is_between_peers(link.route as u16) {
@@ -281,26 +285,26 @@ impl TraceReader<'_> {
                 left: NEVER,
                 ended,
                 expires: ended,
-                parent: self.handling.get((link.from, key.1, 0)),
+                parent: self.latest_received.get((link.from, key.1, 0)),
                 succeeded: None,
-                previous_with_key: self.latest.insert(key, index),
+                previous_with_key: self.latest_sent.insert(key, index),
                 is_lost: false,
                 was_lost: false,
             });
         }
     }
 
-    fn receive(&mut self, now: Instant, key: Key, kind: MessageKind) {
+    fn record_receive(&mut self, now: Instant, key: Key, kind: MessageKind) {
         let process = self.plan.shape.topology.links[key.0 as usize].to;
         if kind.is_response() {
             let key = (key.0 ^ 1, key.1, key.2);
             if let Some(index) =
-                self.find(key, |attempt| attempt.left != NEVER && attempt.ended > now)
+                self.find_attempt(key, |attempt| attempt.left != NEVER && attempt.ended > now)
             {
                 self.attempts.all[index].ended = now;
             }
         } else if kind == MessageKind::Cancel {
-            if let Some(index) = self.find(key, |attempt| attempt.left == NEVER) {
+            if let Some(index) = self.find_attempt(key, |attempt| attempt.left == NEVER) {
                 let attempt = &mut self.attempts.all[index];
                 (attempt.ended, attempt.expires) =
                     (attempt.ended.min(now), attempt.expires.min(now));
@@ -308,29 +312,31 @@ impl TraceReader<'_> {
                     attempt.left = now;
                 }
             }
-        } else if let Some(index) = self.find(key, |attempt| {
+        } else if let Some(index) = self.find_attempt(key, |attempt| {
             attempt.kind == kind && attempt.arrived == NEVER && !attempt.is_lost
         }) {
             self.attempts.all[index].arrived = now;
             self.attempts.received[process as usize].push(index);
-            self.handling.insert((process, key.1, 0), index);
-            let priority_class = match self.order(process) {
+            self.latest_received.insert((process, key.1, 0), index);
+            let priority_class = match self.queue_discipline(process) {
                 Order::Priority => self.priority(key.1),
                 _ => 0,
             };
             let queue = &mut self.queues[process as usize];
-            if queue.classes.len() <= priority_class {
-                queue.classes.resize(priority_class + 1, VecDeque::new());
+            if queue.by_priority.len() <= priority_class {
+                queue
+                    .by_priority
+                    .resize(priority_class + 1, VecDeque::new());
             }
-            queue.classes[priority_class].push_back(index);
+            queue.by_priority[priority_class].push_back(index);
             if queue.length == 0 {
-                queue.since = now;
+                queue.non_empty_since = now;
             }
             queue.length += 1;
         }
     }
 
-    fn order(&self, process: u32) -> Order {
+    fn queue_discipline(&self, process: u32) -> Order {
         let node = self.plan.shape.processes[process as usize].node;
         self.settings.nodes[usize::from(node)].pool.order
     }
@@ -340,7 +346,7 @@ impl TraceReader<'_> {
         usize::from(self.settings.priorities[kind.map_or(0, |kind| usize::from(kind.0))])
     }
 
-    fn leave(&mut self, now: Instant, process: u32, index: usize) {
+    fn record_departure(&mut self, now: Instant, process: u32, index: usize) {
         let attempt = &mut self.attempts.all[index];
         attempt.left = now;
         if attempt.started == NEVER {
@@ -353,12 +359,12 @@ impl TraceReader<'_> {
         if self.queues[process as usize].length <= length {
             return;
         }
-        let order = self.order(process);
+        let order = self.queue_discipline(process);
         let queue = &mut self.queues[process as usize];
-        let has_standing_queue = now - queue.since >= STANDING;
+        let has_standing_queue = now - queue.non_empty_since >= STANDING;
         let is_lifo = order == Order::Lifo || order == Order::Adaptive && has_standing_queue;
         while queue.length > length {
-            let next = queue.classes.iter_mut().rev().find_map(|class| {
+            let next = queue.by_priority.iter_mut().rev().find_map(|class| {
                 if is_lifo {
                     class.pop_back()
                 } else {
@@ -381,7 +387,7 @@ impl TraceReader<'_> {
     }
 
     /// Drops the requests and outbound calls of a crashed process.
-    fn crash(&mut self, now: Instant, process: u32) {
+    fn record_crash(&mut self, now: Instant, process: u32) {
         let Attempts {
             all,
             sent,

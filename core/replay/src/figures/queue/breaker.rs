@@ -8,15 +8,15 @@ use netsplit_engine::vocabulary::{BreakerState, Feedback};
 use netsplit_machines::resilience::{BreakerSettings, Trip, Window};
 
 use super::GateState;
-use super::gate::Gates;
+use super::gate::GateHistory;
 
 /// The maximum number of recent calls to examine.
 const MAX_CALLS: usize = 20_000;
 
 /// The number of slices in a breaker's time window.
-const SLICES: u64 = 20;
+const WINDOW_BUCKETS: u64 = 20;
 
-pub(in crate::figures) struct Breaker {
+pub(in crate::figures) struct BreakerSnapshot {
     pub state: BreakerState,
     /// The number of calls that count towards the next transition, or that opened the breaker. `failed` counts the failures among them.
     pub calls: u32,
@@ -35,21 +35,21 @@ pub(super) fn shown_caller(moment: &Moment<'_>, route: u16) -> u32 {
     caller.processes().find(is_tripped).unwrap_or(caller.first)
 }
 
-impl Gates {
+impl GateHistory {
     /// The last time at which any breaker opened or closed.
-    pub(in crate::figures) fn last_switch(&self, at: Instant) -> Instant {
+    pub(in crate::figures) fn last_transition_time(&self, at: Instant) -> Instant {
         let mut changes = self.0.iter();
         changes
             .rfind(|&&(time, .., state)| time <= at && state != BreakerState::HalfOpen)
             .map_or(Instant::ZERO, |change| change.0)
     }
 
-    pub(in crate::figures) fn breaker(
+    pub(in crate::figures) fn breaker_at(
         &self,
         moment: &Moment<'_>,
         settings: &BreakerSettings,
         route: u16,
-    ) -> Breaker {
+    ) -> BreakerSnapshot {
         let (at, process) = (moment.at, shown_caller(moment, route));
         let past_changes = &self.0[..self.0.partition_point(|change| change.0 <= at)];
         let transitions = past_changes
@@ -71,7 +71,7 @@ impl Gates {
             settings.open_after(probe_rounds as u32),
         );
         let is_open = state == BreakerState::Open;
-        let results = results(
+        let results = call_results(
             moment,
             settings,
             (process, route),
@@ -84,9 +84,9 @@ impl Gates {
         let counted_results = &results[..if probe_rounds > 0 {
             results.len()
         } else {
-            window(&results, settings.trip)
+            count_in_window(&results, settings.trip)
         }];
-        Breaker {
+        BreakerSnapshot {
             state,
             calls: counted_results.len() as u32,
             failed: counted_results
@@ -107,12 +107,12 @@ impl Gates {
 struct CallResult {
     sequence: u32,
     /// The end of the call on the caller's clock.
-    at: Instant,
+    ended_at: Instant,
     has_failed: bool,
 }
 
 /// The results of the calls through a breaker that began and ended within a time range, newest first.
-fn results(
+fn call_results(
     moment: &Moment<'_>,
     settings: &BreakerSettings,
     breaker: (u32, u16),
@@ -137,7 +137,7 @@ fn results(
                 .is_some_and(|slow| slow.fails && end.local - call.asked.local > slow.longer_than);
             results.push(CallResult {
                 sequence: end.turn,
-                at: end.local,
+                ended_at: end.local,
                 has_failed: is_slow || end.shows == Feedback::Failure,
             });
         }
@@ -147,21 +147,22 @@ fn results(
 }
 
 /// How many of the most recent results fall within a closed breaker's window.
-fn window(results: &[CallResult], trip: Trip) -> usize {
+fn count_in_window(results: &[CallResult], trip: Trip) -> usize {
     let is_counted = |(index, result): &(usize, &CallResult)| match trip {
         Trip::Failures { .. } => result.has_failed,
         Trip::Rate { window, .. } => match window {
             Window::Calls(size) => *index < size as usize,
             Window::Time(length) | Window::Interval(length) => {
-                let slice = (length.0 / SLICES).max(1);
-                result.at.0 / slice + SLICES > results[0].at.0 / slice
+                let bucket_nanos = (length.0 / WINDOW_BUCKETS).max(1);
+                result.ended_at.0 / bucket_nanos + WINDOW_BUCKETS
+                    > results[0].ended_at.0 / bucket_nanos
             }
         },
     };
     results.iter().enumerate().take_while(is_counted).count()
 }
 
-impl Breaker {
+impl BreakerSnapshot {
     pub(super) fn describe(&self, settings: &BreakerSettings) -> (GateState, String) {
         let Self { failed, left, .. } = *self;
         let (progress, status) = match (self.state, settings.trip) {

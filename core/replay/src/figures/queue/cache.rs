@@ -32,9 +32,9 @@ enum Change {
 pub(in crate::figures) struct CacheIndex {
     pub node: usize,
     /// The hottest keys, each with its changes in order.
-    keys: Vec<(u32, Vec<(Instant, Change)>)>,
+    hot_key_histories: Vec<(u32, Vec<(Instant, Change)>)>,
     /// The time of every lookup, with the cumulative hit count.
-    lookups: Vec<(Instant, u32)>,
+    cumulative_hits: Vec<(Instant, u32)>,
 }
 
 /// All operations on a cache in order, each with its key.
@@ -93,7 +93,7 @@ fn operations(
 }
 
 /// The changes of each key, with the evictions that LRU order implies.
-fn histories(
+fn key_histories(
     accesses: &[(Instant, u32, Change)],
     capacity: u32,
 ) -> Vec<(u32, Vec<(Instant, Change)>)> {
@@ -172,31 +172,40 @@ impl CacheIndex {
         let keys = if plan.tracing.share < 1.0 {
             Vec::new()
         } else {
-            histories(
+            key_histories(
                 &operations(plan, recording, attempts, node),
                 settings.capacity,
             )
         };
         Some(Self {
             node,
-            keys,
-            lookups,
+            hot_key_histories: keys,
+            cumulative_hits: lookups,
         })
     }
 
     /// The hit ratio in a time range that ends at an instant.
     fn hit_ratio(&self, at: Instant, range: Span) -> Option<f64> {
         let start = self
-            .lookups
+            .cumulative_hits
             .partition_point(|&(time, _)| time + range <= at);
-        let end = self.lookups.partition_point(|&(time, _)| time <= at);
-        let hits_before =
-            |count: usize| count.checked_sub(1).map_or(0, |last| self.lookups[last].1);
+        let end = self
+            .cumulative_hits
+            .partition_point(|&(time, _)| time <= at);
+        let hits_before = |count: usize| {
+            count
+                .checked_sub(1)
+                .map_or(0, |last| self.cumulative_hits[last].1)
+        };
         (end > start)
             .then(|| f64::from(hits_before(end) - hits_before(start)) / (end - start) as f64)
     }
 
-    pub(in crate::figures) fn at(&self, moment: &Moment<'_>, settings: &Settings) -> Option<Gate> {
+    pub(in crate::figures) fn gate_at(
+        &self,
+        moment: &Moment<'_>,
+        settings: &Settings,
+    ) -> Option<Gate> {
         let (at, cache) = (moment.at, cache_of(&settings.nodes[self.node])?);
         let node = &moment.plan.shape.topology.nodes[self.node];
         let entry = |(key, changes): &(u32, Vec<(Instant, Change)>)| {
@@ -237,7 +246,7 @@ impl CacheIndex {
                 None => "no lookups served".to_owned(),
             },
             tone: if is_degraded { Tone::Bad } else { Tone::Plain },
-            state: GateState::Entries(self.keys.iter().map(entry).collect()),
+            state: GateState::Entries(self.hot_key_histories.iter().map(entry).collect()),
         })
     }
 

@@ -10,25 +10,25 @@ use netsplit_engine::vocabulary::{BreakerState, Observed, Outcome, ReportName, S
 use netsplit_machines::resilience::{BreakerSettings, Counting, RateSettings};
 
 use super::attempts::Attempts;
-use super::source::rate;
+use super::source::recent_rate;
 use super::{Gate, GateState, text};
 use netsplit_scenario::internal::limit_of;
 use netsplit_scenario::internal::{ResolvedBulkhead, ResolvedLimit, ResolvedPool};
 
 /// The changes of all circuit breakers: instant, process, route and new state.
 #[derive(Debug)]
-pub(in crate::figures) struct Gates(pub(super) Vec<(Instant, u32, u16, BreakerState)>);
+pub(in crate::figures) struct GateHistory(pub(super) Vec<(Instant, u32, u16, BreakerState)>);
 
 /// A call policy that admits or rejects attempts.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::figures) enum Policy {
+pub(in crate::figures) enum AdmissionPolicy {
     Breaker,
     Pool,
     Bulkhead,
     Limit,
 }
 
-impl Policy {
+impl AdmissionPolicy {
     const ALL: [Self; 4] = [Self::Breaker, Self::Pool, Self::Bulkhead, Self::Limit];
 
     /// The outcome of an attempt that the policy rejects.
@@ -59,7 +59,7 @@ impl Policy {
 
     /// The policy that a route's figure shows, with its rejections per second. It is the policy that recently rejected most often; ties go to the
     /// first in `ALL`.
-    pub(in crate::figures) fn shown(
+    pub(in crate::figures) fn shown_for_route(
         moment: &Moment<'_>,
         settings: &RouteSettings,
         route: u16,
@@ -89,14 +89,16 @@ impl Policy {
         let ratio = rejection_count(policy) as f64 / recent_rejections.count().max(1) as f64;
         Some((
             policy,
-            ratio * rate(moment, &recording.routes[usize::from(route)].refused),
+            ratio * recent_rate(moment, &recording.routes[usize::from(route)].refused),
         ))
     }
 }
 
 /// The display name of a route's first admission policy.
-pub(in crate::figures) fn name(route: &RouteSettings) -> Option<&'static str> {
-    Policy::ALL.iter().find_map(|policy| policy.name(route))
+pub(in crate::figures) fn first_policy_name(route: &RouteSettings) -> Option<&'static str> {
+    AdmissionPolicy::ALL
+        .iter()
+        .find_map(|policy| policy.name(route))
 }
 
 fn limit_name(limit: &RateSettings) -> &'static str {
@@ -114,7 +116,10 @@ fn gate(title: String, (state, status): (GateState, String), rejection_rate: f64
     let (tone, effect) = if rejection_rate > 0.0 {
         (
             Tone::Bad,
-            format!("rejecting {}", text::rate(rejection_rate, "attempts")),
+            format!(
+                "rejecting {}",
+                text::format_rate(rejection_rate, "attempts")
+            ),
         )
     } else {
         (Tone::Plain, String::new())
@@ -133,7 +138,7 @@ fn unknown_level() -> (GateState, String) {
     (GateState::Unknown, status.to_owned())
 }
 
-impl Gates {
+impl GateHistory {
     pub(in crate::figures) fn new(recording: &Recording) -> Self {
         let observations = recording.observations.iter();
         let changes = observations.filter_map(|observation| match observation.what {
@@ -147,7 +152,7 @@ impl Gates {
 
     /// The state of a route's admission policy. Each calling process has its own state; the figure shows a process whose breaker has tripped, or else
     /// the first process.
-    pub(in crate::figures) fn at(
+    pub(in crate::figures) fn gate_at(
         &self,
         moment: &Moment<'_>,
         settings: &Settings,
@@ -156,7 +161,7 @@ impl Gates {
     ) -> Option<Gate> {
         let (index, at) = (usize::from(route), moment.at);
         let (policies, shape) = (&settings.routes[index], &moment.plan.shape);
-        let (policy, rejection_rate) = Policy::shown(moment, policies, route)?;
+        let (policy, rejection_rate) = AdmissionPolicy::shown_for_route(moment, policies, route)?;
         let mut title = policy.name(policies)?.to_owned();
         let caller = &shape.topology.nodes[usize::from(shape.routes[index].from)];
         let process = super::breaker::shown_caller(moment, route);
@@ -164,11 +169,14 @@ impl Gates {
             let outstanding = attempts.in_flight(process, at);
             outstanding.filter(|attempt| attempt.route == route).count() as u32
         };
-        let state = if let (Policy::Breaker, Some(breaker)) = (policy, policies.gate_as()) {
-            self.breaker(moment, breaker, route).describe(breaker)
+        let state = if let (AdmissionPolicy::Breaker, Some(breaker)) = (policy, policies.gate_as())
+        {
+            self.breaker_at(moment, breaker, route).describe(breaker)
         } else if moment.plan.tracing.share < 1.0 {
             unknown_level()
-        } else if let (Policy::Pool, Some(pool)) = (policy, policies.gate_as::<ResolvedPool>()) {
+        } else if let (AdmissionPolicy::Pool, Some(pool)) =
+            (policy, policies.gate_as::<ResolvedPool>())
+        {
             let used = caller.processes().map(in_flight);
             let used = used.map(|attempts| attempts.div_ceil(pool.streams)).sum();
             let (first, end) = shape.routes[index].endpoints;
@@ -181,7 +189,7 @@ impl Gates {
             let callers = caller.processes().filter(exists).count().max(1) as u32;
             let size = pool.pool.size.saturating_mul(pools_per_caller * callers);
             return Some(pool_gate(moment, settings, index, used, size));
-        } else if let (Policy::Bulkhead, Some(ResolvedBulkhead(bulkhead))) =
+        } else if let (AdmissionPolicy::Bulkhead, Some(ResolvedBulkhead(bulkhead))) =
             (policy, policies.gate_as())
         {
             let (used, permits) = (in_flight(process), bulkhead.permits);
@@ -191,7 +199,7 @@ impl Gates {
             let admitted = attempts
                 .sent_by(process, at)
                 .filter(|attempt| attempt.route == route);
-            level(limit, at, &mut admitted.map(|attempt| attempt.sent))
+            remaining_capacity(limit, at, &mut admitted.map(|attempt| attempt.sent))
         } else {
             (
                 GateState::Unknown,
@@ -222,7 +230,7 @@ fn pool_gate(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, 
     let capacity = limit.unwrap_or(size).max(open_count);
     let state = GateState::Permits(used, open_count - used, capacity);
     let status = format!("{open_count} of {capacity} open, {used} in use");
-    let rejection_rate = rate(moment, &moment.recording.routes[route].refused);
+    let rejection_rate = recent_rate(moment, &moment.recording.routes[route].refused);
     let mut gate = gate(
         format!("Connections to {}", callee.label),
         (state, status),
@@ -236,7 +244,7 @@ fn pool_gate(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, 
 }
 
 /// The state of a rate limiter node. With per-key limits, the state is that of key 0, the hottest key.
-pub(in crate::figures) fn limiter(
+pub(in crate::figures) fn limiter_gate(
     moment: &Moment<'_>,
     settings: &Settings,
     attempts: &Attempts,
@@ -260,7 +268,7 @@ pub(in crate::figures) fn limiter(
     } else if moment.plan.tracing.share < 1.0 {
         unknown_level()
     } else {
-        level(
+        remaining_capacity(
             &limit,
             at,
             &mut admitted_attempts.map(|(_, attempt)| attempt.arrived),
@@ -268,13 +276,13 @@ pub(in crate::figures) fn limiter(
     };
     let routes = shape.routes.iter().zip(&moment.recording.routes);
     let inbound_routes = routes.filter(|(route, _)| usize::from(route.to) == node);
-    let rejection_rates = inbound_routes.map(|(_, series)| rate(moment, &series.failures));
+    let rejection_rates = inbound_routes.map(|(_, series)| recent_rate(moment, &series.failures));
     let title = limit_name(&limit).to_owned() + if per_key { " of key 0" } else { "" };
     Some(gate(title, state, rejection_rates.sum()))
 }
 
 /// The remaining capacity of a rate limit, given the times at which it admitted requests, newest first.
-pub(in crate::figures) fn level(
+pub(in crate::figures) fn remaining_capacity(
     limit: &RateSettings,
     at: Instant,
     admission_times: &mut dyn Iterator<Item = Instant>,

@@ -22,12 +22,14 @@ use netsplit_base::panel::Tone;
 use netsplit_engine::plan::Plan;
 use serde::{Deserialize, Serialize};
 
-use super::{Family, Subject};
+use super::{FigureFamily, Subject};
 
-pub(super) const FAMILY: Family = Family {
-    word: "queue",
+pub(super) const FAMILY: FigureFamily = FigureFamily {
+    id_prefix: "queue",
     subjects,
-    prepare: |plan, recording, subject| Box::new(source::Index::new(plan, recording, subject)),
+    build_source: |plan, recording, subject| {
+        Box::new(source::QueueSource::new(plan, recording, subject))
+    },
 };
 
 /// The maximum number of downstream nodes that the queue figure shows.
@@ -189,8 +191,8 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
                 visit_order.push(route.to as usize);
             }
             let mut settings = plan.settings.iter();
-            if let Some(kind) =
-                settings.find_map(|settings| gate::name(&settings.routes[usize::from(index)]))
+            if let Some(kind) = settings
+                .find_map(|settings| gate::first_policy_name(&settings.routes[usize::from(index)]))
             {
                 subjects.push(Subject {
                     name: route.name.clone(),

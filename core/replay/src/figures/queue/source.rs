@@ -16,10 +16,10 @@ use netsplit_machines::traffic::Order;
 use super::super::{Body, Source, Subject};
 use super::attempts::{Attempts, settings_at};
 use super::gate;
-use super::traffic::Traffic;
+use super::traffic::RouteTraffic;
 use super::{DEPENDENCIES, Message, Queue, Replica, Stage, text};
 use crate::figures::drawing::Drawing;
-use crate::figures::system::System;
+use crate::figures::system::SystemSource;
 use netsplit_scenario::internal::NOT_STARTED;
 
 /// The maximum number of replicas whose requests are shown one by one.
@@ -38,19 +38,19 @@ const TRANSIT_FRACTION: f64 = 1.0 / 40.0;
 const MEAN_VISIBLE_REQUESTS: f64 = 4.0;
 
 #[derive(Debug)]
-pub(super) struct Index {
-    system: System,
-    traffic: Option<Traffic>,
+pub(super) struct QueueSource {
+    system: SystemSource,
+    traffic: Option<RouteTraffic>,
     /// The node that is shown in detail.
     node: usize,
     /// The route on which the node's requests arrive.
-    route: Option<u16>,
+    inbound_route: Option<u16>,
     /// The routes to the node's dependencies.
-    calls: Vec<u16>,
+    outbound_routes: Vec<u16>,
     /// The routes from the clients to the node.
-    path: Vec<u16>,
+    client_path: Vec<u16>,
     /// The index of the figure's subject node, if that node is a cache or a limiter.
-    front: Option<usize>,
+    cache_or_limiter: Option<usize>,
     has_queue: bool,
 }
 
@@ -81,27 +81,27 @@ fn protected_route(plan: &Plan, node: usize, incoming: Option<u16>) -> Option<u1
 }
 
 /// The rate of a route's events just before an instant, per second.
-pub(in crate::figures) fn rate(moment: &Moment<'_>, counts: &[u32]) -> f64 {
-    let course = Course::of(moment.recording);
-    let position = course.before(moment.at);
-    let sum = course.sum(position, |bin| counts.get(bin).map_or(0, |n| u64::from(*n)));
-    sum * 1e9 / course.time_before(position).max(1.0)
+pub(in crate::figures) fn recent_rate(moment: &Moment<'_>, counts: &[u32]) -> f64 {
+    let time_bins = Course::of(moment.recording);
+    let position = time_bins.before(moment.at);
+    let sum = time_bins.sum(position, |bin| counts.get(bin).map_or(0, |n| u64::from(*n)));
+    sum * 1e9 / time_bins.time_before(position).max(1.0)
 }
 
-impl Index {
+impl QueueSource {
     pub(super) fn new(plan: &Plan, recording: &Recording, subject: &Subject) -> Self {
         let shape = &plan.shape;
         let route_shape = |route: u16| shape.routes[usize::from(route)];
         let index = subject.index as usize;
         let is_node = shape.node(&subject.name).is_some();
         let kind = is_node.then(|| shape.topology.nodes[index].kind.as_str());
-        let front = matches!(kind, Some("cache" | "limiter")).then_some(index);
+        let cache_or_limiter = matches!(kind, Some("cache" | "limiter")).then_some(index);
         let mut route = if is_node {
             busiest_route(plan, recording, index)
         } else {
             Some(index as u16)
         };
-        if front.is_some() {
+        if cache_or_limiter.is_some() {
             route = protected_route(plan, index, route).or(route);
         }
         let node = route.map_or(index, |route| usize::from(route_shape(route).to));
@@ -113,61 +113,68 @@ impl Index {
         let calls = calls.filter(|route| !shape.is_between_peers(*route));
         let processes = shape.topology.nodes[node].processes();
         let mut bins = processes.flat_map(|process| &recording.processes[process as usize].bins);
-        let mut system = System::new(plan, recording, Some(node), front.as_slice());
+        let mut system =
+            SystemSource::new(plan, recording, Some(node), cache_or_limiter.as_slice());
         if let Some(route) = route.filter(|_| !is_node) {
             system.gated[usize::from(route)] = true;
         }
         Self {
-            traffic: route.map(|route| Traffic::new(plan, recording, &system.attempts, route)),
+            traffic: route.map(|route| RouteTraffic::new(plan, recording, &system.attempts, route)),
             system,
             has_queue: bins.any(|bin| bin.queue_max > 0),
             node,
-            route,
-            calls: calls.take(DEPENDENCIES).collect(),
-            path: std::iter::successors(route, upstream_route)
+            inbound_route: route,
+            outbound_routes: calls.take(DEPENDENCIES).collect(),
+            client_path: std::iter::successors(route, upstream_route)
                 .take(16)
                 .collect(),
-            front,
+            cache_or_limiter,
         }
     }
 
     /// Builds the state of one node. Its blocked threads are counted separately for each route in `calls`.
-    fn stage(&self, moment: &Moment<'_>, settings: &Settings, node: usize, calls: &[u16]) -> Stage {
-        let shape = &moment.plan.shape.topology.nodes[node];
+    fn node_stage(
+        &self,
+        moment: &Moment<'_>,
+        settings: &Settings,
+        node: usize,
+        calls: &[u16],
+    ) -> Stage {
+        let node_info = &moment.plan.shape.topology.nodes[node];
         let pool = settings.nodes[node].pool;
         let replica = |process| {
-            let mut state = replica(moment, process);
-            requests(
+            let mut state = replica_state(moment, process);
+            fill_replica_requests(
                 moment,
                 &self.system.attempts,
                 (moment.at, process),
                 calls,
                 &mut state,
             );
-            if node == self.node && shape.members() <= MAX_DETAILED_REPLICAS {
-                state.messages = self.messages(moment, process);
+            if node == self.node && node_info.members() <= MAX_DETAILED_REPLICAS {
+                state.messages = self.visible_messages(moment, process);
             } else {
                 state.ages.clear();
             }
             state
         };
         let exists = |process: &u32| {
-            moment.status(*process) != Status::Absent && self.system.history.exists(*process)
+            moment.status(*process) != Status::Absent && self.system.history.ever_exists(*process)
         };
-        let mut processes: Vec<_> = shape.member_processes().filter(exists).collect();
+        let mut processes: Vec<_> = node_info.member_processes().filter(exists).collect();
         if processes.is_empty() {
-            processes.push(shape.first);
+            processes.push(node_info.first);
         }
         Stage {
-            id: shape.name.clone(),
-            label: shape.label.clone(),
+            id: node_info.name.clone(),
+            label: node_info.label.clone(),
             threads: pool.slots,
             replicas: processes.into_iter().map(replica).collect(),
             note: String::new(),
         }
     }
 
-    fn messages(&self, moment: &Moment<'_>, process: u32) -> Vec<(Message, f64)> {
+    fn visible_messages(&self, moment: &Moment<'_>, process: u32) -> Vec<(Message, f64)> {
         let (at, transit_time) = (moment.at, moment.plan.duration.scaled(TRANSIT_FRACTION));
         let processes = moment.plan.shape.topology.nodes[self.node].member_processes();
         let received_counts =
@@ -204,7 +211,7 @@ impl Index {
 }
 
 /// Fills in `replica` from the requests that a process holds at an instant. Returns the IDs of the running requests and of the queued requests.
-pub(in crate::figures) fn requests(
+pub(in crate::figures) fn fill_replica_requests(
     moment: &Moment<'_>,
     attempts: &Attempts,
     (at, process): (Instant, u32),
@@ -253,7 +260,7 @@ pub(in crate::figures) fn requests(
     (busy, queued)
 }
 
-pub(in crate::figures) fn replica(moment: &Moment<'_>, process: u32) -> Replica {
+pub(in crate::figures) fn replica_state(moment: &Moment<'_>, process: u32) -> Replica {
     let state = &moment.state.processes[process as usize];
     let condition = moment.condition(process);
     let links = moment.conditions.links.iter();
@@ -294,40 +301,45 @@ pub(in crate::figures) fn replica(moment: &Moment<'_>, process: u32) -> Replica 
     }
 }
 
-impl Source for Index {
+impl Source for QueueSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let settings = settings_at(moment.plan, moment.at);
         let route_shape = |route: u16| moment.plan.shape.routes[usize::from(route)];
         let gate_of = |route| {
             self.system
                 .gates
-                .at(moment, settings, &self.system.attempts, route)
+                .gate_at(moment, settings, &self.system.attempts, route)
         };
         let dependency = |route: &u16| Stage {
-            note: gate_of(*route).map_or(String::new(), |gate| text::gate(&gate)),
-            ..self.stage(moment, settings, usize::from(route_shape(*route).to), &[])
+            note: gate_of(*route).map_or(String::new(), |gate| text::describe_gate(&gate)),
+            ..self.node_stage(moment, settings, usize::from(route_shape(*route).to), &[])
         };
         let caller =
-            |route| self.stage(moment, settings, usize::from(route_shape(route).from), &[]);
+            |route| self.node_stage(moment, settings, usize::from(route_shape(route).from), &[]);
         let cache = self
             .system
             .caches
             .iter()
-            .find(|cache| Some(cache.node) == self.front);
-        let gate = match (cache, self.front) {
-            (Some(cache), _) => cache.at(moment, settings),
-            (None, Some(node)) => gate::limiter(moment, settings, &self.system.attempts, node),
-            (None, None) => self.route.and_then(gate_of),
+            .find(|cache| Some(cache.node) == self.cache_or_limiter);
+        let gate = match (cache, self.cache_or_limiter) {
+            (Some(cache), _) => cache.gate_at(moment, settings),
+            (None, Some(node)) => gate::limiter_gate(moment, settings, &self.system.attempts, node),
+            (None, None) => self.inbound_route.and_then(gate_of),
         };
         let timeout_of = |route: u16| settings.routes[usize::from(route)].timeout;
-        let timeout = self.path.iter().copied().filter_map(timeout_of).min();
+        let timeout = self
+            .client_path
+            .iter()
+            .copied()
+            .filter_map(timeout_of)
+            .min();
         let mut queue = Queue {
-            node: self.stage(moment, settings, self.node, &self.calls),
-            caller: self.route.map(caller),
+            node: self.node_stage(moment, settings, self.node, &self.outbound_routes),
+            caller: self.inbound_route.map(caller),
             gate,
-            dependencies: self.calls.iter().map(dependency).collect(),
+            dependencies: self.outbound_routes.iter().map(dependency).collect(),
             timeout: timeout.map(Span::as_secs),
-            is_upstream_timeout: timeout != self.route.and_then(timeout_of),
+            is_upstream_timeout: timeout != self.inbound_route.and_then(timeout_of),
             has_queue: self.has_queue,
             capacity: settings.nodes[self.node].pool.queue,
             traffic: "no traffic measured yet".to_owned(),
@@ -338,7 +350,7 @@ impl Source for Index {
             bins: moment.plan.bins() as u32,
         };
         if let Some(traffic) = &self.traffic {
-            traffic.fill(moment, &mut queue);
+            traffic.add_to_figure(moment, &mut queue);
         }
         let description = text::describe(&queue);
         (Body::Queue(queue), description)

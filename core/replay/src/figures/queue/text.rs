@@ -5,12 +5,12 @@ use netsplit_base::unit::Unit;
 
 use super::{Gate, Queue, Stage};
 
-pub(super) fn rate(per_second: f64, noun: &str) -> String {
+pub(super) fn format_rate(per_second: f64, noun: &str) -> String {
     let decimals = 2 * usize::from(per_second > 0.0 && per_second < 1.0);
     format!("{per_second:.decimals$} {noun}/s")
 }
 
-pub(super) fn gate(gate: &Gate) -> String {
+pub(super) fn describe_gate(gate: &Gate) -> String {
     format!("{}: {}", gate.title, gate.status)
 }
 
@@ -25,7 +25,7 @@ pub(super) fn describe(queue: &Queue) -> String {
         };
         sentences.push(format!(
             "{}{separator}{}.",
-            gate(admission),
+            describe_gate(admission),
             admission.effect
         ));
     }
@@ -50,12 +50,12 @@ pub(super) fn describe(queue: &Queue) -> String {
         "{}: {}; {failures}{load}, {queued} queued.",
         node.label, queue.traffic
     ));
-    sentences.extend(cause(queue));
+    sentences.extend(describe_cause(queue));
     sentences.join(" ")
 }
 
 /// The main reason why requests fail or wait.
-fn cause(queue: &Queue) -> Option<String> {
+fn describe_cause(queue: &Queue) -> Option<String> {
     let node = &queue.node;
     let blocked_threads = |index: usize| {
         node.replicas

@@ -9,31 +9,31 @@ use netsplit_engine::recording::Recording;
 use super::attempts::Attempts;
 use super::latest::Latest;
 use super::{Queue, source, text};
-use crate::replay::retries::{Repeat, Window};
+use crate::replay::retries::{RepeatKind, RetryWindow};
 
 #[derive(Debug)]
-pub(super) struct Traffic {
+pub(super) struct RouteTraffic {
     route: usize,
-    repeat: Option<Repeat>,
+    repeat_kind: Option<RepeatKind>,
     /// The number of retries and hedges sent in each time bin. Empty if the trace is sampled.
-    repeats: Vec<u32>,
+    repeats_per_bin: Vec<u32>,
     /// The attempts that failed and were retried: the bin of the failure, and the time of the retry.
-    retried: Vec<(usize, Instant)>,
+    retried_failures: Vec<(usize, Instant)>,
 }
 
-impl Traffic {
+impl RouteTraffic {
     pub(super) fn new(plan: &Plan, recording: &Recording, attempts: &Attempts, route: u16) -> Self {
         let mut traffic = Self {
             route: route.into(),
-            repeat: Repeat::on(plan, route.into()),
-            repeats: Vec::new(),
-            retried: Vec::new(),
+            repeat_kind: RepeatKind::for_route(plan, route.into()),
+            repeats_per_bin: Vec::new(),
+            retried_failures: Vec::new(),
         };
-        if traffic.repeat.is_none() || plan.tracing.share < 1.0 {
+        if traffic.repeat_kind.is_none() || plan.tracing.share < 1.0 {
             return traffic;
         }
         let course = Course::of(recording);
-        traffic.repeats = vec![0; course.bins()];
+        traffic.repeats_per_bin = vec![0; course.bins()];
         let indexed = attempts.all.iter().enumerate();
         let route_attempts =
             indexed.filter(|(_, attempt)| attempt.route == route && !attempt.is_handshake());
@@ -44,11 +44,11 @@ impl Traffic {
                 index,
             );
             if attempt.number > 1 {
-                traffic.repeats[course.bin_of(attempt.sent)] += 1;
+                traffic.repeats_per_bin[course.bin_of(attempt.sent)] += 1;
                 let previous_end = previous_attempt.map(|previous| attempts.all[previous].ended);
                 if let Some(failed_at) = previous_end.filter(|ended| *ended <= attempt.sent) {
                     traffic
-                        .retried
+                        .retried_failures
                         .push((course.bin_of(failed_at), attempt.sent));
                 }
             }
@@ -57,7 +57,7 @@ impl Traffic {
     }
 
     /// Adds the traffic up to an instant to the figure.
-    pub(super) fn fill(&self, moment: &Moment<'_>, queue: &mut Queue) {
+    pub(super) fn add_to_figure(&self, moment: &Moment<'_>, queue: &mut Queue) {
         let series = &moment.recording.routes[self.route];
         let bins = (moment.at.0 / moment.recording.bin.0.max(1)) as usize;
         let counts = series.ended.iter().zip(&series.failures).take(bins);
@@ -66,7 +66,7 @@ impl Traffic {
             .collect();
         queue.retried = vec![0; queue.history.len()];
         for (bin, _) in self
-            .retried
+            .retried_failures
             .iter()
             .take_while(|&&(_, retried_at)| retried_at <= moment.at)
         {
@@ -74,29 +74,35 @@ impl Traffic {
                 *count = (*count + 1).min(series.failures[*bin]);
             }
         }
-        queue.retry_label = self.repeat.map_or("", |repeat| repeat.nouns().0).into();
-        self.describe(moment, queue);
+        queue.retry_label = self
+            .repeat_kind
+            .map_or("", |repeat| repeat.nouns().0)
+            .into();
+        self.add_traffic_labels(moment, queue);
     }
 
-    fn describe(&self, moment: &Moment<'_>, queue: &mut Queue) {
+    fn add_traffic_labels(&self, moment: &Moment<'_>, queue: &mut Queue) {
         let series = &moment.recording.routes[self.route];
-        let course = Course::of(moment.recording);
-        let (from, to) = course.range_before(course.before(moment.at));
+        let time_bins = Course::of(moment.recording);
+        let (from, to) = time_bins.range_before(time_bins.before(moment.at));
         if to <= from {
             return;
         }
-        let rate = |counts: &[u32]| source::rate(moment, counts);
-        let (repeat_rate, failure_rate) = (rate(&self.repeats), rate(&series.failures));
-        let repeat_clause = match self.repeat.filter(|_| repeat_rate > 0.0) {
-            Some(repeat) => format!(", including {}", text::rate(repeat_rate, repeat.nouns().1)),
+        let rate = |counts: &[u32]| source::recent_rate(moment, counts);
+        let (repeat_rate, failure_rate) = (rate(&self.repeats_per_bin), rate(&series.failures));
+        let repeat_clause = match self.repeat_kind.filter(|_| repeat_rate > 0.0) {
+            Some(repeat) => format!(
+                ", including {}",
+                text::format_rate(repeat_rate, repeat.nouns().1)
+            ),
             None => String::new(),
         };
-        let attempt_rate = text::rate(rate(&series.attempts), "attempts");
+        let attempt_rate = text::format_rate(rate(&series.attempts), "attempts");
         let (from, to) = (from.as_secs(), to.as_secs());
         queue.traffic = format!("{attempt_rate}{repeat_clause} ({from}\u{2013}{to} s)");
         if failure_rate > 0.0 {
             let percent = (failure_rate / rate(&series.ended) * 100.0).max(1.0);
-            let (request_clause, tone) = if Window::before(moment).all_succeeded {
+            let (request_clause, tone) = if RetryWindow::before(moment).all_succeeded {
                 (", but no request did", Tone::Busy)
             } else {
                 ("", Tone::Bad)

@@ -7,7 +7,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::replication::multi_leader::{Conflicts, Data, Update};
 
-use super::multi_leader::{Index, State, Write, item};
+use super::multi_leader::{KeyState, MultiLeaderSource, Write, item_name};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Arrow, Bar, Drawing, Label, Style};
@@ -16,14 +16,14 @@ use crate::figures::drawing::{Arrow, Bar, Drawing, Label, Style};
 const MAX_EXAMINED: usize = 200;
 
 /// One side of a conflict: a write, and the states of its replica from just before it until both writes have arrived.
-struct Side<'a> {
+struct ConflictSide<'a> {
     write: &'a Write,
-    states: &'a [State],
+    states: &'a [KeyState],
     has_both: bool,
 }
 
-impl Index {
-    fn sides(&self, pair: [u32; 2]) -> [Side<'_>; 2] {
+impl MultiLeaderSource {
+    fn conflict_sides(&self, pair: [u32; 2]) -> [ConflictSide<'_>; 2] {
         let writes = pair.map(|write| &self.writes[write as usize]);
         let histories = &self.keys[self.keys.partition_point(|&(key, _)| key < writes[0].key)].1;
         writes.map(|write| {
@@ -32,14 +32,14 @@ impl Index {
                 .partition_point(|state| state.at < write.at)
                 .saturating_sub(1);
             let has_both =
-                |state: &State| writes.iter().all(|write| state.clock.covers(write.dot()));
+                |state: &KeyState| writes.iter().all(|write| state.clock.covers(write.dot()));
             let merged_offset = history[from..].iter().take(64).position(has_both);
             let last = &history[merged_offset
                 .map_or(from + 1, |both| from + both)
                 .min(history.len() - 1)];
             // One merge changes the state several times.
             let to = history.partition_point(|state| state.at <= last.at);
-            Side {
+            ConflictSide {
                 write,
                 states: &history[from..to],
                 has_both: merged_offset.is_some(),
@@ -48,14 +48,14 @@ impl Index {
     }
 
     /// The harm that the conflict did to one side's write.
-    fn harm(&self, side: &Side<'_>, other: &Write) -> Option<String> {
+    fn describe_harm(&self, side: &ConflictSide<'_>, other: &Write) -> Option<String> {
         let last = side.states.last().filter(|_| side.has_both)?;
         // A later write at the same replica may harmlessly replace this write.
         if last.clock.of(side.write.replica) > side.write.dot().number {
             return None;
         }
         let has_element = |element: u8| last.content >> element & 1 == 1;
-        let holds = |state: &State, write: &Write| {
+        let holds = |state: &KeyState, write: &Write| {
             state
                 .siblings
                 .iter()
@@ -68,14 +68,14 @@ impl Index {
                     .iter()
                     .any(|state| state.content >> removed & 1 == 0);
                 (has_element(removed) && was_gone && side.states[0].content >> removed & 1 == 1)
-                    .then(|| format!("{} is back", item(removed.into())))
+                    .then(|| format!("{} is back", item_name(removed.into())))
             }
             Some(Update::Add(added)) if other.update != Some(Update::Remove(added)) => {
-                (!has_element(added)).then(|| format!("{} is lost", item(added.into())))
+                (!has_element(added)).then(|| format!("{} is lost", item_name(added.into())))
             }
             Some(Update::Increment) => {
-                let deficit = |state: &State| {
-                    (0..self.store.count)
+                let deficit = |state: &KeyState| {
+                    (0..self.store.replica_count)
                         .map(|replica| state.clock.of(replica))
                         .sum::<u32>()
                         .saturating_sub(state.content)
@@ -100,10 +100,10 @@ impl Index {
     }
 
     /// A penalty that grows with unrelated changes of the key. It is lowest for a harmful conflict between distinct values.
-    pub(super) fn clutter(&self, pair: [u32; 2]) -> u64 {
-        let [left, right] = self.sides(pair);
-        let is_harmless =
-            self.harm(&left, right.write).is_none() && self.harm(&right, left.write).is_none();
+    pub(super) fn clutter_penalty(&self, pair: [u32; 2]) -> u64 {
+        let [left, right] = self.conflict_sides(pair);
+        let is_harmless = self.describe_harm(&left, right.write).is_none()
+            && self.describe_harm(&right, left.write).is_none();
         let is_clear = self.value_label(left.write) != self.value_label(right.write)
             && left.has_both
             && right.has_both;
@@ -115,24 +115,24 @@ impl Index {
     }
 
     /// A penalty for a conflict outside any partition, and for one that the later write wins, as it should.
-    pub(super) fn irrelevance(&self, plan: &Plan, pair: [u32; 2]) -> u64 {
-        let [left, right] = self.sides(pair);
+    pub(super) fn irrelevance_penalty(&self, plan: &Plan, pair: [u32; 2]) -> u64 {
+        let [left, right] = self.conflict_sides(pair);
         let (earlier, later) = if left.write.at < right.write.at {
             (left, right)
         } else {
             (right, left)
         };
         let is_inverted =
-            later.write.update.is_none() && self.harm(&later, earlier.write).is_some();
-        let is_connected = self.partitions(plan, pair).is_empty();
+            later.write.update.is_none() && self.describe_harm(&later, earlier.write).is_some();
+        let is_connected = self.partition_bands(plan, pair).is_empty();
         100 * u64::from(is_connected) + 150 * u64::from(!is_inverted)
     }
 
     /// The network partitions that separate the two replicas of a conflict.
-    fn partitions(&self, plan: &Plan, pair: [u32; 2]) -> Vec<Bar> {
+    fn partition_bands(&self, plan: &Plan, pair: [u32; 2]) -> Vec<Bar> {
         let replicas = pair.map(|write| self.writes[write as usize].replica);
         let is_drawn = |replica: u32| replicas.contains(&replica);
-        self.store.partitions(
+        self.store.partition_bands(
             plan,
             &is_drawn,
             &self.axis(plan, pair),
@@ -141,41 +141,41 @@ impl Index {
     }
 
     /// The result of a conflict that has harmed neither write at its own replica.
-    fn resolution(&self) -> Label {
+    fn resolution_label(&self) -> Label {
         match (self.settings.conflicts, self.settings.data) {
             (Conflicts::LastWriteWins, _) => {
-                Style::Plain.says("Concurrent writes: the highest timestamp wins")
+                Style::Plain.label("Concurrent writes: the highest timestamp wins")
             }
             (Conflicts::Siblings, Data::Register) => {
-                Style::Good.says("Concurrent writes are kept as siblings")
+                Style::Good.label("Concurrent writes are kept as siblings")
             }
-            _ => Style::Good.says("Concurrent writes are merged"),
+            _ => Style::Good.label("Concurrent writes are merged"),
         }
     }
 
     /// The message that took one side's write to the other, unless a third replica relayed it.
-    fn replication(
+    fn replication_arrow(
         &self,
         plan: &Plan,
         axis: &Axis,
-        sides: &[Side<'_>; 2],
+        sides: &[ConflictSide<'_>; 2],
         from: u32,
     ) -> Option<Arrow> {
         let [side, other] = [from, 1 - from].map(|position| &sides[position as usize]);
-        let ends = [side, other].map(|side| self.store.first + side.write.replica);
+        let ends = [side, other].map(|side| self.store.first_process + side.write.replica);
         let transit = self.traffic.last_arrived(
             ends,
             &[MessageKind::Entries],
             (side.write.at, other.states.last()?.at),
         )?;
-        let arrow = transit.arrow(axis, Style::Network.says("replicate"), [from, 1 - from]);
+        let arrow = transit.arrow(axis, Style::Network.label("replicate"), [from, 1 - from]);
         Some(arrow.carrying(transit.message(plan, &self.value_label(side.write))))
     }
 
     /// The time range from the first write until both replicas have both writes.
     fn time_range(&self, pair: [u32; 2]) -> (Instant, Instant) {
         let [left, right] = self
-            .sides(pair)
+            .conflict_sides(pair)
             .map(|side| (side.write.at, side.states[side.states.len() - 1].at));
         (left.0.min(right.0), left.1.max(right.1))
     }
@@ -195,7 +195,7 @@ impl Index {
         });
         pairs
             .take(MAX_EXAMINED)
-            .min_by_key(|pair| self.clutter(*pair))
+            .min_by_key(|pair| self.clutter_penalty(*pair))
     }
 
     /// The clearest conflict that is unresolved at an instant, or else the last one.
@@ -208,12 +208,12 @@ impl Index {
             .map(|&(_, first, second)| [first, second]);
         let unresolved = pairs.clone().filter(|pair| at <= self.time_range(*pair).1);
         unresolved
-            .min_by_key(|pair| self.clutter(*pair))
+            .min_by_key(|pair| self.clutter_penalty(*pair))
             .or(pairs.next())
     }
 
     pub(super) fn axis(&self, plan: &Plan, pair: [u32; 2]) -> Axis {
-        let (sides, (start, end)) = (self.sides(pair), self.time_range(pair));
+        let (sides, (start, end)) = (self.conflict_sides(pair), self.time_range(pair));
         let changes = sides
             .iter()
             .flat_map(|side| &side.states[1..])
@@ -229,12 +229,12 @@ impl Index {
     /// A word for the value of a write, so that two values are easy to tell apart.
     fn value_label(&self, write: &Write) -> String {
         match write.update {
-            None => item(self.versions.number(write.key, write.value)).to_owned(),
-            Some(_) => self.name(write),
+            None => item_name(self.versions.version_number(write.key, write.value)).to_owned(),
+            Some(_) => self.write_name(write),
         }
     }
 
-    fn content(&self, state: &State) -> String {
+    fn content_text(&self, state: &KeyState) -> String {
         match self.settings.data {
             Data::Register => {
                 let words = state
@@ -242,15 +242,15 @@ impl Index {
                     .iter()
                     .map(|sibling| self.value_label(&self.writes[*sibling as usize]));
                 let words = words.collect::<Vec<_>>().join(" + ");
-                format!("{words} {}", self.clock(&state.clock))
+                format!("{words} {}", self.format_vector_clock(&state.clock))
             }
-            Data::Counter | Data::Set => self.values(state).swap_remove(0).0,
+            Data::Counter | Data::Set => self.value_and_clock_labels(state).swap_remove(0).0,
         }
     }
 
-    pub(super) fn conflict(&self, cursor: &Cursor<'_>, pair: [u32; 2]) -> Drawing {
+    pub(super) fn draw_conflict(&self, cursor: &Cursor<'_>, pair: [u32; 2]) -> Drawing {
         let (plan, recording) = (cursor.plan, cursor.recording);
-        let mut sides = self.sides(pair);
+        let mut sides = self.conflict_sides(pair);
         if sides[0].write.replica > sides[1].write.replica {
             sides.reverse();
         }
@@ -259,72 +259,76 @@ impl Index {
             .each_ref()
             .map(|side| writer_of(side.write.value).unwrap_or(u32::MAX));
         let request = cursor
-            .witness()
+            .focused_request()
             .filter(|request| requests.contains(request));
         let mut drawing = Drawing {
-            callout: self.resolution(),
-            bands: self.partitions(plan, pair),
+            callout: self.resolution_label(),
+            bands: self.partition_bands(plan, pair),
             ticks: axis.ticks(),
             focus: Focus::request(recording, request.unwrap_or(requests[0])),
             ..Drawing::default()
         };
         for (side, position) in sides.iter().zip(0..) {
             let mut lane = self.store.lane(plan, side.write.replica);
-            let harm = self.harm(side, sides[1 - position as usize].write);
-            lane.bars = self.bars(side, &axis, harm.is_some());
-            let written = axis.x(side.states.get(1).map_or(side.write.at, |state| state.at));
-            lane.bars
-                .push(self.action(plan, recording, side.write).at(written));
+            let harm = self.describe_harm(side, sides[1 - position as usize].write);
+            lane.bars = self.state_bars(side, &axis, harm.is_some());
+            let write_x = axis.x_at(side.states.get(1).map_or(side.write.at, |state| state.at));
+            lane.bars.push(
+                self.write_label(plan, recording, side.write)
+                    .marker_at(write_x),
+            );
             let other = &sides[1 - position as usize];
             if other.has_both {
                 drawing
                     .arrows
-                    .extend(self.replication(plan, &axis, &sides, position));
+                    .extend(self.replication_arrow(plan, &axis, &sides, position));
             } else {
-                drawing.callout = Style::Waiting.says("The replicas have diverged");
+                drawing.callout = Style::Waiting.label("The replicas have diverged");
             }
             if let Some(harm) = harm {
                 lane.bars.push(
                     Style::Bad
-                        .says(&harm)
-                        .at(axis.x(side.states[side.states.len() - 1].at)),
+                        .label(&harm)
+                        .marker_at(axis.x_at(side.states[side.states.len() - 1].at)),
                 );
-                drawing.callout = Style::Bad.says(format!("Concurrent writes: {harm}"));
+                drawing.callout = Style::Bad.label(format!("Concurrent writes: {harm}"));
             }
             drawing.lanes.push(lane);
         }
         if cursor.at < end {
-            drawing.callout = Style::Waiting.says("Two replicas accept concurrent writes");
+            drawing.callout = Style::Waiting.label("Two replicas accept concurrent writes");
         }
-        axis.place(cursor, &mut drawing);
+        axis.place_cursor(cursor, &mut drawing);
         drawing
     }
 
     /// A bar for each state of a replica. With `is_harmed`, the last one is wrong.
-    fn bars(&self, side: &Side<'_>, axis: &Axis, is_harmed: bool) -> Vec<Bar> {
+    fn state_bars(&self, side: &ConflictSide<'_>, axis: &Axis, is_harmed: bool) -> Vec<Bar> {
         let mut bars = Vec::new();
         let ends = side.states[1..]
             .iter()
-            .map(|state| axis.x(state.at))
+            .map(|state| axis.x_at(state.at))
             .chain([1.0]);
         for (index, (state, to)) in side.states.iter().zip(ends).enumerate() {
-            let from = if index == 0 { 0.0 } else { axis.x(state.at) };
+            let from = if index == 0 { 0.0 } else { axis.x_at(state.at) };
             let style = match index {
                 _ if is_harmed && to >= 1.0 => Style::Bad,
                 0 => Style::Plain,
                 _ => Style::Active,
             };
-            bars.extend((from < to).then(|| style.says(self.content(state)).during(from, to)));
+            bars.extend(
+                (from < to).then(|| style.label(self.content_text(state)).bar_over(from, to)),
+            );
         }
         bars
     }
 
-    fn action(&self, plan: &Plan, recording: &Recording, write: &Write) -> Label {
+    fn write_label(&self, plan: &Plan, recording: &Recording, write: &Write) -> Label {
         let request = writer_of(write.value).and_then(|id| recording.operations.get(id as usize));
         let client = request.map_or("", |request| {
             &plan.shape.topology.nodes[usize::from(request.client)].label
         });
         let verb = if write.update.is_some() { "" } else { "write " };
-        Style::Active.says(format!("{client}: {verb}{}", self.value_label(write)))
+        Style::Active.label(format!("{client}: {verb}{}", self.value_label(write)))
     }
 }

@@ -9,15 +9,17 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole, Status};
 use netsplit_machines::replication::leader_follower::{Acknowledge, LeaderFollowerSettings};
 
-use super::operations::{self, Read, Versions};
-use super::{Body, Log, Replica, Replicas, Source, Store, lag_state, seconds, settings_at};
-use crate::figures::appends::Appends;
-use crate::figures::consensus::fraction;
+use super::operations::{self, Read, VersionNumbers};
+use super::{
+    Body, Log, Replica, Replicas, Source, StoreReplicas, format_seconds, lag_state, settings_at,
+};
+use crate::figures::appends::AppendHistory;
+use crate::figures::consensus::time_fraction;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Content, Drawing, Label, Row, Stop, Style, Token};
 use crate::figures::episode::Episode;
-use crate::figures::system::System;
-use crate::figures::victims::{Victims, explained};
+use crate::figures::system::SystemSource;
+use crate::figures::victims::{HarmedRequests, effect_with_cause};
 use netsplit_scenario::internal::cause::{Cause, Harm};
 use netsplit_scenario::internal::counted;
 
@@ -30,62 +32,67 @@ const MAX_DROPPED_SHOWN: u32 = 6;
 struct Segment {
     term: u32,
     /// The log index before the segment's first entry.
-    after: u32,
+    preceding_index: u32,
     previous: usize,
 }
 
 /// The state of a replica from an instant on.
 #[derive(Clone, Copy, Default, Debug)]
-struct State {
+struct ReplicaState {
     at: Instant,
-    length: u32,
+    log_length: u32,
     segment: usize,
-    leads: bool,
+    is_leader: bool,
 }
 
 #[derive(Debug)]
-pub(super) struct Index {
-    store: Store,
+pub(super) struct LeaderFollowerSource {
+    store: StoreReplicas,
     segments: Vec<Segment>,
-    histories: Vec<Vec<State>>,
+    histories: Vec<Vec<ReplicaState>>,
     /// Each new leader, with the start of its term.
     leaders: Vec<(Instant, u32)>,
-    versions: Versions,
+    versions: VersionNumbers,
     stale_reads: Vec<Read>,
-    appends: Appends,
-    lost_writes: Victims,
-    system: System,
+    appends: AppendHistory,
+    lost_writes: HarmedRequests,
+    system: SystemSource,
 }
 
-impl Index {
-    pub(super) fn new(plan: &Plan, recording: &Recording, store: Store) -> Self {
+impl LeaderFollowerSource {
+    pub(super) fn new(plan: &Plan, recording: &Recording, store: StoreReplicas) -> Self {
         let mut index = Self {
             store,
             segments: vec![Segment::default()],
-            histories: vec![vec![State::default()]; store.count as usize],
+            histories: vec![vec![ReplicaState::default()]; store.replica_count as usize],
             leaders: Vec::new(),
-            versions: Versions::new(recording, store),
+            versions: VersionNumbers::new(recording, store),
             stale_reads: Vec::new(),
-            appends: Appends::new(plan, recording, store.first..store.first + store.count),
-            lost_writes: Victims::default(),
-            system: System::new(plan, recording, Some(store.node as usize), &[]),
+            appends: AppendHistory::new(
+                plan,
+                recording,
+                store.first_process..store.first_process + store.replica_count,
+            ),
+            lost_writes: HarmedRequests::default(),
+            system: SystemSource::new(plan, recording, Some(store.node as usize), &[]),
         };
         for observation in store.observations(recording) {
             index.observe(
                 observation.at,
-                observation.process - store.first,
+                observation.process - store.first_process,
                 observation.what,
             );
         }
         if index.leaders.len() > 1 {
-            index.lost_writes = Victims::new((plan, recording), Harm::LostWrites, store.first);
+            index.lost_writes =
+                HarmedRequests::new((plan, recording), Harm::LostWrites, store.first_process);
         }
-        for read in operations::reads(
-            &operations::attempts(plan, recording, store),
+        for read in operations::traced_reads(
+            &operations::replied_attempts(plan, recording, store),
             &index.versions,
         ) {
             let has_expired =
-                |last: &Read| read.attempt.replied - last.attempt.replied > store.hold;
+                |last: &Read| read.attempt.replied - last.attempt.replied > store.example_duration;
             if read.is_stale && index.stale_reads.last().is_none_or(has_expired) {
                 index.stale_reads.push(read);
             }
@@ -94,41 +101,41 @@ impl Index {
     }
 
     fn observe(&mut self, at: Instant, replica: u32, what: Observed) {
-        let mut state = self.state(replica, at);
+        let mut state = self.state_at(replica, at);
         match what {
             Observed::Became { role, .. } => {
-                state.leads = role == ReplicaRole::Leader;
-                if state.leads && self.leaders.last().is_none_or(|last| last.1 != replica) {
+                state.is_leader = role == ReplicaRole::Leader;
+                if state.is_leader && self.leaders.last().is_none_or(|last| last.1 != replica) {
                     self.leaders.push((at, replica));
                 }
             }
             Observed::Appended { index, term, .. } => {
                 if state.segment == 0 || self.segments[state.segment].term != term {
-                    let (after, previous) = (state.length, state.segment);
+                    let (after, previous) = (state.log_length, state.segment);
                     state.segment = self.segments.len();
                     self.segments.push(Segment {
                         term,
-                        after,
+                        preceding_index: after,
                         previous,
                     });
                 }
-                state.length = index;
+                state.log_length = index;
             }
             Observed::Truncated { after } | Observed::Crashed { after } => {
-                (state.length, state.segment) = (after, self.segment_of(state.segment, after));
+                (state.log_length, state.segment) = (after, self.segment_of(state.segment, after));
             }
             _ => return,
         }
-        self.histories[replica as usize].push(State { at, ..state });
+        self.histories[replica as usize].push(ReplicaState { at, ..state });
     }
 
-    fn history(&self, replica: u32, at: Instant) -> &[State] {
+    fn history_until(&self, replica: u32, at: Instant) -> &[ReplicaState] {
         let history = &self.histories[replica as usize];
         &history[..history.partition_point(|state| state.at <= at)]
     }
 
-    fn state(&self, replica: u32, at: Instant) -> State {
-        self.history(replica, at)
+    fn state_at(&self, replica: u32, at: Instant) -> ReplicaState {
+        self.history_until(replica, at)
             .last()
             .copied()
             .unwrap_or_default()
@@ -136,34 +143,34 @@ impl Index {
 
     /// The segment of a log that holds this index.
     fn segment_of(&self, mut segment: usize, index: u32) -> usize {
-        while segment > 0 && self.segments[segment].after >= index {
+        while segment > 0 && self.segments[segment].preceding_index >= index {
             segment = self.segments[segment].previous;
         }
         segment
     }
 
     /// The length of the common prefix of two logs.
-    fn matched(&self, logs: [State; 2]) -> u32 {
-        let mut index = logs[0].length.min(logs[1].length);
+    fn common_prefix_length(&self, logs: [ReplicaState; 2]) -> u32 {
+        let mut index = logs[0].log_length.min(logs[1].log_length);
         while index > 0 {
             let [left, right] = logs.map(|log| self.segments[self.segment_of(log.segment, index)]);
             if left.term == right.term {
                 break;
             }
-            index = left.after.max(right.after);
+            index = left.preceding_index.max(right.preceding_index);
         }
         index
     }
 
-    fn replica(&self, replica: u32, leader: u32, at: Instant) -> (Replica, Log) {
-        let (follower, leader_state) = (self.state(replica, at), self.state(leader, at));
-        let matched = self.matched([follower, leader_state]);
+    fn replica_and_log(&self, replica: u32, leader: u32, at: Instant) -> (Replica, Log) {
+        let (follower, leader_state) = (self.state_at(replica, at), self.state_at(leader, at));
+        let matched = self.common_prefix_length([follower, leader_state]);
         let first_missing = self
             .appends
-            .latest(self.store.first + leader, matched + 1, at)
-            .filter(|_| matched < leader_state.length);
+            .latest_append(self.store.first_process + leader, matched + 1, at)
+            .filter(|_| matched < leader_state.log_length);
         let lag = first_missing.map(|entry| Unit::Seconds.print((at - entry.at).as_secs()));
-        let (role, (state, tone)) = match (replica == leader, follower.leads) {
+        let (role, (state, tone)) = match (replica == leader, follower.is_leader) {
             (true, _) => ("leader", ("takes writes".to_owned(), Tone::Plain)),
             (false, true) => ("old leader", ("split brain".to_owned(), Tone::Bad)),
             (false, false) => ("follower", lag_state(lag)),
@@ -174,11 +181,11 @@ impl Index {
             tone,
             ..Replica::default()
         };
-        let missing = leader_state.length - matched;
+        let missing = leader_state.log_length - matched;
         (
             replica,
             Log {
-                length: follower.length,
+                length: follower.log_length,
                 matched,
                 missing,
             },
@@ -186,34 +193,38 @@ impl Index {
     }
 
     /// The cause, if an entry holds an acknowledged write that the run loses.
-    fn loss(&self, process: u32, index: u32, at: Instant) -> Option<Cause> {
+    fn lost_write_cause(&self, process: u32, index: u32, at: Instant) -> Option<Cause> {
         self.lost_writes
-            .cause(self.appends.latest(process, index, at)?.request?)
+            .cause(self.appends.latest_append(process, index, at)?.request?)
     }
 
     /// The note and the callout for the entries of a process that the new leader lacks.
     fn dropped_labels(&self, moment: &Moment<'_>, process: u32, log: &Log) -> (Label, Label) {
         let losses: Vec<_> = (log.matched + 1..=log.length)
-            .filter_map(|index| self.loss(process, index, moment.at))
+            .filter_map(|index| self.lost_write_cause(process, index, moment.at))
             .collect();
         if losses.is_empty() {
             let entries = counted(log.length - log.matched, "entry", "entries");
             // Only a finished run shows which writes are lost.
             let callout = match moment.recording.seed() {
-                Some(_) => Style::Good.says("The failover loses no acknowledged write"),
-                None => Style::Plain.says(format!("The new leader lacks {entries}")),
+                Some(_) => Style::Good.label("The failover loses no acknowledged write"),
+                None => Style::Plain.label(format!("The new leader lacks {entries}")),
             };
-            return (Style::Idle.says(format!("{entries} to discard")), callout);
+            return (Style::Idle.label(format!("{entries} to discard")), callout);
         }
         let lost = format!("{} lost", counted(losses.len() as u32, "write", "writes"));
         (
-            Style::Bad.says(&lost),
-            Style::Bad.says(explained(moment.plan, &lost, losses.first().copied())),
+            Style::Bad.label(&lost),
+            Style::Bad.label(effect_with_cause(
+                moment.plan,
+                &lost,
+                losses.first().copied(),
+            )),
         )
     }
 
     /// The entries of a process up to index `end`. Each shows the request that wrote it.
-    fn row(&self, process: u32, log: &Log, end: u32, at: Instant) -> Row {
+    fn log_row(&self, process: u32, log: &Log, end: u32, at: Instant) -> Row {
         let mut row = Row {
             content: Content::Log,
             ..Row::default()
@@ -221,9 +232,9 @@ impl Index {
         for index in (end.saturating_sub(VISIBLE_ENTRIES) + 1..).take(VISIBLE_ENTRIES as usize) {
             let entry = self
                 .appends
-                .latest(process, index, at)
+                .latest_append(process, index, at)
                 .filter(|_| index <= log.length);
-            let style = match self.loss(process, index, at) {
+            let style = match self.lost_write_cause(process, index, at) {
                 _ if index <= log.matched => Style::Good,
                 Some(_) => Style::Bad,
                 None => Style::Waiting,
@@ -232,10 +243,10 @@ impl Index {
             row.chips.push(match entry.map(|entry| entry.request) {
                 None => Label::default(),
                 Some(_) if index == end && end < log.length => {
-                    style.says(format!("+{}", log.length - end + 1))
+                    style.label(format!("+{}", log.length - end + 1))
                 }
-                Some(Some(request)) => style.says(format!("#{request}")),
-                Some(None) => style.says("\u{b7}"),
+                Some(Some(request)) => style.label(format!("#{request}")),
+                Some(None) => style.label("\u{b7}"),
             });
         }
         row
@@ -247,9 +258,9 @@ impl Index {
         leaders: &[(Instant, u32)],
         logs: &[Log],
     ) -> (String, Tone) {
-        let name = |replica| moment.name(self.store.first + replica);
+        let name = |replica| moment.name(self.store.first_process + replica);
         let leader = leaders.last().map_or(0, |last| last.1);
-        if moment.status(self.store.first + leader) != Status::Up {
+        if moment.status(self.store.first_process + leader) != Status::Up {
             let text = "The leader is down: writes fail until the leader recovers or a follower is promoted.";
             return (text.to_owned(), Tone::Bad);
         }
@@ -258,15 +269,15 @@ impl Index {
             .partition_point(|read| read.attempt.replied <= moment.at);
         if let Some(Read {
             attempt,
-            write: Some(write),
+            preceding_write: Some(write),
             ..
         }) = self.stale_reads[..shown].last()
-            && moment.at - attempt.replied <= self.store.hold * 2
+            && moment.at - attempt.replied <= self.store.example_duration * 2
             && logs.iter().all(|log| log.length == log.matched)
         {
             let key = attempt.call.key;
-            let [old, new] =
-                [attempt, write].map(|operation| self.versions.name(key, operation.call.value));
+            let [old, new] = [attempt, write]
+                .map(|operation| self.versions.version_label(key, operation.call.value));
             let replica = moment.name(attempt.process);
             let text = format!(
                 "Stale read: {replica} returned {old} for key {key} after {new} was acknowledged."
@@ -274,19 +285,19 @@ impl Index {
             return (text, Tone::Bad);
         }
         if let [.., (_, old), (since, new)] = *leaders {
-            let logs = [old, new].map(|replica| self.state(replica, since));
+            let logs = [old, new].map(|replica| self.state_at(replica, since));
             // Only asynchronous replication acknowledges entries that no follower has.
             let settings =
                 settings_at::<LeaderFollowerSettings>(moment.plan, self.store.node, since);
             let is_async =
                 settings.is_some_and(|settings| settings.acknowledge == Acknowledge::Async);
             let loss_tone = if is_async { Tone::Bad } else { Tone::Busy };
-            let (text, tone) = match logs[0].length - self.matched(logs) {
+            let (text, tone) = match logs[0].log_length - self.common_prefix_length(logs) {
                 0 => ("with all entries".to_owned(), Tone::Good),
                 1 => ("without the last entry".to_owned(), loss_tone),
                 count => (format!("without the last {count} entries"), loss_tone),
             };
-            let (since, new) = (seconds(since), name(new));
+            let (since, new) = (format_seconds(since), name(new));
             return (
                 format!(
                     "Failover at {since}: {new} took over as leader {text} of the old leader's log."
@@ -307,12 +318,13 @@ impl Index {
     /// Adds the messages that carry the followed write between the replicas.
     fn add_replication(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
         let Some(path) = cursor
-            .witness()
-            .and_then(|id| self.appends.path(cursor.recording, id, cursor.at))
+            .focused_request()
+            .and_then(|id| self.appends.write_path(cursor.recording, id, cursor.at))
         else {
             return;
         };
-        let replicas = self.store.first..self.store.first + self.store.count;
+        let replicas =
+            self.store.first_process..self.store.first_process + self.store.replica_count;
         for transit in &path.transits {
             let [from, to] = transit.ends.map(|process| {
                 self.system
@@ -340,8 +352,8 @@ impl Index {
                     } else {
                         [Stop::Entrance, Stop::Exit]
                     },
-                    progress: fraction(transit.sent, transit.arrives, cursor.at),
-                    label: Style::Active.says(name),
+                    progress: time_fraction(transit.sent, transit.arrives, cursor.at),
+                    label: Style::Active.label(name),
                     message: Some(transit.message(cursor.plan, name)),
                     ..Token::default()
                 });
@@ -350,7 +362,7 @@ impl Index {
     }
 }
 
-impl Source for Index {
+impl Source for LeaderFollowerSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let settings =
             settings_at::<LeaderFollowerSettings>(moment.plan, self.store.node, moment.at);
@@ -367,13 +379,13 @@ impl Source for Index {
             heading: heading.to_owned(),
             ..Replicas::default()
         };
-        for replica in 0..self.store.count {
-            let (replica, log) = self.replica(replica, leader, moment.at);
+        for replica in 0..self.store.replica_count {
+            let (replica, log) = self.replica_and_log(replica, leader, moment.at);
             figure.replicas.push(replica);
             figure.logs.push(log);
         }
         (figure.caption, figure.tone) = self.caption(moment, leaders, &figure.logs);
-        self.store.finish(moment, figure)
+        self.store.finish_figure(moment, figure)
     }
 
     fn episode(&self, run: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
@@ -381,53 +393,53 @@ impl Source for Index {
     }
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
-        let (mut drawing, at) = (self.system.drawing(moment), moment.steady().at);
+        let (mut drawing, at) = (self.system.drawing(moment), moment.sampled_moment().at);
         let leader = self
             .leaders
             .iter()
             .rfind(|&&(elected, _)| elected <= at)
             .map_or(0, |last| last.1);
-        let replicas: Vec<_> = (0..self.store.count)
-            .map(|replica| self.replica(replica, leader, at))
+        let replicas: Vec<_> = (0..self.store.replica_count)
+            .map(|replica| self.replica_and_log(replica, leader, at))
             .collect();
         let diverged = replicas
             .iter()
             .map(|(_, log)| log)
             .find(|log| log.length > log.matched);
-        let is_leader_up = moment.status(self.store.first + leader) == Status::Up;
+        let is_leader_up = moment.status(self.store.first_process + leader) == Status::Up;
         let end = diverged.map_or(replicas[leader as usize].1.length, |log| {
             log.matched + MAX_DROPPED_SHOWN
         });
-        for ((replica, log), process) in replicas.iter().zip(self.store.first..) {
+        for ((replica, log), process) in replicas.iter().zip(self.store.first_process..) {
             let vertex = self.system.graph.vertex_of(process);
             let Some(card) = self
                 .system
-                .card(&mut drawing, process)
+                .card_mut(&mut drawing, process)
                 .filter(|card| card.id == crate::figures::process_id(moment, process))
             else {
                 continue;
             };
             card.rows.retain(|row| row.queue_scale > 0);
-            card.rows.insert(0, self.row(process, log, end, at));
-            let number = process - self.store.first;
-            card.tag = match (number == leader, self.state(number, at).leads) {
-                (_, true) if card.is_down => Style::Plain.says("was leader"),
-                (true, true) => Style::Good.says("leader"),
-                (false, true) => Style::Bad.says("old leader"),
-                (true, false) => Style::Waiting.says("not leading"),
-                (false, false) => Style::Plain.says("follower"),
+            card.rows.insert(0, self.log_row(process, log, end, at));
+            let number = process - self.store.first_process;
+            card.tag = match (number == leader, self.state_at(number, at).is_leader) {
+                (_, true) if card.is_down => Style::Plain.label("was leader"),
+                (true, true) => Style::Good.label("leader"),
+                (false, true) => Style::Bad.label("old leader"),
+                (true, false) => Style::Waiting.label("not leading"),
+                (false, false) => Style::Plain.label("follower"),
             };
             if log.length > log.matched {
-                let (note, callout) = self.dropped_labels(&moment.steady(), process, log);
+                let (note, callout) = self.dropped_labels(&moment.sampled_moment(), process, log);
                 card.notes = vec![note];
                 (drawing.callout, drawing.subject) = (callout, vertex);
             } else if log.missing > 0 && !is_leader_up {
-                card.notes.push(Style::Waiting.says(format!(
+                card.notes.push(Style::Waiting.label(format!(
                     "lacks {}",
                     counted(log.missing, "entry", "entries")
                 )));
             } else if replica.tone == Tone::Busy {
-                card.notes.push(Style::Waiting.says(&replica.state));
+                card.notes.push(Style::Waiting.label(&replica.state));
             }
         }
         if !moment.is_playing {

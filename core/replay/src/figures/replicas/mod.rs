@@ -22,19 +22,19 @@ use serde::{Deserialize, Serialize};
 
 use super::axis::Axis;
 use super::drawing::{self, Bar, Style};
-use super::{Body, Family, Source, Subject};
+use super::{Body, FigureFamily, Source, Subject};
 use netsplit_engine::kernel::Effect;
 
 /// The maximum number of in-flight messages to draw.
 const MAX_MESSAGES: usize = 40;
 
 /// A network partition of at most this length stands for the loss of one message.
-const MESSAGE_LOSS: Span = Span(2000);
+const MAX_MESSAGE_LOSS_SPAN: Span = Span(2000);
 
-pub(super) const FAMILY: Family = Family {
-    word: "replicas",
+pub(super) const FAMILY: FigureFamily = FigureFamily {
+    id_prefix: "replicas",
     subjects,
-    prepare,
+    build_source,
 };
 
 /// The data of the replication figure: the versions, quorums and lag of a store's replicas at one instant.
@@ -132,22 +132,26 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
     subjects.collect()
 }
 
-fn prepare(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
+fn build_source(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
     let node = &plan.shape.topology.nodes[subject.index as usize];
     let node_settings = &plan.settings[0].nodes[subject.index as usize];
     let quorums = node_settings.machine_as::<QuorumSettings>();
-    let store = Store {
+    let store = StoreReplicas {
         node: subject.index,
-        first: node.first,
-        count: node.members() + quorums.map_or(0, |settings| settings.spares),
-        hold: Span(plan.duration.0 / 20),
+        first_process: node.first,
+        replica_count: node.members() + quorums.map_or(0, |settings| settings.spares),
+        example_duration: Span(plan.duration.0 / 20),
     };
     if quorums.is_some() {
-        Box::new(quorum::Index::new(plan, recording, store))
+        Box::new(quorum::QuorumSource::new(plan, recording, store))
     } else if let Some(settings) = node_settings.machine_as() {
-        Box::new(multi_leader::Index::new(plan, recording, store, *settings))
+        Box::new(multi_leader::MultiLeaderSource::new(
+            plan, recording, store, *settings,
+        ))
     } else {
-        Box::new(leader_follower::Index::new(plan, recording, store))
+        Box::new(leader_follower::LeaderFollowerSource::new(
+            plan, recording, store,
+        ))
     }
 }
 
@@ -171,15 +175,17 @@ pub(super) fn versions_read(plan: &Plan, recording: &Recording) -> Vec<VersionRe
         let multi_leader = plan.settings[0].nodes[index].machine_as::<MultiLeaderSettings>();
         let has_versions = multi_leader.is_none_or(|settings| settings.data == Data::Register);
         if plan.shape.traits[index].is_store && node.members() > 1 && has_versions {
-            let store = Store {
+            let store = StoreReplicas {
                 node: index as u32,
-                first: node.first,
-                count: node.members(),
-                hold: Span::ZERO,
+                first_process: node.first,
+                replica_count: node.members(),
+                example_duration: Span::ZERO,
             };
-            let versions = operations::Versions::new(recording, store);
-            for read in operations::reads(&operations::attempts(plan, recording, store), &versions)
-            {
+            let versions = operations::VersionNumbers::new(recording, store);
+            for read in operations::traced_reads(
+                &operations::replied_attempts(plan, recording, store),
+                &versions,
+            ) {
                 let call = read.attempt.call;
                 if read.attempt.succeeded {
                     version_reads.push(VersionRead {
@@ -187,7 +193,7 @@ pub(super) fn versions_read(plan: &Plan, recording: &Recording) -> Vec<VersionRe
                         at: read.attempt.replied,
                         process: read.attempt.process,
                         key: call.key,
-                        version: versions.number(call.key, call.value),
+                        version: versions.version_number(call.key, call.value),
                         is_stale: read.is_stale,
                     });
                 }
@@ -200,33 +206,33 @@ pub(super) fn versions_read(plan: &Plan, recording: &Recording) -> Vec<VersionRe
 
 /// The processes of a store that hold data.
 #[derive(Clone, Copy, Debug)]
-struct Store {
+struct StoreReplicas {
     node: u32,
-    first: u32,
-    count: u32,
+    first_process: u32,
+    replica_count: u32,
     /// How long an example stays visible.
-    hold: Span,
+    example_duration: Span,
 }
 
-impl Store {
+impl StoreReplicas {
     /// All processes of the node, including those without data.
     fn processes(self, plan: &Plan) -> std::ops::Range<u32> {
         plan.shape.topology.nodes[self.node as usize].processes()
     }
 
     /// The index of a process among the replicas.
-    fn replica(self, process: u32) -> Option<u32> {
-        let replica = process.wrapping_sub(self.first);
-        (replica < self.count).then_some(replica)
+    fn replica_index(self, process: u32) -> Option<u32> {
+        let replica = process.wrapping_sub(self.first_process);
+        (replica < self.replica_count).then_some(replica)
     }
 
     fn lane(self, plan: &Plan, replica: u32) -> drawing::Lane {
-        let process = &plan.shape.topology.processes[(self.first + replica) as usize];
+        let process = &plan.shape.topology.processes[(self.first_process + replica) as usize];
         drawing::Lane::new(&process.name, &process.label)
     }
 
     /// The network partitions in a time range, between the replicas that are drawn.
-    fn partitions(
+    fn partition_bands(
         self,
         plan: &Plan,
         is_drawn: &dyn Fn(u32) -> bool,
@@ -235,41 +241,46 @@ impl Store {
     ) -> Vec<Bar> {
         let is_inside = |link: &u32| {
             let link = &plan.shape.topology.links[*link as usize];
-            self.replica(link.from).is_some_and(is_drawn)
-                && self.replica(link.to).is_some_and(is_drawn)
+            self.replica_index(link.from).is_some_and(is_drawn)
+                && self.replica_index(link.to).is_some_and(is_drawn)
         };
-        let cuts = plan.faults.iter().filter(|fault| {
+        let partition_faults = plan.faults.iter().filter(|fault| {
             matches!(fault.effect, Some(Effect::Cut))
-                && fault.to.since(fault.from) > MESSAGE_LOSS
+                && fault.to.since(fault.from) > MAX_MESSAGE_LOSS_SPAN
                 && fault.from < to
                 && from < fault.to
                 && fault.links.iter().any(is_inside)
         });
-        cuts.map(|fault| {
-            Style::Idle
-                .says("network partition")
-                .during(axis.x(fault.from), axis.x(fault.to))
-        })
-        .collect()
+        partition_faults
+            .map(|fault| {
+                Style::Idle
+                    .label("network partition")
+                    .bar_over(axis.x_at(fault.from), axis.x_at(fault.to))
+            })
+            .collect()
     }
 
     /// The observations of the replicas, in order.
     fn observations(self, recording: &Recording) -> Vec<&Observation> {
         let observations = recording.observations.iter();
         observations
-            .filter(|seen| self.replica(seen.process).is_some())
+            .filter(|seen| self.replica_index(seen.process).is_some())
             .collect()
     }
 
     /// Adds the parts that all modes share: names, failures, partitions and messages.
-    fn finish(self, moment: &Moment<'_>, mut figure: Replicas) -> (Body, String) {
+    fn finish_figure(self, moment: &Moment<'_>, mut figure: Replicas) -> (Body, String) {
         let topology = &moment.plan.shape.topology;
-        let processes = &topology.processes[self.first as usize..][..self.count as usize];
+        let processes =
+            &topology.processes[self.first_process as usize..][..self.replica_count as usize];
         let spans_zones = processes
             .iter()
             .any(|process| process.zone != processes[0].zone);
         let mut text = format!("{}. {}", figure.heading, figure.caption);
-        for ((process, shape), replica) in (self.first..).zip(processes).zip(&mut figure.replicas) {
+        for ((process, shape), replica) in (self.first_process..)
+            .zip(processes)
+            .zip(&mut figure.replicas)
+        {
             let status = moment.status(process);
             replica.id.clone_from(&shape.name);
             replica.name.clone_from(&shape.label);
@@ -284,7 +295,8 @@ impl Store {
         }
         let ends = |link: usize| {
             let link = &topology.links[link];
-            self.replica(link.from).zip(self.replica(link.to))
+            self.replica_index(link.from)
+                .zip(self.replica_index(link.to))
         };
         for (link, condition) in moment.conditions.links.iter().enumerate() {
             if let Some((from, to)) = ends(link).filter(|(from, to)| condition.cut && from != to)
@@ -321,6 +333,6 @@ fn lag_state(lag: Option<String>) -> (String, Tone) {
     }
 }
 
-fn seconds(at: Instant) -> String {
+fn format_seconds(at: Instant) -> String {
     format!("{:.2} s", at.as_secs())
 }

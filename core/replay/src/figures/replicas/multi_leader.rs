@@ -9,8 +9,8 @@ use netsplit_machines::replication::multi_leader::{
     Conflicts, Data, Dot, ITEMS, MultiLeaderSettings, Update, Vector,
 };
 
-use super::operations::Versions;
-use super::{Body, Lane, Replica, Replicas, Source, Store, lag_state, seconds};
+use super::operations::VersionNumbers;
+use super::{Body, Lane, Replica, Replicas, Source, StoreReplicas, format_seconds, lag_state};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Style};
 use crate::figures::episode::Episode;
@@ -44,7 +44,7 @@ impl Write {
 
 /// The state of a key at one replica, from an instant on.
 #[derive(Clone, Default, Debug)]
-pub(super) struct State {
+pub(super) struct KeyState {
     pub at: Instant,
     pub clock: Vector,
     /// The latest writes that are concurrent values of the key.
@@ -54,7 +54,7 @@ pub(super) struct State {
     pub content: u32,
 }
 
-impl State {
+impl KeyState {
     fn updated(mut self, at: Instant, siblings: &[u32]) -> Self {
         (self.at, self.count) = (at, siblings.len());
         self.siblings = siblings[self.count.saturating_sub(MAX_SIBLINGS)..].to_vec();
@@ -64,39 +64,39 @@ impl State {
 }
 
 #[derive(Debug)]
-pub(super) struct Index {
-    pub store: Store,
+pub(super) struct MultiLeaderSource {
+    pub store: StoreReplicas,
     pub settings: MultiLeaderSettings,
-    pub versions: Versions,
+    pub versions: VersionNumbers,
     pub traffic: Traffic,
     pub writes: Vec<Write>,
     /// The history of each key at each replica, by key.
-    pub keys: Vec<(u32, Vec<Vec<State>>)>,
+    pub keys: Vec<(u32, Vec<Vec<KeyState>>)>,
     /// Pairs of concurrent writes, each with the instant at which it arose.
     pub conflicts: Vec<(Instant, u32, u32)>,
     /// The sample of `conflicts` that the figure's data describe.
-    examples: Vec<(Instant, u32, u32)>,
+    sampled_conflicts: Vec<(Instant, u32, u32)>,
     /// For each replica, the times at which it applied its own writes, and at which it applied any write.
     pub applied: Vec<[Vec<Instant>; 2]>,
 }
 
-impl Index {
+impl MultiLeaderSource {
     pub(super) fn new(
         plan: &Plan,
         recording: &Recording,
-        store: Store,
+        store: StoreReplicas,
         settings: MultiLeaderSettings,
     ) -> Self {
         let mut index = Self {
             store,
             settings,
-            versions: Versions::new(recording, store),
+            versions: VersionNumbers::new(recording, store),
             traffic: Traffic::new(plan, recording, &store.processes(plan)),
             writes: Vec::new(),
             keys: Vec::new(),
             conflicts: Vec::new(),
-            examples: Vec::new(),
-            applied: vec![Default::default(); store.count as usize],
+            sampled_conflicts: Vec::new(),
+            applied: vec![Default::default(); store.replica_count as usize],
         };
         let observations = store.observations(recording);
         let mut by_key = Vec::new();
@@ -109,7 +109,7 @@ impl Index {
                 by_key.push((key, order, seen.at));
             }
             if let Observed::Merged { replica, .. } = seen.what {
-                let replica_index = seen.process - store.first;
+                let replica_index = seen.process - store.first_process;
                 let [local, applied] = &mut index.applied[replica_index as usize];
                 local.extend((u32::from(replica) == replica_index).then_some(seen.at));
                 applied.push(seen.at);
@@ -124,22 +124,22 @@ impl Index {
             index.add_key(key_entries[0].0, &key_observations);
         }
         sort::ascending(&mut index.conflicts);
-        index.examples.clone_from(&index.conflicts);
+        index.sampled_conflicts.clone_from(&index.conflicts);
         index
-            .examples
-            .dedup_by(|next, last| next.0 - last.0 < store.hold);
+            .sampled_conflicts
+            .dedup_by(|next, last| next.0 - last.0 < store.example_duration);
         index
     }
 
     fn add_key(&mut self, key: u32, observations: &[&Observation]) {
-        let count = self.store.count as usize;
-        let mut histories = vec![vec![State::default()]; count];
+        let count = self.store.replica_count as usize;
+        let mut histories = vec![vec![KeyState::default()]; count];
         // By replica: the number and index of each write that it took, and its current siblings.
         let mut local_writes: Vec<Vec<(u32, u32)>> = vec![Vec::new(); count];
         let mut siblings: Vec<Vec<u32>> = vec![Vec::new(); count];
         let mut last_merged = 0;
         for seen in observations {
-            let (at, replica_index) = (seen.at, (seen.process - self.store.first) as usize);
+            let (at, replica_index) = (seen.at, (seen.process - self.store.first_process) as usize);
             let mut state = histories[replica_index].last().cloned().unwrap_or_default();
             let find = |replica: u8, number| {
                 let accepted = &local_writes[usize::from(replica)];
@@ -218,43 +218,43 @@ impl Index {
     }
 
     /// The state of a key at every replica.
-    fn states(&self, key: u32, at: Instant) -> Vec<State> {
+    fn key_states(&self, key: u32, at: Instant) -> Vec<KeyState> {
         let histories = self.keys.get(
             self.keys
                 .partition_point(|&(stored_key, _)| stored_key < key),
         );
         let state = |replica| {
-            let history: &Vec<State> = histories?.1.get(replica)?;
+            let history: &Vec<KeyState> = histories?.1.get(replica)?;
             history[..history.partition_point(|state| state.at <= at)]
                 .last()
                 .cloned()
         };
-        let replicas = 0..self.store.count as usize;
+        let replicas = 0..self.store.replica_count as usize;
         replicas
             .map(|replica| state(replica).unwrap_or_default())
             .collect()
     }
 
-    pub(super) fn clock(&self, clock: &Vector) -> String {
-        let counts = (0..self.store.count).map(|replica| clock.of(replica).to_string());
+    pub(super) fn format_vector_clock(&self, clock: &Vector) -> String {
+        let counts = (0..self.store.replica_count).map(|replica| clock.of(replica).to_string());
         format!("[{}]", counts.collect::<Vec<_>>().join(","))
     }
 
-    pub(super) fn name(&self, write: &Write) -> String {
+    pub(super) fn write_name(&self, write: &Write) -> String {
         match write.update {
             Some(Update::Increment) => "+1".to_owned(),
-            Some(Update::Add(element)) => format!("add {}", item(element.into())),
-            Some(Update::Remove(element)) => format!("remove {}", item(element.into())),
-            None => self.versions.name(write.key, write.value),
+            Some(Update::Add(element)) => format!("add {}", item_name(element.into())),
+            Some(Update::Remove(element)) => format!("remove {}", item_name(element.into())),
+            None => self.versions.version_label(write.key, write.value),
         }
     }
 
-    pub(super) fn values(&self, state: &State) -> Vec<(String, String)> {
+    pub(super) fn value_and_clock_labels(&self, state: &KeyState) -> Vec<(String, String)> {
         let content = match self.settings.data {
             Data::Counter => state.content.to_string(),
             Data::Set => {
                 let items = (0..ITEMS).filter(|item| state.content & 1 << item != 0);
-                let items: Vec<_> = items.map(|element| item(element.into())).collect();
+                let items: Vec<_> = items.map(|element| item_name(element.into())).collect();
                 if items.is_empty() {
                     "empty".to_owned()
                 } else {
@@ -268,7 +268,12 @@ impl Index {
                     .iter()
                     .map(|write| &self.writes[*write as usize]);
                 let mut values: Vec<_> = writes
-                    .map(|write| (self.name(write), self.clock(&write.clock)))
+                    .map(|write| {
+                        (
+                            self.write_name(write),
+                            self.format_vector_clock(&write.clock),
+                        )
+                    })
                     .collect();
                 if state.count > MAX_SIBLINGS {
                     values[0] = (
@@ -279,19 +284,19 @@ impl Index {
                 return values;
             }
         };
-        vec![(content, self.clock(&state.clock))]
+        vec![(content, self.format_vector_clock(&state.clock))]
     }
 
     fn key_lane(&self, key: u32, at: Instant) -> Lane {
         let text = |state| {
             let names: Vec<_> = self
-                .values(state)
+                .value_and_clock_labels(state)
                 .into_iter()
                 .map(|(name, _)| name)
                 .collect();
             names.join(" | ")
         };
-        let states = self.states(key, at);
+        let states = self.key_states(key, at);
         let texts: Vec<_> = states.iter().map(text).collect();
         let differs = texts.iter().any(|text| *text != texts[0]);
         let (detail, tone) = if differs {
@@ -309,8 +314,8 @@ impl Index {
         }
     }
 
-    fn outcome(&self, pair: [&Write; 2], states: &[State]) -> (String, Tone) {
-        let has_both = |state: &State| pair.iter().all(|write| state.clock.covers(write.dot()));
+    fn describe_outcome(&self, pair: [&Write; 2], states: &[KeyState]) -> (String, Tone) {
+        let has_both = |state: &KeyState| pair.iter().all(|write| state.clock.covers(write.dot()));
         let (outcome, tone) = match (self.settings.conflicts, self.settings.data) {
             _ if !states.iter().any(has_both) => {
                 ("No replica has received both writes yet", Tone::Busy)
@@ -341,17 +346,19 @@ impl Index {
 }
 
 /// The name of an item of a set, or of a version of a register.
-pub(super) fn item(number: u32) -> &'static str {
+pub(super) fn item_name(number: u32) -> &'static str {
     const NAMES: [&str; ITEMS as usize] =
         ["milk", "salt", "tea", "jam", "rice", "soap", "ham", "oil"];
     NAMES[number as usize % NAMES.len()]
 }
 
-impl Source for Index {
+impl Source for MultiLeaderSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let at = moment.at;
-        let conflict =
-            self.examples[..self.examples.partition_point(|&(time, _, _)| time <= at)].last();
+        let conflict = self.sampled_conflicts[..self
+            .sampled_conflicts
+            .partition_point(|&(time, _, _)| time <= at)]
+            .last();
         let conflict = conflict.map(|&(time, first, second)| {
             (
                 time,
@@ -360,7 +367,7 @@ impl Source for Index {
         });
         let first_key = self.keys.first().map_or(0, |&(key, _)| key);
         let key = conflict.map_or(first_key, |(_, pair)| pair[0].key);
-        let states = self.states(key, at);
+        let states = self.key_states(key, at);
         let resolution = match self.settings.conflicts {
             Conflicts::LastWriteWins => "last write wins",
             Conflicts::Siblings if self.settings.data == Data::Register => "siblings",
@@ -382,7 +389,7 @@ impl Source for Index {
             .sum();
         for (state, [_, applied]) in states.iter().zip(&self.applied) {
             let missing = total.saturating_sub(count_so_far(applied));
-            let values = self.values(state);
+            let values = self.value_and_clock_labels(state);
             let (state, tone) =
                 lag_state((missing > 0).then(|| counted(missing, "write", "writes")));
             figure.replicas.push(Replica {
@@ -393,14 +400,18 @@ impl Source for Index {
             });
         }
         if let Some((since, pair)) = conflict {
-            (figure.caption, figure.tone) = self.outcome(pair, &states);
+            (figure.caption, figure.tone) = self.describe_outcome(pair, &states);
             let cell = |write: &Write| {
-                let text = format!("{} {}", self.name(write), self.clock(&write.clock));
+                let text = format!(
+                    "{} {}",
+                    self.write_name(write),
+                    self.format_vector_clock(&write.clock)
+                );
                 (write.replica, text, Tone::Plain)
             };
             figure.lanes.push(Lane {
                 label: format!("Conflict on key {key}"),
-                detail: format!("at {}", seconds(since)),
+                detail: format!("at {}", format_seconds(since)),
                 cells: pair.map(cell).to_vec(),
             });
         }
@@ -408,7 +419,7 @@ impl Source for Index {
         figure
             .lanes
             .extend(others.map(|&(key, _)| self.key_lane(key, at)));
-        self.store.finish(moment, figure)
+        self.store.finish_figure(moment, figure)
     }
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
@@ -422,24 +433,24 @@ impl Source for Index {
         let example = focused.or_else(|| self.conflict_at(at));
         example.map_or_else(
             || Drawing {
-                callout: Style::Good.says("No concurrent writes so far"),
+                callout: Style::Good.label("No concurrent writes so far"),
                 now: 1.0,
-                lanes: (0..self.store.count)
+                lanes: (0..self.store.replica_count)
                     .map(|replica| crate::figures::drawing::Lane {
-                        bars: vec![Style::Plain.says("no conflict").during(0.0, 1.0)],
+                        bars: vec![Style::Plain.label("no conflict").bar_over(0.0, 1.0)],
                         ..self.store.lane(moment.plan, replica)
                     })
                     .collect(),
                 ..Drawing::default()
             },
-            |pair| self.conflict(moment, pair),
+            |pair| self.draw_conflict(moment, pair),
         )
     }
 
     fn episode(&self, (plan, _): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
         let pair = self.conflict_of(focus)?;
         Some(Episode {
-            clutter: self.clutter(pair) + self.irrelevance(plan, pair),
+            clutter: self.clutter_penalty(pair) + self.irrelevance_penalty(plan, pair),
             ..self.axis(plan, pair).episode(focus)?
         })
     }

@@ -6,7 +6,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, StoreCall, What};
 use netsplit_engine::vocabulary::{MessageKind, Outcome, Verb};
 
-use super::Store;
+use super::StoreReplicas;
 
 /// One attempt of a call, as the process that served it saw it.
 #[derive(Clone, Copy, Debug)]
@@ -22,16 +22,16 @@ pub(super) struct Attempt {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Read {
     pub(super) attempt: Attempt,
-    pub(super) write: Option<Attempt>,
+    pub(super) preceding_write: Option<Attempt>,
     pub(super) is_stale: bool,
 }
 
 /// Numbers the writes of each key from 1, in the order of their requests.
 #[derive(Debug)]
-pub(super) struct Versions(Vec<(u32, u32, Instant)>);
+pub(super) struct VersionNumbers(Vec<(u32, u32, Instant)>);
 
-impl Versions {
-    pub(super) fn new(recording: &Recording, store: Store) -> Self {
+impl VersionNumbers {
+    pub(super) fn new(recording: &Recording, store: StoreReplicas) -> Self {
         let mut writes = Vec::new();
         for call in &recording.store_calls {
             if u32::from(call.store) == store.node && call.kind.mutates() {
@@ -50,20 +50,20 @@ impl Versions {
     }
 
     /// `v3` for the value of the third write.
-    pub(super) fn name(&self, key: u32, value: u32) -> String {
+    pub(super) fn version_label(&self, key: u32, value: u32) -> String {
         if value == 0 {
             return "no value".to_owned();
         }
-        format!("v{}", self.number(key, value))
+        format!("v{}", self.version_number(key, value))
     }
 
     /// 3 for the value of the third write, and 0 for no value.
-    pub(super) fn number(&self, key: u32, value: u32) -> u32 {
+    pub(super) fn version_number(&self, key: u32, value: u32) -> u32 {
         (self.position(key, value) - self.position(key, 0)) as u32 + u32::from(value > 0)
     }
 
     /// True if the value that a read returned was acknowledged before this write began.
-    fn precedes(&self, value: u32, write: &StoreCall) -> bool {
+    fn was_acknowledged_before(&self, value: u32, write: &StoreCall) -> bool {
         let returned = self.0.get(self.position(write.key, value));
         value == 0
             || returned.is_some_and(|&(_, written, acknowledged)| {
@@ -77,7 +77,11 @@ fn is_success(call: &StoreCall) -> bool {
 }
 
 /// The traced attempts that got a reply, in the order of the replies.
-pub(super) fn attempts(plan: &Plan, recording: &Recording, store: Store) -> Vec<Attempt> {
+pub(super) fn replied_attempts(
+    plan: &Plan,
+    recording: &Recording,
+    store: StoreReplicas,
+) -> Vec<Attempt> {
     let topology = &plan.shape.topology;
     let is_store_process = |process: u32| topology.processes[process as usize].node == store.node;
     let store_calls = recording.store_calls.iter();
@@ -133,7 +137,7 @@ pub(super) fn attempts(plan: &Plan, recording: &Recording, store: Store) -> Vec<
 }
 
 /// The traced reads, in the order of their replies.
-pub(super) fn reads(attempts: &[Attempt], versions: &Versions) -> Vec<Read> {
+pub(super) fn traced_reads(attempts: &[Attempt], versions: &VersionNumbers) -> Vec<Read> {
     // By key and time of acknowledgement: the write that began last among those acknowledged so far.
     let mut writes: Vec<(u32, Instant, u32)> = (0..)
         .zip(attempts)
@@ -158,10 +162,11 @@ pub(super) fn reads(attempts: &[Attempt], versions: &Versions) -> Vec<Read> {
         });
         let write = writes[..end].last().filter(|&&(key, _, _)| key == call.key);
         let write = write.map(|&(_, _, index)| attempts[index as usize]);
-        let is_older = write.is_some_and(|write| versions.precedes(call.value, &write.call));
+        let is_older =
+            write.is_some_and(|write| versions.was_acknowledged_before(call.value, &write.call));
         Read {
             attempt: *attempt,
-            write,
+            preceding_write: write,
             is_stale: attempt.succeeded && is_older,
         }
     });

@@ -14,22 +14,24 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{MessageKind, ReportName};
 use netsplit_machines::replication::quorum::QuorumSettings;
 
-use super::operations::{self, Attempt, Read, Versions};
-use super::sequence::Sequence;
-use super::{Body, Lane, Replica, Replicas, Source, Store, lag_state, seconds, settings_at};
+use super::operations::{self, Attempt, Read, VersionNumbers};
+use super::sequence::QuorumDiagram;
+use super::{
+    Body, Lane, Replica, Replicas, Source, StoreReplicas, format_seconds, lag_state, settings_at,
+};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{self, Drawing, Style};
 use crate::figures::episode::Episode;
 use crate::figures::history::{History, ProcessState};
 use crate::figures::traffic::{Traffic, Transit};
-use crate::figures::victims::Victims;
+use crate::figures::victims::HarmedRequests;
 use netsplit_scenario::internal::cause::Harm;
 use netsplit_scenario::internal::counted;
 use netsplit_scenario::internal::stored_version;
 
 /// A version that a replica stored. The field order sorts by key, replica and time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) struct Stored {
+pub(super) struct StoredVersion {
     key: u32,
     replica: u32,
     pub at: Instant,
@@ -51,14 +53,14 @@ pub(super) struct Exchange {
 
 /// A read with its exchanges, and those of the write that it had to see.
 #[derive(Debug)]
-pub(super) struct Example {
+pub(super) struct ReadExample {
     pub read: Read,
     pub readers: Vec<Exchange>,
     pub writers: Vec<Exchange>,
 }
 
 /// The exchanges that make up a quorum.
-pub(super) fn quorum(exchanges: &[Exchange]) -> &[Exchange] {
+pub(super) fn quorum_exchanges(exchanges: &[Exchange]) -> &[Exchange] {
     &exchanges[..exchanges.partition_point(|exchange| exchange.counted.is_some())]
 }
 
@@ -79,34 +81,34 @@ fn delivery_time(transit: Option<Transit>) -> Option<Instant> {
 }
 
 #[derive(Debug)]
-pub(super) struct Index {
+pub(super) struct QuorumSource {
     quorums: QuorumStore,
-    pub store: Store,
-    pub versions: Versions,
+    pub store: StoreReplicas,
+    pub versions: VersionNumbers,
     /// Timestamps ascend for each key and replica.
-    stored: Vec<Stored>,
-    examples: Vec<Example>,
+    stored_versions: Vec<StoredVersion>,
+    examples: Vec<ReadExample>,
     traffic: Traffic,
     /// The reads, ordered by response time.
     pub reads: Vec<Read>,
     pub writes: Vec<Attempt>,
-    pub stale_reads: Victims,
-    pub lost_writes: Victims,
+    pub stale_reads: HarmedRequests,
+    pub lost_writes: HarmedRequests,
     /// The state history of each process.
     pub process_states: Vec<Vec<ProcessState>>,
 }
 
-impl Index {
-    pub(super) fn new(plan: &Plan, recording: &Recording, store: Store) -> Self {
+impl QuorumSource {
+    pub(super) fn new(plan: &Plan, recording: &Recording, store: StoreReplicas) -> Self {
         let quorums = QuorumStore::of(plan, store.node as usize).unwrap_or_default();
         let mut stored = Vec::new();
         for seen in store.observations(recording) {
             if let Some((key, (timestamp, coordinator, value))) = stored_version(seen)
                 && quorums.is_readable(&seen.what)
             {
-                stored.push(Stored {
+                stored.push(StoredVersion {
                     key,
-                    replica: seen.process - store.first,
+                    replica: seen.process - store.first_process,
                     at: seen.at,
                     timestamp: (timestamp, coordinator),
                     value,
@@ -118,20 +120,28 @@ impl Index {
             (next.key, next.replica) == (last.key, last.replica) && next.timestamp <= last.timestamp
         });
         let (versions, mut attempts) = (
-            Versions::new(recording, store),
-            operations::attempts(plan, recording, store),
+            VersionNumbers::new(recording, store),
+            operations::replied_attempts(plan, recording, store),
         );
-        let reads = operations::reads(&attempts, &versions);
+        let reads = operations::traced_reads(&attempts, &versions);
         attempts.retain(|attempt| attempt.call.kind.mutates());
         let mut index = Self {
             store,
             quorums,
             versions,
-            stored,
+            stored_versions: stored,
             examples: Vec::new(),
             traffic: Traffic::new(plan, recording, &store.processes(plan)),
-            stale_reads: Victims::new((plan, recording), Harm::StaleReads, store.first),
-            lost_writes: Victims::new((plan, recording), Harm::LostWrites, store.first),
+            stale_reads: HarmedRequests::new(
+                (plan, recording),
+                Harm::StaleReads,
+                store.first_process,
+            ),
+            lost_writes: HarmedRequests::new(
+                (plan, recording),
+                Harm::LostWrites,
+                store.first_process,
+            ),
             reads,
             writes: attempts,
             process_states: History::of(plan, recording).process_states,
@@ -141,7 +151,7 @@ impl Index {
         for &read in &index.reads {
             let should_replace = index.examples.last().is_none_or(|last| {
                 let age = read.attempt.replied - last.read.attempt.replied;
-                age > store.hold || is_notable(&read) && !is_notable(&last.read)
+                age > store.example_duration || is_notable(&read) && !is_notable(&last.read)
             });
             if should_replace && let Some(example) = index.example(plan, read) {
                 index.examples.push(example);
@@ -150,29 +160,29 @@ impl Index {
         index
     }
 
-    pub(super) fn history(&self, key: u32, replica: u32) -> &[Stored] {
+    pub(super) fn history(&self, key: u32, replica: u32) -> &[StoredVersion] {
         let start = |replica| {
-            self.stored
+            self.stored_versions
                 .partition_point(|version| (version.key, version.replica) < (key, replica))
         };
-        &self.stored[start(replica)..start(replica + 1)]
+        &self.stored_versions[start(replica)..start(replica + 1)]
     }
 
-    pub(super) fn held(&self, key: u32, replica: u32, at: Instant) -> Option<&Stored> {
+    pub(super) fn version_at(&self, key: u32, replica: u32, at: Instant) -> Option<&StoredVersion> {
         let history = self.history(key, replica);
         history[..history.partition_point(|version| version.at <= at)].last()
     }
 
     /// True for a node of the ring that does not store a key.
-    pub(super) fn is_bystander(&self, node: u32, key: u32) -> bool {
+    pub(super) fn is_non_replica(&self, node: u32, key: u32) -> bool {
         let ring = self.quorums.ring();
         ring.is_sharded() && !ring.stores(node, key)
     }
 
     /// The replicas that a read may have gone to, each with the earliest time of its request.
-    fn contacted(&self, read: &Attempt) -> Vec<(u32, Instant)> {
+    fn contacted_replicas(&self, read: &Attempt) -> Vec<(u32, Instant)> {
         let request_time = |replica| {
-            let peer = self.store.first + replica;
+            let peer = self.store.first_process + replica;
             let routing = self.quorums.variants.read_routing;
             let Some(routing) = routing.filter(|_| peer != read.process) else {
                 return Some((replica, read.received));
@@ -183,18 +193,18 @@ impl Index {
                 replica,
                 times.find(|at| {
                     self.traffic
-                        .first([read.process, peer], &[MessageKind::Read], (*at, *at))
+                        .first_sent([read.process, peer], &[MessageKind::Read], (*at, *at))
                         .is_some()
                 })?,
             ))
         };
-        (0..self.store.count)
-            .filter(|node| !self.is_bystander(*node, read.call.key))
+        (0..self.store.replica_count)
+            .filter(|node| !self.is_non_replica(*node, read.call.key))
             .filter_map(request_time)
             .collect()
     }
 
-    pub(super) fn example(&self, plan: &Plan, read: Read) -> Option<Example> {
+    pub(super) fn example(&self, plan: &Plan, read: Read) -> Option<ReadExample> {
         let traffic = &self.traffic;
         let Attempt {
             call,
@@ -204,30 +214,30 @@ impl Index {
             succeeded,
         } = read.attempt;
         let settings: &QuorumSettings = settings_at(plan, self.store.node, received)?;
-        let contacted = self.contacted(&read.attempt);
+        let contacted = self.contacted_replicas(&read.attempt);
         if contacted.len() < settings.read as usize {
             return None;
         }
         let mut readers = Vec::new();
         for (replica, requested_at) in contacted {
-            let peer = self.store.first + replica;
+            let peer = self.store.first_process + replica;
             let mut exchange = Exchange {
                 replica,
                 counted: Some(received),
                 ..Exchange::default()
             };
             if peer != process {
-                exchange.request = traffic.first(
+                exchange.request = traffic.first_sent(
                     [process, peer],
                     &[MessageKind::Read],
                     (requested_at, replied),
                 );
                 exchange.response = delivery_time(exchange.request).and_then(|at| {
-                    traffic.first([peer, process], &[MessageKind::Value], (at, replied))
+                    traffic.first_sent([peer, process], &[MessageKind::Value], (at, replied))
                 });
                 exchange.counted = delivery_time(exchange.response);
             }
-            let held = self.held(
+            let held = self.version_at(
                 call.key,
                 replica,
                 exchange.response.map_or(received, |response| response.sent),
@@ -238,22 +248,22 @@ impl Index {
             });
         }
         close_quorum(&mut readers, settings.read, replied);
-        let is_complete = quorum(&readers).len() == settings.read as usize;
-        let has_result = quorum(&readers)
+        let is_complete = quorum_exchanges(&readers).len() == settings.read as usize;
+        let has_result = quorum_exchanges(&readers)
             .iter()
             .any(|reader| reader.value == call.value);
         if is_complete != succeeded || succeeded && !has_result {
             return None;
         }
-        Some(Example {
+        Some(ReadExample {
             read,
             readers,
-            writers: self.writers(plan, &read.write?)?,
+            writers: self.write_exchanges(plan, &read.preceding_write?)?,
         })
     }
 
     /// The exchanges of a write; `None` if they do not explain its outcome.
-    pub(super) fn writers(&self, plan: &Plan, write: &Attempt) -> Option<Vec<Exchange>> {
+    pub(super) fn write_exchanges(&self, plan: &Plan, write: &Attempt) -> Option<Vec<Exchange>> {
         const WRITES: [MessageKind; 2] = [MessageKind::Write, MessageKind::Hint];
         let Attempt {
             call,
@@ -262,36 +272,39 @@ impl Index {
             replied,
             succeeded,
         } = *write;
-        let size = settings_at::<QuorumSettings>(plan, self.store.node, received)?.write;
-        let copy = |replica| {
+        let write_quorum = settings_at::<QuorumSettings>(plan, self.store.node, received)?.write;
+        let stored_version = |replica| {
             let history = self.history(call.key, replica);
             let later = history[history.partition_point(|version| version.at < received)..].iter();
             later
                 .take_while(|version| version.at <= replied)
                 .find(|version| version.value == call.value)
         };
-        let timestamp = (0..self.store.count)
-            .find_map(copy)
+        let timestamp = (0..self.store.replica_count)
+            .find_map(stored_version)
             .map(|version| version.timestamp);
         // A coordinator may read before it writes, so the write starts when the first message that delivered the value was sent.
         let departure = |replica| {
-            let ends = [process, self.store.first + replica];
+            let ends = [process, self.store.first_process + replica];
             Some(
                 self.traffic
-                    .last_arrived(ends, &WRITES, (received, copy(replica)?.at))?
+                    .last_arrived(ends, &WRITES, (received, stored_version(replica)?.at))?
                     .sent,
             )
         };
-        let start = (0..self.store.count)
+        let start = (0..self.store.replica_count)
             .filter_map(departure)
             .min()
             .unwrap_or(received);
         let mut writers = Vec::new();
-        for replica in 0..self.store.count {
-            let (history, peer) = (self.history(call.key, replica), self.store.first + replica);
+        for replica in 0..self.store.replica_count {
+            let (history, peer) = (
+                self.history(call.key, replica),
+                self.store.first_process + replica,
+            );
             let stored =
                 history.get(history.partition_point(|version| Some(version.timestamp) < timestamp));
-            if stored.is_none() && self.is_bystander(replica, call.key) {
+            if stored.is_none() && self.is_non_replica(replica, call.key) {
                 continue;
             }
             let mut exchange = Exchange {
@@ -300,13 +313,13 @@ impl Index {
                 ..Exchange::default()
             };
             if peer != process {
-                exchange.request = self
-                    .traffic
-                    .first([process, peer], &WRITES, (start, replied));
+                exchange.request =
+                    self.traffic
+                        .first_sent([process, peer], &WRITES, (start, replied));
                 exchange.response = delivery_time(exchange.request)
                     .zip(exchange.counted)
                     .and_then(|(arrived, stored)| {
-                        self.traffic.first(
+                        self.traffic.first_sent(
                             [peer, process],
                             &[MessageKind::Acknowledge],
                             (arrived.max(stored), replied),
@@ -316,21 +329,22 @@ impl Index {
             }
             writers.push(exchange);
         }
-        close_quorum(&mut writers, size, replied);
-        ((quorum(&writers).len() == size as usize) == succeeded).then_some(writers)
+        close_quorum(&mut writers, write_quorum, replied);
+        ((quorum_exchanges(&writers).len() == write_quorum as usize) == succeeded)
+            .then_some(writers)
     }
 
-    fn replicas(&self, key: u32, members: u32, moment: &Moment<'_>) -> Vec<Replica> {
+    fn replica_states(&self, key: u32, members: u32, moment: &Moment<'_>) -> Vec<Replica> {
         let at = moment.at;
         let replica = |replica| {
-            if self.is_bystander(replica, key) {
+            if self.is_non_replica(replica, key) {
                 return Replica {
                     state: "other keys".to_owned(),
                     ..Replica::default()
                 };
             }
             if replica >= members {
-                let hints = moment.report(self.store.first + replica, ReportName::Hints);
+                let hints = moment.report(self.store.first_process + replica, ReportName::Hints);
                 let hints = counted(hints.unwrap_or(0) as u32, "hint", "hints");
                 return Replica {
                     values: vec![(hints, String::new())],
@@ -338,18 +352,21 @@ impl Index {
                     ..Replica::default()
                 };
             }
-            let held = self.held(key, replica, at);
+            let held = self.version_at(key, replica, at);
             // The first time at which another replica stored a newer version.
-            let newer = (0..self.store.count).filter_map(|other| {
+            let newer = (0..self.store.replica_count).filter_map(|other| {
                 let history = self.history(key, other);
-                let is_old =
-                    |version: &Stored| held.is_some_and(|held| version.timestamp <= held.timestamp);
+                let is_old = |version: &StoredVersion| {
+                    held.is_some_and(|held| version.timestamp <= held.timestamp)
+                };
                 Some(history.get(history.partition_point(is_old))?.at)
             });
             let since = newer.min().filter(|since| *since <= at);
             let lag = since.map(|since| Unit::Seconds.print((at - since).as_secs()));
             let (state, tone) = lag_state(lag);
-            let name = self.versions.name(key, held.map_or(0, |held| held.value));
+            let name = self
+                .versions
+                .version_label(key, held.map_or(0, |held| held.value));
             let value = held.map(|held| format!("= {}", held.value));
             Replica {
                 values: vec![(name, value.unwrap_or_default())],
@@ -358,14 +375,14 @@ impl Index {
                 ..Replica::default()
             }
         };
-        (0..self.store.count).map(replica).collect()
+        (0..self.store.replica_count).map(replica).collect()
     }
 
-    fn explain(&self, example: &Example, size: u32, figure: &mut Replicas) {
+    fn add_explanation(&self, example: &ReadExample, size: u32, figure: &mut Replicas) {
         let (read, readers, writers) = (
             &example.read,
-            quorum(&example.readers),
-            quorum(&example.writers),
+            quorum_exchanges(&example.readers),
+            quorum_exchanges(&example.writers),
         );
         let Attempt {
             call,
@@ -373,8 +390,8 @@ impl Index {
             succeeded,
             ..
         } = read.attempt;
-        let write = read.write.unwrap_or(read.attempt);
-        let name = |value| self.versions.name(call.key, value);
+        let write = read.preceding_write.unwrap_or(read.attempt);
+        let name = |value| self.versions.version_label(call.key, value);
         let (written, returned) = (name(write.call.value), name(call.value));
         let is_reader =
             |replica: &u32| succeeded && readers.iter().any(|reader| reader.replica == *replica);
@@ -385,7 +402,7 @@ impl Index {
             .collect();
         let overlaps = !figure.overlap.is_empty();
         (figure.caption, figure.tone) = if succeeded {
-            outcome(read.is_stale, overlaps, &written, &returned)
+            describe_read_outcome(read.is_stale, overlaps, &written, &returned)
         } else {
             let responses = readers.len();
             (
@@ -403,7 +420,7 @@ impl Index {
         figure.lanes = vec![
             Lane {
                 label: "Write quorum".to_owned(),
-                detail: format!("acked at {}", seconds(write.replied)),
+                detail: format!("acked at {}", format_seconds(write.replied)),
                 cells: writers
                     .iter()
                     .map(|writer| (writer.replica, written.clone(), Tone::Plain))
@@ -411,7 +428,7 @@ impl Index {
             },
             Lane {
                 label: "Read quorum".to_owned(),
-                detail: format!("at {}", seconds(replied)),
+                detail: format!("at {}", format_seconds(replied)),
                 cells: readers
                     .iter()
                     .map(|reader| (reader.replica, name(reader.value), tone))
@@ -422,7 +439,12 @@ impl Index {
 }
 
 /// Explains the result of a successful read.
-fn outcome(is_stale: bool, overlaps: bool, written: &str, returned: &str) -> (String, Tone) {
+fn describe_read_outcome(
+    is_stale: bool,
+    overlaps: bool,
+    written: &str,
+    returned: &str,
+) -> (String, Tone) {
     match (is_stale, overlaps) {
         (true, false) => (
             format!(
@@ -451,7 +473,7 @@ fn outcome(is_stale: bool, overlaps: bool, written: &str, returned: &str) -> (St
     }
 }
 
-impl Source for Index {
+impl Source for QuorumSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let settings = settings_at::<QuorumSettings>(moment.plan, self.store.node, moment.at);
         let settings = settings.copied().unwrap_or_default();
@@ -472,23 +494,26 @@ impl Source for Index {
             .examples
             .partition_point(|example| example.read.attempt.replied <= moment.at);
         let example = self.examples[..shown].last();
-        let first_key = self.stored.first().map_or(0, |version| version.key);
+        let first_key = self
+            .stored_versions
+            .first()
+            .map_or(0, |version| version.key);
         let key = example.map_or(first_key, |example| example.read.attempt.call.key);
         let mut figure = Replicas {
             heading: format!("N={replicas} W={write} R={read}: {rule}"),
             key,
-            replicas: self.replicas(key, self.quorums.ring().nodes(), moment),
+            replicas: self.replica_states(key, self.quorums.ring().nodes(), moment),
             caption: "So far, no recorded request has read a key after it was written.".to_owned(),
             ..Replicas::default()
         };
         if let Some(example) = example {
-            self.explain(example, read, &mut figure);
+            self.add_explanation(example, read, &mut figure);
         }
-        self.store.finish(moment, figure)
+        self.store.finish_figure(moment, figure)
     }
 
     fn episode(&self, (plan, _): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
-        let sequence = Sequence::of(self, plan, focus)?;
+        let sequence = QuorumDiagram::for_focus(self, plan, focus)?;
         Some(Episode {
             clutter: sequence.is_overtaken().into(),
             ..sequence.axis().episode(focus)?
@@ -497,19 +522,19 @@ impl Source for Index {
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
         let mut drawing = Drawing {
-            callout: Style::Plain.says("No write yet"),
+            callout: Style::Plain.label("No write yet"),
             lanes: vec![drawing::Lane::new("", "Write")],
             ..Drawing::default()
         };
-        drawing
-            .lanes
-            .extend((0..self.store.count).map(|replica| self.store.lane(moment.plan, replica)));
+        drawing.lanes.extend(
+            (0..self.store.replica_count).map(|replica| self.store.lane(moment.plan, replica)),
+        );
         drawing.lanes.push(drawing::Lane::new("", "Read"));
         let focused = moment
             .focus
-            .and_then(|focus| Sequence::of(self, moment.plan, focus));
+            .and_then(|focus| QuorumDiagram::for_focus(self, moment.plan, focus));
         if let Some(sequence) =
-            focused.or_else(|| Sequence::at(self, moment.plan, moment.example_time()))
+            focused.or_else(|| QuorumDiagram::at(self, moment.plan, moment.example_time()))
         {
             sequence.draw(moment, &mut drawing);
         }

@@ -6,13 +6,13 @@ use netsplit_engine::plan::Plan;
 use netsplit_machines::replication::quorum::QuorumSettings;
 
 use super::operations::Attempt;
-use super::quorum::{Example, Exchange, Index, Stored, quorum};
+use super::quorum::{Exchange, QuorumSource, ReadExample, StoredVersion, quorum_exchanges};
 use super::settings_at;
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Label, LaneSet, Style};
 use crate::figures::traffic::Transit;
-use crate::figures::victims::explained;
+use crate::figures::victims::effect_with_cause;
 
 /// The number of operations around an instant that are examined.
 const MAX_EXAMINED: usize = 64;
@@ -21,34 +21,34 @@ const MAX_EXAMINED: usize = 64;
 const MAX_EVENTS: usize = 16;
 
 /// A write, and perhaps a read that should see it.
-pub(super) struct Sequence<'a> {
-    index: &'a Index,
+pub(super) struct QuorumDiagram<'a> {
+    index: &'a QuorumSource,
     write: Attempt,
-    writers: Vec<Exchange>,
-    read: Option<Example>,
+    write_exchanges: Vec<Exchange>,
+    read: Option<ReadExample>,
 }
 
-impl<'a> Sequence<'a> {
-    fn of_write(index: &'a Index, plan: &Plan, write: Attempt) -> Option<Self> {
+impl<'a> QuorumDiagram<'a> {
+    fn of_write(index: &'a QuorumSource, plan: &Plan, write: Attempt) -> Option<Self> {
         Some(Self {
             index,
             write,
-            writers: index.writers(plan, &write)?,
+            write_exchanges: index.write_exchanges(plan, &write)?,
             read: None,
         })
     }
 
-    fn of_read(index: &'a Index, example: Option<Example>) -> Option<Self> {
+    fn of_read(index: &'a QuorumSource, example: Option<ReadExample>) -> Option<Self> {
         Some(Self {
             index,
-            write: example.as_ref()?.read.write?,
-            writers: example.as_ref()?.writers.clone(),
+            write: example.as_ref()?.read.preceding_write?,
+            write_exchanges: example.as_ref()?.writers.clone(),
             read: example,
         })
     }
 
     /// The operation of a request, or the one at an instant. A stale read or a failure comes first.
-    pub(super) fn of(index: &'a Index, plan: &Plan, focus: Focus) -> Option<Self> {
+    pub(super) fn for_focus(index: &'a QuorumSource, plan: &Plan, focus: Focus) -> Option<Self> {
         let Some(request) = focus.request else {
             return Self::at(index, plan, focus.at);
         };
@@ -66,16 +66,16 @@ impl<'a> Sequence<'a> {
         read.or_else(|| Self::of_write(index, plan, *write?))
     }
 
-    pub(super) fn at(index: &'a Index, plan: &Plan, at: Instant) -> Option<Self> {
+    pub(super) fn at(index: &'a QuorumSource, plan: &Plan, at: Instant) -> Option<Self> {
         let (past, later) = index.reads.split_at(
             index
                 .reads
                 .partition_point(|read| read.attempt.replied < at),
         );
-        let reads = later
-            .iter()
-            .take(MAX_EXAMINED)
-            .filter(|read| read.write.is_some_and(|write| write.received <= at));
+        let reads = later.iter().take(MAX_EXAMINED).filter(|read| {
+            read.preceding_write
+                .is_some_and(|write| write.received <= at)
+        });
         let (written, later) = index
             .writes
             .split_at(index.writes.partition_point(|write| write.replied < at));
@@ -85,10 +85,10 @@ impl<'a> Sequence<'a> {
             .filter(|write| write.received <= at);
         let of_read = |read: &_| Self::of_read(index, index.example(plan, *read));
         let of_write = |write: &_| Self::of_write(index, plan, *write);
-        let is_recent = |write: Attempt| at.since(write.received) < index.store.hold;
+        let is_recent = |write: Attempt| at.since(write.received) < index.store.example_duration;
         let mut recent = reads
             .clone()
-            .filter(|read| read.write.is_some_and(is_recent));
+            .filter(|read| read.preceding_write.is_some_and(is_recent));
         let mut harmed = reads
             .clone()
             .filter(|read| read.is_stale || !read.attempt.succeeded);
@@ -108,36 +108,38 @@ impl<'a> Sequence<'a> {
     }
 
     /// The main operation: the read if there is one, or else the write.
-    pub(super) fn last(&self) -> &Attempt {
+    pub(super) fn main_operation(&self) -> &Attempt {
         self.read
             .as_ref()
             .map_or(&self.write, |example| &example.read.attempt)
     }
 
     /// The versions that a replica stores during the sequence.
-    fn changes(&self, replica: u32) -> &[Stored] {
+    fn stored_versions(&self, replica: u32) -> &[StoredVersion] {
         let history = self.index.history(self.write.call.key, replica);
         let from = history.partition_point(|stored| stored.at < self.write.received);
         &history[from..history
-            .partition_point(|stored| stored.at <= self.last().replied)
+            .partition_point(|stored| stored.at <= self.main_operation().replied)
             .max(from)]
     }
 
     /// True if a later write reaches a replica first, which then seems to miss a lone write.
     pub(super) fn is_overtaken(&self) -> bool {
-        let lacks_write = |changes: &[Stored]| {
+        let lacks_write = |changes: &[StoredVersion]| {
             !changes.is_empty()
                 && changes
                     .iter()
                     .all(|stored| stored.value != self.write.call.value)
         };
         self.read.is_none()
-            && (0..self.index.store.count).any(|replica| lacks_write(self.changes(replica)))
+            && (0..self.index.store.replica_count)
+                .any(|replica| lacks_write(self.stored_versions(replica)))
     }
 
     pub(super) fn axis(&self) -> Axis {
-        let (write, last) = (&self.write, self.last());
-        let changes = (0..self.index.store.count).flat_map(|replica| self.changes(replica));
+        let (write, last) = (&self.write, self.main_operation());
+        let changes =
+            (0..self.index.store.replica_count).flat_map(|replica| self.stored_versions(replica));
         let is_quiet = changes.clone().count() <= MAX_EVENTS;
         let mut times = vec![write.received, write.replied, last.received, last.replied];
         times.extend(
@@ -146,7 +148,7 @@ impl<'a> Sequence<'a> {
                 .map(|stored| stored.at),
         );
         let readers = self.read.iter().flat_map(|example| &example.readers);
-        for exchange in self.writers.iter().chain(readers) {
+        for exchange in self.write_exchanges.iter().chain(readers) {
             let drawn = [exchange.request, exchange.response]
                 .into_iter()
                 .flatten()
@@ -160,31 +162,36 @@ impl<'a> Sequence<'a> {
         Axis::new(times, (0.08, 0.14))
     }
 
-    fn name(&self, value: u32) -> String {
-        self.index.versions.name(self.write.call.key, value)
+    fn version_label(&self, value: u32) -> String {
+        self.index
+            .versions
+            .version_label(self.write.call.key, value)
     }
 
     /// Fills the lanes: the write, each replica and the read.
     pub(super) fn draw(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
         let (axis, store, write) = (self.axis(), self.index.store, &self.write);
-        for replica in 0..store.count {
+        for replica in 0..store.replica_count {
             self.add_versions(replica, &axis, drawing);
             let lane = &mut drawing.lanes[replica as usize + 1];
             lane.add_outages(
-                &self.index.process_states[(store.first + replica) as usize],
+                &self.index.process_states[(store.first_process + replica) as usize],
                 &axis,
             );
         }
         self.add_quorum(cursor, &axis, None, drawing);
         let settings = settings_at::<QuorumSettings>(cursor.plan, store.node, write.received);
         let needed = counted(settings.map_or(0, |settings| settings.write), "replica");
-        let (name, replied) = (self.name(write.call.value), axis.x(write.replied));
+        let (name, replied) = (
+            self.version_label(write.call.value),
+            axis.x_at(write.replied),
+        );
         let (mark, result) = if write.succeeded {
             (
-                Style::Good.says("acknowledged"),
+                Style::Good.label("acknowledged"),
                 match self.index.lost_writes.cause(write.call.request) {
-                    None => Style::Plain.says(format!("Write {name} is acknowledged by {needed}")),
-                    cause => Style::Bad.says(explained(
+                    None => Style::Plain.label(format!("Write {name} is acknowledged by {needed}")),
+                    cause => Style::Bad.label(effect_with_cause(
                         cursor.plan,
                         &format!("{name} is acknowledged, but lost"),
                         cause,
@@ -193,17 +200,17 @@ impl<'a> Sequence<'a> {
             )
         } else {
             (
-                Style::Bad.says("no quorum"),
-                Style::Bad.says(format!("The write fails: it needs {needed}")),
+                Style::Bad.label("no quorum"),
+                Style::Bad.label(format!("The write fails: it needs {needed}")),
             )
         };
-        let bar = Style::Active.says(format!("write {name}"));
+        let bar = Style::Active.label(format!("write {name}"));
         drawing.lanes[0].bars = vec![
-            bar.during(axis.x(write.received), replied),
-            mark.at(replied),
+            bar.bar_over(axis.x_at(write.received), replied),
+            mark.marker_at(replied),
         ];
         drawing.callout = if cursor.at < write.replied {
-            Style::Active.says(format!("Write {name} waits for {needed}"))
+            Style::Active.label(format!("Write {name} waits for {needed}"))
         } else {
             result
         };
@@ -215,43 +222,49 @@ impl<'a> Sequence<'a> {
             if read.replied <= cursor.at {
                 drawing.callout = result;
             } else if read.received <= cursor.at {
-                drawing.callout = Style::Active.says("A later read waits for its quorum");
+                drawing.callout = Style::Active.label("A later read waits for its quorum");
             }
         }
-        drawing.bands = store.partitions(
+        drawing.bands = store.partition_bands(
             cursor.plan,
             &|_| true,
             &axis,
-            (write.received, self.last().replied),
+            (write.received, self.main_operation().replied),
         );
         drawing.ticks = axis.ticks();
-        drawing.focus = Focus::request(cursor.recording, self.last().call.request);
-        axis.place(cursor, drawing);
+        drawing.focus = Focus::request(cursor.recording, self.main_operation().call.request);
+        axis.place_cursor(cursor, drawing);
     }
 
     fn add_versions(&self, replica: u32, axis: &Axis, drawing: &mut Drawing) {
         let (index, write) = (self.index, &self.write);
-        let number = |value| index.versions.number(write.call.key, value);
-        let before = index.held(
+        let number = |value| index.versions.version_number(write.call.key, value);
+        let before = index.version_at(
             write.call.key,
             replica,
             Instant(write.received.0.saturating_sub(1)),
         );
-        let versions: Vec<_> = before.into_iter().chain(self.changes(replica)).collect();
+        let versions: Vec<_> = before
+            .into_iter()
+            .chain(self.stored_versions(replica))
+            .collect();
         let lane = &mut drawing.lanes[replica as usize + 1];
-        if versions.is_empty() && index.is_bystander(replica, write.call.key) {
+        if versions.is_empty() && index.is_non_replica(replica, write.call.key) {
             (lane.rank, lane.strands) = (
                 1,
-                vec![vec![Style::Plain.says("other keys").during(0.0, 1.0)]],
+                vec![vec![Style::Plain.label("other keys").bar_over(0.0, 1.0)]],
             );
         } else if before.is_none() {
-            let until = versions.first().map_or(1.0, |first| axis.x(first.at));
-            lane.bars
-                .push(Style::Idle.says(self.name(0)).during(0.0, until));
+            let until = versions.first().map_or(1.0, |first| axis.x_at(first.at));
+            lane.bars.push(
+                Style::Idle
+                    .label(self.version_label(0))
+                    .bar_over(0.0, until),
+            );
         }
         for (position, stored) in versions.iter().enumerate() {
             let (from, order) = (
-                axis.x(stored.at),
+                axis.x_at(stored.at),
                 number(stored.value).cmp(&number(write.call.value)),
             );
             // Beside a lone write, all later versions share a bar.
@@ -259,12 +272,12 @@ impl<'a> Sequence<'a> {
                 order.is_gt() && self.read.is_none() && position + 1 < versions.len();
             let next = versions.get(position + 1).filter(|_| !merges_later);
             let label = match order {
-                _ if merges_later => Style::Plain.says("later writes"),
-                std::cmp::Ordering::Less => Style::Idle.says(self.name(stored.value)),
-                _ => Style::Good.says(self.name(stored.value)),
+                _ if merges_later => Style::Plain.label("later writes"),
+                std::cmp::Ordering::Less => Style::Idle.label(self.version_label(stored.value)),
+                _ => Style::Good.label(self.version_label(stored.value)),
             };
             lane.bars
-                .push(label.during(from, next.map_or(1.0, |next| axis.x(next.at))));
+                .push(label.bar_over(from, next.map_or(1.0, |next| axis.x_at(next.at))));
             if merges_later {
                 break;
             }
@@ -276,24 +289,29 @@ impl<'a> Sequence<'a> {
         &self,
         cursor: &Cursor<'_>,
         axis: &Axis,
-        read: Option<&Example>,
+        read: Option<&ReadExample>,
         drawing: &mut Drawing,
     ) {
         let (attempt, exchanges, lane, name) = match read {
             Some(example) => (
                 &example.read.attempt,
                 &example.readers,
-                self.index.store.count + 1,
-                Style::Active.says("read set"),
+                self.index.store.replica_count + 1,
+                Style::Active.label("read set"),
             ),
-            None => (&self.write, &self.writers, 0, Style::Good.says("write set")),
+            None => (
+                &self.write,
+                &self.write_exchanges,
+                0,
+                Style::Good.label("write set"),
+            ),
         };
         for (exchange, rank) in exchanges.iter().zip(1_u32..) {
             let (replica, plan) = (exchange.replica + 1, cursor.plan);
             let (request, response) = match read {
-                Some(_) => ("read".to_owned(), self.name(exchange.value)),
+                Some(_) => ("read".to_owned(), self.version_label(exchange.value)),
                 None => (
-                    format!("write {}", self.name(attempt.call.value)),
+                    format!("write {}", self.version_label(attempt.call.value)),
                     "ack".to_owned(),
                 ),
             };
@@ -302,8 +320,8 @@ impl<'a> Sequence<'a> {
                 .request
                 .filter(|transit| read.is_none() || affects_quorum(exchange, transit))
             {
-                let is_late = !transit.is_lost && self.last().replied < transit.arrives;
-                let label = style.says(if is_late { "in flight" } else { "" });
+                let is_late = !transit.is_lost && self.main_operation().replied < transit.arrives;
+                let label = style.label(if is_late { "in flight" } else { "" });
                 let arrow = transit.arrow(axis, label, [lane, replica]);
                 drawing
                     .arrows
@@ -325,15 +343,15 @@ impl<'a> Sequence<'a> {
                     .meaning(meaning.unwrap_or_default());
                 drawing.arrows.push(
                     transit
-                        .arrow(axis, name.style.says(""), [replica, lane])
+                        .arrow(axis, name.style.label(""), [replica, lane])
                         .carrying(message),
                 );
             } else if let Some(at) = exchange.counted {
                 drawing.arrows.push(
                     name.style
-                        .says("local")
-                        .at(axis.x(at))
-                        .between(replica, lane),
+                        .label("local")
+                        .marker_at(axis.x_at(at))
+                        .arrow_between(replica, lane),
                 );
             }
         }
@@ -346,43 +364,47 @@ impl<'a> Sequence<'a> {
     fn add_read(
         &self,
         cursor: &Cursor<'_>,
-        example: &Example,
+        example: &ReadExample,
         axis: &Axis,
         drawing: &mut Drawing,
     ) -> Label {
         self.add_quorum(cursor, axis, Some(example), drawing);
-        let (read, readers) = (example.read.attempt, quorum(&example.readers));
-        let (returned, replied) = (self.name(read.call.value), axis.x(read.replied));
-        let overlaps = quorum(&self.writers).iter().any(|writer| {
-            readers
-                .iter()
-                .any(|reader| reader.replica == writer.replica)
-        });
+        let (read, readers) = (example.read.attempt, quorum_exchanges(&example.readers));
+        let (returned, replied) = (self.version_label(read.call.value), axis.x_at(read.replied));
+        let overlaps = quorum_exchanges(&self.write_exchanges)
+            .iter()
+            .any(|writer| {
+                readers
+                    .iter()
+                    .any(|reader| reader.replica == writer.replica)
+            });
         let (mark, callout) = match (read.succeeded, example.read.is_stale) {
             (false, _) => (
-                Style::Bad.says("no quorum"),
+                Style::Bad.label("no quorum"),
                 "The read reaches too few replicas".to_owned(),
             ),
             (true, true) => (
-                Style::Bad.says(format!("stale {returned}")),
-                explained(
+                Style::Bad.label(format!("stale {returned}")),
+                effect_with_cause(
                     cursor.plan,
                     "Stale read",
                     self.index.stale_reads.cause(read.call.request),
                 ),
             ),
             (true, false) if overlaps => (
-                Style::Good.says(returned),
+                Style::Good.label(returned),
                 "The read sees the write: the sets overlap".to_owned(),
             ),
             (true, false) => (
-                Style::Good.says(returned),
+                Style::Good.label(returned),
                 "The read sees the write, although the sets do not overlap".to_owned(),
             ),
         };
-        let (callout, bar) = (mark.style.says(callout), Style::Active.says("read"));
-        drawing.lanes[self.index.store.count as usize + 1].bars =
-            vec![bar.during(axis.x(read.received), replied), mark.at(replied)];
+        let (callout, bar) = (mark.style.label(callout), Style::Active.label("read"));
+        drawing.lanes[self.index.store.replica_count as usize + 1].bars = vec![
+            bar.bar_over(axis.x_at(read.received), replied),
+            mark.marker_at(replied),
+        ];
         callout
     }
 }
@@ -394,7 +416,7 @@ fn affects_quorum(exchange: &Exchange, transit: &Transit) -> bool {
 
 /// The lanes of the replicas that have joined the quorum of an operation by an instant.
 fn lane_set(name: Label, attempt: &Attempt, exchanges: &[Exchange], at: Instant) -> LaneSet {
-    let joined = quorum(exchanges)
+    let joined = quorum_exchanges(exchanges)
         .iter()
         .filter(|exchange| exchange.counted <= Some(at));
     LaneSet {

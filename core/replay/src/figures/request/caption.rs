@@ -7,11 +7,11 @@ use netsplit_engine::vocabulary::Outcome;
 
 use super::examples::{Example, Finding, Selection};
 use super::journey::{Attempt, Call, Task};
-use super::lanes::joined;
-use super::notes::Fact;
+use super::lanes::join_non_empty;
+use super::notes::NoteKind;
 use super::spent::Place;
-use super::traced::Traced;
-use super::{RequestTrace, Spent, duration, times};
+use super::traced::TracedRequest;
+use super::{RequestTrace, Spent, format_duration, format_occurrences};
 use crate::figures::consensus::Caption;
 use crate::figures::queue::attempts::settings_at;
 use netsplit_scenario::internal::RaceKind;
@@ -24,7 +24,7 @@ const MAX_DESCRIBED_ROWS: u32 = 9;
 
 /// What a caption is about. Only the topics that affect the drawing are distinguished.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Topic {
+pub(super) enum CaptionTopic {
     Hedge,
     /// An outbox event, with the time at which its relay publishes it.
     Relay(Instant),
@@ -42,7 +42,7 @@ fn caption(headline: &str, reason: String, tone: Tone) -> Caption {
 }
 
 /// The figure and text alternative for a run that has no request to show.
-pub(super) fn empty(recording: &Recording, selection: Selection) -> (RequestTrace, String) {
+pub(super) fn empty_figure(recording: &Recording, selection: Selection) -> (RequestTrace, String) {
     let reason = match selection {
         _ if recording.sampled > 0 => "Requests cannot be traced in a sampled run.",
         Selection::Failed => "No request failed in this run.",
@@ -65,38 +65,48 @@ pub(super) fn description(figure: &RequestTrace) -> String {
         .iter()
         .filter(|lane| lane.rank < MAX_DESCRIBED_ROWS);
     let rows: Vec<_> = lanes
-        .map(|lane| joined(&lane.label, ", ", &lane.text))
+        .map(|lane| join_non_empty(&lane.label, ", ", &lane.text))
         .collect();
     let start = figure.lanes.first().map_or(0.0, |lane| lane.from);
     format!("From {start:.3} s: {}.", rows.join(" \u{2192} "))
 }
 
-pub(super) fn of(traced: &[Traced<'_>], example: &Example) -> (Caption, Topic) {
+pub(super) fn caption_and_topic(
+    traced: &[TracedRequest<'_>],
+    example: &Example,
+) -> (Caption, CaptionTopic) {
     let (mut subject, mut rival) = (&traced[0], &traced[traced.len() - 1]);
-    if subject.number != example.request {
+    if subject.request_id != example.request {
         std::mem::swap(&mut subject, &mut rival);
     }
-    if let Some((reason, tone)) = finding(subject, rival, &example.finding) {
-        return (caption(example.finding.name(), reason, tone), Topic::Other);
+    if let Some((reason, tone)) = describe_finding(subject, rival, &example.finding) {
+        return (
+            caption(example.finding.name(), reason, tone),
+            CaptionTopic::Other,
+        );
     }
-    let request = Request {
+    let request = OrdinaryRequest {
         traced: subject,
-        attempts: subject.awaited(),
-        latency: subject.operation.latency_until(subject.horizon),
+        attempts: subject.awaited_attempts(),
+        latency: subject.operation.latency_until(subject.trace_end),
     };
     request
-        .failure()
-        .or_else(|| request.deduplication())
-        .zip(Some(Topic::Other))
-        .or_else(|| request.outbox())
-        .or_else(|| Some((request.throttling()?, Topic::Other)))
-        .or_else(|| Some((request.hedge()?, Topic::Hedge)))
-        .or_else(|| Some((request.many_calls()?, Topic::Other)))
-        .unwrap_or_else(|| (request.longest_part(), Topic::Latency))
+        .failure_caption()
+        .or_else(|| request.deduplication_caption())
+        .zip(Some(CaptionTopic::Other))
+        .or_else(|| request.outbox_caption())
+        .or_else(|| Some((request.throttling_caption()?, CaptionTopic::Other)))
+        .or_else(|| Some((request.hedge_caption()?, CaptionTopic::Hedge)))
+        .or_else(|| Some((request.many_calls_caption()?, CaptionTopic::Other)))
+        .unwrap_or_else(|| (request.longest_phase_caption(), CaptionTopic::Latency))
 }
 
-fn finding(request: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Option<(String, Tone)> {
-    let (number, rival_number) = (request.number, rival.number);
+fn describe_finding(
+    request: &TracedRequest<'_>,
+    rival: &TracedRequest<'_>,
+    finding: &Finding,
+) -> Option<(String, Tone)> {
+    let (number, rival_number) = (request.request_id, rival.request_id);
     let holder = if number == rival_number {
         "another of its calls".to_owned()
     } else {
@@ -114,10 +124,10 @@ fn finding(request: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Optio
     };
     let reason = match finding {
         Finding::Latency | Finding::Failure | Finding::KeyedRetry => return None,
-        Finding::Duplicate(process) => duplicate_reason(request, request.node(*process)),
+        Finding::Duplicate(process) => duplicate_reason(request, request.node_of(*process)),
         Finding::Race(RaceKind::Violation) => {
-            request.notes.iter().find_map(|note| match &note.fact {
-                Fact::Transaction(access) => Some(format!(
+            request.notes.iter().find_map(|note| match &note.kind {
+                NoteKind::Transaction(access) => Some(format!(
                     "Request #{number} committed {}, which violates the invariant {}.",
                     access.writes,
                     access.violates.as_ref()?
@@ -155,26 +165,26 @@ fn finding(request: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Optio
     Some((reason, Tone::Bad))
 }
 
-fn fencing_tokens(request: &Traced<'_>) -> impl Iterator<Item = u32> {
+fn fencing_tokens(request: &TracedRequest<'_>) -> impl Iterator<Item = u32> {
     request
-        .journey
+        .call_tree
         .tasks
         .iter()
-        .map(Task::token)
+        .map(Task::fencing_token)
         .filter(|token| *token > 0)
 }
 
-fn duplicate_reason(request: &Traced<'_>, node: usize) -> String {
+fn duplicate_reason(request: &TracedRequest<'_>, node: usize) -> String {
     let notes = request
         .notes
         .iter()
-        .filter(|note| request.node(note.process) == node);
-    let times = times(
+        .filter(|note| request.node_of(note.process) == node);
+    let times = format_occurrences(
         1 + notes
-            .filter(|note| matches!(note.fact, Fact::Duplicate))
+            .filter(|note| matches!(note.kind, NoteKind::Duplicate))
             .count(),
     );
-    let timed_out = request.awaited().iter().any(|(call, attempt)| {
+    let timed_out = request.awaited_attempts().iter().any(|(call, attempt)| {
         call.attempts.len() > 1 && attempt.outcome == Some(Outcome::Timeout)
     });
     let cause = if timed_out {
@@ -184,33 +194,33 @@ fn duplicate_reason(request: &Traced<'_>, node: usize) -> String {
     };
     let (store, number) = (
         &request.plan.shape.topology.nodes[node].label,
-        request.number,
+        request.request_id,
     );
     format!("{cause} {store} executed the write of request #{number} {times}.")
 }
 
 /// A request without an anomaly.
-struct Request<'a> {
-    traced: &'a Traced<'a>,
+struct OrdinaryRequest<'a> {
+    traced: &'a TracedRequest<'a>,
     /// The attempts that the request waited for. Callers come before their callees.
     attempts: Vec<(&'a Call, &'a Attempt)>,
     latency: Span,
 }
 
-impl Request<'_> {
+impl OrdinaryRequest<'_> {
     fn latency_caption(&self, prefix: &str, reason: String, tone: Tone) -> Caption {
         caption(
-            &format!("{prefix} {}", duration(self.latency)),
+            &format!("{prefix} {}", format_duration(self.latency)),
             reason,
             tone,
         )
     }
 
-    fn label(&self, process: u32) -> &str {
+    fn process_label(&self, process: u32) -> &str {
         self.traced.plan.process_label(process)
     }
 
-    fn failure(&self) -> Option<Caption> {
+    fn failure_caption(&self) -> Option<Caption> {
         let traced = self.traced;
         if traced.operation.is_success() {
             return None;
@@ -218,11 +228,11 @@ impl Request<'_> {
         let Some(outcome) = traced.operation.outcome else {
             return Some(self.latency_caption(
                 "No response after",
-                self.longest_part().reason,
+                self.longest_phase_caption().reason,
                 Tone::Busy,
             ));
         };
-        let (mut call, mut cause) = (traced.journey.calls.first(), String::new());
+        let (mut call, mut cause) = (traced.call_tree.calls.first(), String::new());
         while let Some(failed_call) = call
             && let Some(decisive_attempt) = failed_call.decisive()
         {
@@ -234,23 +244,23 @@ impl Request<'_> {
             let task = traced
                 .task(decisive_attempt)
                 .filter(|task| task.left <= decisive_attempt.over);
-            call = task.and_then(|task| task.failed_call(&traced.journey));
+            call = task.and_then(|task| task.failed_call(&traced.call_tree));
         }
         Some(self.latency_caption(
             "Failed after",
-            joined(&cause, " ", &self.longest_part().reason),
+            join_non_empty(&cause, " ", &self.longest_phase_caption().reason),
             Tone::Bad,
         ))
     }
 
-    fn deduplication(&self) -> Option<Caption> {
+    fn deduplication_caption(&self) -> Option<Caption> {
         let task = self
             .traced
-            .journey
+            .call_tree
             .tasks
             .iter()
             .find(|task| task.is_deduplicated)?;
-        let (store, number) = (self.label(task.process), self.traced.number);
+        let (store, number) = (self.process_label(task.process), self.traced.request_id);
         let reason = format!(
             "{store} received the write of request #{number} again, recognised its idempotency key and did not execute the duplicate."
         );
@@ -258,39 +268,39 @@ impl Request<'_> {
             .traced
             .notes
             .iter()
-            .any(|note| matches!(note.fact, Fact::Duplicate));
+            .any(|note| matches!(note.kind, NoteKind::Duplicate));
         (!has_duplicate).then(|| caption("Retry deduplicated", reason, Tone::Good))
     }
 
-    fn outbox(&self) -> Option<(Caption, Topic)> {
-        let (committed, published) = self.traced.outbox()?;
+    fn outbox_caption(&self) -> Option<(Caption, CaptionTopic)> {
+        let (committed, published) = self.traced.outbox_notes()?;
         let (store, delay) = (
-            self.label(committed.process),
-            duration(published.at - committed.at),
+            self.process_label(committed.process),
+            format_duration(published.at - committed.at),
         );
         let reason = format!(
             "{store} committed the row and its event together, and kept the event until its relay could publish it, {delay} later."
         );
         Some((
             caption("Event relayed", reason, Tone::Good),
-            Topic::Relay(published.at),
+            CaptionTopic::Relay(published.at),
         ))
     }
 
     /// The CPU quota of a process when the request arrived, in words.
-    fn quota(&self, process: u32) -> Option<String> {
+    fn describe_cpu_quota(&self, process: u32) -> Option<String> {
         let settings = settings_at(self.traced.plan, self.traced.operation.arrived);
-        let cpu = settings.nodes[self.traced.node(process)].cpu?;
+        let cpu = settings.nodes[self.traced.node_of(process)].cpu?;
         Some(format!(
             "its CPU quota of {} per {} period",
             cpu.quota?, cpu.period
         ))
     }
 
-    fn throttling(&self) -> Option<Caption> {
+    fn throttling_caption(&self) -> Option<Caption> {
         let throttled_nanos = |attempt| {
             self.traced
-                .throttled(attempt)
+                .throttled_during(attempt)
                 .iter()
                 .map(|(from, to)| (*to - *from).0)
                 .sum::<u64>()
@@ -302,9 +312,9 @@ impl Request<'_> {
             .max()?;
         let process = process.filter(|_| time > 0)?;
         let (name, quota, time) = (
-            self.label(process),
-            self.quota(process)?,
-            duration(Span(time)),
+            self.process_label(process),
+            self.describe_cpu_quota(process)?,
+            format_duration(Span(time)),
         );
         let reason = format!(
             "{name} stops until the next period whenever its requests use up {quota}. That cost this request {time}."
@@ -312,13 +322,16 @@ impl Request<'_> {
         Some(self.latency_caption("Throttled request:", reason, Tone::Busy))
     }
 
-    fn hedge(&self) -> Option<Caption> {
+    fn hedge_caption(&self) -> Option<Caption> {
         let hedges = self.attempts.iter().filter(|(call, attempt)| {
             call.is_hedge(attempt) && attempt.sent < self.traced.operation.completed
         });
         let (call, hedge) = hedges.max_by_key(|(call, _)| call.to - call.from)?;
         let first_attempt = call.attempts.first()?;
-        let (slow_replica, hedge_replica) = (self.label(first_attempt.to?), self.label(hedge.to?));
+        let (slow_replica, hedge_replica) = (
+            self.process_label(first_attempt.to?),
+            self.process_label(hedge.to?),
+        );
         let slower_siblings = self.attempts.iter().filter(|(sibling, _)| {
             sibling.route == call.route && sibling.from == call.from && sibling.to > call.to
         });
@@ -326,24 +339,24 @@ impl Request<'_> {
             if let Some((_, slowest)) = slower_siblings.max_by_key(|(sibling, _)| sibling.to) {
                 format!(
                     "The slowest call, to {}, was not hedged.",
-                    self.label(slowest.to?)
+                    self.process_label(slowest.to?)
                 )
             } else if hedge.outcome.is_some_and(Outcome::is_success) {
                 format!(
                     "The hedge responded first, in {}.",
-                    duration(hedge.over - hedge.sent)
+                    format_duration(hedge.over - hedge.sent)
                 )
             } else {
                 "The hedge did not win.".to_owned()
             };
-        let delay = duration(hedge.sent - first_attempt.sent);
+        let delay = format_duration(hedge.sent - first_attempt.sent);
         let reason = format!(
             "{slow_replica} had not responded after {delay}, so the same call also went to {hedge_replica}. {result}"
         );
         Some(self.latency_caption("Hedged request:", reason, Tone::Plain))
     }
 
-    fn many_calls(&self) -> Option<Caption> {
+    fn many_calls_caption(&self) -> Option<Caption> {
         let tasks = self
             .attempts
             .iter()
@@ -355,22 +368,22 @@ impl Request<'_> {
         for call in task
             .calls
             .iter()
-            .map(|call| &self.traced.journey.calls[*call])
+            .map(|call| &self.traced.call_tree.calls[*call])
         {
-            let to = call.to.min(task.left).min(self.traced.horizon);
+            let to = call.to.min(task.left).min(self.traced.trace_end);
             rounds += u64::from(call.from >= end);
             waiting_nanos += (to - call.from.max(end)).0;
             end = end.max(to);
         }
         let (name, calls, mean_round_trip) = (
-            self.label(task.process),
+            self.process_label(task.process),
             task.calls.len(),
-            duration(Span(waiting_nanos / rounds)),
+            format_duration(Span(waiting_nanos / rounds)),
         );
         let completed_calls = task
             .calls
             .iter()
-            .filter(|call| self.traced.journey.calls[**call].to <= task.left)
+            .filter(|call| self.traced.call_tree.calls[**call].to <= task.left)
             .count();
         let reason = match rounds {
             1 if completed_calls < calls => format!(
@@ -386,7 +399,7 @@ impl Request<'_> {
         Some(self.latency_caption(&format!("{calls} calls in"), reason, Tone::Plain))
     }
 
-    fn longest_part(&self) -> Caption {
+    fn longest_phase_caption(&self) -> Caption {
         let traced = self.traced;
         let mut longest = (Span::ZERO, Spent::Rest, Place::Call(0));
         let mut consider = |from: Instant, to: Instant, spent, place| {
@@ -401,8 +414,8 @@ impl Request<'_> {
                 consider(wait.from, wait.to, wait.spent, route);
             }
             let Some(process) = attempt.to else { continue };
-            let ((start, end), callee) = (traced.served(attempt), Place::Process(process));
-            if let Some(outage) = traced.outage(process, (start, end)) {
+            let ((start, end), callee) = (traced.service_range(attempt), Place::Process(process));
+            if let Some(outage) = traced.first_outage(process, (start, end)) {
                 consider(outage.from, outage.to, Spent::Standstill, callee);
             } else if attempt.task.is_none() {
                 consider(start, end, Spent::InVain, callee);
@@ -423,15 +436,18 @@ impl Request<'_> {
             reason = format!(
                 "The longest step was {}: {}.",
                 spent.says(place, &traced.plan.shape),
-                duration(time)
+                format_duration(time)
             );
         }
-        if let Some(throttling) = self.throttling() {
+        if let Some(throttling) = self.throttling_caption() {
             reason = throttling.reason;
         } else if let (Place::Process(process), Spent::Work) = (place, spent)
-            && let Some(quota) = self.quota(process)
+            && let Some(quota) = self.describe_cpu_quota(process)
         {
-            reason = format!("{reason} {} stayed within {quota}.", self.label(process));
+            reason = format!(
+                "{reason} {} stayed within {quota}.",
+                self.process_label(process)
+            );
         }
         self.latency_caption("Response after", reason, Tone::Plain)
     }

@@ -5,11 +5,11 @@ use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::RaceKind;
 
-use super::caption::Topic;
+use super::caption::CaptionTopic;
 use super::examples::Finding;
-use super::row::{Ending, Role, Row};
+use super::row::{Row, RowEnding, RowKind};
 use super::{RequestTrace, Spent};
-use crate::figures::axis::{Axis, ticks};
+use crate::figures::axis::{Axis, linear_ticks};
 use crate::figures::drawing::{Bar, Drawing, Label, Lane, Style};
 
 /// A call shorter than this fraction of the time axis gets no lane.
@@ -21,7 +21,7 @@ const MAX_AXIS_EXTENSION: f64 = 1.2;
 /// The drawing of a figure without rows.
 pub(super) fn empty(trace: &RequestTrace) -> Drawing {
     Drawing {
-        callout: Style::from(trace.caption.tone).says(&trace.caption.headline),
+        callout: Style::from(trace.caption.tone).label(&trace.caption.headline),
         ..Drawing::default()
     }
 }
@@ -29,19 +29,19 @@ pub(super) fn empty(trace: &RequestTrace) -> Drawing {
 struct Painter<'a> {
     drawing: Drawing,
     trace: &'a RequestTrace,
-    topic: Topic,
+    topic: CaptionTopic,
     finding: &'a Finding,
     /// The start and length of the time axis, in seconds.
-    axis: (f64, f64),
+    axis_extent: (f64, f64),
     has_duplicate: bool,
     /// The lanes on which a crash has interrupted work.
-    interrupted: Vec<usize>,
+    interrupted_lanes: Vec<usize>,
     /// The lanes on which an event has been handled.
-    handled: Vec<usize>,
+    handled_event_lanes: Vec<usize>,
 }
 
 /// The start and length of the time axis, in seconds.
-fn extent(trace: &RequestTrace) -> Option<(f64, f64)> {
+fn axis_extent(trace: &RequestTrace) -> Option<(f64, f64)> {
     let start = trace.lanes.first()?.from;
     let last_row_end = trace.lanes.iter().map(|lane| lane.to).fold(start, f64::max);
     let segments = trace.lanes.iter().flat_map(|lane| &lane.segments);
@@ -58,15 +58,20 @@ fn extent(trace: &RequestTrace) -> Option<(f64, f64)> {
 }
 
 pub(super) fn axis(trace: &RequestTrace) -> Option<Axis> {
-    let (start, length) = extent(trace)?;
+    let (start, length) = axis_extent(trace)?;
     Some(Axis::new(
         [start, start + length].map(Instant::from_secs).to_vec(),
         (0.0, 0.0),
     ))
 }
 
-pub(super) fn of(trace: &RequestTrace, rows: &[Row], topic: Topic, finding: &Finding) -> Drawing {
-    let Some((start, length)) = extent(trace) else {
+pub(super) fn of(
+    trace: &RequestTrace,
+    rows: &[Row],
+    topic: CaptionTopic,
+    finding: &Finding,
+) -> Drawing {
+    let Some((start, length)) = axis_extent(trace) else {
         return empty(trace);
     };
     let mut painter = Painter {
@@ -74,17 +79,20 @@ pub(super) fn of(trace: &RequestTrace, rows: &[Row], topic: Topic, finding: &Fin
         trace,
         topic,
         finding,
-        axis: (start, length),
-        has_duplicate: rows
-            .iter()
-            .any(|row| matches!(row.ending, Ending::DuplicateWrite | Ending::DuplicateEvent)),
-        interrupted: Vec::new(),
-        handled: Vec::new(),
+        axis_extent: (start, length),
+        has_duplicate: rows.iter().any(|row| {
+            matches!(
+                row.ending,
+                RowEnding::DuplicateWrite | RowEnding::DuplicateEvent
+            )
+        }),
+        interrupted_lanes: Vec::new(),
+        handled_event_lanes: Vec::new(),
     };
     if let Finding::Evidence(check, _) = finding {
         painter.drawing.callout.text = format!("{}: {check}", finding.name());
     }
-    painter.rows(rows);
+    painter.draw_rows(rows);
     let mut drawing = painter.drawing;
     drawing
         .lanes
@@ -99,34 +107,34 @@ pub(super) fn of(trace: &RequestTrace, rows: &[Row], topic: Topic, finding: &Fin
         });
         drawing.lanes = merged.collect();
     }
-    drawing.ticks = ticks(start, length, true);
+    drawing.ticks = linear_ticks(start, length, true);
     drawing
 }
 
 impl Painter<'_> {
-    fn x(&self, at: f64) -> f64 {
-        ((at - self.axis.0) / self.axis.1).clamp(0.0, 1.0)
+    fn x_at(&self, at: f64) -> f64 {
+        ((at - self.axis_extent.0) / self.axis_extent.1).clamp(0.0, 1.0)
     }
 
-    fn rows(&mut self, rows: &[Row]) {
+    fn draw_rows(&mut self, rows: &[Row]) {
         // `path` holds the lane index of each ancestor of the current row. `wait` is a backoff bar to draw before the next attempt.
         let (mut path, mut wait): (Vec<usize>, Option<Bar>) = (Vec::new(), None);
         for row @ Row { lane, .. } in rows {
             path.truncate(lane.depth as usize);
-            let (from, to) = (self.x(lane.from), self.x(lane.to));
+            let (from, to) = (self.x_at(lane.from), self.x_at(lane.to));
             let right_edge = lane
                 .segments
                 .iter()
-                .map(|segment| self.x(segment.1))
+                .map(|segment| self.x_at(segment.1))
                 .fold(to, f64::max);
             let mut index = path.last().copied().unwrap_or(0);
-            if row.role == Role::Backoff {
-                wait = Some(Style::Repeat.says("backoff").during(from, to));
-            } else if row.role == Role::Throttling {
+            if row.kind == RowKind::Backoff {
+                wait = Some(Style::Repeat.label("backoff").bar_over(from, to));
+            } else if row.kind == RowKind::Throttling {
                 let throttle_bars = lane.segments.iter().map(|segment| {
                     Style::Waiting
-                        .says("CPU throttled")
-                        .during(self.x(segment.0), self.x(segment.1))
+                        .label("CPU throttled")
+                        .bar_over(self.x_at(segment.0), self.x_at(segment.1))
                 });
                 let throttle_bars: Vec<_> = throttle_bars.collect();
                 let bars = &mut self.drawing.lanes[index].bars;
@@ -142,13 +150,13 @@ impl Painter<'_> {
                     index = self.lane_for(row, 1.0);
                 }
                 // The losing attempt of a hedge may still commit, but marking that would distract from the hedge.
-                if lane.calls.is_empty() && self.topic != Topic::Hedge {
-                    self.mark(index, row, to);
+                if lane.calls.is_empty() && self.topic != CaptionTopic::Hedge {
+                    self.mark_row_end(index, row, to);
                 }
             } else {
                 index = self.lane_for(row, wait.as_ref().map_or(from, |wait| wait.from));
                 self.drawing.lanes[index].bars.extend(wait.take());
-                self.fill(index, row);
+                self.fill_lane(index, row);
             }
             path.push(index);
         }
@@ -160,7 +168,7 @@ impl Painter<'_> {
             row.lane
                 .target
                 .as_ref()
-                .map_or(&row.process, |target| &target.0),
+                .map_or(&row.process_name, |target| &target.0),
             &mut self.drawing.lanes,
         );
         let new_lane = Lane {
@@ -182,22 +190,22 @@ impl Painter<'_> {
         })
     }
 
-    fn fill(&mut self, index: usize, row: &Row) {
+    fn fill_lane(&mut self, index: usize, row: &Row) {
         let (lane, is_single_request) = (&row.lane, self.trace.requests.len() == 1);
         let is_redelivery = is_single_request
             && lane.from > self.trace.lanes[0].to
-            && self.interrupted.contains(&index);
+            && self.interrupted_lanes.contains(&index);
         let bar = |&(from, to, spent): &(f64, f64, Spent)| {
-            activity_label(row, spent, is_redelivery).during(self.x(from), self.x(to))
+            activity_label(row, spent, is_redelivery).bar_over(self.x_at(from), self.x_at(to))
         };
-        let width = |segment: &(f64, f64, Spent)| self.x(segment.1) - self.x(segment.0);
-        let (mut bars, end) = (Vec::new(), self.x(lane.to));
+        let width = |segment: &(f64, f64, Spent)| self.x_at(segment.1) - self.x_at(segment.0);
+        let (mut bars, end) = (Vec::new(), self.x_at(lane.to));
         if lane.calls.is_empty() {
             let is_idle = lane.segments.iter().all(|segment| width(segment) < 0.1);
             bars.push(
                 Style::Plain
-                    .says(if is_idle { "waiting" } else { "" })
-                    .during(self.x(lane.from), end),
+                    .label(if is_idle { "waiting" } else { "" })
+                    .bar_over(self.x_at(lane.from), end),
             );
         }
         bars.extend(
@@ -207,7 +215,7 @@ impl Painter<'_> {
                 .map(bar),
         );
         if lane.depth == 0 && is_single_request && outcome_label(row).is_none() {
-            bars.push(Style::Good.says(&row.brief).at(end));
+            bars.push(Style::Good.label(&row.short_text).marker_at(end));
         }
         self.drawing.lanes[index].strands = lane
             .calls
@@ -219,56 +227,65 @@ impl Painter<'_> {
         let read_segment = lane
             .segments
             .iter()
-            .find(|segment| segment.2 == Spent::Work && row.ending == Ending::Read);
-        self.mark(index, row, read_segment.map_or(end, |work| self.x(work.0)));
+            .find(|segment| segment.2 == Spent::Work && row.ending == RowEnding::Read);
+        self.mark_row_end(
+            index,
+            row,
+            read_segment.map_or(end, |work| self.x_at(work.0)),
+        );
     }
 
     /// Marks the end of a row, and makes the callout more specific if that end is the waterfall's main event.
-    fn mark(&mut self, index: usize, row: &Row, at: f64) {
+    fn mark_row_end(&mut self, index: usize, row: &Row, at: f64) {
         let Some(mut label) = outcome_label(row) else {
             return;
         };
         let Drawing { lanes, callout, .. } = &mut self.drawing;
         let name = &lanes[index].name.text;
         match row.ending {
-            Ending::EventHandled if self.has_duplicate && self.handled.contains(&index) => {
-                label = Style::Bad.says("handled twice");
-                *callout = Style::Bad.says(format!("{name} handles one request twice"));
+            RowEnding::EventHandled
+                if self.has_duplicate && self.handled_event_lanes.contains(&index) =>
+            {
+                label = Style::Bad.label("handled twice");
+                *callout = Style::Bad.label(format!("{name} handles one request twice"));
             }
-            Ending::EventHandled => self.handled.push(index),
-            Ending::DuplicateWrite => {
-                *callout = Style::Bad.says(format!("{name} executes one write twice"));
+            RowEnding::EventHandled => self.handled_event_lanes.push(index),
+            RowEnding::DuplicateWrite => {
+                *callout = Style::Bad.label(format!("{name} executes one write twice"));
             }
-            Ending::PacketLost if self.topic == Topic::Latency => {
-                *callout = Style::Waiting.says(format!(
+            RowEnding::PacketLost if self.topic == CaptionTopic::Latency => {
+                *callout = Style::Waiting.label(format!(
                     "Packet loss: {}",
                     self.trace.caption.headline.to_lowercase()
                 ));
             }
-            Ending::Other
+            RowEnding::Other
                 if label.style == Style::Bad
                     && matches!(self.finding, Finding::Race(RaceKind::LostUpdate(_))) =>
             {
                 label.text += ": overwrites the other";
             }
-            _ if is_interrupted(row) => self.interrupted.push(index),
+            _ if is_interrupted(row) => self.interrupted_lanes.push(index),
             _ => {}
         }
-        lanes[index].bars.push(label.at(at));
+        lanes[index].bars.push(label.marker_at(at));
     }
 }
 
 /// True for a call that gets a lane however short it is: a hedge, a retry, a call to a crashed process, or an event delivery.
 fn needs_lane(row: &Row) -> bool {
     row.lane.target.is_some()
-        && (matches!(row.role, Role::Retry | Role::Hedge)
+        && (matches!(row.kind, RowKind::Retry | RowKind::Hedge)
             || row.is_down
-            || matches!(row.ending, Ending::EventHandled | Ending::DuplicateEvent))
+            || matches!(
+                row.ending,
+                RowEnding::EventHandled | RowEnding::DuplicateEvent
+            ))
 }
 
 /// True if a crash ended an attempt whose work had begun.
 fn is_interrupted(row: &Row) -> bool {
-    row.ending == Ending::Outcome(Outcome::Refused)
+    row.ending == RowEnding::Outcome(Outcome::Refused)
         && row.is_down
         && row
             .lane
@@ -279,37 +296,37 @@ fn is_interrupted(row: &Row) -> bool {
 
 fn activity_label(row: &Row, spent: Spent, is_redelivery: bool) -> Label {
     match spent {
-        Spent::Work if row.role == Role::Retry => Style::Repeat.says("retry"),
-        Spent::Work if row.role == Role::Hedge => Style::Repeat.says("hedge"),
-        Spent::Work if is_redelivery => Style::Repeat.says("redelivered"),
-        Spent::Work => Style::Active.says("work"),
-        Spent::Inside => Style::Active.says(""),
-        Spent::Travel => Style::Network.says("network"),
-        Spent::Standstill if row.is_down => Style::Bad.says("down"),
-        Spent::Standstill => Style::Waiting.says("paused"),
-        Spent::Rest => Style::Good.says("lock held"),
-        Spent::Queue => Style::Waiting.says("queued"),
-        Spent::Gate => Style::Waiting.says("waits"),
-        Spent::Backoff | Spent::InVain => Style::Plain.says(""),
+        Spent::Work if row.kind == RowKind::Retry => Style::Repeat.label("retry"),
+        Spent::Work if row.kind == RowKind::Hedge => Style::Repeat.label("hedge"),
+        Spent::Work if is_redelivery => Style::Repeat.label("redelivered"),
+        Spent::Work => Style::Active.label("work"),
+        Spent::Inside => Style::Active.label(""),
+        Spent::Travel => Style::Network.label("network"),
+        Spent::Standstill if row.is_down => Style::Bad.label("down"),
+        Spent::Standstill => Style::Waiting.label("paused"),
+        Spent::Rest => Style::Good.label("lock held"),
+        Spent::Queue => Style::Waiting.label("queued"),
+        Spent::Gate => Style::Waiting.label("waits"),
+        Spent::Backoff | Spent::InVain => Style::Plain.label(""),
     }
 }
 
 /// A short label for how a row ended; `None` if there is only a duration to report.
 fn outcome_label(row: &Row) -> Option<Label> {
-    let (lane, text) = (&row.lane, &row.brief);
+    let (lane, text) = (&row.lane, &row.short_text);
     Some(match row.ending {
-        Ending::Outcome(Outcome::Timeout) => Style::Waiting.says("timed out"),
-        Ending::Outcome(Outcome::Cancelled) | Ending::Released => Style::Idle.says(text),
-        Ending::Outcome(Outcome::Success) if row.role == Role::Hedge => {
-            Style::Repeat.says("hedge answers")
+        RowEnding::Outcome(Outcome::Timeout) => Style::Waiting.label("timed out"),
+        RowEnding::Outcome(Outcome::Cancelled) | RowEnding::Released => Style::Idle.label(text),
+        RowEnding::Outcome(Outcome::Success) if row.kind == RowKind::Hedge => {
+            Style::Repeat.label("hedge answers")
         }
-        Ending::Outcome(Outcome::Success) => return None,
-        Ending::Retransmitted => Style::Repeat.says(text),
-        Ending::PacketLost => Style::Bad.says(text),
-        _ if is_interrupted(row) => Style::Bad.says("crashed"),
-        _ if !lane.calls.is_empty() => Style::Plain.says(text),
+        RowEnding::Outcome(Outcome::Success) => return None,
+        RowEnding::Retransmitted => Style::Repeat.label(text),
+        RowEnding::PacketLost => Style::Bad.label(text),
+        _ if is_interrupted(row) => Style::Bad.label("crashed"),
+        _ if !lane.calls.is_empty() => Style::Plain.label(text),
         _ if lane.target.is_none() && lane.from < lane.to && lane.depth > 0 => return None,
-        _ if lane.tone == Tone::Plain => Style::Active.says(text),
-        _ => Style::from(lane.tone).says(text),
+        _ if lane.tone == Tone::Plain => Style::Active.label(text),
+        _ => Style::from(lane.tone).label(text),
     })
 }

@@ -93,7 +93,7 @@ pub(super) struct Example {
     pub(super) finding: Finding,
     pub(super) request: u32,
     /// The other request of a race.
-    pub(super) rival: Option<u32>,
+    pub(super) racing_request: Option<u32>,
     /// The tie-breaker between findings of equal priority.
     score: u64,
     /// The request's arrival time.
@@ -120,36 +120,36 @@ pub(super) struct Candidates {
     /// The requests with a finding other than their own latency or failure.
     notable: Vec<Example>,
     /// The best example of each time range of the run, in time order.
-    pub(super) listed: Vec<Example>,
+    pub(super) best_per_range: Vec<Example>,
     /// The length of each time range, in nanoseconds.
-    length: u64,
+    range_nanos: u64,
 }
 
 impl Candidates {
     pub(super) fn of(facts: &Facts<'_>, selection: Selection) -> Self {
         let recording = facts.recording;
-        let mut search = Search {
+        let mut search = ExampleCollector {
             operations: &recording.operations,
             end: recording.end,
-            found: Vec::new(),
+            examples: Vec::new(),
         };
         if selection == Selection::Notable && recording.sampled == 0 {
-            let mut clarity = vec![0; search.operations.len()];
-            search.anomalies(facts, &mut clarity);
-            search.observations(facts, &mut clarity);
+            let mut clarity_scores = vec![0; search.operations.len()];
+            search.collect_anomalies(facts, &mut clarity_scores);
+            search.collect_observations(facts, &mut clarity_scores);
         }
         let length = facts.plan.duration.0 / TIME_RANGE_COUNT + 1;
         let mut candidates = Self {
             selection,
-            notable: search.found,
-            listed: Vec::new(),
-            length,
+            notable: search.examples,
+            best_per_range: Vec::new(),
+            range_nanos: length,
         };
         for range_index in 0..TIME_RANGE_COUNT {
             let range = range_index * length..(range_index + 1) * length;
             candidates
-                .listed
-                .extend(candidates.best(recording, &|from, _| range.contains(&from.0)));
+                .best_per_range
+                .extend(candidates.best_example(recording, &|from, _| range.contains(&from.0)));
         }
         candidates
     }
@@ -170,7 +170,7 @@ impl Candidates {
         Some(Example {
             finding,
             request,
-            rival: None,
+            racing_request: None,
             score: operation.latency_until(recording.end).0,
             from: operation.arrived,
             until: operation.completed.min(recording.end),
@@ -178,7 +178,7 @@ impl Candidates {
     }
 
     /// The best example among the requests whose start and end times satisfy `time_filter`.
-    fn best(
+    fn best_example(
         &self,
         recording: &Recording,
         time_filter: &dyn Fn(Instant, Instant) -> bool,
@@ -206,7 +206,7 @@ impl Candidates {
 
     /// The example for the focused request. If the focus names no request, returns the listed example with the highest priority; ties go to the
     /// nearest in time.
-    pub(super) fn focused(&self, recording: &Recording, focus: Focus) -> Option<Example> {
+    pub(super) fn focused_example(&self, recording: &Recording, focus: Focus) -> Option<Example> {
         let Some(request) = focus.request else {
             let preference = |example: &&Example| {
                 (
@@ -214,21 +214,20 @@ impl Candidates {
                     !example.from.0.abs_diff(focus.at.0),
                 )
             };
-            return self.listed.iter().max_by_key(preference).cloned();
+            return self.best_per_range.iter().max_by_key(preference).cloned();
         };
         let fallback = self.ordinary_example(recording, request)?;
         if self.selection == Selection::Typical
             && self
-                .listed
+                .best_per_range
                 .iter()
                 .all(|median| median.score * 2 < fallback.score)
         {
             return None;
         }
-        let notable = self
-            .notable
-            .iter()
-            .filter(|example| example.request == request || example.rival == Some(request));
+        let notable = self.notable.iter().filter(|example| {
+            example.request == request || example.racing_request == Some(request)
+        });
         notable
             .chain([&fallback])
             .max_by_key(|example| example.rank())
@@ -236,27 +235,27 @@ impl Candidates {
     }
 
     /// The index of the listed example whose time range contains `at`. Falls back to the latest earlier example, or to index 0.
-    pub(super) fn position(&self, at: Instant) -> usize {
-        self.listed
-            .partition_point(|example| example.from.0 / self.length <= at.0 / self.length)
+    pub(super) fn example_index_at(&self, at: Instant) -> usize {
+        self.best_per_range
+            .partition_point(|example| example.from.0 / self.range_nanos <= at.0 / self.range_nanos)
             .saturating_sub(1)
     }
 
     /// The example to draw at the cursor. Tracing a request needs a rerun, so playback without a focus shows only the listed examples.
-    pub(super) fn at(&self, cursor: &Cursor<'_>) -> Option<Example> {
+    pub(super) fn example_at(&self, cursor: &Cursor<'_>) -> Option<Example> {
         let (recording, at) = (cursor.recording, cursor.at);
         let step_target = self
-            .listed
+            .best_per_range
             .iter()
             .find(|example| example.until.0.abs_diff(at.0) <= LINK_PRECISION && !cursor.is_playing);
         let chosen = step_target
             .cloned()
-            .or_else(|| self.focused(recording, cursor.focus?));
+            .or_else(|| self.focused_example(recording, cursor.focus?));
         let latest_listed = self
-            .listed
+            .best_per_range
             .iter()
             .rfind(|example| example.from <= at)
-            .or(self.listed.first());
+            .or(self.best_per_range.first());
         if chosen.is_some()
             || cursor.is_playing
             || latest_listed.is_some_and(|example| (example.from..example.until).contains(&at))
@@ -266,10 +265,10 @@ impl Candidates {
         let arrival_count = recording
             .operations
             .partition_point(|request| request.arrived <= at) as u32;
-        self.best(recording, &|from, until| (from..=until).contains(&at))
+        self.best_example(recording, &|from, until| (from..=until).contains(&at))
             .or_else(|| {
                 (0..arrival_count).rev().find_map(|request| {
-                    self.focused(recording, Focus::request(recording, request)?)
+                    self.focused_example(recording, Focus::request(recording, request)?)
                 })
             })
             .or(latest_listed.cloned())
@@ -277,13 +276,13 @@ impl Candidates {
 }
 
 /// Collects the notable requests of a run.
-struct Search<'a> {
+struct ExampleCollector<'a> {
     operations: &'a [ClientRequest],
     end: Instant,
-    found: Vec<Example>,
+    examples: Vec<Example>,
 }
 
-impl Search<'_> {
+impl ExampleCollector<'_> {
     fn add_candidate(
         &mut self,
         finding: &Finding,
@@ -292,10 +291,10 @@ impl Search<'_> {
         score: u64,
     ) {
         if let Some(operation) = self.operations.get(request as usize) {
-            self.found.push(Example {
+            self.examples.push(Example {
                 finding: finding.clone(),
                 request,
-                rival: rival
+                racing_request: rival
                     .filter(|rival| *rival != request && (*rival as usize) < self.operations.len()),
                 score,
                 from: operation.arrived,
@@ -312,7 +311,7 @@ impl Search<'_> {
     }
 
     /// Collects retried writes, stale lock holders and late events.
-    fn observations(&mut self, facts: &Facts<'_>, clarity: &mut [u64]) {
+    fn collect_observations(&mut self, facts: &Facts<'_>, clarity: &mut [u64]) {
         let (shape, recording) = (&facts.plan.shape, facts.recording);
         // Prefer a single retry, which is the easiest to read, and a slow request, in which the retry has not overtaken the first attempt.
         for call in &recording.store_calls {
@@ -379,7 +378,7 @@ impl Search<'_> {
 
     /// Collects races, dual writes and the evidence of failed checks. A request that violates an invariant gets a high `clarity`, its score as an
     /// example.
-    fn anomalies(&mut self, facts: &Facts<'_>, clarity: &mut [u64]) {
+    fn collect_anomalies(&mut self, facts: &Facts<'_>, clarity: &mut [u64]) {
         for race in races(facts) {
             if race.kind == RaceKind::Violation
                 && let Some(score) = clarity.get_mut(race.request as usize)

@@ -23,7 +23,7 @@ use super::Spent;
 pub struct Journey {
     pub calls: Vec<Call>,
     pub tasks: Vec<Task>,
-    places: BTreeMap<CallId, usize>,
+    call_indices: BTreeMap<CallId, usize>,
     tasks_at: BTreeMap<TaskId, usize>,
 }
 
@@ -172,7 +172,9 @@ impl Journey {
             else {
                 continue;
             };
-            let Some(task) = self.task(id) else { continue };
+            let Some(task) = self.task_mut(id) else {
+                continue;
+            };
             match annotation {
                 Annotation::Received(_, verb, payload) => {
                     (task.mutates, task.payload) = (verb.mutates(), Some(payload));
@@ -188,7 +190,7 @@ impl Journey {
         match step.what {
             Stepped::Called { call, by, route } => self.begin_call(at, call, by, route),
             Stepped::Due { call } => {
-                if let Some(call) = self.call(call) {
+                if let Some(call) = self.call_mut(call) {
                     call.switch_wait(at, Some(Spent::Gate));
                 }
             }
@@ -197,7 +199,7 @@ impl Journey {
                 attempt,
                 callee,
             } => {
-                if let Some(call) = self.call(call) {
+                if let Some(call) = self.call_mut(call) {
                     let node = shape.routes[call.route as usize].to;
                     let to = shape.topology.nodes[node as usize].first + callee;
                     call.switch_wait(at, None);
@@ -209,12 +211,12 @@ impl Journey {
                 attempt,
                 outcome,
             } => {
-                if let Some(call) = self.call(call) {
+                if let Some(call) = self.call_mut(call) {
                     call.end_attempt(at, attempt, outcome);
                 }
             }
             Stepped::Ended { call } => {
-                if let Some(call) = self.call(call) {
+                if let Some(call) = self.call_mut(call) {
                     call.switch_wait(at, None);
                     call.to = at;
                 }
@@ -223,14 +225,14 @@ impl Journey {
                 task,
                 call,
                 attempt,
-            } => self.enter(at, task, call, attempt),
+            } => self.record_arrival(at, task, call, attempt),
             Stepped::Begun { task } => {
-                if let Some(task) = self.task(task) {
+                if let Some(task) = self.task_mut(task) {
                     task.begun = at;
                 }
             }
             Stepped::Works { task, until } => {
-                if let Some(task) = self.task(task) {
+                if let Some(task) = self.task_mut(task) {
                     task.works.push((at, until));
                 }
             }
@@ -241,26 +243,28 @@ impl Journey {
                     .extend(parent_index.map(|index| (task, index)));
             }
             Stepped::Left { task } => {
-                if let Some(task) = self.task(task) {
+                if let Some(task) = self.task_mut(task) {
                     task.left = at;
                 }
             }
         }
     }
 
-    fn call(&mut self, call: CallId) -> Option<&mut Call> {
-        self.places.get(&call).map(|index| &mut self.calls[*index])
+    fn call_mut(&mut self, call: CallId) -> Option<&mut Call> {
+        self.call_indices
+            .get(&call)
+            .map(|index| &mut self.calls[*index])
     }
 
-    fn task(&mut self, task: TaskId) -> Option<&mut Task> {
+    fn task_mut(&mut self, task: TaskId) -> Option<&mut Task> {
         let index = self.tasks_at.get(&task);
         index.map(|index| &mut self.tasks[*index])
     }
 
     fn begin_call(&mut self, at: Instant, id: CallId, calling_task: Option<TaskId>, route: u16) {
         let call_index = self.calls.len();
-        self.places.insert(id, call_index);
-        let waiter = calling_task.and_then(|task| self.task(task));
+        self.call_indices.insert(id, call_index);
+        let waiter = calling_task.and_then(|task| self.task_mut(task));
         let caller = waiter.as_ref().map(|task| task.process);
         let is_awaited = waiter.map(|task| task.calls.push(call_index)).is_some();
         self.calls.push(Call {
@@ -276,9 +280,9 @@ impl Journey {
     }
 
     /// Records the arrival of an attempt. If the network duplicated it, the first copy counts.
-    fn enter(&mut self, at: Instant, id: TaskId, call: CallId, attempt: u16) {
+    fn record_arrival(&mut self, at: Instant, id: TaskId, call: CallId, attempt: u16) {
         let task_index = self.tasks.len();
-        let Some(call) = self.call(call) else {
+        let Some(call) = self.call_mut(call) else {
             return;
         };
         let caller = call.caller;
@@ -419,7 +423,7 @@ impl Task {
     }
 
     /// The fencing token that the task's request carried; 0 if none.
-    pub(super) fn token(&self) -> u32 {
+    pub(super) fn fencing_token(&self) -> u32 {
         match self.payload {
             Some(Payload::Transaction(order)) => order.token,
             _ => 0,

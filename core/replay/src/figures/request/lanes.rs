@@ -9,10 +9,10 @@ use netsplit_engine::vocabulary::{Outcome, Status};
 
 use super::examples::{Example, Finding};
 use super::journey::{Attempt, Call, Outage, Task};
-use super::notes::{Fact, Note};
-use super::row::{Ending, Remark, Role, Row};
-use super::traced::Traced;
-use super::{Lane, Spent, duration, times};
+use super::notes::{Note, NoteKind};
+use super::row::{Remark, Row, RowEnding, RowKind};
+use super::traced::TracedRequest;
+use super::{Lane, Spent, format_duration, format_occurrences};
 use netsplit_scenario::internal::RaceKind;
 
 const MAX_LANES: usize = 40;
@@ -21,39 +21,43 @@ const MAX_PARALLEL: usize = 3;
 /// Sequential rounds of calls to one node share a row if there are more than this many.
 const MAX_ROUNDS: usize = 8;
 /// The maximum number of calls that the row of a group draws.
-const MAX_STRANDS: usize = 100;
+const MAX_GROUP_CALLS: usize = 100;
 /// An attempt shorter than this fraction of the time axis is drawn as a single event.
 const MIN_BAR_FRACTION: f64 = 0.06;
 
 /// The rows of the requests, and the number of rows left out. `last_event` is the time at which the axis ends.
-pub(super) fn of(traced: &[Traced<'_>], example: &Example, last_event: Instant) -> (Vec<Row>, u32) {
-    let scale = (last_event - traced[0].operation.arrived)
+pub(super) fn build_rows(
+    traced: &[TracedRequest<'_>],
+    example: &Example,
+    last_event: Instant,
+) -> (Vec<Row>, u32) {
+    let axis_seconds = (last_event - traced[0].operation.arrived)
         .as_secs()
         .max(1e-9);
     let mut rows = Vec::new();
     for request in traced {
-        let finding = if request.number == example.request {
+        let finding = if request.request_id == example.request {
             &example.finding
         } else {
             &Finding::Latency
         };
-        let mut builder = Builder {
+        let mut builder = RowBuilder {
             traced: request,
             finding,
-            scale,
-            unplaced: request.notes.iter().collect(),
+            axis_seconds,
+            unplaced_notes: request.notes.iter().collect(),
             rows: &mut rows,
         };
-        builder.request(traced.len() > 1);
+        builder.add_request(traced.len() > 1);
     }
-    rank(&mut rows, scale);
+    rank_rows(&mut rows, axis_seconds);
     let omitted = rows.len().saturating_sub(MAX_LANES) as u32;
     rows.retain(|row| (row.lane.rank as usize) < MAX_LANES);
     (rows, omitted)
 }
 
 /// Ranks the rows: failures first, then side effects and long rows. A row never ranks before its parent.
-fn rank(rows: &mut [Row], scale: f64) {
+fn rank_rows(rows: &mut [Row], scale: f64) {
     let mut weights = vec![0.0; rows.len()];
     let mut path = Vec::new();
     for (index, Row { lane, .. }) in rows.iter().enumerate() {
@@ -81,17 +85,17 @@ fn rank(rows: &mut [Row], scale: f64) {
     }
 }
 
-struct Builder<'a> {
-    traced: &'a Traced<'a>,
+struct RowBuilder<'a> {
+    traced: &'a TracedRequest<'a>,
     finding: &'a Finding,
     /// Length of the time axis, in seconds.
-    scale: f64,
-    unplaced: Vec<&'a Note>,
+    axis_seconds: f64,
+    unplaced_notes: Vec<&'a Note>,
     rows: &'a mut Vec<Row>,
 }
 
-impl<'a> Builder<'a> {
-    fn push(
+impl<'a> RowBuilder<'a> {
+    fn push_row(
         &mut self,
         depth: u32,
         label: &str,
@@ -103,7 +107,7 @@ impl<'a> Builder<'a> {
             depth,
             label: label.to_owned(),
             from: from.as_secs(),
-            to: to.min(self.traced.horizon).as_secs(),
+            to: to.min(self.traced.trace_end).as_secs(),
             ..Lane::default()
         };
         self.rows.push(Row::new(lane, remark));
@@ -117,34 +121,41 @@ impl<'a> Builder<'a> {
         (from, to, spent): (Instant, Instant, Spent),
         verb: &str,
     ) {
-        let text = format!("{verb} {}", duration(to - from));
+        let text = format!("{verb} {}", format_duration(to - from));
         let tone = if spent == Spent::Backoff {
             Tone::Plain
         } else {
             Tone::Busy
         };
         let index = self.rows.len();
-        let lane = self.push(depth, label, (from, to), Ending::Other.says(&text, tone));
+        let lane = self.push_row(
+            depth,
+            label,
+            (from, to),
+            RowEnding::Other.remark(&text, tone),
+        );
         lane.segments.push((lane.from, lane.to, spent));
         if spent == Spent::Backoff {
-            self.rows[index].role = Role::Backoff;
+            self.rows[index].kind = RowKind::Backoff;
         }
     }
 
     fn take_notes(&mut self, predicate: &dyn Fn(&Note) -> bool) -> Vec<&'a Note> {
-        self.unplaced
+        self.unplaced_notes
             .extract_if(.., |note| predicate(note))
             .collect()
     }
 
-    fn outcome(&self, outcome: Option<Outcome>, (from, to): (Instant, Instant)) -> Remark {
-        let time = duration(to.min(self.traced.horizon) - from);
+    fn outcome_remark(&self, outcome: Option<Outcome>, (from, to): (Instant, Instant)) -> Remark {
+        let time = format_duration(to.min(self.traced.trace_end) - from);
         match outcome {
             None => Remark {
                 text: format!("no response after {time}"),
-                ..Ending::Other.says("no response", Tone::Busy)
+                ..RowEnding::Other.remark("no response", Tone::Busy)
             },
-            Some(Outcome::Success) => Ending::Outcome(Outcome::Success).says(&time, Tone::Plain),
+            Some(Outcome::Success) => {
+                RowEnding::Outcome(Outcome::Success).remark(&time, Tone::Plain)
+            }
             Some(other) => {
                 let tone = if other.is_failure() {
                     Tone::Bad
@@ -153,27 +164,27 @@ impl<'a> Builder<'a> {
                 };
                 let time = if from == to { "" } else { &time };
                 Remark {
-                    text: joined(other.word(), " after ", time),
-                    ..Ending::Outcome(other).says(other.word(), tone)
+                    text: join_non_empty(other.word(), " after ", time),
+                    ..RowEnding::Outcome(other).remark(other.word(), tone)
                 }
             }
         }
     }
 
-    fn request(&mut self, is_race: bool) {
+    fn add_request(&mut self, is_race: bool) {
         let (traced, first_row) = (self.traced, self.rows.len());
         let span = (traced.operation.arrived, traced.operation.completed);
-        let root = traced.journey.calls.first();
+        let root = traced.call_tree.calls.first();
         let is_direct = root.is_some_and(
             |call| matches!(call.attempts[..], [only] if (only.sent, only.over) == span),
         );
         if !is_direct {
             let client = &traced.plan.shape.topology.nodes[usize::from(traced.operation.client)];
-            self.push(
+            self.push_row(
                 0,
                 &client.label,
                 span,
-                self.outcome(traced.operation.outcome, span),
+                self.outcome_remark(traced.operation.outcome, span),
             );
         }
         if let Some(call) = root {
@@ -182,19 +193,21 @@ impl<'a> Builder<'a> {
         let Row {
             lane: head, name, ..
         } = &mut self.rows[first_row];
-        if is_race && !traced.kind.is_empty() {
-            traced.kind.clone_into(name);
+        if is_race && !traced.type_name.is_empty() {
+            traced.type_name.clone_into(name);
         }
-        head.label = format!("#{} {}", traced.number, head.label);
-        head.text = joined(traced.kind, ": ", &head.text);
-        if let Some((committed, published)) = traced.outbox() {
+        head.label = format!("#{} {}", traced.request_id, head.label);
+        head.text = join_non_empty(traced.type_name, ": ", &head.text);
+        if let Some((committed, published)) = traced.outbox_notes() {
             self.add_wait(
                 1,
                 "outbox",
                 (committed.at, published.at, Spent::Queue),
                 "event waits",
             );
-            if let Some(outage) = traced.outage(published.process, (committed.at, published.at)) {
+            if let Some(outage) =
+                traced.first_outage(published.process, (committed.at, published.at))
+            {
                 let (broker, text) = (
                     traced.plan.process_label(published.process),
                     format!("{} for", outage.status.word()),
@@ -215,7 +228,7 @@ impl<'a> Builder<'a> {
     fn assign_process(&mut self, process: u32) -> &mut Row {
         let last_row = self.rows.len() - 1;
         let row = &mut self.rows[last_row];
-        row.process
+        row.process_name
             .clone_from(&self.traced.plan.shape.topology.processes[process as usize].name);
         row
     }
@@ -223,32 +236,33 @@ impl<'a> Builder<'a> {
     /// Adds the calls and effects that the client did not wait for.
     fn add_background(&mut self) {
         let traced = self.traced;
-        let background: Vec<_> = traced.journey.background().collect();
+        let background: Vec<_> = traced.call_tree.background().collect();
         let first_row = self.rows.len();
         self.add_calls(&background, 1);
         for row in &mut self.rows[first_row..] {
             row.is_detached = row.lane.depth == 1;
         }
-        for note in std::mem::take(&mut self.unplaced) {
-            self.push(
+        for note in std::mem::take(&mut self.unplaced_notes) {
+            self.push_row(
                 1,
                 traced.plan.process_label(note.process),
                 (note.at, note.at),
-                note.fact.describe(),
+                note.kind.describe(),
             );
-            self.assign_process(note.process).is_detached = !matches!(note.fact, Fact::Packet(..));
+            self.assign_process(note.process).is_detached =
+                !matches!(note.kind, NoteKind::Packet(..));
         }
         let inconsistency = match self.finding {
             Finding::MissingEvent => "the event is never published",
             Finding::PhantomEvent => "the event has no row",
             _ => return,
         };
-        let end = traced.operation.completed.min(traced.horizon);
-        self.push(
+        let end = traced.operation.completed.min(traced.trace_end);
+        self.push_row(
             1,
             "result",
             (end, end),
-            Ending::Other.says(inconsistency, Tone::Bad),
+            RowEnding::Other.remark(inconsistency, Tone::Bad),
         );
     }
 
@@ -306,14 +320,14 @@ impl<'a> Builder<'a> {
             0 => text.to_owned(),
             failed => format!("{text}, {failed} failed"),
         };
-        let lane = self.push(
+        let lane = self.push_row(
             depth,
             &node.label,
             (calls[0].from, last_call.to),
-            Ending::Other.says(&text, Tone::Plain),
+            RowEnding::Other.remark(&text, Tone::Plain),
         );
         lane.target = Some((node.name.clone(), node.label.clone()));
-        let sample = calls.iter().step_by(calls.len().div_ceil(MAX_STRANDS));
+        let sample = calls.iter().step_by(calls.len().div_ceil(MAX_GROUP_CALLS));
         lane.calls = sample.map(|call| call_segments(traced, call)).collect();
         let unusual_calls = calls
             .iter()
@@ -362,7 +376,12 @@ impl<'a> Builder<'a> {
         let (name, label) = process.map_or((&node.name, &node.label), |process| {
             (&process.name, &process.label)
         });
-        let lane = self.push(depth, label, span, self.outcome(attempt.outcome, span));
+        let lane = self.push_row(
+            depth,
+            label,
+            span,
+            self.outcome_remark(attempt.outcome, span),
+        );
         lane.target = Some((name.clone(), label.clone()));
         if let Some(process) = attempt.to {
             self.add_time_breakdown(index, attempt, process);
@@ -371,21 +390,21 @@ impl<'a> Builder<'a> {
             let calls: Vec<_> = task
                 .calls
                 .iter()
-                .map(|call| &traced.journey.calls[*call])
+                .map(|call| &traced.call_tree.calls[*call])
                 .collect();
             self.add_calls(&calls, depth + 1);
             self.add_effects(index, task);
             self.extend_to_lease_end(index, task);
         }
         let (role, heading) = match attempt.number {
-            _ if attempt.to.is_none() => (Role::Other, "not sent".to_owned()),
-            _ if call.is_hedge(attempt) => (Role::Hedge, "hedge".to_owned()),
-            2.. => (Role::Retry, format!("retry {}", attempt.number - 1)),
+            _ if attempt.to.is_none() => (RowKind::Other, "not sent".to_owned()),
+            _ if call.is_hedge(attempt) => (RowKind::Hedge, "hedge".to_owned()),
+            2.. => (RowKind::Retry, format!("retry {}", attempt.number - 1)),
             _ => return,
         };
-        self.rows[index].role = role;
+        self.rows[index].kind = role;
         let lane = &mut self.rows[index].lane;
-        lane.text = joined(&heading, ": ", &lane.text);
+        lane.text = join_non_empty(&heading, ": ", &lane.text);
         if lane.tone == Tone::Plain {
             lane.tone = Tone::Busy;
         }
@@ -399,11 +418,13 @@ impl<'a> Builder<'a> {
         let Row {
             lane,
             is_down,
-            brief,
+            short_text: brief,
             ..
         } = &mut self.rows[index];
         lane.segments = traced.phases(attempt).into_iter().map(to_seconds).collect();
-        if let Some(Outage { from, to, status }) = traced.outage(process, traced.served(attempt)) {
+        if let Some(Outage { from, to, status }) =
+            traced.first_outage(process, traced.service_range(attempt))
+        {
             lane.segments
                 .push(to_seconds((from, to, Spent::Standstill)));
             *is_down = status != Status::Paused;
@@ -412,44 +433,44 @@ impl<'a> Builder<'a> {
             }
             lane.text = match status {
                 Status::Paused if attempt.outcome == Some(Outcome::Success) => {
-                    *brief = format!("paused {} of {}", duration(to - from), lane.text);
+                    *brief = format!("paused {} of {}", format_duration(to - from), lane.text);
                     brief.clone()
                 }
-                Status::Paused => format!("paused {}; {}", duration(to - from), lane.text),
+                Status::Paused => format!("paused {}; {}", format_duration(to - from), lane.text),
                 _ => format!("{}; {}", status.word(), lane.text),
             };
         }
         if attempt.outcome == Some(Outcome::Cancelled)
             && lane.segments.iter().any(|&(_, end, spent)| {
-                spent == Spent::Work && end > lane.to + MIN_BAR_FRACTION * self.scale
+                spent == Spent::Work && end > lane.to + MIN_BAR_FRACTION * self.axis_seconds
             })
         {
             lane.text.push_str("; work continues");
         }
-        let (depth, throttled) = (lane.depth + 1, traced.throttled(attempt));
+        let (depth, throttled) = (lane.depth + 1, traced.throttled_during(attempt));
         if let Some((first, last)) = throttled.first().zip(throttled.last()) {
-            let text = format!("used up: throttled {}", times(throttled.len()));
+            let text = format!("used up: throttled {}", format_occurrences(throttled.len()));
             let row = self.rows.len();
-            let lane = self.push(
+            let lane = self.push_row(
                 depth,
                 "CPU quota",
                 (first.0, last.1),
-                Ending::Other.says(&text, Tone::Busy),
+                RowEnding::Other.remark(&text, Tone::Busy),
             );
             lane.segments.extend(
                 throttled
                     .iter()
                     .map(|&(from, to)| to_seconds((from, to, Spent::Standstill))),
             );
-            self.rows[row].role = Role::Throttling;
+            self.rows[row].kind = RowKind::Throttling;
         }
         let is_packet = |note: &Note| {
-            matches!(note.fact, Fact::Packet(number, ..) if number == attempt.number)
+            matches!(note.kind, NoteKind::Packet(number, ..) if number == attempt.number)
                 && note.process == process
                 && (attempt.sent..=attempt.over).contains(&note.at)
         };
         for note in self.take_notes(&is_packet) {
-            self.push(depth, "network", (note.at, note.at), note.fact.describe());
+            self.push_row(depth, "network", (note.at, note.at), note.kind.describe());
         }
     }
 
@@ -457,8 +478,8 @@ impl<'a> Builder<'a> {
     fn add_effects(&mut self, index: usize, task: &Task) {
         let traced = self.traced;
         let notes = self.take_notes(&|note| traced.is_effect_of(note, task));
-        let main_note = notes.iter().max_by_key(|note| note.fact.precedence());
-        let main_remark = main_note.map(|note| (note.at, note.fact.describe()));
+        let main_note = notes.iter().max_by_key(|note| note.kind.precedence());
+        let main_remark = main_note.map(|note| (note.at, note.kind.describe()));
         let Some((at, mut remark)) =
             main_remark.or_else(|| Some((task.left, self.response_remark(task)?)))
         else {
@@ -468,26 +489,26 @@ impl<'a> Builder<'a> {
         if matches!(task.payload, Some(Payload::Event(_)))
             && notes
                 .iter()
-                .any(|note| matches!(note.fact, Fact::Duplicate))
+                .any(|note| matches!(note.kind, NoteKind::Duplicate))
         {
-            remark = Ending::DuplicateEvent.says("same event again", remark.tone);
+            remark = RowEnding::DuplicateEvent.remark("same event again", remark.tone);
         }
-        if task.token() > 0 {
-            remark = remark.under(&format!("token {}", task.token()));
+        if task.fencing_token() > 0 {
+            remark = remark.with_heading(&format!("token {}", task.fencing_token()));
         }
         let is_race = matches!(
             self.finding,
             Finding::Race(RaceKind::LostUpdate(_) | RaceKind::WriteSkew)
         );
-        let is_brief = (row.lane.to - row.lane.from) / self.scale < MIN_BAR_FRACTION;
+        let is_brief = (row.lane.to - row.lane.from) / self.axis_seconds < MIN_BAR_FRACTION;
         let got_response = task.response.is_some() && task.left.as_secs() <= row.lane.to;
         for note in notes {
-            if let Fact::Transaction(access) = &note.fact
+            if let NoteKind::Transaction(access) = &note.kind
                 && !(access.reads.is_empty() || access.writes.is_empty())
             {
                 if got_response {
                     row.end_with(
-                        Ending::Read.says(&format!("read {}", access.reads), row.lane.tone),
+                        RowEnding::Read.remark(&format!("read {}", access.reads), row.lane.tone),
                     );
                 }
                 if is_race {
@@ -499,7 +520,7 @@ impl<'a> Builder<'a> {
             row.end_with(remark);
         } else {
             let depth = row.lane.depth + 1;
-            self.push(depth, "", (at, at), remark);
+            self.push_row(depth, "", (at, at), remark);
         }
     }
 
@@ -508,26 +529,25 @@ impl<'a> Builder<'a> {
         let (outcome, value) = task.response?;
         if task.is_deduplicated {
             return Some(
-                Ending::Other
-                    .says("not executed again", Tone::Good)
-                    .under("key known"),
+                RowEnding::Other
+                    .remark("not executed again", Tone::Good)
+                    .with_heading("key known"),
             );
         }
         let shape = &self.traced.plan.shape;
-        let node = self.traced.node(task.process);
-        let has_duplicate =
-            matches!(self.finding, Finding::Duplicate(other) if self.traced.node(*other) == node);
+        let node = self.traced.node_of(task.process);
+        let has_duplicate = matches!(self.finding, Finding::Duplicate(other) if self.traced.node_of(*other) == node);
         if outcome != Outcome::Success || !(shape.traits[node].is_store || has_duplicate) {
             return None;
         }
         match (task.mutates, value) {
             (true, _) if shape.peer_routes[node].is_some() => {
-                Some(Ending::Other.says("write acknowledged", Tone::Good))
+                Some(RowEnding::Other.remark("write acknowledged", Tone::Good))
             }
-            (true, _) => Some(Fact::Stored.describe()),
+            (true, _) => Some(NoteKind::Stored.describe()),
             _ if !matches!(self.finding, Finding::Evidence(..)) => None,
-            (false, 0) => Some(Ending::Read.says("read no value", Tone::Busy)),
-            (false, _) => Some(Ending::Read.says(
+            (false, 0) => Some(RowEnding::Read.remark("read no value", Tone::Busy)),
+            (false, _) => Some(RowEnding::Read.remark(
                 &format!("read {value}, written by #{}", writer_of(value)?),
                 Tone::Busy,
             )),
@@ -536,19 +556,19 @@ impl<'a> Builder<'a> {
 
     /// Extends the row of a granted lock to the end of its lease.
     fn extend_to_lease_end(&mut self, index: usize, task: &Task) {
-        let Some(token) = self.traced.granted(task) else {
+        let Some(token) = self.traced.granted_token(task) else {
             return;
         };
-        let end = self.unplaced.iter().position(|note| {
-            matches!(note.fact, Fact::LeaseEnded(_))
+        let end = self.unplaced_notes.iter().position(|note| {
+            matches!(note.kind, NoteKind::LeaseEnded(_))
                 && note.at > task.left
-                && self.traced.node(note.process) == self.traced.node(task.process)
+                && self.traced.node_of(note.process) == self.traced.node_of(task.process)
         });
-        let end = end.map(|position| self.unplaced.remove(position));
+        let end = end.map(|position| self.unplaced_notes.remove(position));
         let heading = format!("lock, token {token}");
         self.rows[index].end_with(match end {
-            Some(note) => note.fact.describe().under(&heading),
-            None => Ending::Other.says(&heading, Tone::Busy),
+            Some(note) => note.kind.describe().with_heading(&heading),
+            None => RowEnding::Other.remark(&heading, Tone::Busy),
         });
         let lane = &mut self.rows[index].lane;
         lane.tone = Tone::Busy;
@@ -561,8 +581,8 @@ impl<'a> Builder<'a> {
 }
 
 /// How one call of a group spent its time. The first segment is the whole call, in the neutral colour of a wait.
-fn call_segments(traced: &Traced<'_>, call: &Call) -> Vec<(f64, f64, Spent)> {
-    let to_seconds = |at: Instant| at.min(call.to).min(traced.horizon).as_secs();
+fn call_segments(traced: &TracedRequest<'_>, call: &Call) -> Vec<(f64, f64, Spent)> {
+    let to_seconds = |at: Instant| at.min(call.to).min(traced.trace_end).as_secs();
     let mut phases = vec![(call.from, call.to, Spent::Backoff)];
     for attempt in &call.attempts {
         phases.extend(traced.phases(attempt));
@@ -572,7 +592,7 @@ fn call_segments(traced: &Traced<'_>, call: &Call) -> Vec<(f64, f64, Spent)> {
 }
 
 /// Joins two texts, either of which may be empty.
-pub(super) fn joined(first: &str, separator: &str, second: &str) -> String {
+pub(super) fn join_non_empty(first: &str, separator: &str, second: &str) -> String {
     let separator = if first.is_empty() || second.is_empty() {
         ""
     } else {

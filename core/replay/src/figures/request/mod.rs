@@ -25,16 +25,16 @@ use netsplit_engine::plan::Plan;
 use serde::{Deserialize, Serialize};
 
 use super::consensus::Caption;
-use super::{Family, Subject};
+use super::{FigureFamily, Subject};
 use examples::Selection;
 pub use spent::Spent;
 
-pub(super) const FAMILY: Family = Family {
-    word: "request",
+pub(super) const FAMILY: FigureFamily = FigureFamily {
+    id_prefix: "request",
     subjects,
-    prepare: |plan, recording, subject| {
+    build_source: |plan, recording, subject| {
         let selection = SELECTIONS[subject.index as usize].0;
-        Box::new(source::Examples::of(plan, recording, selection))
+        Box::new(source::WaterfallSource::of(plan, recording, selection))
     },
 };
 
@@ -106,11 +106,11 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
         .collect()
 }
 
-fn duration(span: Span) -> String {
+fn format_duration(span: Span) -> String {
     Unit::Seconds.print(span.as_secs())
 }
 
-fn times(count: usize) -> String {
+fn format_occurrences(count: usize) -> String {
     match count {
         1 => "once".to_owned(),
         2 => "twice".to_owned(),

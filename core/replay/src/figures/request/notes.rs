@@ -9,7 +9,7 @@ use netsplit_machines::events::EventChange;
 use netsplit_machines::transactions::database::Abort;
 
 use super::examples::Finding;
-use super::row::{Ending, Remark};
+use super::row::{Remark, RowEnding};
 use netsplit_scenario::internal::Access;
 use netsplit_scenario::internal::RaceKind;
 use netsplit_scenario::internal::accesses;
@@ -21,11 +21,11 @@ const MAX_NOTES: usize = 200;
 pub(super) struct Note {
     pub(super) at: Instant,
     pub(super) process: u32,
-    pub(super) fact: Fact,
+    pub(super) kind: NoteKind,
 }
 
 #[derive(Clone, Debug)]
-pub(super) enum Fact {
+pub(super) enum NoteKind {
     Stored,
     Transaction(Access),
     Duplicate,
@@ -34,11 +34,11 @@ pub(super) enum Fact {
     LeaseEnded(bool),
     Published,
     /// A lost or retransmitted packet, to or from the note's process. The first field is the attempt number.
-    Packet(u16, Ending, &'static str),
-    Other(Ending, &'static str, Tone),
+    Packet(u16, RowEnding, &'static str),
+    Other(RowEnding, &'static str, Tone),
 }
 
-impl Fact {
+impl NoteKind {
     /// The display precedence: when several facts describe one write, the highest is shown. Facts that are not about a write have precedence 0.
     pub(super) fn precedence(&self) -> u8 {
         match self {
@@ -51,60 +51,71 @@ impl Fact {
     }
 
     pub(super) fn describe(&self) -> Remark {
-        let remark = |text: &str, tone| Ending::Other.says(text, tone);
+        let remark = |text: &str, tone| RowEnding::Other.remark(text, tone);
         match self {
             Self::Stored => remark("write committed", Tone::Good),
             Self::Transaction(access) => match access.abort {
                 None if access.writes.is_empty() => {
-                    Ending::Read.says(&format!("read {}", access.reads), Tone::Plain)
+                    RowEnding::Read.remark(&format!("read {}", access.reads), Tone::Plain)
                 }
                 None => {
                     let tone = access.violates.as_ref().map_or(Tone::Good, |_| Tone::Bad);
                     remark(&format!("commit {}", access.writes), tone)
                 }
                 Some(Abort::Declined) => {
-                    remark("a precondition is false", Tone::Plain).under("declined")
+                    remark("a precondition is false", Tone::Plain).with_heading("declined")
                 }
-                Some(Abort::Conflict) => remark("conflict", Tone::Busy).under("aborted"),
-                Some(Abort::Deadlock) => remark("deadlock", Tone::Busy).under("aborted"),
-                Some(Abort::Overflow) => remark("integer overflow", Tone::Bad).under("aborted"),
+                Some(Abort::Conflict) => remark("conflict", Tone::Busy).with_heading("aborted"),
+                Some(Abort::Deadlock) => remark("deadlock", Tone::Busy).with_heading("aborted"),
+                Some(Abort::Overflow) => {
+                    remark("integer overflow", Tone::Bad).with_heading("aborted")
+                }
                 Some(Abort::Outdated) => remark("stale, write rejected", Tone::Good),
             },
-            Self::Duplicate => Ending::DuplicateWrite.says("same write committed again", Tone::Bad),
+            Self::Duplicate => {
+                RowEnding::DuplicateWrite.remark("same write committed again", Tone::Bad)
+            }
             Self::StaleWrite => remark("stale, write accepted", Tone::Bad),
             Self::LeaseEnded(true) => remark("lease expired", Tone::Busy),
-            Self::LeaseEnded(false) => Ending::Released.says("released", Tone::Plain),
+            Self::LeaseEnded(false) => RowEnding::Released.remark("released", Tone::Plain),
             Self::Published => remark("event published", Tone::Good),
-            Self::Packet(_, ending, text) => ending.says(text, Tone::Busy),
-            Self::Other(ending, text, tone) => ending.says(text, *tone),
+            Self::Packet(_, ending, text) => ending.remark(text, Tone::Busy),
+            Self::Other(ending, text, tone) => ending.remark(text, *tone),
         }
     }
 }
 
 /// The notes of a request, in time order.
-pub(super) fn of(facts: &Facts<'_>, request: u32, finding: &Finding) -> Vec<Note> {
+pub(super) fn for_request(facts: &Facts<'_>, request: u32, finding: &Finding) -> Vec<Note> {
     let contended_item = match finding {
         Finding::Race(RaceKind::LostUpdate(item)) => Some(*item),
         _ => None,
     };
     let mut notes = Vec::new();
-    let mut add_note = |at, process, fact| notes.push(Note { at, process, fact });
+    let mut add_note = |at, process, fact| {
+        notes.push(Note {
+            at,
+            process,
+            kind: fact,
+        })
+    };
     for access in accesses(facts, request, contended_item) {
-        add_note(access.at, access.process, Fact::Transaction(access));
+        add_note(access.at, access.process, NoteKind::Transaction(access));
     }
-    observations(facts, request, &mut add_note);
-    super::packets::note(facts, request, &mut add_note);
+    add_observation_notes(facts, request, &mut add_note);
+    super::packets::add_packet_notes(facts, request, &mut add_note);
     notes.truncate(MAX_NOTES);
     netsplit_base::sort::by_key(&mut notes, |note| note.at);
     notes
 }
 
-fn observations(
+fn add_observation_notes(
     facts: &Facts<'_>,
     traced_request: u32,
-    add_note: &mut dyn FnMut(Instant, u32, Fact),
+    add_note: &mut dyn FnMut(Instant, u32, NoteKind),
 ) {
-    const LOST_WRITE: Fact = Fact::Other(Ending::WriteLost, "acknowledged write lost", Tone::Bad);
+    const LOST_WRITE: NoteKind =
+        NoteKind::Other(RowEnding::WriteLost, "acknowledged write lost", Tone::Bad);
     let shape = &facts.plan.shape;
     let mut own_events = Vec::new();
     for observation in &facts.recording.observations {
@@ -112,8 +123,8 @@ fn observations(
         let fact = match observation.what {
             Observed::Stored { value, .. } if writer_of(value) == Some(traced_request) => {
                 match shape.peer_routes[usize::from(node)] {
-                    Some(_) => Fact::Other(Ending::Other, "write stored", Tone::Plain),
-                    None => Fact::Stored,
+                    Some(_) => NoteKind::Other(RowEnding::Other, "write stored", Tone::Plain),
+                    None => NoteKind::Stored,
                 }
             }
             Observed::Lost { value, .. } if writer_of(value) == Some(traced_request) => LOST_WRITE,
@@ -121,22 +132,22 @@ fn observations(
                 request,
                 change: TransactionChange::Lost { .. },
             } if request == traced_request => LOST_WRITE,
-            Observed::Repeated { request } if request == traced_request => Fact::Duplicate,
+            Observed::Repeated { request } if request == traced_request => NoteKind::Duplicate,
             Observed::Outdated {
                 request,
                 refused: false,
                 ..
             } if request == traced_request && !shape.traits[usize::from(node)].takes_events => {
-                Fact::StaleWrite
+                NoteKind::StaleWrite
             }
             Observed::Lease { request, change } if request == traced_request => match change {
                 LeaseChange::Granted { .. } => continue,
-                _ => Fact::LeaseEnded(change == LeaseChange::Expired),
+                _ => NoteKind::LeaseEnded(change == LeaseChange::Expired),
             },
             Observed::Event { event, change } => match change {
                 EventChange::Published { request } if request == traced_request => {
                     own_events.push((node, event));
-                    Fact::Published
+                    NoteKind::Published
                 }
                 // A new leader of a broker reuses the numbers of lost events.
                 EventChange::Published { .. } => {
@@ -145,13 +156,13 @@ fn observations(
                 }
                 _ if own_events.iter().all(|own_event| own_event.1 != event) => continue,
                 EventChange::Handled => {
-                    Fact::Other(Ending::EventHandled, "event handled", Tone::Good)
+                    NoteKind::Other(RowEnding::EventHandled, "event handled", Tone::Good)
                 }
                 EventChange::Dead { .. } => {
-                    Fact::Other(Ending::Other, "event dead-lettered", Tone::Bad)
+                    NoteKind::Other(RowEnding::Other, "event dead-lettered", Tone::Bad)
                 }
                 EventChange::Expired { .. } => {
-                    Fact::Other(Ending::Other, "event expired", Tone::Bad)
+                    NoteKind::Other(RowEnding::Other, "event expired", Tone::Bad)
                 }
                 _ => continue,
             },

@@ -6,17 +6,17 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, What};
 
-use super::notes::Fact;
-use super::row::Ending;
+use super::notes::NoteKind;
+use super::row::RowEnding;
 use crate::figures::queue::attempts::settings_at;
 
 /// The number of latency samples drawn to check that a link's normal latency stays below its retransmission timeout.
 const LATENCY_SAMPLES: u64 = 2000;
 
-pub(super) fn note(
+pub(super) fn add_packet_notes(
     facts: &Facts<'_>,
     traced_request: u32,
-    add_note: &mut dyn FnMut(Instant, u32, Fact),
+    add_note: &mut dyn FnMut(Instant, u32, NoteKind),
 ) {
     let operation = &facts.recording.operations[traced_request as usize];
     let entries = &facts.recording.entries;
@@ -63,14 +63,14 @@ pub(super) fn note(
             add_note(
                 entry.at,
                 callee,
-                Fact::Packet(attempt, Ending::PacketLost, loss_text),
+                NoteKind::Packet(attempt, RowEnding::PacketLost, loss_text),
             );
         } else if lost_packets.contains(&packet) {
             lost_packets.retain(|other| *other != packet);
             add_note(
                 entry.at,
                 callee,
-                Fact::Packet(attempt, Ending::Retransmitted, "retransmitted"),
+                NoteKind::Packet(attempt, RowEnding::Retransmitted, "retransmitted"),
             );
         }
     }

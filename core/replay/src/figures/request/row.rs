@@ -7,7 +7,7 @@ use super::Lane;
 
 /// What a row stands for.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Role {
+pub(super) enum RowKind {
     Retry,
     Hedge,
     Backoff,
@@ -17,7 +17,7 @@ pub(super) enum Role {
 
 /// How a row ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Ending {
+pub(super) enum RowEnding {
     Outcome(Outcome),
     Read,
     Released,
@@ -32,20 +32,20 @@ pub(super) enum Ending {
 
 /// The annotation at the end of a row.
 pub(super) struct Remark {
-    pub(super) ending: Ending,
+    pub(super) ending: RowEnding,
     /// The full text.
     pub(super) text: String,
     /// The short text for the row's marker.
-    pub(super) brief: String,
+    pub(super) short_text: String,
     pub(super) tone: Tone,
 }
 
-impl Ending {
-    pub(super) fn says(self, text: &str, tone: Tone) -> Remark {
+impl RowEnding {
+    pub(super) fn remark(self, text: &str, tone: Tone) -> Remark {
         Remark {
             ending: self,
             text: text.to_owned(),
-            brief: text.to_owned(),
+            short_text: text.to_owned(),
             tone,
         }
     }
@@ -53,7 +53,7 @@ impl Ending {
 
 impl Remark {
     /// Prefixes the full text.
-    pub(super) fn under(self, heading: &str) -> Self {
+    pub(super) fn with_heading(self, heading: &str) -> Self {
         Self {
             text: format!("{heading}: {}", self.text),
             ..self
@@ -66,14 +66,14 @@ pub(super) struct Row {
     /// The name of the row's lane in the drawing.
     pub(super) name: String,
     /// The fault target name of the row's process. Set only for a row that is not an attempt.
-    pub(super) process: String,
+    pub(super) process_name: String,
     /// True if the row above is not this row's caller.
     pub(super) is_detached: bool,
-    pub(super) role: Role,
+    pub(super) kind: RowKind,
     /// True if the row's process crashed or lost its host during the row.
     pub(super) is_down: bool,
-    pub(super) ending: Ending,
-    pub(super) brief: String,
+    pub(super) ending: RowEnding,
+    pub(super) short_text: String,
 }
 
 impl Row {
@@ -85,17 +85,17 @@ impl Row {
                 tone: remark.tone,
                 ..lane
             },
-            role: Role::Other,
+            kind: RowKind::Other,
             is_down: false,
-            process: String::new(),
+            process_name: String::new(),
             is_detached: false,
             ending: remark.ending,
-            brief: remark.brief,
+            short_text: remark.short_text,
         }
     }
 
     pub(super) fn end_with(&mut self, remark: Remark) {
         (self.lane.text, self.lane.tone) = (remark.text, remark.tone);
-        (self.ending, self.brief) = (remark.ending, remark.brief);
+        (self.ending, self.short_text) = (remark.ending, remark.short_text);
     }
 }

@@ -8,12 +8,12 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Annotation, Level, Recording, Step, Stepped};
 use netsplit_engine::simulation::{Progress, Simulation};
 
-use super::caption::Topic;
+use super::caption::CaptionTopic;
 use super::examples::{Candidates, Example, Selection};
 use super::journey::{Journey, journeys, outages};
 use super::notes::{self, Note};
-use super::traced::Traced;
-use super::{RequestTrace, caption, duration, lanes};
+use super::traced::TracedRequest;
+use super::{RequestTrace, caption, format_duration, lanes};
 use crate::figures::cursor::playback_second;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Style};
@@ -27,7 +27,7 @@ const EVENTS_PER_SLICE: u32 = 256;
 const CACHE_CAPACITY: usize = 8;
 
 #[derive(Debug)]
-pub(super) struct Examples {
+pub(super) struct WaterfallSource {
     candidates: Candidates,
     /// Recently built waterfalls, the newest last.
     cache: Mutex<Vec<Arc<Waterfall>>>,
@@ -37,7 +37,7 @@ pub(super) struct Examples {
 struct Waterfall {
     example: Example,
     trace: RequestTrace,
-    topic: Topic,
+    topic: CaptionTopic,
     drawing: Drawing,
 }
 
@@ -47,14 +47,14 @@ struct Rerun {
     annotations: Vec<(Instant, Annotation)>,
 }
 
-impl Source for Examples {
+impl Source for WaterfallSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let (trace, description) = match self.at_cursor(moment) {
             Some(waterfall) => (
                 waterfall.trace.clone(),
                 caption::description(&waterfall.trace),
             ),
-            None => caption::empty(moment.recording, self.candidates.selection),
+            None => caption::empty_figure(moment.recording, self.candidates.selection),
         };
         (Body::Request(trace), description)
     }
@@ -68,22 +68,22 @@ impl Source for Examples {
             return super::drawing::empty(trace);
         };
         let focused_request = moment
-            .witness()
+            .focused_request()
             .filter(|request| trace.requests.contains(request));
         let mut drawing = waterfall.drawing.clone();
         drawing.focus = Focus::request(
             moment.recording,
             focused_request.unwrap_or(waterfall.example.request),
         );
-        if matches!(waterfall.topic, Topic::Relay(published) if moment.at < published) {
-            drawing.callout = Style::Waiting.says("Event not yet relayed");
+        if matches!(waterfall.topic, CaptionTopic::Relay(published) if moment.at < published) {
+            drawing.callout = Style::Waiting.label("Event not yet relayed");
         }
-        axis.place(moment, &mut drawing);
+        axis.place_cursor(moment, &mut drawing);
         drawing
     }
 
     fn episode(&self, (plan, recording): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
-        let example = self.candidates.focused(recording, focus)?;
+        let example = self.candidates.focused_example(recording, focus)?;
         let axis =
             super::drawing::axis(&self.waterfall(&Facts::new(plan, recording), &example).trace)?;
         Some(Episode {
@@ -93,7 +93,7 @@ impl Source for Examples {
     }
 }
 
-impl Examples {
+impl WaterfallSource {
     pub(super) fn of(plan: &Plan, recording: &Recording, selection: Selection) -> Self {
         Self {
             candidates: Candidates::of(&Facts::new(plan, recording), selection),
@@ -102,7 +102,7 @@ impl Examples {
     }
 
     fn at_cursor(&self, cursor: &Cursor<'_>) -> Option<Arc<Waterfall>> {
-        let example = self.candidates.at(cursor)?;
+        let example = self.candidates.example_at(cursor)?;
         Some(self.waterfall(&Facts::new(cursor.plan, cursor.recording), &example))
     }
 
@@ -114,18 +114,22 @@ impl Examples {
         if cache.len() == CACHE_CAPACITY {
             cache.remove(0);
         }
-        let waterfall = Arc::new(self.build(facts, example));
+        let waterfall = Arc::new(self.build_waterfall(facts, example));
         cache.push(Arc::clone(&waterfall));
         waterfall
     }
 
-    fn build(&self, facts: &Facts<'_>, example: &Example) -> Waterfall {
+    fn build_waterfall(&self, facts: &Facts<'_>, example: &Example) -> Waterfall {
         let (plan, recording) = (facts.plan, facts.recording);
-        let mut requests: Vec<_> = example.rival.into_iter().chain([example.request]).collect();
+        let mut requests: Vec<_> = example
+            .racing_request
+            .into_iter()
+            .chain([example.request])
+            .collect();
         netsplit_base::sort::ascending(&mut requests);
         let notes: Vec<_> = requests
             .iter()
-            .map(|request| notes::of(facts, *request, &example.finding))
+            .map(|request| notes::for_request(facts, *request, &example.finding))
             .collect();
         let completion_times = requests
             .iter()
@@ -137,28 +141,28 @@ impl Examples {
         // Abandoned attempts and asynchronous calls outlast the request.
         let horizon = (last_event + playback_second(plan) * 2).min(recording.end);
         let rerun = Rerun::of(facts, &requests, horizon);
-        let (outages, throttles) = (outages(plan, recording), rerun.throttles(horizon));
+        let (outages, throttles) = (outages(plan, recording), rerun.throttled_ranges(horizon));
         let trace = |(&number, notes): (&u32, Vec<Note>)| {
             let kind = recording.kinds.get(number as usize);
             let kind =
                 kind.and_then(|kind| plan.request_types.get(usize::from(kind.0).checked_sub(1)?));
-            let mut journey = rerun.journey(plan, number, horizon);
+            let mut journey = rerun.call_tree(plan, number, horizon);
             journey.cancel_orphans(&plan.shape, &outages);
-            Traced {
+            TracedRequest {
                 plan,
-                number,
+                request_id: number,
                 operation: &recording.operations[number as usize],
-                kind: kind.map_or("", String::as_str),
-                journey,
+                type_name: kind.map_or("", String::as_str),
+                call_tree: journey,
                 notes,
                 outages: &outages,
-                throttles: &throttles,
-                horizon,
+                throttled_ranges: &throttles,
+                trace_end: horizon,
             }
         };
         let traced: Vec<_> = requests.iter().zip(notes).map(trace).collect();
-        let (caption, topic) = caption::of(&traced, example);
-        let (rows, omitted) = lanes::of(&traced, example, last_event);
+        let (caption, topic) = caption::caption_and_topic(&traced, example);
+        let (rows, omitted) = lanes::build_rows(&traced, example, last_event);
         let figure = RequestTrace {
             caption,
             requests,
@@ -166,11 +170,11 @@ impl Examples {
             omitted,
             examples: self
                 .candidates
-                .listed
+                .best_per_range
                 .iter()
                 .map(|example| list_entry(example, recording))
                 .collect(),
-            position: self.candidates.position(example.from) as u32,
+            position: self.candidates.example_index_at(example.from) as u32,
         };
         let drawing = super::drawing::of(&figure, &rows, topic, &example.finding);
         Waterfall {
@@ -186,7 +190,7 @@ impl Examples {
 fn list_entry(example: &Example, recording: &Recording) -> (f64, String) {
     let request = &recording.operations[example.request as usize];
     let (at, name) = (request.arrived.as_secs(), example.finding.name());
-    let latency = duration(request.latency_until(recording.end));
+    let latency = format_duration(request.latency_until(recording.end));
     let text = format!("{at:.2} s: {name} #{}, {latency}", example.request);
     (example.until.as_secs(), text)
 }
@@ -213,7 +217,7 @@ impl Rerun {
     }
 
     /// Builds the call tree of a request. Steps after `horizon` are ignored, so that a figure does not depend on the length of the rerun.
-    fn journey(&self, plan: &Plan, request: u32, horizon: Instant) -> Journey {
+    fn call_tree(&self, plan: &Plan, request: u32, horizon: Instant) -> Journey {
         let mut steps = self.steps.clone();
         steps.retain(|step| match step.what {
             _ if step.request != request => false,
@@ -226,7 +230,7 @@ impl Rerun {
         journey
     }
 
-    fn throttles(&self, horizon: Instant) -> Vec<(u32, Instant, Instant)> {
+    fn throttled_ranges(&self, horizon: Instant) -> Vec<(u32, Instant, Instant)> {
         let mut throttles = Vec::new();
         for &(at, annotation) in self.annotations(horizon) {
             match annotation {

@@ -7,43 +7,43 @@ use netsplit_engine::vocabulary::Outcome;
 
 use super::Spent;
 use super::journey::{Attempt, Call, Journey, Outage, Task};
-use super::notes::{Fact, Note};
+use super::notes::{Note, NoteKind};
 
 /// Everything that is known about one request.
-pub(super) struct Traced<'a> {
+pub(super) struct TracedRequest<'a> {
     pub(super) plan: &'a Plan,
-    pub(super) number: u32,
+    pub(super) request_id: u32,
     pub(super) operation: &'a ClientRequest,
     /// The name of the request type; empty if there is none.
-    pub(super) kind: &'a str,
-    pub(super) journey: Journey,
+    pub(super) type_name: &'a str,
+    pub(super) call_tree: Journey,
     pub(super) notes: Vec<Note>,
     pub(super) outages: &'a [Vec<Outage>],
     /// The process, start and end of each throttled time range.
-    pub(super) throttles: &'a [(u32, Instant, Instant)],
+    pub(super) throttled_ranges: &'a [(u32, Instant, Instant)],
     /// The end of the trace.
-    pub(super) horizon: Instant,
+    pub(super) trace_end: Instant,
 }
 
-impl Traced<'_> {
-    pub(super) fn node(&self, process: u32) -> usize {
+impl TracedRequest<'_> {
+    pub(super) fn node_of(&self, process: u32) -> usize {
         usize::from(self.plan.shape.processes[process as usize].node)
     }
 
     pub(super) fn task(&self, attempt: &Attempt) -> Option<&Task> {
-        attempt.task.map(|task| &self.journey.tasks[task])
+        attempt.task.map(|task| &self.call_tree.tasks[task])
     }
 
     /// The attempts of all calls that the client waited for.
-    pub(super) fn awaited(&self) -> Vec<(&Call, &Attempt)> {
-        let mut calls: Vec<_> = self.journey.calls.first().into_iter().collect();
+    pub(super) fn awaited_attempts(&self) -> Vec<(&Call, &Attempt)> {
+        let mut calls: Vec<_> = self.call_tree.calls.first().into_iter().collect();
         let mut attempts = Vec::new();
         while let Some(call) = calls.pop() {
             for attempt in &call.attempts {
                 attempts.push((call, attempt));
                 let child_calls = self.task(attempt).map_or(&[][..], |task| &task.calls);
                 for child in child_calls.iter().rev() {
-                    calls.push(&self.journey.calls[*child]);
+                    calls.push(&self.call_tree.calls[*child]);
                 }
             }
         }
@@ -51,12 +51,12 @@ impl Traced<'_> {
     }
 
     /// The time range from the start of an attempt until the callee responded or, without a response, until the caller stopped waiting.
-    pub(super) fn served(&self, attempt: &Attempt) -> (Instant, Instant) {
+    pub(super) fn service_range(&self, attempt: &Attempt) -> (Instant, Instant) {
         let responded_at = self.task(attempt).map(|task| task.left);
         let responded_at = responded_at.filter(|left| *left != Instant::NEVER);
         (
             attempt.sent,
-            responded_at.unwrap_or(attempt.over).min(self.horizon),
+            responded_at.unwrap_or(attempt.over).min(self.trace_end),
         )
     }
 
@@ -65,11 +65,11 @@ impl Traced<'_> {
         let Some(task) = self.task(attempt) else {
             return Vec::new();
         };
-        let mut phases = self.journey.phases(task);
+        let mut phases = self.call_tree.phases(task);
         // The trace does not say what a task was doing when it ended.
         phases.retain(|(_, to, spent)| *to != Instant::NEVER || *spent == Spent::Queue);
         for phase in &mut phases {
-            phase.1 = phase.1.min(self.served(attempt).1);
+            phase.1 = phase.1.min(self.service_range(attempt).1);
         }
         phases.push((attempt.sent, task.entered, Spent::Travel));
         if task
@@ -86,9 +86,9 @@ impl Traced<'_> {
                 Spent::Travel,
             ));
         }
-        let mut stalls = self.throttled(attempt);
+        let mut stalls = self.throttled_during(attempt);
         stalls.extend(
-            self.outage(task.process, self.served(attempt))
+            self.first_outage(task.process, self.service_range(attempt))
                 .map(|outage| (outage.from, outage.to)),
         );
         netsplit_base::sort::by_key(&mut stalls, |(from, _)| *from);
@@ -104,7 +104,11 @@ impl Traced<'_> {
     }
 
     /// The first outage of a process within a time range, clipped to that range.
-    pub(super) fn outage(&self, process: u32, (from, to): (Instant, Instant)) -> Option<Outage> {
+    pub(super) fn first_outage(
+        &self,
+        process: u32,
+        (from, to): (Instant, Instant),
+    ) -> Option<Outage> {
         let mut outages = self.outages[process as usize].iter();
         let outage = outages.find(|outage| outage.from < to && from < outage.to)?;
         Some(Outage {
@@ -120,7 +124,7 @@ impl Traced<'_> {
             .iter()
             .find(|outage| outage.to == until);
         let throttle = self
-            .throttles
+            .throttled_ranges
             .iter()
             .find(|&&(throttled, _, end)| (throttled, end) == (process, until));
         outage
@@ -129,10 +133,10 @@ impl Traced<'_> {
     }
 
     /// The time ranges in which the callee of an attempt was throttled.
-    pub(super) fn throttled(&self, attempt: &Attempt) -> Vec<(Instant, Instant)> {
-        let (from, to) = self.served(attempt);
+    pub(super) fn throttled_during(&self, attempt: &Attempt) -> Vec<(Instant, Instant)> {
+        let (from, to) = self.service_range(attempt);
         let throttles = self
-            .throttles
+            .throttled_ranges
             .iter()
             .filter(|&&(process, _, _)| Some(process) == attempt.to);
         throttles
@@ -142,11 +146,11 @@ impl Traced<'_> {
     }
 
     /// The fencing token, if the task granted a lock.
-    pub(super) fn granted(&self, task: &Task) -> Option<u32> {
+    pub(super) fn granted_token(&self, task: &Task) -> Option<u32> {
         let Some((Outcome::Success, token @ 1..)) = task.response else {
             return None;
         };
-        self.plan.shape.traits[self.node(task.process)]
+        self.plan.shape.traits[self.node_of(task.process)]
             .grants_locks
             .then_some(token)
     }
@@ -158,25 +162,25 @@ impl Traced<'_> {
                 && !task.is_deduplicated
                 && (task.entered..=task.left).contains(&note.at)
         };
-        let mut others = self.journey.tasks.iter();
-        !matches!(note.fact, Fact::Packet(..) | Fact::LeaseEnded(_))
+        let mut others = self.call_tree.tasks.iter();
+        !matches!(note.kind, NoteKind::Packet(..) | NoteKind::LeaseEnded(_))
             && covers(task)
             && !others.any(|other| covers(other) && other.left < task.left)
     }
 
     /// The notes of an outbox write: the commit, and the event that the database later published for it.
-    pub(super) fn outbox(&self) -> Option<(&Note, &Note)> {
+    pub(super) fn outbox_notes(&self) -> Option<(&Note, &Note)> {
         let published = self
             .notes
             .iter()
-            .find(|note| matches!(note.fact, Fact::Published))?;
+            .find(|note| matches!(note.kind, NoteKind::Published))?;
         let is_relayed_commit = |note: &&Note| {
-            let endpoints = (self.node(note.process), self.node(published.process));
+            let endpoints = (self.node_of(note.process), self.node_of(published.process));
             let mut routes = self
-                .journey
+                .call_tree
                 .background()
                 .map(|call| &self.plan.shape.routes[usize::from(call.route)]);
-            matches!(note.fact, Fact::Stored | Fact::Transaction(_))
+            matches!(note.kind, NoteKind::Stored | NoteKind::Transaction(_))
                 && note.at < published.at
                 && routes.any(|route| (usize::from(route.from), usize::from(route.to)) == endpoints)
         };

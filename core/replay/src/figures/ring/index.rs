@@ -15,7 +15,7 @@ use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Content, Drawing, Row, Stop, Style, Token, Wire};
 use crate::figures::episode::Episode;
 use crate::figures::replicas::settings_at;
-use crate::figures::system::System;
+use crate::figures::system::SystemSource;
 use crate::figures::{Body, Source};
 use netsplit_scenario::internal::RouterSettings;
 use netsplit_scenario::internal::counted;
@@ -37,15 +37,15 @@ struct Epoch {
     /// Sampled keys, in order, each with the time of its move.
     keys: Vec<(KeyRange, Instant)>,
     /// The times at which each shard lost and gained a key.
-    moves: Vec<[Vec<Instant>; 2]>,
+    move_times: Vec<[Vec<Instant>; 2]>,
 }
 
 #[derive(Debug)]
-pub(super) struct Index {
+pub(super) struct RingSource {
     routes: Vec<u16>,
     epochs: Vec<Epoch>,
     node: usize,
-    system: System,
+    system: SystemSource,
     /// A sample of the migrations, in order.
     migrations: Vec<Move>,
 }
@@ -75,13 +75,13 @@ fn placements(recording: &Recording, process: u32) -> Vec<(Instant, Vec<u32>, Ve
     placements
 }
 
-impl Index {
+impl RingSource {
     pub(super) fn new(plan: &Plan, recording: &Recording, node: u32) -> Self {
         let mut index = Self {
             routes: Vec::new(),
             epochs: Vec::new(),
             node: node as usize,
-            system: System::new(plan, recording, Some(node as usize), &[]),
+            system: SystemSource::new(plan, recording, Some(node as usize), &[]),
             migrations: Vec::new(),
         };
         let Some(initial_settings) = settings_at::<RouterSettings>(plan, node, Instant::ZERO)
@@ -105,12 +105,12 @@ impl Index {
             }
             is_same
         });
-        let mut counts = placements
+        let mut keys_per_shard = placements
             .first()
             .map(|(_, counts, _)| counts.clone())
             .unwrap_or_default();
         for (start, target_counts, moves) in &placements {
-            let shards = (0..).zip(counts.iter().zip(target_counts));
+            let shards = (0..).zip(keys_per_shard.iter().zip(target_counts));
             let shards = shards.map(|(shard_index, (before, after))| Shard {
                 id: initial_settings.shard(plan, shard_index).name.clone(),
                 name: initial_settings.shard(plan, shard_index).label.clone(),
@@ -130,8 +130,8 @@ impl Index {
                     index.migrations.push(*migration);
                 }
                 owners[*key as usize] = *to;
-                counts[*from as usize] = counts[*from as usize].saturating_sub(1);
-                counts[*to as usize] += 1;
+                keys_per_shard[*from as usize] = keys_per_shard[*from as usize].saturating_sub(1);
+                keys_per_shard[*to as usize] += 1;
             }
         }
         index
@@ -227,11 +227,11 @@ impl Epoch {
             settings.places(0)
         };
         let mut moved_at = vec![Instant::NEVER; owners.len()];
-        epoch.moves = vec![Default::default(); shards.len()];
+        epoch.move_times = vec![Default::default(); shards.len()];
         for (at, key, from, to) in moves {
             (targets[*key as usize], moved_at[*key as usize]) = (*to, *at);
-            epoch.moves[*from as usize][0].push(*at);
-            epoch.moves[*to as usize][1].push(*at);
+            epoch.move_times[*from as usize][0].push(*at);
+            epoch.move_times[*to as usize][1].push(*at);
         }
         let mut flow_matrix = vec![0; shards.len() * shards.len()];
         let mut sample: Vec<(u32, u32, Instant)> = Vec::new();
@@ -267,7 +267,7 @@ impl Epoch {
             .map(|shard| shard.after.saturating_sub(shard.before));
         figure.moving = figure.moving.max(key_gains.sum());
         (figure.layout, figure.shards) = (layout, shards);
-        (figure.heading, figure.caption) = describe(settings, figure);
+        (figure.heading, figure.caption) = heading_and_caption(settings, figure);
         epoch
     }
 
@@ -308,7 +308,7 @@ impl Epoch {
     }
 }
 
-fn strategy(layout: Layout) -> &'static str {
+fn strategy_name(layout: Layout) -> &'static str {
     match layout {
         Layout::Modulo => "modulo hashing",
         Layout::Ranges => "range partitioning",
@@ -317,7 +317,7 @@ fn strategy(layout: Layout) -> &'static str {
 }
 
 /// The heading and the caption.
-fn describe(settings: &RouterSettings, figure: &Ring) -> (String, String) {
+fn heading_and_caption(settings: &RouterSettings, figure: &Ring) -> (String, String) {
     let shard_count = settings.in_use.len();
     let (heading, rule) = match figure.layout {
         Layout::Modulo => (
@@ -373,7 +373,7 @@ fn describe(settings: &RouterSettings, figure: &Ring) -> (String, String) {
     )
 }
 
-impl Source for Index {
+impl Source for RingSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let started_epochs = self
             .epochs
@@ -387,7 +387,7 @@ impl Source for Index {
         let count_until_now =
             |times: &Vec<Instant>| times.partition_point(|at| *at <= moment.at) as u32;
         for (shard_index, (shard, [loss_times, gain_times])) in
-            figure.shards.iter_mut().zip(&epoch.moves).enumerate()
+            figure.shards.iter_mut().zip(&epoch.move_times).enumerate()
         {
             shard.keys = (shard.before + count_until_now(gain_times))
                 .saturating_sub(count_until_now(loss_times));
@@ -453,7 +453,7 @@ impl Source for Index {
             if let Some(card) =
                 shard_vertex(shard_index).map(|vertex| &mut drawing.cards[vertex as usize])
             {
-                card.tag = Style::Plain.says(counted(shard.keys, "key", "keys"));
+                card.tag = Style::Plain.label(counted(shard.keys, "key", "keys"));
                 card.shard = Some(shard_index);
             }
         }
@@ -470,7 +470,7 @@ impl Source for Index {
                     place: drawing.wires.len() as u32,
                     way: [Stop::Exit, Stop::Entrance],
                     progress,
-                    label: Style::Network.says("key moves"),
+                    label: Style::Network.label("key moves"),
                     ..Token::default()
                 });
                 drawing.wires.push(Wire {
@@ -486,16 +486,16 @@ impl Source for Index {
                 content: Content::Keys,
                 ..Row::default()
             }];
-            card.tag = Style::Plain.says(strategy(ring.layout));
+            card.tag = Style::Plain.label(strategy_name(ring.layout));
             if ring.moving > 0 {
                 card.notes = vec![
-                    Style::Network.says(format!("{} of {keys} keys change shard", ring.moving)),
+                    Style::Network.label(format!("{} of {keys} keys change shard", ring.moving)),
                 ];
             }
         }
         if ring.moved < ring.moving && drawing.callout.style != Style::Bad {
             (drawing.callout, drawing.subject) = (
-                Style::Network.says(format!("{moving_percent} % of the keys must move")),
+                Style::Network.label(format!("{moving_percent} % of the keys must move")),
                 vertex(self.node),
             );
         }

@@ -9,12 +9,14 @@ pub(crate) mod index;
 use netsplit_engine::plan::Plan;
 use serde::{Deserialize, Serialize};
 
-use super::{Family, Subject};
+use super::{FigureFamily, Subject};
 
-pub(super) const FAMILY: Family = Family {
-    word: "ring",
+pub(super) const FAMILY: FigureFamily = FigureFamily {
+    id_prefix: "ring",
     subjects,
-    prepare: |plan, recording, subject| Box::new(index::Index::new(plan, recording, subject.index)),
+    build_source: |plan, recording, subject| {
+        Box::new(index::RingSource::new(plan, recording, subject.index))
+    },
 };
 
 /// The data of the sharding figure: the assignment of keys to shards, and the progress of rebalancing, at one instant.

@@ -13,7 +13,7 @@ use super::graph::Graph;
 use crate::figures::drawing::{Content, Drawing, Row, Style, Token};
 use crate::figures::queue::attempts::{Attempts, settings_at};
 
-const STYLES: [Style; 4] = [
+const CALLEE_STYLES: [Style; 4] = [
     Style::FirstCallee,
     Style::SecondCallee,
     Style::ThirdCallee,
@@ -64,7 +64,8 @@ fn callees(plan: &Plan, graph: &Graph, node: usize) -> Option<Vec<Callee>> {
         }
     }
     sort::by_key(&mut callees, |callee| callee.cards[0]);
-    let has_room = callees.len() <= STYLES.len() && graph.cards_of(node).len() <= MAX_REPLICAS;
+    let has_room =
+        callees.len() <= CALLEE_STYLES.len() && graph.cards_of(node).len() <= MAX_REPLICAS;
     (has_bulkhead && has_room && !shape.traits[node].sends && !shape.traits[node].forwards)
         .then_some(callees)
 }
@@ -108,7 +109,7 @@ impl Bulkheads {
     }
 
     /// The current or next call of a request.
-    fn call(&self, request: u32, at: Instant) -> Option<&Call> {
+    fn current_or_next_call(&self, request: u32, at: Instant) -> Option<&Call> {
         let next = self
             .calls
             .partition_point(|call| (call.request, call.ended) < (request, at));
@@ -116,11 +117,17 @@ impl Bulkheads {
     }
 
     /// Groups `total` requests into runs of dots by callee. Requests without a further call have the style `rest`.
-    fn runs(&self, requests: &[u32], total: u32, at: Instant, rest: Style) -> Vec<(u32, Style)> {
-        let (mut runs, mut remaining) = (STYLES.map(|style| (0, style)).to_vec(), total);
+    fn dot_runs(
+        &self,
+        requests: &[u32],
+        total: u32,
+        at: Instant,
+        rest: Style,
+    ) -> Vec<(u32, Style)> {
+        let (mut runs, mut remaining) = (CALLEE_STYLES.map(|style| (0, style)).to_vec(), total);
         for call in requests
             .iter()
-            .filter_map(|request| self.call(*request, at))
+            .filter_map(|request| self.current_or_next_call(*request, at))
         {
             runs[call.callee].0 += 1;
             remaining = remaining.saturating_sub(1);
@@ -130,7 +137,7 @@ impl Bulkheads {
     }
 
     pub(super) fn color_names(&self, drawing: &mut Drawing) {
-        for (callee, style) in self.callees.iter().zip(STYLES) {
+        for (callee, style) in self.callees.iter().zip(CALLEE_STYLES) {
             for card in &callee.cards {
                 let card = &mut drawing.cards[*card as usize];
                 card.name.style = style;
@@ -147,14 +154,14 @@ impl Bulkheads {
     }
 
     /// Marks a request in progress with the callee at `card`, or else with that of its next call.
-    pub(super) fn mark(&self, token: &mut Token, card: u32, at: Instant) {
+    pub(super) fn mark_callee(&self, token: &mut Token, card: u32, at: Instant) {
         let index = self.callees.iter().position(|callee| {
             callee.cards.contains(&card)
                 || token
                     .callee
                     .is_some_and(|next| callee.cards.contains(&next))
         });
-        let index = index.or_else(|| Some(self.call(token.serial, at)?.callee));
+        let index = index.or_else(|| Some(self.current_or_next_call(token.serial, at)?.callee));
         if let Some(index) = index.filter(|_| token.label.style == Style::Active) {
             // Names such as "Service A" and "Service B" differ only after their common start.
             let name = &self.callees[index].name;
@@ -169,28 +176,28 @@ impl Bulkheads {
                 .find(differs)
                 .map(|(_, letter)| letter);
             token.initial.extend(initial.or(name.chars().next()));
-            token.label.style = STYLES[index];
+            token.label.style = CALLEE_STYLES[index];
         }
     }
 }
 
 impl CardBuilder<'_> {
     /// Colours the threads and the queue by callee, and adds a compartment for each bulkhead that is smaller than the thread pool.
-    pub(super) fn compartments(
+    pub(super) fn add_compartments(
         &mut self,
         bulkheads: &Bulkheads,
         at: Instant,
         (busy, queued): &(Vec<u32>, Vec<u32>),
     ) {
         let total = |runs: &[(u32, Style)]| runs.iter().map(|run| run.0).sum();
-        self.row.slots = bulkheads.runs(busy, total(&self.row.slots), at, Style::Active);
-        self.row.queue = bulkheads.runs(queued, total(&self.row.queue), at, Style::Waiting);
+        self.row.slots = bulkheads.dot_runs(busy, total(&self.row.slots), at, Style::Active);
+        self.row.queue = bulkheads.dot_runs(queued, total(&self.row.queue), at, Style::Waiting);
         let settings = settings_at(self.moment.plan, at);
         let threads = settings.nodes[bulkheads.node]
             .pool
             .slots
             .unwrap_or(u32::MAX);
-        for (index, (callee, style)) in bulkheads.callees.iter().zip(STYLES).enumerate() {
+        for (index, (callee, style)) in bulkheads.callees.iter().zip(CALLEE_STYLES).enumerate() {
             let bulkhead = settings.routes[usize::from(callee.route)].gate_as::<ResolvedBulkhead>();
             let Some(ResolvedBulkhead(limits)) =
                 bulkhead.filter(|bulkhead| bulkhead.0.permits < threads)
@@ -205,7 +212,7 @@ impl CardBuilder<'_> {
                 .min(limits.permits);
             let next = busy
                 .iter()
-                .filter_map(|request| bulkheads.call(*request, at));
+                .filter_map(|request| bulkheads.current_or_next_call(*request, at));
             let unsent = next
                 .filter(|call| used == limits.permits && call.callee == index && at < call.sent);
             let waiting = (unsent.count() as u32).min(limits.queue);
@@ -217,8 +224,8 @@ impl CardBuilder<'_> {
             self.card.rows.push(Row {
                 content: Content::Compartment,
                 captions: [
-                    style.says(queue),
-                    style.says(format!("{}: {used} of {}", callee.name, limits.permits)),
+                    style.label(queue),
+                    style.label(format!("{}: {used} of {}", callee.name, limits.permits)),
                 ],
                 callees: callee.cards.clone(),
                 queue: vec![(waiting, style)],
@@ -229,7 +236,7 @@ impl CardBuilder<'_> {
             });
         }
         if !self.card.rows.is_empty() {
-            self.note(Style::Plain, counted(self.card.rows.len(), "bulkhead"));
+            self.add_note(Style::Plain, counted(self.card.rows.len(), "bulkhead"));
         }
         if !self.card.rows.is_empty() && self.row.places + self.row.queue_scale > 0 {
             self.card.rows.insert(0, self.row.clone());

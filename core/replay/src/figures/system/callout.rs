@@ -3,9 +3,9 @@
 use netsplit_base::time::Instant;
 use netsplit_scenario::internal::cause::{Delay, Mechanism, Place, words};
 
-use super::System;
+use super::SystemSource;
 use super::clients::retry_percent;
-use super::requests::{ClientOutcome, Tally, Trouble};
+use super::requests::{ClientOutcome, DominantHarm, OutcomeTally};
 use crate::figures::cursor::Cursor;
 use crate::figures::drawing::{Drawing, Label, Style};
 
@@ -32,14 +32,14 @@ pub(in crate::figures) enum Symptom {
 }
 
 /// A symptom, its place, and the card that shows it.
-pub(super) type Sighting = (Symptom, Place, u32);
+pub(super) type LocatedSymptom = (Symptom, Place, u32);
 
 impl Symptom {
     /// The symptom's style and its phrase for [`words::locate`].
     pub(super) fn label(self) -> Label {
         let (style, phrase) = match self {
             Self::LongHop(millis) => {
-                return Style::Network.says(format!("One network hop takes {millis} ms"));
+                return Style::Network.label(format!("One network hop takes {millis} ms"));
             }
             Self::PacketLoss => (Style::Waiting, "The network loses packets"),
             Self::Slow => (Style::Waiting, "# is slow"),
@@ -56,38 +56,45 @@ impl Symptom {
             Self::NoConnections => (Style::Bad, "No connection to @ is free"),
             Self::Partition => (Style::Bad, "The network is partitioned"),
         };
-        style.says(phrase)
+        style.label(phrase)
     }
 }
 
-impl System {
+impl SystemSource {
     /// The time range over which outcomes are counted. Like a fault, a breaker that opens or closes starts a new one.
-    pub(super) fn recent(&self, cursor: &Cursor<'_>) -> (Instant, Instant) {
-        let ((from, to), switched) = (cursor.recent(), self.gates.last_switch(cursor.at));
+    pub(super) fn recent_time_range(&self, cursor: &Cursor<'_>) -> (Instant, Instant) {
+        let ((from, to), switched) = (
+            cursor.recent_time_range(),
+            self.gates.last_transition_time(cursor.at),
+        );
         (
             from.max(switched),
             if switched < to { to } else { cursor.at },
         )
     }
 
-    pub(super) fn call_out(
+    pub(super) fn set_callout(
         &self,
         cursor: &Cursor<'_>,
         drawing: &mut Drawing,
-        symptoms: Vec<Sighting>,
+        symptoms: Vec<LocatedSymptom>,
     ) {
-        let (shape, mut tally, mut is_storm) = (&cursor.plan.shape, Tally::default(), false);
+        let (shape, mut tally, mut is_storm) = (&cursor.plan.shape, OutcomeTally::default(), false);
         for vertex in self
             .graph
             .vertices
             .iter()
             .filter(|vertex| shape.traits[vertex.node].sends)
         {
-            tally.add(&self.requests.latest(vertex.node, self.recent(cursor)));
+            tally.add(
+                &self
+                    .requests
+                    .recent_tally(vertex.node, self.recent_time_range(cursor)),
+            );
             is_storm |= retry_percent(cursor, vertex.node) > 50;
         }
-        if let Some(trouble) = tally.trouble() {
-            return self.explain(cursor, drawing, &trouble, is_storm);
+        if let Some(trouble) = tally.dominant_harm() {
+            return self.explain_harm(cursor, drawing, &trouble, is_storm);
         }
         drawing.callout = if let Some((symptom, place, card)) =
             symptoms.into_iter().max_by_key(|(symptom, ..)| *symptom)
@@ -97,47 +104,48 @@ impl System {
             drawing.subject = Some(card);
             // Overdue requests may yet exhaust their retries.
             let retries_succeed =
-                tally.count(ClientOutcome::Retried) > 0 && tally.overdue().is_none();
+                tally.count(ClientOutcome::Retried) > 0 && tally.notable_overdue_count().is_none();
             // A queue or a cache miss fails no attempt by itself, so the retries may have another cause.
             let is_indirect = (Symptom::CacheMisses..=Symptom::Stuck).contains(&symptom);
             if symptom > Symptom::PacketLoss && !is_indirect && retries_succeed {
-                Style::Repeat.says(format!("{text}, but retries succeed"))
+                Style::Repeat.label(format!("{text}, but retries succeed"))
             } else {
                 Label { style, text }
             }
-        } else if tally.overdue().is_some() {
-            Style::Plain.says("Requests are overdue")
-        } else if tally.total() == 0 {
-            Style::Plain.says("Waiting for responses")
+        } else if tally.notable_overdue_count().is_some() {
+            Style::Plain.label("Requests are overdue")
+        } else if tally.ended_count() == 0 {
+            Style::Plain.label("Waiting for responses")
         } else {
             self.witness_callout(cursor, drawing)
-                .unwrap_or_else(|| Style::Good.says("All requests succeed"))
+                .unwrap_or_else(|| Style::Good.label("All requests succeed"))
         };
     }
 
     /// States the measured cause of a harm, or else only its extent.
-    fn explain(
+    fn explain_harm(
         &self,
         cursor: &Cursor<'_>,
         drawing: &mut Drawing,
-        trouble: &Trouble,
+        trouble: &DominantHarm,
         is_storm: bool,
     ) {
-        let Trouble {
+        let DominantHarm {
             harm,
             percent,
             label,
         } = trouble;
-        let Some((cause, text)) = cursor.blame(*harm, self.recent(cursor)) else {
+        let Some((cause, text)) = cursor.cause_and_callout(*harm, self.recent_time_range(cursor))
+        else {
             drawing.callout = label
                 .style
-                .says(format!("{percent} % of requests {}", label.text));
+                .label(format!("{percent} % of requests {}", label.text));
             return;
         };
         drawing.callout = if is_storm && cause.mechanism == Mechanism::TimedOut(Delay::Queue) {
-            Style::Repeat.says(format!("{text}: a retry storm"))
+            Style::Repeat.label(format!("{text}: a retry storm"))
         } else {
-            label.style.says(text)
+            label.style.label(text)
         };
         if let Place::Process(process) = cause.place
             && let Some(vertex) = self.graph.vertex_of(process)

@@ -5,8 +5,8 @@ use netsplit_engine::observer::Moment;
 use netsplit_engine::vocabulary::{ReportName, Status};
 use netsplit_scenario::internal::cause::Place;
 
-use super::System;
-use super::callout::{Sighting, Symptom};
+use super::SystemSource;
+use super::callout::{LocatedSymptom, Symptom};
 use super::graph::Vertex;
 use crate::figures::causes::was_killed;
 use crate::figures::cursor::{Cursor, playback_second};
@@ -19,7 +19,7 @@ use crate::replay::spares::shown_status;
 
 /// Builds one card from the state at the cursor.
 pub(super) struct CardBuilder<'a> {
-    pub system: &'a System,
+    pub system: &'a SystemSource,
     pub moment: &'a Cursor<'a>,
     pub vertex: &'a Vertex,
     pub card: Card,
@@ -27,11 +27,11 @@ pub(super) struct CardBuilder<'a> {
     pub symptoms: Vec<(Symptom, Place)>,
 }
 
-pub(super) fn card(
-    system: &System,
+pub(super) fn build_card(
+    system: &SystemSource,
     moment: &Cursor<'_>,
     index: u32,
-    symptoms: &mut Vec<Sighting>,
+    symptoms: &mut Vec<LocatedSymptom>,
 ) -> Card {
     let (vertex, topology) = (
         &system.graph.vertices[index as usize],
@@ -58,14 +58,14 @@ pub(super) fn card(
         row: Row::default(),
         symptoms: Vec::new(),
     };
-    (builder.card.id, builder.card.name) = (id.clone(), Style::Plain.says(name));
+    (builder.card.id, builder.card.name) = (id.clone(), Style::Plain.label(name));
     builder.card.kind.clone_from(&node.kind);
     if moment.plan.shape.traits[vertex.node].sends {
-        builder.client();
+        builder.show_client();
     } else if vertex.processes.len() > 1 {
-        builder.replicas();
+        builder.add_replica_chips();
     } else {
-        builder.process(vertex.processes.start);
+        builder.show_process(vertex.processes.start);
     }
     builder.note_fan_in();
     for (symptom, place) in builder.symptoms {
@@ -88,14 +88,17 @@ pub(in crate::figures) fn is_down(moment: &Moment<'_>, process: u32) -> bool {
 }
 
 /// The fault of a process in a word or two, and as a symptom.
-pub(in crate::figures) fn status(moment: &Moment<'_>, process: u32) -> (Label, Option<Symptom>) {
+pub(in crate::figures) fn fault_status(
+    moment: &Moment<'_>,
+    process: u32,
+) -> (Label, Option<Symptom>) {
     let (status, condition) = (shown_status(moment, process), moment.condition(process));
     let (text, symptom) = match status {
         Status::Crashed | Status::HostDown => (status.word().to_owned(), Symptom::Down),
         Status::Paused => ("paused".to_owned(), Symptom::Paused),
         Status::Starting => ("starting".to_owned(), Symptom::NotReady),
-        Status::Terminating => return (Style::Idle.says("stopping"), None),
-        Status::Absent => return (Style::Idle.says(""), None),
+        Status::Terminating => return (Style::Idle.label("stopping"), None),
+        Status::Absent => return (Style::Idle.label(""), None),
         Status::Up if condition.errors > 0.0 => (
             format!("{} errors", Unit::Share.print(condition.errors)),
             Symptom::Errors,
@@ -106,17 +109,17 @@ pub(in crate::figures) fn status(moment: &Moment<'_>, process: u32) -> (Label, O
         ),
         Status::Up => return (Label::default(), None),
     };
-    (symptom.label().style.says(text), Some(symptom))
+    (symptom.label().style.label(text), Some(symptom))
 }
 
 impl CardBuilder<'_> {
     /// Records a symptom of the card's process.
-    pub(super) fn show(&mut self, symptom: Symptom) {
+    pub(super) fn record_symptom(&mut self, symptom: Symptom) {
         self.symptoms
             .push((symptom, Place::Process(self.vertex.processes.start)));
     }
 
-    pub(super) fn note(&mut self, style: Style, text: String) {
+    pub(super) fn add_note(&mut self, style: Style, text: String) {
         self.card.notes.push(Label { style, text });
     }
 
@@ -130,7 +133,7 @@ impl CardBuilder<'_> {
         let calls: u64 = inbound.map(|(_, series)| series.originals).sum();
         let per_request = calls / (recording.operations.len() as u64).max(1);
         if per_request >= 10 && recording.sampled == 0 && self.vertex.processes.len() > 1 {
-            self.note(
+            self.add_note(
                 Style::Network,
                 format!("avg {per_request} calls per request"),
             );
@@ -138,8 +141,8 @@ impl CardBuilder<'_> {
     }
 
     /// Shows a store replica's reads of the last playback second: stale data, or its version of the first key.
-    fn reads(&mut self, process: u32) {
-        let (reads, (from, at)) = (&self.system.requests.reads, self.moment.recent());
+    fn show_reads(&mut self, process: u32) {
+        let (reads, (from, at)) = (&self.system.requests.reads, self.moment.recent_time_range());
         let since = self
             .moment
             .recording
@@ -156,7 +159,7 @@ impl CardBuilder<'_> {
         });
         let is_stale = stale * 10 > count;
         if is_stale {
-            self.note(Style::Bad, "serves stale data".to_owned());
+            self.add_note(Style::Bad, "serves stale data".to_owned());
             self.card.name.style = Style::Bad;
         }
         if let Some(read) = served
@@ -170,19 +173,22 @@ impl CardBuilder<'_> {
             };
             (self.row.content, self.row.chips) = (
                 Content::Value,
-                vec![style.says(format!("serves v{}", read.version))],
+                vec![style.label(format!("serves v{}", read.version))],
             );
         }
     }
 
     /// One chip for each replica of a node.
-    fn replicas(&mut self) {
+    fn add_replica_chips(&mut self) {
         let (moment, history) = (self.moment, &self.system.history);
         let node = &moment.plan.shape.topology.nodes[self.vertex.node];
         let (mut down, mut unready, mut queued) = (0, 0, 0);
         for (process, number) in node.member_processes().zip(1..) {
-            let (state, load) = (shown_status(moment, process), history.load(process, moment));
-            let (fault, symptom) = status(moment, process);
+            let (state, load) = (
+                shown_status(moment, process),
+                history.load_at(process, moment),
+            );
+            let (fault, symptom) = fault_status(moment, process);
             if state == Status::Absent {
                 continue;
             }
@@ -196,7 +202,7 @@ impl CardBuilder<'_> {
             } else {
                 fault.style
             };
-            self.row.chips.push(style.says(number.to_string()));
+            self.row.chips.push(style.label(number.to_string()));
         }
         self.row.content = Content::Replicas;
         let total = self.row.chips.len();
@@ -205,38 +211,38 @@ impl CardBuilder<'_> {
             (unready, Style::Waiting, "not ready"),
         ] {
             if count > 0 {
-                self.note(style, format!("{count} of {total} {word}"));
+                self.add_note(style, format!("{count} of {total} {word}"));
             }
         }
         if queued > 0 {
-            self.note(Style::Waiting, format!("{queued} queued"));
+            self.add_note(Style::Waiting, format!("{queued} queued"));
         }
     }
 
-    fn process(&mut self, process: u32) {
+    fn show_process(&mut self, process: u32) {
         let (moment, node) = (self.moment, self.vertex.node);
-        let (fault, symptom) = status(moment, process);
+        let (fault, symptom) = fault_status(moment, process);
         self.card.is_down = is_down(moment, process);
         self.symptoms
             .extend(symptom.zip(Some(Place::Process(process))));
         self.card.status = fault;
-        let state = self.system.history.life(process, moment.at);
+        let state = self.system.history.process_state_at(process, moment.at);
         self.set_tag(process, state);
         let settings = settings_at(moment.plan, moment.at);
         let cache = self.system.caches.iter().find(|cache| cache.node == node);
-        let limiter = gate::limiter(moment, settings, &self.system.attempts, node);
+        let limiter = gate::limiter_gate(moment, settings, &self.system.attempts, node);
         match cache
-            .and_then(|cache| cache.at(moment, settings))
+            .and_then(|cache| cache.gate_at(moment, settings))
             .or(limiter)
         {
-            Some(gate) => self.gate(
+            Some(gate) => self.show_gate_state(
                 gate.state,
                 &gate.effect,
                 cache.and_then(|cache| cache.recent_hit_ratio(moment)),
             ),
             None if self.system.limits_connections[node] => self.show_connections(process),
             None if moment.plan.shape.traits[node].forwards => {}
-            None => self.threads(process),
+            None => self.add_threads(process),
         }
         if !moment.condition(process).is_running() || state.status == Status::Absent {
             self.card.notes.clear();
@@ -251,10 +257,10 @@ impl CardBuilder<'_> {
                 process,
                 moment.at,
             ) {
-                self.note(Style::Bad, "killed by liveness probe".to_owned());
-                self.show(Symptom::Killed);
+                self.add_note(Style::Bad, "killed by liveness probe".to_owned());
+                self.record_symptom(Symptom::Killed);
             }
-            let misdirected = &self.system.misdirected;
+            let misdirected = &self.system.misdirected_requests;
             let recent = misdirected[..misdirected.partition_point(|&(time, _)| time <= moment.at)]
                 .iter()
                 .rev()
@@ -263,10 +269,10 @@ impl CardBuilder<'_> {
                 .take_while(|&&(time, _)| moment.at - time < playback_second(moment.plan))
                 .any(|&(_, target)| target == process)
             {
-                self.note(Style::Bad, "callers still list it".to_owned());
+                self.add_note(Style::Bad, "callers still list it".to_owned());
             }
         } else if moment.plan.shape.traits[node].is_store {
-            self.reads(process);
+            self.show_reads(process);
         }
     }
 
@@ -283,45 +289,45 @@ impl CardBuilder<'_> {
             .next()
             .map_or(&[][..], |deployment| &deployment.releases);
         if state.leads && self.moment.condition(process).is_running() {
-            self.card.tag = Style::Good.says("leader");
+            self.card.tag = Style::Good.label("leader");
         } else if state.version > 1 {
-            self.card.tag = Style::Network.says(format!("version {}", state.version));
+            self.card.tag = Style::Network.label(format!("version {}", state.version));
             if let Some(release) = releases
                 .get(state.version as usize - 2)
                 .filter(|release| release.errors > 0.0 && state.status == Status::Up)
             {
                 self.card.status =
-                    Style::Bad.says(format!("{} errors", Unit::Share.print(release.errors)));
-                self.show(Symptom::Errors);
+                    Style::Bad.label(format!("{} errors", Unit::Share.print(release.errors)));
+                self.record_symptom(Symptom::Errors);
             }
         } else if !releases.is_empty() {
-            self.card.tag = Style::Plain.says("version 1");
+            self.card.tag = Style::Plain.label("version 1");
         } else if replicas.any(|peer| region(peer) != region(process)) {
-            self.card.tag = Style::Plain.says(region(process));
+            self.card.tag = Style::Plain.label(region(process));
         }
     }
 
     /// The hottest entry of a cache, or the tokens of a rate limiter.
-    fn gate(&mut self, state: GateState, effect: &str, hit_ratio: Option<f64>) {
+    fn show_gate_state(&mut self, state: GateState, effect: &str, hit_ratio: Option<f64>) {
         match state {
             GateState::Tokens(left, capacity) => {
-                self.slots(Content::Pool, capacity, vec![(left, Style::Good)]);
-                self.row.captions[1] = Style::Plain.says("tokens");
+                self.set_slots(Content::Pool, capacity, vec![(left, Style::Good)]);
+                self.row.captions[1] = Style::Plain.label("tokens");
                 if effect.is_empty() {
-                    self.note(Style::Plain, format!("{left} left"));
+                    self.add_note(Style::Plain, format!("{left} left"));
                 } else {
-                    self.note(Style::Bad, "rejecting".to_owned());
-                    self.show(Symptom::Rejecting);
+                    self.add_note(Style::Bad, "rejecting".to_owned());
+                    self.record_symptom(Symptom::Rejecting);
                 }
             }
             GateState::Entries(entries) => {
                 if let [(_, left, state)] = &entries[..] {
                     self.card.timer = Some(*left).filter(|left| *left > 0.0);
                     if *left > 0.0 {
-                        self.note(Style::Plain, state.clone());
+                        self.add_note(Style::Plain, state.clone());
                     } else {
-                        self.note(Style::Bad, format!("entry {state}"));
-                        self.show(Symptom::CacheMisses);
+                        self.add_note(Style::Bad, format!("entry {state}"));
+                        self.record_symptom(Symptom::CacheMisses);
                     }
                 }
                 let chip = |(key, left, _): &(u32, f64, String)| {
@@ -330,19 +336,19 @@ impl CardBuilder<'_> {
                     } else {
                         Style::Idle
                     }
-                    .says(format!("k{key}"))
+                    .label(format!("k{key}"))
                 };
                 self.row.chips = entries.iter().take(4).map(chip).collect();
                 self.row.content = Content::Log;
                 if let Some(ratio) = hit_ratio {
-                    self.note(Style::Plain, format!("{:.0} % hits", ratio * 100.0));
+                    self.add_note(Style::Plain, format!("{:.0} % hits", ratio * 100.0));
                 }
             }
             _ => {}
         }
     }
 
-    pub(super) fn slots(&mut self, content: Content, places: u32, slots: Vec<(u32, Style)>) {
+    pub(super) fn set_slots(&mut self, content: Content, places: u32, slots: Vec<(u32, Style)>) {
         (self.row.content, self.row.places, self.row.slots) = (content, places, slots);
     }
 
@@ -352,8 +358,8 @@ impl CardBuilder<'_> {
             .accepts
             .unwrap_or(0);
         let open = moment.report(process, ReportName::Connections).unwrap_or(0) as u32;
-        let busy = self.system.history.load(process, moment).1.min(open);
-        self.slots(
+        let busy = self.system.history.load_at(process, moment).1.min(open);
+        self.set_slots(
             Content::Pool,
             limit,
             vec![(busy, Style::Active), (open - busy, Style::Idle)],
@@ -363,10 +369,10 @@ impl CardBuilder<'_> {
         } else {
             Style::Plain
         };
-        self.note(style, format!("{open} of {limit} connections taken"));
-        self.note(Style::Idle, format!("{} idle", open - busy));
+        self.add_note(style, format!("{open} of {limit} connections taken"));
+        self.add_note(Style::Idle, format!("{} idle", open - busy));
         if open >= limit {
-            self.show(Symptom::NoConnections);
+            self.record_symptom(Symptom::NoConnections);
         }
     }
 }

@@ -5,25 +5,25 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::BreakerState;
 use netsplit_machines::resilience::{BreakerSettings, Trip};
 
-use super::System;
+use super::SystemSource;
 use super::callout::Symptom;
 use super::graph::Edge;
 use crate::figures::cursor::Cursor;
 use crate::figures::drawing::{Card, Gate, Style};
 use crate::figures::queue::GateState;
 use crate::figures::queue::attempts::settings_at;
-use crate::figures::queue::breaker::Breaker;
-use crate::figures::queue::gate::Policy;
+use crate::figures::queue::breaker::BreakerSnapshot;
+use crate::figures::queue::gate::AdmissionPolicy;
 
-const STATES: [(BreakerState, Style, &str); 3] = [
+const BREAKER_STATES: [(BreakerState, Style, &str); 3] = [
     (BreakerState::Closed, Style::Good, "closed"),
     (BreakerState::Open, Style::Bad, "open"),
     (BreakerState::HalfOpen, Style::Waiting, "half-open"),
 ];
 
-impl System {
+impl SystemSource {
     /// The gate of a route. A breaker stays in view while another policy of the route rejects calls.
-    pub(super) fn gate(
+    pub(super) fn route_gate(
         &self,
         cursor: &Cursor<'_>,
         edge: &Edge,
@@ -32,19 +32,19 @@ impl System {
     ) -> Option<Gate> {
         // The callee shows the connections that it limits.
         if !self.gated[edge.route]
-            || self.limits_connections[self.graph.vertices[edge.callee() as usize].node]
+            || self.limits_connections[self.graph.vertices[edge.callee_card() as usize].node]
         {
             return None;
         }
-        let limit = self.limit(cursor, edge, show);
+        let limit = self.limit_gate(cursor, edge, show);
         let Some(settings) = settings_at(cursor.plan, cursor.at).routes[edge.route].gate_as()
         else {
             let (policy, gate) = limit?;
             let has_compartment = caller
                 .rows
                 .iter()
-                .any(|row| row.callees.contains(&edge.callee()));
-            return Some(if policy == Policy::Bulkhead && has_compartment {
+                .any(|row| row.callees.contains(&edge.callee_card()));
+            return Some(if policy == AdmissionPolicy::Bulkhead && has_compartment {
                 Gate {
                     style: gate.style,
                     ..Gate::default()
@@ -53,32 +53,35 @@ impl System {
                 gate
             });
         };
-        let mut gate = breaker(
-            &self.gates.breaker(cursor, settings, edge.route as u16),
+        let mut gate = breaker_gate(
+            &self.gates.breaker_at(cursor, settings, edge.route as u16),
             settings,
         );
         if gate.style == Style::Bad {
             show(Symptom::Rejecting);
         } else if let Some((policy, _)) = limit.filter(|(_, limit)| limit.style == Style::Bad) {
             gate.style = Style::Bad;
-            gate.gauges[1] = (Style::Bad.says(policy.rejection().word()), 1.0);
+            gate.gauges[1] = (Style::Bad.label(policy.rejection().word()), 1.0);
         }
         Some(gate)
     }
 
     /// The policy that has rejected most calls lately, unless it is a breaker.
-    fn limit(
+    fn limit_gate(
         &self,
         cursor: &Cursor<'_>,
         edge: &Edge,
         show: &mut dyn FnMut(Symptom),
-    ) -> Option<(Policy, Gate)> {
+    ) -> Option<(AdmissionPolicy, Gate)> {
         // Cards are sampled at the same instants, so their counts agree.
-        let (moment, route) = (&cursor.steady(), edge.route as u16);
+        let (moment, route) = (&cursor.sampled_moment(), edge.route as u16);
         let settings = settings_at(moment.plan, moment.at);
-        let (policy, _) = Policy::shown(moment, &settings.routes[edge.route], route)
-            .filter(|(policy, _)| *policy != Policy::Breaker)?;
-        let gate = self.gates.at(moment, settings, &self.attempts, route)?;
+        let (policy, _) =
+            AdmissionPolicy::shown_for_route(moment, &settings.routes[edge.route], route)
+                .filter(|(policy, _)| *policy != AdmissionPolicy::Breaker)?;
+        let gate = self
+            .gates
+            .gate_at(moment, settings, &self.attempts, route)?;
         let is_rejecting = gate.tone == Tone::Bad;
         let is_full =
             matches!(gate.state, GateState::Permits(used, _, capacity) if used >= capacity);
@@ -96,7 +99,7 @@ impl System {
         } else {
             Style::Plain
         };
-        if policy == Policy::Pool && style == Style::Bad {
+        if policy == AdmissionPolicy::Pool && style == Style::Bad {
             show(Symptom::NoConnections);
         } else if is_rejecting {
             show(Symptom::Rejecting);
@@ -105,15 +108,15 @@ impl System {
             name: policy.name(&settings.routes[edge.route])?.to_owned(),
             style,
             states: Vec::new(),
-            gauges: vec![(style.says(text), f64::from(part) / f64::from(whole.max(1)))],
+            gauges: vec![(style.label(text), f64::from(part) / f64::from(whole.max(1)))],
         };
         Some((policy, gate))
     }
 }
 
 /// Draws a circuit breaker: its three states, failure count and timer.
-fn breaker(breaker: &Breaker, settings: &BreakerSettings) -> Gate {
-    let Breaker {
+fn breaker_gate(breaker: &BreakerSnapshot, settings: &BreakerSettings) -> Gate {
+    let BreakerSnapshot {
         state,
         failed,
         calls,
@@ -142,22 +145,24 @@ fn breaker(breaker: &Breaker, settings: &BreakerSettings) -> Gate {
         }
     };
     let timer = match state {
-        BreakerState::Closed => Style::Idle.says(format!("{} timer", format_time(breaker.period))),
+        BreakerState::Closed => Style::Idle.label(format!("{} timer", format_time(breaker.period))),
         BreakerState::Open if breaker.left > 0.0 => {
-            Style::Waiting.says(format!("probe in {}", format_time(breaker.left)))
+            Style::Waiting.label(format!("probe in {}", format_time(breaker.left)))
         }
-        BreakerState::Open => Style::Waiting.says("probe is due"),
-        BreakerState::HalfOpen => Style::Waiting.says("probing"),
+        BreakerState::Open => Style::Waiting.label("probe is due"),
+        BreakerState::HalfOpen => Style::Waiting.label("probing"),
     };
     let count_style = if failed > 0 { Style::Bad } else { Style::Plain };
     Gate {
         name: "Circuit breaker".to_owned(),
-        style: STATES[state as usize].1,
-        states: STATES
-            .map(|(other, style, word)| if other == state { style } else { Style::Idle }.says(word))
+        style: BREAKER_STATES[state as usize].1,
+        states: BREAKER_STATES
+            .map(|(other, style, word)| {
+                if other == state { style } else { Style::Idle }.label(word)
+            })
             .into(),
         gauges: vec![
-            (count_style.says(count), level),
+            (count_style.label(count), level),
             (timer, breaker.left / breaker.period.max(1e-9)),
         ],
     }

@@ -34,7 +34,7 @@ pub(in crate::figures) struct Edge {
 
 impl Edge {
     /// The card at which the wire ends.
-    pub(super) fn callee(&self) -> u32 {
+    pub(super) fn callee_card(&self) -> u32 {
         self.path[self.path.len() - 1]
     }
 }
@@ -81,9 +81,9 @@ impl Graph {
         }
         let nodes = shown_nodes(plan, &calls, subject, extra);
         calls.retain(|call| nodes.contains(&call.0) && nodes.contains(&call.1));
-        let columns = columns(plan, &nodes, &calls);
+        let columns = node_columns(plan, &nodes, &calls);
         let mut graph = Self::default();
-        let sides = first_partition(plan, recording);
+        let partition_conditions = first_partition(plan, recording);
         for column in 0..=columns.iter().copied().max().unwrap_or(0) {
             let column_nodes = nodes.iter().filter(|node| columns[**node] == column);
             let mut free_cards = MAX_COLUMN_CARDS.saturating_sub(column_nodes.clone().count());
@@ -92,20 +92,25 @@ impl Graph {
                 let is_wanted = nodes.len() <= 3 + usize::from(is_leaf)
                     || nodes.len() <= 4 && columns.contains(&3)
                     || subject == Some(node);
-                let parts =
-                    process_groups((plan, sides.as_ref()), history, node, is_wanted, free_cards);
-                free_cards -= parts.len() - 1;
+                let processes_by_card = process_groups(
+                    (plan, partition_conditions.as_ref()),
+                    history,
+                    node,
+                    is_wanted,
+                    free_cards,
+                );
+                free_cards -= processes_by_card.len() - 1;
                 graph
                     .vertices
-                    .extend(parts.into_iter().map(|processes| Vertex {
+                    .extend(processes_by_card.into_iter().map(|processes| Vertex {
                         node,
                         processes,
                         column,
                     }));
             }
         }
-        graph.connect((plan, recording), history, &calls);
-        graph.order(plan, sides.as_ref());
+        graph.add_edges((plan, recording), history, &calls);
+        graph.sort_columns(plan, partition_conditions.as_ref());
         graph
     }
 
@@ -125,7 +130,7 @@ impl Graph {
     }
 
     /// Adds the edges, and a dummy vertex in each column that an edge crosses.
-    fn connect(
+    fn add_edges(
         &mut self,
         (plan, recording): (&Plan, &Recording),
         history: &History,
@@ -150,12 +155,12 @@ impl Graph {
             let Some((from, to)) = ends.filter(|(from, to)| is_used && from != to) else {
                 continue;
             };
-            let joins = |edge: &Edge| {
+            let matches_link = |edge: &Edge| {
                 let ends = (edge.path[0], edge.path[edge.path.len() - 1]);
                 edge.route == link.route as usize && (ends == (from, to) || ends == (to, from))
             };
-            let edge = self.edges.iter().position(joins).unwrap_or_else(|| {
-                let path = self.path(from, to);
+            let edge = self.edges.iter().position(matches_link).unwrap_or_else(|| {
+                let path = self.build_edge_path(from, to);
                 let (route, links) = (link.route as usize, Vec::new());
                 self.edges.push(Edge { path, route, links });
                 self.edges.len() - 1
@@ -166,14 +171,14 @@ impl Graph {
     }
 
     /// The vertices along an edge. Edges to the same node share their dummy vertices.
-    fn path(&mut self, from: u32, to: u32) -> Vec<u32> {
+    fn build_edge_path(&mut self, from: u32, to: u32) -> Vec<u32> {
         let [start, end] = [from, to].map(|vertex| self.vertices[vertex as usize].column);
         let (node, mut path) = (self.vertices[to as usize].node, vec![from]);
         for column in start + 1..end {
             let is_dummy = |vertex: &Vertex| {
                 vertex.processes.is_empty() && (vertex.node, vertex.column) == (node, column)
             };
-            let gap = self.vertices.iter().position(is_dummy).unwrap_or_else(|| {
+            let dummy_vertex = self.vertices.iter().position(is_dummy).unwrap_or_else(|| {
                 let processes = 0..0;
                 self.vertices.push(Vertex {
                     node,
@@ -182,7 +187,7 @@ impl Graph {
                 });
                 self.vertices.len() - 1
             });
-            path.push(gap as u32);
+            path.push(dummy_vertex as u32);
         }
         path.push(to);
         path
@@ -190,20 +195,22 @@ impl Graph {
 
     /// By vertex: the group that it stands in. Replicas are grouped by region, so that no fault moves them. Clients stand beside the servers
     /// on their side of a network partition.
-    fn groups(&self, plan: &Plan, partition: Option<&Conditions>) -> Vec<u32> {
+    fn vertex_groups(&self, plan: &Plan, partition: Option<&Conditions>) -> Vec<u32> {
         let is_client = |vertex: &Vertex| plan.shape.traits[vertex.node].sends;
         let mut groups = Vec::new();
         for vertex in &self.vertices {
-            let home = region(plan, vertex.processes.start);
+            let vertex_region = region(plan, vertex.processes.start);
             let earlier = self
                 .vertices
                 .iter()
                 .filter(|other| !is_client(other))
-                .take_while(|other| region(plan, other.processes.start) != home);
+                .take_while(|other| region(plan, other.processes.start) != vertex_region);
             let is_grouped = is_client(vertex) || self.cards_of(vertex.node).len() > 1;
             groups.push(earlier.count() as u32 * u32::from(is_grouped));
         }
-        let sides = partition.map_or_else(Vec::new, |conditions| self.sides(plan, conditions));
+        let sides = partition.map_or_else(Vec::new, |conditions| {
+            self.vertex_partition_sides(plan, conditions)
+        });
         let servers = (0..sides.len())
             .filter(|index| sides[*index] > 0 && !is_client(&self.vertices[*index]));
         if let Some(top) = servers.min_by_key(|index| groups[*index]) {
@@ -217,8 +224,8 @@ impl Graph {
     }
 
     /// Sorts each column by group, and then to reduce edge crossings.
-    fn order(&mut self, plan: &Plan, partition: Option<&Conditions>) {
-        let groups = self.groups(plan, partition);
+    fn sort_columns(&mut self, plan: &Plan, partition: Option<&Conditions>) {
+        let groups = self.vertex_groups(plan, partition);
         let (mut order, mut heights) = (Vec::new(), vec![0.5; self.vertices.len()]);
         for column in 0..=self
             .vertices
@@ -263,8 +270,8 @@ impl Graph {
     }
 
     /// For each vertex: its side of a network partition, 1 or 2; 0 if it is on neither.
-    pub(super) fn sides(&self, plan: &Plan, conditions: &Conditions) -> Vec<u8> {
-        let sides = sides(plan, conditions);
+    pub(super) fn vertex_partition_sides(&self, plan: &Plan, conditions: &Conditions) -> Vec<u8> {
+        let sides = process_partition_sides(plan, conditions);
         let side = |vertex: &Vertex| {
             let process_sides =
                 &sides[vertex.processes.start as usize..vertex.processes.end as usize];
@@ -290,17 +297,21 @@ pub(super) fn is_gated(recording: &Recording, route: usize) -> bool {
 }
 
 /// By process: its side of a network partition, 1 or 2; 0 if it is on neither.
-pub(in crate::figures) fn sides(plan: &Plan, conditions: &Conditions) -> Vec<u8> {
+pub(in crate::figures) fn process_partition_sides(plan: &Plan, conditions: &Conditions) -> Vec<u8> {
     let links = plan.shape.topology.links.iter().zip(&conditions.links);
-    let cut: Vec<_> = links
+    let partitioned_links: Vec<_> = links
         .filter(|(_, condition)| condition.cut)
         .map(|(link, _)| link)
         .collect();
     let mut sides = vec![0; plan.shape.processes.len()];
-    if let Some(first) = cut.first() {
+    if let Some(first) = partitioned_links.first() {
         sides[first.from.min(first.to) as usize] = 1;
     }
-    for link in cut.iter().cycle().take(3 * cut.len()) {
+    for link in partitioned_links
+        .iter()
+        .cycle()
+        .take(3 * partitioned_links.len())
+    {
         for (known, opposite) in [(link.from, link.to), (link.to, link.from)] {
             if sides[known as usize] > 0 && sides[opposite as usize] == 0 {
                 sides[opposite as usize] = 3 - sides[known as usize];
@@ -356,13 +367,18 @@ fn shown_nodes(
 }
 
 /// By node: the length of the longest path to it. A call that closes a cycle does not count.
-fn columns(plan: &Plan, nodes: &[usize], calls: &[(usize, usize)]) -> Vec<u32> {
-    fn visit(node: usize, calls: &[(usize, usize)], path: &mut Vec<usize>, columns: &mut [u32]) {
+fn node_columns(plan: &Plan, nodes: &[usize], calls: &[(usize, usize)]) -> Vec<u32> {
+    fn assign_columns(
+        node: usize,
+        calls: &[(usize, usize)],
+        path: &mut Vec<usize>,
+        columns: &mut [u32],
+    ) {
         path.push(node);
         for &(_, to) in calls.iter().filter(|call| call.0 == node) {
             if !path.contains(&to) && columns[to] < path.len() as u32 {
                 columns[to] = path.len() as u32;
-                visit(to, calls, path, columns);
+                assign_columns(to, calls, path, columns);
             }
         }
         path.pop();
@@ -370,7 +386,7 @@ fn columns(plan: &Plan, nodes: &[usize], calls: &[(usize, usize)]) -> Vec<u32> {
     let mut columns = vec![0; plan.shape.traits.len()];
     for &node in nodes {
         if calls.iter().all(|call| call.1 != node) {
-            visit(node, calls, &mut Vec::new(), &mut columns);
+            assign_columns(node, calls, &mut Vec::new(), &mut columns);
         }
     }
     // A cycle can leave a column empty.
@@ -387,23 +403,23 @@ fn process_groups(
     is_wanted: bool,
     free: usize,
 ) -> Vec<Range<u32>> {
-    let shape = &plan.shape.topology.nodes[node];
-    let members = shape.member_processes();
+    let node_info = &plan.shape.topology.nodes[node];
+    let members = node_info.member_processes();
     let replicas: Vec<_> = members
         .clone()
-        .filter(|process| history.exists(*process))
+        .filter(|process| history.ever_exists(*process))
         .collect();
     let is_hit = |fault: &netsplit_engine::plan::PlannedFault| {
-        let hit = fault
+        let faulted_members = fault
             .processes
             .iter()
             .filter(|process| members.contains(process));
         fault.does_something()
             && fault.from < fault.to
-            && (1..replicas.len()).contains(&hit.count())
+            && (1..replicas.len()).contains(&faulted_members.count())
     };
     let is_cut = partition.is_some_and(|conditions| {
-        let sides = sides(plan, conditions);
+        let sides = process_partition_sides(plan, conditions);
         plan.shape.peer_routes[node].is_some()
             && replicas.iter().any(|process| sides[*process as usize] > 0)
     });
@@ -413,7 +429,7 @@ fn process_groups(
             .any(|state| state.status != history.process_states[*process as usize][0].status)
     });
     let should_split = is_wanted || is_cut || has_status_change || plan.faults.iter().any(is_hit);
-    let has_coordinators = shape.endpoints().start > 0;
+    let has_coordinators = node_info.endpoints().start > 0;
     if should_split && !has_coordinators && (1..=free + 1).contains(&replicas.len()) {
         return replicas
             .into_iter()
@@ -421,7 +437,7 @@ fn process_groups(
             .collect();
     }
     let processes = if has_coordinators {
-        shape.processes()
+        node_info.processes()
     } else {
         members
     };

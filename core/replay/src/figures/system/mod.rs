@@ -29,18 +29,18 @@ use super::drawing::Drawing;
 use super::history::History;
 use super::queue::attempts::Attempts;
 use super::queue::cache::CacheIndex;
-use super::queue::gate::Gates;
+use super::queue::gate::GateHistory;
 use super::request::journey::Outage;
-use super::{Body, Family, Source, Subject};
+use super::{Body, FigureFamily, Source, Subject};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::episode::Episode;
 use bulkheads::Bulkheads;
 use graph::Graph;
-use requests::Requests;
+use requests::RequestIndex;
 use script::Leg;
 
-pub(super) const FAMILY: Family = Family {
-    word: "system",
+pub(super) const FAMILY: FigureFamily = FigureFamily {
+    id_prefix: "system",
     subjects: |plan| {
         let subject = Subject {
             name: "requests".to_owned(),
@@ -52,35 +52,35 @@ pub(super) const FAMILY: Family = Family {
             .into_iter()
             .collect()
     },
-    prepare: |plan, recording, _| Box::new(System::new(plan, recording, None, &[])),
+    build_source: |plan, recording, _| Box::new(SystemSource::new(plan, recording, None, &[])),
 };
 
 /// If there are more circuit breakers than this, only the breakers that open during the run are drawn.
 const MAX_IDLE_BREAKERS: usize = 2;
 
 #[derive(Debug)]
-pub(super) struct System {
+pub(super) struct SystemSource {
     pub attempts: Attempts,
-    pub gates: Gates,
+    pub gates: GateHistory,
     pub caches: Vec<CacheIndex>,
     pub history: History,
     pub graph: Graph,
-    requests: Requests,
+    requests: RequestIndex,
     legs: Vec<Leg>,
     /// The time and target of each request sent to a process that no longer existed, in time order.
-    misdirected: Vec<(Instant, u32)>,
+    misdirected_requests: Vec<(Instant, u32)>,
     /// By process: its outages; indexed once a process is down.
     outages: OnceLock<Vec<Vec<Outage>>>,
     bulkheads: Option<Bulkheads>,
     /// By node: the most busy threads and the longest queue of any replica.
-    peaks: Vec<(u32, u32)>,
+    peak_loads: Vec<(u32, u32)>,
     /// By node: true if it ever refuses a connection.
     limits_connections: Vec<bool>,
     /// By route: true if its gate is shown.
     pub gated: Vec<bool>,
 }
 
-impl System {
+impl SystemSource {
     /// With a `subject`, the figure has only that node, its callers up to the clients, its callees and `extra`.
     pub(super) fn new(
         plan: &Plan,
@@ -120,30 +120,30 @@ impl System {
                 _ => {}
             }
         }
-        let breakers = (0..recording.routes.len())
+        let breaker_count = (0..recording.routes.len())
             .filter(|route| plan.has_breaker(*route))
             .count();
         let is_gated = |route: usize| {
             graph::is_gated(recording, route)
                 || plan.settings[0].routes[route].has_pool
-                || breakers <= MAX_IDLE_BREAKERS && plan.has_breaker(route)
+                || breaker_count <= MAX_IDLE_BREAKERS && plan.has_breaker(route)
         };
         let mut system = Self {
-            requests: Requests::of(plan, recording, &attempts, &nodes),
-            gates: Gates::new(recording),
+            requests: RequestIndex::of(plan, recording, &attempts, &nodes),
+            gates: GateHistory::new(recording),
             gated: (0..recording.routes.len()).map(is_gated).collect(),
             legs: Vec::new(),
-            misdirected,
+            misdirected_requests: misdirected,
             outages: OnceLock::new(),
             bulkheads: Bulkheads::of((plan, recording), &graph, &attempts),
             attempts,
             caches,
             history,
             graph,
-            peaks,
+            peak_loads: peaks,
             limits_connections,
         };
-        system.legs = system.follow(
+        system.legs = system.request_legs(
             (plan, recording),
             &system.requests.followed,
             playback_second(plan),
@@ -152,7 +152,7 @@ impl System {
     }
 
     /// The card of a process.
-    pub(super) fn card<'a>(
+    pub(super) fn card_mut<'a>(
         &self,
         drawing: &'a mut Drawing,
         process: u32,
@@ -164,13 +164,16 @@ impl System {
 
     pub(super) fn drawing(&self, moment: &Cursor<'_>) -> Drawing {
         let (mut drawing, mut symptoms) = (Drawing::default(), Vec::new());
-        for (index, side) in (0..).zip(self.graph.sides(moment.plan, moment.conditions)) {
-            let card = cards::card(self, moment, index, &mut symptoms);
+        for (index, side) in (0..).zip(
+            self.graph
+                .vertex_partition_sides(moment.plan, moment.conditions),
+        ) {
+            let card = cards::build_card(self, moment, index, &mut symptoms);
             drawing.cards.push(super::drawing::Card { side, ..card });
         }
         self.add_wires(moment, &mut drawing, &mut symptoms);
         self.add_requests(moment, &mut drawing);
-        self.call_out(moment, &mut drawing, symptoms);
+        self.set_callout(moment, &mut drawing, symptoms);
         if let Some(bulkheads) = &self.bulkheads {
             bulkheads.color_names(&mut drawing);
         }
@@ -178,7 +181,7 @@ impl System {
     }
 }
 
-impl Source for System {
+impl Source for SystemSource {
     fn at(&self, _: &Cursor<'_>) -> (Body, String) {
         (Body::System, String::new())
     }

@@ -6,7 +6,7 @@ use netsplit_engine::vocabulary::{Outcome, Status};
 use netsplit_scenario::internal::cause::words::tag;
 use netsplit_scenario::internal::cause::{Delay, Mechanism};
 
-use super::script::Script;
+use super::script::AnimationScript;
 use crate::figures::drawing::{Label, Style};
 use crate::figures::queue::attempts::Attempt;
 use crate::figures::replicas::VersionRead;
@@ -23,16 +23,21 @@ pub(super) enum Reason {
     Passed,
 }
 
-pub(super) fn of(script: &Script<'_>, index: usize, attempt: &Attempt) -> Reason {
+pub(super) fn for_attempt(script: &AnimationScript<'_>, index: usize, attempt: &Attempt) -> Reason {
     let (shape, recording) = (&script.plan.shape, script.recording);
     let callee = shape.topology.links[attempt.link as usize].to;
     let node = usize::from(shape.processes[callee as usize].node);
-    let label = |mechanism| Style::Bad.says(tag(mechanism));
+    let label = |mechanism| Style::Bad.label(tag(mechanism));
     if attempt.succeeded == Some(true) || attempt.left == Instant::NEVER {
         return Reason::Passed;
     }
     let is_immediate = attempt.left == attempt.arrived;
-    match script.system.history.life(callee, attempt.left).status {
+    match script
+        .system
+        .history
+        .process_state_at(callee, attempt.left)
+        .status
+    {
         Status::Up | Status::Paused | Status::Terminating => {}
         _ if is_immediate => return Reason::NotAdmitted(label(Mechanism::Down)),
         _ => return Reason::Inside(label(Mechanism::Crashed)),
@@ -57,41 +62,46 @@ pub(super) fn of(script: &Script<'_>, index: usize, attempt: &Attempt) -> Reason
             Reason::NotAdmitted(label(Mechanism::Failed(Outcome::Rejected)))
         }
         Some(Outcome::Rejected) => Reason::Inside(label(Mechanism::Shed)),
-        Some(Outcome::Miss) => Reason::Inside(Style::Waiting.says("miss")),
+        Some(Outcome::Miss) => Reason::Inside(Style::Waiting.label("miss")),
         outcome => Reason::Inside(label(outcome.map_or(Mechanism::Unknown, Mechanism::Failed))),
     }
 }
 
 /// The label of a successful response, which may carry stale data.
-pub(super) fn success(script: &Script<'_>, attempt: &Attempt) -> Label {
+pub(super) fn success_label(script: &AnimationScript<'_>, attempt: &Attempt) -> Label {
     let read = script.system.requests.read_of(attempt.request);
-    at_client(
+    client_outcome_label(
         Outcome::Success,
         read.filter(|read| (attempt.sent..=attempt.ended).contains(&read.at)),
     )
 }
 
 /// The end of a request as its client sees it.
-pub(super) fn at_client(outcome: Outcome, read: Option<&VersionRead>) -> Label {
+pub(super) fn client_outcome_label(outcome: Outcome, read: Option<&VersionRead>) -> Label {
     match (outcome, read) {
-        (Outcome::Success, Some(read)) if read.is_stale => Style::Bad.says("stale read"),
-        (Outcome::Success, _) => Style::Good.says(""),
-        (Outcome::Fallback | Outcome::Declined, _) => Style::Good.says(outcome.word()),
+        (Outcome::Success, Some(read)) if read.is_stale => Style::Bad.label("stale read"),
+        (Outcome::Success, _) => Style::Good.label(""),
+        (Outcome::Fallback | Outcome::Declined, _) => Style::Good.label(outcome.word()),
         (Outcome::Timeout | Outcome::GatewayTimeout, _) => {
-            Style::Waiting.says(tag(Mechanism::Failed(outcome)))
+            Style::Waiting.label(tag(Mechanism::Failed(outcome)))
         }
-        _ => Style::Bad.says(""),
+        _ => Style::Bad.label(""),
     }
 }
 
 /// True if a message on a stream arrived late because a packet was lost.
-pub(super) fn is_lost(script: &Script<'_>, link: u32, sent: Instant, arrived: Instant) -> bool {
+pub(super) fn is_delayed_by_loss(
+    script: &AnimationScript<'_>,
+    link: u32,
+    sent: Instant,
+    arrived: Instant,
+) -> bool {
     arrived != Instant::NEVER
         && is_retransmitted(script.plan, script.recording, link, sent, arrived)
 }
 
 /// Why a packet of an attempt was lost.
-pub(super) fn loss(script: &Script<'_>, attempt: &Attempt) -> &'static str {
+pub(super) fn loss_reason(script: &AnimationScript<'_>, attempt: &Attempt) -> &'static str {
     let faults = &script.plan.faults;
     let is_active = |fault: usize| (faults[fault].from..faults[fault].to).contains(&attempt.sent);
     let conditions = script
@@ -105,11 +115,11 @@ pub(super) fn loss(script: &Script<'_>, attempt: &Attempt) -> &'static str {
 }
 
 /// How much longer than usual an attempt takes to cross its wire on screen: up to 2.5 times, at a latency of 200 ms.
-pub(super) fn distance(script: &Script<'_>, attempt: &Attempt) -> f64 {
-    let latency = super::wires::latency(script.plan, attempt.link, attempt.sent);
-    let travel = (attempt.arrived - attempt.sent).as_secs();
+pub(super) fn travel_time_factor(script: &AnimationScript<'_>, attempt: &Attempt) -> f64 {
+    let latency = super::wires::base_latency(script.plan, attempt.link, attempt.sent);
+    let travel_seconds = (attempt.arrived - attempt.sent).as_secs();
     1.0 + 1.5
-        * (travel.min(latency * 4.0).max(latency) / 0.2)
+        * (travel_seconds.min(latency * 4.0).max(latency) / 0.2)
             .min(1.0)
             .sqrt()
 }

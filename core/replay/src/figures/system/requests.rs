@@ -36,8 +36,8 @@ const OUTCOME_COUNT: usize = 7;
 /// A request is overdue after this many times the usual latency.
 const OVERDUE_FACTOR: f64 = 10.0;
 
-/// The most common harm to the requests of a [`Tally`].
-pub(super) struct Trouble {
+/// The most common harm to the requests of a [`OutcomeTally`].
+pub(super) struct DominantHarm {
     pub harm: Harm,
     pub percent: u32,
     /// A predicate, such as `time out`.
@@ -46,10 +46,10 @@ pub(super) struct Trouble {
 
 /// The requests that ended in a time range, and those that are overdue at its end.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Tally {
+pub(super) struct OutcomeTally {
     counts: [u32; OUTCOME_COUNT],
     /// The total latency of the successful requests, in seconds.
-    latency: f64,
+    total_latency: f64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -61,21 +61,21 @@ struct Completion {
 }
 
 #[derive(Debug)]
-pub(super) struct Requests {
-    tick: Span,
+pub(super) struct RequestIndex {
+    bin_width: Span,
     /// The completed requests, indexed by client and time bin.
     completions: Vec<Vec<Vec<Completion>>>,
     /// The client of each overdue request, and the time range during which the request is overdue.
-    overdue: Vec<(usize, Instant, Instant)>,
+    overdue_ranges: Vec<(usize, Instant, Instant)>,
     /// By request: true if it can be followed.
-    traced: Vec<bool>,
+    is_traced: Vec<bool>,
     /// The reads of replicated stores, in the order of their requests.
     pub reads: Vec<VersionRead>,
     /// The sampled requests to animate, in arrival order.
     pub followed: Vec<u32>,
 }
 
-impl Requests {
+impl RequestIndex {
     pub(super) fn of(
         plan: &Plan,
         recording: &Recording,
@@ -91,12 +91,12 @@ impl Requests {
             }
         }
         let mut requests = Self {
-            tick: Span(plan.duration.0 / TIME_BINS as u64 + 1),
-            traced: vec![false; operations.len()],
+            bin_width: Span(plan.duration.0 / TIME_BINS as u64 + 1),
+            is_traced: vec![false; operations.len()],
             completions: vec![Vec::new(); plan.shape.traits.len()],
             reads: versions_read(plan, recording),
             followed: Vec::new(),
-            overdue: Vec::new(),
+            overdue_ranges: Vec::new(),
         };
         for client in clients {
             requests.completions[*client] = vec![Vec::new(); TIME_BINS];
@@ -112,7 +112,7 @@ impl Requests {
                 client_outcome(request, attempt_counts[index], is_stale[index]),
             );
             if let Some(tick) = requests.completions[client]
-                .get_mut((request.completed.0 / requests.tick.0) as usize)
+                .get_mut((request.completed.0 / requests.bin_width.0) as usize)
             {
                 let latency = f32::from(request.is_success())
                     * request.latency_until(recording.end).as_secs() as f32;
@@ -126,7 +126,7 @@ impl Requests {
                 && !requests.completions[client].is_empty()
                 && recording.sampled == 0
             {
-                requests.traced[index] = true;
+                requests.is_traced[index] = true;
                 candidates.push((
                     index as u32,
                     request.arrived,
@@ -134,45 +134,47 @@ impl Requests {
                 ));
             }
         }
-        requests.followed = sample(
+        requests.followed = stratified_sample(
             &candidates,
             requests.completions.len() * OUTCOME_COUNT,
             playback_second(plan),
         );
-        requests.find_overdue(plan, recording);
+        requests.record_overdue(plan, recording);
         requests
     }
 
     /// Records the overdue requests. Otherwise a client would look healthy while all its requests hang.
-    fn find_overdue(&mut self, plan: &Plan, recording: &Recording) {
-        let limit = |client| {
-            let usual_latency = self.first_latency(client).unwrap_or(0.0);
+    fn record_overdue(&mut self, plan: &Plan, recording: &Recording) {
+        let overdue_threshold = |client| {
+            let usual_latency = self.initial_mean_latency(client).unwrap_or(0.0);
             Span::from_secs(usual_latency * OVERDUE_FACTOR).max(playback_second(plan).scaled(0.1))
         };
-        let limits: Vec<_> = (0..self.completions.len()).map(limit).collect();
+        let overdue_thresholds: Vec<_> =
+            (0..self.completions.len()).map(overdue_threshold).collect();
         for request in &recording.operations {
             let client = usize::from(request.client);
-            let overdue_at = request.arrived + limits[client];
+            let overdue_at = request.arrived + overdue_thresholds[client];
             if overdue_at < request.completed {
-                self.overdue.push((client, overdue_at, request.completed));
+                self.overdue_ranges
+                    .push((client, overdue_at, request.completed));
             }
         }
     }
 
     /// The mean latency of a client's first requests, in seconds.
-    pub(super) fn first_latency(&self, client: usize) -> Option<f64> {
-        self.ended(
+    pub(super) fn initial_mean_latency(&self, client: usize) -> Option<f64> {
+        self.tally_in_range(
             client,
             (
-                Instant::ZERO + self.tick * 5,
-                Instant::ZERO + self.tick * 10,
+                Instant::ZERO + self.bin_width * 5,
+                Instant::ZERO + self.bin_width * 10,
             ),
         )
-        .latency()
+        .mean_latency()
     }
 
     pub(super) fn is_traced(&self, request: u32) -> bool {
-        self.traced[request as usize]
+        self.is_traced[request as usize]
     }
 
     pub(super) fn read_of(&self, request: u32) -> Option<&VersionRead> {
@@ -182,12 +184,17 @@ impl Requests {
         self.reads.get(position.ok()?)
     }
 
-    /// Like [`Self::ended`], but only the later half of the range counts if most outcomes have changed by then.
-    pub(super) fn latest(&self, client: usize, (from, to): (Instant, Instant)) -> Tally {
-        let [whole, half] =
-            [from, from + (to - from).scaled(0.5)].map(|start| self.ended(client, (start, to)));
-        let percent = |tally: Tally| tally.trouble().map_or(0, |trouble| trouble.percent);
-        if half.total() >= 5 && percent(whole).abs_diff(percent(half)) > 50 {
+    /// Like [`Self::tally_in_range`], but only the later half of the range counts if most outcomes have changed by then.
+    pub(super) fn recent_tally(
+        &self,
+        client: usize,
+        (from, to): (Instant, Instant),
+    ) -> OutcomeTally {
+        let [whole, half] = [from, from + (to - from).scaled(0.5)]
+            .map(|start| self.tally_in_range(client, (start, to)));
+        let percent =
+            |tally: OutcomeTally| tally.dominant_harm().map_or(0, |trouble| trouble.percent);
+        if half.ended_count() >= 5 && percent(whole).abs_diff(percent(half)) > 50 {
             half
         } else {
             whole
@@ -195,24 +202,26 @@ impl Requests {
     }
 
     /// The requests of a client that ended in a time range.
-    fn ended(&self, client: usize, (from, to): (Instant, Instant)) -> Tally {
-        let [first, last] = [from, to].map(|at| (at.0 / self.tick.0) as usize);
-        let nearby = self.completions[client]
+    fn tally_in_range(&self, client: usize, (from, to): (Instant, Instant)) -> OutcomeTally {
+        let [first, last] = [from, to].map(|at| (at.0 / self.bin_width.0) as usize);
+        let nearby_completions = self.completions[client]
             .iter()
             .take(last + 1)
             .skip(first)
             .flatten();
-        let mut sum = Tally::default();
-        for completion in nearby.filter(|completion| (from..=to).contains(&completion.at)) {
-            sum.counts[completion.client_outcome as usize] += 1;
-            sum.latency += f64::from(completion.latency);
+        let mut tally = OutcomeTally::default();
+        for completion in
+            nearby_completions.filter(|completion| (from..=to).contains(&completion.at))
+        {
+            tally.counts[completion.client_outcome as usize] += 1;
+            tally.total_latency += f64::from(completion.latency);
         }
         let overdue = self
-            .overdue
+            .overdue_ranges
             .iter()
             .filter(|&&(sender, due, ended)| sender == client && (due..ended).contains(&to));
-        sum.counts[ClientOutcome::Open as usize] = overdue.count() as u32;
-        sum
+        tally.counts[ClientOutcome::Open as usize] = overdue.count() as u32;
+        tally
     }
 }
 
@@ -230,7 +239,11 @@ fn client_outcome(request: &ClientRequest, attempts: u16, is_stale: bool) -> Cli
 
 /// Samples requests at a rate that follows the load, stratified by client and outcome. The class that is furthest
 /// below its share goes next.
-fn sample(candidates: &[(u32, Instant, usize)], classes: usize, playback_second: Span) -> Vec<u32> {
+fn stratified_sample(
+    candidates: &[(u32, Instant, usize)],
+    classes: usize,
+    playback_second: Span,
+) -> Vec<u32> {
     let (mut credits, mut followed) = (vec![0.0; classes], Vec::new());
     let weight = SAMPLE_SIZE / candidates.len() as f64;
     // The requests since the last pick, by class and in total.
@@ -260,7 +273,7 @@ fn sample(candidates: &[(u32, Instant, usize)], classes: usize, playback_second:
     followed
 }
 
-impl Tally {
+impl OutcomeTally {
     pub(super) fn count(&self, client_outcome: ClientOutcome) -> u32 {
         self.counts[client_outcome as usize]
     }
@@ -269,23 +282,25 @@ impl Tally {
         for (sum, count) in self.counts.iter_mut().zip(other.counts) {
             *sum += count;
         }
-        self.latency += other.latency;
+        self.total_latency += other.total_latency;
     }
 
     /// The number of requests that have ended.
-    pub(super) fn total(&self) -> u32 {
+    pub(super) fn ended_count(&self) -> u32 {
         self.counts[..ClientOutcome::Open as usize].iter().sum()
     }
 
     /// The number of overdue requests, if the ended ones alone would mislead.
-    pub(super) fn overdue(&self) -> Option<u32> {
-        let looks_healthy = self.trouble().is_none_or(|trouble| trouble.percent < 10);
+    pub(super) fn notable_overdue_count(&self) -> Option<u32> {
+        let looks_healthy = self
+            .dominant_harm()
+            .is_none_or(|trouble| trouble.percent < 10);
         Some(self.count(ClientOutcome::Open))
-            .filter(|count| looks_healthy && count * 8 > self.total())
+            .filter(|count| looks_healthy && count * 8 > self.ended_count())
     }
 
     /// Eight outcomes in representative proportions. Failures are spread out, so every prefix is also representative.
-    pub(super) fn outcomes(&self) -> Vec<Label> {
+    pub(super) fn representative_outcomes(&self) -> Vec<Label> {
         const STYLES: [Style; OUTCOME_COUNT] = [
             Style::Good,
             Style::Good,
@@ -296,9 +311,9 @@ impl Tally {
             Style::Waiting,
         ];
         let mut counts = self.counts;
-        counts[ClientOutcome::Open as usize] = self.overdue().unwrap_or(0);
+        counts[ClientOutcome::Open as usize] = self.notable_overdue_count().unwrap_or(0);
         let (total, mut deficit) = (i64::from(counts.iter().sum::<u32>()), [0; OUTCOME_COUNT]);
-        let next = |_| {
+        let next_outcome = |_| {
             for (deficit, count) in deficit.iter_mut().zip(counts) {
                 *deficit += i64::from(count);
             }
@@ -306,19 +321,20 @@ impl Tally {
                 .max_by_key(|client_outcome| deficit[*client_outcome])
                 .unwrap_or(0);
             deficit[client_outcome] -= total;
-            STYLES[client_outcome].says("")
+            STYLES[client_outcome].label("")
         };
-        (0..total.min(8)).map(next).collect()
+        (0..total.min(8)).map(next_outcome).collect()
     }
 
     /// The mean latency of the successful requests, in seconds.
-    pub(super) fn latency(&self) -> Option<f64> {
-        let count =
-            self.total() - self.count(ClientOutcome::Failed) - self.count(ClientOutcome::TimedOut);
-        (count > 0).then(|| self.latency / f64::from(count))
+    pub(super) fn mean_latency(&self) -> Option<f64> {
+        let count = self.ended_count()
+            - self.count(ClientOutcome::Failed)
+            - self.count(ClientOutcome::TimedOut);
+        (count > 0).then(|| self.total_latency / f64::from(count))
     }
 
-    pub(super) fn trouble(&self) -> Option<Trouble> {
+    pub(super) fn dominant_harm(&self) -> Option<DominantHarm> {
         let [failed, timed_out, stale, degraded] = [
             ClientOutcome::Failed,
             ClientOutcome::TimedOut,
@@ -328,19 +344,19 @@ impl Tally {
         .map(|client_outcome| self.count(client_outcome));
         let (harm, count, label) = match (failed, timed_out) {
             _ if stale > failed + timed_out => {
-                (Harm::StaleReads, stale, Style::Bad.says("read stale data"))
+                (Harm::StaleReads, stale, Style::Bad.label("read stale data"))
             }
             (0, 0) if degraded > 0 => (
                 Harm::Fallbacks,
                 degraded,
-                Style::Waiting.says("get a fallback"),
+                Style::Waiting.label("get a fallback"),
             ),
             (0, 0) => return None,
-            (0, _) => (Harm::Failures, timed_out, Style::Waiting.says("time out")),
-            _ => (Harm::Failures, failed + timed_out, Style::Bad.says("fail")),
+            (0, _) => (Harm::Failures, timed_out, Style::Waiting.label("time out")),
+            _ => (Harm::Failures, failed + timed_out, Style::Bad.label("fail")),
         };
-        let percent = (u64::from(count) * 100 / u64::from(self.total())).max(1);
-        Some(Trouble {
+        let percent = (u64::from(count) * 100 / u64::from(self.ended_count())).max(1);
+        Some(DominantHarm {
             harm,
             percent: percent as u32,
             label,

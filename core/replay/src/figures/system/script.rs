@@ -11,7 +11,7 @@ use netsplit_engine::vocabulary::Status;
 use netsplit_scenario::internal::cause::words::tag;
 use netsplit_scenario::internal::cause::{Delay, Mechanism};
 
-use super::System;
+use super::SystemSource;
 use super::reason::{self, Reason};
 use crate::figures::drawing::Stop::{Entrance, Exit, Middle, QueueHead, QueueTail};
 use crate::figures::drawing::{Label, Stop, Style, Token};
@@ -24,7 +24,7 @@ const HOP_SECONDS: f64 = 0.45;
 const STEP_SECONDS: f64 = 0.13;
 
 /// The minimum time for which a reason or an expiring timeout is shown, in playback seconds.
-const READ_SECONDS: f64 = 0.8;
+const MIN_DISPLAY_SECONDS: f64 = 0.8;
 
 /// The maximum number of calls that are animated per handler.
 const MAX_CALLS: usize = 4;
@@ -45,24 +45,24 @@ pub(super) struct Leg {
     pub is_rejection: bool,
     pub token: Token,
     /// The start and expiry of the attempt's timeout.
-    timeout: Option<(f64, f64)>,
+    timeout_range: Option<(f64, f64)>,
 }
 
 impl Leg {
     /// True once the attempt's timeout has been shown for long enough.
     pub(super) fn is_abandoned(&self, now: f64, playback_second: f64) -> bool {
-        self.timeout
-            .is_some_and(|(_, end)| now >= end + READ_SECONDS * playback_second)
+        self.timeout_range
+            .is_some_and(|(_, end)| now >= end + MIN_DISPLAY_SECONDS * playback_second)
     }
 
-    pub(super) fn token(&self, now: f64, playback_second: f64) -> Token {
+    pub(super) fn token_at(&self, now: f64, playback_second: f64) -> Token {
         let mut token = self.token.clone();
         token.progress = (now - self.from) / (self.to - self.from);
-        match self.timeout {
+        match self.timeout_range {
             _ if self.is_abandoned(now, playback_second) => {
-                token.label = Style::Idle.says("abandoned");
+                token.label = Style::Idle.label("abandoned");
             }
-            Some((_, end)) if now >= end => token.label = Style::Idle.says("timed out"),
+            Some((_, end)) if now >= end => token.label = Style::Idle.label("timed out"),
             Some((start, end)) => token.timer = Some((end - now) / (end - start)),
             None => {}
         }
@@ -70,8 +70,8 @@ impl Leg {
     }
 }
 
-pub(super) struct Script<'a> {
-    pub system: &'a System,
+pub(super) struct AnimationScript<'a> {
+    pub system: &'a SystemSource,
     pub plan: &'a Plan,
     pub recording: &'a Recording,
     /// The attempts of the request, each with its index.
@@ -79,43 +79,43 @@ pub(super) struct Script<'a> {
     playback_second: Span,
     legs: Vec<Leg>,
     /// The simulated time and the animation time at the end of each leg so far.
-    clock: Vec<(Instant, f64)>,
+    leg_end_times: Vec<(Instant, f64)>,
     /// The token's current style and position.
     token: Token,
     /// When the timeout of the current attempt runs out, if it does.
-    expires: Instant,
+    timeout_at: Instant,
     /// The offset of animation time from simulated time at the stop that decides the outcome, and whether that stop is final.
     time_offset: (f64, bool),
 }
 
 /// The animation moves of a request.
-pub(super) fn of(
-    system: &System,
+pub(super) fn request_legs(
+    system: &SystemSource,
     (plan, recording): (&Plan, &Recording),
     (request, playback_second): (u32, Span),
     attempts: &[(usize, Attempt)],
 ) -> Vec<Leg> {
     let operation = &recording.operations[request as usize];
     let client = plan.shape.topology.nodes[usize::from(operation.client)].first;
-    let mut script = Script {
+    let mut script = AnimationScript {
         system,
         plan,
         recording,
         attempts,
         playback_second,
         legs: Vec::new(),
-        clock: vec![(operation.arrived, operation.arrived.as_secs())],
+        leg_end_times: vec![(operation.arrived, operation.arrived.as_secs())],
         token: Token {
             serial: request,
             attempt: 1,
             ..Token::default()
         },
-        expires: NEVER,
+        timeout_at: NEVER,
         time_offset: (0.0, false),
     };
     let vertex = system.graph.vertex_of(client).unwrap_or_default();
     script.token.label.style = Style::Active;
-    let last_outcome = script.calls(None, vertex, operation.completed);
+    let last_outcome = script.animate_calls(None, vertex, operation.completed);
     if let Some(outcome) = operation.outcome {
         let is_refused =
             outcome.is_failure() && last_outcome.is_none_or(|style| style == Style::Good);
@@ -127,9 +127,10 @@ pub(super) fn of(
                 operation.completed,
             );
         }
-        script.token.label = reason::at_client(outcome, system.requests.read_of(request));
-        script.enter(vertex);
-        script.leg(
+        script.token.label =
+            reason::client_outcome_label(outcome, system.requests.read_of(request));
+        script.place_in_card(vertex);
+        script.add_leg(
             [Exit, Exit],
             operation.completed,
             if script.token.label.text.is_empty() {
@@ -142,28 +143,28 @@ pub(super) fn of(
     for leg in &mut script.legs {
         let time_offset = script.time_offset.0;
         (leg.from, leg.to) = (leg.from - time_offset, leg.to - time_offset);
-        leg.timeout = leg
-            .timeout
+        leg.timeout_range = leg
+            .timeout_range
             .map(|(start, end)| (start - time_offset, end - time_offset));
     }
     script.add_callees();
     script.legs
 }
 
-impl Script<'_> {
+impl AnimationScript<'_> {
     /// Tells each move within a card which call it leads to or returns from.
     fn add_callees(&mut self) {
         for index in 0..self.legs.len() {
             let (earlier, later) = self.legs.split_at(index);
             let token = &later[0].token;
-            let callee = |leg: &Leg| {
+            let callee_of = |leg: &Leg| {
                 let is_call = leg.token.is_on_wire && leg.token.serial == token.serial;
                 let edge = is_call.then(|| &self.system.graph.edges[leg.token.place as usize])?;
-                (!token.is_on_wire && edge.path[0] == token.place).then(|| edge.callee())
+                (!token.is_on_wire && edge.path[0] == token.place).then(|| edge.callee_card())
             };
             let (last, next) = (
-                earlier.iter().rev().find_map(callee),
-                later.iter().find_map(callee),
+                earlier.iter().rev().find_map(callee_of),
+                later.iter().find_map(callee_of),
             );
             let callee = if token.way[1] == Entrance {
                 last.or(next)
@@ -175,32 +176,33 @@ impl Script<'_> {
     }
 
     fn now(&self) -> (Instant, f64) {
-        self.clock[self.clock.len() - 1]
+        self.leg_end_times[self.leg_end_times.len() - 1]
     }
 
-    fn enter(&mut self, vertex: u32) {
+    fn place_in_card(&mut self, vertex: u32) {
         (self.token.is_on_wire, self.token.place) = (false, vertex);
     }
 
-    fn travel(&mut self, edge: u32) {
+    fn place_on_wire(&mut self, edge: u32) {
         (self.token.is_on_wire, self.token.place) = (true, edge);
     }
 
     /// Moves the token until the simulated time `until`, but for at least `min_seconds` of playback.
-    fn leg(&mut self, way: [Stop; 2], until: Instant, min_seconds: f64) {
+    fn add_leg(&mut self, way: [Stop; 2], until: Instant, min_seconds: f64) {
         let (real, from) = self.now();
         let (until, playback_second) = (
             until.min(self.recording.end).max(real),
             self.playback_second.as_secs(),
         );
-        let length = (until - real).as_secs();
+        let simulated_seconds = (until - real).as_secs();
         let mut min_duration = min_seconds * playback_second;
-        if real < self.expires && self.expires <= until {
-            let part = (self.expires - real).as_secs() / length;
-            min_duration = min_duration.max((READ_SECONDS / part).min(2.5) * playback_second);
+        if real < self.timeout_at && self.timeout_at <= until {
+            let expiry_fraction = (self.timeout_at - real).as_secs() / simulated_seconds;
+            min_duration = min_duration
+                .max((MIN_DISPLAY_SECONDS / expiry_fraction).min(2.5) * playback_second);
         }
-        let to = from + length.max(min_duration);
-        self.clock.push((until, to));
+        let to = from + simulated_seconds.max(min_duration);
+        self.leg_end_times.push((until, to));
         let (token, timeout) = (
             Token {
                 way,
@@ -214,43 +216,48 @@ impl Script<'_> {
             real: (real, until),
             is_rejection: false,
             token,
-            timeout,
+            timeout_range: timeout,
         });
     }
 
     /// Converts a simulated time to animation time, using the legs from `first` on.
     fn animation_time(&self, first: usize, at: Instant) -> f64 {
-        let clock = &self.clock[first..];
+        let clock = &self.leg_end_times[first..];
         let next = clock.partition_point(|(real, _)| *real < at);
         let (real, shown) = clock[next.saturating_sub(1)];
         clock
             .get(next)
             .map_or(shown + (at - real).as_secs(), |end| {
-                shown + (end.1 - shown) * crate::figures::consensus::fraction(real, end.0, at)
+                shown + (end.1 - shown) * crate::figures::consensus::time_fraction(real, end.0, at)
             })
     }
 
     /// Animates the most informative calls that a handler awaited. Returns the style of the last outcome, if any.
-    fn calls(&mut self, parent: Option<usize>, vertex: u32, until: Instant) -> Option<Style> {
+    fn animate_calls(
+        &mut self,
+        parent: Option<usize>,
+        vertex: u32,
+        until: Instant,
+    ) -> Option<Style> {
         let (before, mut result) = (self.token.clone(), None);
-        for (index, attempt) in self.awaited(parent, until) {
+        for (index, attempt) in self.awaited_attempts(parent, until) {
             self.token.attempt = before.attempt.max(attempt.number.into());
             self.token.label = in_flight_label(self.token.attempt);
-            self.enter(vertex);
+            self.place_in_card(vertex);
             if result.is_none() && parent.is_some() {
-                self.leg([Middle, Exit], attempt.sent, STEP_SECONDS);
+                self.add_leg([Middle, Exit], attempt.sent, STEP_SECONDS);
             } else {
-                self.leg([Exit, Exit], attempt.sent, STEP_SECONDS);
+                self.add_leg([Exit, Exit], attempt.sent, STEP_SECONDS);
             }
-            result = Some(self.attempt(index, attempt, true));
+            result = Some(self.animate_attempt(index, attempt, true));
         }
         self.token.attempt = before.attempt;
         result
     }
 
     /// The attempts of a handler that are in the graph and do not overlap, in order. Failures, retries and long attempts are preferred.
-    fn awaited(&self, parent: Option<usize>, until: Instant) -> Vec<(usize, Attempt)> {
-        let mut children = self.children(parent);
+    fn awaited_attempts(&self, parent: Option<usize>, until: Instant) -> Vec<(usize, Attempt)> {
+        let mut children = self.child_attempts(parent);
         children.retain(|(_, attempt)| {
             attempt.sent < until && attempt.ended <= until
                 || attempt.sent == until && attempt.ended == until
@@ -293,7 +300,7 @@ impl Script<'_> {
         kept
     }
 
-    fn children(&self, parent: Option<usize>) -> Vec<(usize, Attempt)> {
+    fn child_attempts(&self, parent: Option<usize>) -> Vec<(usize, Attempt)> {
         let is_shown =
             |attempt: &Attempt| self.system.graph.edge_of[attempt.link as usize].is_some();
         let attempts = self.attempts.iter().copied();
@@ -305,36 +312,36 @@ impl Script<'_> {
     }
 
     /// Follows an attempt until its caller stops waiting, and leaves the token in the state that the caller sees.
-    fn attempt(&mut self, index: usize, attempt: Attempt, is_awaited: bool) -> Style {
+    fn animate_attempt(&mut self, index: usize, attempt: Attempt, is_awaited: bool) -> Style {
         let (edge, _) = self.system.graph.edge_of[attempt.link as usize].unwrap_or_default();
-        let (first_leg, first) = (self.legs.len(), self.clock.len() - 1);
+        let (first_leg, first) = (self.legs.len(), self.leg_end_times.len() - 1);
         let is_abandoned =
             attempt.ended < attempt.left || attempt.succeeded.is_none() && attempt.ended != NEVER;
-        let outer_expiry = self.expires;
+        let outer_expiry = self.timeout_at;
         if is_abandoned {
-            self.expires = outer_expiry.min(attempt.ended);
+            self.timeout_at = outer_expiry.min(attempt.ended);
         }
-        let hop = HOP_SECONDS * reason::distance(self, &attempt);
-        if self.travel_to_callee(&attempt, edge, hop) {
-            self.visit(index, &attempt, edge, is_abandoned);
+        let hop_seconds = HOP_SECONDS * reason::travel_time_factor(self, &attempt);
+        if self.travel_to_callee(&attempt, edge, hop_seconds) {
+            self.animate_in_callee(index, &attempt, edge, is_abandoned);
             if !is_abandoned
                 && attempt.left != NEVER
                 && (is_awaited || attempt.succeeded == Some(false))
             {
-                self.travel(edge);
-                if reason::is_lost(self, attempt.link ^ 1, attempt.left, attempt.ended) {
-                    let loss = tag(Mechanism::Spent(Delay::Retransmission));
-                    self.lose_packet([Entrance, Middle], attempt.ended, loss);
+                self.place_on_wire(edge);
+                if reason::is_delayed_by_loss(self, attempt.link ^ 1, attempt.left, attempt.ended) {
+                    let loss_label = tag(Mechanism::Spent(Delay::Retransmission));
+                    self.lose_packet([Entrance, Middle], attempt.ended, loss_label);
                 }
                 let has_label = !self.token.label.text.is_empty();
-                let min_seconds = hop * if has_label { 1.5 } else { 0.6 };
-                self.leg([Entrance, Exit], attempt.ended, min_seconds);
+                let min_seconds = hop_seconds * if has_label { 1.5 } else { 0.6 };
+                self.add_leg([Entrance, Exit], attempt.ended, min_seconds);
                 self.token.label.text.clear();
             }
         }
-        self.expires = outer_expiry;
+        self.timeout_at = outer_expiry;
         let (start, end) = (
-            self.clock[first].1,
+            self.leg_end_times[first].1,
             self.animation_time(first, attempt.ended.min(self.recording.end)),
         );
         let timeout = crate::figures::queue::attempts::settings_at(self.plan, attempt.sent).routes
@@ -352,21 +359,23 @@ impl Script<'_> {
             for leg in &mut self.legs[first_leg..] {
                 let is_in_flight = matches!(leg.token.label.style, Style::Active | Style::Repeat);
                 if (is_in_flight || is_abandoned && leg.from >= end)
-                    && leg.timeout.is_none_or(|(_, deadline)| deadline > expiry)
+                    && leg
+                        .timeout_range
+                        .is_none_or(|(_, deadline)| deadline > expiry)
                 {
-                    leg.timeout = Some((start, expiry));
+                    leg.timeout_range = Some((start, expiry));
                 }
             }
         }
         if is_abandoned {
-            self.clock.truncate(
+            self.leg_end_times.truncate(
                 first
-                    + self.clock[first..]
+                    + self.leg_end_times[first..]
                         .partition_point(|&(_, time)| time < end)
                         .max(1),
             );
-            self.clock.push((attempt.ended, end));
-            self.token.label = Style::Waiting.says(if timeout_fraction > 0.99 {
+            self.leg_end_times.push((attempt.ended, end));
+            self.token.label = Style::Waiting.label(if timeout_fraction > 0.99 {
                 "timed out"
             } else {
                 "cancelled"
@@ -377,35 +386,41 @@ impl Script<'_> {
 
     /// Animates the transit to the callee. Returns false if the attempt never arrives.
     fn travel_to_callee(&mut self, attempt: &Attempt, edge: u32, hop: f64) -> bool {
-        self.travel(edge);
+        self.place_on_wire(edge);
         let callee = self.plan.shape.topology.links[attempt.link as usize].to;
-        let is_host_down =
-            self.system.history.life(callee, attempt.sent).status == Status::HostDown;
+        let is_host_down = self
+            .system
+            .history
+            .process_state_at(callee, attempt.sent)
+            .status
+            == Status::HostDown;
         if attempt.arrived == NEVER && (is_host_down || !attempt.was_lost) {
-            self.leg([Exit, Entrance], attempt.sent, hop);
+            self.add_leg([Exit, Entrance], attempt.sent, hop);
             self.mark_decisive_stop(attempt.sent, true);
-            self.token.label = self.token.label.style.says("no response");
-            self.leg([Entrance, Entrance], attempt.ended, READ_SECONDS);
+            self.token.label = self.token.label.style.label("no response");
+            self.add_leg([Entrance, Entrance], attempt.ended, MIN_DISPLAY_SECONDS);
             return false;
         }
-        if attempt.was_lost || reason::is_lost(self, attempt.link, attempt.sent, attempt.arrived) {
+        if attempt.was_lost
+            || reason::is_delayed_by_loss(self, attempt.link, attempt.sent, attempt.arrived)
+        {
             let until = attempt.arrived.min(attempt.ended);
-            self.lose_packet([Exit, Middle], until, reason::loss(self, attempt));
+            self.lose_packet([Exit, Middle], until, reason::loss_reason(self, attempt));
         }
         if attempt.arrived == NEVER || attempt.was_lost && attempt.arrived > attempt.ended {
             return false;
         }
-        self.leg([Exit, Entrance], attempt.arrived, hop);
+        self.add_leg([Exit, Entrance], attempt.arrived, hop);
         true
     }
 
     /// Animates a lost packet, which stops in the middle of its wire.
     fn lose_packet(&mut self, way: [Stop; 2], until: Instant, why: &str) {
         let (label, now) = (self.token.label.clone(), self.now().0);
-        self.leg(way, now, HOP_SECONDS * 0.6);
+        self.add_leg(way, now, HOP_SECONDS * 0.6);
         self.mark_decisive_stop(now, true);
-        self.token.label = Style::Bad.says(why);
-        self.leg([Middle, Middle], until, READ_SECONDS);
+        self.token.label = Style::Bad.label(why);
+        self.add_leg([Middle, Middle], until, MIN_DISPLAY_SECONDS);
         self.token.label = label;
     }
 
@@ -417,28 +432,34 @@ impl Script<'_> {
     }
 
     /// Animates an attempt inside the callee, from its arrival to its response.
-    fn visit(&mut self, index: usize, attempt: &Attempt, edge: u32, is_abandoned: bool) {
+    fn animate_in_callee(
+        &mut self,
+        index: usize,
+        attempt: &Attempt,
+        edge: u32,
+        is_abandoned: bool,
+    ) {
         let path = &self.system.graph.edges[edge as usize].path;
         let vertex = path[path.len() - 1];
         let node = self.system.graph.vertices[vertex as usize].node;
         let has_waited = attempt.started != NEVER
             && attempt.started - attempt.arrived > self.playback_second.scaled(0.03)
             || attempt.started == NEVER && attempt.left > attempt.arrived;
-        let reason = reason::of(self, index, attempt);
+        let reason = reason::for_attempt(self, index, attempt);
         let has_replicas = self.plan.shape.topology.nodes[node].members() > 1;
         self.mark_decisive_stop(
             attempt.arrived,
             has_waited || has_replicas || matches!(reason, Reason::NotAdmitted(_)),
         );
-        self.enter(vertex);
+        self.place_in_card(vertex);
         if let Reason::NotAdmitted(label) = reason {
             self.token.label = label;
-            return self.leg([Entrance, Entrance], attempt.left, STEP_SECONDS);
+            return self.add_leg([Entrance, Entrance], attempt.left, STEP_SECONDS);
         }
         let mut stop = Entrance;
         if has_waited {
-            self.leg([Entrance, QueueTail], attempt.arrived, STEP_SECONDS);
-            self.leg(
+            self.add_leg([Entrance, QueueTail], attempt.arrived, STEP_SECONDS);
+            self.add_leg(
                 [QueueTail, QueueHead],
                 attempt.started.min(attempt.left),
                 0.4,
@@ -446,58 +467,65 @@ impl Script<'_> {
             stop = QueueHead;
         }
         if attempt.started != NEVER || !has_waited {
-            self.leg([stop, Middle], self.now().0, STEP_SECONDS);
+            self.add_leg([stop, Middle], self.now().0, STEP_SECONDS);
             stop = Middle;
-            if self.calls(Some(index), vertex, attempt.left).is_some() {
+            if self
+                .animate_calls(Some(index), vertex, attempt.left)
+                .is_some()
+            {
                 stop = Exit;
             }
         }
         if let Reason::Gate(route, word) = reason {
-            self.enter(vertex);
-            self.leg([stop, Exit], self.now().0, STEP_SECONDS);
+            self.place_in_card(vertex);
+            self.add_leg([stop, Exit], self.now().0, STEP_SECONDS);
             self.reject_at_gate(vertex, route, word, attempt.left);
             stop = Exit;
         }
-        self.enter(vertex);
+        self.place_in_card(vertex);
         if stop == Middle {
-            self.leg([Middle, Middle], attempt.left, 2.0 * STEP_SECONDS);
+            self.add_leg([Middle, Middle], attempt.left, 2.0 * STEP_SECONDS);
         }
-        self.background_calls(index, attempt, vertex);
-        self.enter(vertex);
+        self.animate_background_calls(index, attempt, vertex);
+        self.place_in_card(vertex);
         match reason {
             Reason::Inside(label) => self.token.label = label,
             Reason::Passed
                 if self.token.label.style == Style::Waiting && attempt.succeeded == Some(false) => {
             }
             _ if attempt.succeeded == Some(true) => {
-                self.token.label = reason::success(self, attempt);
+                self.token.label = reason::success_label(self, attempt);
             }
             _ => self.token.label.style = Style::Bad,
         }
         if !is_abandoned && attempt.left != NEVER {
-            self.leg([stop, Entrance], attempt.left, 1.2 * STEP_SECONDS);
+            self.add_leg([stop, Entrance], attempt.left, 1.2 * STEP_SECONDS);
         }
     }
 
     /// Follows the calls that a handler or a broker started and did not wait for.
-    fn background_calls(&mut self, index: usize, parent: &Attempt, vertex: u32) {
-        let mut children = self.children(Some(index));
+    fn animate_background_calls(&mut self, index: usize, parent: &Attempt, vertex: u32) {
+        let mut children = self.child_attempts(Some(index));
         children.retain(|(_, attempt)| attempt.ended > parent.left);
         children.dedup_by_key(|(_, attempt)| (attempt.route, attempt.number));
-        let (token, clock_length, expires) = (self.token.clone(), self.clock.len(), self.expires);
+        let (token, clock_length, expires) = (
+            self.token.clone(),
+            self.leg_end_times.len(),
+            self.timeout_at,
+        );
         for (child, attempt) in children.into_iter().take(MAX_CALLS) {
             self.token.attempt = attempt.number.into();
-            (self.token.label, self.expires) = (in_flight_label(self.token.attempt), NEVER);
+            (self.token.label, self.timeout_at) = (in_flight_label(self.token.attempt), NEVER);
             self.token.serial = token.serial ^ (child as u32) << 20;
-            self.enter(vertex);
+            self.place_in_card(vertex);
             if attempt.sent - self.now().0 > self.playback_second.scaled(0.1) {
-                self.leg([QueueTail, QueueHead], attempt.sent, STEP_SECONDS);
+                self.add_leg([QueueTail, QueueHead], attempt.sent, STEP_SECONDS);
             }
-            self.leg([Middle, Exit], attempt.sent, STEP_SECONDS);
-            self.attempt(child, attempt, false);
-            self.clock.truncate(clock_length);
+            self.add_leg([Middle, Exit], attempt.sent, STEP_SECONDS);
+            self.animate_attempt(child, attempt, false);
+            self.leg_end_times.truncate(clock_length);
         }
-        (self.token, self.expires) = (token, expires);
+        (self.token, self.timeout_at) = (token, expires);
     }
 
     /// Animates a call that the route's gate rejects.
@@ -508,11 +536,11 @@ impl Script<'_> {
         else {
             return;
         };
-        self.travel(edge as u32);
-        self.leg([Exit, Middle], at, HOP_SECONDS * 0.6);
+        self.place_on_wire(edge as u32);
+        self.add_leg([Exit, Middle], at, HOP_SECONDS * 0.6);
         self.mark_decisive_stop(at, true);
-        self.token.label = Style::Bad.says(word);
-        self.leg([Middle, Exit], at, READ_SECONDS);
+        self.token.label = Style::Bad.label(word);
+        self.add_leg([Middle, Exit], at, MIN_DISPLAY_SECONDS);
         if let Some(leg) = self.legs.last_mut() {
             leg.is_rejection = true;
         }
@@ -523,8 +551,8 @@ impl Script<'_> {
 /// The label of an attempt in flight.
 fn in_flight_label(attempt: u32) -> Label {
     if attempt > 1 {
-        Style::Repeat.says("retry")
+        Style::Repeat.label("retry")
     } else {
-        Style::Active.says("")
+        Style::Active.label("")
     }
 }

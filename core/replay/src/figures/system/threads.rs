@@ -8,95 +8,109 @@ use super::cards::CardBuilder;
 use crate::figures::cursor::playback_second;
 use crate::figures::drawing::{Content, Style};
 use crate::figures::queue::attempts::settings_at;
-use crate::figures::queue::source::{replica, requests};
+use crate::figures::queue::source::{fill_replica_requests, replica_state};
 use crate::figures::queue::{DEPENDENCIES, Replica};
 
 impl CardBuilder<'_> {
-    pub(super) fn threads(&mut self, process: u32) {
+    pub(super) fn add_threads(&mut self, process: u32) {
         let (moment, node, shape) = (self.moment, self.vertex.node, &self.moment.plan.shape);
         let pool = settings_at(moment.plan, moment.at).nodes[node].pool;
-        let (peak_busy, peak_queue) = self.system.peaks[node];
-        let (at, busy, queued) = self.system.history.load(process, moment);
+        let (peak_busy, peak_queue) = self.system.peak_loads[node];
+        let (at, busy, queued) = self.system.history.load_at(process, moment);
         let mut replica = Replica {
             busy,
             queued,
-            ..replica(moment, process)
+            ..replica_state(moment, process)
         };
-        let mut calls = shape.routes_of[node].clone();
-        calls.retain(|route| !shape.is_between_peers(*route));
-        calls.truncate(DEPENDENCIES);
+        let mut outbound_routes = shape.routes_of[node].clone();
+        outbound_routes.retain(|route| !shape.is_between_peers(*route));
+        outbound_routes.truncate(DEPENDENCIES);
         let attempts = &self.system.attempts;
-        let served = requests(moment, attempts, (at, process), &calls, &mut replica);
-        let limit = pool
+        let served_requests = fill_replica_requests(
+            moment,
+            attempts,
+            (at, process),
+            &outbound_routes,
+            &mut replica,
+        );
+        let thread_limit = pool
             .slots
             .filter(|slots| *slots <= 8 || peak_busy >= *slots);
-        let is_full = limit.is_some_and(|threads| busy >= threads) && queued > 0;
+        let is_full = thread_limit.is_some_and(|threads| busy >= threads) && queued > 0;
         // A brief wait for a callee is ordinary until it exhausts the pool.
         let is_slow = attempts
             .in_flight(process, at)
             .any(|call| at - call.sent > playback_second(moment.plan).scaled(0.1));
-        let blocked =
+        let blocked_threads =
             replica.blocked.iter().sum::<u32>() * u32::from(is_full || is_slow || busy > 8);
-        let runs = vec![
+        let thread_groups = vec![
             (replica.wasted, Style::Idle),
-            (blocked, Style::Waiting),
-            (busy - replica.wasted - blocked, Style::Active),
+            (blocked_threads, Style::Waiting),
+            (busy - replica.wasted - blocked_threads, Style::Active),
         ];
         let is_replicated = shape.traits[node].is_store && shape.peer_routes[node].is_some();
-        if let Some(threads) = limit {
-            self.slots(Content::Pool, threads, runs);
-            self.row.captions[1] = Style::Plain.says(counted(threads, "thread"));
-        } else if calls.is_empty() && peak_busy > 12 && !is_replicated {
+        if let Some(threads) = thread_limit {
+            self.set_slots(Content::Pool, threads, thread_groups);
+            self.row.captions[1] = Style::Plain.label(counted(threads, "thread"));
+        } else if outbound_routes.is_empty() && peak_busy > 12 && !is_replicated {
             // Without a thread limit, drawing requests that wait for a callee would only distract from that callee.
-            self.slots(Content::Work, peak_busy.max(busy), runs);
+            self.set_slots(Content::Work, peak_busy.max(busy), thread_groups);
         }
-        let is_small = limit.is_some_and(|threads| threads <= 8);
+        let is_small = thread_limit.is_some_and(|threads| threads <= 8);
         self.row.queue_scale = peak_queue.max(queued) * u32::from(peak_queue > 2 || is_small);
-        let is_long = self.queue(&replica, pool.queue);
+        let is_long = self.add_queue(&replica, pool.queue);
         if let Some(bulkheads) = self
             .system
             .bulkheads
             .as_ref()
             .filter(|bulkheads| bulkheads.node == node)
         {
-            self.compartments(bulkheads, at, &served);
+            self.add_compartments(bulkheads, at, &served_requests);
         }
-        let main_blocker = calls
+        let main_blocker = outbound_routes
             .iter()
             .zip(replica.blocked)
             .max_by_key(|&(_, waiting)| waiting);
-        let main_blocker = main_blocker
-            .filter(|&(_, waiting)| blocked > 0 && waiting * 2 > busy && (is_long || busy > 8));
+        let main_blocker = main_blocker.filter(|&(_, waiting)| {
+            blocked_threads > 0 && waiting * 2 > busy && (is_long || busy > 8)
+        });
         if let Some((route, count)) = main_blocker {
             self.note_blocked_threads(*route, count, is_long);
         } else if is_long {
-            self.note_dominant_type(if busy > 4 { &served.0 } else { &served.1 }, busy > 4);
+            self.note_dominant_type(
+                if busy > 4 {
+                    &served_requests.0
+                } else {
+                    &served_requests.1
+                },
+                busy > 4,
+            );
         } else if self.row.content == Content::Work && self.row.places > 0 && busy > 12 {
-            self.note(Style::Plain, format!("{busy} at once"));
+            self.add_note(Style::Plain, format!("{busy} at once"));
         }
     }
 
     /// Adds the queued requests, and returns true if the queue is long.
-    fn queue(&mut self, replica: &Replica, capacity: Option<u32>) -> bool {
+    fn add_queue(&mut self, replica: &Replica, capacity: Option<u32>) -> bool {
         let (queued, expired) = (replica.queued, replica.expired);
         self.row.queue = vec![(expired, Style::Idle), (queued - expired, Style::Waiting)];
         if self.row.queue_scale > 0 {
-            self.row.captions[0] = Style::Plain.says("queue");
+            self.row.captions[0] = Style::Plain.label("queue");
         }
         let is_full = queued > 0 && Some(queued) == capacity;
         let is_long = queued > 4.max(replica.busy) || is_full;
         if is_full {
-            self.note(Style::Bad, "queue full".to_owned());
+            self.add_note(Style::Bad, "queue full".to_owned());
         } else if capacity.is_some_and(|capacity| queued > 0 && queued * 10 >= capacity * 9) {
-            self.note(Style::Bad, "queue nearly full".to_owned());
+            self.add_note(Style::Bad, "queue nearly full".to_owned());
         } else if queued > 2 {
-            self.note(Style::Waiting, format!("{queued} queued"));
+            self.add_note(Style::Waiting, format!("{queued} queued"));
         }
         if replica.wasted * 2 > replica.busy && expired > 0 {
-            self.note(Style::Idle, "serves timed-out requests".to_owned());
-            self.show(Symptom::WastedWork);
+            self.add_note(Style::Idle, "serves timed-out requests".to_owned());
+            self.record_symptom(Symptom::WastedWork);
         } else if is_long {
-            self.show(Symptom::LongQueue);
+            self.record_symptom(Symptom::LongQueue);
         }
         is_long
     }
@@ -104,11 +118,12 @@ impl CardBuilder<'_> {
     /// Notes the threads that wait for a call on a route.
     fn note_blocked_threads(&mut self, route: u16, count: u32, is_stuck: bool) {
         let shape = &self.moment.plan.shape;
-        let callee = &shape.topology.nodes[usize::from(shape.routes[usize::from(route)].to)].label;
+        let callee_label =
+            &shape.topology.nodes[usize::from(shape.routes[usize::from(route)].to)].label;
         let verb = if count == 1 { "waits" } else { "wait" };
         // A compartment has its own count.
         if self.card.rows.is_empty() {
-            self.note(Style::Waiting, format!("{count} {verb} for {callee}"));
+            self.add_note(Style::Waiting, format!("{count} {verb} for {callee_label}"));
         }
         if is_stuck {
             self.symptoms.push((Symptom::Stuck, Place::Call(route)));
@@ -124,24 +139,25 @@ impl CardBuilder<'_> {
                     .get(request)
                     .is_some_and(|request_kind| request_kind.0 == kind)
             };
-            let held = served
+            let type_count = served
                 .iter()
                 .filter(|request| has_kind(**request as usize))
                 .count();
-            let step = kinds.len() / 200 + 1;
+            let sample_stride = kinds.len() / 200 + 1;
             let sampled_count = (0..kinds.len())
-                .step_by(step)
+                .step_by(sample_stride)
                 .filter(|request| has_kind(*request))
                 .count();
-            if held * 3 > served.len() * 2 && sampled_count * step * 3 < kinds.len() {
+            if type_count * 3 > served.len() * 2 && sampled_count * sample_stride * 3 < kinds.len()
+            {
                 let text = if holds_threads {
-                    format!("{name} holds {}", counted(held, "thread"))
+                    format!("{name} holds {}", counted(type_count, "thread"))
                 } else {
-                    format!("{held} from {name}")
+                    format!("{type_count} from {name}")
                 };
                 self.card.notes.insert(
                     usize::from(!holds_threads).min(self.card.notes.len()),
-                    Style::Waiting.says(text),
+                    Style::Waiting.label(text),
                 );
             }
         }

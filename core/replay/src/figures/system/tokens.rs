@@ -6,7 +6,7 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 
-use super::System;
+use super::SystemSource;
 use super::script::{self, Leg};
 use crate::figures::cursor::{Cursor, Focus, playback_second};
 use crate::figures::drawing::{Drawing, Label, Stop, Style};
@@ -15,9 +15,9 @@ use crate::figures::episode::Episode;
 /// The maximum number of requests in a paused figure, besides the run's sample and the focused request.
 const MAX_IN_FLIGHT: usize = 3;
 
-impl System {
+impl SystemSource {
     /// The animation moves of requests, which must be sorted by id. Short moves are slowed to fractions of `playback_second`.
-    pub(super) fn follow(
+    pub(super) fn request_legs(
         &self,
         run: (&Plan, &Recording),
         requests: &[u32],
@@ -31,13 +31,13 @@ impl System {
                 attempts[position].push((index, *attempt));
             }
         }
-        let scripts = requests
+        let traced_requests = requests
             .iter()
             .zip(attempts)
             .filter(|(request, _)| self.requests.is_traced(**request));
-        scripts
+        traced_requests
             .flat_map(|(request, attempts)| {
-                script::of(self, run, (*request, playback_second), &attempts)
+                script::request_legs(self, run, (*request, playback_second), &attempts)
             })
             .collect()
     }
@@ -51,7 +51,7 @@ impl System {
         let Some(request) = focus.request else {
             return Some(Episode::at(focus, focus.at));
         };
-        let legs = self.follow(run, &[request], Span::ZERO);
+        let legs = self.request_legs(run, &[request], Span::ZERO);
         let last = legs.iter().rfind(|leg| leg.from < leg.to).or(legs.last())?;
         Some(Episode::at(
             focus,
@@ -63,24 +63,24 @@ impl System {
         let (run, playback_second, witness) = (
             (cursor.plan, cursor.recording),
             playback_second(cursor.plan),
-            cursor.witness(),
+            cursor.focused_request(),
         );
         let is_new = |request: &u32| self.requests.followed.binary_search(request).is_err();
         let (sample, others) = match (cursor.is_playing, witness.filter(is_new)) {
             (true, None) => (&self.legs[..], Vec::new()),
             (true, Some(request)) => (
                 &self.legs[..],
-                self.follow(run, &[request], playback_second),
+                self.request_legs(run, &[request], playback_second),
             ),
             (false, _) => (
                 &[][..],
-                self.follow(run, &self.in_flight(cursor), Span::ZERO),
+                self.request_legs(run, &self.in_flight_requests(cursor), Span::ZERO),
             ),
         };
         let now = cursor.at.as_secs();
         for leg in others.iter().chain(sample) {
-            if (leg.from..leg.to).contains(&now) && !self.contradicts(cursor, drawing, leg) {
-                let mut token = leg.token(now, playback_second.as_secs());
+            if (leg.from..leg.to).contains(&now) && !self.is_leg_outdated(cursor, drawing, leg) {
+                let mut token = leg.token_at(now, playback_second.as_secs());
                 // The queue's grey dots already represent abandoned requests, whose tokens would hide the queue.
                 if token.way[1] == Stop::QueueHead
                     && leg.is_abandoned(now, playback_second.as_secs())
@@ -89,45 +89,49 @@ impl System {
                 }
                 if let Some(bulkheads) = &self.bulkheads {
                     let card = if token.is_on_wire {
-                        self.graph.edges[token.place as usize].callee()
+                        self.graph.edges[token.place as usize].callee_card()
                     } else {
                         token.place
                     };
-                    bulkheads.mark(&mut token, card, leg.real.1);
+                    bulkheads.mark_callee(&mut token, card, leg.real.1);
                 }
                 if Some(token.serial) == witness {
                     drawing.focus = cursor.focus;
                     let text = format!("#{} {}", token.serial, token.label.text);
-                    token.label = token.label.style.says(text.trim_end());
+                    token.label = token.label.style.label(text.trim_end());
                 }
                 drawing.tokens.push(token);
             }
         }
     }
 
-    fn in_flight(&self, cursor: &Cursor<'_>) -> Vec<u32> {
+    fn in_flight_requests(&self, cursor: &Cursor<'_>) -> Vec<u32> {
         let requests = (0..).zip(&cursor.recording.operations);
-        let open: Vec<u32> = requests
+        let open_requests: Vec<u32> = requests
             .take_while(|(_, request)| request.arrived <= cursor.at)
             .filter(|(id, request)| cursor.at < request.completed && self.requests.is_traced(*id))
             .map(|(id, _)| id)
             .collect();
-        let mut shown = self.requests.followed.clone();
-        shown.extend(open.iter().step_by(open.len() / MAX_IN_FLIGHT + 1));
-        shown.extend(cursor.witness());
-        sort::ascending(&mut shown);
-        shown.dedup();
-        shown
+        let mut shown_requests = self.requests.followed.clone();
+        shown_requests.extend(
+            open_requests
+                .iter()
+                .step_by(open_requests.len() / MAX_IN_FLIGHT + 1),
+        );
+        shown_requests.extend(cursor.focused_request());
+        sort::ascending(&mut shown_requests);
+        shown_requests.dedup();
+        shown_requests
     }
 
     /// True if the place of a slowed-down move has changed its state between the real move and the cursor.
-    fn contradicts(&self, cursor: &Cursor<'_>, drawing: &Drawing, leg: &Leg) -> bool {
+    fn is_leg_outdated(&self, cursor: &Cursor<'_>, drawing: &Drawing, leg: &Leg) -> bool {
         let (real, place) = (
             cursor.at.clamp(leg.real.0, leg.real.1),
             leg.token.place as usize,
         );
         let has_changed = |vertex: usize| {
-            let status = |process, at| self.history.life(process, at).status;
+            let status = |process, at| self.history.process_state_at(process, at).status;
             let mut processes = self.graph.vertices[vertex].processes.clone();
             processes.all(|process| status(process, real) != status(process, cursor.at))
         };
@@ -138,8 +142,8 @@ impl System {
         }
         let edge = &self.graph.edges[place];
         let has_other_faults = cursor.plan.faults.iter().any(|fault| {
-            let active = fault.from..fault.to;
-            active.contains(&real) != active.contains(&cursor.at)
+            let active_range = fault.from..fault.to;
+            active_range.contains(&real) != active_range.contains(&cursor.at)
                 && fault.links.contains(&edge.links[0])
         });
         let is_gate_closed = drawing.wires[place]
@@ -148,12 +152,12 @@ impl System {
             .is_some_and(|gate| gate.style == Style::Good);
         has_other_faults
             || leg.is_rejection && is_gate_closed
-            || has_changed(edge.callee() as usize)
+            || has_changed(edge.callee_card() as usize)
     }
 
     /// The outcome of the focused request, for a callout that has no problem to report.
     pub(super) fn witness_callout(&self, cursor: &Cursor<'_>, drawing: &Drawing) -> Option<Label> {
-        let id = cursor.witness()?;
+        let id = cursor.focused_request()?;
         let request = &cursor.recording.operations[id as usize];
         let latency = Unit::Seconds.print(request.latency()?.as_secs());
         let is_stale = self.requests.read_of(id).is_some_and(|read| read.is_stale);
@@ -165,13 +169,14 @@ impl System {
         let is_drawn = drawing.focus.is_some();
         // A slowed-down request sets out early, possibly before the fault that harms it.
         if cursor.at < request.arrived {
-            return is_drawn.then(|| Style::Plain.says(format!("Follow request #{id}")));
+            return is_drawn.then(|| Style::Plain.label(format!("Follow request #{id}")));
         }
         // A harm is no longer reported once it has left the picture and the clients' cards.
-        if style == Style::Bad && !is_drawn && request.completed < self.recent(cursor).0 {
+        if style == Style::Bad && !is_drawn && request.completed < self.recent_time_range(cursor).0
+        {
             return None;
         }
         let verb = verbs[usize::from(!is_drawn && request.completed <= cursor.at)];
-        Some(style.says(format!("Request #{id} {verb} {latency}")))
+        Some(style.label(format!("Request #{id} {verb} {latency}")))
     }
 }

@@ -6,10 +6,10 @@ use netsplit_engine::observer::Moment;
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::cause::Place;
 
-use super::System;
-use super::callout::{Sighting, Symptom};
+use super::SystemSource;
+use super::callout::{LocatedSymptom, Symptom};
 use super::graph::Edge;
-use crate::figures::consensus::fraction;
+use crate::figures::consensus::time_fraction;
 use crate::figures::cursor::{Cursor, playback_second};
 use crate::figures::drawing::{Drawing, Label, Stop, Style, Token, Wire};
 use crate::figures::queue::attempts::settings_at;
@@ -18,7 +18,7 @@ use crate::figures::queue::attempts::settings_at;
 const NOTABLE_LATENCY: f64 = 0.008;
 
 /// The mean one-way latency of a link without faults, in seconds.
-pub(super) fn latency(plan: &Plan, link: u32, at: Instant) -> f64 {
+pub(super) fn base_latency(plan: &Plan, link: u32, at: Instant) -> f64 {
     let profile = usize::from(plan.shape.link_profiles[link as usize]);
     settings_at(plan, at).profiles[profile]
         .latency
@@ -26,40 +26,40 @@ pub(super) fn latency(plan: &Plan, link: u32, at: Instant) -> f64 {
         .unwrap_or(0.0)
 }
 
-impl System {
+impl SystemSource {
     pub(super) fn add_wires(
         &self,
         moment: &Cursor<'_>,
         drawing: &mut Drawing,
-        symptoms: &mut Vec<Sighting>,
+        symptoms: &mut Vec<LocatedSymptom>,
     ) {
         let edges = &self.graph.edges;
         for (index, edge) in edges.iter().enumerate() {
-            let condition = Condition::of(moment, edge);
+            let condition = WireCondition::of(moment, edge);
             let mut wire = Wire {
                 path: edge.path.clone(),
                 label: condition.label(),
-                is_long: latency(moment.plan, edge.links[0], Instant::ZERO) >= 0.03,
+                is_long: base_latency(moment.plan, edge.links[0], Instant::ZERO) >= 0.03,
                 gate: None,
             };
-            let mut show =
+            let mut add_symptom =
                 |symptom| symptoms.push((symptom, Place::Call(edge.route as u16), edge.path[0]));
             match condition {
-                Condition::Partitioned => show(Symptom::Partition),
-                Condition::Lossy(_) => show(Symptom::PacketLoss),
-                Condition::Slow(millis @ 30.., _) => show(Symptom::LongHop(millis)),
-                Condition::Slow(..) | Condition::Usual => {}
+                WireCondition::Partitioned => add_symptom(Symptom::Partition),
+                WireCondition::Lossy(_) => add_symptom(Symptom::PacketLoss),
+                WireCondition::Slow(millis @ 30.., _) => add_symptom(Symptom::LongHop(millis)),
+                WireCondition::Slow(..) | WireCondition::Usual => {}
             }
             // One wire of a route carries its gate.
             let same_route = |other: &&Edge| other.route == edge.route;
             if edges[..index].iter().filter(same_route).count()
                 == edges.iter().filter(same_route).count() / 2
             {
-                wire.gate = self.gate(
+                wire.gate = self.route_gate(
                     moment,
                     edge,
                     &drawing.cards[edge.path[0] as usize],
-                    &mut show,
+                    &mut add_symptom,
                 );
             }
             drawing.wires.push(wire);
@@ -93,34 +93,34 @@ impl System {
 /// The protocol message in flight on a link, given its send times. During playback it is the latest message, slowed down. A message
 /// on a partitioned link gets halfway.
 fn protocol_token(moment: &Cursor<'_>, times: &[Instant], link: u32) -> Option<Token> {
-    let mut sent = *times[..times.partition_point(|sent| *sent <= moment.at)].last()?;
+    let mut sent_at = *times[..times.partition_point(|sent| *sent <= moment.at)].last()?;
     let sender = moment.plan.shape.topology.links[link as usize].from;
     let progress = if moment.is_playing {
-        fraction(sent, sent + playback_second(moment.plan), moment.at)
+        time_fraction(sent_at, sent_at + playback_second(moment.plan), moment.at)
     } else {
         let mut flights = moment.state.flights.iter();
         let flight = flights.find(|flight| flight.link == link && moment.at < flight.arrives)?;
-        sent = flight.sent;
-        fraction(flight.sent, flight.arrives, moment.at)
+        sent_at = flight.sent;
+        time_fraction(flight.sent, flight.arrives, moment.at)
     };
     let is_cut = moment.conditions.links[link as usize].cut;
     (progress < 1.0 && moment.condition(sender).is_running()).then(|| Token {
         serial: !link,
-        message: crate::figures::transmissions::sent_on(moment, link, sent),
+        message: crate::figures::transmissions::message_sent_on(moment, link, sent_at),
         is_on_wire: true,
         way: [
             Stop::Exit,
             if is_cut { Stop::Middle } else { Stop::Entrance },
         ],
         progress,
-        label: Style::Network.says(""),
+        label: Style::Network.label(""),
         ..Token::default()
     })
 }
 
 /// The most notable property of a wire.
 #[derive(Clone, Copy)]
-enum Condition {
+enum WireCondition {
     Partitioned,
     /// The link loses this ratio of its packets.
     Lossy(f64),
@@ -129,7 +129,7 @@ enum Condition {
     Usual,
 }
 
-impl Condition {
+impl WireCondition {
     fn of(moment: &Moment<'_>, edge: &Edge) -> Self {
         let (plan, links) = (moment.plan, &moment.conditions.links);
         let is_cut = |link: &u32| links[*link as usize].cut || links[*link as usize ^ 1].cut;
@@ -138,7 +138,7 @@ impl Condition {
         let profile = usize::from(plan.shape.link_profiles[link as usize]);
         let profile = &settings_at(plan, moment.at).profiles[profile];
         let loss = condition.loss.max(profile.loss + profile.added_loss);
-        let latency = latency(plan, link, moment.at) + condition.extra.as_secs();
+        let latency = base_latency(plan, link, moment.at) + condition.extra.as_secs();
         if edge.links.iter().all(is_cut) {
             Self::Partitioned
         } else if loss > 0.0 {
@@ -152,10 +152,10 @@ impl Condition {
 
     fn label(self) -> Label {
         match self {
-            Self::Partitioned => Style::Bad.says(""),
-            Self::Lossy(loss) => Style::Waiting.says(format!("{} loss", Unit::Share.print(loss))),
-            Self::Slow(millis, true) => Style::Waiting.says(format!("{millis} ms")),
-            Self::Slow(millis, false) => Style::Network.says(format!("{millis} ms")),
+            Self::Partitioned => Style::Bad.label(""),
+            Self::Lossy(loss) => Style::Waiting.label(format!("{} loss", Unit::Share.print(loss))),
+            Self::Slow(millis, true) => Style::Waiting.label(format!("{millis} ms")),
+            Self::Slow(millis, false) => Style::Network.label(format!("{millis} ms")),
             Self::Usual => Label::default(),
         }
     }

@@ -5,15 +5,15 @@ mod retries;
 
 use netsplit_engine::plan::Plan;
 
-use super::{Family, Subject};
-use crate::replay::retries::Repeat;
+use super::{FigureFamily, Subject};
+use crate::replay::retries::RepeatKind;
 
-pub(super) const FAMILY: Family = Family {
-    word: "timeline",
+pub(super) const FAMILY: FigureFamily = FigureFamily {
+    id_prefix: "timeline",
     subjects,
-    prepare: |plan, recording, subject| match subject.index {
-        0 => Box::new(replicas::Replicas::new(plan, recording)),
-        _ => Box::new(retries::Retries::new(plan, recording)),
+    build_source: |plan, recording, subject| match subject.index {
+        0 => Box::new(replicas::ReplicaTimeline::new(plan, recording)),
+        _ => Box::new(retries::RetryTimeline::new(plan, recording)),
     },
 };
 
@@ -22,13 +22,14 @@ const MAX_LANES: usize = 12;
 const HISTOGRAM_BINS: usize = 120;
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
-    let has_retries = (0..plan.shape.routes.len()).any(|route| Repeat::on(plan, route).is_some());
+    let has_retries =
+        (0..plan.shape.routes.len()).any(|route| RepeatKind::for_route(plan, route).is_some());
     let variants = [
         ("replicas", "Replicas over time"),
         ("retries", "Retries over time"),
     ];
-    let count = usize::from(super::has_clients(plan)) * (1 + usize::from(has_retries));
-    let subjects = variants.into_iter().zip(0..).take(count);
+    let variant_count = usize::from(super::has_clients(plan)) * (1 + usize::from(has_retries));
+    let subjects = variants.into_iter().zip(0..).take(variant_count);
     subjects
         .map(|((name, title), index)| Subject {
             name: name.to_owned(),
@@ -39,7 +40,7 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
 }
 
 /// Adds an event to the histogram bin at `x`, a fraction of the time axis.
-fn count(histogram: &mut [(u32, u32)], x: f64, has_succeeded: bool) {
+fn add_to_histogram(histogram: &mut [(u32, u32)], x: f64, has_succeeded: bool) {
     let index = (x * histogram.len() as f64) as usize;
     if let Some(bin) = histogram.get_mut(index) {
         bin.0 += u32::from(has_succeeded);
@@ -47,6 +48,6 @@ fn count(histogram: &mut [(u32, u32)], x: f64, has_succeeded: bool) {
     }
 }
 
-fn peak(histogram: &[(u32, u32)]) -> u32 {
+fn peak_count(histogram: &[(u32, u32)]) -> u32 {
     histogram.iter().map(|bin| bin.0 + bin.1).max().unwrap_or(0)
 }

@@ -7,33 +7,33 @@ use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
 use netsplit_machines::detection::Opinion;
 use netsplit_scenario::internal::cause::Harm;
 
-use super::{HISTOGRAM_BINS, MAX_LANES, count, peak};
-use crate::figures::axis::{Axis, ticks};
-use crate::figures::consensus::fraction;
+use super::{HISTOGRAM_BINS, MAX_LANES, add_to_histogram, peak_count};
+use crate::figures::axis::{Axis, linear_ticks};
+use crate::figures::consensus::time_fraction;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Label, Lane, Style};
 use crate::figures::episode::Episode;
 use crate::figures::history::{History, ProcessState};
 use crate::figures::{Body, Source};
 
-/// The maximum number of outages on one time axis. Beyond it, the figure shows excerpts of about [`EXCERPT_OUTAGES`] outages.
+/// The maximum number of outages on one time axis. Beyond it, the figure shows excerpts of about [`OUTAGES_PER_EXCERPT`] outages.
 const MAX_OUTAGES: usize = 40;
-const EXCERPT_OUTAGES: f64 = 4.0;
+const OUTAGES_PER_EXCERPT: f64 = 4.0;
 
 #[derive(Debug)]
-pub(super) struct Replicas {
+pub(super) struct ReplicaTimeline {
     history: History,
     processes: Vec<u32>,
     /// The length of an excerpt; `None` if the time axis covers the whole run.
-    excerpt: Option<Span>,
-    whole: Drawing,
+    excerpt_length: Option<Span>,
+    full_drawing: Drawing,
 }
 
 fn is_down(process_state: &ProcessState) -> bool {
     matches!(process_state.status, Status::Crashed | Status::HostDown)
 }
 
-impl Replicas {
+impl ReplicaTimeline {
     pub(super) fn new(plan: &Plan, recording: &Recording) -> Self {
         let history = History::of(plan, recording);
         let processes = shown_processes(plan, &history);
@@ -43,19 +43,19 @@ impl Replicas {
         let outage_count = process_states
             .filter(|process_state| is_down(process_state))
             .count();
-        let excerpt = (outage_count > MAX_OUTAGES).then(|| {
+        let excerpt_length = (outage_count > MAX_OUTAGES).then(|| {
             plan.duration
-                .scaled(EXCERPT_OUTAGES / outage_count as f64)
+                .scaled(OUTAGES_PER_EXCERPT / outage_count as f64)
                 .max(Span(1))
         });
         let mut figure = Self {
             history,
             processes,
-            excerpt,
-            whole: Drawing::default(),
+            excerpt_length,
+            full_drawing: Drawing::default(),
         };
-        if excerpt.is_none() {
-            figure.whole = figure.draw_range(plan, recording, Instant::ZERO, recording.end);
+        if excerpt_length.is_none() {
+            figure.full_drawing = figure.draw_range(plan, recording, Instant::ZERO, recording.end);
         }
         figure
     }
@@ -67,14 +67,14 @@ impl Replicas {
         from: Instant,
         to: Instant,
     ) -> Drawing {
-        let (x, mut drawing) = (|at| fraction(from, to, at), Drawing::default());
+        let (x, mut drawing) = (|at| time_fraction(from, to, at), Drawing::default());
         self.add_lanes(plan, recording, &mut drawing, (from, to));
-        self.add_verdicts(recording, &mut drawing, (from, to));
+        self.add_detector_marks(recording, &mut drawing, (from, to));
         let operations = &recording.operations;
         let [first, last] =
             [from, to].map(|at| operations.partition_point(|request| request.arrived < at));
         // An excerpt compares individual requests with individual outages, so it uses the finest bins.
-        let is_excerpt = self.excerpt.is_some();
+        let is_excerpt = self.excerpt_length.is_some();
         drawing.histogram = vec![
             (0, 0);
             if is_excerpt {
@@ -92,25 +92,26 @@ impl Replicas {
             } else {
                 request.arrived
             };
-            count(&mut drawing.histogram, x(at) + 1e-6, request.is_success());
+            add_to_histogram(&mut drawing.histogram, x(at) + 1e-6, request.is_success());
         }
-        let length = (to - from).max(Span(1)).as_secs();
-        let rate = f64::from(peak(&drawing.histogram)) * drawing.histogram.len() as f64 / length;
-        let peak = if rate > 5.0 && last - first >= drawing.histogram.len() {
-            format!("{:.0}/s", rate * recording.times() as f64)
+        let range_seconds = (to - from).max(Span(1)).as_secs();
+        let peak_rate = f64::from(peak_count(&drawing.histogram)) * drawing.histogram.len() as f64
+            / range_seconds;
+        let peak_label = if peak_rate > 5.0 && last - first >= drawing.histogram.len() {
+            format!("{:.0}/s", peak_rate * recording.times() as f64)
         } else {
             String::new()
         };
-        drawing.histogram_labels = ["Requests".to_owned(), peak];
-        drawing.ticks = ticks(from.as_secs(), length, false);
+        drawing.histogram_labels = ["Requests".to_owned(), peak_label];
+        drawing.ticks = linear_ticks(from.as_secs(), range_seconds, false);
         if is_excerpt {
             let failed_requests = operations[first..last]
                 .iter()
                 .filter(|request| request.outcome.is_some() && !request.is_success());
-            let failures: Vec<_> = failed_requests
+            let failure_ranges: Vec<_> = failed_requests
                 .map(|request| [request.arrived, request.completed].map(x))
                 .collect();
-            drawing.callout = tally_outages(&mut drawing, &failures);
+            drawing.callout = highlight_outages(&mut drawing, &failure_ranges);
         }
         drawing
     }
@@ -123,27 +124,27 @@ impl Replicas {
         drawing: &mut Drawing,
         (from, to): (Instant, Instant),
     ) {
-        let x = |at| fraction(from, to, at);
+        let x = |at| time_fraction(from, to, at);
         for (&process, rank) in self.processes.iter().zip(0..) {
-            let shape = &plan.shape.topology.processes[process as usize];
+            let process_info = &plan.shape.topology.processes[process as usize];
             let mut lane = Lane {
                 rank,
-                ..Lane::new(&shape.name, &shape.label)
+                ..Lane::new(&process_info.name, &process_info.label)
             };
             let process_states = &self.history.process_states[process as usize];
-            let ends = process_states
+            let end_times = process_states
                 .iter()
                 .skip(1)
                 .map(|process_state| process_state.since)
                 .chain([recording.end]);
-            for (process_state, end) in process_states.iter().zip(ends) {
+            for (process_state, end) in process_states.iter().zip(end_times) {
                 if process_state.status != Status::Absent
                     && process_state.since < to
                     && from < end
                     && process_state.since < end
                 {
                     lane.bars
-                        .push(state_label(process_state).during(x(process_state.since), x(end)));
+                        .push(state_label(process_state).bar_over(x(process_state.since), x(end)));
                 }
             }
             drawing.lanes.push(lane);
@@ -151,7 +152,7 @@ impl Replicas {
     }
 
     /// Marks what failure detectors and liveness probes concluded.
-    fn add_verdicts(
+    fn add_detector_marks(
         &self,
         recording: &Recording,
         drawing: &mut Drawing,
@@ -166,12 +167,13 @@ impl Replicas {
                     of,
                     opinion: Opinion::Failed,
                 } if of != observation.process
-                    && self.history.life(of, observation.at).status != Status::Up =>
+                    && self.history.process_state_at(of, observation.at).status != Status::Up =>
                 {
-                    let is_really_down = is_down(&self.history.life(of, observation.at));
+                    let is_really_down =
+                        is_down(&self.history.process_state_at(of, observation.at));
                     (
                         of,
-                        Style::Bad.says(if is_really_down {
+                        Style::Bad.label(if is_really_down {
                             "declared dead"
                         } else {
                             "declared dead, but alive"
@@ -181,10 +183,10 @@ impl Replicas {
                 Observed::Health {
                     of,
                     change: HealthChange::Killed,
-                } => (of, Style::Bad.says("killed by liveness probe")),
+                } => (of, Style::Bad.label("killed by liveness probe")),
                 _ => continue,
             };
-            let x = fraction(from, to, observation.at);
+            let x = time_fraction(from, to, observation.at);
             if let Some(lane) = self
                 .processes
                 .iter()
@@ -195,7 +197,7 @@ impl Replicas {
                     .last()
                     .is_none_or(|last| last.label != label || x - last.from > 0.06)
                 {
-                    bars.push(label.at(x));
+                    bars.push(label.marker_at(x));
                 }
             }
         }
@@ -205,14 +207,14 @@ impl Replicas {
     fn callout(&self, moment: &Cursor<'_>) -> Label {
         let processes = &moment.plan.shape.processes;
         let is_sibling = |process: &u32| {
-            self.history.exists(*process)
+            self.history.ever_exists(*process)
                 && self.processes.iter().any(|shown_process| {
                     processes[*shown_process as usize].node == processes[*process as usize].node
                 })
         };
         let process_states: Vec<_> = (0..processes.len() as u32)
             .filter(is_sibling)
-            .map(|process| (process, self.history.life(process, moment.at)))
+            .map(|process| (process, self.history.process_state_at(process, moment.at)))
             .collect();
         let count = |predicate: &dyn Fn(&ProcessState) -> bool| {
             process_states
@@ -255,17 +257,17 @@ impl Replicas {
                 format!("{} up", netsplit_base::params::counted(up, "replica")),
             ),
         };
-        let ((from, to), requests) = (moment.recent(), &moment.recording.operations);
+        let ((from, to), requests) = (moment.recent_time_range(), &moment.recording.operations);
         let [first, last] =
             [from, to].map(|at| requests.partition_point(|request| request.arrived < at));
         if requests[first..last]
             .iter()
             .any(|request| request.completed <= to && !request.is_success())
         {
-            let cause = moment.blame(Harm::Failures, (from, to));
-            return Style::Bad.says(cause.as_ref().map_or("Requests fail", |(_, text)| text));
+            let cause = moment.cause_and_callout(Harm::Failures, (from, to));
+            return Style::Bad.label(cause.as_ref().map_or("Requests fail", |(_, text)| text));
         }
-        style.says(text)
+        style.label(text)
     }
 }
 
@@ -283,7 +285,7 @@ fn shown_processes(plan: &Plan, history: &History) -> Vec<u32> {
             && node.member_processes().any(changes_state);
         for process in node
             .member_processes()
-            .filter(|process| history.exists(*process))
+            .filter(|process| history.ever_exists(*process))
         {
             servers.push(process);
             affected_processes
@@ -304,17 +306,17 @@ fn shown_processes(plan: &Plan, history: &History) -> Vec<u32> {
 
 fn state_label(process_state: &ProcessState) -> Label {
     match process_state.status {
-        Status::Crashed | Status::HostDown => Style::Bad.says("down"),
-        Status::Paused | Status::Starting => Style::Waiting.says(process_state.status.word()),
-        Status::Terminating | Status::Absent => Style::Idle.says(""),
-        Status::Up if process_state.leads => Style::Good.says("leader"),
-        Status::Up if process_state.version > 1 => Style::Network.says("new version"),
-        Status::Up => Style::Active.says("up"),
+        Status::Crashed | Status::HostDown => Style::Bad.label("down"),
+        Status::Paused | Status::Starting => Style::Waiting.label(process_state.status.word()),
+        Status::Terminating | Status::Absent => Style::Idle.label(""),
+        Status::Up if process_state.leads => Style::Good.label("leader"),
+        Status::Up if process_state.version > 1 => Style::Network.label("new version"),
+        Status::Up => Style::Active.label("up"),
     }
 }
 
 /// For each failed request, highlights the time range shared by the outages active at its start or end. Returns a summary label.
-fn tally_outages(drawing: &mut Drawing, failures: &[[f64; 2]]) -> Label {
+fn highlight_outages(drawing: &mut Drawing, failures: &[[f64; 2]]) -> Label {
     let overlap = |x: f64| {
         let bars = drawing.lanes.iter().flat_map(|lane| &lane.bars);
         let outages =
@@ -327,17 +329,17 @@ fn tally_outages(drawing: &mut Drawing, failures: &[[f64; 2]]) -> Label {
     for request_span in failures {
         let [start, end] = request_span.map(overlap);
         let (count, from, to) = if start.0 < end.0 { end } else { start };
-        let band = Style::Bad.says("").during(from, to);
+        let band = Style::Bad.label("").bar_over(from, to);
         if count > 0 && !drawing.bands.contains(&band) {
             min_outages = min_outages.min(count);
             drawing.bands.push(band);
         }
     }
     match min_outages {
-        _ if failures.is_empty() => Style::Good.says("No outage here fails a request"),
-        u32::MAX => Style::Bad.says("Requests fail between outages"),
-        1 => Style::Bad.says("One part down is enough to fail requests"),
-        _ => Style::Bad.says("Requests fail when outages overlap"),
+        _ if failures.is_empty() => Style::Good.label("No outage here fails a request"),
+        u32::MAX => Style::Bad.label("Requests fail between outages"),
+        1 => Style::Bad.label("One part down is enough to fail requests"),
+        _ => Style::Bad.label("Requests fail when outages overlap"),
     }
 }
 
@@ -350,17 +352,17 @@ fn linear_axis(from: Instant, length: Span) -> Axis {
     Axis::new(vec![from, from + length], (0.0, 0.0))
 }
 
-impl Source for Replicas {
+impl Source for ReplicaTimeline {
     fn at(&self, _: &Cursor<'_>) -> (Body, String) {
         (Body::Timeline, String::new())
     }
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
-        let Some(length) = self.excerpt else {
+        let Some(length) = self.excerpt_length else {
             return Drawing {
-                now: fraction(Instant::ZERO, moment.recording.end, moment.at),
+                now: time_fraction(Instant::ZERO, moment.recording.end, moment.at),
                 callout: self.callout(moment),
-                ..self.whole.clone()
+                ..self.full_drawing.clone()
             };
         };
         let page_start = Instant(moment.example_time().0.saturating_sub(1) / length.0 * length.0);
@@ -368,12 +370,12 @@ impl Source for Replicas {
             .focus
             .map_or(page_start, |focus| excerpt_start(focus, length));
         let mut drawing = self.draw_range(moment.plan, moment.recording, from, from + length);
-        linear_axis(from, length).place(moment, &mut drawing);
+        linear_axis(from, length).place_cursor(moment, &mut drawing);
         drawing
     }
 
     fn episode(&self, (_, recording): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
-        if let Some(length) = self.excerpt {
+        if let Some(length) = self.excerpt_length {
             return linear_axis(excerpt_start(focus, length), length).episode(focus);
         }
         let completed_at = focus

@@ -7,9 +7,9 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Outcome;
 
-use super::{HISTOGRAM_BINS, MAX_LANES, count, peak};
-use crate::figures::axis::{Axis, ticks};
-use crate::figures::consensus::fraction;
+use super::{HISTOGRAM_BINS, MAX_LANES, add_to_histogram, peak_count};
+use crate::figures::axis::{Axis, linear_ticks};
+use crate::figures::consensus::time_fraction;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Lane, Style};
 use crate::figures::episode::Episode;
@@ -20,14 +20,14 @@ use crate::figures::{Body, Source};
 const AXIS_FILL_FRACTION: f64 = 0.92;
 
 #[derive(Debug, Default)]
-pub(super) struct Retries {
+pub(super) struct RetryTimeline {
     drawing: Drawing,
     range: (Instant, Instant),
     /// The attempts in the time range that is drawn.
     attempts: Vec<Attempt>,
 }
 
-impl Retries {
+impl RetryTimeline {
     pub(super) fn new(plan: &Plan, recording: &Recording) -> Self {
         let mut route_attempts = Attempts::of(plan, recording).all;
         route_attempts.retain(|attempt| {
@@ -47,21 +47,21 @@ impl Retries {
             ..Self::default()
         };
         if requests.is_empty() {
-            figure.drawing.callout = Style::Good.says("No request is retried");
-            figure.drawing.lanes = idle_lanes(plan);
+            figure.drawing.callout = Style::Good.label("No request is retried");
+            figure.drawing.lanes = empty_client_lanes(plan);
             return figure;
         }
-        let x = |at| 0.01 + AXIS_FILL_FRACTION * fraction(range.0, range.1, at);
-        let mut retries = vec![(0, 0); HISTOGRAM_BINS];
-        figure.drawing.histogram.clone_from(&retries);
+        let x = |at| 0.01 + AXIS_FILL_FRACTION * time_fraction(range.0, range.1, at);
+        let mut retry_histogram = vec![(0, 0); HISTOGRAM_BINS];
+        figure.drawing.histogram.clone_from(&retry_histogram);
         route_attempts.retain(|attempt| (range.0..=range.1).contains(&attempt.sent));
         for attempt in &route_attempts {
-            count(
+            add_to_histogram(
                 &mut figure.drawing.histogram,
                 x(attempt.sent),
                 has_succeeded(attempt),
             );
-            count(&mut retries, x(attempt.sent), attempt.number > 1);
+            add_to_histogram(&mut retry_histogram, x(attempt.sent), attempt.number > 1);
         }
         let topology = &plan.shape.topology;
         let caller = &topology.nodes[topology.routes[route].from as usize];
@@ -71,7 +71,7 @@ impl Retries {
             "Request"
         };
 
-        let shown_requests = sample(recording, &requests, &route_attempts);
+        let shown_requests = sample_evenly(recording, &requests, &route_attempts);
         for (request, rank) in shown_requests.iter().zip(0..) {
             let mut lane = Lane::new(&caller.name, &format!("{noun} {}", rank + 1));
             // Interleave the ranks, so that a figure with room for few lanes still covers the whole range.
@@ -83,16 +83,17 @@ impl Retries {
             fill_lane(&mut lane, &attempts, &x, recording);
             figure.drawing.lanes.push(lane);
         }
-        let length = (range.1 - range.0).as_secs() / AXIS_FILL_FRACTION;
-        figure.drawing.ticks = ticks(range.0.as_secs() - 0.01 * length, length, false);
+        let axis_seconds = (range.1 - range.0).as_secs() / AXIS_FILL_FRACTION;
+        figure.drawing.ticks =
+            linear_ticks(range.0.as_secs() - 0.01 * axis_seconds, axis_seconds, false);
         figure.drawing.histogram_labels = [
             "Attempts".to_owned(),
-            format!("max {}/bar", peak(&figure.drawing.histogram)),
+            format!("max {}/bar", peak_count(&figure.drawing.histogram)),
         ];
-        figure.drawing.callout = if has_waves(&retries) {
-            Style::Repeat.says("Retries arrive together, in waves")
+        figure.drawing.callout = if has_waves(&retry_histogram) {
+            Style::Repeat.label("Retries arrive together, in waves")
         } else {
-            Style::Repeat.says("Retries are spread over time")
+            Style::Repeat.label("Retries are spread over time")
         };
         figure.attempts = route_attempts;
         figure
@@ -116,7 +117,7 @@ impl Retries {
 }
 
 /// An empty lane for each client.
-fn idle_lanes(plan: &Plan) -> Vec<Lane> {
+fn empty_client_lanes(plan: &Plan) -> Vec<Lane> {
     let nodes = plan.shape.topology.nodes.iter().zip(&plan.shape.traits);
     let clients = nodes.filter(|(_, traits)| traits.sends).take(MAX_LANES);
     let lane = |(node, _): (&NodeShape, _)| Lane::new(&node.name, &node.label);
@@ -130,14 +131,14 @@ fn has_succeeded(attempt: &Attempt) -> bool {
 /// The retried requests that are in flight in the time bin with the most retries, and the time range of their attempts.
 fn peak_requests(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Instant, Instant)) {
     let course = Course::of(recording);
-    let counts = course.count(
+    let retry_counts = course.count(
         attempts
             .iter()
             .filter(|attempt| attempt.number > 1)
             .map(|attempt| attempt.sent),
     );
-    let bin = (0..counts.len())
-        .max_by_key(|bin| (counts[*bin], !*bin))
+    let bin = (0..retry_counts.len())
+        .max_by_key(|bin| (retry_counts[*bin], !*bin))
         .unwrap_or(0);
     // For each request, the send times of its first attempt and its last retry.
     let mut spans = vec![(Instant::NEVER, None); recording.operations.len()];
@@ -162,7 +163,7 @@ fn peak_requests(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Ins
 
 /// An evenly spaced sample of the requests. If the sample would show no failure, a failed request is inserted in third place, which even a small
 /// figure shows.
-fn sample(recording: &Recording, requests: &[u32], attempts: &[Attempt]) -> Vec<u32> {
+fn sample_evenly(recording: &Recording, requests: &[u32], attempts: &[Attempt]) -> Vec<u32> {
     let mut sample: Vec<_> = requests
         .iter()
         .copied()
@@ -201,15 +202,15 @@ fn fill_lane(
     recording: &Recording,
 ) {
     let last = attempts[attempts.len() - 1];
-    let pauses = attempts
+    let backoffs = attempts
         .windows(2)
         .filter(|pair| pair[0].ended < pair[1].sent);
     lane.strands = vec![
-        pauses
+        backoffs
             .map(|pair| {
                 Style::Repeat
-                    .says("backoff")
-                    .during(x(pair[0].ended), x(pair[1].sent))
+                    .label("backoff")
+                    .bar_over(x(pair[0].ended), x(pair[1].sent))
             })
             .collect(),
     ];
@@ -217,22 +218,22 @@ fn fill_lane(
         let (sent, ended) = (x(attempt.sent), x(attempt.ended));
         if ended - sent > 0.02 {
             lane.bars
-                .push(Style::Waiting.says("waiting").during(sent, ended));
+                .push(Style::Waiting.label("waiting").bar_over(sent, ended));
         }
         let is_final = attempt.number == last.number
             && recording.operations[attempt.request as usize].completed <= attempt.ended;
         let shows_outcome = attempt.number + 1 == last.number && x(last.ended) - ended > 0.1;
         let label = match attempt.succeeded {
             _ if has_succeeded(attempt) => {
-                Style::Good.says(if lane.rank < 2 { "done" } else { "" })
+                Style::Good.label(if lane.rank < 2 { "done" } else { "" })
             }
-            None if attempt.ended == Instant::NEVER => Style::Active.says(""),
-            _ if is_final && has_failed(recording, attempt.request) => Style::Bad.says("gives up"),
-            _ if !shows_outcome => Style::Bad.says(""),
-            _ if attempt.ended >= attempt.expires => Style::Bad.says(Outcome::Timeout.word()),
-            _ => Style::Bad.says(attempt.failure(recording).map_or("failed", Outcome::word)),
+            None if attempt.ended == Instant::NEVER => Style::Active.label(""),
+            _ if is_final && has_failed(recording, attempt.request) => Style::Bad.label("gives up"),
+            _ if !shows_outcome => Style::Bad.label(""),
+            _ if attempt.ended >= attempt.expires => Style::Bad.label(Outcome::Timeout.word()),
+            _ => Style::Bad.label(attempt.failure(recording).map_or("failed", Outcome::word)),
         };
-        lane.bars.push(label.at(ended));
+        lane.bars.push(label.marker_at(ended));
     }
 }
 
@@ -250,7 +251,7 @@ fn has_waves(bins: &[(u32, u32)]) -> bool {
     2 * retries_in_waves > bins.iter().map(|bin| bin.0).sum()
 }
 
-impl Source for Retries {
+impl Source for RetryTimeline {
     fn at(&self, _: &Cursor<'_>) -> (Body, String) {
         (Body::Timeline, String::new())
     }
@@ -259,24 +260,24 @@ impl Source for Retries {
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
         let mut drawing = self.drawing.clone();
         if self.attempts.is_empty() {
-            drawing.now = fraction(Instant::ZERO, moment.recording.end, moment.at);
+            drawing.now = time_fraction(Instant::ZERO, moment.recording.end, moment.at);
             return drawing;
         }
         let axis = self.axis();
         if let Some(attempts) = moment
-            .witness()
+            .focused_request()
             .and_then(|request| self.attempts_of(request))
         {
             drawing.lanes[0].bars.clear();
             fill_lane(
                 &mut drawing.lanes[0],
                 &attempts,
-                &|at| axis.x(at.min(self.range.1)),
+                &|at| axis.x_at(at.min(self.range.1)),
                 moment.recording,
             );
             drawing.focus = moment.focus;
         }
-        axis.place(moment, &mut drawing);
+        axis.place_cursor(moment, &mut drawing);
         drawing
     }
 

@@ -7,25 +7,25 @@ use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
 
 use super::Lane;
 use super::caption::{self, Stage};
-use super::contention::Waiter;
-use super::index::{Index, Record};
+use super::contention::LockWaiter;
+use super::index::{TransactionIndex, TransactionRecord};
 use super::state::State;
-use crate::figures::consensus::outage;
+use crate::figures::consensus::outage_label;
 use crate::figures::drawing::{Label, Style};
-use crate::figures::victims::explained;
+use crate::figures::victims::effect_with_cause;
 
 /// Builds the callout. `at` is the instant within the transaction that is nearest to the cursor.
-pub(super) fn of(
-    index: &Index,
+pub(super) fn build(
+    index: &TransactionIndex,
     moment: &Moment<'_>,
-    record: &Record,
-    waiters: &[Option<Waiter<'_>>],
+    record: &TransactionRecord,
+    waiters: &[Option<LockWaiter<'_>>],
     at: Instant,
 ) -> Label {
-    let lanes = index.faults(record, at);
-    let (stage, caption) = caption::of(index, record, &lanes, at);
+    let lanes = index.fault_lanes(record, at);
+    let (stage, caption) = caption::stage_and_caption(index, record, &lanes, at);
     let unresponsive_at =
-        |at: Instant| unavailable(index, moment, record, at, |state| state.is_none());
+        |at: Instant| unavailable_participant(index, moment, record, at, |state| state.is_none());
     let holds_lock = |state: Option<State>| state.is_some_and(State::holds_lock);
     let change = |state| {
         record
@@ -41,7 +41,7 @@ pub(super) fn of(
         Stage::Committing | Stage::Aborting => (
             Style::Bad,
             "The transaction is stuck",
-            unavailable(index, moment, record, at, holds_lock),
+            unavailable_participant(index, moment, record, at, holds_lock),
         ),
         Stage::Blocked => {
             let waiter = waiters
@@ -63,7 +63,7 @@ pub(super) fn of(
         Stage::Compensating => (
             Style::Bad,
             "The compensation is stuck",
-            unavailable(index, moment, record, at, |state| {
+            unavailable_participant(index, moment, record, at, |state| {
                 state == Some(State::Done)
             }),
         ),
@@ -75,37 +75,41 @@ pub(super) fn of(
         _ => (Style::Plain, "", None),
     };
     match (cause, stage) {
-        (Some(_), _) => style.says(explained(moment.plan, effect, cause)),
+        (Some(_), _) => style.label(effect_with_cause(moment.plan, effect, cause)),
         (None, Stage::Preparing | Stage::PreCommitting | Stage::Committing | Stage::Running) => {
-            Style::Active.says(caption.headline)
+            Style::Active.label(caption.headline)
         }
-        (None, _) => Style::from(caption.tone).says(caption.headline),
+        (None, _) => Style::from(caption.tone).label(caption.headline),
     }
 }
 
 /// A participant that the transaction waits for at an instant, and the reason why it cannot respond.
-fn unavailable(
-    index: &Index,
+fn unavailable_participant(
+    index: &TransactionIndex,
     moment: &Moment<'_>,
-    record: &Record,
+    record: &TransactionRecord,
     at: Instant,
     is_awaited: fn(Option<State>) -> bool,
 ) -> Option<Cause> {
     let mut awaited = record
         .participants
         .iter()
-        .filter(|process| is_awaited(record.state(**process, at)));
+        .filter(|process| is_awaited(record.state_at(**process, at)));
     awaited.find_map(|&process| {
-        let is_cut = at == moment.at && is_cut_off(moment, record, process);
+        let is_cut = at == moment.at && is_partitioned(moment, record, process);
         let delay = index
-            .outage(process, at)
+            .outage_delay(process, at)
             .or(is_cut.then_some(Delay::Partition))?;
         Some(Mechanism::Spent(delay).at(process))
     })
 }
 
 /// True if a network partition separates a process from the transaction's coordinator.
-pub(super) fn is_cut_off(moment: &Moment<'_>, record: &Record, process: u32) -> bool {
+pub(super) fn is_partitioned(
+    moment: &Moment<'_>,
+    record: &TransactionRecord,
+    process: u32,
+) -> bool {
     let mut links = moment
         .plan
         .shape
@@ -113,34 +117,37 @@ pub(super) fn is_cut_off(moment: &Moment<'_>, record: &Record, process: u32) -> 
         .links
         .iter()
         .zip(&moment.conditions.links);
-    let ends = [(record.lanes[0], process), (process, record.lanes[0])];
-    links.any(|(link, state)| state.cut && ends.contains(&(link.from, link.to)))
+    let both_directions = [
+        (record.lane_processes[0], process),
+        (process, record.lane_processes[0]),
+    ];
+    links.any(|(link, state)| state.cut && both_directions.contains(&(link.from, link.to)))
 }
 
-impl Index {
+impl TransactionIndex {
     /// The lanes of a transaction, each with only its fault at an instant.
-    fn faults(&self, record: &Record, at: Instant) -> Vec<Lane> {
+    fn fault_lanes(&self, record: &TransactionRecord, at: Instant) -> Vec<Lane> {
         let lane = |process: &u32| Lane {
-            fault: outage(self.status(*process, at))
+            fault: outage_label(self.status_at(*process, at))
                 .unwrap_or_default()
                 .to_owned(),
             ..Lane::default()
         };
-        record.lanes.iter().map(lane).collect()
+        record.lane_processes.iter().map(lane).collect()
     }
 
-    fn status(&self, process: u32, at: Instant) -> Status {
-        let last = self.statuses[process as usize]
+    fn status_at(&self, process: u32, at: Instant) -> Status {
+        let last = self.status_history[process as usize]
             .iter()
             .rfind(|(since, _)| *since <= at);
         last.map_or(Status::Up, |(_, status)| *status)
     }
 
     /// The delay that a process causes while it is not running.
-    pub(super) fn outage(&self, process: u32, at: Instant) -> Option<Delay> {
-        match self.status(process, at) {
+    pub(super) fn outage_delay(&self, process: u32, at: Instant) -> Option<Delay> {
+        match self.status_at(process, at) {
             Status::Paused => Some(Delay::Pause),
-            status => outage(status).map(|_| Delay::Downtime),
+            status => outage_label(status).map(|_| Delay::Downtime),
         }
     }
 }

@@ -4,14 +4,14 @@ use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_machines::transactions::two_phase::Phases;
 
-use super::index::{Index, Record};
+use super::index::{TransactionIndex, TransactionRecord};
 use super::state::State;
 use super::{Lane, Protocol};
-use crate::figures::consensus::{Caption, joined};
+use crate::figures::consensus::{Caption, join_names};
 
 /// A transaction at an instant.
-struct View<'a> {
-    record: &'a Record,
+struct TransactionView<'a> {
+    record: &'a TransactionRecord,
     lanes: &'a [Lane],
     at: Instant,
     outcome: Tone,
@@ -66,17 +66,22 @@ impl Stage {
 /// A tone, a stage and a reason.
 type CaptionParts = (Tone, Stage, String);
 
-pub(super) fn of(index: &Index, record: &Record, lanes: &[Lane], at: Instant) -> (Stage, Caption) {
-    let view = View {
+pub(super) fn stage_and_caption(
+    index: &TransactionIndex,
+    record: &TransactionRecord,
+    lanes: &[Lane],
+    at: Instant,
+) -> (Stage, Caption) {
+    let view = TransactionView {
         record,
         lanes,
         at,
-        outcome: index.outcome(record, at),
+        outcome: index.outcome_tone(record, at),
     };
     let (tone, stage, reason) = match index.protocol {
-        Protocol::Commit(phases) if view.outcome == Tone::Busy => view.open_commit(phases),
-        Protocol::Commit(_) => view.ended_commit(),
-        Protocol::Orchestration | Protocol::Choreography => view.saga(index.protocol),
+        Protocol::Commit(phases) if view.outcome == Tone::Busy => view.open_commit_caption(phases),
+        Protocol::Commit(_) => view.ended_commit_caption(),
+        Protocol::Orchestration | Protocol::Choreography => view.saga_caption(index.protocol),
     };
     (
         stage,
@@ -84,12 +89,12 @@ pub(super) fn of(index: &Index, record: &Record, lanes: &[Lane], at: Instant) ->
     )
 }
 
-impl View<'_> {
+impl TransactionView<'_> {
     /// The names of the participants that are in one of these states; empty if none is.
-    fn names(&self, states: &[Option<State>]) -> String {
+    fn names_in_states(&self, states: &[Option<State>]) -> String {
         let mut names = Vec::new();
-        for (process, lane) in self.record.lanes.iter().zip(self.lanes) {
-            let state = self.record.state(*process, self.at);
+        for (process, lane) in self.record.lane_processes.iter().zip(self.lanes) {
+            let state = self.record.state_at(*process, self.at);
             if self.record.participants.contains(process) && states.contains(&state) {
                 names.push(match &*lane.fault {
                     "" => lane.name.clone(),
@@ -97,11 +102,11 @@ impl View<'_> {
                 });
             }
         }
-        joined(&names)
+        join_names(&names)
     }
 
-    fn has(&self, state: State) -> bool {
-        self.record.has(state, self.at)
+    fn has_reached(&self, state: State) -> bool {
+        self.record.has_reached(state, self.at)
     }
 
     /// True once another replica of the coordinator has sent a message.
@@ -109,45 +114,46 @@ impl View<'_> {
         let record = self.record;
         record.messages.iter().any(|message| {
             message.sent <= self.at
-                && message.from != record.lanes[0]
+                && message.from != record.lane_processes[0]
                 && !record.participants.contains(&message.from)
         })
     }
 
-    fn open_commit(&self, phases: Phases) -> CaptionParts {
-        let locked = self.names(&[Some(State::Prepared), Some(State::PreCommitted)]);
-        let (non_voters, coordinator) = (self.names(&[None]), &self.lanes[0]);
+    fn open_commit_caption(&self, phases: Phases) -> CaptionParts {
+        let lock_holders =
+            self.names_in_states(&[Some(State::Prepared), Some(State::PreCommitted)]);
+        let (non_voters, coordinator) = (self.names_in_states(&[None]), &self.lanes[0]);
         let fault = &coordinator.fault;
-        if !fault.is_empty() && !locked.is_empty() && !self.is_taken_over() {
+        if !fault.is_empty() && !lock_holders.is_empty() && !self.is_taken_over() {
             return if phases == Phases::Three {
                 let reason = format!(
-                    "{locked} voted yes, and the coordinator is {fault}. After a timeout, 3PC participants commit or abort without the coordinator."
+                    "{lock_holders} voted yes, and the coordinator is {fault}. After a timeout, 3PC participants commit or abort without the coordinator."
                 );
                 (Tone::Busy, Stage::AwaitingTimeout, reason)
             } else {
                 let reason = format!(
-                    "{locked} voted yes and may neither commit nor abort alone. They hold their locks while the coordinator is {fault}."
+                    "{lock_holders} voted yes and may neither commit nor abort alone. They hold their locks while the coordinator is {fault}."
                 );
                 (Tone::Bad, Stage::Blocked, reason)
             };
         }
-        let (stage, reason) = if self.has(State::DecidedCommit) {
+        let (stage, reason) = if self.has_reached(State::DecidedCommit) {
             (
                 Stage::Committing,
                 format!(
-                    "The coordinator has logged the commit. The locks stay held until the commit decision reaches {locked}."
+                    "The coordinator has logged the commit. The locks stay held until the commit decision reaches {lock_holders}."
                 ),
             )
-        } else if self.has(State::DecidedAbort) || self.has(State::PresumedAbort) {
+        } else if self.has_reached(State::DecidedAbort) || self.has_reached(State::PresumedAbort) {
             (
                 Stage::Aborting,
                 format!(
-                    "The coordinator has aborted the transaction. The locks stay held until the abort decision reaches {locked}."
+                    "The coordinator has aborted the transaction. The locks stay held until the abort decision reaches {lock_holders}."
                 ),
             )
         } else if !coordinator.outages.is_empty() {
             (Stage::Recovering, "The coordinator was interrupted before it logged a decision. In-doubt participants voted yes but do not know the outcome, so they must request the decision before they can commit or abort.".to_owned())
-        } else if self.has(State::PreCommitted) {
+        } else if self.has_reached(State::PreCommitted) {
             (
                 Stage::PreCommitting,
                 "All participants voted yes. Before it commits, the coordinator sends a pre-commit message to every participant."
@@ -157,7 +163,7 @@ impl View<'_> {
             (
                 Stage::Preparing,
                 format!(
-                    "{locked} voted yes and must hold the locks until the coordinator decides."
+                    "{lock_holders} voted yes and must hold the locks until the coordinator decides."
                 ),
             )
         } else {
@@ -171,13 +177,16 @@ impl View<'_> {
         (Tone::Busy, stage, reason)
     }
 
-    fn ended_commit(&self) -> CaptionParts {
-        let committed = self.names(&[Some(State::Committed)]);
-        let (no_voters, non_voters) = (self.names(&[Some(State::VotedNo)]), self.names(&[None]));
+    fn ended_commit_caption(&self) -> CaptionParts {
+        let committed = self.names_in_states(&[Some(State::Committed)]);
+        let (no_voters, non_voters) = (
+            self.names_in_states(&[Some(State::VotedNo)]),
+            self.names_in_states(&[None]),
+        );
         let (stage, reason) = match self.outcome {
             Tone::Good => (Stage::Committed, format!("Every participant voted yes, so {committed} committed and released the locks.")),
-            Tone::Bad if self.has(State::Lost) => (Stage::Inconsistent, "The transaction committed, but a participant's store has lost the commit record.".to_owned()),
-            Tone::Bad => (Stage::Inconsistent, format!("{committed} committed, but {} aborted.", self.names(&[Some(State::Aborted)]))),
+            Tone::Bad if self.has_reached(State::Lost) => (Stage::Inconsistent, "The transaction committed, but a participant's store has lost the commit record.".to_owned()),
+            Tone::Bad => (Stage::Inconsistent, format!("{committed} committed, but {} aborted.", self.names_in_states(&[Some(State::Aborted)]))),
             _ if !no_voters.is_empty() => (Stage::Aborted, format!("{no_voters} voted no, and a single no vote aborts the transaction.")),
             _ if !non_voters.is_empty() => (Stage::Aborted, format!("{non_voters} did not vote yes in time, and a commit needs every vote.")),
             _ => (Stage::Aborted, "The coordinator did not decide to commit in time, so the participants rolled back and released their locks.".to_owned()),
@@ -185,9 +194,12 @@ impl View<'_> {
         (self.outcome, stage, reason)
     }
 
-    fn saga(&self, protocol: Protocol) -> CaptionParts {
-        let (done, pending) = (self.names(&[Some(State::Done)]), self.names(&[None]));
-        let refused = self.names(&[Some(State::Refused)]);
+    fn saga_caption(&self, protocol: Protocol) -> CaptionParts {
+        let (done, pending) = (
+            self.names_in_states(&[Some(State::Done)]),
+            self.names_in_states(&[None]),
+        );
+        let refused = self.names_in_states(&[Some(State::Refused)]);
         let cause = if refused.is_empty() {
             "A step timed out".to_owned()
         } else {
@@ -199,7 +211,7 @@ impl View<'_> {
             Tone::Plain => (Stage::Compensated, format!("{cause}, so the saga rolled back and none of its steps remains in effect.")),
             Tone::Bad => (Stage::Abandoned, "A compensating transaction failed and exhausted its retries. An operator must manually undo the saga steps that have not been compensated.".to_owned()),
             Tone::Busy if is_orchestrated && !fault.is_empty() => (Stage::Suspended, format!("The orchestrator is {fault}. When the orchestrator recovers, it resumes the saga from its log.")),
-            Tone::Busy if self.has(State::Compensating) => (Stage::Compensating, format!("{cause}. The orchestrator retries each compensation until the participant confirms it.")),
+            Tone::Busy if self.has_reached(State::Compensating) => (Stage::Compensating, format!("{cause}. The orchestrator retries each compensation until the participant confirms it.")),
             Tone::Busy if !refused.is_empty() && !done.is_empty() => (Stage::PartlyApplied, format!("{cause}, so the committed step of {done} still has to be compensated.")),
             Tone::Busy if pending.is_empty() => (Stage::Running, "Every participant has run its step, but the saga has not finished yet.".to_owned()),
             Tone::Busy if done.is_empty() => (Stage::Running, format!("The saga is waiting for {pending}.")),

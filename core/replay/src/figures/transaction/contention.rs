@@ -6,7 +6,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::MessageKind;
 
 use super::Protocol;
-use super::index::{Change, Index, Message, Record};
+use super::index::{Message, StateChange, TransactionIndex, TransactionRecord};
 use super::state::State;
 use crate::figures::axis::Axis;
 use crate::figures::drawing::{self, Arrow, Bar, Style};
@@ -15,23 +15,23 @@ use crate::figures::drawing::{self, Arrow, Bar, Style};
 const MAX_PEERS: usize = 2;
 
 /// A transaction whose prepare request finds its account locked.
-pub(super) struct Waiter<'a> {
-    pub record: &'a Record,
+pub(super) struct LockWaiter<'a> {
+    pub record: &'a TransactionRecord,
     pub prepare: Message,
     /// The decision of its coordinator.
-    decision: Option<Change>,
+    decision: Option<StateChange>,
 }
 
-impl Index {
+impl TransactionIndex {
     /// Indexes a node's transactions, and also indexes the other unsharded coordinators that share a participant with the node.
     pub(super) fn with_peers(plan: &Plan, recording: &Recording, node: u32) -> Self {
         let mut index = Self::new(plan, recording, node);
         if index.protocol == Protocol::Choreography || index.is_sharded() {
             return index;
         }
-        let others = (0..plan.shape.topology.nodes.len() as u32)
+        let other_coordinators = (0..plan.shape.topology.nodes.len() as u32)
             .filter(|other| *other != node && Protocol::of(plan, *other).is_some());
-        let peers = others
+        let peers = other_coordinators
             .map(|other| Self::new(plan, recording, other))
             .filter(|peer| {
                 let shares_participant = peer
@@ -40,7 +40,7 @@ impl Index {
                     .any(|process| index.participants.contains(process));
                 shares_participant && !peer.records.is_empty() && !peer.is_sharded()
             });
-        index.peers = peers.take(MAX_PEERS).collect();
+        index.peer_coordinators = peers.take(MAX_PEERS).collect();
         index
     }
 
@@ -51,41 +51,42 @@ impl Index {
     }
 
     /// For each peer, a transaction that waits for a lock of `holder`: the `preferred` request if it waits, or else the earliest waiter.
-    pub(super) fn waiters(
+    pub(super) fn lock_waiters(
         &self,
-        holder: &Record,
+        holder: &TransactionRecord,
         preferred: Option<u32>,
-    ) -> Vec<Option<Waiter<'_>>> {
-        let waiters = self.peers.iter().map(|peer| {
+    ) -> Vec<Option<LockWaiter<'_>>> {
+        let waiters = self.peer_coordinators.iter().map(|peer| {
             let later = peer.records[peer
                 .records
                 .partition_point(|record| record.started < holder.started)..]
                 .iter();
             let concurrent = later.take_while(|record| record.started < holder.ended);
             concurrent
-                .filter_map(|record| Waiter::new(record, holder))
+                .filter_map(|record| LockWaiter::new(record, holder))
                 .min_by_key(|waiter| Some(waiter.record.request) != preferred)
         });
         waiters.collect()
     }
 
     /// The transaction for whose lock a request at another coordinator waits.
-    pub(super) fn blocker_of(&self, request: u32) -> Option<&Record> {
-        let waiting = self
-            .peers
+    pub(super) fn blocker_of(&self, request: u32) -> Option<&TransactionRecord> {
+        let waiting_record = self
+            .peer_coordinators
             .iter()
             .flat_map(|peer| &peer.records)
             .find(|record| record.request == request)?;
         self.records.iter().find(|holder| {
-            holder.started <= waiting.started && Waiter::new(waiting, holder).is_some()
+            holder.started <= waiting_record.started
+                && LockWaiter::new(waiting_record, holder).is_some()
         })
     }
 }
 
-impl<'a> Waiter<'a> {
-    fn new(record: &'a Record, holder: &Record) -> Option<Self> {
+impl<'a> LockWaiter<'a> {
+    fn new(record: &'a TransactionRecord, holder: &TransactionRecord) -> Option<Self> {
         record.key.filter(|key| holder.key == Some(*key))?;
-        let is_locked = |process, at| holder.state(process, at).is_some_and(State::holds_lock);
+        let is_locked = |process, at| holder.state_at(process, at).is_some_and(State::holds_lock);
         let prepare = *record.messages.iter().rfind(|message| {
             message.kind == MessageKind::Prepare
                 && !message.is_lost
@@ -108,17 +109,17 @@ impl<'a> Waiter<'a> {
     }
 
     pub(super) fn bars(&self, axis: &Axis) -> Vec<Bar> {
-        let end = self.decision.map_or(1.0, |decision| axis.x(decision.at));
-        let wait = Style::Waiting
-            .says("waits for the lock")
-            .during(axis.x(self.prepare.sent), end);
+        let end = self.decision.map_or(1.0, |decision| axis.x_at(decision.at));
+        let wait_bar = Style::Waiting
+            .label("waits for the lock")
+            .bar_over(axis.x_at(self.prepare.sent), end);
         let mut bars = vec![Bar {
             short: "waits".to_owned(),
-            ..wait
+            ..wait_bar
         }];
         bars.extend(self.decision.map(|decision| match decision.state {
-            State::DecidedCommit => Style::Good.says("commits").at(end),
-            _ => Style::Bad.says("aborts").at(end),
+            State::DecidedCommit => Style::Good.label("commits").marker_at(end),
+            _ => Style::Bad.label("aborts").marker_at(end),
         }));
         bars
     }
@@ -134,15 +135,15 @@ impl<'a> Waiter<'a> {
         } = self.prepare;
         let message = drawing::Message::new(plan, kind.word(), [from, to], (sent, arrives));
         let bar = Style::Network
-            .says(kind.word())
-            .during(axis.x(sent), axis.x(arrives));
-        bar.between(lanes[0], lanes[1])
+            .label(kind.word())
+            .bar_over(axis.x_at(sent), axis.x_at(arrives));
+        bar.arrow_between(lanes[0], lanes[1])
             .carrying(message.meaning("This other transaction needs the locked account."))
     }
 }
 
 /// The time axis that covers a whole transaction and its waiters.
-pub(super) fn axis(record: &Record, waiters: &[Option<Waiter<'_>>]) -> Axis {
+pub(super) fn axis(record: &TransactionRecord, waiters: &[Option<LockWaiter<'_>>]) -> Axis {
     let mut times = Vec::new();
     for waiter in waiters.iter().flatten() {
         times.extend([waiter.prepare.sent, waiter.prepare.arrives]);

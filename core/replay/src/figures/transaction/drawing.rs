@@ -6,7 +6,7 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::cause::Delay;
 
-use super::index::{Change, Index, Record};
+use super::index::{StateChange, TransactionIndex, TransactionRecord};
 use super::state::{self, State};
 use super::{Protocol, callout, contention};
 use crate::figures::axis::Axis;
@@ -15,26 +15,30 @@ use crate::figures::drawing::{Drawing, Label, Lane, Message, Style};
 use crate::figures::history::ProcessState;
 
 /// Draws the whole transaction. The callout describes the state at the cursor.
-pub(super) fn of(index: &Index, cursor: &Cursor<'_>, record: &Record) -> Drawing {
-    let waiters = index.waiters(record, cursor.witness());
+pub(super) fn of(
+    index: &TransactionIndex,
+    cursor: &Cursor<'_>,
+    record: &TransactionRecord,
+) -> Drawing {
+    let waiters = index.lock_waiters(record, cursor.focused_request());
     let (plan, axis) = (cursor.plan, contention::axis(record, &waiters));
     let until = cursor.at.min(record.ended).max(record.started);
     let mut drawing = Drawing {
-        callout: callout::of(index, cursor, record, &waiters, until),
+        callout: callout::build(index, cursor, record, &waiters, until),
         ..Drawing::default()
     };
-    for (&process, rank) in record.lanes.iter().zip(0..) {
+    for (&process, rank) in record.lane_processes.iter().zip(0..) {
         let mut lane = empty_lane(plan, process, rank);
         add_states(&mut lane, index, record, process, &axis);
         add_outages(&mut lane, index, process, &axis);
         drawing.lanes.push(lane);
     }
     add_messages(&mut drawing, (index, plan), record, until, &axis);
-    for (peer, waiter) in index.peers.iter().zip(&waiters) {
+    for (peer, waiter) in index.peer_coordinators.iter().zip(&waiters) {
         let process = waiter
             .as_ref()
             .map_or(&peer.records[0], |waiter| waiter.record)
-            .lanes[0];
+            .lane_processes[0];
         let position = drawing.lanes.len() as u32;
         let mut lane = empty_lane(plan, process, position);
         match waiter {
@@ -43,37 +47,38 @@ pub(super) fn of(index: &Index, cursor: &Cursor<'_>, record: &Record) -> Drawing
                 drawing.arrows.push(waiter.arrow(
                     plan,
                     &axis,
-                    [position, record.lane(waiter.prepare.to)],
+                    [position, record.lane_index(waiter.prepare.to)],
                 ));
             }
-            None => lane.bars[0].label = Style::Plain.says("other transactions"),
+            None => lane.bars[0].label = Style::Plain.label("other transactions"),
         }
         add_outages(&mut lane, index, process, &axis);
         drawing.lanes.push(lane);
     }
     drawing.ticks = axis.ticks();
-    let mut waiting = waiters.iter().flatten().map(|waiter| waiter.record.request);
-    let followed = waiting.find(|request| Some(*request) == cursor.witness());
-    drawing.focus = Focus::request(cursor.recording, followed.unwrap_or(record.request));
+    let mut waiting_requests = waiters.iter().flatten().map(|waiter| waiter.record.request);
+    let focused_waiter =
+        waiting_requests.find(|request| Some(*request) == cursor.focused_request());
+    drawing.focus = Focus::request(cursor.recording, focused_waiter.unwrap_or(record.request));
     if record.ended == Instant::NEVER {
-        drawing.now = axis.now(cursor.at);
+        drawing.now = axis.cursor_x(cursor.at);
     } else {
-        axis.place(cursor, &mut drawing);
+        axis.place_cursor(cursor, &mut drawing);
     }
     drawing
 }
 
 fn empty_lane(plan: &Plan, process: u32, rank: u32) -> Lane {
-    let shape = &plan.shape.topology.processes[process as usize];
+    let process_info = &plan.shape.topology.processes[process as usize];
     Lane {
         rank,
-        bars: vec![Style::Plain.says("").during(0.0, 1.0)],
-        ..Lane::new(&shape.name, &shape.label)
+        bars: vec![Style::Plain.label("").bar_over(0.0, 1.0)],
+        ..Lane::new(&process_info.name, &process_info.label)
     }
 }
 
-fn add_outages(lane: &mut Lane, index: &Index, process: u32, axis: &Axis) {
-    let statuses = index.statuses[process as usize].iter();
+fn add_outages(lane: &mut Lane, index: &TransactionIndex, process: u32, axis: &Axis) {
+    let statuses = index.status_history[process as usize].iter();
     let history: Vec<_> = statuses
         .map(|&(since, status)| ProcessState {
             since,
@@ -84,7 +89,13 @@ fn add_outages(lane: &mut Lane, index: &Index, process: u32, axis: &Axis) {
     lane.add_outages(&history, axis);
 }
 
-fn add_states(lane: &mut Lane, index: &Index, record: &Record, process: u32, axis: &Axis) {
+fn add_states(
+    lane: &mut Lane,
+    index: &TransactionIndex,
+    record: &TransactionRecord,
+    process: u32,
+    axis: &Axis,
+) {
     let changes = record
         .changes
         .iter()
@@ -92,17 +103,17 @@ fn add_states(lane: &mut Lane, index: &Index, record: &Record, process: u32, axi
     let changes: Vec<_> = changes.collect();
     let is_stuck = index.protocol == Protocol::Choreography && record.ended == Instant::NEVER;
     for (position, change) in changes.iter().enumerate() {
-        let from = axis.x(change.at);
+        let from = axis.x_at(change.at);
         let to = changes
             .get(position + 1)
-            .map_or(1.0, |next| axis.x(next.at));
-        if let Some((amount, balance)) = change.money {
-            let dollars = |amount: i64| Unit::Dollars.print(amount as f64);
+            .map_or(1.0, |next| axis.x_at(next.at));
+        if let Some((amount, balance)) = change.balance_change {
+            let format_dollars = |amount: i64| Unit::Dollars.print(amount as f64);
             if position == 0 {
                 lane.bars.push(
                     Style::Plain
-                        .says(dollars(balance - i64::from(amount)))
-                        .during(0.0, from),
+                        .label(format_dollars(balance - i64::from(amount)))
+                        .bar_over(0.0, from),
                 );
             }
             let (style, verb) = match change.state {
@@ -114,49 +125,53 @@ fn add_states(lane: &mut Lane, index: &Index, record: &Record, process: u32, axi
                 _ => (Style::Active, if amount < 0 { "debit" } else { "credit" }),
             };
             lane.bars
-                .push(style.says(dollars(balance)).during(from, to));
+                .push(style.label(format_dollars(balance)).bar_over(from, to));
             let mark = match verb {
-                "" => Style::Bad.says("rejects"),
-                _ => Style::Good.says(format!("{verb} {}", dollars(amount.abs().into()))),
+                "" => Style::Bad.label("rejects"),
+                _ => Style::Good.label(format!("{verb} {}", format_dollars(amount.abs().into()))),
             };
-            lane.bars.push(mark.at(from));
+            lane.bars.push(mark.marker_at(from));
         } else {
             lane.bars
-                .push(label(index.protocol, change).during(from, to));
+                .push(change_label(index.protocol, change).bar_over(from, to));
         }
     }
     if is_stuck && record.participants.contains(&process) {
         match changes.last().map(|last| last.state) {
-            None => lane.bars.push(Style::Bad.says("never acts on it").at(0.99)),
-            Some(State::Done) => lane.bars.push(Style::Bad.says("never released").at(0.99)),
+            None => lane
+                .bars
+                .push(Style::Bad.label("never acts on it").marker_at(0.99)),
+            Some(State::Done) => lane
+                .bars
+                .push(Style::Bad.label("never released").marker_at(0.99)),
             Some(_) => {}
         }
     }
 }
 
-fn label(protocol: Protocol, change: &Change) -> Label {
+fn change_label(protocol: Protocol, change: &StateChange) -> Label {
     let (text, tone) = change.state.label();
     match change.state {
-        State::Done if protocol == Protocol::Choreography => Style::Good.says("reserved"),
-        State::Compensated if protocol == Protocol::Choreography => Style::Idle.says("released"),
-        State::Voting | State::Running => Style::Active.says(text),
-        _ if tone == Tone::Plain => Style::Idle.says(text),
-        _ => Style::from(tone).says(text),
+        State::Done if protocol == Protocol::Choreography => Style::Good.label("reserved"),
+        State::Compensated if protocol == Protocol::Choreography => Style::Idle.label("released"),
+        State::Voting | State::Running => Style::Active.label(text),
+        _ if tone == Tone::Plain => Style::Idle.label(text),
+        _ => Style::from(tone).label(text),
     }
 }
 
 fn add_messages(
     drawing: &mut Drawing,
-    (index, plan): (&Index, &Plan),
-    record: &Record,
+    (index, plan): (&TransactionIndex, &Plan),
+    record: &TransactionRecord,
     until: Instant,
     axis: &Axis,
 ) {
-    let lane = |process| record.lane(process);
+    let lane = |process| record.lane_index(process);
     let messages: Vec<_> = record.messages.iter().collect();
     for (position, message) in messages.iter().enumerate() {
         let (word, tone) = state::message_label(message.kind, index.protocol);
-        let word = message
+        let message_name = message
             .topic
             .map_or(word, |topic| plan.shape.topic_name(topic));
         let mut earlier = messages[..position]
@@ -172,20 +187,21 @@ fn add_messages(
             Tone::Plain | Tone::Busy => Style::Network,
             other => other.into(),
         };
-        let is_down = index.outage(message.to, message.arrives) == Some(Delay::Downtime);
+        let is_down = index.outage_delay(message.to, message.arrives) == Some(Delay::Downtime);
         let bar = style
-            .says(word)
-            .during(axis.x(message.sent), axis.x(message.arrives));
-        let identity = Message::new(
+            .label(message_name)
+            .bar_over(axis.x_at(message.sent), axis.x_at(message.arrives));
+        let message_info = Message::new(
             plan,
-            word,
+            message_name,
             [message.from, message.to],
             (message.sent, message.arrives),
         );
-        let identity = identity.meaning(state::meaning(message.kind, index.protocol));
+        let message_info =
+            message_info.meaning(state::explain_message(message.kind, index.protocol));
         let mut arrow = bar
-            .between(lane(message.from), lane(message.to))
-            .carrying(identity);
+            .arrow_between(lane(message.from), lane(message.to))
+            .carrying(message_info);
         arrow.is_lost = message.is_lost || is_down;
         // An event overtakes one that was sent before it and arrives later.
         let is_late = |first: &&&super::index::Message| {
@@ -205,11 +221,15 @@ fn add_messages(
                 .all(|copy| copy.topic != message.topic || copy.is_lost)
             && let Some(first) = earlier.find(is_late).and_then(|first| first.topic)
         {
-            let mark = Style::Waiting.says("arrives first").at(arrow.bar.to);
+            let mark = Style::Waiting
+                .label("arrives first")
+                .marker_at(arrow.bar.to);
             drawing.lanes[arrow.lanes[1] as usize].bars.push(mark);
             if message.arrives <= until {
-                drawing.callout =
-                    Style::Bad.says(format!("{word} overtakes {}", plan.shape.topic_name(first)));
+                drawing.callout = Style::Bad.label(format!(
+                    "{message_name} overtakes {}",
+                    plan.shape.topic_name(first)
+                ));
             }
         }
         drawing.arrows.push(arrow);

@@ -13,7 +13,7 @@ use netsplit_engine::vocabulary::{
 use netsplit_machines::events::EventChange;
 
 use super::state::State;
-use super::{Protocol, ledgers};
+use super::{Protocol, ledger_processes};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::Focus;
 use netsplit_scenario::internal::CoordinatorSettings;
@@ -25,28 +25,28 @@ const MAX_FEATURED_AGE: Span = Span(10 * SECOND);
 const MAX_ORDER_AGE: Span = Span(2 * SECOND);
 
 /// The number of initial copies of a retried message that are kept, in addition to the last copy.
-const MAX_RETRIES: usize = 3;
+const MAX_KEPT_RETRIES: usize = 3;
 
 #[derive(Debug)]
-pub(super) struct Index {
+pub(super) struct TransactionIndex {
     pub(super) protocol: Protocol,
     /// The processes that take part in a transaction, by step, unless it is routed to shards.
     pub(super) participants: Vec<u32>,
     /// The other coordinators of the same participants.
-    pub(super) peers: Vec<Index>,
+    pub(super) peer_coordinators: Vec<TransactionIndex>,
     /// The transactions, ordered by start time.
-    pub(super) records: Vec<Record>,
+    pub(super) records: Vec<TransactionRecord>,
     /// The position of the longest transaction of each second.
-    featured: Vec<usize>,
+    featured_positions: Vec<usize>,
     /// By process: the number of locks from an instant on.
-    pub(super) locks: Vec<Vec<(Instant, u32)>>,
+    pub(super) lock_history: Vec<Vec<(Instant, u32)>>,
     /// By process: its status from an instant on.
-    pub(super) statuses: Vec<Vec<(Instant, Status)>>,
+    pub(super) status_history: Vec<Vec<(Instant, Status)>>,
 }
 
 /// One transaction.
 #[derive(Debug, Default)]
-pub(super) struct Record {
+pub(super) struct TransactionRecord {
     pub(super) request: u32,
     /// The request's key, which selects the accounts.
     pub(super) key: Option<u32>,
@@ -54,26 +54,26 @@ pub(super) struct Record {
     /// The end time; [`Instant::NEVER`] if the transaction stays open.
     pub(super) ended: Instant,
     /// The transaction's processes, the coordinator first.
-    pub(super) lanes: Vec<u32>,
+    pub(super) lane_processes: Vec<u32>,
     /// The process of each step.
     pub(super) participants: Vec<u32>,
-    pub(super) changes: Vec<Change>,
+    pub(super) changes: Vec<StateChange>,
     pub(super) messages: Vec<Message>,
     /// The incarnation of the coordinator that started the transaction.
-    life: u16,
+    coordinator_incarnation: u16,
     /// The steps that hold a lock, as a bit mask.
-    locked: u32,
+    locked_step_mask: u32,
     /// When each of its events was published (true) or delivered (false).
     events: Vec<(Instant, RequestKind, bool)>,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Change {
+pub(super) struct StateChange {
     pub(super) at: Instant,
     pub(super) process: u32,
     pub(super) state: State,
     /// By how much a saga step changed its account, and the new balance, in dollars.
-    pub(super) money: Option<(i32, i64)>,
+    pub(super) balance_change: Option<(i32, i64)>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -87,7 +87,7 @@ pub(super) struct Message {
     pub(super) is_lost: bool,
 }
 
-impl Index {
+impl TransactionIndex {
     pub(super) fn new(plan: &Plan, recording: &Recording, node: u32) -> Self {
         let protocol = Protocol::of(plan, node).unwrap_or(Protocol::Choreography);
         let coordinator = plan.settings[0].nodes[node as usize].machine_as::<CoordinatorSettings>();
@@ -95,23 +95,24 @@ impl Index {
         let steps = coordinator.map(|coordinator| &coordinator.parts);
         let participants = match steps.or(orchestrator.map(|orchestrator| &orchestrator.steps)) {
             Some(steps) => steps.iter().map(|step| plan.participant(*step)).collect(),
-            None => ledgers(plan),
+            None => ledger_processes(plan),
         };
         let mut index = Self {
             protocol,
             participants,
-            peers: Vec::new(),
+            peer_coordinators: Vec::new(),
             records: Vec::new(),
-            featured: Vec::new(),
-            locks: vec![Vec::new(); plan.shape.processes.len()],
-            statuses: vec![Vec::new(); plan.shape.processes.len()],
+            featured_positions: Vec::new(),
+            lock_history: vec![Vec::new(); plan.shape.processes.len()],
+            status_history: vec![Vec::new(); plan.shape.processes.len()],
         };
         // The record of each transaction id, and of each event of a broker.
-        let mut ids = SortedMap::new();
+        let mut positions_by_id = SortedMap::new();
         let mut accounts = vec![Vec::new(); plan.shape.processes.len()];
         for seen in &recording.observations {
-            let money = transfer(plan, recording, seen, &mut accounts[seen.process as usize]);
-            index.observe(plan, (seen, money), (node, &mut ids));
+            let balance_change =
+                apply_saga_step(plan, recording, seen, &mut accounts[seen.process as usize]);
+            index.observe(plan, (seen, balance_change), (node, &mut positions_by_id));
         }
         if protocol == Protocol::Choreography {
             index.records.retain(|record| !record.changes.is_empty());
@@ -122,27 +123,27 @@ impl Index {
     }
 
     /// The transaction of a request, or the featured one at an instant.
-    pub(super) fn focused(&self, focus: Focus) -> Option<&Record> {
+    pub(super) fn focused_record(&self, focus: Focus) -> Option<&TransactionRecord> {
         match focus.request {
             Some(request) => self
                 .records
                 .iter()
                 .filter(|record| record.request == request)
-                .max_by_key(|record| self.rank(record))
+                .max_by_key(|record| self.example_rank(record))
                 .or_else(|| self.blocker_of(request)),
-            None => self.featured(focus.at),
+            None => self.featured_at(focus.at),
         }
     }
 
     /// The highest-ranked transaction that is open at an instant, or else the last to have ended.
-    pub(super) fn current(&self, at: Instant) -> Option<&Record> {
+    pub(super) fn current_record(&self, at: Instant) -> Option<&TransactionRecord> {
         let started = &self.records[..self.records.partition_point(|record| record.started <= at)];
         let recent = started
             .iter()
             .rev()
             .take_while(|record| at - record.started < self.max_featured_age());
         let open = recent.clone().filter(|record| at <= record.ended);
-        open.max_by_key(|record| self.rank(record))
+        open.max_by_key(|record| self.example_rank(record))
             .or(recent.max_by_key(|record| record.ended))
             .or(started.last())
     }
@@ -169,8 +170,8 @@ impl Index {
             let key = (u64::from(broker) + 1) << 32 | u64::from(event.0);
             let is_new = matches!(change, EventChange::Published { .. });
             if let EventChange::Published { request } = change {
-                let record = self.open(seen, request.into(), ids);
-                ids.insert(key, record);
+                let record_index = self.find_or_start(seen, request.into(), ids);
+                ids.insert(key, record_index);
             }
             if let Some(record) = ids.get(&key)
                 && (is_new || matches!(change, EventChange::Delivered { .. }))
@@ -201,27 +202,32 @@ impl Index {
             if state == State::Voting {
                 ids.remove(&id);
             }
-            let record = self.open(seen, id, ids);
-            self.change(record, seen, state, money);
+            let record_index = self.find_or_start(seen, id, ids);
+            self.record_change(record_index, seen, state, money);
         }
     }
 
     /// The position of a transaction, which starts now if it is new.
-    fn open(&mut self, seen: &Observation, id: u64, ids: &mut SortedMap<u64, usize>) -> usize {
+    fn find_or_start(
+        &mut self,
+        seen: &Observation,
+        id: u64,
+        ids: &mut SortedMap<u64, usize>,
+    ) -> usize {
         let position = *ids.entry(id).or_insert(self.records.len());
         if position == self.records.len() {
-            self.records.push(Record {
+            self.records.push(TransactionRecord {
                 request: id as u32,
                 started: seen.at,
-                lanes: vec![seen.process],
+                lane_processes: vec![seen.process],
                 participants: self.participants.clone(),
-                ..Record::default()
+                ..TransactionRecord::default()
             });
         }
         position
     }
 
-    fn change(
+    fn record_change(
         &mut self,
         mut position: usize,
         seen: &Observation,
@@ -231,23 +237,24 @@ impl Index {
         let Observation { at, process, what } = *seen;
         if let Observed::Commitment { change, .. } = what {
             if let CommitmentChange::Begun { life } = change {
-                self.records[position].life = life;
+                self.records[position].coordinator_incarnation = life;
             }
             if let CommitmentChange::Part { life, part, .. }
             | CommitmentChange::Lost { life, part } = change
             {
                 // A coordinator that has restarted may have begun the same request again.
                 let request = self.records[position].request;
-                let is_same_transaction =
-                    |record: &Record| record.request == request && record.life == life;
+                let is_same_transaction = |record: &TransactionRecord| {
+                    record.request == request && record.coordinator_incarnation == life
+                };
                 position = self.records[..=position]
                     .iter()
                     .rposition(is_same_transaction)
                     .unwrap_or(position);
-                let locked = &mut self.records[position].locked;
+                let locked = &mut self.records[position].locked_step_mask;
                 if (*locked >> part & 1 == 1) != state.holds_lock() {
                     *locked ^= 1 << part;
-                    let locks = &mut self.locks[process as usize];
+                    let locks = &mut self.lock_history[process as usize];
                     let held = locks.last().map_or(0, |(_, held)| *held);
                     let new_count = if state.holds_lock() {
                         held + 1
@@ -259,53 +266,62 @@ impl Index {
             }
         }
         let record = &mut self.records[position];
-        if record.state(process, at) != Some(state) {
-            record.changes.push(Change {
+        if record.state_at(process, at) != Some(state) {
+            record.changes.push(StateChange {
                 at,
                 process,
                 state,
-                money,
+                balance_change: money,
             });
         }
     }
 
     fn select_featured(&mut self) {
         for position in 0..self.records.len() {
-            let is_open = self.outcome(&self.records[position], Instant::NEVER) == Tone::Busy;
+            let is_open = self.outcome_tone(&self.records[position], Instant::NEVER) == Tone::Busy;
             let record = &mut self.records[position];
-            let last = record
+            let last_change_at = record
                 .changes
                 .last()
                 .map_or(record.started, |change| change.at);
             let stays_open = match self.protocol {
-                Protocol::Commit(_) => record.locked != 0,
+                Protocol::Commit(_) => record.locked_step_mask != 0,
                 Protocol::Orchestration | Protocol::Choreography => is_open,
             };
-            record.ended = if stays_open { Instant::NEVER } else { last };
+            record.ended = if stays_open {
+                Instant::NEVER
+            } else {
+                last_change_at
+            };
             let record = &self.records[position];
-            let rival = self.featured.last().map(|last| &self.records[*last]);
-            match rival.filter(|rival| rival.started.0 / SECOND == record.started.0 / SECOND) {
-                Some(rival) if self.rank(rival) >= self.rank(record) => continue,
-                Some(_) => drop(self.featured.pop()),
+            let last_featured = self
+                .featured_positions
+                .last()
+                .map(|last| &self.records[*last]);
+            match last_featured
+                .filter(|rival| rival.started.0 / SECOND == record.started.0 / SECOND)
+            {
+                Some(rival) if self.example_rank(rival) >= self.example_rank(record) => continue,
+                Some(_) => drop(self.featured_positions.pop()),
                 None => {}
             }
-            self.featured.push(position);
+            self.featured_positions.push(position);
         }
     }
 
     /// Ranks a transaction as an example: inconsistent transactions first, then long ones.
-    fn rank(&self, record: &Record) -> (bool, Span) {
-        let is_broken = self.outcome(record, Instant::NEVER) == Tone::Bad;
+    fn example_rank(&self, record: &TransactionRecord) -> (bool, Span) {
+        let is_broken = self.outcome_tone(record, Instant::NEVER) == Tone::Bad;
         // An order that is reserved after its rejection has had its events out of order.
         let is_late = record.ended == Instant::NEVER
             && matches!(
                 record.changes[..],
                 [
-                    Change {
+                    StateChange {
                         state: State::Refused,
                         ..
                     },
-                    Change {
+                    StateChange {
                         state: State::Done,
                         ..
                     }
@@ -320,10 +336,10 @@ impl Index {
                 .operations
                 .get(record.request as usize)
                 .map(|request| request.key);
-            let changed = record.changes.iter().map(|change| change.process);
-            for process in record.participants.iter().copied().chain(changed) {
-                if !record.lanes.contains(&process) {
-                    record.lanes.push(process);
+            let changed_processes = record.changes.iter().map(|change| change.process);
+            for process in record.participants.iter().copied().chain(changed_processes) {
+                if !record.lane_processes.contains(&process) {
+                    record.lane_processes.push(process);
                 }
             }
         }
@@ -340,11 +356,11 @@ impl Index {
             }
             match entry.what {
                 What::Status { process, status } => {
-                    self.statuses[process as usize].push((entry.at, status));
+                    self.status_history[process as usize].push((entry.at, status));
                 }
                 What::Sent { request, .. } | What::Lost { request, .. } => {
                     if let Some(position) = requests.get(&request.into()) {
-                        self.records[*position].trace(plan, entry, self.protocol);
+                        self.records[*position].record_message(plan, entry, self.protocol);
                     }
                 }
                 _ => {}
@@ -354,7 +370,7 @@ impl Index {
             // An inquiry goes to every replica of the coordinator, but only one that responds has a lane.
             record
                 .messages
-                .retain(|message| record.lanes.contains(&message.to));
+                .retain(|message| record.lane_processes.contains(&message.to));
             sort::by_key(&mut record.changes, |change| change.at);
             let arrivals = record.messages.iter().map(|message| message.arrives);
             record.ended = arrivals.fold(record.ended, Instant::max);
@@ -362,13 +378,13 @@ impl Index {
     }
 
     /// The oldest featured transaction that is open, or else the latest.
-    pub(super) fn featured(&self, at: Instant) -> Option<&Record> {
+    pub(super) fn featured_at(&self, at: Instant) -> Option<&TransactionRecord> {
         let max = self.max_featured_age();
         let record = |position: &usize| &self.records[*position];
         let started = self
-            .featured
+            .featured_positions
             .partition_point(|position| record(position).started <= at);
-        let latest = self.featured[..started].iter().rev().map(record);
+        let latest = self.featured_positions[..started].iter().rev().map(record);
         let recent = latest
             .clone()
             .take_while(|record| at.since(record.started) < max);
@@ -377,16 +393,16 @@ impl Index {
     }
 
     /// The tone of a transaction: `Good` if committed, `Busy` if open, `Plain` if rolled back, and `Bad` if inconsistent.
-    pub(super) fn outcome(&self, record: &Record, at: Instant) -> Tone {
-        let has = |state| record.has(state, at);
+    pub(super) fn outcome_tone(&self, record: &TransactionRecord, at: Instant) -> Tone {
+        let has = |state| record.has_reached(state, at);
         let all_in = |states: &[Option<State>]| {
             let mut steps = record.participants.iter();
-            steps.all(|process| states.contains(&record.state(*process, at)))
+            steps.all(|process| states.contains(&record.state_at(*process, at)))
         };
         let mut steps = record.participants.iter();
         let is_locked =
-            steps.any(|process| record.state(*process, at).is_some_and(State::holds_lock));
-        let undone = [None, Some(State::Refused), Some(State::Compensated)];
+            steps.any(|process| record.state_at(*process, at).is_some_and(State::holds_lock));
+        let rolled_back_states = [None, Some(State::Refused), Some(State::Compensated)];
         match self.protocol {
             Protocol::Commit(_)
                 if has(State::Committed) && (has(State::Aborted) || has(State::Lost)) =>
@@ -400,14 +416,16 @@ impl Index {
             Protocol::Orchestration if has(State::RolledBack) => Tone::Plain,
             Protocol::Orchestration if has(State::GivenUp) => Tone::Bad,
             Protocol::Choreography if all_in(&[Some(State::Done)]) => Tone::Good,
-            Protocol::Choreography if has(State::Refused) && all_in(&undone) => Tone::Plain,
+            Protocol::Choreography if has(State::Refused) && all_in(&rolled_back_states) => {
+                Tone::Plain
+            }
             _ => Tone::Busy,
         }
     }
 }
 
 /// Applies a saga step to the accounts of its participant. Returns the amount and the new balance, unless the participant holds no money.
-fn transfer(
+fn apply_saga_step(
     plan: &Plan,
     recording: &Recording,
     seen: &Observation,
@@ -430,7 +448,7 @@ fn transfer(
     (change != 0 || is_refused).then_some((change, *balance))
 }
 
-impl Record {
+impl TransactionRecord {
     /// The time axis of the transaction's events up to `until`, extended by `times`.
     pub(super) fn axis(&self, until: Instant, mut times: Vec<Instant>) -> Axis {
         times.push(self.started);
@@ -446,27 +464,27 @@ impl Record {
     }
 
     /// The position of a process among the lanes.
-    pub(super) fn lane(&self, process: u32) -> u32 {
-        self.lanes
+    pub(super) fn lane_index(&self, process: u32) -> u32 {
+        self.lane_processes
             .iter()
             .take_while(|other| **other != process)
             .count() as u32
     }
 
-    pub(super) fn state(&self, process: u32, at: Instant) -> Option<State> {
+    pub(super) fn state_at(&self, process: u32, at: Instant) -> Option<State> {
         let mut changes = self.changes.iter();
         let last = changes.rfind(|change| change.process == process && change.at <= at);
         last.map(|change| change.state)
     }
 
-    pub(super) fn has(&self, state: State, at: Instant) -> bool {
+    pub(super) fn has_reached(&self, state: State, at: Instant) -> bool {
         self.changes
             .iter()
             .any(|change| change.state == state && change.at <= at)
     }
 
     /// Records a traced message of the request, if it runs between the transaction's processes.
-    fn trace(&mut self, plan: &Plan, entry: &Entry, protocol: Protocol) {
+    fn record_message(&mut self, plan: &Plan, entry: &Entry, protocol: Protocol) {
         let (link, kind, arrives, is_lost) = match entry.what {
             What::Sent {
                 link,
@@ -481,14 +499,14 @@ impl Record {
         let (from, to, sent) = (link.from, link.to, entry.at);
         let node = |process: u32| plan.shape.processes[process as usize].node;
         // Another replica of the coordinator has taken over.
-        if node(from) == node(self.lanes[0])
+        if node(from) == node(self.lane_processes[0])
             && self.participants.contains(&to)
-            && !self.lanes.contains(&from)
+            && !self.lane_processes.contains(&from)
         {
-            self.lanes.push(from);
+            self.lane_processes.push(from);
         }
-        let is_inside = self.lanes.contains(&from)
-            && (self.lanes.contains(&to) || kind == MessageKind::Inquiry);
+        let is_inside = self.lane_processes.contains(&from)
+            && (self.lane_processes.contains(&to) || kind == MessageKind::Inquiry);
         let is_same =
             |message: &Message| (message.from, message.to, message.kind) == (from, to, kind);
         if !is_inside || sent < self.started || kind.is_response() {
@@ -501,25 +519,25 @@ impl Record {
             lost.is_lost = true;
             return;
         }
-        let topic = self.topic(from == self.lanes[0], sent, arrives);
+        let topic = self.event_topic(from == self.lane_processes[0], sent, arrives);
         self.limit_retries(&|message| is_same(message) && message.topic == topic);
         // Neither a no vote nor a presumed abort is logged, so only their messages show them.
-        let implied = match (kind, self.state(from, sent)) {
+        let implied_state = match (kind, self.state_at(from, sent)) {
             (MessageKind::Refused, None) if protocol != Protocol::Orchestration => {
                 Some(State::VotedNo)
             }
             (MessageKind::Abort, None | Some(State::Voting))
-                if node(from) == node(self.lanes[0]) =>
+                if node(from) == node(self.lane_processes[0]) =>
             {
                 Some(State::PresumedAbort)
             }
             _ => None,
         };
-        self.changes.extend(implied.map(|state| Change {
+        self.changes.extend(implied_state.map(|state| StateChange {
             at: sent,
             process: from,
             state,
-            money: None,
+            balance_change: None,
         }));
         self.messages.push(Message {
             from,
@@ -543,7 +561,7 @@ impl Record {
             .iter()
             .filter(|message| is_copy(message))
             .count()
-            > MAX_RETRIES
+            > MAX_KEPT_RETRIES
             && let Some(last) = self.messages.iter().rposition(is_copy)
             && Some(last) != first_delivered
         {
@@ -552,7 +570,12 @@ impl Record {
     }
 
     /// The topic of an event that the broker delivers at `sent`, or publishes once it has arrived.
-    fn topic(&self, is_delivery: bool, sent: Instant, arrives: Instant) -> Option<RequestKind> {
+    fn event_topic(
+        &self,
+        is_delivery: bool,
+        sent: Instant,
+        arrives: Instant,
+    ) -> Option<RequestKind> {
         let event = self.events.iter().find(|(at, _, is_published)| {
             if is_delivery {
                 !is_published && *at == sent

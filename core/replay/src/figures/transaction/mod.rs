@@ -18,19 +18,21 @@ use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::two_phase::Phases;
 use serde::{Deserialize, Serialize};
 
-use super::consensus::{Caption, elapsed, fraction, outage};
+use super::consensus::{Caption, format_elapsed, outage_label, time_fraction};
 use super::drawing::{Drawing, Style};
-use super::{Body, Family, Source, Subject};
+use super::{Body, FigureFamily, Source, Subject};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::episode::Episode;
-use index::{Index, Record};
+use index::{TransactionIndex, TransactionRecord};
 use netsplit_scenario::internal::CoordinatorSettings;
 use netsplit_scenario::internal::LedgerSettings;
 
-pub(super) const FAMILY: Family = Family {
-    word: "transaction",
+pub(super) const FAMILY: FigureFamily = FigureFamily {
+    id_prefix: "transaction",
     subjects,
-    prepare: |plan, recording, subject| Box::new(Index::with_peers(plan, recording, subject.index)),
+    build_source: |plan, recording, subject| {
+        Box::new(TransactionIndex::with_peers(plan, recording, subject.index))
+    },
 };
 
 /// The number of recent transactions whose outcome is shown.
@@ -127,11 +129,12 @@ impl Protocol {
             return Some(Self::Orchestration);
         }
         // All ledgers take part in every order, so the first stands for them all.
-        matches!(*ledgers(plan), [ledger, _, ..] if ledger == first).then_some(Self::Choreography)
+        matches!(*ledger_processes(plan), [ledger, _, ..] if ledger == first)
+            .then_some(Self::Choreography)
     }
 }
 
-fn ledgers(plan: &Plan) -> Vec<u32> {
+fn ledger_processes(plan: &Plan) -> Vec<u32> {
     let nodes = plan.nodes_with::<LedgerSettings>();
     nodes.map(|(node, _)| node.first).collect()
 }
@@ -151,23 +154,23 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
     subjects.collect()
 }
 
-impl Source for Index {
+impl Source for TransactionIndex {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let at = moment.at;
         let started = &self.records[..self.records.partition_point(|record| record.started <= at)];
         let recent = started[started.len().saturating_sub(RECENT_OUTCOMES)..].iter();
-        let outcomes = match self.protocol {
+        let outcome_labels = match self.protocol {
             Protocol::Commit(_) => ["committed", "aborted"],
             Protocol::Orchestration | Protocol::Choreography => ["completed", "compensated"],
         };
         let mut figure = Transaction {
-            recent: recent.map(|record| self.outcome(record, at)).collect(),
-            outcomes: outcomes.map(str::to_owned),
+            recent: recent.map(|record| self.outcome_tone(record, at)).collect(),
+            outcomes: outcome_labels.map(str::to_owned),
             ..Transaction::default()
         };
-        if let Some(record) = self.featured(at) {
-            self.show(&mut figure, moment, record);
-            figure.caption = caption::of(self, record, &figure.lanes, at).1;
+        if let Some(record) = self.featured_at(at) {
+            self.fill_figure(&mut figure, moment, record);
+            figure.caption = caption::stage_and_caption(self, record, &figure.lanes, at).1;
         } else {
             let reason = "The sequence diagram starts with the first write request.".to_owned();
             figure.caption = Caption::new(Tone::Plain, "No transaction yet".to_owned(), reason);
@@ -177,9 +180,9 @@ impl Source for Index {
     }
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
-        let focused = moment.focus.and_then(|focus| self.focused(focus));
-        let Some(record) = focused.or_else(|| self.current(moment.example_time())) else {
-            let callout = Style::Plain.says("No transaction yet");
+        let focused = moment.focus.and_then(|focus| self.focused_record(focus));
+        let Some(record) = focused.or_else(|| self.current_record(moment.example_time())) else {
+            let callout = Style::Plain.label("No transaction yet");
             return Drawing {
                 callout,
                 ..Drawing::default()
@@ -189,17 +192,25 @@ impl Source for Index {
     }
 
     fn episode(&self, _: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
-        let record = self.focused(focus)?;
-        contention::axis(record, &self.waiters(record, focus.request)).episode(focus)
+        let record = self.focused_record(focus)?;
+        contention::axis(record, &self.lock_waiters(record, focus.request)).episode(focus)
     }
 }
 
-impl Index {
-    fn show(&self, figure: &mut Transaction, moment: &Moment<'_>, record: &Record) {
+impl TransactionIndex {
+    fn fill_figure(
+        &self,
+        figure: &mut Transaction,
+        moment: &Moment<'_>,
+        record: &TransactionRecord,
+    ) {
         let (at, axis) = (moment.at, record.axis(moment.at, Vec::new()));
         let until = at.min(record.ended);
-        let x = |time| axis.x(time).min(1.0);
-        let (age, start) = (elapsed(record.started, until), record.started.as_secs());
+        let x = |time| axis.x_at(time).min(1.0);
+        let (age, start) = (
+            format_elapsed(record.started, until),
+            record.started.as_secs(),
+        );
         figure.title = format!("Request {}: {age} from {start:.3} s", record.request);
         figure.now = (at < record.ended).then(|| x(at));
         let period = |from, to: Option<Instant>, (label, tone): (&str, Tone)| Period {
@@ -208,8 +219,8 @@ impl Index {
             label: label.to_owned(),
             tone,
         };
-        for process in record.lanes.iter().copied() {
-            let mut lane = self.lane(moment, record, process);
+        for process in record.lane_processes.iter().copied() {
+            let mut lane = self.build_lane(moment, record, process);
             let process_changes = record
                 .changes
                 .iter()
@@ -220,14 +231,15 @@ impl Index {
                 lane.states
                     .push(period(change.at, end, change.state.label()));
             }
-            let statuses = &self.statuses[process as usize];
+            let statuses = &self.status_history[process as usize];
             let first = statuses.partition_point(|(time, _)| *time <= record.started);
             let last = statuses.partition_point(|(time, _)| *time <= until);
             for index in first.saturating_sub(1)..last {
                 let (from, status) = statuses[index];
                 let end = statuses[..last].get(index + 1).map(|(time, _)| *time);
-                let down = outage(status).map(|word| period(from, end, (word, Tone::Bad)));
-                lane.outages.extend(down);
+                let outage_period =
+                    outage_label(status).map(|word| period(from, end, (word, Tone::Bad)));
+                lane.outages.extend(outage_period);
             }
             figure.lanes.push(lane);
         }
@@ -237,12 +249,12 @@ impl Index {
                 .topic
                 .map(|topic| moment.plan.shape.topic_name(topic));
             figure.arrows.push(Arrow {
-                from: (record.lane(message.from), x(message.sent)),
-                to: (record.lane(message.to), x(message.arrives)),
+                from: (record.lane_index(message.from), x(message.sent)),
+                to: (record.lane_index(message.to), x(message.arrives)),
                 progress: if message.arrives <= at {
                     1.0
                 } else {
-                    fraction(message.sent, message.arrives, at)
+                    time_fraction(message.sent, message.arrives, at)
                 },
                 is_lost: message.is_lost && message.arrives <= at,
                 label: topic.unwrap_or(label).to_owned(),
@@ -251,10 +263,10 @@ impl Index {
         }
     }
 
-    fn lane(&self, moment: &Moment<'_>, record: &Record, process: u32) -> Lane {
-        let is_cut = callout::is_cut_off(moment, record, process);
-        let fault = outage(moment.status(process)).or(is_cut.then_some("partitioned"));
-        let locks = &self.locks[process as usize];
+    fn build_lane(&self, moment: &Moment<'_>, record: &TransactionRecord, process: u32) -> Lane {
+        let is_cut = callout::is_partitioned(moment, record, process);
+        let fault = outage_label(moment.status(process)).or(is_cut.then_some("partitioned"));
+        let locks = &self.lock_history[process as usize];
         let change_count = locks.partition_point(|(time, _)| *time <= moment.at);
         Lane {
             id: super::process_id(moment, process),

@@ -128,7 +128,7 @@ pub(super) fn message_label(kind: MessageKind, protocol: Protocol) -> (&'static 
 }
 
 /// A sentence on what a message means for its transaction; empty if its name says enough.
-pub(super) fn meaning(kind: MessageKind, protocol: Protocol) -> &'static str {
+pub(super) fn explain_message(kind: MessageKind, protocol: Protocol) -> &'static str {
     match kind {
         MessageKind::Prepare => "It asks the participant to lock its data and vote.",
         MessageKind::Promise => "The participant keeps its lock until it learns the decision.",

@@ -6,7 +6,7 @@ use netsplit_engine::vocabulary::{DeploymentChange, LeaseChange, Observed, Repli
 use netsplit_machines::detection::Opinion;
 use netsplit_machines::events::{GroupChange, SourceChange};
 
-use super::{Event, NO_CUE, is_sampled};
+use super::{NO_CUE, NarratedEvent, is_sampled};
 use netsplit_scenario::evaluation;
 
 /// The number of topics.
@@ -19,7 +19,7 @@ const CUES_PER_TOPIC: usize = 4;
 const MAX_ELECTION_FRACTION: f64 = 0.1;
 
 /// The topic index of a notable observation. Each topic is sampled separately, so that a frequent topic does not hide a rare one.
-fn topic(observed: &Observed) -> Option<usize> {
+fn topic_index(observed: &Observed) -> Option<usize> {
     Some(match observed {
         Observed::Became {
             role: ReplicaRole::Leader | ReplicaRole::Candidate,
@@ -54,19 +54,19 @@ fn topic(observed: &Observed) -> Option<usize> {
     })
 }
 
-pub(super) fn add(events: &mut Vec<Event>, facts: &Facts<'_>) {
-    let mut topics = [const { Vec::new() }; TOPIC_COUNT];
+pub(super) fn add_events(events: &mut Vec<NarratedEvent>, facts: &Facts<'_>) {
+    let mut observations_by_topic = [const { Vec::new() }; TOPIC_COUNT];
     for observation in &facts.recording.observations {
-        if let Some(topic) = topic(&observation.what).filter(|_| observation.at.0 > 0) {
-            topics[topic].push(observation);
+        if let Some(topic) = topic_index(&observation.what).filter(|_| observation.at.0 > 0) {
+            observations_by_topic[topic].push(observation);
         }
     }
-    for observations in &topics {
+    for observations in &observations_by_topic {
         add_topic(events, facts, observations);
     }
 }
 
-fn add_topic(events: &mut Vec<Event>, facts: &Facts<'_>, observations: &[&Observation]) {
+fn add_topic(events: &mut Vec<NarratedEvent>, facts: &Facts<'_>, observations: &[&Observation]) {
     let duration = facts.plan.duration.as_secs();
     let times: Vec<_> = observations
         .iter()
@@ -75,15 +75,15 @@ fn add_topic(events: &mut Vec<Event>, facts: &Facts<'_>, observations: &[&Observ
     let mut ranks = 0..CUES_PER_TOPIC;
     let mut covered_until = facts.window().0.as_secs();
     for index in (0..observations.len()).filter(|index| is_sampled(&times, *index, duration)) {
-        let Some(text) = sentence(facts, observations[index]) else {
+        let Some(text) = describe_observation(facts, observations[index]) else {
             continue;
         };
-        let mut event = Event::new(times[index], NO_CUE, text);
+        let mut event = NarratedEvent::new(times[index], NO_CUE, text);
         if event.at > covered_until {
             let end = election_end(facts, &observations[index..]);
             let end = end.filter(|end| end - event.at < MAX_ELECTION_FRACTION * duration);
             event.until = end.unwrap_or(event.at);
-            event.rank = ranks.next().unwrap_or(NO_CUE);
+            event.cue_rank = ranks.next().unwrap_or(NO_CUE);
             covered_until = event.until + super::MIN_CUE_DISTANCE * duration;
         }
         events.push(event);
@@ -101,7 +101,7 @@ fn election_end(facts: &Facts<'_>, observations: &[&Observation]) -> Option<f64>
     election.map(|observation| observation.at.as_secs())
 }
 
-fn sentence(facts: &Facts<'_>, observation: &Observation) -> Option<String> {
+fn describe_observation(facts: &Facts<'_>, observation: &Observation) -> Option<String> {
     let mut formatters = evaluation::all().flat_map(|observer| observer.tells);
     let (text, _) = formatters.find_map(|formatter| formatter(facts, observation))?;
     let topology = &facts.plan.shape.topology;

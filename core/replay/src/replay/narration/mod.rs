@@ -31,22 +31,22 @@ const NO_CUE: usize = usize::MAX;
 /// The maximum length of a check's name plus its evidence, in bytes. Longer text does not fit the narration line on a phone.
 const MAX_EVIDENCE_LENGTH: usize = 100;
 
-struct Event {
+struct NarratedEvent {
     at: f64,
     /// The end of an event that plays in slow motion; otherwise equal to `at`.
     until: f64,
     text: String,
     /// The events with the lowest ranks become cues. Each repetition of the same kind of event gets a larger rank.
-    rank: usize,
+    cue_rank: usize,
 }
 
-impl Event {
+impl NarratedEvent {
     fn new(at: f64, rank: usize, text: String) -> Self {
         Self {
             at,
             until: at,
             text,
-            rank,
+            cue_rank: rank,
         }
     }
 
@@ -65,17 +65,17 @@ pub fn add(summary: &mut Summary, plan: &Plan, recording: &Recording) {
     let facts = Facts::new(plan, recording);
     // The order matters: if several events share an instant, only the one added first is narrated.
     let mut candidates = outages::events(&facts, summary);
-    candidates.extend(violations(summary));
-    mechanisms::add(&mut candidates, &facts);
+    candidates.extend(violation_events(summary));
+    mechanisms::add_events(&mut candidates, &facts);
     trends::add(&mut candidates, summary);
     candidates.retain(|event| event.at < recording.end.as_secs());
     // Non-negative floats sort in the same order as their bit patterns.
     let mut events = sorted_by(candidates.iter().collect(), |event| event.at.to_bits());
     events.dedup_by(|later, first| later.at == first.at);
     let cues = choose_cues(events.clone(), summary.duration);
-    let row = |label: &str, events: Vec<&Event>| StateTimelineRow {
+    let row = |label: &str, events: Vec<&NarratedEvent>| StateTimelineRow {
         label: label.to_owned(),
-        spans: events.into_iter().map(Event::span).collect(),
+        spans: events.into_iter().map(NarratedEvent::span).collect(),
     };
     summary.state_timelines.push(StateTimeline {
         id: ID.to_owned(),
@@ -85,17 +85,17 @@ pub fn add(summary: &mut Summary, plan: &Plan, recording: &Recording) {
     });
 }
 
-/// The event descriptions that [`add`] stored in `summary`, in time order.
+/// The event descriptions that [`add_events`] stored in `summary`, in time order.
 pub fn events(summary: &Summary) -> &[StateTimelineSpan] {
-    row(summary, 0)
+    narration_row(summary, 0)
 }
 
 /// The most notable events, for marking on the playback timeline, in time order. An event with a duration plays in slow motion.
 pub fn cues(summary: &Summary) -> &[StateTimelineSpan] {
-    row(summary, 1)
+    narration_row(summary, 1)
 }
 
-fn row(summary: &Summary, index: usize) -> &[StateTimelineSpan] {
+fn narration_row(summary: &Summary, index: usize) -> &[StateTimelineSpan] {
     let narration = summary
         .state_timelines
         .iter()
@@ -104,27 +104,30 @@ fn row(summary: &Summary, index: usize) -> &[StateTimelineSpan] {
     row.map_or(&[], |row| &row.spans)
 }
 
-fn sorted_by(mut events: Vec<&Event>, key: fn(&Event) -> u64) -> Vec<&Event> {
+fn sorted_by(
+    mut events: Vec<&NarratedEvent>,
+    key: fn(&NarratedEvent) -> u64,
+) -> Vec<&NarratedEvent> {
     sort::by_key(&mut events, |event| key(event));
     events
 }
 
-fn choose_cues(events: Vec<&Event>, duration: f64) -> Vec<&Event> {
-    let mut cues: Vec<&Event> = Vec::new();
-    for event in sorted_by(events, |event| event.rank as u64) {
+fn choose_cues(events: Vec<&NarratedEvent>, duration: f64) -> Vec<&NarratedEvent> {
+    let mut cues: Vec<&NarratedEvent> = Vec::new();
+    for event in sorted_by(events, |event| event.cue_rank as u64) {
         // An election keeps its slow motion although it closely follows the crash that caused it.
         let is_crowded = cues.iter().any(|cue| {
             (cue.at - event.at).abs() < MIN_CUE_DISTANCE * duration
                 && (event.until == event.at || cue.until > cue.at)
         });
-        if event.rank != NO_CUE && event.at > 0.0 && !is_crowded && cues.len() < MAX_CUES {
+        if event.cue_rank != NO_CUE && event.at > 0.0 && !is_crowded && cues.len() < MAX_CUES {
             cues.push(event);
         }
     }
     sorted_by(cues, |event| event.at.to_bits())
 }
 
-fn violations(summary: &Summary) -> impl Iterator<Item = Event> {
+fn violation_events(summary: &Summary) -> impl Iterator<Item = NarratedEvent> {
     let failed_checks = summary
         .verdicts
         .iter()
@@ -136,7 +139,7 @@ fn violations(summary: &Summary) -> impl Iterator<Item = Event> {
         } else {
             format!("The check \u{201c}{name}\u{201d} fails here")
         };
-        Some(Event::new(evidence.at, 0, text))
+        Some(NarratedEvent::new(evidence.at, 0, text))
     })
 }
 

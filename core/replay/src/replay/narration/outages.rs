@@ -9,11 +9,11 @@ use netsplit_engine::plan::PlannedFault;
 use netsplit_engine::recording::{ClientRequest, What};
 use netsplit_engine::vocabulary::Status;
 
-use super::{Event, MIN_CUE_DISTANCE, is_sampled};
-use crate::replay::retries::{self, Repeat, repeated_route};
+use super::{MIN_CUE_DISTANCE, NarratedEvent, is_sampled};
+use crate::replay::retries::{self, RepeatKind, repeated_route};
 
 /// The run is divided into this many slices. A slice without a failed request ends an episode.
-const SLICES: usize = 25;
+const TIME_SLICES: usize = 25;
 
 /// The number of faults whose effect on requests is looked up.
 const MAX_EXAMINED_FAULTS: usize = 8;
@@ -23,50 +23,55 @@ const MAX_STATUS_CHANGES: usize = 1000;
 
 /// A burst of failures, from the completion of its first failed request to the completion of its last.
 #[derive(Clone, Copy)]
-struct Episode {
+struct FailureBurst {
     from: Instant,
     to: Instant,
-    failed: u32,
-    completed: u32,
+    failed_count: u32,
+    completed_count: u32,
 }
 
-pub(super) fn events(facts: &Facts<'_>, summary: &Summary) -> Vec<Event> {
-    let episodes = episodes(facts);
+pub(super) fn events(facts: &Facts<'_>, summary: &Summary) -> Vec<NarratedEvent> {
+    let episodes = failure_bursts(facts);
     let mut is_narrated = vec![false; episodes.len()];
     let faults = summary.faults.iter().zip(&facts.plan.faults);
     let faults = faults.filter(|(span, _)| span.is_ever_active()).enumerate();
     let mut events = Vec::new();
     for (rank, (fault, planned)) in faults.clone() {
         let effect_window = fault.from..fault.from + MIN_CUE_DISTANCE * summary.duration;
-        let follows_fault = |episode: &Episode| effect_window.contains(&episode.from.as_secs());
+        let follows_fault =
+            |episode: &FailureBurst| effect_window.contains(&episode.from.as_secs());
         let effect = match episodes.iter().position(follows_fault) {
             Some(index) => {
                 is_narrated[index] = true;
-                format!(". {}", episodes[index].sentence(facts))
+                format!(". {}", episodes[index].describe(facts))
             }
             None if rank < MAX_EXAMINED_FAULTS => tolerated_fault_note(facts, fault).to_owned(),
             None => String::new(),
         };
         let text = format!("{}{effect}", sentence_start(&fault.label, planned, summary));
-        events.push(Event::new(fault.from, rank / 2, text));
+        events.push(NarratedEvent::new(fault.from, rank / 2, text));
     }
-    add_statuses(&mut events, facts);
+    add_status_events(&mut events, facts);
     for (rank, (fault, _)) in faults {
         let text = format!("Ended: {}", fault.label);
-        events.push(Event::new(fault.to, rank + 1, text));
+        events.push(NarratedEvent::new(fault.to, rank + 1, text));
     }
     let requests = facts.recording.operations.iter();
     let last_success = requests.rev().find(|request| request.is_success());
     for (rank, episode) in episodes.iter().enumerate() {
         let (from, to) = (episode.from.as_secs(), episode.to.as_secs());
         if !is_narrated[rank] {
-            events.push(Event::new(from, rank + 1, episode.sentence(facts)));
+            events.push(NarratedEvent::new(from, rank + 1, episode.describe(facts)));
         }
-        let quiet_until = to + summary.duration / SLICES as f64;
+        let quiet_until = to + summary.duration / TIME_SLICES as f64;
         let recovers =
             last_success.is_some_and(|request| request.completed.as_secs() > quiet_until);
         if recovers && to - from > MIN_CUE_DISTANCE * summary.duration {
-            events.push(Event::new(to, rank + 2, "Requests stop failing".to_owned()));
+            events.push(NarratedEvent::new(
+                to,
+                rank + 2,
+                "Requests stop failing".to_owned(),
+            ));
         }
     }
     events
@@ -85,16 +90,17 @@ fn sentence_start(label: &str, fault: &PlannedFault, summary: &Summary) -> Strin
     }
 }
 
-impl Episode {
-    fn sentence(&self, facts: &Facts<'_>) -> String {
+impl FailureBurst {
+    fn describe(&self, facts: &Facts<'_>) -> String {
         let duration = Unit::Seconds.print((self.to - self.from).as_secs());
-        let failed = f64::from(self.failed);
+        let failed = f64::from(self.failed_count);
         if facts.recording.sampled > 0 {
-            let percentage = Unit::Share.print(failed / f64::from(self.completed));
+            let percentage = Unit::Share.print(failed / f64::from(self.completed_count));
             return format!("{percentage} of sampled requests fail over {duration}");
         }
-        let [failed, total] = [failed, self.completed.into()].map(|count| Unit::Count.print(count));
-        match self.failed {
+        let [failed, total] =
+            [failed, self.completed_count.into()].map(|count| Unit::Count.print(count));
+        match self.failed_count {
             1 => "One request fails".to_owned(),
             _ if self.from == self.to => format!("{failed} requests fail at once"),
             _ => format!("{failed} of {total} requests fail over {duration}"),
@@ -102,36 +108,36 @@ impl Episode {
     }
 }
 
-fn episodes(facts: &Facts<'_>) -> Vec<Episode> {
-    let width = facts.plan.duration.0 / SLICES as u64 + 1;
-    let slice = |at: Instant| ((at.0 / width) as usize).min(SLICES - 1);
+fn failure_bursts(facts: &Facts<'_>) -> Vec<FailureBurst> {
+    let slice_nanos = facts.plan.duration.0 / TIME_SLICES as u64 + 1;
+    let slice_index = |at: Instant| ((at.0 / slice_nanos) as usize).min(TIME_SLICES - 1);
     let requests = facts.recording.operations.iter();
     let completed = requests.filter(|request| request.completed != Instant::NEVER);
-    let mut ranges = [None; SLICES];
+    let mut failure_ranges = [None; TIME_SLICES];
     for request in completed.clone().filter(|request| !request.is_success()) {
         let at = request.completed;
-        let (from, to) = ranges[slice(at)].get_or_insert((at, at));
+        let (from, to) = failure_ranges[slice_index(at)].get_or_insert((at, at));
         (*from, *to) = (at.min(*from), at.max(*to));
     }
-    let merged_ranges = ranges.split(Option::is_none).filter_map(|ranges| {
-        Some(Episode {
+    let merged_ranges = failure_ranges.split(Option::is_none).filter_map(|ranges| {
+        Some(FailureBurst {
             from: (*ranges.first()?)?.0,
             to: (*ranges.last()?)?.1,
-            failed: 0,
-            completed: 0,
+            failed_count: 0,
+            completed_count: 0,
         })
     });
-    let mut episodes: Vec<_> = merged_ranges.collect();
+    let mut bursts: Vec<_> = merged_ranges.collect();
     for request in completed {
-        let mut candidates = episodes.iter_mut();
+        let mut candidates = bursts.iter_mut();
         if let Some(episode) =
             candidates.find(|episode| (episode.from..=episode.to).contains(&request.completed))
         {
-            episode.completed += 1;
-            episode.failed += u32::from(!request.is_success());
+            episode.completed_count += 1;
+            episode.failed_count += u32::from(!request.is_success());
         }
     }
-    episodes
+    bursts
 }
 
 /// A sentence to append to a fault's narration if requests ran during the fault and all succeeded; otherwise empty.
@@ -154,9 +160,11 @@ fn tolerated_fault_note(facts: &Facts<'_>, fault: &FaultSpan) -> &'static str {
     {
         return "";
     }
-    let entries = retries::entries(recording, from, to).iter();
-    let mut routes = entries.filter_map(|entry| repeated_route(facts.plan, entry));
-    if routes.any(|route| Repeat::on(facts.plan, route) == Some(Repeat::Retry)) {
+    let entries = retries::entries_between(recording, from, to).iter();
+    let mut retried_routes = entries.filter_map(|entry| repeated_route(facts.plan, entry));
+    if retried_routes
+        .any(|route| RepeatKind::for_route(facts.plan, route) == Some(RepeatKind::Retry))
+    {
         ". Failed attempts are retried, and no request fails"
     } else {
         ". No request fails"
@@ -164,7 +172,7 @@ fn tolerated_fault_note(facts: &Facts<'_>, fault: &FaultSpan) -> &'static str {
 }
 
 /// Adds events for processes that go down, restart or resume. Identical changes at the same instant share one event.
-fn add_statuses(events: &mut Vec<Event>, facts: &Facts<'_>) {
+fn add_status_events(events: &mut Vec<NarratedEvent>, facts: &Facts<'_>) {
     let (mut times, mut changes) = (Vec::new(), Vec::<(u32, &str, u32)>::new());
     let mut statuses = vec![Status::Up; facts.plan.shape.processes.len()];
     for entry in &facts.recording.entries {
@@ -199,7 +207,7 @@ fn add_statuses(events: &mut Vec<Event>, facts: &Facts<'_>) {
                     counted(other_count, "other process")
                 ),
             };
-            events.push(Event::new(times[index], index + 1, text));
+            events.push(NarratedEvent::new(times[index], index + 1, text));
         }
     }
 }

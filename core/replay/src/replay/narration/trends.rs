@@ -2,7 +2,7 @@
 
 use netsplit_base::summary::{Chart, Line, Summary};
 
-use super::Event;
+use super::NarratedEvent;
 
 /// A change counts if it lasts for this fraction of the run.
 const MIN_CHANGE_DURATION: f64 = 0.06;
@@ -14,7 +14,7 @@ const MAX_LINES: usize = 3;
 struct Trend {
     subject: String,
     /// The minimum factor of change that is narrated.
-    factor: f64,
+    min_factor: f64,
     /// Smaller values are raised to this floor.
     floor: f64,
 }
@@ -30,22 +30,26 @@ fn trend(chart: &Chart, line: &Line) -> Option<Trend> {
     };
     Some(Trend {
         subject,
-        factor,
+        min_factor: factor,
         floor,
     })
 }
 
-pub(super) fn add(events: &mut Vec<Event>, summary: &Summary) {
+pub(super) fn add(events: &mut Vec<NarratedEvent>, summary: &Summary) {
     for chart in &summary.charts {
         let lines = chart.lines.iter();
-        let lines = lines.filter_map(|line| Some(changes(chart, line, &trend(chart, line)?)));
-        for changes in lines.filter(|changes| !changes.is_empty()).take(MAX_LINES) {
+        let events_by_line =
+            lines.filter_map(|line| Some(change_events(chart, line, &trend(chart, line)?)));
+        for changes in events_by_line
+            .filter(|changes| !changes.is_empty())
+            .take(MAX_LINES)
+        {
             events.extend(changes);
         }
     }
 }
 
-fn changes(chart: &Chart, line: &Line, trend: &Trend) -> Vec<Event> {
+fn change_events(chart: &Chart, line: &Line, trend: &Trend) -> Vec<NarratedEvent> {
     let min_bins = (line.values.len() as f64 * MIN_CHANGE_DURATION) as usize + 1;
     // Skip the initial values, which cover less than a whole window.
     let first_full_bin = chart.place(chart.window).unwrap_or(0);
@@ -66,9 +70,9 @@ fn changes(chart: &Chart, line: &Line, trend: &Trend) -> Vec<Event> {
                 .iter()
                 .map(|value| value.max(trend.floor) / previous_level)
         };
-        let verb = if ratios().all(|ratio| ratio >= trend.factor) {
+        let verb = if ratios().all(|ratio| ratio >= trend.min_factor) {
             "risen"
-        } else if ratios().all(|ratio| ratio * trend.factor <= 1.0) {
+        } else if ratios().all(|ratio| ratio * trend.min_factor <= 1.0) {
             "fallen"
         } else {
             continue;
@@ -77,7 +81,7 @@ fn changes(chart: &Chart, line: &Line, trend: &Trend) -> Vec<Event> {
         let value = chart.unit.print(upcoming_values[0]);
         let text = format!("{} has {verb} to {value}", trend.subject);
         let rank = 2 * events.len() + 2;
-        events.push(Event::new(index as f64 * chart.bin, rank, text));
+        events.push(NarratedEvent::new(index as f64 * chart.bin, rank, text));
     }
     events
 }
