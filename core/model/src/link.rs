@@ -56,7 +56,7 @@ impl Link {
     /// Parses the query and fragment of a URL. The leading `?` and `#` are optional.
     pub fn open(query: &str, fragment: &str) -> Self {
         let revisions = Self::built_in_revisions(query, fragment);
-        Self::open_with_revisions(query, fragment, preset, &revisions)
+        Self::open_with_revisions(query, fragment, preset_document, &revisions)
     }
 
     /// Like [`Self::open`], but loads labs (example scenarios) through `find`, which maps a lab id to its scenario or to an error
@@ -94,7 +94,7 @@ impl Link {
             view: Vec::new(),
             problems,
         };
-        let mut link = base_link.resolve(&pairs);
+        let mut link = base_link.apply_step_and_parameters(&pairs);
 
         if link.document != link.original
             && let Err(issues) = link.original.check_solution(&link.document)
@@ -182,26 +182,26 @@ impl Link {
         if fragment.trim_start_matches('#').starts_with("s1=") {
             return None;
         }
-        parameter(query, "lab")
+        query_parameter(query, "lab")
     }
 
     /// Reads the parameters of a query in order.
-    fn read_all(mut self, pairs: &[(String, String)]) -> Self {
+    fn apply_parameters(mut self, pairs: &[(String, String)]) -> Self {
         for (index, (name, value)) in pairs.iter().enumerate() {
             if pairs[..index]
                 .iter()
                 .any(|(earlier_name, _)| earlier_name == name)
             {
-                self.problems.push(duplicate_parameter(name));
+                self.problems.push(duplicate_parameter_issue(name));
             } else {
-                self.read_parameter(name, value);
+                self.apply_parameter(name, value);
             }
         }
         self
     }
 
     /// Applies one `name=value` query parameter, or records why it is invalid.
-    fn read_parameter(&mut self, name: &str, value: &str) {
+    fn apply_parameter(&mut self, name: &str, value: &str) {
         let expected_format = match name {
             "lab" => None,
             "seed" => value
@@ -215,9 +215,9 @@ impl Link {
                 .err()
                 .map(|_| "a time such as 12.43s"),
             "e" => return self.read_engine(value),
-            "x" => return self.add_interventions(value),
+            "x" => return self.add_injected_faults(value),
             _ if view::is_view_name(name) => {
-                self.read_view(name, value);
+                self.read_view_setting(name, value);
                 None
             }
             _ => return self.apply_setting(name, value),
@@ -240,9 +240,9 @@ impl Link {
         }
     }
 
-    fn add_interventions(&mut self, packed: &str) {
+    fn add_injected_faults(&mut self, packed: &str) {
         let backup = self.document.clone();
-        if let Err(problems) = self.try_interventions(packed) {
+        if let Err(problems) = self.try_inject_faults(packed) {
             self.document = backup;
             let path = || "x".to_owned();
             let issues = problems.into_iter().map(|problem| Issue {
@@ -253,7 +253,7 @@ impl Link {
         }
     }
 
-    fn try_interventions(&mut self, packed: &str) -> Result<(), Vec<String>> {
+    fn try_inject_faults(&mut self, packed: &str) -> Result<(), Vec<String>> {
         let messages = |issues: Issues| issues.0.iter().map(ToString::to_string).collect();
         let Value::Array(faults) = unpack(packed).map_err(messages)? else {
             return Err(vec![
@@ -273,45 +273,45 @@ impl Link {
 
     /// Returns the changed controls, parameters and positions, and the injected faults. Returns `None` if anything else
     /// differs from the original.
-    fn changes(&self) -> Option<Changes> {
+    fn changes_from_original(&self) -> Option<Changes> {
         if self.document.get("challenge") != self.original.get("challenge") {
             return None;
         }
         let control_states = controls(&self.document, &self.original);
-        let moves = moves_since(&self.document, &self.original);
+        let position_changes = moves_since(&self.document, &self.original);
         let mut settings: Vec<_> = control_states
             .into_iter()
             .filter(ControlState::is_changed)
             .map(|state| (state.name, state.text))
-            .chain(moves.map(|moves| (POSITIONS.to_owned(), moves)))
+            .chain(position_changes.map(|moves| (POSITIONS.to_owned(), moves)))
             .collect();
         let faults = |document: &Document| match document.get("faults") {
             Some(Value::Array(faults)) => faults.clone(),
             _ => Vec::new(),
         };
         let original_fault_count = faults(&self.original).len();
-        let interventions = faults(&self.document)
+        let injected_faults = faults(&self.document)
             .split_off(original_fault_count.min(faults(&self.document).len()));
         let mut rebuilt = self.original.clone();
         // A choice matches none of its options once a slider has changed one of their values. The other settings then carry its effect.
         settings.retain(|(name, text)| apply(&mut rebuilt, name, text).is_ok());
-        for fault in &interventions {
+        for fault in &injected_faults {
             rebuilt.intervene(fault.clone());
         }
         let other_settings = differences(&rebuilt, &self.document)?;
-        Some(([settings, other_settings].concat(), interventions))
+        Some(([settings, other_settings].concat(), injected_faults))
     }
 }
 
 /// The first value of a query parameter.
-fn parameter(query: &str, name: &str) -> Option<String> {
+fn query_parameter(query: &str, name: &str) -> Option<String> {
     let mut pairs = form_urlencoded::parse(query.trim_start_matches('?').as_bytes());
     let pair = pairs.find(|(key, _)| key == name);
     pair.map(|(_, value)| value.into_owned())
 }
 
 /// Gives document-level issues the path `s1`, the link's fragment.
-fn in_fragment(mut issues: Issues) -> Issues {
+fn with_fragment_path(mut issues: Issues) -> Issues {
     for issue in issues.0.iter_mut().filter(|issue| issue.path.is_empty()) {
         "s1".clone_into(&mut issue.path);
     }
@@ -319,7 +319,7 @@ fn in_fragment(mut issues: Issues) -> Issues {
 }
 
 /// The error for a link that has both a lab name and a whole scenario.
-fn unused_lab(lab: &str) -> Issue {
+fn unused_lab_issue(lab: &str) -> Issue {
     let lab_name = shorten(lab);
     Issue {
         path: "lab".to_owned(),
@@ -330,7 +330,7 @@ fn unused_lab(lab: &str) -> Issue {
 }
 
 /// The error for a duplicate link parameter. Its first value is used.
-fn duplicate_parameter(name: &str) -> Issue {
+fn duplicate_parameter_issue(name: &str) -> Issue {
     Issue {
         path: shorten(name),
         problem:
@@ -355,7 +355,7 @@ fn load_base_scenario(
     if let Some(packed) = fragment.strip_prefix("s1=") {
         match open_packed(packed) {
             Ok(document) => {
-                problems.extend(lab.map(unused_lab));
+                problems.extend(lab.map(unused_lab_issue));
                 return (None, document);
             }
             Err(issues) => problems.extend(issues.0),
@@ -381,14 +381,14 @@ fn load_base_scenario(
 }
 
 /// The scenario of a preset.
-fn preset(id: &str) -> Result<Document, String> {
+fn preset_document(id: &str) -> Result<Document, String> {
     let known_ids = presets::all().iter().map(|preset| preset.id);
     let document = presets::find(id).map(|preset| preset.document());
     document.ok_or_else(|| presets::unknown(id, known_ids))
 }
 
 fn open_packed(packed: &str) -> Result<Document, Issues> {
-    let document = Document::from_value(unpack(packed).map_err(in_fragment)?)?;
+    let document = Document::from_value(unpack(packed).map_err(with_fragment_path)?)?;
     document.scenario()?;
     Ok(document)
 }

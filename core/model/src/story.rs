@@ -19,7 +19,7 @@ const MAX_EMBED_CONTROLS: usize = 3;
 const MAX_SLIDERS: usize = 2;
 
 /// Lists the plan's figures for an error message if `id` is not among them.
-pub(crate) fn unknown_figure(id: &str, plan: &Plan) -> Option<String> {
+pub(crate) fn figure_list_if_unknown(id: &str, plan: &Plan) -> Option<String> {
     let names = figures::names(plan);
     let is_known = id == figures::DIAGRAM || names.iter().any(|name| name.matches(id));
     let ids = names.iter().map(|name| name.id.as_str());
@@ -33,17 +33,20 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
         return;
     };
     let (story, path) = (&scenario.story, Path::root().child("story"));
-    if let Some(expected) = unknown_figure(&story.figure, &plan) {
-        issues.add(&path.child("figure"), mismatch(&expected, &story.figure));
+    if let Some(expected) = figure_list_if_unknown(&story.figure, &plan) {
+        issues.add(
+            &path.child("figure"),
+            mismatch_message(&expected, &story.figure),
+        );
     }
     for (index, step) in story.tries.0.iter().enumerate() {
         if let Some(id) = &step.figure
             && let Ok(plan) =
                 changed(document, &step.set).and_then(|step_document| runner::plan(&step_document))
-            && let Some(expected) = unknown_figure(id, &plan)
+            && let Some(expected) = figure_list_if_unknown(id, &plan)
         {
             let path = path.child("tries").child(&index.to_string());
-            issues.add(&path.child("figure"), mismatch(&expected, id));
+            issues.add(&path.child("figure"), mismatch_message(&expected, id));
         }
     }
     let catalogue = runner::catalogue();
@@ -63,7 +66,7 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
         global_controls(document, document),
     ]
     .concat();
-    check_names(
+    check_control_names(
         &story.embed_controls,
         ("control", MAX_EMBED_CONTROLS),
         &states,
@@ -74,7 +77,7 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
     sliders.retain(|state| matches!(state.editor, Editor::Slider { .. }));
     for (key, max) in [(SLIDERS, MAX_SLIDERS), (IMMUNE_TO, usize::MAX)] {
         let (names, path) = (slider_names(document, key), Path::root().child(key));
-        check_names(&names, ("slider", max), &sliders, &path, issues);
+        check_control_names(&names, ("slider", max), &sliders, &path, issues);
     }
     for (index, control) in scenario.controls.iter().enumerate() {
         let path = Path::root().child("controls").child(&index.to_string());
@@ -94,11 +97,11 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
     }
 }
 
-fn mismatch(expected: &str, found: &str) -> String {
+fn mismatch_message(expected: &str, found: &str) -> String {
     format!("expected {expected}, found \"{}\"", shorten(found))
 }
 
-fn check_names(
+fn check_control_names(
     names: &[String],
     (noun, max): (&str, usize),
     states: &[ControlState],
@@ -132,7 +135,7 @@ fn check_labels(control: &Control, state: &ControlState, path: &Path, issues: &m
         };
         if !(is_valid || state.optional && value == "none") {
             let expected = format!("a value of the control {}", control.name);
-            issues.add(&path.child(value), mismatch(&expected, value));
+            issues.add(&path.child(value), mismatch_message(&expected, value));
         }
     }
 }

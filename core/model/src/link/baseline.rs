@@ -4,7 +4,7 @@ use netsplit_base::params::Issues;
 use netsplit_scenario::internal::Origin;
 use serde_json::Value;
 
-use super::{DEFAULT_SEED, Link, pack, parameter};
+use super::{DEFAULT_SEED, Link, pack, query_parameter};
 use crate::scenario::Document;
 
 /// The link parameter for the run before the last change. It is encoded like `baseline`, but does not pin that run as the baseline.
@@ -12,7 +12,7 @@ pub const CHANGED_FROM: &str = "changed-from";
 
 /// The leading parameter of a nested link that keeps only the scenario's first N faults. Without this parameter, the run before an injected fault
 /// would have to be encoded as a whole scenario.
-const FIRST_FAULTS: &str = "first.faults";
+const FIRST_FAULTS_PARAMETER: &str = "first.faults";
 
 /// The scenario and seed of the run that a link compares with, pinned or not.
 pub fn reference_run(link: &Link) -> Option<(Document, u32)> {
@@ -43,14 +43,14 @@ impl Link {
         let truncated_base = with_first_faults(self.base_document(), fault_count);
         let prefix = truncated_base
             .is_some()
-            .then(|| (FIRST_FAULTS, fault_count.to_string()));
+            .then(|| (FIRST_FAULTS_PARAMETER, fault_count.to_string()));
         let baseline = Self {
             original: truncated_base.unwrap_or_else(|| self.base_document().clone()),
             seed,
             ..Self::to(document.clone())
         };
         let mut query = form_urlencoded::Serializer::new(String::new());
-        match baseline.settings() {
+        match baseline.override_pairs() {
             Some(settings) => query.extend_pairs(prefix).extend_pairs(settings),
             None => query.append_pair("s1", &pack(document.value())),
         };
@@ -75,7 +75,8 @@ impl Link {
             Self::open(seed_query, &format!("s1={packed}"))
         } else {
             let (first_pair, rest) = settings.split_once('&').unwrap_or((settings, ""));
-            let count = parameter(first_pair, FIRST_FAULTS).and_then(|count| count.parse().ok());
+            let count = query_parameter(first_pair, FIRST_FAULTS_PARAMETER)
+                .and_then(|count| count.parse().ok());
             let (base, settings) =
                 match count.and_then(|count| with_first_faults(self.base_document(), count)) {
                     Some(truncated_base) => (truncated_base, rest),
@@ -92,7 +93,7 @@ impl Link {
 
     /// The base scenario that opening this link loads.
     fn base_document(&self) -> &Document {
-        let uses_lab_id = self.lab.is_some() && self.settings().is_some();
+        let uses_lab_id = self.lab.is_some() && self.override_pairs().is_some();
         if uses_lab_id || Origin::of(&self.original).applies_step {
             &self.original
         } else {
@@ -101,8 +102,8 @@ impl Link {
     }
 
     /// The differences from the original scenario as query pairs; `None` if anything but controls, parameters and injected faults differs.
-    pub(super) fn settings(&self) -> Option<Vec<(String, String)>> {
-        let (mut settings, interventions) = self.changes()?;
+    pub(super) fn override_pairs(&self) -> Option<Vec<(String, String)>> {
+        let (mut settings, interventions) = self.changes_from_original()?;
         if !interventions.is_empty() {
             settings.push(("x".to_owned(), pack(&Value::from(interventions))));
         }

@@ -14,7 +14,7 @@ use netsplit_base::sort;
 use netsplit_engine::ENGINE;
 use netsplit_scenario::internal::Origin;
 
-use super::{Link, parameter};
+use super::{Link, query_parameter};
 use crate::presets::{self, Revision};
 use crate::scenario::Document;
 
@@ -55,7 +55,7 @@ impl Link {
         let lab = Self::lab_of(query, fragment);
         let archived = presets::revisions().iter().copied();
         let lab_revisions = archived.filter(|revision| lab.as_deref() == Some(revision.lab));
-        candidates(query, lab_revisions, |revision| revision.engine)
+        candidate_revisions(query, lab_revisions, |revision| revision.engine)
     }
 
     /// Like [`Self::open_with`], but also takes archived versions of the lab (example scenario), for links created by older releases.
@@ -71,7 +71,7 @@ impl Link {
         if Self::lab_of(query, fragment).is_none() {
             return current;
         }
-        let candidates = candidates(query, revisions.iter(), |(engine, _)| *engine);
+        let candidates = candidate_revisions(query, revisions.iter(), |(engine, _)| *engine);
         let mut revision_links = candidates.into_iter().map(|(engine, document)| {
             let mut link = Self::open_with(query, fragment, |_| Ok(document.clone()));
             Origin::of_mut(&mut link.original).revision = Some(*engine);
@@ -135,25 +135,25 @@ impl Link {
 }
 
 /// The revisions of one lab that a query may open, in the order in which they are tried.
-fn candidates<T>(
+fn candidate_revisions<T>(
     query: &str,
     revisions: impl Iterator<Item = T>,
     engine_of: impl Fn(&T) -> u32,
 ) -> Vec<T> {
     let mut newest_first: Vec<T> = revisions.collect();
     sort::by_key(&mut newest_first, |revision| Reverse(engine_of(revision)));
-    match parameter(query, "e").map(|engine| engine.parse::<u32>()) {
+    match query_parameter(query, "e").map(|engine| engine.parse::<u32>()) {
         Some(Ok(engine)) => {
             newest_first.retain(|revision| engine_of(revision) >= engine);
             newest_first.pop().into_iter().collect()
         }
-        None if has_settings(query) => newest_first,
+        None if has_lab_settings(query) => newest_first,
         None | Some(Err(_)) => Vec::new(),
     }
 }
 
 /// True if a query has a parameter that may apply to one revision of a lab and not to another.
-fn has_settings(query: &str) -> bool {
+fn has_lab_settings(query: &str) -> bool {
     const LAB_INDEPENDENT_NAMES: [&str; 7] =
         ["lab", "seed", "t", "embed", "view", "theme", "autoplay"];
     let mut pairs = form_urlencoded::parse(query.trim_start_matches('?').as_bytes());

@@ -22,13 +22,13 @@ pub struct Stem {
 impl Link {
     /// The link without its seed and playback position.
     pub fn stem(&self) -> Stem {
-        if let Some(link) = self.unresolved() {
+        if let Some(link) = self.prepared_for_encoding() {
             return link.stem();
         }
         let lab_and_settings = self
             .lab
             .clone()
-            .and_then(|lab| Some((lab, self.settings()?)));
+            .and_then(|lab| Some((lab, self.override_pairs()?)));
         let revision = self.revision().filter(|_| lab_and_settings.is_some());
         let (settings, fragment) = match lab_and_settings {
             Some((lab, mut settings)) => {

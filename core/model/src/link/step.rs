@@ -19,12 +19,12 @@ pub fn linked_step(link: &Link) -> Option<(u32, Try)> {
 
 impl Link {
     /// Reads the parameters of a query, on top of the settings of its `step`.
-    pub(super) fn resolve(mut self, pairs: &[(String, String)]) -> Self {
+    pub(super) fn apply_step_and_parameters(mut self, pairs: &[(String, String)]) -> Self {
         if pairs.iter().all(|(name, _)| name != "step") {
-            return self.read_all(pairs);
+            return self.apply_parameters(pairs);
         }
         // A control may also be named `step`, which is known only after the link is parsed.
-        let mut link = self.clone().read_all(pairs);
+        let mut link = self.clone().apply_parameters(pairs);
         let Some((_, step)) = link.shown("step").and(linked_step(&link)) else {
             return link;
         };
@@ -35,7 +35,7 @@ impl Link {
                 if link.problems.is_empty() && link.has_same_scenario(&step_document) => {}
             Ok(step_document) => {
                 self.document = step_document;
-                link = self.read_all(pairs);
+                link = self.apply_parameters(pairs);
             }
             Err(issues) => link.problems.extend(issues.0),
         }
@@ -50,7 +50,7 @@ impl Link {
 
     /// Prepares a link whose `step` was applied for encoding. The result has only `step` if the scenario still matches the step, and otherwise every
     /// setting plus `in-step`.
-    pub(super) fn unresolved(&self) -> Option<Self> {
+    pub(super) fn prepared_for_encoding(&self) -> Option<Self> {
         self.shown("step")
             .filter(|_| Origin::of(&self.original).applies_step)?;
         let step_document = changed(&self.original, &linked_step(self)?.1.set).ok()?;

@@ -9,7 +9,7 @@ use super::step::IN_STEP;
 use super::{Link, is_reserved};
 use crate::path_control::path_control;
 use crate::scenario::{Tab, apply};
-use crate::story::unknown_figure;
+use crate::story::figure_list_if_unknown;
 use netsplit_scenario::internal::{control_names, hosting};
 
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
@@ -30,7 +30,7 @@ pub fn is_view_name(name: &str) -> bool {
 
 impl Link {
     /// Reads a view setting. A control of the same name takes precedence if it accepts the value.
-    pub(super) fn read_view(&mut self, name: &str, value: &str) {
+    pub(super) fn read_view_setting(&mut self, name: &str, value: &str) {
         let is_control = !is_reserved(name)
             && (self.document.scenario())
                 .is_ok_and(|scenario| scenario.controls.iter().any(|control| control.name == name));
@@ -52,7 +52,7 @@ impl Link {
             is_valid
         });
         self.view = view;
-        self.check_window();
+        self.check_playback_range();
     }
 
     /// The unparsed value of the presentation parameter `name`, such as `theme`, if the link sets it.
@@ -64,7 +64,7 @@ impl Link {
     /// The time range that the view shows, in seconds, if the link sets one.
     #[doc(alias = "time_range")]
     pub fn stretch(&self) -> Option<(f64, f64)> {
-        self.shown("stretch").and_then(stretch)
+        self.shown("stretch").and_then(parse_time_range)
     }
 
     /// The playback range in seconds, if the link sets `from` or `to`.
@@ -93,7 +93,7 @@ impl Link {
                 let is_time = value.parse::<Span>().is_ok();
                 (!is_time).then(|| "a time such as 12.43s".to_owned())
             }
-            "stretch" => stretch(value)
+            "stretch" => parse_time_range(value)
                 .is_none()
                 .then(|| "a time range such as 3.1s-3.4s".to_owned()),
             "baseline" | CHANGED_FROM => {
@@ -111,7 +111,7 @@ impl Link {
             }),
             "controls" => self.validate_controls(value),
             "select" => self.validate_selection(value),
-            "figure" => unknown_figure(value, &crate::runner::plan(&self.document).ok()?),
+            "figure" => figure_list_if_unknown(value, &crate::runner::plan(&self.document).ok()?),
             _ => None,
         }
     }
@@ -162,7 +162,7 @@ impl Link {
     }
 
     /// Checks that the playback range ends after it begins.
-    fn check_window(&mut self) {
+    fn check_playback_range(&mut self) {
         if let (Some(from), Some(to)) = (self.time_setting("from"), self.time_setting("to"))
             && from >= to
         {
@@ -176,7 +176,7 @@ impl Link {
     }
 }
 
-fn stretch(value: &str) -> Option<(f64, f64)> {
+fn parse_time_range(value: &str) -> Option<(f64, f64)> {
     let (from, to) = value.split_once('-')?;
     let [from, to] = [from.parse::<Span>().ok()?, to.parse().ok()?];
     (from < to).then(|| (from.as_secs(), to.as_secs()))

@@ -70,8 +70,8 @@ pub fn search_with_keywords<'a>(
     keywords: &[Vec<String>],
     query: &str,
 ) -> (Vec<&'a Listed>, bool) {
-    let (lowercase, phrase) = (query.to_lowercase(), phrase(query));
-    let query = words(&lowercase);
+    let (lowercase, phrase) = (query.to_lowercase(), stemmed_phrase(query));
+    let query = significant_words(&lowercase);
     let exact = best_matches(all, keywords, &query, &phrase, match_score);
     if !exact.is_empty() {
         return (exact, false);
@@ -82,7 +82,7 @@ pub fn search_with_keywords<'a>(
 }
 
 /// Splits a text into words and removes the stop words, unless that would leave no word.
-fn words(text: &str) -> Vec<&str> {
+fn significant_words(text: &str) -> Vec<&str> {
     let tokens: Vec<&str> = tokenize(text).filter(|word| !word.is_empty()).collect();
     let mut significant = tokens.clone();
     significant.retain(|word| !STOP_WORDS.contains(&format!(" {word} ")));
@@ -129,7 +129,7 @@ fn best_matches<'a>(
 }
 
 /// The stems of a text's words, each between spaces, so that one phrase can be found in another.
-fn phrase(text: &str) -> String {
+fn stemmed_phrase(text: &str) -> String {
     let text = text.to_lowercase();
     let stems = tokenize(&text).filter(|word| !word.is_empty()).map(stem);
     stems.fold(" ".to_owned(), |phrase, stem| phrase + stem + " ")
@@ -137,15 +137,18 @@ fn phrase(text: &str) -> String {
 
 /// The score of the whole query as a phrase. It outweighs the same words scattered over a lab's text.
 fn phrase_score(lab: &Listed, keywords: &[String], query: &str) -> u32 {
-    let keywords: Vec<_> = keywords.iter().map(|keyword| phrase(keyword)).collect();
-    let title = phrase(&lab.title);
+    let keywords: Vec<_> = keywords
+        .iter()
+        .map(|keyword| stemmed_phrase(keyword))
+        .collect();
+    let title = stemmed_phrase(&lab.title);
     let matches = [
-        (2000, phrase(&lab.id) == query),
+        (2000, stemmed_phrase(&lab.id) == query),
         (1000, keywords.iter().any(|keyword| keyword == query)),
         (400, title.starts_with(query)),
         (400, title.contains(query)),
         (300, keywords.iter().any(|keyword| keyword.contains(query))),
-        (100, phrase(&lab.claim).contains(query)),
+        (100, stemmed_phrase(&lab.claim).contains(query)),
     ];
     matches
         .iter()

@@ -6,12 +6,12 @@ mod transactions;
 
 use serde_json::{Value, json};
 
-use crate::measured::{holds, value};
+use crate::measured::{metric_value, verdict_passed};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
 /// One service publishes orders and another consumes them. `topic` overrides the topic's settings.
-fn system(topic: &Value, storage: &str, faults: &Value) -> Document {
+fn broker_scenario(topic: &Value, storage: &str, faults: &Value) -> Document {
     let mut topic_config = json!({ "to": ["worker"], "pause": "100ms" });
     for (name, value) in topic.as_object().into_iter().flatten() {
         topic_config[name] = value.clone();
@@ -33,27 +33,27 @@ fn system(topic: &Value, storage: &str, faults: &Value) -> Document {
     Document::from_value(value).unwrap()
 }
 
-fn run(document: &Document) -> Run {
+fn run_checked(document: &Document) -> Run {
     let run = runner::run(document, 1).unwrap();
     for id in ["conservation", "littles-law"] {
-        assert!(holds(&run, id), "{id}");
+        assert!(verdict_passed(&run, id), "{id}");
     }
     run
 }
 
-fn crash(target: &str) -> Value {
+fn crash_fault(target: &str) -> Value {
     json!([{ "fault": "crash", "at": "8s", "lasts": "2s", "target": target }])
 }
 
 #[test]
 fn events_are_delivered_once_and_in_order() {
-    let run = run(&system(&json!({}), "disk", &json!([])));
+    let run = run_checked(&broker_scenario(&json!({}), "disk", &json!([])));
     for verdict in ["no-event-lost", "no-event-twice", "events-in-order"] {
-        assert!(holds(&run, verdict), "{verdict}");
+        assert!(verdict_passed(&run, verdict), "{verdict}");
     }
-    assert_eq!(value(&run, "availability"), 1.0);
+    assert_eq!(metric_value(&run, "availability"), 1.0);
     // The mean includes 1 ms of network latency, the work, and queueing within the partition.
-    let mean = value(&run, "event_mean");
+    let mean = metric_value(&run, "event_mean");
     assert!((0.011..0.03).contains(&mean), "{mean}");
 }
 
@@ -61,15 +61,18 @@ fn events_are_delivered_once_and_in_order() {
 fn a_subscriber_crash_loses_events_only_with_at_most_once_delivery() {
     let run_with_crash = |acknowledge: &str| {
         let topic = json!({ "acknowledge": acknowledge, "delivery": "queue" });
-        run(&system(&topic, "disk", &crash("worker")))
+        run_checked(&broker_scenario(&topic, "disk", &crash_fault("worker")))
     };
     let (at_most_once, at_least_once) = (run_with_crash("before"), run_with_crash("after"));
-    assert!(!holds(&at_most_once, "no-event-lost") && holds(&at_most_once, "no-event-twice"));
+    assert!(
+        !verdict_passed(&at_most_once, "no-event-lost")
+            && verdict_passed(&at_most_once, "no-event-twice")
+    );
     // The outage loses 200 events per second for two seconds.
-    assert!((350.0..450.0).contains(&value(&at_most_once, "events_lost")));
-    assert!(holds(&at_least_once, "no-event-lost"));
-    assert!(value(&at_least_once, "redelivered") > 0.0);
-    assert_eq!(value(&at_most_once, "availability"), 1.0);
+    assert!((350.0..450.0).contains(&metric_value(&at_most_once, "events_lost")));
+    assert!(verdict_passed(&at_least_once, "no-event-lost"));
+    assert!(metric_value(&at_least_once, "redelivered") > 0.0);
+    assert_eq!(metric_value(&at_most_once, "availability"), 1.0);
 }
 
 #[test]
@@ -78,12 +81,15 @@ fn a_broker_crash_loses_events_that_are_only_in_memory() {
         { "fault": "slow", "at": "6s", "lasts": "5s", "target": "worker", "factor": 20 },
         { "fault": "crash", "at": "8s", "lasts": "1s", "target": "events" }
     ]);
-    let [memory, disk] =
-        ["memory", "disk"].map(|storage| run(&system(&json!({}), storage, &faults)));
-    assert!(value(&memory, "events_lost") > 50.0);
-    assert!(holds(&disk, "no-event-lost"));
-    assert!(value(&disk, "events_twice") > 0.0, "what was under way");
-    assert!(value(&disk, "backlog") > 50.0);
+    let [memory, disk] = ["memory", "disk"]
+        .map(|storage| run_checked(&broker_scenario(&json!({}), storage, &faults)));
+    assert!(metric_value(&memory, "events_lost") > 50.0);
+    assert!(verdict_passed(&disk, "no-event-lost"));
+    assert!(
+        metric_value(&disk, "events_twice") > 0.0,
+        "what was under way"
+    );
+    assert!(metric_value(&disk, "backlog") > 50.0);
 }
 
 #[test]
@@ -94,16 +100,16 @@ fn a_broker_crash_loses_committed_but_undelivered_events() {
         { "fault": "crash", "at": "8s", "lasts": "1s", "target": "worker" }
     ]);
     let topic = json!({ "acknowledge": "before", "delivery": "queue", "parallel": 1000 });
-    let run = run(&system(&topic, "disk", &faults));
+    let run = run_checked(&broker_scenario(&topic, "disk", &faults));
     // The loss is 200 events per second times the delivery latency.
-    let lost_events = value(&run, "events_lost");
+    let lost_events = metric_value(&run, "events_lost");
     assert!((40.0..90.0).contains(&lost_events), "{lost_events}");
 }
 
 #[test]
 fn a_lost_acknowledgement_causes_a_redelivery() {
     let loss = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["worker"], "to": ["events"], "share": "20%" }]);
-    let mut document = system(
+    let mut document = broker_scenario(
         &json!({ "delivery": "queue", "parallel": 1000 }),
         "disk",
         &loss,
@@ -114,41 +120,45 @@ fn a_lost_acknowledgement_causes_a_redelivery() {
             json!({ "events->worker": { "transport": "datagram" } }),
         )
         .unwrap();
-    let run = run(&document);
-    assert!(holds(&run, "no-event-lost"));
-    assert!(!holds(&run, "no-event-twice"));
+    let run = run_checked(&document);
+    assert!(verdict_passed(&run, "no-event-lost"));
+    assert!(!verdict_passed(&run, "no-event-twice"));
     // A fifth of the 1,000 events are redelivered, and so are a fifth of the redeliveries.
-    let duplicates = value(&run, "events_twice");
+    let duplicates = metric_value(&run, "events_twice");
     assert!((150.0..260.0).contains(&duplicates), "{duplicates}");
 }
 
 #[test]
 fn a_poison_message_is_dead_lettered() {
-    let mut document = system(&json!({ "deliveries": 3 }), "disk", &json!([]));
+    let mut document = broker_scenario(&json!({ "deliveries": 3 }), "disk", &json!([]));
     let failing_handler = json!([{ "fail": { "400": "2%" } }, { "work": "1ms" }]);
     document
         .set("nodes.worker.handlers.jobs", failing_handler)
         .unwrap();
-    let run = run(&document);
-    assert!(holds(&run, "no-event-lost"));
-    let dead_letters = value(&run, "dead_letters");
+    let run = run_checked(&document);
+    assert!(verdict_passed(&run, "no-event-lost"));
+    let dead_letters = metric_value(&run, "dead_letters");
     assert!((1.0..200.0).contains(&dead_letters), "{dead_letters}");
 }
 
 #[test]
 fn a_queue_may_reorder_events() {
-    let run = run(&system(&json!({ "delivery": "queue" }), "disk", &json!([])));
-    assert!(!holds(&run, "events-in-order"));
+    let run = run_checked(&broker_scenario(
+        &json!({ "delivery": "queue" }),
+        "disk",
+        &json!([]),
+    ));
+    assert!(!verdict_passed(&run, "events-in-order"));
 }
 
 #[test]
 fn events_reach_every_subscriber_including_the_publisher() {
-    let mut document = system(&json!({ "to": ["worker", "shop"] }), "disk", &json!([]));
+    let mut document = broker_scenario(&json!({ "to": ["worker", "shop"] }), "disk", &json!([]));
     document
         .set("nodes.shop.handlers.jobs", json!([{ "work": "1ms" }]))
         .unwrap();
-    let run = run(&document);
-    assert!(holds(&run, "no-event-lost"));
+    let run = run_checked(&document);
+    assert!(verdict_passed(&run, "no-event-lost"));
     let chart = run
         .summary
         .charts
@@ -166,7 +176,7 @@ fn events_reach_every_subscriber_including_the_publisher() {
 #[test]
 fn event_cycles_are_reported() {
     let notices_for = |path: &str, value: Value| {
-        let mut document = system(&json!({}), "disk", &json!([]));
+        let mut document = broker_scenario(&json!({}), "disk", &json!([]));
         document.set(path, value).unwrap();
         let plan = runner::plan(&document).unwrap();
         let message = plan.notices.iter().map(|notice| notice.problem.clone());
@@ -192,12 +202,12 @@ fn event_cycles_are_reported() {
 fn events_expire_while_their_subscriber_is_down() {
     let count_lost = |retention: &str| {
         let topic = json!({ "delivery": "queue", "parallel": 100, "retention": retention });
-        let run = run(&system(&topic, "disk", &crash("worker")));
+        let run = run_checked(&broker_scenario(&topic, "disk", &crash_fault("worker")));
         assert_eq!(
-            holds(&run, "no-event-lost"),
-            value(&run, "events_lost") == 0.0
+            verdict_passed(&run, "no-event-lost"),
+            metric_value(&run, "events_lost") == 0.0
         );
-        value(&run, "events_lost")
+        metric_value(&run, "events_lost")
     };
     // Retention keeps the last 500 ms of the 2 s outage, minus events whose delivery fails again.
     let lost_events = count_lost("500ms");
@@ -211,9 +221,13 @@ fn a_restarted_broker_drops_expired_events() {
         { "fault": "crash", "at": "7s", "lasts": "5s", "target": "worker" },
         { "fault": "crash", "at": "8s", "lasts": "3s", "target": "events" }
     ]);
-    let run = run(&system(&json!({ "retention": "2s" }), "disk", &faults));
+    let run = run_checked(&broker_scenario(
+        &json!({ "retention": "2s" }),
+        "disk",
+        &faults,
+    ));
     // The lost events were published in the second between the worker's crash and the broker's crash.
-    let lost_events = value(&run, "events_lost");
+    let lost_events = metric_value(&run, "events_lost");
     assert!((170.0..230.0).contains(&lost_events), "{lost_events}");
 }
 
@@ -221,7 +235,7 @@ fn a_restarted_broker_drops_expired_events() {
 fn a_retried_publish_is_duplicated_unless_the_broker_is_idempotent() {
     let loss = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["events"], "to": ["shop"], "share": "20%" }]);
     let count_duplicates = |storage: &str, idempotent: bool| {
-        let mut document = system(&json!({}), storage, &loss);
+        let mut document = broker_scenario(&json!({}), storage, &loss);
         for (path, value) in [
             (
                 "network.links",
@@ -235,9 +249,9 @@ fn a_retried_publish_is_duplicated_unless_the_broker_is_idempotent() {
         ] {
             document.set(path, value).unwrap();
         }
-        let run = run(&document);
-        assert_eq!(value(&run, "availability"), 1.0);
-        value(&run, "published_twice")
+        let run = run_checked(&document);
+        assert_eq!(metric_value(&run, "availability"), 1.0);
+        metric_value(&run, "published_twice")
     };
     for storage in ["disk", "memory"] {
         // A fifth of the 1,000 events are published again.
@@ -253,10 +267,10 @@ fn a_retried_publish_is_duplicated_unless_the_broker_is_idempotent() {
 /// Log cleanup neither loses events nor redelivers events that were processed long ago.
 #[test]
 fn log_cleanup_keeps_unacknowledged_events() {
-    let mut document = system(
+    let mut document = broker_scenario(
         &json!({ "delivery": "queue", "parallel": 500 }),
         "disk",
-        &crash("events"),
+        &crash_fault("events"),
     );
     for (path, value) in [
         ("workload.users.rate", json!("1500/s")),
@@ -264,16 +278,16 @@ fn log_cleanup_keeps_unacknowledged_events() {
     ] {
         document.set(path, value).unwrap();
     }
-    let run = run(&document);
-    assert!(holds(&run, "no-event-lost"));
-    let redeliveries = value(&run, "redelivered");
+    let run = run_checked(&document);
+    assert!(verdict_passed(&run, "no-event-lost"));
+    let redeliveries = metric_value(&run, "redelivered");
     assert!((1.0..200.0).contains(&redeliveries), "{redeliveries}");
 }
 
 #[test]
 fn invalid_topics_are_rejected() {
     let error_for = |path: &str, value: Value| {
-        let mut document = system(&json!({}), "disk", &json!([]));
+        let mut document = broker_scenario(&json!({}), "disk", &json!([]));
         document.set(path, value).unwrap();
         runner::run(&document, 1).unwrap_err().to_string()
     };

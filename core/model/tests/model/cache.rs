@@ -4,13 +4,13 @@ use netsplit_base::summary::Holds;
 use netsplit_scenario::internal::tested::plan::Settings;
 use serde_json::{Value, json};
 
-use crate::measured::value;
+use crate::measured::metric_value;
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
 /// Runs clients that read and write through a service. `handler` defines how the service uses the cache.
 fn run_scenario(cache: &Value, handler: &Value, faults: &Value, mix: &Value) -> Run {
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "20s", "warm_up": "2s", "cool_down": "2s",
         "nodes": {
             "users": { "kind": "client" },
@@ -22,7 +22,7 @@ fn run_scenario(cache: &Value, handler: &Value, faults: &Value, mix: &Value) -> 
         "workload": { "users": { "loop": "open", "to": "app", "rate": "200/s", "mix": mix } },
         "faults": faults
     });
-    let run = runner::run(&Document::from_value(value).unwrap(), 1).unwrap();
+    let run = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     for verdict in &run.summary.verdicts {
         let must_pass = verdict.id != "nothing-lost";
         assert!(
@@ -35,11 +35,11 @@ fn run_scenario(cache: &Value, handler: &Value, faults: &Value, mix: &Value) -> 
 }
 
 /// Counts the calls to the store during the whole run.
-fn store_calls(run: &Run) -> usize {
+fn store_call_count(run: &Run) -> usize {
     run.recording.store_calls.len()
 }
 
-fn cache_aside(on_write: &str) -> Value {
+fn cache_aside_handler(on_write: &str) -> Value {
     json!([{ "cached": "cache", "load": [{ "call": "db" }], "on_write": on_write }])
 }
 
@@ -52,17 +52,17 @@ fn cache_aside_serves_repeated_reads_without_the_store() {
     let cache = json!({ "kind": "cache" });
     let run = run_scenario(
         &cache,
-        &cache_aside("invalidate"),
+        &cache_aside_handler("invalidate"),
         &json!([]),
         &read_only_mix(),
     );
     assert!(
-        (10..=30).contains(&store_calls(&run)),
+        (10..=30).contains(&store_call_count(&run)),
         "{}",
-        store_calls(&run)
+        store_call_count(&run)
     );
-    assert_eq!(value(&run, "hit_ratio"), 1.0);
-    assert!(value(&run, "p50") < 0.006);
+    assert_eq!(metric_value(&run, "hit_ratio"), 1.0);
+    assert!(metric_value(&run, "p50") < 0.006);
 }
 
 #[test]
@@ -70,15 +70,15 @@ fn an_expired_entry_is_reloaded() {
     let cache = json!({ "kind": "cache", "ttl": "1s" });
     let run = run_scenario(
         &cache,
-        &cache_aside("invalidate"),
+        &cache_aside_handler("invalidate"),
         &json!([]),
         &read_only_mix(),
     );
     // Each of the ten keys is reloaded about once per second.
     assert!(
-        (180..=280).contains(&store_calls(&run)),
+        (180..=280).contains(&store_call_count(&run)),
         "{}",
-        store_calls(&run)
+        store_call_count(&run)
     );
 }
 
@@ -87,8 +87,8 @@ fn a_cache_without_invalidation_serves_stale_reads() {
     let mix = json!({ "reads": "90%", "keys": 10 });
     let cache = json!({ "kind": "cache" });
     let stale_ratio = |on_write| {
-        let run = run_scenario(&cache, &cache_aside(on_write), &json!([]), &mix);
-        value(&run, "stale_answers")
+        let run = run_scenario(&cache, &cache_aside_handler(on_write), &json!([]), &mix);
+        metric_value(&run, "stale_answers")
     };
     let [invalidated, updated, never_invalidated] =
         ["invalidate", "update", "nothing"].map(stale_ratio);
@@ -108,20 +108,20 @@ fn a_crash_and_a_flush_leave_a_cold_cache() {
     ]);
     let run = run_scenario(
         &cache,
-        &cache_aside("invalidate"),
+        &cache_aside_handler("invalidate"),
         &faults,
         &read_only_mix(),
     );
     assert_eq!(
-        value(&run, "availability"),
+        metric_value(&run, "availability"),
         1.0,
         "the store answers meanwhile"
     );
     // Each of the ten keys is loaded three times, and every read misses for one second.
     assert!(
-        (200..=320).contains(&store_calls(&run)),
+        (200..=320).contains(&store_call_count(&run)),
         "{}",
-        store_calls(&run)
+        store_call_count(&run)
     );
 }
 
@@ -130,9 +130,9 @@ fn concurrent_misses_share_one_load_when_coalesced() {
     let hot_key_mix = json!({ "reads": "100%", "keys": 1 });
     let count_loads = |coalesce: bool| {
         let cache = json!({ "kind": "cache", "ttl": "2s", "coalesce": coalesce });
-        store_calls(&run_scenario(
+        store_call_count(&run_scenario(
             &cache,
-            &cache_aside("invalidate"),
+            &cache_aside_handler("invalidate"),
             &json!([]),
             &hot_key_mix,
         ))
@@ -149,13 +149,18 @@ fn a_waiter_loads_the_key_itself_when_a_coalesced_load_fails() {
     let faults =
         json!([{ "fault": "errors", "at": "5s", "lasts": "3s", "target": "db", "share": "100%" }]);
     let hot_key_mix = json!({ "reads": "100%", "keys": 1 });
-    let run = run_scenario(&cache, &cache_aside("invalidate"), &faults, &hot_key_mix);
-    let availability = value(&run, "availability");
+    let run = run_scenario(
+        &cache,
+        &cache_aside_handler("invalidate"),
+        &faults,
+        &hot_key_mix,
+    );
+    let availability = metric_value(&run, "availability");
     assert!((0.95..0.995).contains(&availability), "{availability}");
 }
 
 /// Runs a cache in front of the store with the given write policy.
-fn inline_cache(write_policy: &str, faults: &Value) -> Run {
+fn run_inline_cache(write_policy: &str, faults: &Value) -> Run {
     let cache = json!({ "kind": "cache", "store": "db", "write": write_policy, "delay": "500ms" });
     let mix = json!({ "reads": "50%", "keys": 100 });
     run_scenario(&cache, &json!([{ "call": "cache" }]), faults, &mix)
@@ -164,11 +169,11 @@ fn inline_cache(write_policy: &str, faults: &Value) -> Run {
 #[test]
 fn an_inline_cache_reads_and_writes_its_store() {
     for write_policy in ["through", "around", "behind"] {
-        let run = inline_cache(write_policy, &json!([]));
-        assert_eq!(value(&run, "availability"), 1.0, "{write_policy}");
-        let stale_ratio = value(&run, "stale_answers");
+        let run = run_inline_cache(write_policy, &json!([]));
+        assert_eq!(metric_value(&run, "availability"), 1.0, "{write_policy}");
+        let stale_ratio = metric_value(&run, "stale_answers");
         assert!(stale_ratio < 0.02, "{write_policy}: {stale_ratio}");
-        assert!(value(&run, "hit_ratio") > 0.3, "{write_policy}");
+        assert!(metric_value(&run, "hit_ratio") > 0.3, "{write_policy}");
     }
 }
 
@@ -176,17 +181,17 @@ fn an_inline_cache_reads_and_writes_its_store() {
 fn write_behind_is_fast_merges_writes_and_loses_them_in_a_crash() {
     let crash = json!([{ "fault": "crash", "at": "10s", "lasts": "1s", "target": "cache" }]);
     let (write_through, write_behind) = (
-        inline_cache("through", &crash),
-        inline_cache("behind", &crash),
+        run_inline_cache("through", &crash),
+        run_inline_cache("behind", &crash),
     );
-    assert!(store_calls(&write_behind) < store_calls(&write_through));
-    assert!(value(&write_behind, "mean") < value(&write_through, "mean"));
+    assert!(store_call_count(&write_behind) < store_call_count(&write_through));
+    assert!(metric_value(&write_behind, "mean") < metric_value(&write_through, "mean"));
     assert_eq!(
         write_behind.summary.metric("writes_lost").unwrap().value,
-        Some(value(&write_behind, "writes_lost"))
+        Some(metric_value(&write_behind, "writes_lost"))
     );
     // 100 writes per second are buffered for 0.5 s each, with at most one pending write for each of the 100 keys.
-    let lost_writes = value(&write_behind, "writes_lost");
+    let lost_writes = metric_value(&write_behind, "writes_lost");
     assert!((20.0..=60.0).contains(&lost_writes), "{lost_writes}");
     assert!(write_through.summary.metric("writes_lost").is_none());
     let mut verdicts = write_behind.summary.verdicts.iter();
@@ -204,11 +209,11 @@ fn write_behind_is_fast_merges_writes_and_loses_them_in_a_crash() {
 #[test]
 fn a_cache_or_store_of_the_wrong_node_kind_is_rejected() {
     let error_for = |nodes: Value, faults: Value| {
-        let value = json!({
+        let scenario_json = json!({
             "v": 1, "nodes": nodes, "faults": faults,
             "workload": { "users": { "loop": "open", "to": "app", "rate": "1/s" } }
         });
-        let run = runner::run(&Document::from_value(value).unwrap(), 1);
+        let run = runner::run(&Document::from_value(scenario_json).unwrap(), 1);
         run.unwrap_err().to_string()
     };
     let nodes = |cache_name: &str, store: &str| {
@@ -247,7 +252,7 @@ fn warm_keys_are_shared_across_setting_changes() {
         json!([{ "fault": "set", "at": "5s", "path": "nodes.cache.capacity", "value": 5 }]);
     let run = run_scenario(
         &cache,
-        &cache_aside("invalidate"),
+        &cache_aside_handler("invalidate"),
         &resize_fault,
         &json!({ "keys": 20 }),
     );

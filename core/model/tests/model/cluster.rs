@@ -2,14 +2,14 @@
 
 use serde_json::{Value, json};
 
-use crate::measured::{holds, value};
+use crate::measured::{metric_value, verdict_passed};
 use netsplit_model::runner::{plan, run};
 use netsplit_model::scenario::Document;
 
 const DETECTORS: [&str; 4] = ["timeout", "phi", "probe", "swim"];
 
 /// Six processes monitor each other for 30 s, while the leader serves 100 requests per second.
-fn cluster(detector: &Value, changes: &[(&str, Value)]) -> Document {
+fn cluster_scenario(detector: &Value, changes: &[(&str, Value)]) -> Document {
     let mut document = Document::from_value(json!({
         "v": 1, "duration": "30s",
         "nodes": {
@@ -34,44 +34,44 @@ fn the_next_member_leads_once_a_crash_is_detected() {
             let crash =
                 json!([{ "fault": "crash", "at": "10s", "target": "cluster/1", "scope": scope }]);
             let run = run(
-                &cluster(&json!({ "by": detector }), &[("faults", crash)]),
+                &cluster_scenario(&json!({ "by": detector }), &[("faults", crash)]),
                 1,
             )
             .unwrap();
-            let detection = value(&run, "detection");
+            let detection = metric_value(&run, "detection");
             assert!((0.5..6.0).contains(&detection), "{detector}: {detection}");
-            assert!(value(&run, "all_know") >= detection);
-            assert_eq!(value(&run, "false_alarms"), 0.0, "{detector}");
+            assert!(metric_value(&run, "all_know") >= detection);
+            assert_eq!(metric_value(&run, "false_alarms"), 0.0, "{detector}");
             // Requests fail only between the crash and its detection.
-            let downtime = (1.0 - value(&run, "availability")) * 30.0;
-            let dissemination_time = value(&run, "all_know");
+            let downtime = (1.0 - metric_value(&run, "availability")) * 30.0;
+            let dissemination_time = metric_value(&run, "all_know");
             assert!(
                 downtime > detection - 0.5 && downtime < dissemination_time + 0.5,
                 "{detector}, {scope}: {downtime} s without an answer, noticed after {detection} s, known after {dissemination_time} s"
             );
-            assert!(holds(&run, "one-leader"));
+            assert!(verdict_passed(&run, "one-leader"));
         }
     }
 }
 
 /// A resumed process may also suspect its peers, because it received nothing from them during its pause.
 #[test]
-fn a_long_pause_is_a_false_alarm_and_makes_two_leaders() {
+fn a_long_pause_causes_a_false_positive_and_split_brain() {
     for detector in DETECTORS {
         for (duration, expects_alarm) in [("300ms", false), ("12s", true)] {
             let pause = json!([{ "fault": "pause", "at": "10s", "lasts": duration, "target": "cluster/1" }]);
             let run = run(
-                &cluster(&json!({ "by": detector }), &[("faults", pause)]),
+                &cluster_scenario(&json!({ "by": detector }), &[("faults", pause)]),
                 1,
             )
             .unwrap();
             assert_eq!(
-                value(&run, "false_alarms") > 0.0,
+                metric_value(&run, "false_alarms") > 0.0,
                 expects_alarm,
                 "{detector}, {duration}"
             );
             assert_eq!(
-                holds(&run, "one-leader"),
+                verdict_passed(&run, "one-leader"),
                 !expects_alarm,
                 "{detector}, {duration}"
             );
@@ -89,8 +89,8 @@ fn a_longer_timeout_trades_false_positives_for_detection_time() {
             ("faults", fault(kind)),
             ("nodes.cluster.grace", json!(grace)),
         ];
-        let run = run(&cluster(&json!({ "by": "timeout" }), &changes), 1).unwrap();
-        value(&run, id)
+        let run = run(&cluster_scenario(&json!({ "by": "timeout" }), &changes), 1).unwrap();
+        metric_value(&run, id)
     };
     assert_eq!(measure("pause", "0s", "false_alarms"), 1.0);
     assert_eq!(measure("pause", "5s", "false_alarms"), 0.0);
@@ -106,11 +106,11 @@ fn a_longer_timeout_trades_false_positives_for_detection_time() {
 
 /// Heartbeats and probes go to every peer; a SWIM member sends the same number of messages in a group of any size.
 #[test]
-fn only_swim_costs_the_same_in_a_large_group() {
+fn only_swim_overhead_is_independent_of_cluster_size() {
     let message_rate = |detector: &str, replicas: u32| {
         let changes = [("nodes.cluster.replicas", json!(replicas))];
-        let run = run(&cluster(&json!({ "by": detector }), &changes), 1).unwrap();
-        value(&run, "member_messages")
+        let run = run(&cluster_scenario(&json!({ "by": detector }), &changes), 1).unwrap();
+        metric_value(&run, "member_messages")
     };
     for (detector, small_group_rate, large_group_rate) in [
         ("timeout", 5.0, 19.0),
@@ -137,18 +137,18 @@ fn detector_settings_can_change_during_a_run() {
             { "fault": "pause", "at": "10s", "lasts": "10s", "target": "cluster/2" }
         ]);
         let run = run(
-            &cluster(&json!({ "by": detector }), &[("faults", faults)]),
+            &cluster_scenario(&json!({ "by": detector }), &[("faults", faults)]),
             1,
         )
         .unwrap();
-        assert_eq!(value(&run, "false_alarms"), 0.0, "{detector}");
+        assert_eq!(metric_value(&run, "false_alarms"), 0.0, "{detector}");
     }
 }
 
 #[test]
 fn a_probe_timeout_above_the_interval_is_rejected() {
     for detector in ["probe", "swim"] {
-        let document = cluster(&json!({ "by": detector, "timeout": "2s" }), &[]);
+        let document = cluster_scenario(&json!({ "by": detector, "timeout": "2s" }), &[]);
         let issues = plan(&document).unwrap_err().to_string();
         assert!(
             issues.contains("nodes.cluster.detector.timeout") && issues.contains("found 2s"),

@@ -5,7 +5,7 @@ use netsplit_base::summary::Holds;
 use netsplit_engine::vocabulary::Outcome;
 use serde_json::{Value, json};
 
-use crate::measured::{self, value};
+use crate::measured::{self, metric_value};
 use netsplit_model::node_kinds::database::params;
 use netsplit_model::runner::{Run, plan, run};
 use netsplit_model::scenario::Document;
@@ -72,7 +72,7 @@ fn bank_scenario(changes: &[(&str, Value)]) -> Document {
     document
 }
 
-fn verdict(run: &Run, id: &str) -> (Holds, String) {
+fn verdict_and_message(run: &Run, id: &str) -> (Holds, String) {
     let verdict = measured::verdict(run, id);
     let evidence = verdict.evidence.as_ref();
     let evidence = evidence.map_or("", |evidence| &evidence.says);
@@ -104,14 +104,17 @@ fn each_isolation_level_keeps_its_guarantees() {
     ] {
         let changes = [("nodes.bank.isolation", json!(isolation))];
         let run = run(&bank_scenario(&changes), 1).unwrap();
-        let (holds, message) = verdict(&run, "serializable");
+        let (holds, message) = verdict_and_message(&run, "serializable");
         assert_eq!(holds, serializable, "{isolation}: {message}");
         assert!(message.contains(anomaly), "{isolation}: {message}");
-        let (holds, message) = verdict(&run, "rules-hold");
+        let (holds, message) = verdict_and_message(&run, "rules-hold");
         assert_eq!(holds, serializable, "{isolation}: {message}");
         assert!(message.contains(broken_invariant), "{isolation}: {message}");
-        assert_eq!(value(&run, "anomalies") > 0.0, serializable == Holds::No);
-        assert_eq!(verdict(&run, "conservation").0, Holds::Yes);
+        assert_eq!(
+            metric_value(&run, "anomalies") > 0.0,
+            serializable == Holds::No
+        );
+        assert_eq!(verdict_and_message(&run, "conservation").0, Holds::Yes);
         assert!(run.ended(Outcome::Declined) > 100, "{isolation}");
     }
 }
@@ -122,7 +125,7 @@ fn a_conflict_aborts_and_callers_may_retry() {
     let changes = [("calls", json!({ "app->bank": retry }))];
     let [without_retry, with_retry] =
         [&[][..], &changes].map(|changes| run(&bank_scenario(changes), 1).unwrap());
-    assert!(value(&without_retry, "aborts") > 0.0);
+    assert!(metric_value(&without_retry, "aborts") > 0.0);
     let conflicts = [&without_retry, &with_retry].map(|run| run.ended(Outcome::Conflict));
     assert!(conflicts[0] > 10 && conflicts[1] == 0, "{conflicts:?}");
 }
@@ -140,7 +143,7 @@ fn acknowledged_commits_survive_a_crash() {
         ];
         let run = run(&bank_scenario(&changes), 1).unwrap();
         for id in ["serializable", "rules-hold", "conservation"] {
-            let (holds, message) = verdict(&run, id);
+            let (holds, message) = verdict_and_message(&run, id);
             assert_eq!(holds, Holds::Yes, "{isolation}: {message}");
         }
         assert!(run.ended(Outcome::Error) > 10, "{isolation}");

@@ -16,7 +16,7 @@ const COLUMNS: [&str; 3] = ["a", "b", "c"];
 struct Rng(u64);
 
 impl Rng {
-    fn roll(&mut self, upper_bound: usize) -> usize {
+    fn next_below(&mut self, upper_bound: usize) -> usize {
         let step = self.0.wrapping_mul(6_364_136_223_846_793_005);
         self.0 = step.wrapping_add(1);
         (self.0 >> 33) as usize % upper_bound
@@ -24,36 +24,36 @@ impl Rng {
 }
 
 /// Generates a random statement that reads a column or writes a value computed from a column.
-fn statement(rng: &mut Rng) -> Statement {
-    let column = rng.roll(3) as u32;
-    if rng.roll(2) == 0 {
+fn random_statement(rng: &mut Rng) -> Statement {
+    let column = rng.next_below(3) as u32;
+    if rng.next_below(2) == 0 {
         return Statement::Read(vec![column]);
     }
-    let sum = Expression::sum(&format!("{} + 1", COLUMNS[rng.roll(3)])).unwrap();
+    let sum = Expression::sum(&format!("{} + 1", COLUMNS[rng.next_below(3)])).unwrap();
     Statement::Write(vec![(column, Formula::new(sum, &COLUMNS).unwrap())])
 }
 
 /// A running transaction and its remaining statements.
 struct OpenTransaction {
-    number: u32,
+    id: u32,
     execution: Execution,
     statements: Vec<Statement>,
-    waits: bool,
+    is_blocked: bool,
 }
 
 /// Executes a transaction's next statement or its commit. Returns the result if the transaction has ended.
-fn advance(
+fn step_transaction(
     database: &mut Database,
     transaction: &mut OpenTransaction,
 ) -> Option<Result<Commit, Abort>> {
     let Some(statement) = transaction.statements.last() else {
-        return Some(database.commit(transaction.number));
+        return Some(database.commit(transaction.id));
     };
     match transaction.execution.carry_out(statement, database) {
         Ok(()) => drop(transaction.statements.pop()),
-        Err(Stop::Waits) => transaction.waits = true,
+        Err(Stop::Waits) => transaction.is_blocked = true,
         Err(Stop::Aborted(reason)) => {
-            database.abort(transaction.number);
+            database.abort(transaction.id);
             return Some(Err(reason));
         }
     }
@@ -70,27 +70,27 @@ fn run_interleaved(isolation: Isolation, rng: &mut Rng) -> Vec<Ended> {
             started_count += 1;
             database.begin(started_count);
             open.push(OpenTransaction {
-                number: started_count,
+                id: started_count,
                 execution: Execution::new(started_count, 0, 3),
-                statements: (0..4).map(|_| statement(rng)).collect(),
-                waits: false,
+                statements: (0..4).map(|_| random_statement(rng)).collect(),
+                is_blocked: false,
             });
         }
-        let index = rng.roll(open.len());
-        if open[index].waits {
+        let index = rng.next_below(open.len());
+        if open[index].is_blocked {
             continue;
         }
-        let end = advance(&mut database, &mut open[index]);
+        let outcome = step_transaction(&mut database, &mut open[index]);
         while let Some(woken) = database.next_woken() {
             let mut open = open.iter_mut();
-            open.find(|waiter| waiter.number == woken).unwrap().waits = false;
+            open.find(|waiter| waiter.id == woken).unwrap().is_blocked = false;
         }
-        if let Some(end) = end {
+        if let Some(end) = outcome {
             let commit = end.clone().unwrap_or_default();
             ended.push(Ended {
                 at: Instant::ZERO,
                 process: 0,
-                request: open.remove(index).number,
+                request: open.remove(index).id,
                 reads: commit.reads,
                 writes: commit.writes,
                 end: end.map(|commit| commit.number),
@@ -117,10 +117,13 @@ fn random_interleavings_show_the_anomalies_that_each_level_allows() {
     ] {
         let (mut rng, mut seen_anomalies) = (Rng(1), Vec::new());
         for _ in 0..2_000 {
-            let ended = run_interleaved(isolation, &mut rng);
-            if let Some(finding) = isolation::check(&history(&ended)).finding {
+            let ended_transactions = run_interleaved(isolation, &mut rng);
+            if let Some(finding) = isolation::check(&history(&ended_transactions)).finding {
                 let anomaly = finding.anomaly;
-                assert!(allowed.contains(&anomaly), "{isolation:?}: {ended:?}");
+                assert!(
+                    allowed.contains(&anomaly),
+                    "{isolation:?}: {ended_transactions:?}"
+                );
                 seen_anomalies.push(anomaly);
             }
         }

@@ -56,8 +56,8 @@ fn the_chart_line_of_every_metric_exists() {
 /// Returns the ids of the verdicts that are checked on an empty run.
 fn verdict_ids(nodes: &Value, calls: &Value, to: &str) -> Vec<String> {
     let workload = json!({ "users": { "loop": "open", "to": to, "rate": "1/s" } });
-    let value = json!({ "v": 1, "nodes": nodes, "calls": calls, "workload": workload });
-    let plan = runner::plan(&Document::from_value(value).unwrap()).unwrap();
+    let scenario_json = json!({ "v": 1, "nodes": nodes, "calls": calls, "workload": workload });
+    let plan = runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap();
     let topology = &plan.shape.topology;
     let recording = Recording {
         nodes: vec![NodeTotals::default(); topology.nodes.len()],
@@ -74,23 +74,26 @@ fn verdict_ids(nodes: &Value, calls: &Value, to: &str) -> Vec<String> {
 fn only_applicable_verdicts_are_checked() {
     let ids: BTreeSet<_> = verdicts().map(|verdict| verdict.id).collect();
     assert_eq!(ids.len(), verdicts().count(), "each has a name of its own");
-    let service = json!({
+    let service_nodes = json!({
         "users": { "kind": "client" },
         "web": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }] } }
     });
     let universal_ids = ["conservation", "littles-law"];
-    assert_eq!(verdict_ids(&service, &json!({}), "web"), universal_ids);
+    assert_eq!(
+        verdict_ids(&service_nodes, &json!({}), "web"),
+        universal_ids
+    );
     let with_breaker = json!({ "users->web": { "breaker": { "failures": 2 } } });
-    let checked_ids = verdict_ids(&service, &with_breaker, "web");
+    let checked_ids = verdict_ids(&service_nodes, &with_breaker, "web");
     assert_eq!(
         checked_ids,
         [&["breaker-legal"][..], &universal_ids].concat()
     );
-    let store = json!({
+    let store_nodes = json!({
         "users": { "kind": "client" },
         "db": { "kind": "store", "replication": { "mode": "raft", "replicas": 3 } }
     });
-    let checked_ids = verdict_ids(&store, &json!({}), "db");
+    let checked_ids = verdict_ids(&store_nodes, &json!({}), "db");
     let raft_verdicts = [
         "linearizable",
         "nothing-lost",
@@ -108,12 +111,12 @@ fn only_applicable_verdicts_are_checked() {
     let store_verdicts = ["linearizable", "nothing-lost", "converges"];
     assert_eq!(checked_ids, [&store_verdicts[..], &universal_ids].concat());
     let participant = json!({ "kind": "participant", "accounts": 3, "balance": 100 });
-    let sagas = json!({
+    let saga_nodes = json!({
         "users": { "kind": "client" },
         "transfer": { "kind": "orchestrator", "steps": [{ "debit": "a" }, { "credit": "b" }] },
         "a": participant, "b": participant
     });
-    let checked_ids = verdict_ids(&sagas, &json!({}), "transfer");
+    let checked_ids = verdict_ids(&saga_nodes, &json!({}), "transfer");
     let saga_verdicts = ["all-or-compensated", "money-conserved", "nothing-stuck"];
     assert_eq!(checked_ids, [&saga_verdicts[..], &universal_ids].concat());
 }

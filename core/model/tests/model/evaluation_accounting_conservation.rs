@@ -8,7 +8,7 @@ use netsplit_base::summary::Holds;
 use netsplit_engine::recording::{ClientRequest, Recording};
 
 fn recording(completion_counts: &[u8], in_flight: u64) -> Recording {
-    let operation = |completions: &u8| ClientRequest {
+    let client_request = |completions: &u8| ClientRequest {
         arrived: Instant(1),
         completed: if *completions > 0 {
             Instant(2)
@@ -24,7 +24,7 @@ fn recording(completion_counts: &[u8], in_flight: u64) -> Recording {
         endings: *completions,
     };
     Recording {
-        operations: completion_counts.iter().map(operation).collect(),
+        operations: completion_counts.iter().map(client_request).collect(),
         in_flight,
         ..Recording::default()
     }

@@ -11,8 +11,8 @@ use netsplit_engine::recording::NodeTotals;
 use netsplit_model::scenario::Document;
 
 /// A plan with one client (process 0) and a service of three processes.
-fn plan() -> Plan {
-    let value = serde_json::json!({
+fn service_plan() -> Plan {
+    let scenario_json = serde_json::json!({
         "v": 1,
         "nodes": {
             "users": { "kind": "client" },
@@ -20,7 +20,7 @@ fn plan() -> Plan {
         },
         "workload": { "users": { "loop": "open", "to": "web", "rate": "1/s" } }
     });
-    netsplit_model::runner::plan(&Document::from_value(value).unwrap()).unwrap()
+    netsplit_model::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
 }
 
 /// A ten-second recording in which the service handled 20 requests, each taking half a second.
@@ -41,7 +41,7 @@ fn recording() -> Recording {
 
 #[test]
 fn both_sides_of_littles_law_are_reported_for_the_busiest_node() {
-    let verdict = check(&Facts::new(&plan(), &recording()));
+    let verdict = check(&Facts::new(&service_plan(), &recording()));
     assert_eq!(verdict.holds, Holds::Yes);
     let equation = "1.000 = 2.0/s x 500.000 ms.";
     assert!(verdict.says.ends_with(equation), "{}", verdict.says);
@@ -52,7 +52,7 @@ fn both_sides_of_littles_law_are_reported_for_the_busiest_node() {
 fn a_one_nanosecond_mismatch_cites_all_processes_of_the_node() {
     let mut recording = recording();
     recording.nodes[1].area += 1;
-    let verdict = check(&Facts::new(&plan(), &recording));
+    let verdict = check(&Facts::new(&service_plan(), &recording));
     assert_eq!(verdict.holds, Holds::No);
     assert!(verdict.says.contains("is violated"), "{}", verdict.says);
     assert_eq!(verdict.evidence.unwrap().processes, [1, 2, 3]);

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::measured::value;
+use crate::measured::metric_value;
 use netsplit_model::runner::run;
 use netsplit_model::scenario::Document;
 
@@ -23,7 +23,7 @@ fn count_duplicates(changes: &[(&str, Value)]) -> f64 {
     for (path, value) in changes {
         document.set(path, value.clone()).unwrap();
     }
-    value(&run(&document, 1).unwrap(), "duplicates")
+    metric_value(&run(&document, 1).unwrap(), "duplicates")
 }
 
 fn five_writes() -> (&'static str, Value) {

@@ -18,7 +18,7 @@ use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::Verb;
 use netsplit_model::scenario::Document;
 
-fn call(kind: Verb, outcome: Option<Outcome>, attempts: u16) -> StoreCall {
+fn store_call(kind: Verb, outcome: Option<Outcome>, attempts: u16) -> StoreCall {
     StoreCall {
         store: 0,
         attempts,
@@ -63,7 +63,7 @@ fn an_ambiguous_call_has_an_unknown_outcome() {
         (Write, Some(Outcome::Timeout), 1, Completion::Unknown),
         (Write, None, 1, Completion::Unknown),
     ] {
-        let actual = completion(&call(kind, outcome, attempts));
+        let actual = completion(&store_call(kind, outcome, attempts));
         assert_eq!(actual, expected, "{kind:?} {outcome:?} after {attempts}");
     }
 }
@@ -73,9 +73,9 @@ fn a_history_has_the_keys_in_order_and_each_call_with_its_time() {
     let other_key = StoreCall {
         key: 1,
         expected: 4,
-        ..call(CompareAndSet, None, 1)
+        ..store_call(CompareAndSet, None, 1)
     };
-    let calls = [call(Read, Some(Outcome::Success), 1), other_key];
+    let calls = [store_call(Read, Some(Outcome::Success), 1), other_key];
     let history = for_checker(&calls, 0..);
     assert_eq!(history.keys, [Value::Int(1), Value::Int(3)]);
     let requests = history.operations.iter().map(|operation| operation.source);
@@ -93,11 +93,11 @@ fn a_history_has_the_keys_in_order_and_each_call_with_its_time() {
 }
 
 /// A service that calls two stores of three processes each.
-fn plan() -> Plan {
+fn two_store_plan() -> Plan {
     let store = serde_json::json!({
         "kind": "store", "replication": { "mode": "raft", "replicas": 3 }
     });
-    let value = serde_json::json!({
+    let scenario_json = serde_json::json!({
         "v": 1,
         "nodes": {
             "left": store, "right": store,
@@ -106,16 +106,16 @@ fn plan() -> Plan {
         },
         "workload": { "users": { "loop": "open", "to": "web", "rate": "1/s" } }
     });
-    netsplit_model::runner::plan(&Document::from_value(value).unwrap()).unwrap()
+    netsplit_model::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
 }
 
 #[test]
 fn the_non_linearizable_store_is_reported_among_several() {
-    let plan = plan();
+    let plan = two_store_plan();
     let read = |store, value| StoreCall {
         store,
         value,
-        ..call(Read, Some(Outcome::Success), 1)
+        ..store_call(Read, Some(Outcome::Success), 1)
     };
     for (faulty_store, processes) in [(0, [0, 1, 2]), (1, [3, 4, 5])] {
         let recording = Recording {

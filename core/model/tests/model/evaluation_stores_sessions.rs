@@ -38,7 +38,7 @@ fn verdicts_of(value: &Value) -> [Holds; 2] {
     })
 }
 
-fn closed_loop_users() -> Value {
+fn closed_loop_workload() -> Value {
     json!({ "loop": "closed", "users": 10, "think": "10ms" })
 }
 
@@ -46,21 +46,21 @@ fn closed_loop_users() -> Value {
 fn switching_replicas_can_violate_session_guarantees() {
     let multi_leader = json!({ "mode": "multi-leader", "lag": "500ms" });
     assert_eq!(
-        session_verdicts(&multi_leader, "random", &closed_loop_users()),
+        session_verdicts(&multi_leader, "random", &closed_loop_workload()),
         [Holds::No; 2]
     );
     assert_eq!(
-        session_verdicts(&multi_leader, "nearest", &closed_loop_users()),
+        session_verdicts(&multi_leader, "nearest", &closed_loop_workload()),
         [Holds::Yes; 2]
     );
     let follower_reads = json!({ "mode": "leader-follower", "reads": "any", "lag": "500ms" });
     assert_eq!(
-        session_verdicts(&follower_reads, "random", &closed_loop_users()),
+        session_verdicts(&follower_reads, "random", &closed_loop_workload()),
         [Holds::No; 2]
     );
     let leader_reads = json!({ "mode": "leader-follower", "reads": "leader", "lag": "500ms" });
     assert_eq!(
-        session_verdicts(&leader_reads, "random", &closed_loop_users()),
+        session_verdicts(&leader_reads, "random", &closed_loop_workload()),
         [Holds::Yes; 2]
     );
 }
@@ -74,20 +74,20 @@ fn every_replicated_store_can_provide_session_guarantees() {
         json!({ "mode": "multi-leader" }),
     ];
     for mode in modes {
-        let mut value = scenario(&mode, "random", &closed_loop_users());
-        value["network"]["links"] = json!({ "db->db": { "latency": "exp(200ms)" } });
-        assert_eq!(verdicts_of(&value), [Holds::No; 2], "{mode}");
-        let replication = &mut value["nodes"]["db"]["replication"];
+        let mut scenario_json = scenario(&mode, "random", &closed_loop_workload());
+        scenario_json["network"]["links"] = json!({ "db->db": { "latency": "exp(200ms)" } });
+        assert_eq!(verdicts_of(&scenario_json), [Holds::No; 2], "{mode}");
+        let replication = &mut scenario_json["nodes"]["db"]["replication"];
         if mode["reads"].is_null() {
             replication["sessions"] = json!(true);
         } else {
             replication["reads"] = json!("causal");
         }
         assert_eq!(
-            verdicts_of(&value),
+            verdicts_of(&scenario_json),
             [Holds::Yes; 2],
             "{replication}",
-            replication = value["nodes"]["db"]["replication"]
+            replication = scenario_json["nodes"]["db"]["replication"]
         );
     }
 }
@@ -95,12 +95,12 @@ fn every_replicated_store_can_provide_session_guarantees() {
 #[test]
 fn a_state_timeline_shows_how_long_each_guarantee_held() {
     let summary = |mode: &Value, slos: &Value| {
-        let mut value = scenario(mode, "random", &closed_loop_users());
-        value["objectives"] = slos.clone();
-        let document = Document::from_value(value).unwrap();
+        let mut scenario_json = scenario(mode, "random", &closed_loop_workload());
+        scenario_json["objectives"] = slos.clone();
+        let document = Document::from_value(scenario_json).unwrap();
         runner::run(&document, 1).unwrap().summary
     };
-    let rows = |summary: &Summary| {
+    let guarantee_rows_of = |summary: &Summary| {
         let mut timelines = summary.state_timelines.iter();
         let guarantees = timelines.find(|timeline| timeline.id == "guarantees");
         guarantees.map_or_else(Vec::new, |guarantees| guarantees.rows.clone())
@@ -110,8 +110,8 @@ fn a_state_timeline_shows_how_long_each_guarantee_held() {
         &json!({ "mode": "multi-leader", "lag": "500ms" }),
         &objectives,
     );
-    assert_eq!(rows(&lagging_run).len(), 3);
-    for row in rows(&lagging_run) {
+    assert_eq!(guarantee_rows_of(&lagging_run).len(), 3);
+    for row in guarantee_rows_of(&lagging_run) {
         let mut verdicts = lagging_run.verdicts.iter();
         let verdict = verdicts.find(|verdict| verdict.name == row.label).unwrap();
         let violated_at = verdict.evidence.as_ref().unwrap().at;
@@ -129,7 +129,7 @@ fn a_state_timeline_shows_how_long_each_guarantee_held() {
         (json!([{ "want": "linearizable" }]), 1),
         (json!([]), 0),
     ] {
-        let rows = rows(&summary(&single_node, &slos));
+        let rows = guarantee_rows_of(&summary(&single_node, &slos));
         let unbroken_rows = rows.iter().filter(|row| row.spans.len() == 1).count();
         assert_eq!((rows.len(), unbroken_rows), (count, count), "{slos}");
     }
@@ -148,13 +148,13 @@ fn session_guarantees_are_undecided_without_sessions() {
 #[test]
 fn the_linear_budget_decides_long_runs_of_many_users() {
     for (users, keys) in [(5, 2), (50, 10), (200, 500)] {
-        let value = json!({
+        let scenario_json = json!({
             "v": 1, "duration": "16s",
             "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": { "mode": "leader-follower", "reads": "causal", "lag": "50ms" } } },
             "network": { "latency": "exp(5ms)" },
             "workload": { "users": { "loop": "open", "to": "db", "rate": "400/s", "users": users, "mix": { "reads": "60%", "keys": keys } } }
         });
-        let run = runner::run(&Document::from_value(value).unwrap(), 1).unwrap();
+        let run = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
         assert_eq!(
             run.summary.verdict("sequential").unwrap().holds,
             Holds::Yes,

@@ -7,7 +7,7 @@ use netsplit_model::scenario::Document;
 
 /// Returns the time a write takes to settle when it goes to one store directly and to another asynchronously.
 fn settle_time(worker_steps: &Value) -> f64 {
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "10s", "cool_down": "2s", "network": { "latency": "0s" },
         "nodes": {
             "users": { "kind": "client" },
@@ -21,12 +21,12 @@ fn settle_time(worker_steps: &Value) -> f64 {
         } },
         "objectives": [{ "want": "settled <= 1s" }]
     });
-    let run = runner::run(&Document::from_value(value).unwrap(), 1).unwrap();
+    let run = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     run.summary.metric("settled").unwrap().value.unwrap()
 }
 
 #[test]
-fn a_write_is_done_when_the_last_store_has_it() {
+fn a_write_settles_when_it_reaches_the_last_store() {
     let single_call_time = settle_time(&json!([{ "work": "30ms" }, { "call": "feeds" }]));
     assert!((single_call_time - 0.04).abs() < 1e-9, "{single_call_time}");
     let fan_out_time = settle_time(&json!([{ "fan_out": "feeds", "calls": 20 }]));
@@ -35,6 +35,6 @@ fn a_write_is_done_when_the_last_store_has_it() {
 
 #[test]
 fn a_write_that_never_settles_counts_until_the_run_ends() {
-    let seconds = settle_time(&json!([{ "fail": { "503": "50%" } }, { "call": "feeds" }]));
-    assert!((seconds - 9.5).abs() < 0.6, "{seconds}");
+    let settle_secs = settle_time(&json!([{ "fail": { "503": "50%" } }, { "call": "feeds" }]));
+    assert!((settle_secs - 9.5).abs() < 0.6, "{settle_secs}");
 }

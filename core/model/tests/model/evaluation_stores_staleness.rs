@@ -5,7 +5,7 @@ use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Outcome, Verb};
 use netsplit_scenario::internal::tested::staleness::{Read, between, reads, share};
 
-fn call(kind: Verb, value: u32, times: (u64, u64)) -> StoreCall {
+fn store_call(kind: Verb, value: u32, times: (u64, u64)) -> StoreCall {
     StoreCall {
         store: 0,
         attempts: 1,
@@ -20,23 +20,23 @@ fn call(kind: Verb, value: u32, times: (u64, u64)) -> StoreCall {
     }
 }
 
-fn write(value: u32, from: u64, to: u64) -> StoreCall {
-    call(Verb::Write, value, (from, to))
+fn write_call(value: u32, from: u64, to: u64) -> StoreCall {
+    store_call(Verb::Write, value, (from, to))
 }
 
-fn read(mut calls: Vec<StoreCall>, value: u32, from: u64) -> Read {
-    calls.push(call(Verb::Read, value, (from, from + 5)));
+fn measure_read(mut calls: Vec<StoreCall>, value: u32, from: u64) -> Read {
+    calls.push(store_call(Verb::Read, value, (from, from + 5)));
     calls.sort_by_key(|call| call.invoked);
     reads(&calls)[0]
 }
 
 fn is_stale_read(calls: Vec<StoreCall>, value: u32, from: u64) -> bool {
-    read(calls, value, from).is_stale()
+    measure_read(calls, value, from).is_stale()
 }
 
 #[test]
 fn a_read_is_stale_if_a_newer_write_was_acknowledged_before_it_began() {
-    let two_writes = || vec![write(1, 10, 20), write(2, 30, 40)];
+    let two_writes = || vec![write_call(1, 10, 20), write_call(2, 30, 40)];
     assert!(is_stale_read(two_writes(), 1, 41));
     assert!(!is_stale_read(two_writes(), 2, 41));
     assert!(
@@ -52,57 +52,77 @@ fn a_read_is_stale_if_a_newer_write_was_acknowledged_before_it_began() {
 
 #[test]
 fn version_lag_counts_the_acknowledged_writes_that_a_read_missed() {
-    let three_writes = || vec![write(1, 10, 20), write(2, 30, 40), write(3, 50, 60)];
-    let version_lag = |value, from| read(three_writes(), value, from).behind;
+    let three_writes = || {
+        vec![
+            write_call(1, 10, 20),
+            write_call(2, 30, 40),
+            write_call(3, 50, 60),
+        ]
+    };
+    let version_lag = |value, from| measure_read(three_writes(), value, from).behind;
     assert_eq!(
         [0, 1, 2, 3].map(|value| version_lag(value, 65)),
         [3, 2, 1, 0]
     );
     assert_eq!([0, 1, 2].map(|value| version_lag(value, 55)), [2, 1, 0]);
-    assert_eq!(read(three_writes(), 2, 65).age, Some(Span(5)));
+    assert_eq!(measure_read(three_writes(), 2, 65).age, Some(Span(5)));
     assert_eq!(
-        read(three_writes(), 2, 60).age,
+        measure_read(three_writes(), 2, 60).age,
         Some(Span(20)),
         "not yet confirmed"
     );
-    assert_eq!(read(Vec::new(), 0, 60).age, None);
+    assert_eq!(measure_read(Vec::new(), 0, 60).age, None);
     // Age is measured against the write that began last, regardless of the order of acknowledgements.
-    let overlapping = vec![write(1, 10, 50), write(2, 20, 40)];
-    assert_eq!(read(overlapping, 2, 60).age, Some(Span(20)));
+    let overlapping = vec![write_call(1, 10, 50), write_call(2, 20, 40)];
+    assert_eq!(measure_read(overlapping, 2, 60).age, Some(Span(20)));
 }
 
 #[test]
 fn staleness_starts_at_the_first_newer_write() {
-    let staleness = |calls, value, from| read(calls, value, from).outdated;
-    let three_writes = || vec![write(1, 10, 20), write(2, 30, 40), write(3, 50, 60)];
+    let staleness = |calls, value, from| measure_read(calls, value, from).outdated;
+    let three_writes = || {
+        vec![
+            write_call(1, 10, 20),
+            write_call(2, 30, 40),
+            write_call(3, 50, 60),
+        ]
+    };
     let staleness_of = |value| staleness(three_writes(), value, 65);
     assert_eq!([0, 1, 2, 3].map(staleness_of), [45, 25, 5, 0].map(Span));
     // The write that began later was acknowledged first.
-    let overlapping = vec![write(1, 10, 20), write(2, 30, 60), write(3, 40, 50)];
+    let overlapping = vec![
+        write_call(1, 10, 20),
+        write_call(2, 30, 60),
+        write_call(3, 40, 50),
+    ];
     assert_eq!(staleness(overlapping, 1, 65), Span(15));
 }
 
 #[test]
 fn concurrent_operations_do_not_count_as_stale() {
     assert!(!is_stale_read(
-        vec![write(1, 10, 30), write(2, 20, 40)],
+        vec![write_call(1, 10, 30), write_call(2, 20, 40)],
         1,
         50
     ));
     let timed_out_write = StoreCall {
         outcome: Some(Outcome::Timeout),
-        ..write(1, 10, 20)
+        ..write_call(1, 10, 20)
     };
     assert!(!is_stale_read(
-        vec![timed_out_write, write(2, 30, 40)],
+        vec![timed_out_write, write_call(2, 30, 40)],
         1,
         50
     ));
     let failed_write = StoreCall {
         outcome: Some(Outcome::Unavailable),
-        ..write(2, 30, 40)
+        ..write_call(2, 30, 40)
     };
-    assert!(!is_stale_read(vec![write(1, 10, 20), failed_write], 1, 50));
+    assert!(!is_stale_read(
+        vec![write_call(1, 10, 20), failed_write],
+        1,
+        50
+    ));
 }
 
 #[test]

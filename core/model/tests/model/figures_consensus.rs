@@ -8,12 +8,12 @@ use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 use serde_json::json;
 
-fn replay(lab: &str) -> Replay {
+fn lab_replay(lab: &str) -> Replay {
     let run = runner::run(&presets::find(lab).unwrap().document(), 1).unwrap();
     Replay::new(run.plan, run.recording)
 }
 
-fn figure(replay: &Replay, seconds: f64) -> Consensus {
+fn consensus_at(replay: &Replay, seconds: f64) -> Consensus {
     let figure = replay.figure("consensus", Instant::from_secs(seconds));
     match figure.unwrap().body {
         Body::Consensus(state) => state,
@@ -23,7 +23,7 @@ fn figure(replay: &Replay, seconds: f64) -> Consensus {
 
 #[test]
 fn a_split_vote_has_several_candidates_and_no_majority() {
-    let state = figure(&replay("raft-election"), 5.16);
+    let state = consensus_at(&lab_replay("raft-election"), 5.16);
     assert!(state.caption.headline.starts_with("Split vote"));
     let count = |role| {
         state
@@ -42,17 +42,21 @@ fn a_split_vote_has_several_candidates_and_no_majority() {
 /// A missing or spurious timer reset would put a timeout outside the configured range of 150 to 155 ms.
 #[test]
 fn every_timer_that_fires_has_run_for_a_configured_timeout() {
-    let replay = replay("raft-election");
+    let replay = lab_replay("raft-election");
     let mut fired_count = 0;
     for observation in &replay.recording().observations {
         if observation.what.says().is_some() && observation.at.as_secs() < 9.0 {
-            let before = figure(&replay, observation.at.as_secs() - 0.001);
-            let after = figure(&replay, observation.at.as_secs() + 1e-6);
+            let before = consensus_at(&replay, observation.at.as_secs() - 0.001);
+            let after = consensus_at(&replay, observation.at.as_secs() + 1e-6);
             for (before, after) in before.members.iter().zip(&after.members) {
                 if after.role == "candidate" && before.term != after.term {
-                    let millis = 1.0 / before.timer.unwrap();
-                    assert!(millis >= 149.9, "{millis} ms at {:?}", observation.at);
-                    fired_count += usize::from(millis <= 155.1);
+                    let timeout_millis = 1.0 / before.timer.unwrap();
+                    assert!(
+                        timeout_millis >= 149.9,
+                        "{timeout_millis} ms at {:?}",
+                        observation.at
+                    );
+                    fired_count += usize::from(timeout_millis <= 155.1);
                 }
             }
         }
@@ -62,7 +66,7 @@ fn every_timer_that_fires_has_run_for_a_configured_timeout() {
 
 #[test]
 fn a_partition_leaves_two_leaders_of_which_one_commits() {
-    let state = figure(&replay("raft-partition"), 6.0);
+    let state = consensus_at(&lab_replay("raft-partition"), 6.0);
     assert_eq!(state.partitioned.len(), 2 * 3);
     let reason = state.caption.reason;
     assert!(reason.contains("2 of 5 members and cannot commit"));
@@ -71,9 +75,12 @@ fn a_partition_leaves_two_leaders_of_which_one_commits() {
 
 #[test]
 fn duelling_proposers_choose_nothing() {
-    let replay = replay("paxos");
-    assert_eq!(figure(&replay, 0.0).caption.headline, "No proposal yet");
-    let state = figure(&replay, 6.0);
+    let replay = lab_replay("paxos");
+    assert_eq!(
+        consensus_at(&replay, 0.0).caption.headline,
+        "No proposal yet"
+    );
+    let state = consensus_at(&replay, 6.0);
     assert!(state.caption.headline.ends_with("no value chosen"));
     assert_eq!(
         state
@@ -116,7 +123,7 @@ fn an_uncommitted_entry_on_a_majority_is_overwritten() {
     assert_eq!(run.summary.objectives[0].holds, Holds::Yes);
     let replay = Replay::new(run.plan, run.recording);
     let first_terms = |seconds| -> Vec<_> {
-        let members = figure(&replay, seconds).members;
+        let members = consensus_at(&replay, seconds).members;
         members.iter().map(|member| member.log[0].0).collect()
     };
     assert_eq!(first_terms(4.162), [1, 2, 1]);

@@ -39,11 +39,11 @@ fn broker_replay(changes: &[(&str, Value)]) -> Replay {
     replay(scenario, changes)
 }
 
-fn work(time: &str) -> (&'static str, Value) {
+fn work_time_setting(time: &str) -> (&'static str, Value) {
     ("nodes.worker.handlers.jobs", json!([{ "work": time }]))
 }
 
-fn crash(target: &str) -> (&'static str, Value) {
+fn crash_setting(target: &str) -> (&'static str, Value) {
     (
         "faults",
         json!([{ "fault": "crash", "at": "3s", "lasts": "5s", "target": target }]),
@@ -66,7 +66,7 @@ fn subscription_at(replay: &Replay, seconds: f64) -> Subscription {
     log.subscriptions.remove(0)
 }
 
-fn lag(subscription: &Subscription) -> u32 {
+fn total_lag(subscription: &Subscription) -> u32 {
     subscription
         .partitions
         .iter()
@@ -78,18 +78,22 @@ fn lag(subscription: &Subscription) -> u32 {
 fn a_fast_consumer_keeps_up() {
     let replay = broker_replay(&[]);
     assert_eq!(subscription_at(&replay, 0.0).status, "no events yet");
-    let state = subscription_at(&replay, 5.0);
-    assert_eq!(state.status, "keeping up");
-    let owners: Vec<_> = state
+    let subscription = subscription_at(&replay, 5.0);
+    assert_eq!(subscription.status, "keeping up");
+    let owners: Vec<_> = subscription
         .partitions
         .iter()
         .map(|partition| partition.owner)
         .collect();
     assert_eq!(owners, [0, 1, 0, 1].map(Some));
-    let total_events: u32 = state.partitions.iter().map(|partition| partition.end).sum();
+    let total_events: u32 = subscription
+        .partitions
+        .iter()
+        .map(|partition| partition.end)
+        .sum();
     assert!((499..=500).contains(&total_events), "{total_events}");
     assert!(
-        state
+        subscription
             .partitions
             .iter()
             .all(|partition| partition.offset + partition.lag == partition.end)
@@ -99,11 +103,14 @@ fn a_fast_consumer_keeps_up() {
 #[test]
 fn a_slow_consumer_lags_by_the_difference_of_the_rates() {
     // Four partitions consume 10 events per second each, so the lag grows by 60 per second.
-    let state = subscription_at(&broker_replay(&[work("100ms")]), 5.0);
-    assert_eq!(state.status, "consumer slower than producer");
-    assert!((300..315).contains(&lag(&state)), "{state:?}");
+    let subscription = subscription_at(&broker_replay(&[work_time_setting("100ms")]), 5.0);
+    assert_eq!(subscription.status, "consumer slower than producer");
     assert!(
-        state
+        (300..315).contains(&total_lag(&subscription)),
+        "{subscription:?}"
+    );
+    assert!(
+        subscription
             .partitions
             .iter()
             .all(|partition| partition.in_flight == 1)
@@ -112,7 +119,7 @@ fn a_slow_consumer_lags_by_the_difference_of_the_rates() {
 
 #[test]
 fn a_crashed_consumer_keeps_its_partitions_until_the_session_times_out() {
-    let replay = broker_replay(&[crash("worker/2")]);
+    let replay = broker_replay(&[crash_setting("worker/2")]);
     let before_timeout = subscription_at(&replay, 4.0);
     assert_eq!(before_timeout.status, "partition owner down");
     assert_eq!(before_timeout.consumers[1].state, "down");
@@ -134,11 +141,11 @@ fn a_crashed_consumer_keeps_its_partitions_until_the_session_times_out() {
 #[test]
 fn the_status_describes_each_outage() {
     assert_eq!(
-        subscription_at(&broker_replay(&[crash("worker")]), 4.0).status,
+        subscription_at(&broker_replay(&[crash_setting("worker")]), 4.0).status,
         "consumer down"
     );
     assert_eq!(
-        subscription_at(&broker_replay(&[crash("events")]), 4.0).status,
+        subscription_at(&broker_replay(&[crash_setting("events")]), 4.0).status,
         "Broker is down"
     );
     let network_partition =
@@ -166,33 +173,42 @@ fn a_poison_message_blocks_its_partition_unless_it_is_dead_lettered() {
         worst_partition.attempts >= 3 && worst_partition.redelivered == 1,
         "{worst_partition:?}"
     );
-    let limit = ("nodes.events.topics.jobs.deliveries", json!(2));
-    let with_limit = subscription_at(&broker_replay(&[failing_handler, limit]), 9.0);
+    let delivery_limit = ("nodes.events.topics.jobs.deliveries", json!(2));
+    let with_limit = subscription_at(&broker_replay(&[failing_handler, delivery_limit]), 9.0);
     assert!(
         with_limit.counters[0].0.ends_with("dead letters"),
         "{with_limit:?}"
     );
-    assert!(lag(&with_limit) * 5 < lag(&without_limit));
+    assert!(total_lag(&with_limit) * 5 < total_lag(&without_limit));
 }
 
 #[test]
 fn one_key_makes_a_hot_partition() {
-    let state = subscription_at(
-        &broker_replay(&[work("20ms"), ("workload.users.mix.keys", json!(1))]),
+    let subscription = subscription_at(
+        &broker_replay(&[
+            work_time_setting("20ms"),
+            ("workload.users.mix.keys", json!(1)),
+        ]),
         5.0,
     );
-    assert_eq!(state.status, "hot partition P1");
-    assert!((249..=252).contains(&state.partitions[0].lag), "{state:?}");
+    assert_eq!(subscription.status, "hot partition P1");
+    assert!(
+        (249..=252).contains(&subscription.partitions[0].lag),
+        "{subscription:?}"
+    );
 }
 
 #[test]
 fn consumers_beyond_the_number_of_partitions_are_idle() {
-    let state = subscription_at(
-        &broker_replay(&[work("98ms"), ("nodes.worker.replicas", json!(6))]),
+    let subscription = subscription_at(
+        &broker_replay(&[
+            work_time_setting("98ms"),
+            ("nodes.worker.replicas", json!(6)),
+        ]),
         5.0,
     );
-    assert_eq!(state.status, "more consumers than partitions");
-    let idle_consumers = state
+    assert_eq!(subscription.status, "more consumers than partitions");
+    let idle_consumers = subscription
         .consumers
         .iter()
         .filter(|consumer| consumer.state == "idle");
@@ -211,6 +227,6 @@ fn an_event_store_replays_its_log_after_a_restart() {
     let replay = replay(scenario, &[]);
     let halfway = subscription_at(&replay, 6.0);
     assert_eq!(halfway.status, "replaying the log");
-    assert!((195..210).contains(&lag(&halfway)), "{halfway:?}");
-    assert_eq!(lag(&subscription_at(&replay, 8.0)), 0);
+    assert!((195..210).contains(&total_lag(&halfway)), "{halfway:?}");
+    assert_eq!(total_lag(&subscription_at(&replay, 8.0)), 0);
 }

@@ -13,13 +13,13 @@ fn replay(document: &Document) -> Replay {
     Replay::new(run.plan, run.recording)
 }
 
-fn lab(id: &str) -> Replay {
+fn lab_replay(id: &str) -> Replay {
     replay(&presets::find(id).unwrap().document())
 }
 
 /// Sends ten evenly spaced requests per second to a single thread that needs about 1 s per request.
 fn overload_replay(order: &str, call: &Value) -> Replay {
-    let value = json!({
+    let scenario_json = json!({
         "v": 1,
         "duration": "5s",
         "nodes": {
@@ -30,7 +30,7 @@ fn overload_replay(order: &str, call: &Value) -> Replay {
         "network": { "latency": "0s" },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "10/s", "arrivals": "constant" } }
     });
-    replay(&Document::from_value(value).unwrap())
+    replay(&Document::from_value(scenario_json).unwrap())
 }
 
 fn queue_at(replay: &Replay, id: &str, seconds: f64) -> Queue {
@@ -40,15 +40,15 @@ fn queue_at(replay: &Replay, id: &str, seconds: f64) -> Queue {
     }
 }
 
-fn gate(replay: &Replay, id: &str, seconds: f64) -> GateState {
+fn gate_state_at(replay: &Replay, id: &str, seconds: f64) -> GateState {
     queue_at(replay, id, seconds).gate.unwrap().state
 }
 
 #[test]
 fn ages_follow_the_queue_discipline() {
-    let call = json!({ "timeout": "1s" });
+    let call_policy = json!({ "timeout": "1s" });
     let replica_state = |order| {
-        queue_at(&overload_replay(order, &call), "queue:app", 2.58)
+        queue_at(&overload_replay(order, &call_policy), "queue:app", 2.58)
             .node
             .replicas
             .remove(0)
@@ -69,7 +69,7 @@ fn ages_follow_the_queue_discipline() {
 fn bulkheads_limiters_and_pools_show_their_usage() {
     let bulkhead = overload_replay("fifo", &json!({ "bulkhead": { "permits": 3 } }));
     assert_eq!(
-        gate(&bulkhead, "queue:users->app", 0.9),
+        gate_state_at(&bulkhead, "queue:users->app", 0.9),
         GateState::Permits(3, 0, 3)
     );
     let limit = json!({ "limit": { "by": "token-bucket", "rate": "1/s", "burst": 20 } });
@@ -78,15 +78,16 @@ fn bulkheads_limiters_and_pools_show_their_usage() {
         .node
         .total(|replica| replica.busy + replica.queued);
     assert_eq!(
-        gate(&limiter_replay, "queue", 0.58),
+        gate_state_at(&limiter_replay, "queue", 0.58),
         GateState::Tokens(20 - tokens_used, 20)
     );
     assert_eq!(
-        gate(&limiter_replay, "queue", 4.0),
+        gate_state_at(&limiter_replay, "queue", 4.0),
         GateState::Tokens(0, 20)
     );
-    let stampede = lab("connection-stampede");
-    let GateState::Permits(used, idle, capacity) = gate(&stampede, "queue:db", 60.0) else {
+    let stampede = lab_replay("connection-stampede");
+    let GateState::Permits(used, idle, capacity) = gate_state_at(&stampede, "queue:db", 60.0)
+    else {
         panic!("expected a pool");
     };
     assert_eq!((used + idle, capacity), (500, 500));
@@ -94,7 +95,7 @@ fn bulkheads_limiters_and_pools_show_their_usage() {
 
 #[test]
 fn a_breaker_goes_through_its_states() {
-    let replay = lab("circuit-breaker");
+    let replay = lab_replay("circuit-breaker");
     let status = |seconds| {
         queue_at(&replay, "queue:a->b", seconds)
             .gate
@@ -112,22 +113,22 @@ fn a_breaker_goes_through_its_states() {
 
 #[test]
 fn an_expired_entry_sends_its_readers_to_the_database() {
-    let replay = lab("cache-stampede");
-    let state = |seconds| {
+    let replay = lab_replay("cache-stampede");
+    let cache_state_at = |seconds| {
         let queue = queue_at(&replay, "queue:cache", seconds);
         let GateState::Entries(entries) = queue.gate.unwrap().state else {
             panic!("expected a cache");
         };
         (entries[0].2.clone(), queue.node.replicas[0].busy)
     };
-    let (fresh, expired) = (state(3.0), state(6.4));
+    let (fresh, expired) = (cache_state_at(3.0), cache_state_at(6.4));
     assert!(fresh.0.starts_with("TTL") && fresh.1 == 0, "{fresh:?}");
     assert!(expired.0 == "expired" && expired.1 > 20, "{expired:?}");
 }
 
 #[test]
 fn a_crashed_replica_fails_its_requests() {
-    let queue = queue_at(&lab("start"), "queue:app", 15.0);
+    let queue = queue_at(&lab_replay("start"), "queue:app", 15.0);
     let has_message = |replica: usize, kind| {
         queue.node.replicas[replica]
             .messages
@@ -141,7 +142,7 @@ fn a_crashed_replica_fails_its_requests() {
 
 #[test]
 fn calls_come_before_nodes_in_flow_order() {
-    let mut names = lab("circuit-breaker").figures();
+    let mut names = lab_replay("circuit-breaker").figures();
     names.retain(|name| name.matches("queue"));
     let ids: Vec<_> = names.iter().map(|name| name.id.as_str()).collect();
     assert_eq!(ids, ["queue:a->b", "queue:a", "queue:b"]);

@@ -10,7 +10,7 @@ use netsplit_model::replay::Replay;
 use netsplit_model::{runner, scenario};
 
 /// The figure of a lab at every quarter second.
-fn figures(lab: &str, settings: &[(&str, &str)]) -> Vec<Replicas> {
+fn replica_frames(lab: &str, settings: &[(&str, &str)]) -> Vec<Replicas> {
     let mut document = presets::find(lab).unwrap().document();
     for (name, value) in settings {
         scenario::apply(&mut document, name, value).unwrap();
@@ -18,19 +18,19 @@ fn figures(lab: &str, settings: &[(&str, &str)]) -> Vec<Replicas> {
     let run = runner::run(&document, 1).unwrap();
     let quarter_seconds = (run.plan.duration.as_secs() * 4.0) as u32;
     let replay = Replay::new(run.plan, run.recording);
-    let figure = |quarter| {
+    let figure_at = |quarter| {
         let at = Instant::from_secs(f64::from(quarter) / 4.0);
         match replay.figure("replicas", at).unwrap().body {
             Body::Replicas(figure) => figure,
             other => panic!("{other:?}"),
         }
     };
-    (0..=quarter_seconds).map(figure).collect()
+    (0..=quarter_seconds).map(figure_at).collect()
 }
 
 #[test]
 fn a_stale_read_has_disjoint_quorums() {
-    let frames = figures("quorum", &[]);
+    let frames = replica_frames("quorum", &[]);
     let stale_frames: Vec<_> = frames
         .iter()
         .filter(|figure| figure.caption.starts_with("Stale"))
@@ -46,7 +46,7 @@ fn a_stale_read_has_disjoint_quorums() {
 
 #[test]
 fn majority_quorums_always_overlap() {
-    let frames = figures("quorum", &[("r", "3")]);
+    let frames = replica_frames("quorum", &[("r", "3")]);
     assert!(frames[0].lanes.is_empty());
     for figure in frames[4..]
         .iter()
@@ -60,7 +60,7 @@ fn majority_quorums_always_overlap() {
 
 #[test]
 fn a_ring_shows_quorums_among_the_replicas_of_the_key() {
-    let frames = figures(
+    let frames = replica_frames(
         "quorum",
         &[
             ("r", "3"),
@@ -70,12 +70,12 @@ fn a_ring_shows_quorums_among_the_replicas_of_the_key() {
             ("nodes.db.replication.coordinator_hints", "true"),
         ],
     );
-    let examples: Vec<_> = frames
+    let frames_with_lanes: Vec<_> = frames
         .iter()
         .filter(|figure| !figure.lanes.is_empty())
         .collect();
-    assert!(examples.len() > frames.len() / 2);
-    for figure in examples {
+    assert!(frames_with_lanes.len() > frames.len() / 2);
+    for figure in frames_with_lanes {
         let stores_key = |node: u32| !figure.replicas[node as usize].values.is_empty();
         assert_eq!((0..8).filter(|node| stores_key(*node)).count(), 5);
         let mut cells = figure.lanes.iter().flat_map(|lane| &lane.cells);
@@ -86,7 +86,7 @@ fn a_ring_shows_quorums_among_the_replicas_of_the_key() {
 
 #[test]
 fn the_minority_side_of_a_partition_gets_no_quorum() {
-    let during_partition = &figures("cap", &[])[24];
+    let during_partition = &replica_frames("cap", &[])[24];
     assert_eq!(during_partition.partitions, [(0, 1), (1, 2)]);
     assert_eq!(during_partition.tone, Tone::Bad);
     let readers: Vec<_> = during_partition.lanes[1]
@@ -99,7 +99,7 @@ fn the_minority_side_of_a_partition_gets_no_quorum() {
 
 #[test]
 fn a_failover_drops_the_unreplicated_end_of_the_log() {
-    let frames = figures("leader-follower", &[]);
+    let frames = replica_frames("leader-follower", &[]);
     let unmatched_entries = |figure: &Replicas| figure.logs[0].length - figure.logs[0].matched;
     // The lab loses 8 acknowledged writes; the old leader discards them when it returns at 16 s.
     assert_eq!(
@@ -110,7 +110,7 @@ fn a_failover_drops_the_unreplicated_end_of_the_log() {
 
 #[test]
 fn partitioned_leaders_diverge_and_then_converge() {
-    let frames = figures("multi-leader", &[]);
+    let frames = replica_frames("multi-leader", &[]);
     let during_partition = &frames[32];
     assert_ne!(
         during_partition.replicas[0].values,

@@ -11,7 +11,7 @@ use netsplit_model::replay::Replay;
 use netsplit_model::{runner, scenario};
 
 /// The figure before a fourth shard joins, during the migration, and after it.
-fn figures(placement: &str) -> [Ring; 3] {
+fn migration_frames(placement: &str) -> [Ring; 3] {
     let mut document = presets::find("partitioning").unwrap().document();
     scenario::apply(&mut document, "by", placement).unwrap();
     let run = runner::run(&document, 1).unwrap();
@@ -26,7 +26,7 @@ fn figures(placement: &str) -> [Ring; 3] {
 
 #[test]
 fn modulo_hashing_moves_every_key_whose_remainder_changes() {
-    let [before, during, after] = figures("by remainder");
+    let [before, during, after] = migration_frames("by remainder");
     let keys_to_move = (0..1000).filter(|key| key % 3 != key % 4).count() as u32;
     assert_eq!(
         (before.moving, during.moving, after.moved),
@@ -39,7 +39,7 @@ fn modulo_hashing_moves_every_key_whose_remainder_changes() {
 
 #[test]
 fn consistent_hashing_moves_one_arc_to_the_new_shard() {
-    let [before, _, after] = figures("on a ring, 1 point each");
+    let [before, _, after] = migration_frames("on a ring, 1 point each");
     assert!(after.flows.iter().all(|flow| flow.to == 3));
     assert_eq!((after.flows.len(), after.moved), (1, after.shards[3].keys));
     // The arc that crosses the top of the ring is split in two.

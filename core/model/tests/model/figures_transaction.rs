@@ -6,7 +6,7 @@ use netsplit_model::replay::Replay;
 use netsplit_model::runner;
 use netsplit_model::scenario::apply;
 
-fn figures<const N: usize>(lab: &str, id: &str, instants: [f64; N]) -> [Transaction; N] {
+fn figures_at<const N: usize>(lab: &str, id: &str, instants: [f64; N]) -> [Transaction; N] {
     figures_with(lab, &[], id, instants)
 }
 
@@ -32,7 +32,7 @@ fn figures_with<const N: usize>(
 
 #[test]
 fn participants_block_while_the_coordinator_is_down() {
-    let [start, blocked, end] = figures(
+    let [start, blocked, end] = figures_at(
         "two-phase-commit",
         "transaction:transfer",
         [0.0, 10.0, 24.0],
@@ -57,7 +57,7 @@ fn participants_block_while_the_coordinator_is_down() {
 
 #[test]
 fn a_saga_compensates_while_a_participant_is_down() {
-    let [state] = figures("saga-orchestration", "transaction", [19.0]);
+    let [state] = figures_at("saga-orchestration", "transaction", [19.0]);
     assert_eq!(state.caption.headline, "Saga compensating");
     assert_eq!(state.lanes[2].fault, "down");
     assert!(state.lanes.iter().all(|lane| lane.locks == 0));
@@ -65,7 +65,7 @@ fn a_saga_compensates_while_a_participant_is_down() {
 
 #[test]
 fn an_order_stays_open_when_its_event_is_lost() {
-    let [state] = figures("saga-choreography", "transaction", [14.0]);
+    let [state] = figures_at("saga-choreography", "transaction", [14.0]);
     let inventory = state.lanes.iter().find(|lane| lane.name == "Inventory");
     assert!(inventory.unwrap().states.is_empty());
     assert!(state.now.is_some());

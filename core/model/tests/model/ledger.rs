@@ -7,12 +7,12 @@ use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::Change;
 use serde_json::{Value, json};
 
-use crate::measured::{holds, value, verdict};
+use crate::measured::{metric_value, verdict, verdict_passed};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
 /// Payment and inventory both consume orders, and each releases its reservation if the other rejects the order.
-fn document(rule: &str, faults: &Value) -> Document {
+fn ledger_scenario(rule: &str, faults: &Value) -> Document {
     let topic = |to: &[&str]| json!({ "to": to, "delivery": "queue", "pause": "1s" });
     let ledger = |release_topic: &str, topics: [&str; 3]| {
         json!({
@@ -20,7 +20,7 @@ fn document(rule: &str, faults: &Value) -> Document {
             "tells": { "to": "events", "taken": topics[0], "refused": topics[1], "returned": topics[2] }
         })
     };
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "30s", "warm_up": "1s", "cool_down": "8s",
         "nodes": {
             "users": { "kind": "client" },
@@ -39,13 +39,13 @@ fn document(rule: &str, faults: &Value) -> Document {
         "workload": { "users": { "loop": "open", "to": "shop", "rate": "50/s", "mix": { "reads": "0%" } } },
         "faults": faults
     });
-    Document::from_value(value).unwrap()
+    Document::from_value(scenario_json).unwrap()
 }
 
 fn run_scenario(rule: &str, faults: &Value) -> Run {
-    let run = runner::run(&document(rule, faults), 1).unwrap();
-    assert!(holds(&run, "littles-law"));
-    assert!(holds(&run, "no-event-lost"));
+    let run = runner::run(&ledger_scenario(rule, faults), 1).unwrap();
+    assert!(verdict_passed(&run, "littles-law"));
+    assert!(verdict_passed(&run, "no-event-lost"));
     run
 }
 
@@ -53,21 +53,21 @@ fn run_scenario(rule: &str, faults: &Value) -> Run {
 fn services_that_react_to_events_agree_on_each_order() {
     for rule in ["trust", "sequence", "state", "replay"] {
         let run = run_scenario(rule, &json!([]));
-        assert!(holds(&run, "orders-whole"), "{rule}");
+        assert!(verdict_passed(&run, "orders-whole"), "{rule}");
         // A third of the 1,000 orders are rejected by at least one service.
-        assert!(value(&run, "phantoms_passing") > 100.0, "{rule}");
+        assert!(metric_value(&run, "phantoms_passing") > 100.0, "{rule}");
     }
 }
 
 #[test]
 fn reordered_events_leave_phantom_reservations_unless_a_rule_handles_them() {
     let packet_loss = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["events"], "to": ["stock"], "share": "30%" }]);
-    let count_phantoms = |rule| value(&run_scenario(rule, &packet_loss), "phantoms");
+    let count_phantoms = |rule| metric_value(&run_scenario(rule, &packet_loss), "phantoms");
     assert!(count_phantoms("trust") > 3.0);
     assert!(count_phantoms("deduplicate") > 3.0);
     for rule in ["sequence", "state", "replay"] {
         let run = run_scenario(rule, &packet_loss);
-        assert!(holds(&run, "orders-whole"), "{rule}");
+        assert!(verdict_passed(&run, "orders-whole"), "{rule}");
     }
 }
 
@@ -76,7 +76,7 @@ fn reservations_and_unpublished_events_survive_a_crash() {
     for target in ["payment", "stock", "events"] {
         let crash = json!([{ "fault": "crash", "at": "8s", "lasts": "1s", "target": target }]);
         let run = run_scenario("state", &crash);
-        assert!(holds(&run, "orders-whole"), "{target}");
+        assert!(verdict_passed(&run, "orders-whole"), "{target}");
     }
 }
 
@@ -93,7 +93,7 @@ fn with_state_machine(rule: &str, changes: &[(&str, Value)]) -> Document {
         ("states", json!(["new", "held", "void"])),
         ("transitions", transitions),
     ];
-    let mut document = document(rule, &packet_loss);
+    let mut document = ledger_scenario(rule, &packet_loss);
     for (path, value) in stock_settings.iter().chain(changes) {
         let path = format!("nodes.stock.{path}");
         document.set(&path, value.clone()).unwrap();
@@ -103,7 +103,8 @@ fn with_state_machine(rule: &str, changes: &[(&str, Value)]) -> Document {
 
 #[test]
 fn a_guard_that_drops_an_early_event_leaves_a_phantom() {
-    let is_consistent = |document| holds(&runner::run(&document, 1).unwrap(), "orders-whole");
+    let is_consistent =
+        |document| verdict_passed(&runner::run(&document, 1).unwrap(), "orders-whole");
     assert!(!is_consistent(with_state_machine("state", &[])));
     assert!(is_consistent(with_state_machine("sequence", &[])));
     let allow_early_event = ("transitions.1.from", json!(["new", "held"]));
@@ -123,7 +124,7 @@ fn the_evidence_shows_the_reordered_events() {
 #[test]
 fn the_short_form_reserves_only_confirmed_orders_under_the_state_rule() {
     let transient_phantoms = |rule| {
-        let mut document = document(rule, &json!([]));
+        let mut document = ledger_scenario(rule, &json!([]));
         for (path, value) in [
             ("nodes.stock.confirms", json!("paid")),
             ("nodes.stock.refuse", json!("0%")),
@@ -133,8 +134,8 @@ fn the_short_form_reserves_only_confirmed_orders_under_the_state_rule() {
             document.set(path, value).unwrap();
         }
         let run = runner::run(&document, 1).unwrap();
-        assert!(holds(&run, "orders-whole"), "{rule}");
-        value(&run, "phantoms_passing")
+        assert!(verdict_passed(&run, "orders-whole"), "{rule}");
+        metric_value(&run, "phantoms_passing")
     };
     assert_eq!(transient_phantoms("state"), 0.0);
     assert!(transient_phantoms("sequence") > 100.0);
@@ -208,10 +209,10 @@ fn a_restart_under_another_rule_keeps_earlier_transitions() {
         { "fault": "set", "at": "7s", "path": "nodes.stock.rule", "value": "trust" },
         { "fault": "crash", "at": "7s", "lasts": "100ms", "target": "stock" }
     ]);
-    let mut document = document("state", &faults);
+    let mut document = ledger_scenario("state", &faults);
     document.set("nodes.stock.confirms", json!("paid")).unwrap();
     let run = runner::run(&document, 1).unwrap();
-    let restart = Instant::from_secs(7.0);
+    let restart_time = Instant::from_secs(7.0);
     let (mut seen_before_restart, mut reserved_orders) = (BTreeSet::new(), BTreeSet::new());
     let (mut release_count, mut cancelled_unreserved) = (0, 0);
     for observation in &run.recording.observations {
@@ -220,7 +221,7 @@ fn a_restart_under_another_rule_keeps_earlier_transitions() {
             reserved_orders.extend((change == Change::Taken).then_some(key));
             assert!(change != Change::Returned || reserved_orders.contains(&key));
             release_count += u32::from(change == Change::Returned);
-            if observation.at < restart {
+            if observation.at < restart_time {
                 seen_before_restart.insert(key);
             } else if change == CANCELLED
                 && seen_before_restart.contains(&key)
@@ -240,7 +241,7 @@ fn sequence_numbers_survive_crashes() {
     for target in ["payment", "stock", "events"] {
         let crash = json!([{ "fault": "crash", "at": "8s", "lasts": "1s", "target": target }]);
         assert!(
-            holds(&run_scenario("sequence", &crash), "orders-whole"),
+            verdict_passed(&run_scenario("sequence", &crash), "orders-whole"),
             "{target}"
         );
     }

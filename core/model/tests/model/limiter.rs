@@ -9,7 +9,7 @@ use netsplit_model::scenario::Document;
 
 /// Builds a service whose three processes call the limiter before each request. The load is 100 requests per second for 10 s.
 fn limiter_scenario(limiter: &Value, calls: &Value) -> Document {
-    let mut value = json!({
+    let mut scenario_json = json!({
         "v": 1, "duration": "10s",
         "nodes": {
             "users": { "kind": "client" },
@@ -21,12 +21,12 @@ fn limiter_scenario(limiter: &Value, calls: &Value) -> Document {
         "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "arrivals": "constant", "mix": { "keys": 10 } } }
     });
     if let (Some(settings), Some(overrides)) = (
-        value["nodes"]["limiter"].as_object_mut(),
+        scenario_json["nodes"]["limiter"].as_object_mut(),
         limiter.as_object(),
     ) {
         settings.extend(overrides.clone());
     }
-    Document::from_value(value).unwrap()
+    Document::from_value(scenario_json).unwrap()
 }
 
 #[test]

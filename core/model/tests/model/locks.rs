@@ -4,12 +4,12 @@ use crate::measured::Counts;
 use netsplit_engine::vocabulary::Outcome;
 use serde_json::{Value, json};
 
-use crate::measured::{holds, value};
+use crate::measured::{metric_value, verdict_passed};
 use netsplit_model::runner::{plan, run};
 use netsplit_model::scenario::Document;
 
 /// Each request makes two payments from an account that holds 100 dollars. A payment checks the balance, deducts the amount and records it.
-fn payments(changes: &[(&str, Value)]) -> Document {
+fn payments_scenario(changes: &[(&str, Value)]) -> Document {
     let step = |name: &str| json!({ "transaction": name, "at": "bank" });
     let steps = json!([step("check"), { "work": "10ms" }, step("deduct"), { "work": "10ms" }, step("record")]);
     let mut document = Document::from_value(json!({
@@ -47,41 +47,41 @@ const VERDICTS: [&str; 4] = ["mutual-exclusion", "rules-hold", "adds-up", "conse
 
 #[test]
 fn a_lock_serialises_two_payments() {
-    let run = run(&payments(&[]), 1).unwrap();
+    let run = run(&payments_scenario(&[]), 1).unwrap();
     assert_eq!(
-        VERDICTS.map(|id| holds(&run, id)),
+        VERDICTS.map(|id| verdict_passed(&run, id)),
         [true; 4],
         "{:?}",
         run.summary.verdicts
     );
-    assert_eq!(value(&run, "expired_leases"), 0.0);
+    assert_eq!(metric_value(&run, "expired_leases"), 0.0);
     // The wait equals the other payment's hold time: 20 ms of work, three transactions and their messages.
-    let wait = value(&run, "lock_wait");
+    let wait = metric_value(&run, "lock_wait");
     assert!((0.025..0.040).contains(&wait), "{wait}");
 }
 
 /// The accounts are empty, so each of the 50 payments per second is correctly declined.
 #[test]
 fn a_declined_payment_counts_towards_goodput() {
-    let document = payments(&[
+    let document = payments_scenario(&[
         ("nodes.shop.handlers.any", json!([{ "call": "payments" }])),
         ("nodes.bank.values", json!({ "balance": 0, "paid": 100 })),
         ("workload.users.arrivals", json!("constant")),
     ]);
     let run = run(&document, 1).unwrap();
     assert_eq!(run.ended(Outcome::Success), 0);
-    assert!((value(&run, "goodput") - 50.0).abs() < 0.2);
+    assert!((metric_value(&run, "goodput") - 50.0).abs() < 0.2);
 }
 
 #[test]
 fn without_a_lock_both_payments_succeed() {
-    let mut document = payments(&[]);
+    let mut document = payments_scenario(&[]);
     let steps = document.get("nodes.payments.handlers.any.0.do").cloned();
     let steps = steps.unwrap();
     document.set("nodes.payments.handlers.any", steps).unwrap();
     let run = run(&document, 1).unwrap();
     assert_eq!(
-        VERDICTS.map(|id| holds(&run, id)),
+        VERDICTS.map(|id| verdict_passed(&run, id)),
         [false, false, true, true]
     );
     let message = &run.summary.verdict("mutual-exclusion").unwrap().says;
@@ -91,12 +91,12 @@ fn without_a_lock_both_payments_succeed() {
 #[test]
 fn lease_expiry_frees_the_lock_of_a_holder_that_crashed_mid_payment() {
     let crash = json!([{ "fault": "crash", "at": "3s", "lasts": "1s", "target": "payments/1" }]);
-    let run = run(&payments(&[("faults", crash)]), 1).unwrap();
+    let run = run(&payments_scenario(&[("faults", crash)]), 1).unwrap();
     let [is_exclusive, invariants_hold, is_balanced, is_conserved] =
-        VERDICTS.map(|id| holds(&run, id));
+        VERDICTS.map(|id| verdict_passed(&run, id));
     assert!(is_exclusive && invariants_hold && is_conserved);
     assert!(!is_balanced, "somebody had deducted and not recorded");
-    assert!(value(&run, "expired_leases") > 0.0);
+    assert!(metric_value(&run, "expired_leases") > 0.0);
 }
 
 #[test]
@@ -108,8 +108,8 @@ fn a_fencing_token_exposes_a_paused_lock_holder() {
             ("workload.users.rate", json!("200/s")),
             ("nodes.bank.fencing", json!(fencing)),
         ];
-        let run = run(&payments(&changes), 1).unwrap();
-        let [is_exclusive, invariants_hold, ..] = VERDICTS.map(|id| holds(&run, id));
+        let run = run(&payments_scenario(&changes), 1).unwrap();
+        let [is_exclusive, invariants_hold, ..] = VERDICTS.map(|id| verdict_passed(&run, id));
         assert_eq!(is_exclusive, fencing, "{:?}", run.summary.verdicts);
         assert!(invariants_hold || !fencing, "{:?}", run.summary.verdicts);
     }
@@ -119,8 +119,8 @@ fn a_fencing_token_exposes_a_paused_lock_holder() {
 fn a_failure_releases_the_lock_and_propagates() {
     let steps = json!([{ "locked": "locks", "do": [{ "transaction": "check", "at": "bank" }, { "fail": { "409": "100%" } }] }]);
     let changes = [("nodes.payments.handlers.any", steps)];
-    let run = run(&payments(&changes), 1).unwrap();
-    assert_eq!(value(&run, "expired_leases"), 0.0);
+    let run = run(&payments_scenario(&changes), 1).unwrap();
+    assert_eq!(metric_value(&run, "expired_leases"), 0.0);
     let count_attempts = |outcome| run.attempts("shop->payments", outcome);
     assert!(count_attempts(Outcome::Conflict) > 900);
     assert_eq!(count_attempts(Outcome::Success), 0);
@@ -149,7 +149,7 @@ fn only_lock_services_grant_locks_and_one_at_a_time() {
         ),
     ] {
         let changes = [("nodes.payments.handlers.any", steps)];
-        let issues = plan(&payments(&changes)).unwrap_err().to_string();
+        let issues = plan(&payments_scenario(&changes)).unwrap_err().to_string();
         assert!(issues.contains(message), "{issues}");
     }
 }

@@ -6,7 +6,7 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::runner::Run;
 
 /// Value of a metric.
-pub(crate) fn value(run: &Run, id: &str) -> f64 {
+pub(crate) fn metric_value(run: &Run, id: &str) -> f64 {
     let metric = run.summary.metric(id).and_then(|metric| metric.value);
     metric.unwrap_or_else(|| panic!("{id} was measured"))
 }
@@ -18,7 +18,7 @@ pub(crate) fn verdict<'a>(run: &'a Run, id: &str) -> &'a Verdict {
 }
 
 /// True if a verdict holds.
-pub(crate) fn holds(run: &Run, id: &str) -> bool {
+pub(crate) fn verdict_passed(run: &Run, id: &str) -> bool {
     verdict(run, id).holds == Holds::Yes
 }
 
@@ -34,7 +34,7 @@ pub(crate) fn passed_or_had_no_case(verdict: &Verdict) -> bool {
 }
 
 /// Asserts that every verdict passed or had nothing to check. `case` identifies the run in the failure message.
-pub(crate) fn check(run: &Run, case: &str) {
+pub(crate) fn assert_verdicts_pass(run: &Run, case: &str) {
     for verdict in &run.summary.verdicts {
         assert!(passed_or_had_no_case(verdict), "{case}: {}", verdict.says);
     }

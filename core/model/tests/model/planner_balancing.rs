@@ -4,11 +4,11 @@ use serde_json::{Value, json};
 
 use netsplit_model::runner;
 
-use crate::measured::value;
+use crate::measured::metric_value;
 use netsplit_model::scenario::Document;
 
 /// Sends 100 evenly spaced reads per second, over 20 keys, through a load balancer to `node`.
-fn system(call: &Value, node: &Value) -> Document {
+fn balancer_scenario(call: &Value, node: &Value) -> Document {
     let scenario = json!({
         "v": 1, "duration": "22s", "warm_up": "10s", "cool_down": "2s",
         "nodes": { "users": { "kind": "client" }, "lb": { "kind": "balancer" }, "app": node, "db": { "kind": "store" } },
@@ -18,18 +18,18 @@ fn system(call: &Value, node: &Value) -> Document {
     Document::from_value(scenario).unwrap()
 }
 
-fn service() -> Value {
+fn three_replica_service() -> Value {
     json!({ "kind": "service", "replicas": 3 })
 }
 
 /// The crashed instance has 0.5 of a total weight of 0.5 + 3.5 + 1, so a tenth of the requests fail.
 #[test]
 fn an_instance_gets_requests_in_proportion_to_its_weight() {
-    let call = json!({ "balance": "weighted", "weights": [0.5, 3.5] });
-    let mut document = system(&call, &service());
+    let call_policy = json!({ "balance": "weighted", "weights": [0.5, 3.5] });
+    let mut document = balancer_scenario(&call_policy, &three_replica_service());
     let crash = json!([{ "fault": "crash", "at": "1s", "target": "app/1" }]);
     document.set("faults", crash).unwrap();
-    let availability = value(&runner::run(&document, 1).unwrap(), "availability");
+    let availability = metric_value(&runner::run(&document, 1).unwrap(), "availability");
     assert!((availability - 0.9).abs() < 0.002, "{availability}");
 }
 
@@ -39,8 +39,8 @@ fn consistent_hashing_gives_each_cache_its_own_keys() {
     let caches =
         json!({ "kind": "cache", "store": "db", "replicas": 10, "sharded": false, "capacity": 8 });
     let hit_ratio = |balance: &str| {
-        let document = system(&json!({ "balance": balance }), &caches);
-        value(&runner::run(&document, 1).unwrap(), "hit_ratio")
+        let document = balancer_scenario(&json!({ "balance": balance }), &caches);
+        metric_value(&runner::run(&document, 1).unwrap(), "hit_ratio")
     };
     assert!((hit_ratio("round-robin") - 0.4).abs() < 0.05);
     assert!(hit_ratio("consistent-hash") > 0.999);
@@ -48,7 +48,7 @@ fn consistent_hashing_gives_each_cache_its_own_keys() {
 
 #[test]
 fn settings_that_cannot_be_honoured_are_refused_or_reported() {
-    let plan = |call| runner::plan(&system(&call, &service()));
+    let plan = |call| runner::plan(&balancer_scenario(&call, &three_replica_service()));
     for (call, expected_message) in [
         (
             json!({ "balance": "weighted", "weights": [1, 0] }),
@@ -59,8 +59,8 @@ fn settings_that_cannot_be_honoured_are_refused_or_reported() {
             "(3), found 4",
         ),
     ] {
-        let refusal = plan(call).err().unwrap().to_string();
-        assert!(refusal.contains(expected_message), "{refusal}");
+        let error = plan(call).err().unwrap().to_string();
+        assert!(error.contains(expected_message), "{error}");
     }
     for (key, value) in [("weights", json!([2])), ("balance_factor", json!(1.25))] {
         let notices = plan(json!({ key: value })).unwrap().notices;

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::measured::value;
+use crate::measured::metric_value;
 use netsplit_model::runner::{plan, run};
 use netsplit_model::scenario::Document;
 
@@ -26,41 +26,44 @@ fn registry_scenario(changes: &[(&str, Value)]) -> Document {
     document
 }
 
-fn crash(target: &str, duration: &str) -> Value {
+fn host_crash(target: &str, duration: &str) -> Value {
     json!({ "fault": "crash", "at": "10s", "lasts": duration, "target": target, "scope": "host" })
 }
 
 #[test]
 fn a_crashed_instance_receives_calls_until_every_list_drops_it() {
     let run = run(
-        &registry_scenario(&[("faults", json!([crash("app/2", "30s")]))]),
+        &registry_scenario(&[("faults", json!([host_crash("app/2", "30s")]))]),
         1,
     )
     .unwrap();
-    let (delisting_time, propagation_time) = (value(&run, "delisted"), value(&run, "forgotten"));
+    let (delisting_time, propagation_time) = (
+        metric_value(&run, "delisted"),
+        metric_value(&run, "forgotten"),
+    );
     assert!((4.0..5.01).contains(&delisting_time), "{delisting_time}");
     assert!(
         (delisting_time - 0.05..delisting_time + 2.1).contains(&propagation_time),
         "{propagation_time}"
     );
     // A third of the requests go to the crashed instance and fail, as do the few that it was serving.
-    let misdirected_calls = value(&run, "misdirected");
+    let misdirected_calls = metric_value(&run, "misdirected");
     assert!(
         (misdirected_calls - propagation_time * 100.0 / 3.0).abs() < 2.0,
         "{misdirected_calls}"
     );
-    let failed_requests = (1.0 - value(&run, "availability")) * 4000.0;
+    let failed_requests = (1.0 - metric_value(&run, "availability")) * 4000.0;
     assert!(
         (0.0..10.0).contains(&(failed_requests - misdirected_calls)),
         "{failed_requests} {misdirected_calls}"
     );
-    assert_eq!(value(&run, "wrongly_delisted"), 0.0);
+    assert_eq!(metric_value(&run, "wrongly_delisted"), 0.0);
 }
 
 #[test]
 fn a_restarted_instance_receives_calls_again() {
     let run = run(
-        &registry_scenario(&[("faults", json!([crash("app/2", "15s")]))]),
+        &registry_scenario(&[("faults", json!([host_crash("app/2", "15s")]))]),
         1,
     )
     .unwrap();
@@ -69,40 +72,40 @@ fn a_restarted_instance_receives_calls_again() {
         .position(|process| process.name == "app/2")
         .unwrap();
     let is_busy_between = |from: f64, to: f64| {
-        let bin = |at: f64| (at / run.recording.bin.as_secs()) as usize;
-        let bins = &run.recording.processes[process].bins[bin(from)..bin(to)];
+        let bin_index = |at: f64| (at / run.recording.bin.as_secs()) as usize;
+        let bins = &run.recording.processes[process].bins[bin_index(from)..bin_index(to)];
         bins.iter().any(|bin| bin.busy_area > 0)
     };
     assert!(
         is_busy_between(0.0, 10.0) && !is_busy_between(11.0, 25.0) && is_busy_between(27.1, 40.0)
     );
-    assert!(value(&run, "forgotten") < 7.1);
+    assert!(metric_value(&run, "forgotten") < 7.1);
 }
 
 #[test]
 fn callers_keep_cached_lists_while_the_registry_is_down() {
-    let registry_crash = crash("registry", "30s");
+    let registry_crash = host_crash("registry", "30s");
     let registry_down = run(
         &registry_scenario(&[("faults", json!([registry_crash]))]),
         1,
     )
     .unwrap();
-    assert_eq!(value(&registry_down, "availability"), 1.0);
-    assert_eq!(value(&registry_down, "wrongly_delisted"), 0.0);
-    let both_crashes = json!([registry_crash, crash("app/2", "30s")]);
+    assert_eq!(metric_value(&registry_down, "availability"), 1.0);
+    assert_eq!(metric_value(&registry_down, "wrongly_delisted"), 0.0);
+    let both_crashes = json!([registry_crash, host_crash("app/2", "30s")]);
     let both_down = run(&registry_scenario(&[("faults", both_crashes)]), 1).unwrap();
-    assert!((value(&both_down, "forgotten") - 30.0).abs() < 0.1);
+    assert!((metric_value(&both_down, "forgotten") - 30.0).abs() < 0.1);
 }
 
 /// The registry restarts before any TTL expires, so no instance is dropped.
 #[test]
 fn a_list_survives_a_crash_of_its_registry() {
-    let mut registry_crash = crash("registry", "2s");
+    let mut registry_crash = host_crash("registry", "2s");
     registry_crash["at"] = json!("20s");
-    let faults = json!([crash("app/2", "30s"), registry_crash]);
+    let faults = json!([host_crash("app/2", "30s"), registry_crash]);
     let run = run(&registry_scenario(&[("faults", faults)]), 1).unwrap();
-    assert!(value(&run, "forgotten") < 7.1);
-    assert_eq!(value(&run, "wrongly_delisted"), 0.0);
+    assert!(metric_value(&run, "forgotten") < 7.1);
+    assert_eq!(metric_value(&run, "wrongly_delisted"), 0.0);
 }
 
 #[test]
@@ -112,16 +115,16 @@ fn a_short_ttl_drops_healthy_instances() {
         1,
     )
     .unwrap();
-    assert!(value(&run, "wrongly_delisted") > 90.0);
+    assert!(metric_value(&run, "wrongly_delisted") > 90.0);
 }
 
 #[test]
 fn registry_settings_can_change_during_a_run() {
     let ttl_change =
         json!({ "fault": "set", "at": "5s", "path": "nodes.registry.ttl", "value": "15s" });
-    let faults = json!([ttl_change, crash("app/2", "30s")]);
+    let faults = json!([ttl_change, host_crash("app/2", "30s")]);
     let run = run(&registry_scenario(&[("faults", faults)]), 1).unwrap();
-    let delisting_time = value(&run, "delisted");
+    let delisting_time = metric_value(&run, "delisted");
     assert!((14.0..15.01).contains(&delisting_time), "{delisting_time}");
 }
 

@@ -4,16 +4,16 @@ use netsplit_base::summary::Holds;
 use netsplit_base::time::Instant;
 use serde_json::{Value, json};
 
-use crate::measured::{self, check, value};
+use crate::measured::{self, assert_verdicts_pass, metric_value};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
 /// Runs four shards behind a router; the fourth becomes active at 4 s. `changes` overrides settings by path.
 fn run_sharded(changes: &[(&str, Value)]) -> Result<Run, String> {
-    runner::run(&document(changes), 1).map_err(|issues| issues.to_string())
+    runner::run(&sharded_scenario(changes), 1).map_err(|issues| issues.to_string())
 }
 
-fn document(changes: &[(&str, Value)]) -> Document {
+fn sharded_scenario(changes: &[(&str, Value)]) -> Document {
     let store = json!({ "kind": "store", "read": "exp(2ms)", "write": "exp(2ms)" });
     let mut document = Document::from_value(json!({
         "v": 1, "duration": "12s", "warm_up": "0s", "cool_down": "1s",
@@ -38,32 +38,32 @@ fn document(changes: &[(&str, Value)]) -> Document {
     document
 }
 
-fn verdict(run: &Run, id: &str) -> (Holds, String) {
+fn verdict_and_message(run: &Run, id: &str) -> (Holds, String) {
     let result = measured::verdict(run, id);
     let evidence = result.evidence.as_ref().map(|evidence| &evidence.says);
     (result.holds, evidence.unwrap_or(&result.says).clone())
 }
 
 #[test]
-fn a_shard_joins_and_takes_its_share() {
+fn a_joining_shard_receives_its_fraction_of_the_keys() {
     for (strategy, min, max) in [
         ("modulo", 0.749, 0.751),
         ("ring", 0.15, 0.35),
         ("range", 0.49, 0.51),
     ] {
         let run = run_sharded(&[("nodes.router.by", json!(strategy))]).unwrap();
-        check(&run, strategy);
-        let moved_ratio = value(&run, "keys_moved");
+        assert_verdicts_pass(&run, strategy);
+        let moved_ratio = metric_value(&run, "keys_moved");
         assert!(
             (min..max).contains(&moved_ratio),
             "{strategy}: {moved_ratio}"
         );
-        let seconds = value(&run, "rebalancing");
+        let rebalancing_secs = metric_value(&run, "rebalancing");
         assert!(
-            (seconds - moved_ratio * 600.0 / 200.0).abs() < 0.1,
-            "{strategy}: {seconds} s"
+            (rebalancing_secs - moved_ratio * 600.0 / 200.0).abs() < 0.1,
+            "{strategy}: {rebalancing_secs} s"
         );
-        assert_eq!(value(&run, "availability"), 1.0, "{strategy}");
+        assert_eq!(metric_value(&run, "availability"), 1.0, "{strategy}");
     }
 }
 
@@ -74,8 +74,8 @@ fn a_leaving_shard_hands_over_all_its_keys() {
         { "fault": "set", "at": "4s", "path": "nodes.router.active", "value": 4 }
     ]);
     let run = run_sharded(&[("faults", resize_faults)]).unwrap();
-    check(&run, "changes its mind");
-    assert!(value(&run, "rebalancing") > 1.0);
+    assert_verdicts_pass(&run, "changes its mind");
+    assert!(metric_value(&run, "rebalancing") > 1.0);
 }
 
 #[test]
@@ -86,9 +86,9 @@ fn a_crash_during_migration_loses_no_data() {
             { "fault": "crash", "at": "4.3s", "lasts": "500ms", "target": target }
         ]);
         let run = run_sharded(&[("faults", faults)]).unwrap();
-        check(&run, target);
-        assert!(value(&run, "keys_moved") > 0.15, "{target}");
-        assert!(value(&run, "rebalancing") < 7.0, "{target}: it ends");
+        assert_verdicts_pass(&run, target);
+        assert!(metric_value(&run, "keys_moved") > 0.15, "{target}");
+        assert!(metric_value(&run, "rebalancing") < 7.0, "{target}: it ends");
     }
 }
 
@@ -96,8 +96,8 @@ fn a_crash_during_migration_loses_no_data() {
 fn a_search_is_as_slow_as_the_slowest_shard() {
     let p50 = |requests: Value| {
         let run = run_sharded(&[("workload.users.mix.requests", requests)]).unwrap();
-        check(&run, "search");
-        value(&run, "p50")
+        assert_verdicts_pass(&run, "search");
+        metric_value(&run, "p50")
     };
     let (lookup, search) = (p50(json!(["look"])), p50(json!(["search"])));
     assert!(search > 1.3 * lookup, "{lookup} {search}");
@@ -110,11 +110,11 @@ fn data_leaves_its_region_unless_sharded_by_region() {
     assert!(run.summary.verdict("data-at-home").is_none());
     let residency_slo = ("objectives", json!([{ "want": "data-at-home" }]));
     let run = run_sharded(&[remote_shard.clone(), residency_slo]).unwrap();
-    let (holds, message) = verdict(&run, "data-at-home");
+    let (holds, message) = verdict_and_message(&run, "data-at-home");
     assert_eq!(holds, Holds::No);
     assert!(message.contains("to two, in region us"), "{message}");
     let region_sharding = [remote_shard, ("nodes.router.by", json!("region"))];
-    check(&run_sharded(&region_sharding).unwrap(), "region");
+    assert_verdicts_pass(&run_sharded(&region_sharding).unwrap(), "region");
     let no_local_shard = [
         ("nodes.router.zone", json!("asia/a")),
         ("nodes.router.by", json!("region")),
@@ -138,7 +138,7 @@ fn inconsistent_routers_are_detected() {
         ),
     ];
     let run = run_sharded(&changes).unwrap();
-    let (holds, message) = verdict(&run, "one-shard-a-key");
+    let (holds, message) = verdict_and_message(&run, "one-shard-a-key");
     assert_eq!(holds, Holds::No);
     assert!(message.contains("had not been migrated"), "{message}");
 }
@@ -201,24 +201,25 @@ fn invalid_router_settings_are_rejected_with_their_path() {
 
 /// Runs a migration of 450 keys of 1 MB each at the given bandwidth.
 fn run_migration(bandwidth: &str, fault: Option<Value>) -> Run {
-    let join = json!({ "fault": "set", "at": "1s", "path": "nodes.router.active", "value": 4 });
+    let shard_join =
+        json!({ "fault": "set", "at": "1s", "path": "nodes.router.active", "value": 4 });
     let run = run_sharded(&[
         ("nodes.router.by", json!("modulo")),
         ("nodes.router.bandwidth", json!(bandwidth)),
-        ("faults", [join].into_iter().chain(fault).collect()),
+        ("faults", [shard_join].into_iter().chain(fault).collect()),
     ])
     .unwrap();
-    check(&run, bandwidth);
+    assert_verdicts_pass(&run, bandwidth);
     run
 }
 
 #[test]
 fn migration_is_limited_by_bandwidth_and_migration_rate() {
     for (bandwidth, expected) in [("50MB", 9.0), ("100MB", 4.5), ("10GB", 2.25)] {
-        let seconds = value(&run_migration(bandwidth, None), "rebalancing");
+        let rebalancing_secs = metric_value(&run_migration(bandwidth, None), "rebalancing");
         assert!(
-            (expected..expected + 0.1).contains(&seconds),
-            "{bandwidth}: {seconds} s"
+            (expected..expected + 0.1).contains(&rebalancing_secs),
+            "{bandwidth}: {rebalancing_secs} s"
         );
     }
 }
@@ -226,7 +227,7 @@ fn migration_is_limited_by_bandwidth_and_migration_rate() {
 #[test]
 fn a_key_is_unavailable_while_it_migrates() {
     // A key takes 10 s to migrate, and users time out after 2 s.
-    let availability = value(&run_migration("100KB", None), "availability");
+    let availability = metric_value(&run_migration("100KB", None), "availability");
     assert!((0.99..1.0).contains(&availability), "{availability}");
 }
 
@@ -234,8 +235,11 @@ fn a_key_is_unavailable_while_it_migrates() {
 fn transfers_resume_after_a_crash_or_a_pause() {
     for fault in ["crash", "pause"] {
         let fault = json!({ "fault": fault, "at": "2s", "lasts": "1s", "target": "router" });
-        let seconds = value(&run_migration("100MB", Some(fault)), "rebalancing");
-        assert!((5.4..6.0).contains(&seconds), "{seconds} s");
+        let rebalancing_secs = metric_value(&run_migration("100MB", Some(fault)), "rebalancing");
+        assert!(
+            (5.4..6.0).contains(&rebalancing_secs),
+            "{rebalancing_secs} s"
+        );
     }
 }
 
@@ -243,7 +247,7 @@ fn transfers_resume_after_a_crash_or_a_pause() {
 #[test]
 fn reseeding_moves_no_key() {
     let restart = json!([{ "fault": "restart", "at": "3s", "target": "router", "boot": "100ms" }]);
-    let document = document(&[("nodes.router.by", json!("ring")), ("faults", restart)]);
+    let document = sharded_scenario(&[("nodes.router.by", json!("ring")), ("faults", restart)]);
     let plan = std::sync::Arc::new(runner::plan(&document).unwrap());
     let other_seed = netsplit_base::luck::Seed(1 << 32 | 1);
     let simulation =

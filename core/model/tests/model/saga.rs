@@ -8,7 +8,7 @@ use netsplit_engine::vocabulary::{Outcome, Verb};
 use netsplit_machines::transactions::saga;
 use serde_json::{Value, json};
 
-use crate::measured::{check, verdict};
+use crate::measured::{assert_verdicts_pass, verdict};
 use netsplit_model::node_kinds::saga::observer::{Saga, sagas};
 use netsplit_model::replay::Replay;
 use netsplit_model::runner::{Run, run};
@@ -49,12 +49,12 @@ fn sagas_of(run: &Run) -> Vec<Saga> {
 #[test]
 fn a_hundred_dollars_go_from_a_to_b() {
     let run = run_transfers("2/s", &[]);
-    check(&run, "quiet");
+    assert_verdicts_pass(&run, "quiet");
     let finished_sagas = sagas_of(&run);
-    let requests = run.recording.operations.len() as u64;
+    let request_count = run.recording.operations.len() as u64;
     assert_eq!(
         finished_sagas.len() as u64,
-        requests - run.recording.in_flight
+        request_count - run.recording.in_flight
     );
     for saga in &finished_sagas {
         let amounts: Vec<_> = saga.steps.iter().map(|step| step.moved).collect();
@@ -73,7 +73,7 @@ fn parallel_steps_take_as_long_as_one_step() {
             ("nodes.b.refuse", json!(rejection_rate)),
         ];
         let run = run_transfers("2/s", &changes);
-        check(&run, rejection_rate);
+        assert_verdicts_pass(&run, rejection_rate);
         for saga in sagas_of(&run) {
             let duration = saga.progress - saga.begun;
             // A command costs two messages, its work, an fsync, and an fsync of the saga log. Compensation costs the same again.
@@ -92,7 +92,7 @@ fn a_booking_saga_without_money_is_all_or_nothing() {
             ("nodes.b.refuse", json!(rejection_rate)),
         ];
         let run = run_transfers("2/s", &changes);
-        check(&run, rejection_rate);
+        assert_verdicts_pass(&run, rejection_rate);
         let outcomes = run
             .recording
             .operations
@@ -119,7 +119,7 @@ fn a_saga_that_times_out_compensates() {
             ("nodes.transfer.limit", limit.clone()),
         ];
         let run = run_transfers("1/s", &changes);
-        check(&run, "slow");
+        assert_verdicts_pass(&run, "slow");
         let operations = run.recording.operations.iter();
         let affected_requests =
             operations.filter(|request| (3.1..4.5).contains(&request.arrived.as_secs()));
@@ -144,7 +144,7 @@ fn guarantees_hold_for_a_crash_of_any_node_at_any_time() {
                 let changes = [("nodes.b.refuse", json!(rejection_rate)), ("faults", crash)];
                 let run = run_transfers("1/s", &changes);
                 let case = format!("{target} crashes at {crash_ms} ms, B refuses {rejection_rate}");
-                check(&run, &case);
+                assert_verdicts_pass(&run, &case);
                 let all_sagas = sagas_of(&run);
                 assert!(
                     all_sagas.iter().all(|saga| saga.outcome().is_some()),
@@ -158,18 +158,20 @@ fn guarantees_hold_for_a_crash_of_any_node_at_any_time() {
 #[test]
 fn a_retried_request_starts_only_one_saga() {
     let retry = json!({ "timeout": "40ms", "retry": { "attempts": 20, "backoff": "exponential", "base": "20ms", "cap": "200ms" } });
-    let crash = json!([
+    let faults = json!([
         { "fault": "crash", "at": "1s", "lasts": "1s", "target": "transfer" },
         { "fault": "pause", "at": "3s", "lasts": "300ms", "target": "b" }
     ]);
     let run = run_transfers(
         "20/s",
-        &[("calls.users->transfer", retry), ("faults", crash)],
+        &[("calls.users->transfer", retry), ("faults", faults)],
     );
-    check(&run, "repeated");
-    let route = &run.summary.routes;
-    let calls = route.iter().find(|route| route.route == "users->transfer");
-    assert!(calls.unwrap().attempts > calls.unwrap().originals + 20);
+    assert_verdicts_pass(&run, "repeated");
+    let route_summaries = &run.summary.routes;
+    let transfer_route = route_summaries
+        .iter()
+        .find(|route| route.route == "users->transfer");
+    assert!(transfer_route.unwrap().attempts > transfer_route.unwrap().originals + 20);
     let all_sagas = sagas_of(&run);
     let requests = &run.recording.operations;
     assert!(all_sagas.len() <= requests.len());
@@ -186,7 +188,7 @@ fn a_retried_request_starts_only_one_saga() {
 #[test]
 fn a_debit_with_insufficient_funds_is_rejected() {
     let run = run_transfers("10/s", &[("nodes.a.balance", json!(200))]);
-    check(&run, "no cover");
+    assert_verdicts_pass(&run, "no cover");
     let completed_count = sagas_of(&run)
         .iter()
         .filter(|saga| saga.outcome() == Some(saga::SagaOutcome::Completed))
@@ -203,8 +205,8 @@ fn a_dead_participant_blocks_a_saga_and_giving_up_loses_money() {
     let blocked_run = run_transfers("10/s", &[("faults", crash.clone())]);
     let results = VERDICTS.map(|id| verdict(&blocked_run, id).holds);
     assert_eq!(results, [Holds::Undecided, Holds::Undecided, Holds::No]);
-    let limit = ("nodes.transfer.compensations", json!(2));
-    let abandoned_run = run_transfers("10/s", &[("faults", crash), limit]);
+    let compensation_limit = ("nodes.transfer.compensations", json!(2));
+    let abandoned_run = run_transfers("10/s", &[("faults", crash), compensation_limit]);
     let results = VERDICTS.map(|id| verdict(&abandoned_run, id).holds);
     assert_eq!(results, [Holds::No, Holds::No, Holds::No]);
     let verdicts = abandoned_run.summary.verdicts.iter();
@@ -236,12 +238,12 @@ fn a_read_returns_the_number_of_sagas_in_flight() {
 fn state_tables_show_each_step() {
     let crash = json!([{ "fault": "crash", "at": "1s", "target": "b" }]);
     let run = run_transfers("2/s", &[("faults", crash)]);
-    let node = |name: &str| {
+    let node_index = |name: &str| {
         let mut nodes = run.plan.shape.topology.nodes.iter();
         nodes.position(|node| node.name == name).unwrap() as u32
     };
     let replay = Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording));
-    let state_tables = replay.state_tables(Instant(3_100_000_000), node("transfer"));
+    let state_tables = replay.state_tables(Instant(3_100_000_000), node_index("transfer"));
     let rows = &state_tables[0].rows;
     assert!(rows.len() <= 10);
     let cell_texts =
@@ -250,7 +252,7 @@ fn state_tables_show_each_step() {
     assert_eq!(cell_texts(rows.len() - 1), ["A", "A", "completed"]);
     assert!(
         replay
-            .state_tables(Instant(3_100_000_000), node("a"))
+            .state_tables(Instant(3_100_000_000), node_index("a"))
             .is_empty()
     );
 }

@@ -20,10 +20,10 @@ const COMPLETED: Phase = Phase::Ended(SagaOutcome::Completed);
 const COMPENSATED: Phase = Phase::Ended(SagaOutcome::Compensated);
 
 /// A plan for transfers from A (process 0) to B (process 1). The orchestrator is process 2.
-fn plan() -> Plan {
+fn transfer_plan() -> Plan {
     let participant =
         serde_json::json!({ "kind": "participant", "accounts": 3, "balance": 10_000 });
-    let value = serde_json::json!({
+    let scenario_json = serde_json::json!({
         "v": 1,
         "nodes": {
             "a": participant, "b": participant,
@@ -35,11 +35,11 @@ fn plan() -> Plan {
         },
         "workload": { "users": { "loop": "open", "to": "transfer", "rate": "1/s" } }
     });
-    netsplit_model::runner::plan(&Document::from_value(value).unwrap()).unwrap()
+    netsplit_model::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
 }
 
-fn atomicity(sagas: &[Saga]) -> Judgement {
-    all_or_compensated(&Facts::new(&plan(), &Recording::default()), sagas)
+fn atomicity_verdict(sagas: &[Saga]) -> Judgement {
+    all_or_compensated(&Facts::new(&transfer_plan(), &Recording::default()), sagas)
 }
 
 fn at(millis: u64) -> Instant {
@@ -74,7 +74,7 @@ fn saga(phase: Phase, effects: [Option<Effect>; 2]) -> Saga {
     }
 }
 
-fn given_up(saga: Saga) -> Saga {
+fn abandoned(saga: Saga) -> Saga {
     let given_up = true;
     Saga { given_up, ..saga }
 }
@@ -102,19 +102,19 @@ fn a_finished_saga_must_be_atomic() {
         ),
         (saga(COMPENSATED, [Some(Acted), Some(Refused)]), Holds::No),
         (debited_saga(), Holds::Undecided),
-        (given_up(compensating_saga()), Holds::No),
+        (abandoned(compensating_saga()), Holds::No),
         (
-            given_up(saga(Phase::Compensating { left: 1 }, [None, Some(Refused)])),
+            abandoned(saga(Phase::Compensating { left: 1 }, [None, Some(Refused)])),
             Holds::Yes,
         ),
     ] {
-        let verdict = atomicity(std::slice::from_ref(&saga));
+        let verdict = atomicity_verdict(std::slice::from_ref(&saga));
         assert_eq!(verdict.holds, expected, "{saga:?}");
     }
 }
 
 #[test]
-fn outcomes_are_counted_and_leftover_effects_are_named() {
+fn outcomes_are_counted_and_leftover_effects_are_reported() {
     let completed_saga = saga(COMPLETED, [Some(Acted), Some(Acted)]);
     let compensated_saga = saga(COMPENSATED, [Some(Compensated), Some(Refused)]);
     let sagas = [
@@ -123,12 +123,12 @@ fn outcomes_are_counted_and_leftover_effects_are_named() {
         compensated_saga,
         debited_saga(),
     ];
-    let verdict = atomicity(&sagas);
+    let verdict = atomicity_verdict(&sagas);
     assert_eq!(
         verdict.says,
         "Sagas: 4 started, 3 finished (2 completed, 1 compensated)."
     );
-    let evidence = atomicity(&[given_up(compensating_saga())]).evidence;
+    let evidence = atomicity_verdict(&[abandoned(compensating_saga())]).evidence;
     let evidence = evidence.expect("what is wrong is shown");
     assert_eq!(
         (evidence.requests, evidence.processes),
@@ -143,13 +143,13 @@ fn outcomes_are_counted_and_leftover_effects_are_named() {
 #[test]
 fn money_in_flight_is_conserved_but_abandoned_money_is_lost() {
     let completed_saga = saga(COMPLETED, [Some(Acted); 2]);
-    let verdict = money_conserved(&plan(), &[completed_saga, debited_saga()]);
+    let verdict = money_conserved(&transfer_plan(), &[completed_saga, debited_saga()]);
     assert_eq!(verdict.holds, Holds::Yes);
     assert_eq!(
         verdict.says,
         "The accounts held $60,000 at the start and $59,900 at the end, and unfinished sagas are still transferring $100."
     );
-    let verdict = money_conserved(&plan(), &[given_up(compensating_saga())]);
+    let verdict = money_conserved(&transfer_plan(), &[abandoned(compensating_saga())]);
     assert_eq!(verdict.holds, Holds::No);
     assert_eq!(
         verdict.says,
@@ -163,14 +163,14 @@ fn a_saga_is_stuck_when_it_waits_for_longer_than_all_attempts_take() {
     for (saga, end, expected) in [
         (debited_saga(), 1_525, Holds::Undecided),
         (debited_saga(), 1_526, Holds::No),
-        (given_up(compensating_saga()), 1_001, Holds::No),
+        (abandoned(compensating_saga()), 1_001, Holds::No),
         (saga(COMPLETED, [Some(Acted); 2]), 9_000, Holds::Yes),
     ] {
         let recording = Recording {
             end: at(end),
             ..Recording::default()
         };
-        let verdict = nothing_stuck(&plan(), &recording, std::slice::from_ref(&saga));
+        let verdict = nothing_stuck(&transfer_plan(), &recording, std::slice::from_ref(&saga));
         assert_eq!(verdict.holds, expected, "{saga:?} at {end} ms");
     }
 }

@@ -40,7 +40,7 @@ fn every_alias_names_a_declared_key_and_hides_none() {
 
 #[test]
 fn every_option_with_a_space_has_an_alias() {
-    fn check(schema: &Value) {
+    fn assert_aliases_exist(schema: &Value) {
         if schema["const"]
             .as_str()
             .is_some_and(|word| word.contains(' '))
@@ -52,9 +52,9 @@ fn every_option_with_a_space_has_an_alias() {
             .into_iter()
             .flat_map(Map::values)
             .chain(schema.as_array().into_iter().flatten())
-            .for_each(check);
+            .for_each(assert_aliases_exist);
     }
-    check(&netsplit_model::scenario::annotated_schema());
+    assert_aliases_exist(&netsplit_model::scenario::annotated_schema());
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn every_lab_is_written_in_standard_terms() {
 
 #[test]
 fn names_are_never_rewritten() {
-    let value = json!({
+    let scenario_json = json!({
         "v": 1,
         "nodes": {
             "max": { "kind": "service", "handlers": { "threads": [] }, "autoscale": { "max": 3 } },
@@ -84,7 +84,7 @@ fn names_are_never_rewritten() {
         "controls": [{ "name": "slos", "path": "nodes.connections.to.max" }],
         "claims": [{ "set": { "slos": 1 } }],
     });
-    assert_eq!(normalized(value.clone()), Ok(value));
+    assert_eq!(normalized(scenario_json.clone()), Ok(scenario_json));
 }
 
 #[test]
@@ -111,12 +111,15 @@ fn embedded_paths_and_their_values_are_normalised() {
 #[test]
 fn an_option_that_changes_the_mode_keeps_the_keys_of_that_mode() {
     let path = "nodes.db.replication.anti_entropy";
-    let set = json!({ "nodes.db.replication.mode": "quorum", path: "1s" });
+    let option_settings = json!({ "nodes.db.replication.mode": "quorum", path: "1s" });
     let document = document(json!({
         "nodes": { "db": { "kind": "store", "replication": { "mode": "multi-leader" } } },
-        "controls": [{ "options": [{ "set": set }] }],
+        "controls": [{ "options": [{ "set": option_settings }] }],
     }));
-    assert_eq!(document.get("controls.0.options.0.set"), Some(&set));
+    assert_eq!(
+        document.get("controls.0.options.0.set"),
+        Some(&option_settings)
+    );
     assert_eq!(
         canonical_path(document.value(), path),
         "nodes.db.replication.exchange"

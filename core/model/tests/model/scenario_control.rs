@@ -25,8 +25,8 @@ fn document() -> Document {
 }
 
 fn control_text(document: &Document, name: &str) -> String {
-    let states = controls(document, &self::document());
-    states
+    let control_states = controls(document, &self::document());
+    control_states
         .into_iter()
         .find(|state| state.name == name)
         .unwrap()
@@ -93,8 +93,8 @@ fn a_conditional_control_exists_only_under_its_condition() {
         .unwrap()
         .document();
     let bound_control = |document: &Document| {
-        let mut states = controls(document, &original).into_iter();
-        let control = states.find(|state| state.name == "bound");
+        let mut control_states = controls(document, &original).into_iter();
+        let control = control_states.find(|state| state.name == "bound");
         control.map(|state| (state.text, state.original))
     };
     let mut document = original.clone();

@@ -17,7 +17,7 @@ fn document() -> Document {
     Document::parse(text).unwrap()
 }
 
-fn set(name: &str, text: &str) -> Result<Document, String> {
+fn document_with_setting(name: &str, text: &str) -> Result<Document, String> {
     let mut changed = document();
     let result = apply(&mut changed, name, text);
     if result.is_err() {
@@ -74,9 +74,9 @@ fn setting_a_path_creates_missing_parents() {
         ("workload.u.spike.rate", "9/s", "workload.u.spike"),
         ("network.links.a->s.latency", "9ms", "network.links.a->s"),
     ] {
-        let mut changed = set(path, text).unwrap();
+        let mut changed = document_with_setting(path, text).unwrap();
         let serialized = changed.scenario().unwrap().write();
-        let value = get(&serialized, path).unwrap();
+        let value = value_at_path(&serialized, path).unwrap();
         assert_eq!(value.as_str().unwrap_or("7"), text, "{path}");
         let state = parameters(&changed, &document(), group.rsplit_once('.').unwrap().0);
         assert!(
@@ -87,14 +87,17 @@ fn setting_a_path_creates_missing_parents() {
         );
         if !group.contains("links") {
             apply(&mut changed, group, "none").unwrap();
-            assert_eq!(get(&changed.scenario().unwrap().write(), group), None);
+            assert_eq!(
+                value_at_path(&changed.scenario().unwrap().write(), group),
+                None
+            );
         }
     }
 }
 
 #[test]
 fn groups_are_added_with_their_defaults_or_as_json() {
-    let with_defaults = set("calls.a->s.breaker", "default").unwrap();
+    let with_defaults = document_with_setting("calls.a->s.breaker", "default").unwrap();
     let breaker = with_defaults.scenario().unwrap().calls["a->s"]
         .breaker
         .clone();
@@ -102,10 +105,10 @@ fn groups_are_added_with_their_defaults_or_as_json() {
         breaker,
         Some(netsplit_base::params::read(&serde_json::json!({})).unwrap())
     );
-    let with_json = set("calls.a->s.breaker", r#"{ "failures": 3 }"#).unwrap();
+    let with_json = document_with_setting("calls.a->s.breaker", r#"{ "failures": 3 }"#).unwrap();
     let breaker = with_json.scenario().unwrap().calls["a->s"].breaker.clone();
     assert_eq!(breaker.unwrap().failures, 3);
-    let with_list = set("calls.a->s.retry.on", "error, timeout").unwrap();
+    let with_list = document_with_setting("calls.a->s.retry.on", "error, timeout").unwrap();
     assert_eq!(
         with_list.get("calls.a->s.retry.on"),
         Some(&serde_json::json!(["error", "timeout"]))
@@ -139,7 +142,7 @@ fn a_rejected_value_lists_the_allowed_values_and_changes_nothing() {
         ("nodes.x.queue", "2", "expected one of a, s"),
         ("nodes.s.place.x", "2", "expected the path of a parameter"),
     ] {
-        let problem = set(name, text).unwrap_err();
+        let problem = document_with_setting(name, text).unwrap_err();
         assert!(
             problem.contains(expected_message),
             "{name}={text}: {problem}"
@@ -178,6 +181,6 @@ fn applying_a_diff_reproduces_the_changed_document() {
     assert_eq!(differences(&document(), &target), None);
 }
 
-fn get<'a>(scenario: &'a serde_json::Value, path: &str) -> Option<&'a serde_json::Value> {
+fn value_at_path<'a>(scenario: &'a serde_json::Value, path: &str) -> Option<&'a serde_json::Value> {
     scenario.pointer(&format!("/{}", path.replace('.', "/")))
 }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::measured::{holds, value};
+use crate::measured::{metric_value, verdict_passed};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
@@ -12,7 +12,7 @@ fn run_store(replication: &Value, faults: &Value) -> Run {
     for (name, value) in replication.as_object().into_iter().flatten() {
         mode[name] = value.clone();
     }
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "1s",
         "nodes": {
             "users": { "kind": "client" },
@@ -23,10 +23,10 @@ fn run_store(replication: &Value, faults: &Value) -> Run {
         "workload": { "users": { "loop": "open", "to": "db", "rate": "200/s", "mix": { "reads": "50%", "keys": 50 } } },
         "faults": faults
     });
-    runner::run(&Document::from_value(value).unwrap(), 1).unwrap()
+    runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap()
 }
 
-fn crash() -> Value {
+fn leader_crash() -> Value {
     json!([{ "fault": "crash", "at": "8s", "lasts": "6s", "target": "leader:db" }])
 }
 
@@ -34,9 +34,9 @@ fn crash() -> Value {
 fn synchronous_replication_adds_the_latency_to_followers() {
     let p99 = |acknowledge: &str| {
         let run = run_store(&json!({ "acknowledge": acknowledge }), &json!([]));
-        assert!(holds(&run, "linearizable") && holds(&run, "nothing-lost"));
-        assert_eq!(value(&run, "availability"), 1.0);
-        value(&run, "p99")
+        assert!(verdict_passed(&run, "linearizable") && verdict_passed(&run, "nothing-lost"));
+        assert_eq!(metric_value(&run, "availability"), 1.0);
+        metric_value(&run, "p99")
     };
     let [asynchronous, semi_sync, synchronous] = ["async", "semi-sync", "sync"].map(p99);
     assert!(asynchronous < 0.01, "{asynchronous}");
@@ -47,23 +47,26 @@ fn synchronous_replication_adds_the_latency_to_followers() {
 }
 
 #[test]
-fn a_failover_takes_as_long_as_the_monitor_waits() {
-    let run = run_store(&json!({ "timeout": "1s", "heartbeat": "100ms" }), &crash());
-    let leaderless_time = value(&run, "leaderless");
+fn failover_time_matches_the_monitor_timeout() {
+    let run = run_store(
+        &json!({ "timeout": "1s", "heartbeat": "100ms" }),
+        &leader_crash(),
+    );
+    let leaderless_time = metric_value(&run, "leaderless");
     assert!((1.0..1.3).contains(&leaderless_time), "{leaderless_time}");
-    assert_eq!(value(&run, "terms"), 2.0);
+    assert_eq!(metric_value(&run, "terms"), 2.0);
 }
 
 #[test]
 fn a_failover_loses_writes_only_with_asynchronous_replication() {
     let lost_writes = |acknowledge: &str| {
-        let mode = json!({ "acknowledge": acknowledge, "lag": "100ms" });
-        let run = run_store(&mode, &crash());
+        let replication = json!({ "acknowledge": acknowledge, "lag": "100ms" });
+        let run = run_store(&replication, &leader_crash());
         assert_eq!(
-            holds(&run, "nothing-lost"),
-            value(&run, "writes_lost") == 0.0
+            verdict_passed(&run, "nothing-lost"),
+            metric_value(&run, "writes_lost") == 0.0
         );
-        value(&run, "writes_lost")
+        metric_value(&run, "writes_lost")
     };
     let [asynchronous, semi_sync, synchronous] = ["async", "semi-sync", "sync"].map(lost_writes);
     assert!(
@@ -76,7 +79,7 @@ fn a_failover_loses_writes_only_with_asynchronous_replication() {
 #[test]
 fn follower_reads_can_be_stale() {
     let stale_ratio = |read_mode: &str| {
-        value(
+        metric_value(
             &run_store(&json!({ "reads": read_mode }), &json!([])),
             "stale_reads",
         )
@@ -84,23 +87,23 @@ fn follower_reads_can_be_stale() {
     assert_eq!(stale_ratio("leader"), 0.0);
     assert!(stale_ratio("any") > 0.01);
     let run = run_store(&json!({ "reads": "any" }), &json!([]));
-    let lag = value(&run, "replication_lag");
+    let lag = metric_value(&run, "replication_lag");
     assert!((0.02..0.03).contains(&lag), "{lag}");
 }
 
 /// Runs user sessions against a store with 100 ms of replication lag. `read_settings` overrides its replication settings.
 fn run_sessions(read_settings: &Value, faults: &Value) -> Run {
-    let mut mode =
+    let mut replication =
         json!({ "mode": "leader-follower", "lag": "100ms", "heartbeat": "100ms", "timeout": "1s" });
     for (name, value) in read_settings.as_object().into_iter().flatten() {
-        mode[name] = value.clone();
+        replication[name] = value.clone();
     }
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "1s",
         "nodes": {
             "users": { "kind": "client" },
             "app": { "kind": "service", "handlers": { "any": [{ "call": "db" }] } },
-            "db": { "kind": "store", "replication": mode }
+            "db": { "kind": "store", "replication": replication }
         },
         "network": { "latency": "1ms" },
         "workload": { "users": {
@@ -111,15 +114,15 @@ fn run_sessions(read_settings: &Value, faults: &Value) -> Run {
             { "want": "read-your-writes" }, { "want": "monotonic-reads" }, { "want": "causal-reads" }, { "want": "outdated <= 1s" }
         ]
     });
-    runner::run(&Document::from_value(value).unwrap(), 1).unwrap()
+    runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap()
 }
 
 #[test]
 fn each_read_mode_has_its_guarantees_and_latency() {
     let check_guarantees = |reads: &Value| {
         let run = run_sessions(reads, &json!([]));
-        let verdicts = ["read-your-writes", "monotonic-reads", "causal-reads"];
-        (verdicts.map(|id| holds(&run, id)), run)
+        let verdict_ids = ["read-your-writes", "monotonic-reads", "causal-reads"];
+        (verdict_ids.map(|id| verdict_passed(&run, id)), run)
     };
     let (guarantees, any_replica) = check_guarantees(&json!({ "reads": "any" }));
     assert_eq!(guarantees, [false; 3]);
@@ -130,15 +133,15 @@ fn each_read_mode_has_its_guarantees_and_latency() {
     let (guarantees, leader) = check_guarantees(&json!({ "reads": "leader" }));
     assert_eq!(guarantees, [true; 3]);
     let (_, causal_with_wait) = check_guarantees(&json!({ "reads": "causal", "wait": "200ms" }));
-    assert!(holds(&causal_with_wait, "causal-reads"));
+    assert!(verdict_passed(&causal_with_wait, "causal-reads"));
     let stale_ratios =
-        [&any_replica, &own_writes, &causal, &leader].map(|run| value(run, "stale_reads"));
+        [&any_replica, &own_writes, &causal, &leader].map(|run| metric_value(run, "stale_reads"));
     assert!(
         stale_ratios.is_sorted_by(|previous, next| previous > next),
         "{stale_ratios:?}"
     );
     assert_eq!(stale_ratios[3], 0.0);
-    assert!(value(&causal_with_wait, "p99") > 0.05 && value(&causal, "p99") < 0.02);
+    assert!(metric_value(&causal_with_wait, "p99") > 0.05 && metric_value(&causal, "p99") < 0.02);
 }
 
 #[test]
@@ -147,8 +150,8 @@ fn bounded_staleness_holds_while_the_leader_is_unreachable() {
         json!([{ "fault": "cut", "at": "8s", "lasts": "4s", "from": ["db/1"], "to": ["db/3"] }]);
     let max_staleness = |bound: &str| {
         let run = run_sessions(&json!({ "reads": "bounded", "bound": bound }), &partition);
-        assert!(holds(&run, "bounded-staleness"));
-        value(&run, "outdated")
+        assert!(verdict_passed(&run, "bounded-staleness"));
+        metric_value(&run, "outdated")
     };
     let (with_tight_bound, with_loose_bound) = (max_staleness("250ms"), max_staleness("2s"));
     assert!(
@@ -160,7 +163,7 @@ fn bounded_staleness_holds_while_the_leader_is_unreachable() {
         "{with_loose_bound}"
     );
     let unbounded_run = run_sessions(&json!({ "reads": "any" }), &partition);
-    assert!(value(&unbounded_run, "outdated") > 3.0);
+    assert!(metric_value(&unbounded_run, "outdated") > 3.0);
 }
 
 #[test]
@@ -170,7 +173,7 @@ fn an_unfenced_old_leader_causes_split_brain() {
         json!([{ "fault": "cut", "at": "5s", "lasts": "8s", "from": ["leader:db"], "to": ["db"] }]);
     let lost_writes = |fencing: bool| {
         let run = run_store(&json!({ "fencing": fencing }), &partition);
-        value(&run, "writes_lost")
+        metric_value(&run, "writes_lost")
     };
     let (unfenced_losses, fenced_losses) = (lost_writes(false), lost_writes(true));
     assert!(unfenced_losses > 200.0, "{unfenced_losses}");
@@ -179,13 +182,13 @@ fn an_unfenced_old_leader_causes_split_brain() {
 
 #[test]
 fn a_timeout_below_two_heartbeats_is_refused() {
-    let mode = json!({ "mode": "leader-follower", "timeout": "300ms" });
-    let value = json!({
+    let replication = json!({ "mode": "leader-follower", "timeout": "300ms" });
+    let scenario_json = json!({
         "v": 1,
-        "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": mode } },
+        "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": replication } },
         "workload": { "users": { "loop": "open", "to": "db", "rate": "1/s" } }
     });
-    let error = runner::run(&Document::from_value(value).unwrap(), 1).unwrap_err();
+    let error = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap_err();
     let message = error.to_string();
     assert!(
         message.contains("twice the heartbeat interval of 200ms"),

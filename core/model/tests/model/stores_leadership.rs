@@ -10,7 +10,7 @@ use netsplit_model::stores::leadership::{ReplicaLog, ReplicaLogs};
 
 /// Five replicas: two crash, others are partitioned, and all recover.
 fn run_with_faults(seed: u32) -> Run {
-    let value = serde_json::json!({
+    let scenario_json = serde_json::json!({
         "v": 1, "duration": "6s",
         "nodes": {
             "users": { "kind": "client" },
@@ -25,7 +25,7 @@ fn run_with_faults(seed: u32) -> Run {
             { "fault": "crash", "at": "3500ms", "lasts": "1s", "target": "db/3" }
         ]
     });
-    run(&Document::from_value(value).unwrap(), seed).unwrap()
+    run(&Document::from_value(scenario_json).unwrap(), seed).unwrap()
 }
 
 fn logs_at(run: &Run, at: Instant) -> Vec<ReplicaLog> {

@@ -8,10 +8,10 @@ use netsplit_scenario::internal::tested::invariants::{How, InvariantChecker};
 use netsplit_model::stores::leadership::LogEntry;
 
 fn became_leader(term: u32) -> Observed {
-    became(ReplicaRole::Leader, term)
+    role_change(ReplicaRole::Leader, term)
 }
 
-fn became(role: ReplicaRole, term: u32) -> Observed {
+fn role_change(role: ReplicaRole, term: u32) -> Observed {
     Observed::Became { role, term }
 }
 
@@ -96,7 +96,7 @@ fn two_leaders_of_one_term_break_election_safety() {
     assert_eq!(violation.how, How::TwoLeaders { term: 3 });
     let same_leader_twice = [
         (0, became_leader(3)),
-        (0, became(ReplicaRole::Follower, 3)),
+        (0, role_change(ReplicaRole::Follower, 3)),
         (0, became_leader(3)),
     ];
     assert_eq!(violations(&check_history(&same_leader_twice)), [false; 4]);

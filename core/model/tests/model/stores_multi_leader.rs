@@ -4,7 +4,7 @@ use netsplit_base::summary::Holds;
 use netsplit_base::time::Instant;
 use serde_json::{Value, json};
 
-use crate::measured::{holds, value, verdict};
+use crate::measured::{metric_value, verdict, verdict_passed};
 use netsplit_model::replay::Replay;
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
@@ -15,7 +15,7 @@ fn run_store(replication: &Value, faults: &Value) -> Run {
     for (name, value) in replication.as_object().into_iter().flatten() {
         mode[name] = value.clone();
     }
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "3s",
         "nodes": {
             "users": { "kind": "client" },
@@ -30,7 +30,7 @@ fn run_store(replication: &Value, faults: &Value) -> Run {
         "faults": faults,
         "objectives": [{ "want": "causal" }]
     });
-    runner::run(&Document::from_value(value).unwrap(), 1).unwrap()
+    runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap()
 }
 
 /// Partitions replica 3 from replicas 1 and 2. Users can still reach every replica.
@@ -42,8 +42,8 @@ fn partition() -> Value {
 fn writes_stay_local_and_replicas_converge_after_a_partition() {
     for conflicts in ["last-write-wins", "siblings", "union"] {
         let run = run_store(&json!({ "conflicts": conflicts }), &partition());
-        assert_eq!(value(&run, "availability"), 1.0);
-        assert!(value(&run, "p99") < 0.01);
+        assert_eq!(metric_value(&run, "availability"), 1.0);
+        assert!(metric_value(&run, "p99") < 0.01);
         let convergence = verdict(&run, "converges");
         assert_eq!(
             convergence.holds,
@@ -51,9 +51,9 @@ fn writes_stay_local_and_replicas_converge_after_a_partition() {
             "{conflicts}: {}",
             convergence.says
         );
-        let catch_up_time = value(&run, "convergence");
+        let catch_up_time = metric_value(&run, "convergence");
         assert!((0.02..1.3).contains(&catch_up_time), "{catch_up_time}");
-        assert!(value(&run, "everywhere") > 4.0);
+        assert!(metric_value(&run, "everywhere") > 4.0);
     }
 }
 
@@ -65,10 +65,10 @@ fn only_last_write_wins_loses_acknowledged_writes() {
             &json!({ "conflicts": conflicts, "causal": true }),
             &partition(),
         );
-        let lost_count = value(&run, "writes_lost");
-        assert_eq!(holds(&run, "nothing-lost"), lost_count == 0.0);
-        assert!(value(&run, "conflicts") > 0.2);
-        (lost_count, value(&run, "conflicts_found"))
+        let lost_count = metric_value(&run, "writes_lost");
+        assert_eq!(verdict_passed(&run, "nothing-lost"), lost_count == 0.0);
+        assert!(metric_value(&run, "conflicts") > 0.2);
+        (lost_count, metric_value(&run, "conflicts_found"))
     };
     let (lost_writes, detected_ratio) = measure_losses("last-write-wins");
     assert!(
@@ -88,8 +88,8 @@ fn a_replica_that_was_down_catches_up() {
     let crash =
         json!([{ "fault": "crash", "at": "5s", "lasts": "5s", "target": "db/3", "scope": "host" }]);
     let run = run_store(&json!({ "exchange": "200ms" }), &crash);
-    assert!(holds(&run, "converges"));
-    let catch_up_time = value(&run, "convergence");
+    assert!(verdict_passed(&run, "converges"));
+    let catch_up_time = metric_value(&run, "convergence");
     assert!((0.02..0.5).contains(&catch_up_time), "{catch_up_time}");
     let without_anti_entropy = run_store(&json!({ "exchange": "1h" }), &crash);
     let message = &verdict(&without_anti_entropy, "converges").says;
@@ -101,7 +101,7 @@ fn effects_come_before_their_causes_unless_order_is_causal() {
     let unordered_run = run_store(&json!({}), &json!([]));
     let message = &verdict(&unordered_run, "causal").says;
     assert!(
-        !holds(&unordered_run, "causal") && message.contains("before the write of"),
+        !verdict_passed(&unordered_run, "causal") && message.contains("before the write of"),
         "{message}"
     );
     for conflicts in ["last-write-wins", "siblings", "union"] {
@@ -109,7 +109,7 @@ fn effects_come_before_their_causes_unless_order_is_causal() {
             &json!({ "causal": true, "conflicts": conflicts }),
             &partition(),
         );
-        assert!(holds(&run, "causal") && holds(&run, "converges"));
+        assert!(verdict_passed(&run, "causal") && verdict_passed(&run, "converges"));
     }
 }
 
@@ -118,7 +118,7 @@ fn a_fast_clock_wins_more_conflicts_unless_clocks_are_hybrid() {
     let fast_clock = json!([{ "fault": "clock", "at": "0s", "target": "db/3", "offset": "2s" }]);
     let lost_writes = |hybrid: bool| {
         let run = run_store(&json!({ "hybrid_clock": hybrid }), &fast_clock);
-        value(&run, "writes_lost")
+        metric_value(&run, "writes_lost")
     };
     let (wall_clock_losses, hybrid_losses) = (lost_writes(false), lost_writes(true));
     assert!(
@@ -129,7 +129,7 @@ fn a_fast_clock_wins_more_conflicts_unless_clocks_are_hybrid() {
 
 #[test]
 fn a_compare_and_set_is_refused() {
-    let value = json!({
+    let scenario_json = json!({
         "v": 1,
         "nodes": {
             "users": { "kind": "client" },
@@ -138,7 +138,7 @@ fn a_compare_and_set_is_refused() {
         },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "1/s" } }
     });
-    let error = runner::run(&Document::from_value(value).unwrap(), 1).unwrap_err();
+    let error = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap_err();
     let message = error.to_string();
     assert!(
         message.contains("multi-leader stores do not support compare-and-set"),
@@ -171,11 +171,11 @@ fn only_crdt_merges_preserve_every_update() {
             "{data}, {conflicts}: {message}"
         );
         assert_eq!(
-            value(&run, "updates_lost") > 0.0,
+            metric_value(&run, "updates_lost") > 0.0,
             loses_updates,
             "{data}, {conflicts}"
         );
-        assert!(holds(&run, "converges"));
+        assert!(verdict_passed(&run, "converges"));
     }
 }
 
@@ -184,7 +184,7 @@ fn one_replica_has_nothing_to_merge() {
     let peer_crash = json!([{ "fault": "crash", "at": "0s", "target": "db/2" }]);
     for data in ["counter", "set"] {
         let run = run_store(&json!({ "data": data, "replicas": 2 }), &peer_crash);
-        assert!(holds(&run, "updates-kept"), "{data}");
+        assert!(verdict_passed(&run, "updates-kept"), "{data}");
     }
 }
 

@@ -13,8 +13,8 @@ const INVARIANTS: [&str; 4] = [
     "linearizable",
 ];
 
-fn store(replication: &Value, faults: &Value) -> Document {
-    let value = json!({
+fn store_scenario(replication: &Value, faults: &Value) -> Document {
+    let scenario_json = json!({
         "v": 1, "duration": "9s", "warm_up": "1s",
         "nodes": {
             "db": { "kind": "store", "replication": replication },
@@ -25,11 +25,11 @@ fn store(replication: &Value, faults: &Value) -> Document {
         "workload": { "users": { "loop": "open", "to": "db", "rate": "40/s", "mix": { "reads": "20%", "keys": 5 } } },
         "faults": faults
     });
-    Document::from_value(value).unwrap()
+    Document::from_value(scenario_json).unwrap()
 }
 
 fn run(replication: &Value, faults: &Value, seed: u32) -> Run {
-    runner::run(&store(replication, faults), seed).unwrap()
+    runner::run(&store_scenario(replication, faults), seed).unwrap()
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn non_intersecting_quorums_are_rejected_with_the_allowed_sizes() {
         let mut replication = json!({ "mode": "multi-paxos", "replicas": 5 });
         let fields = replication.as_object_mut().unwrap();
         fields.extend(quorums.as_object().unwrap().clone());
-        let problem = runner::run(&store(&replication, &json!([])), 1);
+        let problem = runner::run(&store_scenario(&replication, &json!([])), 1);
         let problem = problem.unwrap_err().to_string();
         assert!(
             problem.contains(&format!("nodes.db.replication.{path}: {expected_message}")),

@@ -14,10 +14,10 @@ use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 
 /// Builds a store with two groups of users, whose requests compete through different proposers.
-fn store(replication: &Value, faults: &Value) -> Document {
+fn store_scenario(replication: &Value, faults: &Value) -> Document {
     let users =
         json!({ "loop": "open", "to": "db", "rate": "20/s", "mix": { "reads": "20%", "keys": 5 } });
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "6s", "warm_up": "1s",
         "nodes": {
             "db": { "kind": "store", "replication": replication },
@@ -28,7 +28,7 @@ fn store(replication: &Value, faults: &Value) -> Document {
         "workload": { "east": users, "west": users },
         "faults": faults
     });
-    Document::from_value(value).unwrap()
+    Document::from_value(scenario_json).unwrap()
 }
 
 fn agreement_verdict(summary: &Summary) -> &Verdict {
@@ -46,7 +46,7 @@ fn crash_acceptor(seed: u64, loses_disk: bool) -> Summary {
         { "fault": "crash", "at": "3s", "lasts": "500ms", "target": "db/p1" },
         { "fault": "crash", "at": "3s", "lasts": "500ms", "target": "db/p2" }
     ]);
-    let plan = Arc::new(runner::plan(&store(&replication, &faults)).unwrap());
+    let plan = Arc::new(runner::plan(&store_scenario(&replication, &faults)).unwrap());
     let mut simulation = Simulation::new(Arc::clone(&plan), Seed(seed));
     while simulation.progress() < 3.2 / 6.0 {
         simulation.advance(1);
@@ -81,7 +81,7 @@ fn acceptors_that_lose_their_disk_choose_a_second_value() {
 
 #[test]
 fn the_state_table_and_log_show_promises_and_acceptances() {
-    let document = store(&json!({ "mode": "paxos", "proposers": 2 }), &json!([]));
+    let document = store_scenario(&json!({ "mode": "paxos", "proposers": 2 }), &json!([]));
     let run = runner::run(&document, 1).unwrap();
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     let tables = replay.state_tables(Instant::from_secs(3.0), 0);

@@ -7,22 +7,22 @@ use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
 /// Runs three replicas in each of two regions that are 50 ms apart. Users call the nearest replica.
-fn run(quorums: &Value, clients: &[&str]) -> Result<Run, Issues> {
+fn run_two_regions(quorums: &Value, clients: &[&str]) -> Result<Run, Issues> {
     let mut replication = json!({ "mode": "quorum", "replicas": 6 });
     let fields = replication.as_object_mut().unwrap();
     fields.extend(quorums.as_object().unwrap().clone());
-    let mut value = json!({
+    let mut scenario_json = json!({
         "v": 1, "duration": "5s", "warm_up": "1s",
         "nodes": { "db": { "kind": "store", "zones": ["eu/a", "us/a"], "replication": replication } },
         "network": { "latency": "exp(1ms)", "wide": "50ms" }
     });
     for client in clients {
-        value["nodes"][client] = json!({ "kind": "client", "zone": format!("{client}/a") });
-        value["calls"][format!("{client}->db")] = json!({ "balance": "nearest" });
-        value["workload"][client] =
+        scenario_json["nodes"][client] = json!({ "kind": "client", "zone": format!("{client}/a") });
+        scenario_json["calls"][format!("{client}->db")] = json!({ "balance": "nearest" });
+        scenario_json["workload"][client] =
             json!({ "loop": "open", "to": "db", "rate": "100/s", "mix": { "keys": 3 } });
     }
-    runner::run(&Document::from_value(value).unwrap(), 1)
+    runner::run(&Document::from_value(scenario_json).unwrap(), 1)
 }
 
 fn metric(run: &Run, id: &str) -> f64 {
@@ -31,22 +31,22 @@ fn metric(run: &Run, id: &str) -> f64 {
 
 #[test]
 fn local_quorums_are_fresh_and_wait_for_no_other_region() {
-    let local_run = run(&json!({ "local": true }), &["eu"]).unwrap();
+    let local_run = run_two_regions(&json!({ "local": true }), &["eu"]).unwrap();
     assert!(metric(&local_run, "p99") < 0.02);
     assert_eq!(metric(&local_run, "stale_reads"), 0.0);
-    let global_run = run(&json!({ "write": 4, "read": 3 }), &["eu"]).unwrap();
+    let global_run = run_two_regions(&json!({ "write": 4, "read": 3 }), &["eu"]).unwrap();
     assert!(metric(&global_run, "p99") > 0.1);
 }
 
 #[test]
 fn local_quorums_miss_recent_writes_from_other_regions() {
-    let local_run = run(&json!({ "local": true }), &["eu", "us"]).unwrap();
+    let local_run = run_two_regions(&json!({ "local": true }), &["eu", "us"]).unwrap();
     assert!(metric(&local_run, "stale_reads") > 0.05);
 }
 
 #[test]
 fn a_region_with_too_few_replicas_is_refused() {
-    let issues = run(
+    let issues = run_two_regions(
         &json!({ "replicas": 5, "write": 3, "local": true }),
         &["eu"],
     )
@@ -59,7 +59,7 @@ fn a_region_with_too_few_replicas_is_refused() {
 #[test]
 fn a_store_without_faults_has_model_limits_only_near_its_capacity() {
     for (rate, expected_notices) in [(50, 0), (90, 2)] {
-        let value = json!({
+        let scenario_json = json!({
             "v": 1, "duration": "5s", "warm_up": "1s",
             "nodes": {
                 "users": { "kind": "client" },
@@ -67,7 +67,7 @@ fn a_store_without_faults_has_model_limits_only_near_its_capacity() {
             },
             "workload": { "users": { "loop": "open", "to": "db", "rate": rate, "arrivals": "constant", "mix": { "reads": "100%" } } }
         });
-        let run = runner::run(&Document::from_value(value).unwrap(), 1).unwrap();
+        let run = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
         let utilisation = run.summary.nodes[0].utilisation.unwrap();
         assert!((100.0 * utilisation - f64::from(rate)).abs() < 1.0);
         let notices = run.summary.notices.iter();

@@ -7,7 +7,7 @@ use netsplit_model::scenario::Document;
 
 #[test]
 fn without_faults_and_repairs_reads_are_as_fresh_as_expected() {
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "300s",
         "nodes": {
             "users": { "kind": "client" },
@@ -20,7 +20,7 @@ fn without_faults_and_repairs_reads_are_as_fresh_as_expected() {
         "network": { "latency": "1ms", "links": { "db->db": { "latency": "exp(50ms)", "transport": "datagram" } } },
         "workload": { "users": { "loop": "open", "to": "db", "rate": "20/s", "mix": { "reads": "90%", "keys": 1 } } }
     });
-    let run = runner::run(&Document::from_value(value).unwrap(), 1).unwrap();
+    let run = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     let curves = &run.summary.curves;
     let curve = curves.iter().find(|curve| curve.id == "freshness").unwrap();
     let expected = &curve.expected.as_ref().unwrap().values;

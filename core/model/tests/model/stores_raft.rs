@@ -26,8 +26,8 @@ const INVARIANTS: [&str; 4] = [
     "state-machine-safety",
 ];
 
-fn store(replicas: u32, faults: &Value) -> Document {
-    let value = json!({
+fn store_scenario(replicas: u32, faults: &Value) -> Document {
+    let scenario_json = json!({
         "v": 1, "duration": "9s", "warm_up": "1s",
         "nodes": {
             "db": { "kind": "store", "replication": { "mode": "raft", "replicas": replicas } },
@@ -38,10 +38,10 @@ fn store(replicas: u32, faults: &Value) -> Document {
         "workload": { "users": { "loop": "open", "to": "db", "rate": "40/s", "mix": { "reads": "20%", "keys": 5 } } },
         "faults": faults
     });
-    Document::from_value(value).unwrap()
+    Document::from_value(scenario_json).unwrap()
 }
 
-fn lab(read_mode: &str) -> Document {
+fn partition_lab(read_mode: &str) -> Document {
     let mut document = presets::named("raft-partition").unwrap().document();
     document
         .set("nodes.db.replication.reads", json!(read_mode))
@@ -57,7 +57,7 @@ fn violations(summary: &Summary) -> Vec<&str> {
         .collect()
 }
 
-fn seconds(seconds: f64) -> Instant {
+fn at_secs(seconds: f64) -> Instant {
     Instant::from_secs(seconds)
 }
 
@@ -70,7 +70,7 @@ fn crash_majority(seed: u64, loses_disk: bool) -> Summary {
         { "fault": "crash", "at": "6s", "lasts": "500ms", "target": "db/2" },
         { "fault": "crash", "at": "6s", "lasts": "600ms", "target": "db/3" }
     ]);
-    let plan = Arc::new(runner::plan(&store(3, &faults)).unwrap());
+    let plan = Arc::new(runner::plan(&store_scenario(3, &faults)).unwrap());
     let mut simulation = Simulation::new(Arc::clone(&plan), Seed(seed));
     while simulation.progress() < 3.5 / 9.0 {
         simulation.advance(1);
@@ -111,7 +111,7 @@ fn disk_loss_violates_every_safety_invariant() {
 #[test]
 fn logs_converge_after_a_partition_heals() {
     for seed in 1..=10 {
-        let run = runner::run(&lab("leader-local"), seed).unwrap();
+        let run = runner::run(&partition_lab("leader-local"), seed).unwrap();
         let mut logs = ReplicaLogs::new(0, 5);
         for observation in &run.recording.observations {
             logs.take(observation);
@@ -159,7 +159,7 @@ fn leaders_at(run: &Run, at: f64) -> Vec<u32> {
 #[test]
 fn the_old_leader_is_in_the_minority_on_every_seed() {
     for seed in 1..=20 {
-        let run = runner::run(&lab("read-index"), seed).unwrap();
+        let run = runner::run(&partition_lab("read-index"), seed).unwrap();
         let resolved_targets = &run.recording.resolved_targets[0];
         let [old_leader] = leaders_at(&run, 3.999)[..] else {
             panic!("seed {seed}: one leader before the split");
@@ -186,7 +186,7 @@ fn the_old_leader_is_in_the_minority_on_every_seed() {
 #[test]
 fn a_leader_fault_without_a_leader_has_no_effect_and_is_reported() {
     let faults = json!([{ "fault": "crash", "at": "0s", "lasts": "1s", "target": "leader:db" }]);
-    let run = runner::run(&store(3, &faults), 1).unwrap();
+    let run = runner::run(&store_scenario(3, &faults), 1).unwrap();
     let notice = "faults.0: there was no leader at 0s, so the fault on leader:db had no effect [not-exercised]";
     assert_eq!(run.summary.notices, [notice]);
     assert!(run.recording.resolved_targets[0].processes.is_empty());
@@ -202,7 +202,9 @@ fn a_leader_target_requires_a_node_that_has_leaders() {
         "leader:",
     ] {
         let faults = json!([{ "fault": "crash", "at": "1s", "target": target }]);
-        let problem = runner::run(&store(3, &faults), 1).unwrap_err().to_string();
+        let problem = runner::run(&store_scenario(3, &faults), 1)
+            .unwrap_err()
+            .to_string();
         assert!(
             problem.contains("faults.0.target") && problem.contains("leader:STORE"),
             "{problem}"
@@ -217,7 +219,7 @@ fn leaderless_time_matches_the_gaps_in_the_state_timelines() {
         { "fault": "crash", "at": "6s", "lasts": "2s", "target": "leader:db" }
     ]);
     for seed in 1..=5 {
-        let run = runner::run(&store(3, &faults), seed).unwrap();
+        let run = runner::run(&store_scenario(3, &faults), seed).unwrap();
         let mut spans = leader_spans(&run).concat();
         spans.sort_by(|left, right| left.from.total_cmp(&right.from));
         let (mut total_gap, mut last_leader_end) = (0.0, 1.0);
@@ -241,7 +243,7 @@ fn leaderless_time_matches_the_gaps_in_the_state_timelines() {
 fn the_first_leader_of_the_window_comes_after_the_election() {
     let faults = json!([{ "fault": "crash", "at": "3s", "target": "leader:db" }]);
     let first_leader_times = |warm_up: &str| {
-        let mut document = store(3, &faults);
+        let mut document = store_scenario(3, &faults);
         document.set("warm_up", json!(warm_up)).unwrap();
         let run = runner::run(&document, 1).unwrap();
         let election_times = leader_spans(&run)
@@ -274,7 +276,7 @@ fn a_leader_without_a_majority_does_not_count_as_leader() {
     let full_partition = json!([{ "fault": "cut", "at": "4s", "lasts": "2s", "from": ["db/1", "users"], "to": ["db/2", "db/3"] },
         { "fault": "cut", "at": "4s", "lasts": "2s", "from": ["db/2"], "to": ["db/3"] }]);
     let leaderless_time = |faults: &Value| {
-        let run = runner::run(&store(3, faults), 1).unwrap();
+        let run = runner::run(&store_scenario(3, faults), 1).unwrap();
         run.summary.metric("leaderless").unwrap().value.unwrap()
     };
     assert!(leaderless_time(&json!([])) < 0.001);
@@ -283,10 +285,10 @@ fn a_leader_without_a_majority_does_not_count_as_leader() {
 
 #[test]
 fn the_log_reports_elections_and_step_downs() {
-    let run = runner::run(&lab("read-index"), 1).unwrap();
+    let run = runner::run(&partition_lab("read-index"), 1).unwrap();
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     let log_at = |at: f64| {
-        let lines = replay.log(seconds(at), 200);
+        let lines = replay.log(at_secs(at), 200);
         assert!(lines.is_sorted_by(|line, next| line.at <= next.at));
         lines.into_iter().map(|line| line.says).collect::<Vec<_>>()
     };

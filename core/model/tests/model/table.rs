@@ -2,13 +2,13 @@
 
 use serde_json::{Value, json};
 
-use crate::measured::{holds, value};
+use crate::measured::{metric_value, verdict_passed};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
 /// Each order is written to a table and published as an event, as `handler` and `outbox` specify.
 fn run_scenario(handler: &Value, outbox: &Value, faults: &Value) -> Run {
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "2s",
         "nodes": {
             "users": { "kind": "client" },
@@ -21,30 +21,30 @@ fn run_scenario(handler: &Value, outbox: &Value, faults: &Value) -> Run {
         "workload": { "users": { "loop": "open", "to": "shop", "rate": "100/s", "mix": { "reads": "0%" } } },
         "faults": faults
     });
-    runner::run(&Document::from_value(value).unwrap(), 1).unwrap()
+    runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap()
 }
 
 fn crash(target: &str) -> Value {
     json!([{ "fault": "crash", "at": "8s", "lasts": "1s", "target": target }])
 }
 
-fn publish() -> Value {
+fn publish_step() -> Value {
     json!({ "publish": "orders", "to": "events" })
 }
 
 #[test]
 fn a_crash_makes_a_dual_write_inconsistent() {
     let (row_first, event_first) = (
-        json!([{ "call": "db" }, publish()]),
-        json!([publish(), { "call": "db" }]),
+        json!([{ "call": "db" }, publish_step()]),
+        json!([publish_step(), { "call": "db" }]),
     );
     let broker_crash_run = run_scenario(&row_first, &Value::Null, &crash("events"));
-    assert!(!holds(&broker_crash_run, "rows-and-events"));
-    assert!((70.0..130.0).contains(&value(&broker_crash_run, "rows_untold")));
-    assert_eq!(value(&broker_crash_run, "events_phantom"), 0.0);
+    assert!(!verdict_passed(&broker_crash_run, "rows-and-events"));
+    assert!((70.0..130.0).contains(&metric_value(&broker_crash_run, "rows_untold")));
+    assert_eq!(metric_value(&broker_crash_run, "events_phantom"), 0.0);
     let db_crash_run = run_scenario(&event_first, &Value::Null, &crash("db"));
-    assert!((70.0..130.0).contains(&value(&db_crash_run, "events_phantom")));
-    assert!(holds(
+    assert!((70.0..130.0).contains(&metric_value(&db_crash_run, "events_phantom")));
+    assert!(verdict_passed(
         &run_scenario(&row_first, &Value::Null, &json!([])),
         "rows-and-events"
     ));
@@ -53,16 +53,16 @@ fn a_crash_makes_a_dual_write_inconsistent() {
 #[test]
 fn an_outbox_publishes_every_row_despite_crashes() {
     for target in ["events", "db", "shop"] {
-        let run = run_scenario(&json!([{ "call": "db" }]), &publish(), &crash(target));
-        assert!(holds(&run, "rows-and-events"), "{target}");
-        assert!(value(&run, "events_repeated") <= 1.0, "{target}");
+        let run = run_scenario(&json!([{ "call": "db" }]), &publish_step(), &crash(target));
+        assert!(verdict_passed(&run, "rows-and-events"), "{target}");
+        assert!(metric_value(&run, "events_repeated") <= 1.0, "{target}");
     }
 }
 
 #[test]
 fn an_outbox_without_a_topic_is_refused() {
     let handler = json!([{ "call": "db" }]);
-    let value = json!({
+    let scenario_json = json!({
         "v": 1,
         "nodes": {
             "users": { "kind": "client" },
@@ -71,7 +71,7 @@ fn an_outbox_without_a_topic_is_refused() {
         },
         "workload": { "users": { "loop": "open", "to": "shop", "rate": "1/s" } }
     });
-    let result = runner::run(&Document::from_value(value).unwrap(), 1);
+    let result = runner::run(&Document::from_value(scenario_json).unwrap(), 1);
     let message = result.unwrap_err().to_string();
     assert!(
         message.contains("the broker that hosts this topic"),
@@ -81,14 +81,14 @@ fn an_outbox_without_a_topic_is_refused() {
 
 #[test]
 fn a_cdc_relay_republishes_rows_after_its_checkpoint() {
-    let mut outbox = publish();
+    let mut outbox = publish_step();
     outbox["capture"] = json!({ "checkpoint": 500 });
     // About 800 rows are written before the crash.
     for (target, duplicate_range) in [("events", 0.0..2.0), ("db", 200.0..400.0)] {
         let run = run_scenario(&json!([{ "call": "db" }]), &outbox, &crash(target));
-        assert!(holds(&run, "rows-and-events"), "{target}");
+        assert!(verdict_passed(&run, "rows-and-events"), "{target}");
         assert!(
-            duplicate_range.contains(&value(&run, "events_repeated")),
+            duplicate_range.contains(&metric_value(&run, "events_repeated")),
             "{target}"
         );
     }

@@ -5,7 +5,7 @@ mod backends;
 use netsplit_engine::vocabulary::Outcome;
 use serde_json::{Value, json};
 
-use crate::measured::{check, holds, value};
+use crate::measured::{assert_verdicts_pass, metric_value, verdict_passed};
 use netsplit_model::runner::{Run, run};
 use netsplit_model::scenario::Document;
 
@@ -38,16 +38,16 @@ fn run_transfers(rate: &str, changes: &[(&str, Value)]) -> Result<Run, String> {
 #[test]
 fn a_transfer_takes_two_round_trips_and_four_messages_per_participant() {
     let run = run_transfers("2/s", &[]).unwrap();
-    check(&run, "quiet");
-    assert_eq!(value(&run, "transaction_messages"), 8.0);
-    assert_eq!(value(&run, "transaction_round_trips"), 2.0);
-    assert_eq!(value(&run, "availability"), 1.0);
+    assert_verdicts_pass(&run, "quiet");
+    assert_eq!(metric_value(&run, "transaction_messages"), 8.0);
+    assert_eq!(metric_value(&run, "transaction_round_trips"), 2.0);
+    assert_eq!(metric_value(&run, "availability"), 1.0);
     // The latency is the client's round trip, the prepare phase (message, work, fsync and vote) and the coordinator's fsync.
     let expected = 0.001 * f64::from(2 + 1 + (1 + 3 + 2 + 1) + 2);
-    assert!((value(&run, "p50") - expected).abs() < 1e-6);
+    assert!((metric_value(&run, "p50") - expected).abs() < 1e-6);
     // A participant is in doubt during its vote, the coordinator's fsync, the commit message and its own fsync.
-    assert!((value(&run, "in_doubt") - 0.006).abs() < 1e-6);
-    assert_eq!(value(&run, "left_in_doubt"), 0.0);
+    assert!((metric_value(&run, "in_doubt") - 0.006).abs() < 1e-6);
+    assert_eq!(metric_value(&run, "left_in_doubt"), 0.0);
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn atomicity_holds_for_a_crash_of_any_node_at_any_time() {
                     ("faults", crash),
                 ];
                 let run = run_transfers("1/s", &changes).unwrap();
-                check(
+                assert_verdicts_pass(
                     &run,
                     &format!(
                         "{protocol}: {target} crashes at {crash_ms} ms, B refuses {rejection_rate}"
@@ -87,8 +87,8 @@ fn a_retried_request_joins_the_same_transaction() {
         ("workload.users.mix.keys", json!(100)),
     ];
     let run = run_transfers("20/s", &changes).unwrap();
-    check(&run, "repeated");
-    assert!(value(&run, "availability") > 0.95);
+    assert_verdicts_pass(&run, "repeated");
+    assert!(metric_value(&run, "availability") > 0.95);
 }
 
 #[test]
@@ -104,23 +104,23 @@ fn locks_are_held_while_the_coordinator_is_down() {
         high_latency.clone(),
     ];
     let run = run_transfers("100/s", &changes).unwrap();
-    check(&run, "back again");
-    assert!(value(&run, "in_doubt") > 2.9);
-    assert!(value(&run, "left_in_doubt") >= 1.0);
+    assert_verdicts_pass(&run, "back again");
+    assert!(metric_value(&run, "in_doubt") > 2.9);
+    assert!(metric_value(&run, "left_in_doubt") >= 1.0);
     let permanent_crash = json!([{ "fault": "crash", "at": "2s", "target": "transfer" }]);
     let run = run_transfers(
         "100/s",
         &[("faults", permanent_crash), single_account, high_latency],
     )
     .unwrap();
-    assert!(holds(&run, "atomic"));
-    assert!(!holds(&run, "nobody-in-doubt"));
+    assert!(verdict_passed(&run, "atomic"));
+    assert!(!verdict_passed(&run, "nobody-in-doubt"));
 }
 
 #[test]
 fn a_no_vote_aborts_without_compensation() {
     let run = run_transfers("10/s", &[("nodes.a.balance", json!(200))]).unwrap();
-    check(&run, "no cover");
+    assert_verdicts_pass(&run, "no cover");
     let count_outcome = |outcome| {
         let requests = run.recording.operations.iter();
         requests
@@ -150,11 +150,11 @@ fn three_phase_setting() -> (&'static str, Value) {
 #[test]
 fn a_third_phase_costs_a_round_trip_and_two_fsyncs() {
     let run = run_transfers("2/s", &[three_phase_setting()]).unwrap();
-    check(&run, "quiet");
-    assert_eq!(value(&run, "transaction_messages"), 12.0);
+    assert_verdicts_pass(&run, "quiet");
+    assert_eq!(metric_value(&run, "transaction_messages"), 12.0);
     // The latency is the client's round trip, the prepare phase (message, work, fsync and vote), the pre-commit round and two coordinator fsyncs.
     let expected = 0.001 * f64::from(2 + 1 + 2 + (1 + 3 + 2 + 1) + (1 + 2 + 1) + 2);
-    assert!((value(&run, "p50") - expected).abs() < 1e-6);
+    assert!((metric_value(&run, "p50") - expected).abs() < 1e-6);
 }
 
 #[test]
@@ -164,10 +164,16 @@ fn participants_terminate_the_transactions_of_a_crashed_coordinator() {
         let crash =
             json!([{ "fault": "crash", "at": format!("{crash_ms}.3ms"), "target": "transfer" }]);
         let run = run_transfers("1/s", &[three_phase_setting(), ("faults", crash)]).unwrap();
-        check(&run, &format!("gone at {crash_ms} ms"));
-        assert!(holds(&run, "nobody-in-doubt"), "gone at {crash_ms} ms");
+        assert_verdicts_pass(&run, &format!("gone at {crash_ms} ms"));
+        assert!(
+            verdict_passed(&run, "nobody-in-doubt"),
+            "gone at {crash_ms} ms"
+        );
         // Before querying its peers, a participant waits for the vote timeout, half a timeout for transit, and up to one further timeout.
-        assert!(value(&run, "in_doubt") < 0.17, "gone at {crash_ms} ms");
+        assert!(
+            metric_value(&run, "in_doubt") < 0.17,
+            "gone at {crash_ms} ms"
+        );
     }
 }
 
@@ -180,9 +186,9 @@ fn a_participant_that_crashes_with_the_coordinator_learns_the_outcome() {
                 { "fault": "crash", "at": format!("{}.8ms", crash_ms + 3), "lasts": "300ms", "target": participant }
             ]);
             let run = run_transfers("1/s", &[three_phase_setting(), ("faults", crashes)]).unwrap();
-            check(&run, &format!("{participant} crashes after {crash_ms} ms"));
+            assert_verdicts_pass(&run, &format!("{participant} crashes after {crash_ms} ms"));
             assert!(
-                holds(&run, "nobody-in-doubt"),
+                verdict_passed(&run, "nobody-in-doubt"),
                 "{participant} after {crash_ms} ms"
             );
         }
@@ -199,12 +205,12 @@ fn three_phase_commit_decides_on_both_sides_of_a_partition() {
         ("workload.users.mix.keys", json!(100)),
     ];
     let two_phase_run = run_transfers("200/s", &changes).unwrap();
-    assert!(holds(&two_phase_run, "atomic"));
+    assert!(verdict_passed(&two_phase_run, "atomic"));
     let changes: Vec<_> = changes.into_iter().chain([three_phase_setting()]).collect();
     let three_phase_run = run_transfers("200/s", &changes).unwrap();
-    assert!(!holds(&three_phase_run, "atomic"));
-    assert!(holds(&two_phase_run, "money-conserved"));
-    assert!(!holds(&three_phase_run, "money-conserved"));
+    assert!(!verdict_passed(&three_phase_run, "atomic"));
+    assert!(verdict_passed(&two_phase_run, "money-conserved"));
+    assert!(!verdict_passed(&three_phase_run, "money-conserved"));
 }
 
 #[test]
@@ -218,7 +224,7 @@ fn call_policies_between_participants_are_rejected() {
 }
 
 /// A coordinator with three replicas, whose leader crashes permanently at time `at`.
-fn with_leader_crash(at: &str, rate: &str) -> Run {
+fn run_with_leader_crash(at: &str, rate: &str) -> Run {
     let crash = json!([{ "fault": "crash", "at": at, "target": "leader:transfer" }]);
     let retry = json!({ "timeout": "1s", "retry": { "attempts": 20, "backoff": "exponential", "base": "50ms", "cap": "200ms" } });
     let changes = [
@@ -234,21 +240,21 @@ fn with_leader_crash(at: &str, rate: &str) -> Run {
 
 #[test]
 fn a_replicated_coordinator_fails_over_and_delivers_its_decisions() {
-    let run = with_leader_crash("2s", "100/s");
-    check(&run, "replaced");
-    assert!(holds(&run, "nobody-in-doubt"));
-    let time_in_doubt = value(&run, "in_doubt");
+    let run = run_with_leader_crash("2s", "100/s");
+    assert_verdicts_pass(&run, "replaced");
+    assert!(verdict_passed(&run, "nobody-in-doubt"));
+    let time_in_doubt = metric_value(&run, "in_doubt");
     // The bound is one election plus a participant's retry interval.
     assert!(time_in_doubt < 1.5, "{time_in_doubt}");
-    assert!(value(&run, "availability") > 0.99);
+    assert!(metric_value(&run, "availability") > 0.99);
 }
 
 #[test]
 fn atomicity_holds_whenever_the_coordinator_leader_crashes() {
     // A transfer begins at 3 s and takes about 25 ms.
     for crash_ms in 2998..3028 {
-        let run = with_leader_crash(&format!("{crash_ms}.3ms"), "1/s");
-        check(&run, &format!("the leader crashes at {crash_ms} ms"));
+        let run = run_with_leader_crash(&format!("{crash_ms}.3ms"), "1/s");
+        assert_verdicts_pass(&run, &format!("the leader crashes at {crash_ms} ms"));
     }
 }
 
@@ -274,9 +280,9 @@ fn cross_shard_transfers_stay_atomic_under_deadlocks_and_crashes() {
             ("faults", crash),
         ];
         let run = run_transfers("50/s", &changes).unwrap();
-        check(&run, target);
-        assert!((0.4..0.6).contains(&value(&run, "cross_shard")));
-        assert!(value(&run, "transactions_aborted") > 0.0);
+        assert_verdicts_pass(&run, target);
+        assert!((0.4..0.6).contains(&metric_value(&run, "cross_shard")));
+        assert!(metric_value(&run, "transactions_aborted") > 0.0);
     }
 }
 
@@ -296,10 +302,10 @@ fn cooperative_termination_needs_a_peer_that_knows_the_decision() {
         ];
         let run = run_transfers("1/s", &changes).unwrap();
         assert_eq!(
-            holds(&run, "nobody-in-doubt"),
+            verdict_passed(&run, "nobody-in-doubt"),
             is_resolved,
             "{protocol}, {isolated_nodes}"
         );
-        assert!(holds(&run, "atomic"));
+        assert!(verdict_passed(&run, "atomic"));
     }
 }

@@ -5,7 +5,7 @@ use netsplit_machines::transactions::two_phase::{Decision, Turn};
 use netsplit_scenario::internal::tested::two_phase_fold::{Part, Transaction};
 use netsplit_scenario::internal::tested::two_phase_guarantees::is_torn;
 
-fn part(is_prepared: bool, end: Option<Turn>) -> Part {
+fn branch(is_prepared: bool, end: Option<Turn>) -> Part {
     Part {
         participant: 0,
         promised: is_prepared.then_some(Instant(1)),
@@ -30,8 +30,8 @@ fn transaction(decision: Option<Decision>, parts: [Part; 2]) -> Transaction {
 fn a_commit_requires_every_other_participant_to_be_prepared() {
     use Turn::{Aborted, Committed};
     let (commit, abort) = (Some(Decision::Committed), Some(Decision::Aborted));
-    let [committed, aborted] = [Committed, Aborted].map(|turn| part(true, Some(turn)));
-    let (prepared, unprepared) = (part(true, None), part(false, None));
+    let [committed, aborted] = [Committed, Aborted].map(|turn| branch(true, Some(turn)));
+    let (prepared, unprepared) = (branch(true, None), branch(false, None));
     for (decision, parts, violates_atomicity) in [
         (commit, [committed, committed], false),
         (commit, [committed, prepared], false),

@@ -3,14 +3,14 @@
 use netsplit_engine::vocabulary::Observed;
 use serde_json::{Value, json};
 
-use super::{run, system};
-use crate::measured::{holds, value};
+use super::{broker_scenario, run_checked};
+use crate::measured::{metric_value, verdict_passed};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
 /// The shared broker scenario, with a consumer group of three workers over eight partitions.
 fn group_scenario(group: &Value, faults: &Value) -> Document {
-    let mut document = system(&json!({ "group": group }), "disk", faults);
+    let mut document = broker_scenario(&json!({ "group": group }), "disk", faults);
     for (path, value) in [
         ("nodes.worker.replicas", json!(3)),
         (
@@ -46,7 +46,7 @@ fn second_worker_fault(fault: &str, duration: &str) -> Value {
 }
 
 /// Returns, for each partition, the processes that handled its events.
-fn owners(run: &Run) -> [Vec<u32>; 8] {
+fn partition_owners(run: &Run) -> [Vec<u32>; 8] {
     let mut owners: [Vec<u32>; 8] = Default::default();
     for entry in &run.recording.observations {
         if let Observed::Event {
@@ -77,13 +77,13 @@ fn owners(run: &Run) -> [Vec<u32>; 8] {
 
 #[test]
 fn each_partition_has_one_owner_and_keeps_its_order() {
-    let run = run(&group_scenario(&json!({}), &json!([])));
+    let run = run_checked(&group_scenario(&json!({}), &json!([])));
     for verdict in ["no-event-lost", "no-event-twice", "events-in-order"] {
-        assert!(holds(&run, verdict), "{verdict}");
+        assert!(verdict_passed(&run, verdict), "{verdict}");
     }
-    assert_eq!(value(&run, "rebalances"), 0.0);
-    assert_eq!(value(&run, "ownerless"), 0.0);
-    let owners = owners(&run);
+    assert_eq!(metric_value(&run, "rebalances"), 0.0);
+    assert_eq!(metric_value(&run, "ownerless"), 0.0);
+    let owners = partition_owners(&run);
     assert!(
         owners.iter().all(|consumers| consumers.len() == 1),
         "{owners:?}"
@@ -94,22 +94,22 @@ fn each_partition_has_one_owner_and_keeps_its_order() {
 fn a_crashed_consumer_stalls_its_partitions_until_the_session_timeout() {
     let run_with_crash = |rebalance: &str| {
         let group = json!({ "session": "3s", "rebalance": rebalance });
-        run(&group_scenario(&group, &second_worker_fault("crash", "8s")))
+        run_checked(&group_scenario(&group, &second_worker_fault("crash", "8s")))
     };
     let (eager, cooperative) = (run_with_crash("all"), run_with_crash("moved"));
     for run in [&eager, &cooperative] {
-        assert!(holds(run, "no-event-lost"));
-        assert!(holds(run, "events-in-order"));
+        assert!(verdict_passed(run, "no-event-lost"));
+        assert!(verdict_passed(run, "events-in-order"));
         assert_eq!(
-            value(run, "rebalances"),
+            metric_value(run, "rebalances"),
             2.0,
             "when it fails, and when it is back"
         );
         // A partition is unowned for the session timeout minus at most one heartbeat, plus at most one heartbeat while the other consumers rejoin.
-        let unowned_seconds = value(run, "ownerless");
+        let unowned_seconds = metric_value(run, "ownerless");
         assert!((2.5..3.6).contains(&unowned_seconds), "{unowned_seconds}");
         // Each partition receives 25 events per second.
-        let lag = value(run, "partition_lag");
+        let lag = metric_value(run, "partition_lag");
         assert!((50.0..110.0).contains(&lag), "{lag}");
     }
     let count_revocations = |run: &Run| {
@@ -134,33 +134,33 @@ fn a_crashed_consumer_stalls_its_partitions_until_the_session_timeout() {
 #[test]
 fn a_static_member_that_restarts_within_its_session_keeps_its_partitions() {
     let group = json!({ "session": "3s", "static_membership": true });
-    let run = run(&group_scenario(&group, &second_worker_fault("crash", "1s")));
-    assert_eq!(value(&run, "rebalances"), 0.0);
-    assert!(holds(&run, "no-event-lost"));
-    assert_eq!(value(&run, "dead_letters"), 0.0);
+    let run = run_checked(&group_scenario(&group, &second_worker_fault("crash", "1s")));
+    assert_eq!(metric_value(&run, "rebalances"), 0.0);
+    assert!(verdict_passed(&run, "no-event-lost"));
+    assert_eq!(metric_value(&run, "dead_letters"), 0.0);
 }
 
 #[test]
 fn a_long_paused_consumer_finishes_events_that_were_reassigned() {
     let group = json!({ "session": "2s", "rebalance": "moved" });
-    let run = run(&group_scenario(&group, &second_worker_fault("pause", "5s")));
-    assert_eq!(value(&run, "rebalances"), 2.0);
-    assert!(holds(&run, "no-event-lost"));
-    assert!(value(&run, "redelivered") >= 1.0);
+    let run = run_checked(&group_scenario(&group, &second_worker_fault("pause", "5s")));
+    assert_eq!(metric_value(&run, "rebalances"), 2.0);
+    assert!(verdict_passed(&run, "no-event-lost"));
+    assert!(metric_value(&run, "redelivered") >= 1.0);
     assert!(
-        value(&run, "events_twice") >= 1.0,
+        metric_value(&run, "events_twice") >= 1.0,
         "what it had in its hands"
     );
 }
 
 #[test]
 fn polling_adds_half_the_poll_interval() {
-    let run = run(&group_scenario(
+    let run = run_checked(&group_scenario(
         &json!({ "sends": "when asked" }),
         &json!([]),
     ));
-    assert!(holds(&run, "no-event-lost"));
-    let mean = value(&run, "event_mean");
+    assert!(verdict_passed(&run, "no-event-lost"));
+    let mean = metric_value(&run, "event_mean");
     // The mean is half the 500 ms poll interval, plus 10 ms of work for each earlier event in the partition.
     assert!((0.25..0.36).contains(&mean), "{mean}");
 }
@@ -171,9 +171,9 @@ fn consumer_groups_survive_a_broker_restart() {
         { "fault": "crash", "at": "5s", "lasts": "12s", "target": "worker/2" },
         { "fault": "crash", "at": "10s", "lasts": "1s", "target": "events" }
     ]);
-    let run = run(&group_scenario(&json!({ "session": "2s" }), &faults));
-    assert!(holds(&run, "no-event-lost"));
-    assert_eq!(value(&run, "rebalances"), 2.0);
+    let run = run_checked(&group_scenario(&json!({ "session": "2s" }), &faults));
+    assert!(verdict_passed(&run, "no-event-lost"));
+    assert_eq!(metric_value(&run, "rebalances"), 2.0);
 }
 
 #[test]

@@ -2,15 +2,15 @@
 
 use serde_json::{Value, json};
 
-use super::run;
-use crate::measured::{holds, value};
+use super::run_checked;
+use crate::measured::{metric_value, verdict_passed};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
 /// A shop publishes orders. The payment service consumes each, publishes a `paid` event, and then does more work.
-fn system(transactional: bool, acknowledge: &str, faults: &Value) -> Document {
+fn payment_scenario(transactional: bool, acknowledge: &str, faults: &Value) -> Document {
     let publish = json!({ "publish": "paid", "to": "events", "transactional": transactional });
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "12s", "warm_up": "1s", "cool_down": "3s",
         "nodes": {
             "users": { "kind": "client" },
@@ -28,15 +28,19 @@ fn system(transactional: bool, acknowledge: &str, faults: &Value) -> Document {
         "faults": faults,
         "objectives": [{ "want": "exactly-once" }, { "want": "no-event-twice" }]
     });
-    Document::from_value(value).unwrap()
+    Document::from_value(scenario_json).unwrap()
 }
 
-fn crashes(target: &str) -> Value {
+fn repeated_crashes(target: &str) -> Value {
     json!([{ "fault": "outages", "at": "2s", "lasts": "6s", "target": target, "mttf": "300ms", "mttr": "50ms" }])
 }
 
 fn run_with_crashes(transactional: bool, acknowledge: &str, target: &str) -> Run {
-    run(&system(transactional, acknowledge, &crashes(target)))
+    run_checked(&payment_scenario(
+        transactional,
+        acknowledge,
+        &repeated_crashes(target),
+    ))
 }
 
 /// True if each order produced one event. Shipping may still have processed that event twice.
@@ -48,29 +52,29 @@ fn has_one_output_each(run: &Run) -> bool {
 #[test]
 fn without_faults_each_input_produces_one_output() {
     for transactional in [true, false] {
-        let run = run(&system(transactional, "after", &json!([])));
-        assert!(holds(&run, "exactly-once") && holds(&run, "no-event-lost"));
-        assert!(holds(&run, "no-event-twice"));
+        let run = run_checked(&payment_scenario(transactional, "after", &json!([])));
+        assert!(verdict_passed(&run, "exactly-once") && verdict_passed(&run, "no-event-lost"));
+        assert!(verdict_passed(&run, "no-event-twice"));
     }
 }
 
 #[test]
 fn a_consumer_crash_breaks_exactly_once_without_a_transaction() {
     assert!(
-        !holds(&run_with_crashes(false, "after", "payment"), "exactly-once"),
+        !verdict_passed(&run_with_crashes(false, "after", "payment"), "exactly-once"),
         "more than one"
     );
     assert!(
-        !holds(
+        !verdict_passed(
             &run_with_crashes(false, "before", "payment"),
             "exactly-once"
         ),
         "none"
     );
     let transactional_run = run_with_crashes(true, "after", "payment");
-    assert!(holds(&transactional_run, "exactly-once"));
+    assert!(verdict_passed(&transactional_run, "exactly-once"));
     assert!(
-        value(&transactional_run, "redelivered") > 0.0,
+        metric_value(&transactional_run, "redelivered") > 0.0,
         "some crashes hit"
     );
 }
@@ -80,7 +84,7 @@ fn acknowledgement_and_output_are_atomic_across_a_broker_crash() {
     let run = run_with_crashes(true, "after", "events");
     assert!(has_one_output_each(&run));
     assert!(
-        !holds(&run, "no-event-twice"),
+        !verdict_passed(&run, "no-event-twice"),
         "the work is done again, and told once"
     );
 }
@@ -94,7 +98,7 @@ fn acknowledgement_and_output_are_atomic_across_a_leader_crash() {
             { "fault": "crash", "at": "5s", "lasts": "500ms", "target": "leader:events" },
             { "fault": "crash", "at": "7s", "lasts": "500ms", "target": "leader:events" }
         ]);
-        let mut document = system(transactional, "after", &faults);
+        let mut document = payment_scenario(transactional, "after", &faults);
         let retry = json!({ "timeout": "300ms", "retry": { "attempts": 20, "base": "50ms", "backoff": "exponential", "cap": "200ms" } });
         for (path, value) in [
             (
@@ -107,11 +111,11 @@ fn acknowledgement_and_output_are_atomic_across_a_leader_crash() {
         ] {
             document.set(path, value).unwrap();
         }
-        let run = run(&document);
+        let run = run_checked(&document);
         assert_eq!(has_one_output_each(&run), is_atomic, "{transactional}");
-        assert!(holds(&run, "no-event-lost"));
-        assert_eq!(value(&run, "published_twice"), 0.0);
-        assert!(value(&run, "chain_mean") > value(&run, "event_mean"));
+        assert!(verdict_passed(&run, "no-event-lost"));
+        assert_eq!(metric_value(&run, "published_twice"), 0.0);
+        assert!(metric_value(&run, "chain_mean") > metric_value(&run, "event_mean"));
     }
 }
 
@@ -120,15 +124,15 @@ fn acknowledgement_and_output_are_atomic_across_a_leader_crash() {
 fn a_timed_out_consumer_publishes_nothing() {
     let slowdown =
         json!([{ "fault": "slow", "at": "3s", "lasts": "1s", "target": "payment", "factor": 200 }]);
-    let run = run(&system(true, "after", &slowdown));
-    assert!(holds(&run, "exactly-once"));
-    assert!(value(&run, "events_twice") > 0.0);
+    let run = run_checked(&payment_scenario(true, "after", &slowdown));
+    assert!(verdict_passed(&run, "exactly-once"));
+    assert!(metric_value(&run, "events_twice") > 0.0);
 }
 
 #[test]
 fn invalid_transaction_settings_are_rejected() {
     let error_for = |path: &str, value: Value| {
-        let mut document = system(true, "after", &json!([]));
+        let mut document = payment_scenario(true, "after", &json!([]));
         document.set(path, value).unwrap();
         runner::run(&document, 1).unwrap_err().to_string()
     };

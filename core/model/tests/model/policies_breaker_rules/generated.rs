@@ -9,7 +9,7 @@ const SEEDS: u64 = 12;
 const STEPS: u64 = 150;
 
 /// Returns a plan for each kind of breaker configuration.
-fn plans() -> Vec<Plan> {
+fn breaker_plans() -> Vec<Plan> {
     let breakers = [
         serde_json::json!({ "failures": 2, "open": "10s" }),
         serde_json::json!({ "failures": 3, "open": "5s", "probes": 2, "successes": 3 }),
@@ -24,7 +24,7 @@ fn plans() -> Vec<Plan> {
             "rate": { "failures": "90%", "slow": "60%", "minimum": 4, "window": "20s" }
         }),
     ];
-    breakers.iter().map(plan).collect()
+    breakers.iter().map(breaker_plan).collect()
 }
 
 fn draw(seed: u64, key: u64) -> Draw {
@@ -33,7 +33,7 @@ fn draw(seed: u64, key: u64) -> Draw {
 }
 
 impl History {
-    fn changes(&mut self, breaker: &mut CircuitBreaker) {
+    fn record_transitions(&mut self, breaker: &mut CircuitBreaker) {
         for change in breaker.take_transitions() {
             let cause = match change.from {
                 State::Open => Cause::Time,
@@ -44,7 +44,7 @@ impl History {
                 State::Open => Open,
                 State::HalfOpen => HalfOpen,
             };
-            self.change(change.at.0 / 1_000_000_000, to, cause);
+            self.record_transition(change.at.0 / 1_000_000_000, to, cause);
         }
     }
 }
@@ -63,7 +63,7 @@ fn random_history(plan: &Plan, seed: u64) -> History {
         now += u64::from(first_draw.below(3));
         if in_flight.is_empty() || first_draw.second() < 0.5 {
             let permit = breaker.allow(at(now));
-            history.changes(&mut breaker);
+            history.record_transitions(&mut breaker);
             let call = history.begin_call(now, permit.is_ok());
             in_flight.extend(permit.ok().map(|permit| (call, permit)));
             continue;
@@ -77,7 +77,7 @@ fn random_history(plan: &Plan, seed: u64) -> History {
             breaker.failure(at(now), permit);
         }
         history.end_call(now, call, success);
-        history.changes(&mut breaker);
+        history.record_transitions(&mut breaker);
     }
     history
 }
@@ -89,10 +89,10 @@ fn every_history() -> impl Iterator<Item = (Plan, History)> {
             (plan.clone(), history)
         })
     };
-    plans().into_iter().flat_map(histories_for)
+    breaker_plans().into_iter().flat_map(histories_for)
 }
 
-fn holds(plan: &Plan, history: &History) -> Holds {
+fn verdict_status(plan: &Plan, history: &History) -> Holds {
     check_recording(plan, &history.recording).holds
 }
 
@@ -119,7 +119,7 @@ fn a_flipped_admission_is_detected() {
                 admission.passed = !admission.passed;
             };
             flip_admission(&mut history);
-            assert_eq!(holds(&plan, &history), Holds::No, "call {call}");
+            assert_eq!(verdict_status(&plan, &history), Holds::No, "call {call}");
             flip_admission(&mut history);
         }
     }
@@ -130,17 +130,25 @@ fn a_missing_or_duplicate_transition_is_detected() {
     for (plan, mut history) in every_history() {
         let last_call_sequence = history.recording.guarded.last().map_or(0, |call| call.turn);
         for index in 0..history.recording.observations.len() {
-            let change = history.recording.observations.remove(index);
-            let Observed::Breaker { turn, .. } = change.what else {
+            let transition = history.recording.observations.remove(index);
+            let Observed::Breaker { turn, .. } = transition.what else {
                 panic!("only breakers are observed here");
             };
             // A missing transition to half-open cannot be detected after the last call.
             if turn < last_call_sequence {
-                assert_eq!(holds(&plan, &history), Holds::No, "without change {index}");
+                assert_eq!(
+                    verdict_status(&plan, &history),
+                    Holds::No,
+                    "without change {index}"
+                );
             }
-            history.recording.observations.insert(index, change);
-            history.recording.observations.insert(index, change);
-            assert_eq!(holds(&plan, &history), Holds::No, "change {index} twice");
+            history.recording.observations.insert(index, transition);
+            history.recording.observations.insert(index, transition);
+            assert_eq!(
+                verdict_status(&plan, &history),
+                Holds::No,
+                "change {index} twice"
+            );
             history.recording.observations.remove(index);
         }
     }

@@ -6,7 +6,7 @@ use super::*;
 #[test]
 fn a_lease_saves_one_round_trip_per_read() {
     for (read_mode, expected) in [("lease", 0.010), ("read-index", 0.020)] {
-        let mut document = store(3, &json!([]));
+        let mut document = store_scenario(3, &json!([]));
         for (path, value) in [
             ("nodes.db.replication.reads", read_mode),
             ("nodes.db.read", "0s"),

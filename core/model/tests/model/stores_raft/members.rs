@@ -8,7 +8,7 @@ use netsplit_model::runner;
 use netsplit_model::scenario::{Document, changed};
 
 /// Returns the `raft-membership` lab with the given control values.
-fn lab(controls: &[(&str, &str)]) -> Document {
+fn membership_lab(controls: &[(&str, &str)]) -> Document {
     let document = presets::named("raft-membership").unwrap().document();
     let controls = controls.iter();
     let settings = controls.map(|(name, value)| ((*name).to_owned(), json!(value)));
@@ -22,14 +22,14 @@ fn final_membership(summary: &Summary, server: usize) -> &str {
     &members.unwrap().rows[server - 1].spans.last().unwrap().says
 }
 
-fn holds(summary: &Summary, id: &str) -> bool {
+fn verdict_passed(summary: &Summary, id: &str) -> bool {
     let mut verdicts = summary.verdicts.iter();
     verdicts.any(|verdict| verdict.id == id && verdict.holds == Holds::Yes)
 }
 
 /// Runs the lab with these controls, and checks that the live members agree on the membership and never formed two majorities.
 fn assert_change_completes(controls: &[(&str, &str)], seed: u32, members: &str) {
-    let document = lab(controls);
+    let document = membership_lab(controls);
     let summary = runner::run(&document, seed).unwrap().summary;
     let is_server_3_dead = controls.contains(&("trouble", "server 3 is dead"));
     for server in members.split(' ').map(|number| number.parse().unwrap()) {
@@ -42,7 +42,7 @@ fn assert_change_completes(controls: &[(&str, &str)], seed: u32, members: &str) 
     }
     for guarantee in ["one-majority", "nothing-lost", "linearizable"] {
         assert!(
-            holds(&summary, guarantee),
+            verdict_passed(&summary, guarantee),
             "{controls:?}, seed {seed}: {guarantee}"
         );
     }
@@ -93,7 +93,7 @@ fn a_leader_may_crash_at_any_moment_of_a_change() {
 
 #[test]
 fn members_must_be_unique_and_exist() {
-    let mut document = lab(&[]);
+    let mut document = membership_lab(&[]);
     for (members, problem) in [
         (
             json!(["1", "2", "2"]),

@@ -5,7 +5,7 @@ use netsplit_engine::vocabulary::Observed;
 use super::*;
 
 fn compacting_store(faults: &Value) -> Document {
-    let mut document = store(3, faults);
+    let mut document = store_scenario(3, faults);
     let path = "nodes.db.replication.snapshot_after";
     document.set(path, json!(10)).unwrap();
     document
@@ -37,7 +37,7 @@ fn a_follower_that_misses_compacted_entries_installs_a_snapshot() {
     let first_install =
         observations.find(|observation| matches!(observation.what, Observed::Installed { .. }));
     let installed_at = first_install.unwrap().at;
-    assert!(installed_at >= seconds(5.0));
+    assert!(installed_at >= at_secs(5.0));
     let replay = Replay::new(run.plan, run.recording);
     let lines = replay.log(installed_at, 200);
     assert!(
