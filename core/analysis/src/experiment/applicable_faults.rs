@@ -24,7 +24,7 @@ pub fn mishaps(document: &Document, part: &str) -> Vec<Value> {
 }
 
 fn candidate_faults(document: &Document, part: &str) -> Vec<Value> {
-    let setting = setting(document, part);
+    let setting = live_parameter_setting(document, part);
     let node = part.split('/').next().unwrap_or(part);
     let scenario = document.scenario().ok();
     let node = scenario
@@ -44,8 +44,11 @@ fn compatible_subset(document: &Document, mut faults: Vec<Value>) -> Vec<Value> 
         .and_then(Value::as_array)
         .map_or(0, Vec::len);
     let fault_index = |issue: &Issue| {
-        let number = issue.path.strip_prefix("faults.")?.split('.').next()?;
-        number.parse::<usize>().ok()?.checked_sub(existing_count)
+        let fault_index = issue.path.strip_prefix("faults.")?.split('.').next()?;
+        fault_index
+            .parse::<usize>()
+            .ok()?
+            .checked_sub(existing_count)
     };
     while let Err(issues) = validate_with(document, &faults) {
         match issues.0.iter().find_map(fault_index) {
@@ -91,7 +94,7 @@ fn build_fault(part: &str, kind: &str, setting: Option<(String, Value)>) -> Opti
 }
 
 /// The path and current value of a parameter that a `set` fault could change.
-fn setting(document: &Document, part: &str) -> Option<(String, Value)> {
+fn live_parameter_setting(document: &Document, part: &str) -> Option<(String, Value)> {
     let state = first_live_parameter(document, part)?;
     let mut scratch_document = document.clone();
     apply(&mut scratch_document, &state.name, &state.text).ok()?;

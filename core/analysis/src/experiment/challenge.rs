@@ -50,12 +50,12 @@ pub fn grade(
         .id
         .as_deref()
         .and_then(presets::challenge);
-    let challenge = built_in.map_or_else(|| challenge.clone(), |preset| preset.document());
+    let challenge_document = built_in.map_or_else(|| challenge.clone(), |preset| preset.document());
     let missing_section_error = || Issue::whole("expected a `challenge` section, found none");
-    let seeds = challenge
+    let seeds = challenge_document
         .challenge_seeds()
         .ok_or_else(missing_section_error)?;
-    challenge.check_solution(solution)?;
+    challenge_document.check_solution(solution)?;
     let design = require_fault_targets(Design::new(solution)?)?;
     let run = |seed| {
         on_run(seed);

@@ -61,16 +61,16 @@ impl fmt::Display for Chance {
             format_count(self.runs)
         )?;
         match (lower > 0.0, upper < 1.0) {
-            (false, _) => write!(f, "below {}", percent(upper))?,
-            (true, false) => write!(f, "above {}", percent(lower))?,
-            (true, true) => write!(f, "{} to {}", percent(lower), percent(upper))?,
+            (false, _) => write!(f, "below {}", format_percent(upper))?,
+            (true, false) => write!(f, "above {}", format_percent(lower))?,
+            (true, true) => write!(f, "{} to {}", format_percent(lower), format_percent(upper))?,
         }
         f.write_str(" with 95 % confidence")
     }
 }
 
 /// Formats a ratio as a percentage with two significant digits.
-fn percent(ratio: f64) -> String {
+fn format_percent(ratio: f64) -> String {
     let percent = ratio * 100.0;
     let decimals = match percent {
         ..0.01 => 4,

@@ -13,7 +13,7 @@ use netsplit_model::scenario::{Claim, Document, changed};
 use serde_json::{Value, json};
 
 use super::diagnosis::Diagnosis;
-use super::improvement::{Improvement, Results};
+use super::improvement::{Improvement, RunResults};
 use super::{Run, catalogue, plan, record};
 
 /// A claimed violation must occur on this seed, because a lab opens with it.
@@ -46,22 +46,22 @@ pub struct ClaimResult {
 pub struct ClaimGroup {
     plan: Arc<Plan>,
     document: Document,
-    members: Vec<Member>,
+    members: Vec<GroupedClaim>,
 }
 
 /// One claim in a [`ClaimGroup`].
 #[derive(Clone, Debug)]
-struct Member {
+struct GroupedClaim {
     /// The index of the claim in the lab.
-    claim: usize,
+    claim_index: usize,
     /// The number of seeds to test, starting at 1.
-    seeds: u32,
-    statement: Statement,
+    seed_count: u32,
+    assertion: Assertion,
 }
 
 /// The property that a claim asserts.
 #[derive(Clone, Debug)]
-enum Statement {
+enum Assertion {
     /// An objective, as written and as parsed.
     Objective(String, Goal),
     /// A comparison with a baseline.
@@ -92,10 +92,10 @@ impl ClaimGroup {
         for (index, claim) in scenario.claims.iter().enumerate() {
             let add_claim_path = |issues| prefix_claim_path(index, issues);
             let document = changed(&lab, &claim.set).map_err(add_claim_path)?;
-            let member = Member {
-                claim: index,
-                seeds: seeds(claim).max(1),
-                statement: Statement::of(&lab, claim, &catalogue).map_err(add_claim_path)?,
+            let member = GroupedClaim {
+                claim_index: index,
+                seed_count: seeds(claim).max(1),
+                assertion: Assertion::parse(&lab, claim, &catalogue).map_err(add_claim_path)?,
             };
             let matching_group = groups.iter_mut().find(|group| group.document == document);
             match matching_group {
@@ -115,7 +115,7 @@ impl ClaimGroup {
         1..=self
             .members
             .iter()
-            .map(|member| member.seeds)
+            .map(|member| member.seed_count)
             .max()
             .unwrap_or(0)
     }
@@ -123,22 +123,27 @@ impl ClaimGroup {
     /// Simulates the scenario with `seed`, and returns a result for each claim in this group that is tested on that seed.
     pub fn run(&self, seed: u32) -> Vec<ClaimRun> {
         let recording = record(&self.plan, seed, Level::Totals);
-        self.check(&Facts::new(&self.plan, &recording), seed)
+        self.check_claims(&Facts::new(&self.plan, &recording), seed)
     }
 
-    fn check(&self, facts: &Facts<'_>, seed: u32) -> Vec<ClaimRun> {
-        let compares_incident = |member: &Member| matches!(&member.statement, Statement::Improvement(claim) if claim.compares_incident());
-        let results = Results::of(facts, self.members.iter().any(compares_incident));
-        let check_member = |member: &Member| match &member.statement {
-            Statement::Objective(want, goal) => {
+    fn check_claims(&self, facts: &Facts<'_>, seed: u32) -> Vec<ClaimRun> {
+        let compares_incident = |member: &GroupedClaim| matches!(&member.assertion, Assertion::Improvement(claim) if claim.needs_incident_cost());
+        let results = RunResults::evaluate(facts, self.members.iter().any(compares_incident));
+        let check_member = |member: &GroupedClaim| match &member.assertion {
+            Assertion::Objective(want, goal) => {
                 objective_of(facts, want, goal, &results.metrics, &results.verdicts).holds
             }
-            Statement::Improvement(improvement) => improvement.judge(&results, seed),
+            Assertion::Improvement(improvement) => {
+                improvement.check_against_baseline(&results, seed)
+            }
         };
-        let members = self.members.iter().filter(|member| seed <= member.seeds);
+        let members = self
+            .members
+            .iter()
+            .filter(|member| seed <= member.seed_count);
         members
             .map(|member| ClaimRun {
-                claim: member.claim,
+                claim: member.claim_index,
                 seed,
                 holds: check_member(member),
             })
@@ -147,14 +152,17 @@ impl ClaimGroup {
 
     /// The reasons why an `improves` claim failed in `run`. Empty if the claim is of another kind or is not in this group.
     pub fn shortfalls(&self, run: &ClaimRun) -> Vec<String> {
-        let member = self.members.iter().find(|member| member.claim == run.claim);
-        let Some(Statement::Improvement(improvement)) = member.map(|member| &member.statement)
+        let member = self
+            .members
+            .iter()
+            .find(|member| member.claim_index == run.claim);
+        let Some(Assertion::Improvement(improvement)) = member.map(|member| &member.assertion)
         else {
             return Vec::new();
         };
         let recording = record(&self.plan, run.seed, Level::Totals);
-        improvement.shortfalls(
-            &Results::of(&Facts::new(&self.plan, &recording), true),
+        improvement.failure_reasons(
+            &RunResults::evaluate(&Facts::new(&self.plan, &recording), true),
             run.seed,
         )
     }
@@ -164,7 +172,7 @@ impl ClaimGroup {
 pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, Caveats)>) {
     let recording = Arc::new(record(&group.plan, seed, Level::Totals));
     let facts = Facts::new(&group.plan, &recording);
-    let (runs, run_caveats) = (group.check(&facts, seed), RunCaveats::of(&facts));
+    let (runs, run_caveats) = (group.check_claims(&facts, seed), RunCaveats::of(&facts));
     let slo_caveats = if seed == 1 {
         let (summary, caveats) = evaluate(&facts);
         let run = Run {
@@ -176,24 +184,24 @@ pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, 
     } else {
         Vec::new()
     };
-    let member_caveats = |member: &Member| {
-        let caveats = match &member.statement {
-            Statement::Objective(want, goal) => run_caveats.of_slo(&facts, want, goal),
-            Statement::Improvement(_) => Caveats::default(),
+    let member_caveats = |member: &GroupedClaim| {
+        let caveats = match &member.assertion {
+            Assertion::Objective(want, goal) => run_caveats.of_slo(&facts, want, goal),
+            Assertion::Improvement(_) => Caveats::default(),
         };
-        (member.claim, caveats.with_notices(&slo_caveats))
+        (member.claim_index, caveats.with_notices(&slo_caveats))
     };
     let caveats = group
         .members
         .iter()
-        .filter(|member| seed <= member.seeds)
+        .filter(|member| seed <= member.seed_count)
         .map(member_caveats)
         .collect();
     (runs, caveats)
 }
 
-impl Statement {
-    fn of(lab: &Document, claim: &Claim, catalogue: &Catalogue) -> Result<Self, Issues> {
+impl Assertion {
+    fn parse(lab: &Document, claim: &Claim, catalogue: &Catalogue) -> Result<Self, Issues> {
         if let Some(want) = claim.holds.as_ref().or(claim.violates.as_ref()) {
             let goal = Goal::parse(want, catalogue).map_err(Issue::whole)?;
             return Ok(Self::Objective(want.clone(), goal));
@@ -233,43 +241,44 @@ fn with_claim_slos(document: &Document, claims: &[Claim]) -> Document {
 
 /// Aggregates the runs of all groups, given in any order, into one result per claim.
 pub fn claim_results(claims: &[Claim], runs: &[ClaimRun]) -> Vec<ClaimResult> {
-    let result = |(index, claim): (usize, &Claim)| {
+    let claim_result = |(index, claim): (usize, &Claim)| {
         let claim_runs: Vec<_> = runs.iter().filter(|run| run.claim == index).collect();
-        ClaimResult::of(claim, &claim_runs)
+        ClaimResult::from_runs(claim, &claim_runs)
     };
-    claims.iter().enumerate().map(result).collect()
+    claims.iter().enumerate().map(claim_result).collect()
 }
 
 impl ClaimResult {
     /// The claim's outcome: passed, failed or inconclusive. A claim that did not pass is inconclusive if it has inconclusive seeds, and
     /// counting them as true would reach `needed`.
     pub fn outcome(&self) -> Holds {
-        let undecided = f64::from(self.undecided) / f64::from(self.seeds.max(1));
+        let undecided_ratio = f64::from(self.undecided) / f64::from(self.seeds.max(1));
         if self.holds {
             Holds::Yes
-        } else if self.undecided > 0 && self.share + undecided >= self.needed - 1e-9 {
+        } else if self.undecided > 0 && self.share + undecided_ratio >= self.needed - 1e-9 {
             Holds::Undecided
         } else {
             Holds::No
         }
     }
 
-    fn of(claim: &Claim, runs: &[&ClaimRun]) -> Self {
+    fn from_runs(claim: &Claim, runs: &[&ClaimRun]) -> Self {
         let expected_outcome = if claim.violates.is_some() {
             Holds::No
         } else {
             Holds::Yes
         };
         let count = |holds: Holds| runs.iter().filter(|run| run.holds == holds).count() as u32;
-        let share = f64::from(count(expected_outcome)) / (runs.len().max(1)) as f64;
+        let pass_rate = f64::from(count(expected_outcome)) / (runs.len().max(1)) as f64;
         let undecided_count = count(Holds::Undecided);
-        let agrees = |run: &&ClaimRun| run.seed == DEFAULT_SEED && run.holds == expected_outcome;
-        let default_seed_agrees = runs.iter().copied().any(|run| agrees(&run));
+        let passes_on_default_seed =
+            |run: &&ClaimRun| run.seed == DEFAULT_SEED && run.holds == expected_outcome;
+        let default_seed_agrees = runs.iter().copied().any(|run| passes_on_default_seed(&run));
         Self {
             says: claim.says.clone(),
-            share,
+            share: pass_rate,
             needed: claim.share.0,
-            holds: share >= claim.share.0
+            holds: pass_rate >= claim.share.0
                 && undecided_count == 0
                 && (expected_outcome == Holds::Yes || default_seed_agrees),
             default_seed_agrees,

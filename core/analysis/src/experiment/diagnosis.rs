@@ -9,7 +9,7 @@ use super::Run;
 use crate::views::why::change::{Profile, Profiler};
 
 /// A run with more events than this is not repeated with tracing unless the user asks.
-const MAX_EVENTS: u64 = 5_000_000;
+const MAX_EVENTS_TO_TRACE: u64 = 5_000_000;
 
 /// The explanation of a run. It is empty for a healthy run, and for a lab, because the lab's text already explains the run.
 #[derive(Debug, Default)]
@@ -24,7 +24,7 @@ impl Diagnosis {
     /// Repeats `run` with tracing if it has a bad result. `seed` must be the seed that produced `run`.
     pub fn of(run: &Run, seed: u32) -> Self {
         let ids = symptom_ids(&Facts::new(&run.plan, &run.recording), &run.summary);
-        if ids.is_empty() || run.recording.events > MAX_EVENTS {
+        if ids.is_empty() || run.recording.events > MAX_EVENTS_TO_TRACE {
             return Self::default();
         }
         let profile = Profiler::new(&run.plan, &run.recording, run.summary.clone(), seed).finish();

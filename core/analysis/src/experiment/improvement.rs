@@ -23,14 +23,14 @@ const REGRESSION_TOLERANCE: f64 = 0.1;
 const AVAILABILITY_TOLERANCE: f64 = 0.01;
 
 /// The metrics and verdicts of one run.
-pub(super) struct Results {
+pub(super) struct RunResults {
     pub(super) metrics: Vec<Metric>,
     pub(super) verdicts: Vec<Verdict>,
     is_truncated: bool,
 }
 
-impl Results {
-    pub(super) fn of(facts: &Facts<'_>, compares_incident: bool) -> Self {
+impl RunResults {
+    pub(super) fn evaluate(facts: &Facts<'_>, compares_incident: bool) -> Self {
         if !compares_incident {
             skip_fault_free_run(facts);
         }
@@ -45,7 +45,7 @@ impl Results {
         self.metrics.iter().find(|metric| metric.id == id)
     }
 
-    fn value(&self, id: &str) -> Option<f64> {
+    fn metric_value(&self, id: &str) -> Option<f64> {
         self.metric(id)?.value
     }
 
@@ -59,31 +59,31 @@ impl Results {
 #[derive(Clone, Debug)]
 pub(super) struct Improvement {
     baseline: Arc<Plan>,
-    improves: Vec<String>,
+    improved_ids: Vec<String>,
     /// Headline metrics that must not get clearly worse.
-    guarded: Vec<String>,
+    guardrail_metrics: Vec<String>,
 }
 
 impl Improvement {
     pub(super) fn new(lab: &Document, claim: &Claim) -> Result<Self, Issues> {
-        let mut guarded = lab.scenario()?.story.tiles.clone();
-        guarded.extend(HEADLINE_METRICS.map(str::to_owned));
-        guarded.sort();
-        guarded.dedup();
-        guarded.retain(|id| !claim.price.contains(id) && !claim.improves.contains(id));
+        let mut guardrail_metrics = lab.scenario()?.story.tiles.clone();
+        guardrail_metrics.extend(HEADLINE_METRICS.map(str::to_owned));
+        guardrail_metrics.sort();
+        guardrail_metrics.dedup();
+        guardrail_metrics.retain(|id| !claim.price.contains(id) && !claim.improves.contains(id));
         Ok(Self {
             baseline: Arc::new(plan(&changed(lab, &claim.than)?)?),
-            improves: claim.improves.clone(),
-            guarded,
+            improved_ids: claim.improves.clone(),
+            guardrail_metrics,
         })
     }
 
     /// Compares a run of the changed design with the baseline's run on the same seed.
-    pub(super) fn judge(&self, after: &Results, seed: u32) -> Holds {
+    pub(super) fn check_against_baseline(&self, after: &RunResults, seed: u32) -> Holds {
         let before = self.run_baseline(seed);
         if before.is_truncated || after.is_truncated {
             Holds::Undecided
-        } else if self.compare(&before, after).is_empty() {
+        } else if self.comparison_failures(&before, after).is_empty() {
             Holds::Yes
         } else {
             Holds::No
@@ -91,35 +91,38 @@ impl Improvement {
     }
 
     /// The reasons why the statement is false on a seed.
-    pub(super) fn shortfalls(&self, after: &Results, seed: u32) -> Vec<String> {
-        self.compare(&self.run_baseline(seed), after)
+    pub(super) fn failure_reasons(&self, after: &RunResults, seed: u32) -> Vec<String> {
+        self.comparison_failures(&self.run_baseline(seed), after)
     }
 
     /// True if the statement depends on the cost of an incident.
-    pub(super) fn compares_incident(&self) -> bool {
-        self.improves
+    pub(super) fn needs_incident_cost(&self) -> bool {
+        self.improved_ids
             .iter()
-            .chain(&self.guarded)
+            .chain(&self.guardrail_metrics)
             .any(|id| is_incident_metric(id))
     }
 
-    fn run_baseline(&self, seed: u32) -> Results {
+    fn run_baseline(&self, seed: u32) -> RunResults {
         let recording = record(&self.baseline, seed, Level::Totals);
-        Results::of(
+        RunResults::evaluate(
             &Facts::new(&self.baseline, &recording),
-            self.compares_incident(),
+            self.needs_incident_cost(),
         )
     }
 
-    fn compare(&self, before: &Results, after: &Results) -> Vec<String> {
-        let improves = self.improves.iter();
+    fn comparison_failures(&self, before: &RunResults, after: &RunResults) -> Vec<String> {
+        let improves = self.improved_ids.iter();
         let unimproved = improves.filter(|id| !is_better(id, before, after));
-        let guarded = self.guarded.iter();
+        let guarded = self.guardrail_metrics.iter();
         let regressions = guarded.filter(|id| is_clearly_worse(id, before, after));
-        let describe = |id: &str, problem: &str| match (before.value(id), after.value(id)) {
-            (Some(from), Some(to)) => format!("{id} {problem}: {from:.4} before, {to:.4} after"),
-            _ => format!("{id} {problem}"),
-        };
+        let describe =
+            |id: &str, problem: &str| match (before.metric_value(id), after.metric_value(id)) {
+                (Some(from), Some(to)) => {
+                    format!("{id} {problem}: {from:.4} before, {to:.4} after")
+                }
+                _ => format!("{id} {problem}"),
+            };
         let unimproved = unimproved.map(|id| describe(id, "does not improve"));
         let regressions = regressions.map(|id| {
             describe(
@@ -132,8 +135,8 @@ impl Improvement {
 }
 
 /// The baseline's value of a metric, and the gain over it, which is negative if the metric got worse.
-fn baseline_and_gain(id: &str, before: &Results, after: &Results) -> Option<(f64, f64)> {
-    let (from, to) = (before.value(id)?, after.value(id)?);
+fn baseline_and_gain(id: &str, before: &RunResults, after: &RunResults) -> Option<(f64, f64)> {
+    let (from, to) = (before.metric_value(id)?, after.metric_value(id)?);
     match after.metric(id)?.better {
         Better::Higher => Some((from, to - from)),
         Better::Lower => Some((from, from - to)),
@@ -141,12 +144,12 @@ fn baseline_and_gain(id: &str, before: &Results, after: &Results) -> Option<(f64
     }
 }
 
-fn is_better(id: &str, before: &Results, after: &Results) -> bool {
+fn is_better(id: &str, before: &RunResults, after: &RunResults) -> bool {
     let is_fixed = before.verdict(id) == Some(Holds::No) && after.verdict(id) == Some(Holds::Yes);
     is_fixed || baseline_and_gain(id, before, after).is_some_and(|(_, gain)| gain > 0.0)
 }
 
-fn is_clearly_worse(id: &str, before: &Results, after: &Results) -> bool {
+fn is_clearly_worse(id: &str, before: &RunResults, after: &RunResults) -> bool {
     let tolerance = if id == "availability" {
         AVAILABILITY_TOLERANCE
     } else {
@@ -180,7 +183,7 @@ mod tests {
         ClaimGroup::all(&document, |_| 1)
     }
 
-    fn outcome(claim: &Value) -> Holds {
+    fn claim_outcome(claim: &Value) -> Holds {
         claim_groups(claim).unwrap()[0].run(1)[0].holds
     }
 
@@ -188,20 +191,20 @@ mod tests {
     fn an_improvement_must_declare_its_regressions() {
         let retries = json!({ "calls.users->app.retry": { "attempts": 3 } });
         let mut claim = json!({ "says": "a", "set": retries, "improves": ["availability"] });
-        assert_eq!(outcome(&claim), Holds::No);
+        assert_eq!(claim_outcome(&claim), Holds::No);
         let group = &claim_groups(&claim).unwrap()[0];
         let reasons = group.shortfalls(&group.run(1)[0]);
         assert!(reasons[0].starts_with("p99 gets worse"), "{reasons:?}");
         claim["price"] = json!(["p99"]);
-        assert_eq!(outcome(&claim), Holds::Yes);
+        assert_eq!(claim_outcome(&claim), Holds::Yes);
     }
 
     #[test]
     fn an_improvement_is_relative_to_its_baseline() {
         let mut claim = json!({ "says": "a", "improves": ["availability"] });
-        assert_eq!(outcome(&claim), Holds::No);
+        assert_eq!(claim_outcome(&claim), Holds::No);
         claim["than"] = json!({ "global.errors": "90%" });
-        assert_eq!(outcome(&claim), Holds::Yes);
+        assert_eq!(claim_outcome(&claim), Holds::Yes);
     }
 
     #[test]

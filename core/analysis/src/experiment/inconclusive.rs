@@ -85,7 +85,7 @@ pub struct InconclusiveCount {
 
 impl InconclusiveRuns {
     /// Counts one run with its reasons.
-    pub(super) fn add(&mut self, reasons: impl IntoIterator<Item = Inconclusive>) {
+    pub(super) fn record_run(&mut self, reasons: impl IntoIterator<Item = Inconclusive>) {
         self.runs += 1;
         for first in reasons {
             let mut counts = self.reasons.iter_mut();
@@ -100,13 +100,13 @@ impl InconclusiveRuns {
 
     /// One line for each reason, with its number of runs.
     pub fn lines(&self) -> Vec<String> {
-        let line = |InconclusiveCount { runs, first }: &InconclusiveCount| {
+        let format_reason = |InconclusiveCount { runs, first }: &InconclusiveCount| {
             if *runs == 1 {
                 return format!("1 run: {}", first.says);
             }
             let runs = Unit::Count.print(f64::from(*runs));
             format!("{runs} runs, for example: {}", first.says)
         };
-        self.reasons.iter().map(line).collect()
+        self.reasons.iter().map(format_reason).collect()
     }
 }

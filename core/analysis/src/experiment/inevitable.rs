@@ -14,20 +14,20 @@ use netsplit_model::scenario::Document;
 
 use super::seeds::Estimate;
 use super::trial::{Experiment, OtherLuck, Trial, TrialNumber, TrialResult};
-use super::violated::{checks_to_evaluate, evaluate};
+use super::violated::{checks_to_evaluate, evaluate_checks};
 use super::{Chance, InconclusiveRuns, RequestGoal, judge, plan, record};
 
 /// The number of evenly spaced branch points in the first round.
-const INITIAL_POINTS: u32 = 5;
+const INITIAL_BRANCH_POINTS: u32 = 5;
 
 /// The resolution of branch points.
-const RESOLUTION: Span = Span::from_millis(1);
+const BRANCH_POINT_RESOLUTION: Span = Span::from_millis(1);
 
 /// If the failure probability at the first branch point reaches this threshold, the failure counts as already determined.
-const DETERMINED_THRESHOLD: f64 = 0.75;
+const INEVITABLE_THRESHOLD: f64 = 0.75;
 
 /// The minimum rise in failure probability that counts as a jump and is bisected further.
-const MIN_RISE: f64 = 0.2;
+const MIN_PROBABILITY_RISE: f64 = 0.2;
 
 /// The options of a causality analysis ([`Inquest`]).
 #[doc(alias = "Options")]
@@ -72,14 +72,14 @@ pub struct Inquest {
     document: Document,
     plan: Arc<Plan>,
     seed: u32,
-    want: String,
-    extent: Extent,
+    check_name: String,
+    options: Extent,
     /// The completed branch points, in time order.
-    turns: Vec<Turn>,
+    branch_points: Vec<Turn>,
     /// The branch points of the current round, with their results so far.
-    open: Vec<Turn>,
+    pending_points: Vec<Turn>,
     /// The number of trials issued in this round.
-    issued: u32,
+    issued_trials: u32,
 }
 
 impl Inquest {
@@ -96,7 +96,7 @@ impl Inquest {
         }
         let checks = checks_to_evaluate(&plan, extent.want.as_deref())?;
         let recording = record(&plan, seed, Level::Totals);
-        let result = evaluate(&plan, &recording, &checks);
+        let result = evaluate_checks(&plan, &recording, &checks);
         let Some(want) = result.violated.first().cloned() else {
             return Err(no_failure_error(&plan, extent.want.as_deref(), seed, &result).into());
         };
@@ -148,34 +148,35 @@ impl Inquest {
             lucks: extent.lucks.max(1),
             ..extent
         };
-        let point_count = INITIAL_POINTS.min(extent.moments);
+        let point_count = INITIAL_BRANCH_POINTS.min(extent.moments);
         let branch_time = |index: u32| {
             let fraction = f64::from(index) / f64::from(point_count.max(2) - 1);
             ceil_to_millis(start + Span::from_secs((end - start).as_secs() * fraction))
         };
-        let open = (0..point_count).map(|index| Turn::open(branch_time(index), extent.lucks));
-        let mut open: Vec<_> = open.collect();
+        let pending_points =
+            (0..point_count).map(|index| Turn::pending(branch_time(index), extent.lucks));
+        let mut open: Vec<_> = pending_points.collect();
         open.dedup();
         Self {
-            open,
+            pending_points: open,
             document: document.clone(),
             plan,
             seed,
-            want,
-            extent,
-            turns: Vec::new(),
-            issued: 0,
+            check_name: want,
+            options: extent,
+            branch_points: Vec::new(),
+            issued_trials: 0,
         }
     }
 
     /// The failed check that is being analysed, such as an SLO or a verdict id.
     pub fn want(&self) -> &str {
-        &self.want
+        &self.check_name
     }
 
     /// The branch points (instants of reseeding) whose runs have finished, in time order.
     pub fn turns(&self) -> &[Turn] {
-        &self.turns
+        &self.branch_points
     }
 
     /// The adjacent branch points between which the failure probability rises most, if the rise is large and statistically significant.
@@ -192,25 +193,29 @@ impl Inquest {
     /// The inconclusive runs so far. They count neither as failures nor as passes.
     pub fn inconclusive(&self) -> InconclusiveRuns {
         let mut runs = InconclusiveRuns::default();
-        for result in self.turns.iter().flat_map(Turn::inconclusive_results) {
-            runs.add(result.inconclusive.iter().cloned());
+        for result in self
+            .branch_points
+            .iter()
+            .flat_map(Turn::inconclusive_results)
+        {
+            runs.record_run(result.inconclusive.iter().cloned());
         }
         runs
     }
 
     /// The conclusion as text, with the number of inconclusive runs if there are any.
     pub fn says(&self) -> String {
-        let total = self.turns.len() as u64 * u64::from(self.extent.lucks);
+        let total_runs = self.branch_points.len() as u64 * u64::from(self.options.lucks);
         match (self.conclusion(), self.inconclusive().runs) {
             (conclusion, 0) => conclusion.unwrap_or_default(),
             (Some(conclusion), runs) => {
                 format!(
-                    "{conclusion} This result excludes {runs} of {total} runs, which were inconclusive."
+                    "{conclusion} This result excludes {runs} of {total_runs} runs, which were inconclusive."
                 )
             }
             (None, runs) => {
                 format!(
-                    "The analysis is inconclusive: {runs} of {total} runs could not be checked."
+                    "The analysis is inconclusive: {runs} of {total_runs} runs could not be checked."
                 )
             }
         }
@@ -218,15 +223,18 @@ impl Inquest {
 
     /// The branch points that have at least one conclusive run.
     fn conclusive_points(&self) -> Vec<&Turn> {
-        let turns = self.turns.iter();
+        let turns = self.branch_points.iter();
         turns.filter(|turn| turn.chance().runs > 0).collect()
     }
 
     /// The conclusion from the conclusive runs; `None` if the first branch point has none.
     fn conclusion(&self) -> Option<String> {
-        let turns = self.conclusive_points();
-        let first = self.turns.first().filter(|turn| turn.chance().runs > 0)?;
-        let last = *turns.last()?;
+        let branch_points = self.conclusive_points();
+        let first = self
+            .branch_points
+            .first()
+            .filter(|turn| turn.chance().runs > 0)?;
+        let last = *branch_points.last()?;
         let format_percent = |turn: &Turn| format!("{:.0} %", turn.chance().share() * 100.0);
         Some(if let Some((earlier, later)) = self.jump() {
             let [from, to] = [earlier, later].map(|turn| turn.at.as_secs());
@@ -234,19 +242,21 @@ impl Inquest {
             format!(
                 "The failure was determined between {from:.3} s and {to:.3} s. When the run is replayed to the start of that interval and continued with new seeds, {before} of continuations fail; from the end of the interval, {after} fail."
             )
-        } else if first.chance().share() >= DETERMINED_THRESHOLD && first.at > Instant::ZERO {
+        } else if first.chance().share() >= INEVITABLE_THRESHOLD && first.at > Instant::ZERO {
             format!(
                 "The failure was already determined when the request started: {} of runs still fail when they continue from {:.3} s with a new seed.",
                 format_percent(first),
                 first.at.as_secs()
             )
-        } else if first.chance().share() >= DETERMINED_THRESHOLD {
+        } else if first.chance().share() >= INEVITABLE_THRESHOLD {
             format!(
                 "The failure does not depend on the seed: {} of runs with other seeds fail too. The failure is caused by the design and its injected faults.",
                 format_percent(first)
             )
-        } else if last.chance().share() - first.chance().share() < MIN_RISE {
-            let percentages = turns.iter().map(|turn| turn.chance().share() * 100.0);
+        } else if last.chance().share() - first.chance().share() < MIN_PROBABILITY_RISE {
+            let percentages = branch_points
+                .iter()
+                .map(|turn| turn.chance().share() * 100.0);
             let (min, max) = percentages.fold((100.0, 0.0), |(min, max), share| {
                 (f64::min(min, share), f64::max(max, share))
             });
@@ -255,14 +265,15 @@ impl Inquest {
             )
         } else {
             let failure_ratio = |turn: &Turn| turn.chance().share();
-            let rise_start = turns
+            let rise_start = branch_points
                 .iter()
                 .rposition(|turn| failure_ratio(turn) <= failure_ratio(first));
             let rise_start = rise_start.unwrap_or_default();
-            let mut later_points = turns[rise_start..].iter().copied();
+            let mut later_points = branch_points[rise_start..].iter().copied();
             let rise_end = later_points.find(|turn| failure_ratio(turn) >= failure_ratio(last));
-            let [(from, before), (to, after)] = [turns[rise_start], rise_end.unwrap_or(last)]
-                .map(|turn| (turn.at.as_secs(), format_percent(turn)));
+            let [(from, before), (to, after)] =
+                [branch_points[rise_start], rise_end.unwrap_or(last)]
+                    .map(|turn| (turn.at.as_secs(), format_percent(turn)));
             format!(
                 "The failure became more likely over time: {before} of runs fail when replayed to {from:.3} s and continued with a new seed, and {after} fail when replayed to {to:.3} s."
             )
@@ -278,45 +289,47 @@ impl Inquest {
         Replay::new(Arc::clone(&self.plan), recording).events(before.at, after.at)
     }
 
-    /// The adjacent branch points with the largest rise in failure probability, if it is at least [`MIN_RISE`].
+    /// The adjacent branch points with the largest rise in failure probability, if it is at least [`MIN_PROBABILITY_RISE`].
     fn steepest_interval(&self) -> Option<(&Turn, &Turn)> {
-        let turns = self.conclusive_points();
-        let pairs = turns.windows(2).map(|pair| (pair[0], pair[1]));
+        let branch_points = self.conclusive_points();
+        let pairs = branch_points.windows(2).map(|pair| (pair[0], pair[1]));
         let rise =
             |(before, after): &(&Turn, &Turn)| after.chance().share() - before.chance().share();
         let steepest = pairs.max_by(|left, right| rise(left).total_cmp(&rise(right)));
-        steepest.filter(|pair| rise(pair) >= MIN_RISE)
+        steepest.filter(|pair| rise(pair) >= MIN_PROBABILITY_RISE)
     }
 
     /// The next branch point: the midpoint of the interval with the largest rise.
     fn next_branch_point(&self) -> Option<Instant> {
         let (before, after) = self.steepest_interval()?;
         let middle = ceil_to_millis(before.at + Span((after.at - before.at).0 / 2));
-        let is_known = self.turns.iter().any(|turn| turn.at == middle);
+        let is_known = self.branch_points.iter().any(|turn| turn.at == middle);
         let is_new = before.at < middle && middle < after.at && !is_known;
-        (is_new && (self.turns.len() as u32) < self.extent.moments).then_some(middle)
+        (is_new && (self.branch_points.len() as u32) < self.options.moments).then_some(middle)
     }
 }
 
 impl Experiment for Inquest {
     fn next_trial(&mut self) -> Option<(TrialNumber, Trial)> {
-        let place = self.issued;
-        let turn = self.open.get((place / self.extent.lucks) as usize)?;
+        let trial_index = self.issued_trials;
+        let branch_point = self
+            .pending_points
+            .get((trial_index / self.options.lucks) as usize)?;
         let other_luck = OtherLuck {
-            from: turn.at,
-            number: place % self.extent.lucks + 1,
+            from: branch_point.at,
+            number: trial_index % self.options.lucks + 1,
         };
         let trial = Trial {
             document: self.document.clone(),
             seed: self.seed,
             other_luck: Some(other_luck),
-            wants: vec![self.want.clone()],
+            wants: vec![self.check_name.clone()],
         };
-        self.issued += 1;
+        self.issued_trials += 1;
         Some((
             TrialNumber {
-                round: self.turns.len() as u32,
-                place,
+                round: self.branch_points.len() as u32,
+                place: trial_index,
             },
             trial,
         ))
@@ -327,27 +340,27 @@ impl Experiment for Inquest {
     }
 
     fn record(&mut self, number: TrialNumber, result: TrialResult) {
-        let (seed_count, index) = (self.extent.lucks, number.place);
-        let turn = self.open.get_mut((index / seed_count) as usize);
+        let (seed_count, index) = (self.options.lucks, number.place);
+        let branch_point = self.pending_points.get_mut((index / seed_count) as usize);
         if let Some(entry) =
-            turn.and_then(|turn| turn.results.get_mut((index % seed_count) as usize))
+            branch_point.and_then(|turn| turn.results.get_mut((index % seed_count) as usize))
         {
             *entry = Some(result);
         }
-        let mut results = self.open.iter().flat_map(|turn| &turn.results);
+        let mut results = self.pending_points.iter().flat_map(|turn| &turn.results);
         if results.all(Option::is_some) {
-            self.turns.append(&mut self.open);
-            sort::by_key(&mut self.turns, |turn| turn.at);
-            self.issued = 0;
+            self.branch_points.append(&mut self.pending_points);
+            sort::by_key(&mut self.branch_points, |turn| turn.at);
+            self.issued_trials = 0;
             let next_point = self
                 .next_branch_point()
-                .map(|at| Turn::open(at, seed_count));
-            self.open = next_point.into_iter().collect();
+                .map(|at| Turn::pending(at, seed_count));
+            self.pending_points = next_point.into_iter().collect();
         }
     }
 
     fn is_over(&self) -> bool {
-        self.open.is_empty()
+        self.pending_points.is_empty()
     }
 }
 
@@ -361,9 +374,11 @@ fn request_lifetime(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[I
             "expected a request number below {count}, found {request}"
         ))
     };
-    let request = goal.find(&recording).ok_or_else(unknown_request_error)?;
+    let request = goal
+        .find_request(&recording)
+        .ok_or_else(unknown_request_error)?;
     let lifetime = [request.arrived, request.completed.min(recording.end)];
-    let result = evaluate(plan, &recording, &[goal.text()]);
+    let result = evaluate_checks(plan, &recording, &[goal.text()]);
     if result.violated.is_empty() {
         return Err(no_failure_error(plan, Some(&goal.text()), seed, &result));
     }
@@ -372,12 +387,12 @@ fn request_lifetime(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[I
 
 /// Rounds an instant up to a whole millisecond.
 fn ceil_to_millis(at: Instant) -> Instant {
-    Instant(at.0.div_ceil(RESOLUTION.0) * RESOLUTION.0)
+    Instant(at.0.div_ceil(BRANCH_POINT_RESOLUTION.0) * BRANCH_POINT_RESOLUTION.0)
 }
 
 impl Turn {
     /// A branch point without results.
-    fn open(at: Instant, seed_count: u32) -> Self {
+    fn pending(at: Instant, seed_count: u32) -> Self {
         let results = vec![None; seed_count as usize];
         Self { at, results }
     }
@@ -386,7 +401,7 @@ impl Turn {
     fn failure_flags(&self) -> impl Iterator<Item = Option<bool>> {
         self.results
             .iter()
-            .map(|result| match outcome(result.as_ref()?) {
+            .map(|result| match trial_outcome(result.as_ref()?) {
                 Holds::No => Some(true),
                 Holds::Yes => Some(false),
                 Holds::Undecided => None,
@@ -395,7 +410,7 @@ impl Turn {
 
     fn inconclusive_results(&self) -> impl Iterator<Item = &TrialResult> {
         let results = self.results.iter().flatten();
-        results.filter(|result| outcome(result) == Holds::Undecided)
+        results.filter(|result| trial_outcome(result) == Holds::Undecided)
     }
 
     /// Number of inconclusive runs, which [`Self::chance`] leaves out.
@@ -417,7 +432,7 @@ impl Turn {
 }
 
 /// The outcome of a trial that has a single objective.
-fn outcome(result: &TrialResult) -> Holds {
+fn trial_outcome(result: &TrialResult) -> Holds {
     match (result.violated.is_empty(), result.inconclusive.is_empty()) {
         (false, _) => Holds::No,
         (true, false) => Holds::Undecided,
@@ -453,7 +468,7 @@ mod tests {
     use super::*;
 
     /// A scenario with one request, which arrives at 1 s and fails with the given probability.
-    fn coin_toss(failure_rate: &str) -> Document {
+    fn single_request_scenario(failure_rate: &str) -> Document {
         let value = json!({
             "v": 1,
             "title": "A coin",
@@ -479,26 +494,26 @@ mod tests {
         seed: u32,
         want: Option<&str>,
     ) -> Result<Inquest, Issues> {
-        let extent = Extent {
+        let options = Extent {
             moments: 14,
             lucks: 20,
             want: want.map(str::to_owned),
         };
-        let mut inquest = Inquest::new(document, seed, extent)?;
-        while let Some((number, trial)) = inquest.next_trial() {
-            inquest.record(number, trial.evaluate());
+        let mut analysis = Inquest::new(document, seed, options)?;
+        while let Some((number, trial)) = analysis.next_trial() {
+            analysis.record(number, trial.evaluate());
         }
-        assert!(inquest.is_over());
-        Ok(inquest)
+        assert!(analysis.is_over());
+        Ok(analysis)
     }
 
     #[test]
     fn the_jump_brackets_the_deciding_random_draw() {
-        let mut runs = (1..20).map(|seed| analyse(&coin_toss("50%"), seed));
-        let inquest = runs
+        let mut analyses = (1..20).map(|seed| analyse(&single_request_scenario("50%"), seed));
+        let analysis = analyses
             .find_map(Result::ok)
             .expect("the coin falls on both sides");
-        let (before, after) = inquest.jump().expect("one moment decides");
+        let (before, after) = analysis.jump().expect("one moment decides");
         // The request arrives at 1 s, spends 1 ms on the network, and takes 1 ms of work.
         let drawn_at = Instant::from_secs(1.002);
         assert!(
@@ -510,30 +525,30 @@ mod tests {
             "{before:?} {after:?}"
         );
         assert_eq!(after.chance().times, 20);
-        assert!(!inquest.events().is_empty());
+        assert!(!analysis.events().is_empty());
     }
 
     #[test]
     fn a_certain_failure_has_no_jump() {
-        let inquest = analyse(&coin_toss("100%"), 1).unwrap();
-        assert_eq!(inquest.jump(), None);
+        let analysis = analyse(&single_request_scenario("100%"), 1).unwrap();
+        assert_eq!(analysis.jump(), None);
         assert!(
-            inquest
+            analysis
                 .says()
                 .starts_with("The failure does not depend on the seed: 100 %"),
             "{}",
-            inquest.says()
+            analysis.says()
         );
-        assert_eq!(inquest.turns().len(), INITIAL_POINTS as usize);
+        assert_eq!(analysis.turns().len(), INITIAL_BRANCH_POINTS as usize);
     }
 
     #[test]
     fn a_request_goal_branches_from_the_request_arrival() {
-        let mut runs =
-            (1..20).map(|seed| analyse_check(&coin_toss("30%"), seed, Some("request 0")));
-        let inquest = runs.find_map(Result::ok).unwrap();
-        assert_eq!(inquest.turns()[0].at.as_secs(), 1.0);
-        let (before, after) = inquest.jump().unwrap();
+        let mut analyses = (1..20)
+            .map(|seed| analyse_check(&single_request_scenario("30%"), seed, Some("request 0")));
+        let analysis = analyses.find_map(Result::ok).unwrap();
+        assert_eq!(analysis.turns()[0].at.as_secs(), 1.0);
+        let (before, after) = analysis.jump().unwrap();
         assert_eq!([before.at.as_secs(), after.at.as_secs()], [1.002, 1.003]);
         for (want, expected_text) in [
             ("request 0 <= 2ms", "when the request started: 100 %"),
@@ -541,7 +556,7 @@ mod tests {
             ("request 7", "expected a request number below 1"),
             ("request 0 <= soon", "expected \"request 42\""),
         ] {
-            let result = analyse_check(&coin_toss("0%"), 1, Some(want));
+            let result = analyse_check(&single_request_scenario("0%"), 1, Some(want));
             let message = result.map_or_else(|issues| issues.to_string(), |inquest| inquest.says());
             assert!(message.contains(expected_text), "{want}: {message}");
         }
@@ -549,7 +564,9 @@ mod tests {
 
     #[test]
     fn a_passing_run_is_refused() {
-        let issues = analyse(&coin_toss("0%"), 1).unwrap_err().to_string();
+        let issues = analyse(&single_request_scenario("0%"), 1)
+            .unwrap_err()
+            .to_string();
         assert!(
             issues.contains(
                 "this analysis needs a failing run (`netsplit search` can find one), but "

@@ -18,13 +18,13 @@ pub fn lint(document: &Document) -> Result<(Plan, Vec<Notice>), Issues> {
     validate_tries(document)?;
     let scenario = document.scenario()?;
     let mut notices = plan.notices.clone();
-    notices.extend(trivial_claims(&scenario));
+    notices.extend(trivial_claim_notices(&scenario));
     notices.extend(breakers_without_timeout(&plan));
     Ok((plan, notices))
 }
 
 /// Notices for claims that are true, or false, in every possible run.
-fn trivial_claims(scenario: &Scenario) -> Vec<Notice> {
+fn trivial_claim_notices(scenario: &Scenario) -> Vec<Notice> {
     let catalogue = catalogue();
     let root = Path::root().child("claims");
     let mut notices = Vec::new();

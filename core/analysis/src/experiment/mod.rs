@@ -38,7 +38,7 @@ pub use applicable_faults::mishaps;
 pub use chance::Chance;
 pub use claims::{ClaimGroup, ClaimResult, ClaimRun, claim_results, validate_claims};
 pub use inconclusive::{Inconclusive, InconclusiveCause, InconclusiveCount, InconclusiveRuns};
-pub(crate) use leftovers::drop_leftovers;
+pub(crate) use leftovers::drop_dangling_items;
 pub use lint::lint;
 pub(crate) use netsplit_model::internal::backlog;
 use netsplit_model::runner::record;
@@ -48,7 +48,7 @@ pub use netsplit_model::runner::{
 pub use request_goal::RequestGoal;
 pub use trial::{Experiment, OtherLuck, Trial, TrialNumber, TrialResult};
 pub use tries::validate_tries;
-pub(crate) use why::again;
+pub(crate) use why::traced_rerun;
 pub use why::{Inquiry, explain, waterfall, why};
 
 #[doc(hidden)]

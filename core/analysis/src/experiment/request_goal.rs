@@ -27,8 +27,11 @@ impl RequestGoal {
         let text = text.replace('≤', "<=");
         let mut parts = text.splitn(2, "<=").map(str::trim);
         let request = parts.next()?.parse().ok()?;
-        let within = parts.next().map(str::parse).transpose().ok()?;
-        Some(Self { request, within })
+        let max_latency = parts.next().map(str::parse).transpose().ok()?;
+        Some(Self {
+            request,
+            within: max_latency,
+        })
     }
 
     /// The goal in the syntax of [`Self::parse`].
@@ -37,12 +40,12 @@ impl RequestGoal {
         format!("request {}{}", self.request, within.unwrap_or_default())
     }
 
-    pub(super) fn find(self, recording: &Recording) -> Option<&ClientRequest> {
+    pub(super) fn find_request(self, recording: &Recording) -> Option<&ClientRequest> {
         recording.operations.get(self.request as usize)
     }
 
     pub(super) fn is_missed(self, recording: &Recording) -> bool {
-        self.find(recording).is_some_and(|request| {
+        self.find_request(recording).is_some_and(|request| {
             let is_late = |limit| request.completed - request.arrived > limit;
             !request.is_success() || self.within.is_some_and(is_late)
         })

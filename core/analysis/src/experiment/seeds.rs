@@ -83,9 +83,9 @@ impl Design {
         let is_needed_chart =
             |id: &str| recording.truncated.is_none() && backlog::CHARTS.contains(&id);
         let charts = evaluation::charts_only(&Facts::new(&self.0, &recording), &is_needed_chart);
-        let answers = self.evaluate(&recording, Some(&self.with_slo_metrics(metrics)));
+        let results = self.evaluate(&recording, Some(&self.with_slo_metrics(metrics)));
         let overflow = || backlog::overflowing(&self.0, &recording);
-        (answers, backlog::growing(&charts).or_else(overflow))
+        (results, backlog::growing(&charts).or_else(overflow))
     }
 
     /// `metrics`, plus every metric that an SLO limits.
@@ -99,16 +99,16 @@ impl Design {
     /// Like [`Self::run`], but also returns each SLO's caveats. A fault that targets the leader when there is none is reported as missed.
     pub(super) fn run_for_grade(&self, seed: u32) -> (Answers, Vec<Caveats>) {
         let recording = record(&self.0, seed, Level::Totals);
-        let mut answers = self.evaluate(&recording, None);
+        let mut results = self.evaluate(&recording, None);
         let mut leaders = recording
             .resolved_targets
             .iter()
             .flat_map(|target| &target.found);
         if leaders.any(Vec::is_empty) {
             let missed_fault = (FAULT_INJECTION_CHECK.to_owned(), Holds::Undecided);
-            answers.holds.push(missed_fault);
+            results.holds.push(missed_fault);
         }
-        (answers, Caveats::of_slos(&Facts::new(&self.0, &recording)))
+        (results, Caveats::of_slos(&Facts::new(&self.0, &recording)))
     }
 
     fn run_and_evaluate(&self, seed: u32, ids: Option<&[&str]>) -> Answers {
@@ -116,43 +116,46 @@ impl Design {
     }
 
     fn evaluate(&self, recording: &Recording, ids: Option<&[&str]>) -> Answers {
-        Self::answers_of(&Facts::new(&self.0, recording), ids)
+        Self::evaluate_facts(&Facts::new(&self.0, recording), ids)
     }
 
-    pub(crate) fn answers_of(facts: &Facts<'_>, ids: Option<&[&str]>) -> Answers {
+    pub(crate) fn evaluate_facts(facts: &Facts<'_>, ids: Option<&[&str]>) -> Answers {
         let (plan, recording) = (facts.plan, facts.recording);
         let mut metrics = evaluation::measure_only(facts, ids);
         let is_required = |id: &str| ids.is_none() || plan.wants(id);
         let mut verdicts = evaluation::check_only(facts, &is_required);
-        let objective = |(want, goal): &(String, Goal)| {
+        let evaluate_slo = |(want, goal): &(String, Goal)| {
             let result = objective_of(facts, want, goal, &metrics, &verdicts);
             (result.want, result.holds)
         };
-        let mut holds: Vec<_> = plan.goals.iter().map(objective).collect();
-        if holds.iter().all(|(_, holds)| *holds != Holds::No) {
+        let mut outcomes: Vec<_> = plan.goals.iter().map(evaluate_slo).collect();
+        if outcomes.iter().all(|(_, holds)| *holds != Holds::No) {
             verdicts.extend(evaluation::check_only(facts, &|id| !is_required(id)));
         }
-        holds.extend(
+        outcomes.extend(
             verdicts
                 .into_iter()
                 .map(|verdict| (verdict.name, verdict.holds)),
         );
         if !evaluation::missed_faults(plan, recording).is_empty() {
-            holds.push((FAULT_INJECTION_CHECK.to_owned(), Holds::Undecided));
+            outcomes.push((FAULT_INJECTION_CHECK.to_owned(), Holds::Undecided));
         }
         if recording.truncated.is_some() {
-            holds.push((COMPLETION_CHECK.to_owned(), Holds::Undecided));
+            outcomes.push((COMPLETION_CHECK.to_owned(), Holds::Undecided));
             for metric in &mut metrics {
                 metric.value = None;
             }
         }
-        Answers { metrics, holds }
+        Answers {
+            metrics,
+            holds: outcomes,
+        }
     }
 
     /// True if the run that produced `answers` ended early at a resource limit, or left one of this design's SLOs inconclusive.
     pub fn is_inconclusive(&self, answers: &Answers) -> bool {
-        let mut objectives = answers.holds.iter().take(self.0.goals.len());
-        answers.is_truncated() || objectives.any(|(_, holds)| *holds == Holds::Undecided)
+        let mut slo_outcomes = answers.holds.iter().take(self.0.goals.len());
+        answers.is_truncated() || slo_outcomes.any(|(_, holds)| *holds == Holds::Undecided)
     }
 }
 
@@ -263,9 +266,9 @@ impl Estimate {
     pub fn of(values: &[f64]) -> Option<Self> {
         let count = values.len() as f64;
         let mean = values.iter().sum::<f64>() / count;
-        let squares = values.iter().map(|value| (value - mean) * (value - mean));
+        let squared_deviations = values.iter().map(|value| (value - mean) * (value - mean));
         let margin = (values.len() > 1).then(|| {
-            let variance = squares.sum::<f64>() / (count - 1.0);
+            let variance = squared_deviations.sum::<f64>() / (count - 1.0);
             students_t(values.len() as u32 - 1) * (variance / count).sqrt()
         });
         (!values.is_empty()).then_some(Self {
@@ -443,16 +446,22 @@ mod tests {
     #[test]
     fn the_interval_of_a_ratio_stays_within_its_domain() {
         let wide_estimate = Estimate::of(&[0.2, 0.9]).unwrap();
-        let ratio = Domain::of("availability", Unit::Share);
-        assert_eq!(wide_estimate.clipped(ratio), Some((0.0, 1.0)));
-        assert_eq!(wide_estimate.clipped(ratio.difference()), Some((-1.0, 1.0)));
+        let ratio_domain = Domain::of("availability", Unit::Share);
+        assert_eq!(wide_estimate.clipped(ratio_domain), Some((0.0, 1.0)));
+        assert_eq!(
+            wide_estimate.clipped(ratio_domain.difference()),
+            Some((-1.0, 1.0))
+        );
         assert_eq!(
             wide_estimate.clipped(Domain::of("p99", Unit::Seconds)),
             None
         );
         let budget = wide_estimate.interval(Domain::of("error_budget", Unit::Share));
         assert!(budget.is_some_and(|(low, high)| low == 0.0 && high > 1.0));
-        assert_eq!(Estimate::of(&[0.5, 0.51]).unwrap().clipped(ratio), None);
+        assert_eq!(
+            Estimate::of(&[0.5, 0.51]).unwrap().clipped(ratio_domain),
+            None
+        );
     }
 
     #[test]
@@ -485,14 +494,14 @@ mod tests {
 
     #[test]
     fn an_outcome_is_counted_once_for_each_run() {
-        let answers = |outcome| Answers {
+        let results_with = |outcome| Answers {
             metrics: Vec::new(),
             holds: vec![
                 ("atomic".to_owned(), outcome),
                 ("atomic".to_owned(), outcome),
             ],
         };
-        let runs = [Holds::Yes, Holds::No, Holds::Yes, Holds::Undecided].map(answers);
+        let runs = [Holds::Yes, Holds::No, Holds::Yes, Holds::Undecided].map(results_with);
         assert_eq!(judged(&runs), ["atomic"]);
         assert_eq!(count(&runs, "atomic", Holds::Yes), 2);
         assert_eq!(count(&runs, "atomic", Holds::No), 1);

@@ -201,12 +201,12 @@ impl Space {
         let lengths = axes.iter().map(|axis| axis.values.len() as u64);
         let size = u32::try_from(lengths.fold(1, u64::saturating_mul)).unwrap_or(u32::MAX);
         let space = Self { axes, size };
-        space.limit(max)?;
+        space.check_size(max)?;
         Ok(space)
     }
 
     /// Refuses a space of more than `max` designs.
-    pub(super) fn limit(&self, max: u32) -> Result<(), Issue> {
+    pub(super) fn check_size(&self, max: u32) -> Result<(), Issue> {
         if self.size <= max {
             return Ok(());
         }

@@ -112,29 +112,29 @@ impl Limit {
 mod tests {
     use super::*;
 
-    fn limit() -> Limit {
-        let answers = Answers {
+    fn p99_limit() -> Limit {
+        let results = Answers {
             metrics: Vec::new(),
             holds: ["conservation", "p99 <= 250ms", "availability >= 99%"]
                 .map(|want| (want.to_owned(), Holds::Yes))
                 .to_vec(),
         };
-        assert!(Limit::on("goodput", &answers).is_empty());
-        let limits = Limit::on("p99", &answers);
+        assert!(Limit::on("goodput", &results).is_empty());
+        let limits = Limit::on("p99", &results);
         assert_eq!(limits.len(), 1);
         limits[0].clone()
     }
 
-    fn says(means: &[f64]) -> String {
+    fn describe_threshold(means: &[f64]) -> String {
         let values: Vec<_> = (1..=means.len()).map(|value| value.to_string()).collect();
         let means: Vec<_> = means.iter().map(|mean| Estimate::of(&[*mean])).collect();
-        limit().says(&values, &means)
+        p99_limit().says(&values, &means)
     }
 
     #[test]
     fn the_slo_threshold_is_located_between_two_values() {
         let conclusion = |means: &[f64]| {
-            let sentence = says(means);
+            let sentence = describe_threshold(means);
             let sentence = sentence.strip_prefix("On average, p99 <= 250ms passes at ");
             sentence.unwrap_or_default().to_owned()
         };
@@ -151,6 +151,6 @@ mod tests {
     #[test]
     fn unmeasured_values_are_skipped() {
         let means = [Estimate::of(&[0.1]), None, Estimate::of(&[0.3])];
-        assert_eq!(limit().tips(&means), [(0, 2)]);
+        assert_eq!(p99_limit().tips(&means), [(0, 2)]);
     }
 }

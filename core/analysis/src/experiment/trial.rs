@@ -10,7 +10,7 @@ use netsplit_engine::simulation::Simulation;
 use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
-use super::violated::evaluate;
+use super::violated::evaluate_checks;
 use super::{Inconclusive, plan};
 
 /// A run that an [`Experiment`] requests, with the checks to evaluate.
@@ -147,6 +147,6 @@ impl Trial {
             // Ordinary seeds have 32 bits, so this seed cannot collide with any of them.
             simulation = simulation.with_luck_from(from, Seed(u64::from(number) << 32 | seed));
         }
-        evaluate(&plan, &simulation.run(), &self.wants)
+        evaluate_checks(&plan, &simulation.run(), &self.wants)
     }
 }

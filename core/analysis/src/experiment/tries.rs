@@ -90,14 +90,14 @@ fn check_time_and_views(step: &Try, plan: &Plan, path: &Path, issues: &mut Issue
         issues.add(&path.child("at"), problem);
     }
     for (index, shown) in step.shows.iter().enumerate() {
-        if let Err(problem) = check_shown_exists(shown, plan) {
+        if let Err(problem) = check_shows_entry(shown, plan) {
             issues.add(&path.child("shows").child(&index.to_string()), problem);
         }
     }
 }
 
 /// Checks that the metric, verdict or component named by a `shows` entry exists.
-fn check_shown_exists(shown: &Shown, plan: &Plan) -> Result<(), String> {
+fn check_shows_entry(shown: &Shown, plan: &Plan) -> Result<(), String> {
     let topology = &plan.shape.topology;
     let catalogue = catalogue();
     let metrics = || catalogue.metrics.iter().map(|(id, _)| *id);

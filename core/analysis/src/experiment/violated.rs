@@ -46,7 +46,11 @@ pub(super) fn checks_to_evaluate(
 }
 
 /// Evaluates objectives, verdicts and request goals. A truncated run can prove a violation, but never a pass.
-pub(super) fn evaluate(plan: &Plan, recording: &Recording, checks: &[String]) -> TrialResult {
+pub(super) fn evaluate_checks(
+    plan: &Plan,
+    recording: &Recording,
+    checks: &[String],
+) -> TrialResult {
     let catalogue = catalogue();
     let goals: Vec<_> = checks
         .iter()
@@ -74,7 +78,7 @@ pub(super) fn evaluate(plan: &Plan, recording: &Recording, checks: &[String]) ->
     for (want, goal) in checks.iter().zip(goals) {
         let (outcome, message) = match (RequestGoal::parse(want), goal) {
             (Some(Ok(goal)), _) => (
-                request_holds(goal, recording),
+                request_goal_outcome(goal, recording),
                 "The check refers to a request number that does not exist in this run; use a lower number.".to_owned(),
             ),
             (None, Ok(goal)) => {
@@ -105,8 +109,8 @@ pub(super) fn bounded_metric(goal: &Goal) -> Option<&str> {
 }
 
 /// The outcome of a request goal. A request that is in flight when the run is truncated may still have succeeded, unless it is already late.
-fn request_holds(goal: RequestGoal, recording: &Recording) -> Holds {
-    let Some(request) = goal.find(recording) else {
+fn request_goal_outcome(goal: RequestGoal, recording: &Recording) -> Holds {
+    let Some(request) = goal.find_request(recording) else {
         return Holds::Undecided;
     };
     let is_late = |limit| request.latency_until(recording.end) > limit;

@@ -14,7 +14,7 @@ use crate::views::{Explanation, Groups, Viewer, WantedRequests, Waterfall, Why};
 /// A rerun of a simulation that traces selected requests to explain their latency. It can be advanced incrementally.
 #[doc(alias = "TracedRerun")]
 pub struct Inquiry {
-    groups: Groups,
+    request_groups: Groups,
     simulation: Simulation,
     lineage: Lineage,
 }
@@ -23,9 +23,9 @@ impl Inquiry {
     /// Selects requests from a finished run, and prepares its rerun. `seed` must be that run's seed.
     pub fn new(plan: &Arc<Plan>, recording: &Recording, seed: u32, wanted: WantedRequests) -> Self {
         let groups = Groups::of(plan, recording, wanted);
-        let simulation = again(plan, recording, seed, &groups.requests());
+        let simulation = traced_rerun(plan, recording, seed, &groups.requests());
         Self {
-            groups,
+            request_groups: groups,
             simulation,
             lineage: Lineage::default(),
         }
@@ -45,7 +45,7 @@ impl Inquiry {
     pub fn explain(self, viewer: &Viewer) -> Explanation {
         let rerun = self.simulation.finish();
         viewer.explain_with(
-            &self.groups,
+            &self.request_groups,
             &rerun.steps,
             self.lineage,
             rerun.annotations(),
@@ -54,7 +54,7 @@ impl Inquiry {
 }
 
 /// A simulation that repeats a run and traces these requests.
-pub(crate) fn again(
+pub(crate) fn traced_rerun(
     plan: &Arc<Plan>,
     recording: &Recording,
     seed: u32,
@@ -74,9 +74,9 @@ pub fn why(run: &Run, seed: u32) -> Why {
 
 /// Repeats the run to break down the latency of slow requests, the causes of failures and the delays of events. `seed` must be the run's seed.
 pub fn explain(run: &Run, seed: u32) -> Explanation {
-    let mut inquiry = Inquiry::new(&run.plan, &run.recording, seed, WantedRequests::Slowest);
-    while inquiry.advance(u32::MAX) == Progress::Running {}
-    inquiry.explain(&Viewer::new(
+    let mut analysis = Inquiry::new(&run.plan, &run.recording, seed, WantedRequests::Slowest);
+    while analysis.advance(u32::MAX) == Progress::Running {}
+    analysis.explain(&Viewer::new(
         Arc::clone(&run.plan),
         Arc::clone(&run.recording),
     ))
@@ -85,14 +85,14 @@ pub fn explain(run: &Run, seed: u32) -> Explanation {
 /// Repeats a run to trace one request; `None` if the run has no request with that number.
 pub fn waterfall(run: &Run, seed: u32, request: u32) -> Option<Waterfall> {
     run.recording.operations.get(request as usize)?;
-    let mut inquiry = Inquiry::new(
+    let mut analysis = Inquiry::new(
         &run.plan,
         &run.recording,
         seed,
         WantedRequests::One(request),
     );
-    while inquiry.advance(u32::MAX) == Progress::Running {}
-    inquiry
+    while analysis.advance(u32::MAX) == Progress::Running {}
+    analysis
         .finish(&Viewer::new(
             Arc::clone(&run.plan),
             Arc::clone(&run.recording),

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::advisor::{self, Advice};
 use super::difference::{Difference, Trial};
-use super::effect::{Effect, Harm};
+use super::effect::{MeasuredEffect, RegressionSeverity};
 use super::simulator::Simulator;
 
 /// The rating of a proposed change, from simulating the scenario with and without it. Variants are ordered from best to worst.
@@ -58,21 +58,32 @@ pub struct Assessment {
 }
 
 impl Assessment {
-    pub(super) fn new(advice: &Advice, effect: &Effect) -> Self {
-        let regressions = effect.regressions.iter().take(3).cloned();
+    pub(super) fn new(advice: &Advice, effect: &MeasuredEffect) -> Self {
+        let regressions = effect.harmful_regressions.iter().take(3).cloned();
         let regressions = regressions.collect::<Vec<_>>().join(", ");
-        let (rating, warning) = match (effect.harm, effect.doubts.first()) {
-            (Harm::None, None) if effect.better.is_empty() => (Rating::Neutral, None),
-            (Harm::None, None) => (Rating::Improves, None),
-            (Harm::None, Some(doubt)) => {
+        let (rating, warning) = match (effect.severity, effect.inconclusive_reasons.first()) {
+            (RegressionSeverity::None, None) if effect.improvements.is_empty() => {
+                (Rating::Neutral, None)
+            }
+            (RegressionSeverity::None, None) => (Rating::Improves, None),
+            (RegressionSeverity::None, Some(doubt)) => {
                 let warning = format!("the measurement is inconclusive: {doubt}");
                 (Rating::Inconclusive, Some(warning))
             }
-            (Harm::Overhead | Harm::Loss, _) if effect.benefit > 0.0 => (
-                Rating::TradeOff,
-                Some(format!("it is a trade-off: {regressions}")),
-            ),
-            (Harm::Overhead | Harm::Loss | Harm::Objective, _) => (
+            (RegressionSeverity::Overhead | RegressionSeverity::Loss, _)
+                if effect.benefit_score > 0.0 =>
+            {
+                (
+                    Rating::TradeOff,
+                    Some(format!("it is a trade-off: {regressions}")),
+                )
+            }
+            (
+                RegressionSeverity::Overhead
+                | RegressionSeverity::Loss
+                | RegressionSeverity::Objective,
+                _,
+            ) => (
                 Rating::Harmful,
                 Some(format!("it causes a regression: {regressions}")),
             ),
@@ -80,7 +91,7 @@ impl Assessment {
         Self {
             advice: advice.clone(),
             rating,
-            benefit: effect.benefit,
+            benefit: effect.benefit_score,
             warning,
             trials: Vec::new(),
         }
@@ -91,7 +102,7 @@ impl Assessment {
         Self {
             rating: Rating::Unmeasured,
             warning: Some("it was not measured".to_owned()),
-            ..Self::new(advice, &Effect::default())
+            ..Self::new(advice, &MeasuredEffect::default())
         }
     }
 
@@ -124,7 +135,7 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
         return Assessment::unmeasured(advice);
     }
     let assess_fix = |advice: &Advice| {
-        measure(document, advice, simulator).unwrap_or_else(|issues| {
+        measure_fix(document, advice, simulator).unwrap_or_else(|issues| {
             let reason = issues
                 .0
                 .first()
@@ -132,7 +143,7 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
                 .unwrap_or_default();
             Assessment::new(
                 advice,
-                &Effect::unknown(format!("the changed scenario is invalid ({reason})")),
+                &MeasuredEffect::unknown(format!("the changed scenario is invalid ({reason})")),
             )
         })
     };
@@ -140,18 +151,20 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
     if default_fix.rating.is_safe() {
         return default_fix;
     }
-    let mut alternatives = advice.milder().map(|advice| assess_fix(&advice));
+    let mut alternatives = advice
+        .milder_alternatives()
+        .map(|advice| assess_fix(&advice));
     alternatives
         .find(|assessment| assessment.rating.is_safe())
         .unwrap_or(default_fix)
 }
 
-fn measure(
+fn measure_fix(
     document: &Document,
     advice: &Advice,
     simulator: &Simulator<'_>,
 ) -> Result<Assessment, Issues> {
-    let as_written = Trial::of(document, advice)?;
+    let as_written = Trial::for_advice(document, advice)?;
     let with_fault = as_written.with_fault(advice);
     let mut assessment = run_trial(as_written, advice, simulator)?;
     let Some(with_fault) = with_fault.filter(|_| assessment.rating == Rating::Neutral) else {
@@ -177,15 +190,18 @@ fn run_trial(
     advice: &Advice,
     simulator: &Simulator<'_>,
 ) -> Result<Assessment, Issues> {
-    let before = simulator.sample(&trial.scenarios[0])?;
+    let before = simulator.run_all_seeds(&trial.scenarios[0])?;
     if before.is_truncated() {
-        return Ok(Assessment::new(advice, &Effect::of(&before, &before, &[])));
+        return Ok(Assessment::new(
+            advice,
+            &MeasuredEffect::from_samples(&before, &before, &[]),
+        ));
     }
-    let after = simulator.sample(&trial.scenarios[1])?;
-    let effect = Effect::of(&before, &after, advice.key_metrics);
+    let after = simulator.run_all_seeds(&trial.scenarios[1])?;
+    let effect = MeasuredEffect::from_samples(&before, &after, advice.key_metrics);
     let mut assessment = Assessment::new(advice, &effect);
     if !after.is_truncated() {
-        let difference = trial.difference(&effect, simulator.seeds());
+        let difference = trial.describe_effect(&effect, simulator.seeds());
         assessment.trials.push((trial, difference));
     }
     Ok(assessment)

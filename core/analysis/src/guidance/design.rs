@@ -20,7 +20,7 @@ use serde_json::{Map, Value, json};
 use super::guide::{Answers, Decision, Guide};
 
 /// The crash times of the server and of the database.
-const CRASHES: [&str; 2] = ["6s", "14s"];
+const CRASH_TIMES: [&str; 2] = ["6s", "14s"];
 
 const ZONE_LATENCY_PATH: &str = "network.zones";
 
@@ -34,34 +34,34 @@ pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, I
     let choices = choices
         .map(|(topic, choice)| (topic.id.as_str(), choice))
         .collect();
-    let mut design = Design {
-        choices,
+    let mut builder = DesignBuilder {
+        decisions: choices,
         nodes: Map::new(),
         calls: Map::new(),
         workload: Map::new(),
         faults: Vec::new(),
     };
-    design.add_cells(&answers["place"]);
-    let requests = design.requests();
-    let objectives: Vec<_> = design
-        .objectives(&answers)
+    builder.add_cells(&answers["place"]);
+    let requests = builder.requests_json();
+    let objectives: Vec<_> = builder
+        .slos(&answers)
         .into_iter()
         .map(|slo| json!({ "want": slo }))
         .collect();
-    let controls = design.controls();
+    let controls = builder.controls();
     let mut document = Document::from_value(json!({
         "v": 1,
         "title": title,
         "duration": "40s", "warm_up": "1s", "cool_down": "2s",
-        "nodes": design.nodes,
-        "calls": design.calls,
+        "nodes": builder.nodes,
+        "calls": builder.calls,
         "network": { "latency": "lognormal(p50=0.5ms, p99=2ms)", "zones": "lognormal(p50=1ms, p99=4ms)", "wide": "40ms" },
         "requests": requests,
-        "workload": design.workload,
-        "faults": design.faults,
+        "workload": builder.workload,
+        "faults": builder.faults,
         "controls": controls,
         "objectives": objectives,
-        "story": design.story(),
+        "story": builder.story(),
     }))?;
     // With one zone per region, the latency between zones is unused, so remove the setting.
     let notices = crate::experiment::plan(&document)?.notices;
@@ -75,8 +75,8 @@ pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, I
 }
 
 /// Builds a scenario.
-struct Design<'a> {
-    choices: Vec<(&'a str, &'a Decision)>,
+struct DesignBuilder<'a> {
+    decisions: Vec<(&'a str, &'a Decision)>,
     nodes: Map<String, Value>,
     calls: Map<String, Value>,
     workload: Map<String, Value>,
@@ -90,7 +90,7 @@ struct Cell {
     /// The zones in which the cell's processes run.
     zones: Vec<String>,
     /// The zone and name suffix of each client of the cell.
-    users: Vec<(String, String)>,
+    clients: Vec<(String, String)>,
 }
 
 impl Cell {
@@ -100,7 +100,7 @@ impl Cell {
             zones: ["a", "b", "c"]
                 .map(|zone| format!("{region}/{zone}"))
                 .into(),
-            users: vec![(format!("{region}/a"), suffix.to_owned())],
+            clients: vec![(format!("{region}/a"), suffix.to_owned())],
         }
     }
 
@@ -109,14 +109,14 @@ impl Cell {
         Self {
             suffix: String::new(),
             zones: regions.iter().map(|region| format!("{region}/a")).collect(),
-            users: regions
+            clients: regions
                 .iter()
                 .map(|region| (format!("{region}/a"), format!("-{region}")))
                 .collect(),
         }
     }
 
-    fn name(&self, node: &str) -> String {
+    fn node_name(&self, node: &str) -> String {
         format!("{node}{}", self.suffix)
     }
 
@@ -127,20 +127,20 @@ impl Cell {
     }
 
     fn is_multi_region(&self) -> bool {
-        self.users.len() > 1
+        self.clients.len() > 1
     }
 }
 
-impl Design<'_> {
+impl DesignBuilder<'_> {
     fn has_choice(&self, topic: &str, choice: &str) -> bool {
-        self.choices
+        self.decisions
             .iter()
             .any(|(id, decision)| *id == topic && decision.id == choice)
     }
 
     /// The scenario fragment that implements the decision made on a topic.
-    fn part(&self, topic: &str) -> Option<&Value> {
-        let mut choices = self.choices.iter();
+    fn decision_fragment(&self, topic: &str) -> Option<&Value> {
+        let mut choices = self.decisions.iter();
         let (_, choice) = choices.find(|(id, _)| *id == topic)?;
         choice.part.as_ref()
     }
@@ -169,17 +169,17 @@ impl Design<'_> {
         };
         for cell in &cells {
             self.add_front_end(cell);
-            self.add_data(cell);
+            self.add_database(cell);
             self.add_cache(cell);
             self.add_saga(cell);
-            self.add_events(cell);
+            self.add_outbox_pipeline(cell);
             self.add_event_store(cell);
         }
-        let app = format!("{}/1", cells[0].name("app"));
-        self.add_crash("server", CRASHES[0], &app);
+        let app = format!("{}/1", cells[0].node_name("app"));
+        self.add_crash("server", CRASH_TIMES[0], &app);
     }
 
-    fn add(&mut self, name: String, mut node: Value, label: &str) {
+    fn add_node(&mut self, name: String, mut node: Value, label: &str) {
         node["label"] = json!(label);
         self.nodes.insert(name, node);
     }
@@ -196,29 +196,33 @@ impl Design<'_> {
 
     /// Adds the clients, the application, and any load balancer between them.
     fn add_front_end(&mut self, cell: &Cell) {
-        let (app, balancer) = (cell.name("app"), cell.name("lb"));
+        let (app, balancer) = (cell.node_name("app"), cell.node_name("lb"));
         let balance = if cell.is_multi_region() {
             "nearest"
         } else {
             "least-outstanding"
         };
         let is_direct = !self.has_choice("discovery", "balancer");
-        let entry = if is_direct { &app } else { &balancer };
+        let entry_node = if is_direct { &app } else { &balancer };
         // Outlier detection ejects an instance that refuses connections after a few failures.
         let app_policies = json!({
             "timeout": "3s", "propagate": true, "balance": balance, "eject": outlier_detection(3)
         });
         // Double the rate with a read model, because report requests add to the other traffic.
-        let rate = if self.has_read_model() { 180 } else { 90 } / cell.users.len();
-        for (zone, suffix) in &cell.users {
+        let rate = if self.has_read_model() { 180 } else { 90 } / cell.clients.len();
+        for (zone, suffix) in &cell.clients {
             let users = format!("users{suffix}");
-            self.add(
+            self.add_node(
                 users.clone(),
                 json!({ "kind": "client", "zone": zone }),
-                &label("Users", suffix),
+                &node_label("Users", suffix),
             );
-            let type_names: Vec<_> = self.types().into_iter().map(|(name, _)| name).collect();
-            let load = json!({ "loop": "open", "to": entry, "rate": format!("{rate}/s"), "mix": { "requests": type_names } });
+            let type_names: Vec<_> = self
+                .request_weights()
+                .into_iter()
+                .map(|(name, _)| name)
+                .collect();
+            let load = json!({ "loop": "open", "to": entry_node, "rate": format!("{rate}/s"), "mix": { "requests": type_names } });
             self.workload.insert(users.clone(), load);
             let mut policies = if is_direct {
                 app_policies.clone()
@@ -230,15 +234,15 @@ impl Design<'_> {
                 // DNS failover: users leave a region that stops responding.
                 policies["health_check"] = json!({ "interval": "1s", "fall": 2 });
             }
-            self.add_call(&users, entry, policies);
+            self.add_call(&users, entry_node, policies);
         }
         if !is_direct {
             let replicas = cell.zones.len();
             let node = json!({ "kind": "balancer", "replicas": replicas, "zones": cell.zones });
-            self.add(
+            self.add_node(
                 balancer.clone(),
                 node,
-                &label("Load balancers", &cell.suffix),
+                &node_label("Load balancers", &cell.suffix),
             );
             let mut lb_policies = app_policies;
             lb_policies["health_check"] = json!({ "check": "http", "interval": "1s", "fall": 2 });
@@ -251,16 +255,16 @@ impl Design<'_> {
             "cpu": { "request": 0.5 }, "autoscale": { "min": replicas, "max": 2 * replicas, "target": "60%" },
             "readiness": { "period": "2s" }, "liveness": { "check": "tcp" }, "shutdown": { "delay": "5s" }
         });
-        self.add(app, node, &label("App", &cell.suffix));
+        self.add_node(app, node, &node_label("App", &cell.suffix));
     }
 
     /// The application's handlers, keyed by request type.
     fn handlers(&self, cell: &Cell) -> Value {
         let work = json!({ "work": "exp(4ms)" });
-        let db_step = json!({ "call": cell.name("db") });
-        let data_step = match self.part("cache") {
-            Some(_) if self.has_inline_cache() => json!({ "call": cell.name("cache") }),
-            Some(_) => json!({ "cached": cell.name("cache"), "load": [db_step] }),
+        let db_step = json!({ "call": cell.node_name("db") });
+        let data_step = match self.decision_fragment("cache") {
+            Some(_) if self.has_inline_cache() => json!({ "call": cell.node_name("cache") }),
+            Some(_) => json!({ "cached": cell.node_name("cache"), "load": [db_step] }),
             None => db_step,
         };
         let order_node = if self.has_choice("transactions", "saga") {
@@ -268,13 +272,13 @@ impl Design<'_> {
         } else {
             "orders"
         };
-        let order_step = json!({ "call": cell.name(order_node) });
+        let order_step = json!({ "call": cell.node_name(order_node) });
         let mut handlers = Map::new();
-        for (name, _) in self.types() {
+        for (name, _) in self.request_weights() {
             let step = match name {
                 "order" => order_step.clone(),
-                "record" => json!({ "call": cell.name("history") }),
-                "report" => json!({ "call": cell.name("reports") }),
+                "record" => json!({ "call": cell.node_name("history") }),
+                "report" => json!({ "call": cell.node_name("reports") }),
                 _ => data_step.clone(),
             };
             handlers.insert(name.to_owned(), json!([work, step]));
@@ -283,7 +287,7 @@ impl Design<'_> {
     }
 
     /// The request types and their weights.
-    fn types(&self) -> Vec<(&'static str, u32)> {
+    fn request_weights(&self) -> Vec<(&'static str, u32)> {
         let mut types = vec![("look", 8), ("save", 2)];
         if !self.has_choice("transactions", "local") {
             types.push(("order", 1));
@@ -297,8 +301,8 @@ impl Design<'_> {
         types
     }
 
-    fn requests(&self) -> Value {
-        let types = self.types().into_iter();
+    fn requests_json(&self) -> Value {
+        let types = self.request_weights().into_iter();
         let types = types.map(|(name, weight)| {
             let is_read = matches!(name, "look" | "report");
             let verb = if is_read { "read" } else { "write" };
@@ -308,7 +312,7 @@ impl Design<'_> {
         Value::Object(types.collect())
     }
 
-    fn objectives(&self, answers: &Answers) -> Vec<&'static str> {
+    fn slos(&self, answers: &Answers) -> Vec<&'static str> {
         let is_global = answers["place"] == "several";
         let mut slos = vec![
             "availability >= 99%",
@@ -342,11 +346,11 @@ impl Design<'_> {
 
     /// The controls of the generated scenario.
     fn controls(&self) -> Value {
-        let mut rates = self
+        let mut rate_paths = self
             .workload
             .keys()
             .map(|name| format!("workload.{name}.rate"));
-        let (path, other_paths) = (rates.next(), rates.collect::<Vec<_>>());
+        let (path, other_paths) = (rate_paths.next(), rate_paths.collect::<Vec<_>>());
         let downtime_control = |name: &str, label: &str| {
             let path = format!("faults.{name}.lasts");
             json!({ "name": name, "label": label, "path": path, "from": "100ms", "to": "6s" })
@@ -359,7 +363,7 @@ impl Design<'_> {
     }
 
     /// Describes the effect of a zone outage. Event stores and inline caches run as a single instance, so they do not survive the loss of their zone.
-    fn zone_loss(&self) -> String {
+    fn describe_zone_outage(&self) -> String {
         let single_instances = self.nodes.iter().filter_map(|(name, node)| {
             let zone = node["zone"].as_str()?;
             (node["kind"] != "client").then(|| format!("{name} ({zone})"))
@@ -373,13 +377,13 @@ impl Design<'_> {
     }
 
     fn story(&self) -> Value {
-        let choices = self.choices.iter();
+        let choices = self.decisions.iter();
         let choices: Vec<_> = choices
             .map(|(_, choice)| format!("{}.", choice.says))
             .collect();
         let claim = format!(
             "This starter design survives a server crash and a crash of the database leader. {} Adapt the design to your requirements.",
-            self.zone_loss()
+            self.describe_zone_outage()
         );
         json!({
             "claim": claim,
@@ -400,7 +404,7 @@ fn outlier_detection(failures: u32) -> Value {
 }
 
 /// A node label, with the region from the name's suffix.
-fn label(title: &str, suffix: &str) -> String {
+fn node_label(title: &str, suffix: &str) -> String {
     match suffix.trim_start_matches('-') {
         "" => title.to_owned(),
         "asia" => format!("{title}, Asia"),

@@ -11,13 +11,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::advisor::Advice;
-use super::effect::Effect;
+use super::effect::MeasuredEffect;
 use crate::experiment::seeds::{Answers, Design};
 
 /// A design before and after a fix, optionally with the same fault added to both.
 #[derive(Clone, Debug)]
 pub struct Trial {
-    condition: Option<String>,
+    fault_description: Option<String>,
     /// The scenario before the fix (index 0) and after it (index 1).
     pub scenarios: [Document; 2],
     designs: [Design; 2],
@@ -52,11 +52,16 @@ pub fn worth(
 ) -> Result<Vec<(Trial, Difference)>, Issues> {
     let measure = |trial: Trial| {
         let (before, after): (Vec<_>, Vec<_>) = run(&trial).into_iter().unzip();
-        let effect = Effect::between(&before, &after, trial.designs[0].plan(), advice.key_metrics);
-        let difference = trial.difference(&effect, after.len() as u32);
+        let effect = MeasuredEffect::from_results(
+            &before,
+            &after,
+            trial.designs[0].plan(),
+            advice.key_metrics,
+        );
+        let difference = trial.describe_effect(&effect, after.len() as u32);
         (trial, difference)
     };
-    let as_written = measure(Trial::of(document, advice)?);
+    let as_written = measure(Trial::for_advice(document, advice)?);
     let with_fault = as_written
         .0
         .with_fault(advice)
@@ -76,14 +81,14 @@ pub fn affordable(plan: &Plan, events: f64) -> u32 {
 impl Trial {
     fn new(scenarios: [Document; 2]) -> Result<Self, Issues> {
         Ok(Self {
-            condition: None,
+            fault_description: None,
             designs: [Design::new(&scenarios[0])?, Design::new(&scenarios[1])?],
             scenarios,
         })
     }
 
     /// Creates a trial of the scenario without and with the advised fix.
-    pub(super) fn of(document: &Document, advice: &Advice) -> Result<Self, Issues> {
+    pub(super) fn for_advice(document: &Document, advice: &Advice) -> Result<Self, Issues> {
         Self::new([document.clone(), advice.mend(document)?])
     }
 
@@ -105,7 +110,7 @@ impl Trial {
         let mut trial = Self::new(scenarios).ok()?;
         let fault = trial.designs[0].plan().faults.last()?;
         let duration = Unit::Seconds.print(duration.as_secs());
-        trial.condition = Some(format!("{} for {duration}", fault.label));
+        trial.fault_description = Some(format!("{} for {duration}", fault.label));
         Some(trial)
     }
 
@@ -116,12 +121,12 @@ impl Trial {
     }
 
     /// Describes an effect that was measured in this trial.
-    pub(super) fn difference(&self, effect: &Effect, seeds: u32) -> Difference {
+    pub(super) fn describe_effect(&self, effect: &MeasuredEffect, seeds: u32) -> Difference {
         Difference {
-            condition: self.condition.clone(),
+            condition: self.fault_description.clone(),
             seeds,
-            better: effect.better.clone(),
-            worse: effect.worse.clone(),
+            better: effect.improvements.clone(),
+            worse: effect.all_regressions.clone(),
         }
     }
 }

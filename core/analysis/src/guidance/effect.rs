@@ -29,7 +29,7 @@ enum MetricClass {
 }
 
 /// The compared metrics, in the order in which they are reported.
-const METRICS: [(&str, &str, MetricClass); 26] = [
+const COMPARED_METRICS: [(&str, &str, MetricClass); 26] = [
     ("availability", "availability", MetricClass::Service),
     ("stale_reads", "stale reads", MetricClass::Anomaly),
     ("stale_answers", "stale responses", MetricClass::Anomaly),
@@ -67,18 +67,18 @@ const METRICS: [(&str, &str, MetricClass); 26] = [
 ];
 
 /// The maximum numbers of checks and of metrics in a list of improvements or regressions.
-const MAX_CHECKS: usize = 2;
-const MAX_METRICS: usize = 3;
+const MAX_LISTED_CHECKS: usize = 2;
+const MAX_LISTED_METRICS: usize = 3;
 
 /// Weights in the benefit score for fixing an SLO on every seed, fixing a verdict on every seed, and raising availability from 0 to 100 %. The
 /// relative change in any other metric has weight 1, or 0.25 if the metric is not about requests or data.
-const OBJECTIVE_WEIGHT: f64 = 10.0;
+const SLO_WEIGHT: f64 = 10.0;
 const VERDICT_WEIGHT: f64 = 2.0;
 const AVAILABILITY_WEIGHT: f64 = 10.0;
 
 /// The severity of a regression, from least to most severe.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub(super) enum Harm {
+pub(super) enum RegressionSeverity {
     #[default]
     None,
     /// Higher latency or resource use.
@@ -91,23 +91,23 @@ pub(super) enum Harm {
 
 /// The measured improvements and regressions of a change.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Effect {
-    pub(super) better: Vec<String>,
-    pub(super) worse: Vec<String>,
-    pub(super) harm: Harm,
+pub(super) struct MeasuredEffect {
+    pub(super) improvements: Vec<String>,
+    pub(super) all_regressions: Vec<String>,
+    pub(super) severity: RegressionSeverity,
     /// The regressions that count as harm.
-    pub(super) regressions: Vec<String>,
+    pub(super) harmful_regressions: Vec<String>,
     /// Reasons why harm cannot be ruled out.
-    pub(super) doubts: Vec<String>,
+    pub(super) inconclusive_reasons: Vec<String>,
     /// Weighted improvements minus weighted regressions.
-    pub(super) benefit: f64,
+    pub(super) benefit_score: f64,
     /// True if an objective passes on more seeds.
     helps_objective: bool,
 }
 
 /// True for a metric that counts data anomalies.
 pub(super) fn is_anomaly(id: &str) -> bool {
-    let mut metrics = METRICS.iter();
+    let mut metrics = COMPARED_METRICS.iter();
     id != "fallbacks"
         && metrics.any(|(metric_id, _, class)| *metric_id == id && *class == MetricClass::Anomaly)
 }
@@ -123,30 +123,30 @@ pub(super) fn is_latency(id: &str) -> bool {
     ["mean", "max"].contains(&name) || percentile.is_some_and(|rank| rank.parse::<u32>().is_ok())
 }
 
-impl Effect {
+impl MeasuredEffect {
     /// Compares two samples that ran on the same seeds. `key_metrics` are reported first.
-    pub(super) fn of(before: &Sample, after: &Sample, key_metrics: &[&str]) -> Self {
+    pub(super) fn from_samples(before: &Sample, after: &Sample, key_metrics: &[&str]) -> Self {
         if before.is_truncated() || after.is_truncated() {
             return Self::unknown("a run was truncated".to_owned());
         }
-        let mut answers = [before, after].map(Sample::answers);
+        let mut answers = [before, after].map(Sample::run_results);
         if replicates_traced_database(after) {
             for run in answers.iter_mut().flatten() {
                 run.metrics.retain(|metric| metric.id != "stale_answers");
             }
         }
-        Self::between(&answers[0], &answers[1], &before.plan, key_metrics)
+        Self::from_results(&answers[0], &answers[1], &before.plan, key_metrics)
     }
 
     /// An effect that could not be measured.
     pub(super) fn unknown(reason: String) -> Self {
         Self {
-            doubts: vec![reason],
+            inconclusive_reasons: vec![reason],
             ..Self::default()
         }
     }
 
-    pub(super) fn between(
+    pub(super) fn from_results(
         before: &[Answers],
         after: &[Answers],
         plan: &Plan,
@@ -154,10 +154,11 @@ impl Effect {
     ) -> Self {
         let (goals, assumptions) = (&plan.goals, Assumptions::of(plan));
         let mut effect = Self::default();
-        let availability = Shift::of("availability", MetricClass::Service, before, after);
-        let fails_more = availability
+        let availability_change =
+            MetricChange::of("availability", MetricClass::Service, before, after);
+        let fails_more = availability_change
             .as_ref()
-            .is_some_and(|shift| shift.gain < 0.0 && shift.is_large());
+            .is_some_and(|shift| shift.gain < 0.0 && shift.exceeds_tolerance());
         let checks = before.iter().chain(after).flat_map(|run| &run.holds);
         for name in distinct(checks.map(|(name, _)| name.as_str())) {
             let goal = goals.iter().find(|(want, _)| want == name);
@@ -169,33 +170,39 @@ impl Effect {
                 effect.add_check(name, plan, before, after);
             }
         }
-        effect.better.truncate(MAX_CHECKS);
-        effect.worse.truncate(MAX_CHECKS);
-        let limits = [effect.better.len(), effect.worse.len()].map(|used| used + MAX_METRICS);
+        effect.improvements.truncate(MAX_LISTED_CHECKS);
+        effect.all_regressions.truncate(MAX_LISTED_CHECKS);
+        let limits = [effect.improvements.len(), effect.all_regressions.len()]
+            .map(|used| used + MAX_LISTED_METRICS);
         // If an SLO still fails, its metric must not move further from the threshold.
         let unmet_ids = goals.iter().filter_map(|(want, goal)| match goal {
             Goal::Metric { id, .. } if pass_count(after, want) < after.len() => Some(id.as_str()),
             Goal::Metric { .. } | Goal::Verdict(_) => None,
         });
         let unmet_ids: Vec<_> = unmet_ids.collect();
-        let serves_more = availability.is_some_and(|shift| shift.is_improvement());
+        let serves_more = availability_change.is_some_and(|shift| shift.is_improvement());
         let ids = key_metrics.iter().chain(&unmet_ids).copied();
-        for id in distinct(ids.chain(METRICS.map(|(id, ..)| id))) {
-            let entry = METRICS.iter().find(|(known, ..)| *known == id);
+        for id in distinct(ids.chain(COMPARED_METRICS.map(|(id, ..)| id))) {
+            let entry = COMPARED_METRICS.iter().find(|(known, ..)| *known == id);
             let class = entry.map_or(MetricClass::Detail, |(.., class)| *class);
             let harm = match class {
-                _ if unmet_ids.contains(&id) => Harm::Loss,
-                MetricClass::Service | MetricClass::Anomaly => Harm::Loss,
-                MetricClass::Latency if !(effect.helps_objective && serves_more) => Harm::Overhead,
-                MetricClass::Resource if !effect.helps_objective => Harm::Overhead,
-                MetricClass::Latency | MetricClass::Resource | MetricClass::Detail => Harm::None,
+                _ if unmet_ids.contains(&id) => RegressionSeverity::Loss,
+                MetricClass::Service | MetricClass::Anomaly => RegressionSeverity::Loss,
+                MetricClass::Latency if !(effect.helps_objective && serves_more) => {
+                    RegressionSeverity::Overhead
+                }
+                MetricClass::Resource if !effect.helps_objective => RegressionSeverity::Overhead,
+                MetricClass::Latency | MetricClass::Resource | MetricClass::Detail => {
+                    RegressionSeverity::None
+                }
             };
-            let is_harmless_latency = class == MetricClass::Latency && harm == Harm::None;
-            let shift = Shift::of(id, class, before, after);
-            let is_shown = |shift: &Shift| {
+            let is_harmless_latency =
+                class == MetricClass::Latency && harm == RegressionSeverity::None;
+            let metric_change = MetricChange::of(id, class, before, after);
+            let is_shown = |shift: &MetricChange| {
                 !is_harmless_latency || shift.gain >= 0.0 || slows_successes(id, before, after)
             };
-            if let Some(shift) = shift.filter(is_shown) {
+            if let Some(shift) = metric_change.filter(is_shown) {
                 let name = entry.map_or(id, |(_, name, _)| name);
                 let is_assumed_cost = is_cost(id) && assumptions.prices.is_some();
                 let suffix = if is_assumed_cost {
@@ -206,8 +213,8 @@ impl Effect {
                 effect.add_metric(&format!("{name}{suffix}"), &shift, harm);
             }
         }
-        effect.better.truncate(limits[0]);
-        effect.worse.truncate(limits[1]);
+        effect.improvements.truncate(limits[0]);
+        effect.all_regressions.truncate(limits[1]);
         effect
     }
 
@@ -220,7 +227,7 @@ impl Effect {
         };
         let pairs = before.iter().zip(after);
         // Treat a verdict that does not apply to a design as passed.
-        let result = |run| outcome(run, name).unwrap_or(Holds::Yes);
+        let result = |run| check_outcome(run, name).unwrap_or(Holds::Yes);
         let pairs: Vec<_> = pairs.map(|(old, new)| (result(old), result(new))).collect();
         let count = |predicate: fn(&(Holds, Holds)) -> bool| {
             pairs.iter().copied().filter(predicate).count()
@@ -230,76 +237,78 @@ impl Effect {
         let passed_before = count(|(old, _)| *old == Holds::Yes);
         let passed_after = pass_count(after, name);
         let (weight, harm) = if is_objective {
-            (OBJECTIVE_WEIGHT, Harm::Objective)
+            (SLO_WEIGHT, RegressionSeverity::Objective)
         } else {
-            (VERDICT_WEIGHT, Harm::Loss)
+            (VERDICT_WEIGHT, RegressionSeverity::Loss)
         };
-        let seeds = pairs.len();
+        let seed_count = pairs.len();
         if failed_after > failed_before {
             let text = format!(
-                "{label} fails on {failed_after} of {seeds} seeds instead of {failed_before}"
+                "{label} fails on {failed_after} of {seed_count} seeds instead of {failed_before}"
             );
-            self.benefit -= weight * (failed_after - failed_before) as f64 / seeds as f64;
+            self.benefit_score -=
+                weight * (failed_after - failed_before) as f64 / seed_count as f64;
             self.add_regression(text, harm);
             return;
         }
         if passed_after > passed_before {
-            self.benefit += weight * (passed_after - passed_before) as f64 / seeds as f64;
+            self.benefit_score +=
+                weight * (passed_after - passed_before) as f64 / seed_count as f64;
             self.helps_objective |= is_objective;
-            self.better.push(format!(
-                "{label} passes on {passed_after} of {seeds} seeds instead of {passed_before}"
+            self.improvements.push(format!(
+                "{label} passes on {passed_after} of {seed_count} seeds instead of {passed_before}"
             ));
         }
         let is_inconclusive = |(old, new): &(Holds, Holds)| {
             *new == Holds::Undecided && (is_objective || *old != Holds::Undecided)
         };
         if pairs.iter().any(is_inconclusive) {
-            self.doubts
+            self.inconclusive_reasons
                 .push(format!("{label} is inconclusive with the change"));
         } else if count(|(old, new)| *old != Holds::No && *new == Holds::No) > 0 {
-            self.doubts.push(format!(
+            self.inconclusive_reasons.push(format!(
                 "{label} fails after the change, on a seed where it did not fail before"
             ));
         }
     }
 
-    fn add_metric(&mut self, name: &str, shift: &Shift, harm: Harm) {
+    fn add_metric(&mut self, name: &str, shift: &MetricChange, harm: RegressionSeverity) {
         let text = shift.describe(name);
-        if shift.is_lost && harm != Harm::None {
-            self.doubts
+        if shift.is_lost && harm != RegressionSeverity::None {
+            self.inconclusive_reasons
                 .push(format!("{name} can no longer be measured after the change"));
         } else if shift.is_improvement() {
-            self.benefit += shift.weighted_gain();
-            self.better.push(text);
-        } else if shift.gain < 0.0 && shift.is_large() {
+            self.benefit_score += shift.weighted_gain();
+            self.improvements.push(text);
+        } else if shift.gain < 0.0 && shift.exceeds_tolerance() {
             if shift.is_significant {
-                self.benefit += shift.weighted_gain();
+                self.benefit_score += shift.weighted_gain();
                 self.add_regression(text, harm);
-            } else if harm != Harm::None {
-                self.doubts
+            } else if harm != RegressionSeverity::None {
+                self.inconclusive_reasons
                     .push(format!("{text}, which may be random variation"));
             }
         }
     }
 
-    fn add_regression(&mut self, text: String, harm: Harm) {
-        self.harm = self.harm.max(harm);
-        if harm != Harm::None {
-            self.regressions.push(text.clone());
+    fn add_regression(&mut self, text: String, harm: RegressionSeverity) {
+        self.severity = self.severity.max(harm);
+        if harm != RegressionSeverity::None {
+            self.harmful_regressions.push(text.clone());
         }
-        self.worse.push(text);
+        self.all_regressions.push(text);
     }
 }
 
 /// False if a latency metric rose only because fewer requests fail fast.
 fn slows_successes(id: &str, before: &[Answers], after: &[Answers]) -> bool {
-    let shift = Shift::of(
+    let metric_change = MetricChange::of(
         &format!("{id}_success"),
         MetricClass::Latency,
         before,
         after,
     );
-    shift.is_none_or(|shift| shift.gain < 0.0 && shift.is_large())
+    metric_change.is_none_or(|shift| shift.gain < 0.0 && shift.exceeds_tolerance())
 }
 
 /// True if a database imported from traces is replicated. Its transactions store no data, so every read of a written key would wrongly count as stale.
@@ -321,21 +330,21 @@ fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
     distinct
 }
 
-fn outcome(run: &Answers, name: &str) -> Option<Holds> {
+fn check_outcome(run: &Answers, name: &str) -> Option<Holds> {
     let check = run.holds.iter().find(|(check_name, _)| check_name == name);
     check.map(|(_, holds)| *holds)
 }
 
 fn pass_count(runs: &[Answers], name: &str) -> usize {
-    let has_passed = |run: &&Answers| outcome(run, name) == Some(Holds::Yes);
+    let has_passed = |run: &&Answers| check_outcome(run, name) == Some(Holds::Yes);
     runs.iter().filter(has_passed).count()
 }
 
 /// The change of a metric's mean.
-struct Shift {
+struct MetricChange {
     unit: Unit,
     class: MetricClass,
-    better: Better,
+    better_direction: Better,
     before: f64,
     after: f64,
     /// The difference of the means, positive for an improvement.
@@ -346,7 +355,7 @@ struct Shift {
     is_lost: bool,
 }
 
-impl Shift {
+impl MetricChange {
     fn of(id: &str, class: MetricClass, before: &[Answers], after: &[Answers]) -> Option<Self> {
         let mut metrics = before.iter().chain(after).flat_map(|run| &run.metrics);
         let Metric { unit, better, .. } = *metrics.find(|metric| metric.id == id)?;
@@ -366,7 +375,7 @@ impl Shift {
         Some(Self {
             unit,
             class,
-            better,
+            better_direction: better,
             before: mean(&old),
             after: mean(&new),
             gain: match better {
@@ -382,8 +391,8 @@ impl Shift {
 
     /// True if the change exceeds the tolerance, which is 5 % of the value, or 1 % for goodput. For request ratios it is 5 % of the bad requests,
     /// capped at 0.1 percentage points, so a design with 100 % availability tolerates no loss.
-    fn is_large(&self) -> bool {
-        let tolerance = match (self.unit, self.class, self.better) {
+    fn exceeds_tolerance(&self) -> bool {
+        let tolerance = match (self.unit, self.class, self.better_direction) {
             (Unit::Share, MetricClass::Detail, _) => 0.001,
             (Unit::Share, _, Better::Higher) => (0.05 * (1.0 - self.before)).min(0.001),
             (Unit::Share, ..) => (0.05 * self.before).min(0.001),
@@ -395,7 +404,7 @@ impl Shift {
 
     fn is_improvement(&self) -> bool {
         let is_visible = self.unit.print(self.before) != self.unit.print(self.after);
-        self.gain > 0.0 && self.is_significant && self.is_large() && is_visible
+        self.gain > 0.0 && self.is_significant && self.exceeds_tolerance() && is_visible
     }
 
     fn weighted_gain(&self) -> f64 {

@@ -9,7 +9,7 @@ use netsplit_model::scenario::Document;
 use super::advisor::diagnosis::{Failure, diagnose};
 use super::advisor::{self, Advice};
 use super::assessment::{Assessment, assess, ranked};
-use super::effect::Effect;
+use super::effect::MeasuredEffect;
 use super::simulator::Simulator;
 
 /// The maximum number of passes in each stage. A change may expose a mistake, or make another change safe.
@@ -37,58 +37,64 @@ pub struct Fixed {
 /// # Errors
 /// Every validation error in the scenario.
 pub fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<Fixed, Issues> {
-    let mut fixed = Fixed {
+    let mut fix_result = Fixed {
         document: original.clone(),
         applied: Vec::new(),
         skipped: Vec::new(),
         failures: Vec::new(),
     };
     for _ in 0..MAX_PASSES {
-        let count_before = fixed.applied.len();
-        fixed.skipped.clear();
-        fixed.apply_cure(original, simulator)?;
-        if fixed.applied.len() == count_before {
+        let count_before = fix_result.applied.len();
+        fix_result.skipped.clear();
+        fix_result.apply_failure_fix(original, simulator)?;
+        if fix_result.applied.len() == count_before {
             break;
         }
     }
-    let skipped_cures = std::mem::take(&mut fixed.skipped);
-    let count_before_advice = fixed.applied.len();
+    let skipped_cures = std::mem::take(&mut fix_result.skipped);
+    let count_before_advice = fix_result.applied.len();
     for _ in 0..MAX_PASSES {
-        let count_before = fixed.applied.len();
-        fixed.skipped.clear();
-        fixed.apply_advice(original, simulator)?;
-        if fixed.applied.len() == count_before {
+        let count_before = fix_result.applied.len();
+        fix_result.skipped.clear();
+        fix_result.apply_advice(original, simulator)?;
+        if fix_result.applied.len() == count_before {
             break;
         }
     }
-    if fixed.applied.len() > count_before_advice {
+    if fix_result.applied.len() > count_before_advice {
         // Drop the failures that the advice has fixed. Safe advice cannot have caused new failures.
-        let sample = simulator.sample(&fixed.document)?;
-        fixed
+        let sample = simulator.run_all_seeds(&fix_result.document)?;
+        fix_result
             .failures
             .retain(|failure| !failure.is_passed_by(&sample));
     }
     let still_fails = |cure: &Assessment| {
-        let mut failures = fixed.failures.iter();
+        let mut failures = fix_result.failures.iter();
         failures.any(|failure| failure.path == cure.advice.path)
     };
-    fixed
+    fix_result
         .skipped
         .splice(0..0, skipped_cures.into_iter().filter(still_fails));
-    Ok(fixed)
+    Ok(fix_result)
 }
 
 impl Fixed {
     /// Applies the first safe fix for a failed check.
-    fn apply_cure(&mut self, original: &Document, simulator: &Simulator<'_>) -> Result<(), Issues> {
+    fn apply_failure_fix(
+        &mut self,
+        original: &Document,
+        simulator: &Simulator<'_>,
+    ) -> Result<(), Issues> {
         self.failures = diagnose(&self.document, simulator)?;
-        let cures = self
+        let fixes = self
             .failures
             .iter()
             .filter_map(|failure| failure.cure.clone());
-        for cure in cures.collect::<Vec<_>>() {
+        for cure in fixes.collect::<Vec<_>>() {
             let is_same_fix = |other: &Assessment| other.advice.fix == cure.advice.fix;
-            if !self.skipped.iter().any(is_same_fix) && self.apply(cure, original, simulator)? {
+            if !self.skipped.iter().any(is_same_fix)
+                && self.apply_if_safe(cure, original, simulator)?
+            {
                 break;
             }
         }
@@ -113,13 +119,13 @@ impl Fixed {
                 };
                 assessment = assess(&self.document, &advice, simulator);
             }
-            self.apply(assessment, original, simulator)?;
+            self.apply_if_safe(assessment, original, simulator)?;
         }
         Ok(())
     }
 
     /// Applies a change if it is safe. Returns true if it was applied.
-    fn apply(
+    fn apply_if_safe(
         &mut self,
         change: Assessment,
         original: &Document,
@@ -130,15 +136,16 @@ impl Fixed {
             return Ok(false);
         }
         let new_document = change.advice.mend(&self.document)?;
-        let effect = Effect::of(
-            &simulator.sample(original)?,
-            &simulator.sample(&new_document)?,
+        let effect = MeasuredEffect::from_samples(
+            &simulator.run_all_seeds(original)?,
+            &simulator.run_all_seeds(&new_document)?,
             &[],
         );
-        let mut cumulative = Assessment::new(&change.advice, &effect);
-        if let Some(reason) = &cumulative.warning {
-            cumulative.warning = Some(format!("combined with the fixes already applied, {reason}"));
-            self.skipped.push(cumulative);
+        let mut cumulative_assessment = Assessment::new(&change.advice, &effect);
+        if let Some(reason) = &cumulative_assessment.warning {
+            cumulative_assessment.warning =
+                Some(format!("combined with the fixes already applied, {reason}"));
+            self.skipped.push(cumulative_assessment);
             return Ok(false);
         }
         self.document = new_document;

@@ -99,7 +99,7 @@ declare! {
 /// The id of the chosen answer, by question id.
 pub type Answers = BTreeMap<String, String>;
 
-fn read() -> Result<Guide, Issues> {
+fn load_guide() -> Result<Guide, Issues> {
     read_json(include_bytes!("../../guide.json")).and_then(|value| params::read(&value))
 }
 
@@ -108,7 +108,7 @@ fn read() -> Result<Guide, Issues> {
 /// # Panics
 /// If the built-in JSON is invalid, which a test rules out.
 pub fn guide() -> Guide {
-    read().expect("a test reads the guide")
+    load_guide().expect("a test reads the guide")
 }
 
 impl Guide {
@@ -199,7 +199,7 @@ pub(super) mod tests {
     use super::*;
 
     /// Returns every combination of answers.
-    pub(in crate::guidance) fn all_answers(guide: &Guide) -> Vec<Answers> {
+    pub(in crate::guidance) fn all_answer_combinations(guide: &Guide) -> Vec<Answers> {
         let mut combinations = vec![Answers::new()];
         for question in &guide.questions {
             let extend = |answers: &Answers| {
@@ -217,9 +217,9 @@ pub(super) mod tests {
 
     #[test]
     fn all_answers_lead_to_a_decision_on_each_topic_and_each_decision_is_reached() {
-        let guide = read().unwrap_or_else(|issues| panic!("{issues}"));
+        let guide = load_guide().unwrap_or_else(|issues| panic!("{issues}"));
         let mut reached_decisions = BTreeSet::new();
-        for answers in all_answers(&guide) {
+        for answers in all_answer_combinations(&guide) {
             assert_eq!(guide.complete(&answers).unwrap(), answers);
             let decisions = guide.decide(&answers);
             assert_eq!(decisions.len(), guide.topics.len(), "{answers:?}");
@@ -246,7 +246,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn the_patterns_of_the_sources_are_recommended_for_their_use_cases() {
+    fn each_use_case_gets_its_standard_pattern() {
         let guide = guide();
         let cases = [
             (

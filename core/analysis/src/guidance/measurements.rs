@@ -19,35 +19,35 @@ pub(super) const QUANTILES: [(&str, f64, u32); 3] =
 #[derive(Debug, Default)]
 pub(super) struct Measurements {
     /// The whole measurement window.
-    pub(super) whole: Period,
+    pub(super) whole_window: PeriodStats,
     /// The middle third of the window, in which a stress test injects its fault.
-    pub(super) middle: Period,
+    pub(super) middle_third: PeriodStats,
     /// The load on each node, by node index.
-    pub(super) nodes: Vec<NodeLoad>,
+    pub(super) node_loads: Vec<NodeLoad>,
     /// True if the run's failures understate the cost of its faults.
     pub(super) may_cost_more: bool,
 }
 
 /// The request results and the backlog in a time range.
 #[derive(Debug, Default)]
-pub(super) struct Period {
+pub(super) struct PeriodStats {
     /// The endpoints that got requests.
-    pub(super) endpoints: Vec<Endpoint>,
+    pub(super) endpoints: Vec<EndpointStats>,
     /// A backlog that still grows at the end of the range, or else a queue that overflows during the run.
     pub(super) backlog: Option<Backlog>,
 }
 
 /// The requests of one type from one client. Without request types, reads and writes are the types.
 #[derive(Debug)]
-pub(super) struct Endpoint {
+pub(super) struct EndpointStats {
     /// A description of the requests, such as `checkout requests from users-eu`.
     pub(super) name: String,
     /// The index of its request type in the plan, if it has one.
     pub(super) request_type: Option<usize>,
-    pub(super) requests: u32,
-    pub(super) failed: u32,
+    pub(super) request_count: u32,
+    pub(super) failure_count: u32,
     /// Latency quantiles in seconds, in the order of [`QUANTILES`]. An unfinished request's latency extends to the end of the run.
-    pub(super) latencies: [f64; 3],
+    pub(super) latency_quantiles: [f64; 3],
 }
 
 /// The load on a node.
@@ -56,15 +56,15 @@ pub(super) struct NodeLoad {
     /// True if the node exchanged a request or message with another node in the middle third.
     pub(super) is_reached: bool,
     /// The thread pool utilisation of the node's busiest instance.
-    pub(super) threads: Option<Utilisation>,
-    pub(super) cpu: Option<Utilisation>,
+    pub(super) thread_utilisation: Option<UtilisationByThird>,
+    pub(super) cpu_utilisation: Option<UtilisationByThird>,
 }
 
 /// Utilisation in each third of the measurement window.
-pub(super) type Utilisation = [f64; 3];
+pub(super) type UtilisationByThird = [f64; 3];
 
 /// The thirds of the measurement window.
-pub(super) fn thirds(plan: &Plan) -> [Range<Instant>; 3] {
+pub(super) fn window_thirds(plan: &Plan) -> [Range<Instant>; 3] {
     const MILLISECOND: u64 = 1_000_000;
     let (from, to) = plan.window;
     let boundary =
@@ -74,30 +74,32 @@ pub(super) fn thirds(plan: &Plan) -> [Range<Instant>; 3] {
 
 impl Measurements {
     pub(super) fn of(plan: &Plan, recording: &Recording, summary: &Summary) -> Self {
-        let [first, middle, last] = thirds(plan);
+        let [first, middle, last] = window_thirds(plan);
         let backlog_charts = summary
             .charts
             .iter()
             .filter(|chart| backlog::CHARTS.contains(&&*chart.id));
-        let middle_charts: Vec<_> = backlog_charts.map(|chart| clip(chart, &middle)).collect();
+        let middle_charts: Vec<_> = backlog_charts
+            .map(|chart| clip_chart(chart, &middle))
+            .collect();
         let overflow = backlog::overflowing(plan, recording);
         let nodes = 0..summary.nodes.len() as u16;
         Self {
-            whole: Period {
-                endpoints: endpoints(plan, recording, &(first.start..last.end)),
+            whole_window: PeriodStats {
+                endpoints: endpoint_stats(plan, recording, &(first.start..last.end)),
                 backlog: backlog::growing(&summary.charts).or_else(|| overflow.clone()),
             },
-            middle: Period {
-                endpoints: endpoints(plan, recording, &middle),
+            middle_third: PeriodStats {
+                endpoints: endpoint_stats(plan, recording, &middle),
                 backlog: backlog::growing(&middle_charts).or(overflow),
             },
-            nodes: nodes.map(|node| load(plan, recording, node)).collect(),
+            node_loads: nodes.map(|node| node_load(plan, recording, node)).collect(),
             may_cost_more: may_cost_more(&Facts::new(plan, recording)),
         }
     }
 }
 
-fn clip(chart: &Chart, range: &Range<Instant>) -> Chart {
+fn clip_chart(chart: &Chart, range: &Range<Instant>) -> Chart {
     let [from, to] = [range.start, range.end].map(|at| chart.place(at.as_secs()).unwrap_or(0));
     let line = |line: &Line| Line::new(&line.name, slice_bins(&line.values, &(from..to)).to_vec());
     Chart {
@@ -114,7 +116,11 @@ fn slice_bins<'a, T>(series: &'a [T], bins: &Range<usize>) -> &'a [T] {
     series.get(range).unwrap_or_default()
 }
 
-fn endpoints(plan: &Plan, recording: &Recording, range: &Range<Instant>) -> Vec<Endpoint> {
+fn endpoint_stats(
+    plan: &Plan,
+    recording: &Recording,
+    range: &Range<Instant>,
+) -> Vec<EndpointStats> {
     let (nodes, type_count) = (&plan.shape.topology.nodes, plan.request_types.len() + 2);
     let mut groups: Vec<Vec<&ClientRequest>> = vec![Vec::new(); nodes.len() * type_count];
     for (index, request) in recording.operations.iter().enumerate() {
@@ -139,7 +145,7 @@ fn endpoints(plan: &Plan, recording: &Recording, range: &Range<Instant>) -> Vec<
         }
     };
     // An unanswered request from the last third is not a failure, because it may still be in flight when the run ends.
-    let last_third_start = thirds(plan)[2].start;
+    let last_third_start = window_thirds(plan)[2].start;
     let has_failed = |request: &&&ClientRequest| {
         !request.is_success() && (request.outcome.is_some() || request.arrived < last_third_start)
     };
@@ -150,12 +156,12 @@ fn endpoints(plan: &Plan, recording: &Recording, range: &Range<Instant>) -> Vec<
         let mut latencies: Vec<_> = latencies.collect();
         latencies.sort_unstable();
         let quantile = |rank: f64| latencies[(rank * latencies.len() as f64).ceil() as usize - 1];
-        Endpoint {
+        EndpointStats {
             name: name(group),
             request_type: (group % type_count).checked_sub(2),
-            requests: requests.len() as u32,
-            failed: requests.iter().filter(has_failed).count() as u32,
-            latencies: QUANTILES.map(|(_, rank, _)| quantile(rank).as_secs()),
+            request_count: requests.len() as u32,
+            failure_count: requests.iter().filter(has_failed).count() as u32,
+            latency_quantiles: QUANTILES.map(|(_, rank, _)| quantile(rank).as_secs()),
         }
     };
     let non_empty_groups = groups
@@ -165,10 +171,10 @@ fn endpoints(plan: &Plan, recording: &Recording, range: &Range<Instant>) -> Vec<
     non_empty_groups.map(endpoint).collect()
 }
 
-fn load(plan: &Plan, recording: &Recording, node: u16) -> NodeLoad {
+fn node_load(plan: &Plan, recording: &Recording, node: u16) -> NodeLoad {
     let (index, bin_width) = (usize::from(node), recording.bin.0.max(1));
     let bin = |at: Instant| (at.0 / bin_width) as usize;
-    let thirds = thirds(plan).map(|third| bin(third.start)..bin(third.end));
+    let thirds = window_thirds(plan).map(|third| bin(third.start)..bin(third.end));
     let mut routes = plan.shape.routes.iter().zip(&recording.routes);
     let is_reached = routes.any(|(route, series)| {
         (route.from == node) != (route.to == node)
@@ -186,8 +192,9 @@ fn load(plan: &Plan, recording: &Recording, node: u16) -> NodeLoad {
     let thread_count = plan.settings[0].nodes[index].pool.slots.map(f64::from);
     NodeLoad {
         is_reached,
-        threads: thread_count.map(|count| thirds.each_ref().map(|bins| busy_threads(bins) / count)),
-        cpu: recording.cpus.get(&node).map(|cpu| {
+        thread_utilisation: thread_count
+            .map(|count| thirds.each_ref().map(|bins| busy_threads(bins) / count)),
+        cpu_utilisation: recording.cpus.get(&node).map(|cpu| {
             thirds.each_ref().map(|bins| {
                 let bins = slice_bins(&cpu.bins, bins).iter();
                 let used_time: f64 = bins.clone().map(|bin| bin.used.as_secs()).sum();

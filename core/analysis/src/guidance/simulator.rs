@@ -39,7 +39,7 @@ pub(super) struct Run {
     pub(super) seed: u32,
     pub(super) measurements: Arc<Measurements>,
     /// The indices of the SLOs that were met, but whose result depends on an assumed capacity.
-    pub(super) unconfirmed: Vec<usize>,
+    pub(super) unconfirmed_slos: Vec<usize>,
 }
 
 impl std::ops::Deref for Run {
@@ -52,15 +52,15 @@ impl std::ops::Deref for Run {
 
 impl Run {
     /// The text and result of each SLO, treating any assumed capacity as correct.
-    pub(super) fn slos(&self) -> impl Iterator<Item = (&str, Holds)> {
+    pub(super) fn slo_outcomes(&self) -> impl Iterator<Item = (&str, Holds)> {
         self.objectives.iter().enumerate().map(|(index, slo)| {
-            let is_met = self.unconfirmed.contains(&index);
+            let is_met = self.unconfirmed_slos.contains(&index);
             (&*slo.want, if is_met { Holds::Yes } else { slo.holds })
         })
     }
 
     /// The value of a metric, or 0 if it has none.
-    pub(super) fn value(&self, id: &str) -> f64 {
+    pub(super) fn metric_or_zero(&self, id: &str) -> f64 {
         self.metric(id)
             .and_then(|metric| metric.value)
             .unwrap_or(0.0)
@@ -89,10 +89,10 @@ impl Job {
 /// parallel.
 pub struct Simulator<'a> {
     seeds: u32,
-    budget: f64,
-    run: &'a dyn Fn(&[Job]) -> Vec<Summary>,
+    event_budget: f64,
+    run_jobs: &'a dyn Fn(&[Job]) -> Vec<Summary>,
     cache: RefCell<SortedMap<RunKey, Rc<Run>>>,
-    events: Cell<u64>,
+    simulated_events: Cell<u64>,
 }
 
 /// A design and its runs.
@@ -112,10 +112,10 @@ impl<'a> Simulator<'a> {
     pub fn new(seeds: u32, budget: f64, run: &'a dyn Fn(&[Job]) -> Vec<Summary>) -> Self {
         Self {
             seeds,
-            budget,
-            run,
+            event_budget: budget,
+            run_jobs: run,
             cache: RefCell::default(),
-            events: Cell::new(0),
+            simulated_events: Cell::new(0),
         }
     }
 
@@ -125,42 +125,42 @@ impl<'a> Simulator<'a> {
     }
 
     /// The number of events that the search for one fix may simulate.
-    pub(super) fn budget(&self) -> f64 {
-        self.budget
+    pub(super) fn event_budget(&self) -> f64 {
+        self.event_budget
     }
 
     /// Events simulated so far.
-    pub(super) fn events(&self) -> f64 {
-        self.events.get() as f64
+    pub(super) fn simulated_events(&self) -> f64 {
+        self.simulated_events.get() as f64
     }
 
     /// Runs a design on all seeds.
-    pub(super) fn sample(&self, document: &Document) -> Result<Sample, Issues> {
-        let mut sample = Sample::planned(document)?;
+    pub(super) fn run_all_seeds(&self, document: &Document) -> Result<Sample, Issues> {
+        let mut sample = Sample::without_runs(document)?;
         let jobs: Vec<_> = (1..=self.seeds).map(|seed| (&sample, seed)).collect();
-        sample.runs = self.summaries(&jobs);
+        sample.runs = self.run_cached(&jobs);
         Ok(sample)
     }
 
     /// Runs designs on one seed; `None` for each invalid design.
-    pub(super) fn probe(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
+    pub(super) fn run_on_seed(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
         let planned_samples = documents
             .iter()
-            .map(|document| Sample::planned(document).ok());
+            .map(|document| Sample::without_runs(document).ok());
         let mut samples: Vec<_> = planned_samples.collect();
         let jobs: Vec<_> = samples
             .iter()
             .flatten()
             .map(|sample| (sample, seed))
             .collect();
-        let summaries = self.summaries(&jobs);
+        let summaries = self.run_cached(&jobs);
         for (sample, summary) in samples.iter_mut().flatten().zip(summaries) {
             sample.runs.push(summary);
         }
         samples
     }
 
-    fn summaries(&self, requests: &[(&Sample, u32)]) -> Vec<Rc<Run>> {
+    fn run_cached(&self, requests: &[(&Sample, u32)]) -> Vec<Rc<Run>> {
         let mut cache = self.cache.borrow_mut();
         if cache.len() > MAX_CACHED_RUNS {
             cache.clear();
@@ -182,11 +182,16 @@ impl<'a> Simulator<'a> {
                 )
             })
             .unzip();
-        for ((key, job), summary) in missing_keys.into_iter().zip(&jobs).zip((self.run)(&jobs)) {
-            self.events.set(self.events.get() + summary.events);
+        for ((key, job), summary) in missing_keys
+            .into_iter()
+            .zip(&jobs)
+            .zip((self.run_jobs)(&jobs))
+        {
+            self.simulated_events
+                .set(self.simulated_events.get() + summary.events);
             let slo_indices = 0..summary.objectives.len();
             let run = Run {
-                unconfirmed: slo_indices
+                unconfirmed_slos: slo_indices
                     .filter(|index| is_unconfirmed_pass(&job.plan, &summary, *index))
                     .collect(),
                 summary: without_series(summary),
@@ -211,7 +216,7 @@ fn without_series(summary: Summary) -> Summary {
 }
 
 /// Lists a run's SLOs, then its other verdicts, as (name, outcome, message). In a truncated run, a pass becomes inconclusive.
-pub(super) fn checks(run: &Summary) -> impl Iterator<Item = (&str, Holds, &str)> {
+pub(super) fn check_results(run: &Summary) -> impl Iterator<Item = (&str, Holds, &str)> {
     let objectives = run.objectives.iter();
     let objectives = objectives.map(|slo| (slo.want.as_str(), slo.holds, slo.says.as_str()));
     let is_objective = |id: &str| {
@@ -236,7 +241,7 @@ pub(super) fn checks(run: &Summary) -> impl Iterator<Item = (&str, Holds, &str)>
 }
 
 impl Sample {
-    fn planned(document: &Document) -> Result<Self, Issues> {
+    fn without_runs(document: &Document) -> Result<Self, Issues> {
         Ok(Self {
             plan: Arc::new(experiment::plan(document)?),
             document: document.clone(),
@@ -257,13 +262,13 @@ impl Sample {
         self.runs.iter().any(|run| run.truncated.is_some())
     }
 
-    pub(super) fn answers(&self) -> Vec<Answers> {
-        let answers = |run: &Rc<Run>| Answers {
+    pub(super) fn run_results(&self) -> Vec<Answers> {
+        let to_results = |run: &Rc<Run>| Answers {
             metrics: run.metrics.clone(),
-            holds: checks(run)
+            holds: check_results(run)
                 .map(|(name, holds, _)| (name.to_owned(), holds))
                 .collect(),
         };
-        self.runs.iter().map(answers).collect()
+        self.runs.iter().map(to_results).collect()
     }
 }

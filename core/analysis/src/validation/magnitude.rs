@@ -51,12 +51,12 @@ impl Magnitude {
 impl fmt::Display for Magnitude {
     /// Formats the value at full precision in a suitable unit, such as `287 ms` or `97.4 %`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&Scale::of(*self).format_exact(self.value))
+        f.write_str(&DisplayScale::of(*self).format_exact(self.value))
     }
 }
 
 /// Scale and unit in which numbers are shown.
-pub(super) struct Scale {
+pub(super) struct DisplayScale {
     /// The factor that converts the base unit to the display unit.
     factor: f64,
     unit: &'static str,
@@ -65,7 +65,7 @@ pub(super) struct Scale {
 /// Maximum number of decimals in any unit.
 const MAX_DECIMALS: usize = 6;
 
-impl Scale {
+impl DisplayScale {
     /// Chooses a readable display unit for `magnitude`.
     pub(super) fn of(magnitude: Magnitude) -> Self {
         let Magnitude { value, unit } = magnitude;
@@ -87,7 +87,7 @@ impl Scale {
     }
 
     /// Formats a number with this many decimal places, or at full precision for `None`.
-    pub(super) fn print(&self, value: f64, decimals: Option<usize>) -> String {
+    pub(super) fn format_value(&self, value: f64, decimals: Option<usize>) -> String {
         match decimals {
             Some(decimals) => format!("{:.decimals$}{}", value * self.factor, self.unit),
             None => self.format_exact(value),

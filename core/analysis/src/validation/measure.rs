@@ -29,9 +29,9 @@ use crate::experiment::Run;
 pub struct Measure {
     /// The expression's source text.
     text: String,
-    first: Operand,
+    first_operand: Operand,
     /// The operator and the second operand, if the expression is binary.
-    second: Option<(Operator, Operand)>,
+    operation: Option<(Operator, Operand)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -95,8 +95,8 @@ impl Measure {
         let second = second.map(|(operator, text)| Ok((operator, Operand::parse(text)?)));
         Ok(Self {
             text: text.to_owned(),
-            first: Operand::parse(first)?,
-            second: second.transpose().map_err(|problem: String| problem)?,
+            first_operand: Operand::parse(first)?,
+            operation: second.transpose().map_err(|problem: String| problem)?,
         })
     }
 
@@ -105,11 +105,11 @@ impl Measure {
     /// # Errors
     /// If the run lacks the measurement.
     pub fn read(&self, run: &Run) -> Result<f64, String> {
-        let first = self.first.read(run)?;
-        let Some((operator, second)) = &self.second else {
+        let first = self.first_operand.evaluate(run)?;
+        let Some((operator, second)) = &self.operation else {
             return Ok(first);
         };
-        let second = second.read(run)?;
+        let second = second.evaluate(run)?;
         match operator {
             Operator::Ratio if second == 0.0 => Err(format!("{} divides by zero", self.text)),
             Operator::Ratio => Ok(first / second),
@@ -144,7 +144,7 @@ impl Operand {
                 let ids: Vec<_> = ids.collect();
                 Ok(Self::Verdict(find_by_name(rest, &ids)?))
             }
-            "latency" => latency(rest),
+            "latency" => parse_latency_operand(rest),
             "curves" => {
                 let (id, at) = rest.split_once('.').unwrap_or((rest, ""));
                 Ok(Self::Curve(id.to_owned(), Magnitude::parse(at)?.value))
@@ -160,7 +160,7 @@ impl Operand {
         }
     }
 
-    fn read(&self, run: &Run) -> Result<f64, String> {
+    fn evaluate(&self, run: &Run) -> Result<f64, String> {
         let summary = &run.summary;
         match self {
             Self::Constant(value) => Ok(*value),
@@ -171,13 +171,13 @@ impl Operand {
             Self::Node(name, statistic) => {
                 let node = summary.nodes.iter().find(|node| node.node == *name);
                 let node = node.ok_or_else(|| missing_error("node", name))?;
-                let value = statistic.of(node);
+                let value = statistic.value_in(node);
                 value.ok_or_else(|| format!("node {name} does not report this metric"))
             }
             Self::Route(name, statistic) => {
                 let route = summary.routes.iter().find(|route| route.route == *name);
                 let route = route.ok_or_else(|| missing_error("call", name))?;
-                Ok(statistic.of(route) as f64)
+                Ok(statistic.value_in(route) as f64)
             }
             Self::Verdict(id) => {
                 let verdict = summary.verdicts.iter().find(|verdict| verdict.id == *id);
@@ -189,11 +189,11 @@ impl Operand {
                 }
             }
             Self::Quantile(share) => {
-                let [quantile] = quantiles(&mut latencies(run), [*share]);
+                let [quantile] = quantiles(&mut success_latencies(run), [*share]);
                 let quantile = quantile.ok_or("no request in this run got a response")?;
                 Ok(quantile.as_secs())
             }
-            Self::Over(bound) => fraction_over(&latencies(run), *bound),
+            Self::Over(bound) => fraction_over(&success_latencies(run), *bound),
             Self::Curve(id, at) => {
                 let curve = summary.curves.iter().find(|curve| curve.id == *id);
                 let curve = curve.ok_or_else(|| missing_error("curve", id))?;
@@ -212,14 +212,14 @@ fn missing_error(kind: &str, name: &str) -> String {
 }
 
 /// Reads the text after `latency.`.
-fn latency(text: &str) -> Result<Operand, String> {
+fn parse_latency_operand(text: &str) -> Result<Operand, String> {
     if let Some(bound) = text.strip_prefix("over.") {
         return bound.parse().map(Operand::Over);
     }
     let percent = text.strip_prefix('p').and_then(|text| text.parse().ok());
     let percent = percent.filter(|percent: &f64| (0.0..=100.0).contains(percent));
-    let share = percent.map(|percent| Operand::Quantile(percent / 100.0));
-    share.ok_or_else(|| {
+    let quantile_operand = percent.map(|percent| Operand::Quantile(percent / 100.0));
+    quantile_operand.ok_or_else(|| {
         format!(
             "expected a percentile such as p99.9 or a threshold such as over.500ms, found \"{}\"",
             shorten(text)
@@ -228,7 +228,7 @@ fn latency(text: &str) -> Result<Operand, String> {
 }
 
 /// Latencies of the successful requests of the measured window.
-fn latencies(run: &Run) -> Vec<Span> {
+fn success_latencies(run: &Run) -> Vec<Span> {
     requests::of_successes(Facts::new(&run.plan, &run.recording).measured())
 }
 
@@ -253,7 +253,7 @@ impl NodeStatistic {
         find_by_name(text, &Self::NAMES)
     }
 
-    fn of(self, node: &NodeSummary) -> Option<f64> {
+    fn value_in(self, node: &NodeSummary) -> Option<f64> {
         match self {
             Self::Utilisation => node.utilisation,
             Self::QueueMean => Some(node.queue_mean),
@@ -271,7 +271,7 @@ impl RouteStatistic {
         find_by_name(text, &[&counts[..], &outcomes].concat())
     }
 
-    fn of(self, route: &RouteSummary) -> u64 {
+    fn value_in(self, route: &RouteSummary) -> u64 {
         match self {
             Self::Attempts => route.attempts,
             Self::Originals => route.originals,

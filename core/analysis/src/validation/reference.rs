@@ -136,7 +136,7 @@ impl Topic {
         }
         let figures = reference.figures.iter();
         Ok(figures
-            .map(|figure| reference.read(figure, &finished_run))
+            .map(|figure| reference.measure_figure(figure, &finished_run))
             .collect::<Result<_, _>>()?)
     }
 
@@ -167,7 +167,7 @@ impl Reference {
         format!("{}: {}", self.name, figure.name)
     }
 
-    fn read(&self, figure: &Figure, run: &Run) -> Result<f64, Issue> {
+    fn measure_figure(&self, figure: &Figure, run: &Run) -> Result<f64, Issue> {
         let result = figure.measure.read(run);
         result.map_err(|problem| self.issue(&figure.name, &problem))
     }

@@ -3,7 +3,7 @@
 use netsplit_base::unit::Unit;
 use serde::Serialize;
 
-use super::magnitude::Scale;
+use super::magnitude::DisplayScale;
 use super::{Figure, Magnitude, Reference};
 
 /// A measured value compared with its expected value. Numbers are seconds, ratios from 0 to 1, or counts.
@@ -70,13 +70,13 @@ impl Row {
 
     /// Formats the row's numbers in one common unit, with a precision that suits the size of the error.
     pub fn shown(&self) -> Shown {
-        let scale = Scale::of(Magnitude {
+        let scale = DisplayScale::of(Magnitude {
             value: self.expected,
             unit: self.unit,
         });
         let error = self.standard_error.filter(|error| *error > 0.0);
         let decimals = scale.decimals(error.unwrap_or(self.tolerance));
-        let print = |value: f64| scale.print(value, decimals);
+        let print = |value: f64| scale.format_value(value, decimals);
         Shown {
             expected: print(self.expected),
             measured: print(self.measured),
@@ -90,7 +90,7 @@ impl Row {
 mod tests {
     use super::*;
 
-    fn row(unit: Unit, numbers: [f64; 4]) -> Shown {
+    fn formatted_row(unit: Unit, numbers: [f64; 4]) -> Shown {
         let [expected, measured, error, tolerance] = numbers;
         let row = Row {
             name: String::new(),
@@ -108,22 +108,22 @@ mod tests {
 
     #[test]
     fn precision_follows_the_standard_error() {
-        let shown = row(Unit::Seconds, [0.287, 0.275_123, 0.001_2, 0.0574]);
+        let cells = formatted_row(Unit::Seconds, [0.287, 0.275_123, 0.001_2, 0.0574]);
         assert_eq!(
             [
-                shown.expected,
-                shown.measured,
-                shown.standard_error,
-                shown.tolerance
+                cells.expected,
+                cells.measured,
+                cells.standard_error,
+                cells.tolerance
             ],
             ["287.0 ms", "275.1 ms", "1.2 ms", "57.4 ms"]
         );
-        let shown = row(Unit::Share, [0.050_814, 0.0507, 0.000_12, 0.000_48]);
-        assert_eq!([shown.expected, shown.measured], ["5.081 %", "5.070 %"]);
-        let shown = row(Unit::Count, [64.0, 64.0, 0.0, 0.0]);
-        assert_eq!([shown.measured, shown.tolerance], ["64", "0"]);
+        let cells = formatted_row(Unit::Share, [0.050_814, 0.0507, 0.000_12, 0.000_48]);
+        assert_eq!([cells.expected, cells.measured], ["5.081 %", "5.070 %"]);
+        let cells = formatted_row(Unit::Count, [64.0, 64.0, 0.0, 0.0]);
+        assert_eq!([cells.measured, cells.tolerance], ["64", "0"]);
         assert_eq!(
-            row(Unit::Count, [64.0, 64.0, -1.0, 2.0]).standard_error,
+            formatted_row(Unit::Count, [64.0, 64.0, -1.0, 2.0]).standard_error,
             "-"
         );
     }

@@ -30,34 +30,34 @@ impl Statistic {
         let mut sorted = samples.to_vec();
         sort::by(&mut sorted, f64::total_cmp);
         match self {
-            Self::Mean => mean(samples),
-            Self::Median => median(&sorted),
+            Self::Mean => mean_and_error(samples),
+            Self::Median => median_and_error(&sorted),
             Self::Least => (sorted[0], None),
             Self::Most => (sorted[sorted.len() - 1], None),
         }
     }
 }
 
-fn mean(samples: &[f64]) -> (f64, Option<f64>) {
+fn mean_and_error(samples: &[f64]) -> (f64, Option<f64>) {
     let count = samples.len() as f64;
     let mean = samples.iter().sum::<f64>() / count;
-    let squares = samples
+    let squared_deviations = samples
         .iter()
         .map(|sample| (sample - mean) * (sample - mean));
-    let variance = squares.sum::<f64>() / (count - 1.0);
-    let error = (samples.len() > 1).then(|| (variance / count).sqrt());
-    (mean, error)
+    let variance = squared_deviations.sum::<f64>() / (count - 1.0);
+    let standard_error = (samples.len() > 1).then(|| (variance / count).sqrt());
+    (mean, standard_error)
 }
 
-fn median(sorted: &[f64]) -> (f64, Option<f64>) {
+fn median_and_error(sorted: &[f64]) -> (f64, Option<f64>) {
     let last = sorted.len() - 1;
     let middle = f64::midpoint(sorted[last / 2], sorted[last.div_ceil(2)]);
     let half_width = (sorted.len() as f64).sqrt() / 2.0;
     let centre = last as f64 / 2.0;
     let low = (centre - half_width).floor().max(0.0) as usize;
     let high = ((centre + half_width).ceil() as usize).min(last);
-    let error = (sorted.len() > 1).then(|| (sorted[high] - sorted[low]) / 2.0);
-    (middle, error)
+    let standard_error = (sorted.len() > 1).then(|| (sorted[high] - sorted[low]) / 2.0);
+    (middle, standard_error)
 }
 
 #[cfg(test)]

@@ -14,9 +14,9 @@ pub(super) struct CausalTrace {
     pub(super) events: Vec<Event>,
     pub(super) messages: Vec<Message>,
     /// The number of chains. A chain is the event sequence of one process or one user.
-    pub(super) chains: u32,
+    pub(super) chain_count: u32,
     /// The number of traced requests.
-    pub(super) requests: u64,
+    pub(super) traced_request_count: u64,
 }
 
 /// An event at a process.
@@ -26,7 +26,7 @@ pub(super) struct Event {
     pub(super) process: u32,
     /// The chain that contains this event. Each process has a chain, and so does each user of a client.
     pub(super) chain: u32,
-    pub(super) what: EventKind,
+    pub(super) kind: EventKind,
 }
 
 /// Kind of an event.
@@ -53,15 +53,15 @@ pub(super) struct Message {
     pub(super) request: u32,
     pub(super) kind: MessageKind,
     pub(super) attempt: u16,
-    pub(super) sent: Instant,
+    pub(super) sent_at: Instant,
     /// The index of its send event.
-    pub(super) source: u32,
-    pub(super) end: End,
+    pub(super) send_event: u32,
+    pub(super) delivery: DeliveryOutcome,
 }
 
 /// The delivery outcome of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum End {
+pub(super) enum DeliveryOutcome {
     /// The message arrived: the time, and the index of the receive event.
     Received(Instant, u32),
     /// The message was lost at this time.
@@ -72,9 +72,11 @@ pub(super) enum End {
 
 impl Message {
     /// The time at which the message arrived or was lost, or would have arrived.
-    pub(super) fn until(&self) -> Instant {
-        match self.end {
-            End::Received(at, _) | End::Lost(at) | End::Flying(at) => at,
+    pub(super) fn end_time(&self) -> Instant {
+        match self.delivery {
+            DeliveryOutcome::Received(at, _)
+            | DeliveryOutcome::Lost(at)
+            | DeliveryOutcome::Flying(at) => at,
         }
     }
 }
@@ -87,9 +89,9 @@ struct TraceBuilder<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
     causal_trace: CausalTrace,
-    flying: SortedMap<MessageKey, VecDeque<u32>>,
+    in_flight: SortedMap<MessageKey, VecDeque<u32>>,
     /// Maps each `(client, user)` pair to its chain.
-    users: SortedMap<(u16, u32), u32>,
+    chain_by_user: SortedMap<(u16, u32), u32>,
 }
 
 impl CausalTrace {
@@ -99,19 +101,19 @@ impl CausalTrace {
             plan,
             recording,
             causal_trace: Self {
-                chains: plan.shape.processes.len() as u32,
+                chain_count: plan.shape.processes.len() as u32,
                 ..Self::default()
             },
-            flying: SortedMap::new(),
-            users: SortedMap::new(),
+            in_flight: SortedMap::new(),
+            chain_by_user: SortedMap::new(),
         };
-        builder.write();
+        builder.add_all_events();
         builder.causal_trace
     }
 }
 
 impl TraceBuilder<'_> {
-    fn write(&mut self) {
+    fn add_all_events(&mut self) {
         let mut next_observation = 0;
         let observations = &self.recording.observations;
         for entries in self
@@ -178,7 +180,7 @@ impl TraceBuilder<'_> {
     fn add_observation(&mut self, index: usize) {
         let Observation { at, process, what } = self.recording.observations[index];
         if what.says().is_some() {
-            self.push(at, process, process, EventKind::Observed(index as u32));
+            self.push_event(at, process, process, EventKind::Observed(index as u32));
         }
     }
 
@@ -193,9 +195,13 @@ impl TraceBuilder<'_> {
                 attempt,
             } => {
                 let message = (link, request, kind, attempt);
-                let message_index = self.send(at, message, End::Flying(arrives));
+                let message_index =
+                    self.add_sent_message(at, message, DeliveryOutcome::Flying(arrives));
                 let key = ((link, request, kind as u8, attempt), arrives);
-                self.flying.entry(key).or_default().push_back(message_index);
+                self.in_flight
+                    .entry(key)
+                    .or_default()
+                    .push_back(message_index);
             }
             What::Received {
                 link,
@@ -204,7 +210,7 @@ impl TraceBuilder<'_> {
                 attempt,
             } => {
                 if let Some(message_index) =
-                    self.receive(((link, request, kind as u8, attempt), at))
+                    self.take_received(((link, request, kind as u8, attempt), at))
                 {
                     let receiver = self.plan.shape.topology.links[link as usize].to;
                     let event = self.push_request_event(
@@ -213,8 +219,8 @@ impl TraceBuilder<'_> {
                         request,
                         EventKind::Received(message_index),
                     );
-                    self.causal_trace.messages[message_index as usize].end =
-                        End::Received(at, event);
+                    self.causal_trace.messages[message_index as usize].delivery =
+                        DeliveryOutcome::Received(at, event);
                 }
             }
             What::Lost {
@@ -224,72 +230,80 @@ impl TraceBuilder<'_> {
                 attempt,
             } => match self.take_in_flight(((link, request, kind as u8, attempt), at)) {
                 Some(message_index) => {
-                    self.causal_trace.messages[message_index as usize].end = End::Lost(at);
+                    self.causal_trace.messages[message_index as usize].delivery =
+                        DeliveryOutcome::Lost(at);
                 }
                 // The message was dropped before it left its host.
-                None => drop(self.send(at, (link, request, kind, attempt), End::Lost(at))),
+                None => drop(self.add_sent_message(
+                    at,
+                    (link, request, kind, attempt),
+                    DeliveryOutcome::Lost(at),
+                )),
             },
             What::Status { process, status } => {
-                self.push(at, process, process, EventKind::Status(status));
+                self.push_event(at, process, process, EventKind::Status(status));
             }
             What::Invoked { request } => {
-                self.causal_trace.requests += 1;
+                self.causal_trace.traced_request_count += 1;
                 self.push_request_event(
                     at,
-                    self.client(request),
+                    self.client_process(request),
                     request,
                     EventKind::Invoked(request),
                 );
             }
             What::Completed { request, outcome } => {
                 let event_kind = EventKind::Completed(request, outcome);
-                self.push_request_event(at, self.client(request), request, event_kind);
+                self.push_request_event(at, self.client_process(request), request, event_kind);
             }
             // Breaker transitions arrive as observations. Load samples and reports have no causal effect.
             _ => {}
         }
     }
 
-    fn send(
+    fn add_sent_message(
         &mut self,
         sent: Instant,
         (link, request, kind, attempt): (u32, u32, MessageKind, u16),
-        end: End,
+        end: DeliveryOutcome,
     ) -> u32 {
         let message_index = self.causal_trace.messages.len() as u32;
         let sender = self.plan.shape.topology.links[link as usize].from;
-        let source = self.push_request_event(sent, sender, request, EventKind::Sent(message_index));
+        let send_event =
+            self.push_request_event(sent, sender, request, EventKind::Sent(message_index));
         self.causal_trace.messages.push(Message {
             link,
             request,
             kind,
             attempt,
-            sent,
-            source,
-            end,
+            sent_at: sent,
+            send_event,
+            delivery: end,
         });
         message_index
     }
 
     /// Removes and returns the in-flight message that is received at `now`. The message may have arrived earlier and waited for a retransmission or a
     /// paused process.
-    fn receive(&mut self, (header, now): MessageKey) -> Option<u32> {
-        let mut arrivals = self.flying.range((header, Instant::ZERO)..=(header, now));
+    fn take_received(&mut self, (header, now): MessageKey) -> Option<u32> {
+        let mut arrivals = self
+            .in_flight
+            .range((header, Instant::ZERO)..=(header, now));
         let key = *arrivals.next_back()?.0;
         self.take_in_flight(key)
     }
 
     /// Takes the in-flight message that arrives or is lost now. Among identical messages, it takes the first sent.
     fn take_in_flight(&mut self, key: MessageKey) -> Option<u32> {
-        let queue = self.flying.get_mut(&key)?;
+        let queue = self.in_flight.get_mut(&key)?;
         let message_index = queue.pop_front();
         if queue.is_empty() {
-            self.flying.remove(&key);
+            self.in_flight.remove(&key);
         }
         message_index
     }
 
-    fn client(&self, request: u32) -> u32 {
+    fn client_process(&self, request: u32) -> u32 {
         let client = self.recording.operations[request as usize].client;
         self.plan.shape.topology.nodes[client as usize].first
     }
@@ -306,24 +320,24 @@ impl TraceBuilder<'_> {
         let is_client = self.plan.shape.is_client(node);
         let chain = if is_client && request != NO_REQUEST {
             let user = self.recording.operations[request as usize].user;
-            let chains = &mut self.causal_trace.chains;
-            *self.users.entry((node, user)).or_insert_with(|| {
+            let chains = &mut self.causal_trace.chain_count;
+            *self.chain_by_user.entry((node, user)).or_insert_with(|| {
                 *chains += 1;
                 *chains - 1
             })
         } else {
             process
         };
-        self.push(at, process, chain, kind)
+        self.push_event(at, process, chain, kind)
     }
 
-    fn push(&mut self, at: Instant, process: u32, chain: u32, what: EventKind) -> u32 {
+    fn push_event(&mut self, at: Instant, process: u32, chain: u32, what: EventKind) -> u32 {
         let event_index = self.causal_trace.events.len() as u32;
         self.causal_trace.events.push(Event {
             at,
             process,
             chain,
-            what,
+            kind: what,
         });
         event_index
     }

@@ -6,79 +6,79 @@
 
 use netsplit_engine::vocabulary::NO_REQUEST;
 
-use super::causal_trace::{CausalTrace, End, EventKind};
+use super::causal_trace::{CausalTrace, DeliveryOutcome, EventKind};
 
 /// The maximum number of messages in a causal chain.
 const MAX_CHAIN_MESSAGES: usize = 24;
 
 /// The causes and effects of a selected event, as flags indexed by event.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(super) struct Cone {
+pub(super) struct CausalCone {
     /// True for the selected event and the events on its causal chain.
-    pub(super) past: Vec<bool>,
+    pub(super) is_cause: Vec<bool>,
     /// True for the selected event and each of its effects. If a delivered message is selected, the effects start at its receipt.
-    pub(super) future: Vec<bool>,
+    pub(super) is_effect: Vec<bool>,
 }
 
 impl CausalTrace {
     /// The causes and effects of an event. For a message, these are the causes of its send and the effects of its receipt.
-    pub(super) fn cone(&self, event: u32) -> Cone {
-        Cone {
-            past: self.past(event),
-            future: self.future(self.receipt_or_self(event)),
+    pub(super) fn causal_cone(&self, event: u32) -> CausalCone {
+        CausalCone {
+            is_cause: self.causal_past(event),
+            is_effect: self.causal_future(self.receipt_or_self(event)),
         }
     }
 
     /// If `event` sends a message that arrived, returns the receive event. Otherwise returns `event`.
     fn receipt_or_self(&self, event: u32) -> u32 {
-        let EventKind::Sent(message) = self.events[event as usize].what else {
+        let EventKind::Sent(message) = self.events[event as usize].kind else {
             return event;
         };
-        match self.messages[message as usize].end {
-            End::Received(_, receipt) => receipt,
-            End::Lost(_) | End::Flying(_) => event,
+        match self.messages[message as usize].delivery {
+            DeliveryOutcome::Received(_, receipt) => receipt,
+            DeliveryOutcome::Lost(_) | DeliveryOutcome::Flying(_) => event,
         }
     }
 
     /// Follows direct causes from an event back to a user's request. The full happened-before past would have thousands of unrelated
     /// events.
-    fn past(&self, event: u32) -> Vec<bool> {
+    fn causal_past(&self, event: u32) -> Vec<bool> {
         let mut causes = vec![false; self.events.len()];
         causes[event as usize] = true;
         let mut current_event = event;
         for _ in 0..MAX_CHAIN_MESSAGES {
-            let Some(cause) = self.cause(current_event) else {
+            let Some(cause) = self.direct_cause(current_event) else {
                 break;
             };
             causes[cause as usize] = true;
-            let EventKind::Received(message) = self.events[cause as usize].what else {
+            let EventKind::Received(message) = self.events[cause as usize].kind else {
                 break;
             };
-            current_event = self.messages[message as usize].source;
+            current_event = self.messages[message as usize].send_event;
             causes[current_event as usize] = true;
         }
         causes
     }
 
     /// The direct cause of an event within its process: the latest receive or invocation for the same request, or else for any request.
-    fn cause(&self, event: u32) -> Option<u32> {
+    fn direct_cause(&self, event: u32) -> Option<u32> {
         let effect = &self.events[event as usize];
-        let request = self.request_of(effect.what);
-        if let EventKind::Invoked(_) = effect.what {
+        let request = self.request_of(effect.kind);
+        if let EventKind::Invoked(_) = effect.kind {
             return None;
         }
         let mut fallback_cause = None;
         for index in (0..event).rev() {
             let earlier_event = &self.events[index as usize];
             let is_cause = matches!(
-                earlier_event.what,
+                earlier_event.kind,
                 EventKind::Received(_) | EventKind::Invoked(_)
             );
             if earlier_event.chain != effect.chain || !is_cause {
                 continue;
             }
             fallback_cause = fallback_cause.or(Some(index));
-            if request == NO_REQUEST || self.request_of(earlier_event.what) == request {
+            if request == NO_REQUEST || self.request_of(earlier_event.kind) == request {
                 return Some(index);
             }
         }
@@ -95,14 +95,14 @@ impl CausalTrace {
         }
     }
 
-    fn future(&self, event: u32) -> Vec<bool> {
+    fn causal_future(&self, event: u32) -> Vec<bool> {
         let mut effects = vec![false; self.events.len()];
-        let mut affected_chains = vec![false; self.chains as usize];
+        let mut affected_chains = vec![false; self.chain_count as usize];
         effects[event as usize] = true;
         for index in event as usize..self.events.len() {
             let current_event = &self.events[index];
-            if let EventKind::Received(message) = current_event.what {
-                let source = self.messages[message as usize].source;
+            if let EventKind::Received(message) = current_event.kind {
+                let source = self.messages[message as usize].send_event;
                 effects[index] |= effects[source as usize];
             }
             let is_chain_affected = &mut affected_chains[current_event.chain as usize];

@@ -73,15 +73,15 @@ pub fn excerpt(judged: &Judged) -> Excerpt {
 fn key_value_excerpt(judged: &JudgedKeys) -> Excerpt {
     let history = &judged.history;
     let violation = judged.finding.violation.as_ref();
-    let proof = violation.map_or_else(Vec::new, |violation| violation.with_writes(history));
-    let proof = &proof[proof.len().saturating_sub(MAX_EVIDENCE)..];
+    let evidence = violation.map_or_else(Vec::new, |violation| violation.with_writes(history));
+    let evidence = &evidence[evidence.len().saturating_sub(MAX_EVIDENCE)..];
     let key = |index: &usize| history.operations[*index].key;
-    let keys: SortedSet<u32> = proof.iter().map(key).collect();
+    let keys: SortedSet<u32> = evidence.iter().map(key).collect();
     let operations = history.operations.iter().enumerate();
     let related_operations =
         operations.filter(|(_, operation)| keys.is_empty() || keys.contains(&operation.key));
     let related_indices: Vec<usize> = related_operations.map(|(index, _)| index).collect();
-    let selected_indices = select_with_context(&related_indices, proof);
+    let selected_indices = select_with_context(&related_indices, evidence);
     let shown_operations = selected_indices.iter().map(|index| {
         let operation = &history.operations[*index];
         let process = &history.processes[operation.process as usize];
@@ -89,7 +89,7 @@ fn key_value_excerpt(judged: &JudgedKeys) -> Excerpt {
             process,
             from: operation.invoked,
             to: operation.known(),
-            bar: bar(*index, operation, &client(process), judged, keys.len() > 1),
+            bar: operation_bar(*index, operation, &client(process), judged, keys.len() > 1),
         }
     });
     let key_qualifier = match keys.len() {
@@ -101,7 +101,7 @@ fn key_value_excerpt(judged: &JudgedKeys) -> Excerpt {
         last: violation.map(|violation| violation.last as u32),
         ..lay_out(
             shown_operations.collect(),
-            proof,
+            evidence,
             related_indices.len(),
             key_qualifier,
             false,
@@ -118,9 +118,9 @@ fn workload_excerpt(judged: &JudgedWorkload) -> Excerpt {
             .partition_point(|step| step.turns.0 < *event_index)
     };
     let event_indices = anomaly.into_iter().flat_map(|anomaly| &anomaly.turns);
-    let proof: Vec<usize> = event_indices.take(MAX_EVIDENCE).map(step_index).collect();
+    let evidence: Vec<usize> = event_indices.take(MAX_EVIDENCE).map(step_index).collect();
     let indices: Vec<usize> = (0..judged.steps.len()).collect();
-    let shown_operations = select_with_context(&indices, &proof)
+    let shown_operations = select_with_context(&indices, &evidence)
         .into_iter()
         .map(|index| {
             let step = &judged.steps[index];
@@ -140,7 +140,7 @@ fn workload_excerpt(judged: &JudgedWorkload) -> Excerpt {
         circle: cycle.iter().map(to_edge).collect(),
         ..lay_out(
             shown_operations.collect(),
-            &proof,
+            &evidence,
             indices.len(),
             "",
             !cycle.is_empty(),
@@ -191,8 +191,8 @@ fn lay_out(
     key_qualifier: &str,
     is_cycle: bool,
 ) -> Excerpt {
-    let proof: Vec<u32> = proof.iter().map(|index| *index as u32).collect();
-    let is_proof = |operation: &ShownOperation<'_>| proof.contains(&operation.bar.request);
+    let evidence: Vec<u32> = proof.iter().map(|index| *index as u32).collect();
+    let is_proof = |operation: &ShownOperation<'_>| evidence.contains(&operation.bar.request);
     let is_context = |operation: &ShownOperation<'_>| is_cycle && !is_proof(operation);
     sort::by(&mut operations, |left, right| {
         let by_relevance = is_context(left).cmp(&is_context(right));
@@ -237,14 +237,14 @@ fn lay_out(
     Excerpt {
         lanes,
         places: moments.len() as u32,
-        note: note(proof.len(), shown_count, related_count, key_qualifier),
-        proof,
+        note: selection_note(evidence.len(), shown_count, related_count, key_qualifier),
+        proof: evidence,
         last: None,
         circle: Vec::new(),
     }
 }
 
-fn note(
+fn selection_note(
     evidence_count: usize,
     shown_count: usize,
     related_count: usize,
@@ -268,7 +268,7 @@ fn note(
 }
 
 /// Builds the timeline bar of an operation. The label includes the key if `show_key` is true.
-fn bar(
+fn operation_bar(
     index: usize,
     operation: &Operation,
     client: &str,
@@ -325,7 +325,7 @@ fn format_value(value: &Value) -> String {
 
 fn bar_of_step(index: usize, step: &Step, cycle: &[Link]) -> Bar {
     let (client, line) = (client(&step.process), step.line);
-    let label = label(step, cycle);
+    let label = step_label(step, cycle);
     Bar {
         request: index as u32,
         key: 0,
@@ -343,7 +343,7 @@ fn bar_of_step(index: usize, step: &Step, cycle: &[Link]) -> Bar {
 }
 
 /// The label of an operation. A transaction gets a line per micro-operation, limited to the cycle's keys if it touches any.
-fn label(step: &Step, cycle: &[Link]) -> String {
+fn step_label(step: &Step, cycle: &[Link]) -> String {
     let value = if step.end == End::Done {
         &step.told
     } else {

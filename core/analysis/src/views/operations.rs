@@ -103,12 +103,12 @@ struct TimelineOperation {
     key: u32,
     value: u32,
     /// Value that a compare-and-set expects.
-    expected: u32,
+    expected_value: u32,
     from: Instant,
     to: Instant,
     outcome: Option<Outcome>,
     /// True if the operation was rejected without any effect.
-    untouched: bool,
+    had_no_effect: bool,
 }
 
 /// Formats a value that may be absent.
@@ -120,31 +120,31 @@ fn format_optional(value: u32) -> String {
 }
 
 impl TimelineOperation {
-    fn request(number: u32, operation: &ClientRequest) -> Self {
+    fn from_request(number: u32, operation: &ClientRequest) -> Self {
         Self {
             request: number,
             kind: operation.kind,
             key: operation.key,
             value: operation.value,
-            expected: 0,
+            expected_value: 0,
             from: operation.arrived,
             to: operation.completed,
             outcome: operation.outcome,
-            untouched: false,
+            had_no_effect: false,
         }
     }
 
-    fn call(call: &StoreCall) -> Self {
+    fn from_store_call(call: &StoreCall) -> Self {
         Self {
             request: call.request,
             kind: call.kind,
             key: call.key,
             value: call.value,
-            expected: call.expected,
+            expected_value: call.expected,
             from: call.invoked,
             to: call.completed,
             outcome: call.outcome,
-            untouched: call.is_untouched(),
+            had_no_effect: call.is_untouched(),
         }
     }
 
@@ -152,11 +152,11 @@ impl TimelineOperation {
         self.from <= to && self.to >= from
     }
 
-    fn is_open(&self) -> bool {
+    fn is_indeterminate(&self) -> bool {
         match (self.outcome, self.kind) {
             (None, _) => true,
             (Some(outcome), Verb::Write | Verb::CompareAndSet | Verb::Event) => {
-                !outcome.is_success() && !self.untouched
+                !outcome.is_success() && !self.had_no_effect
             }
             (Some(_), Verb::Read) => false,
         }
@@ -176,7 +176,7 @@ impl TimelineOperation {
         match (self.kind, succeeded, value) {
             (Verb::Write | Verb::Event, ..) => format!("w k{key}={value}"),
             (Verb::CompareAndSet, ..) => {
-                format!("c k{key}: {}>{value}", format_optional(self.expected))
+                format!("c k{key}: {}>{value}", format_optional(self.expected_value))
             }
             (Verb::Read, true, 0) => format!("r k{key}: none"),
             (Verb::Read, true, _) => format!("r k{key}: {value}"),
@@ -184,7 +184,7 @@ impl TimelineOperation {
         }
     }
 
-    fn says(&self, caller: &str) -> String {
+    fn describe(&self, caller: &str) -> String {
         let Self {
             key, value, from, ..
         } = self;
@@ -193,7 +193,7 @@ impl TimelineOperation {
             Verb::CompareAndSet => {
                 format!(
                     "writes value {value} to key {key} if the key holds {}",
-                    match self.expected {
+                    match self.expected_value {
                         0 => "no value".to_owned(),
                         expected => format!("value {expected}"),
                     }
@@ -213,7 +213,7 @@ impl TimelineOperation {
                 format!("{}{result}, after {latency}", outcome.word())
             }
         };
-        let indeterminate_note = if self.is_open() {
+        let indeterminate_note = if self.is_indeterminate() {
             "; it may or may not have taken effect"
         } else {
             ""
@@ -241,7 +241,7 @@ impl Viewer {
             self.lanes.insert(cache_key, assignment);
         }
         let operations = &self.lanes[&cache_key].operations;
-        let range = self.limits(&wanted.stretch, store, operations);
+        let range = self.operations_time_range(&wanted.stretch, store, operations);
         let mut visible_operations: Vec<(u32, Row)> = operations
             .iter()
             .filter(|(number, _)| self.operation(store, *number).overlaps(range))
@@ -252,8 +252,8 @@ impl Viewer {
             let request = self.operation(store, number).request;
             wanted.marked.contains(&request)
         };
-        keep_first(&mut visible_operations, wanted.bars as usize, &is_marked);
-        let rows = rows(&visible_operations, wanted.rows as usize, &is_marked);
+        keep_marked_and_earliest(&mut visible_operations, wanted.bars as usize, &is_marked);
+        let rows = visible_rows(&visible_operations, wanted.rows as usize, &is_marked);
         visible_operations.retain(|(_, row)| rows.contains(row));
         Operations {
             from: range.0.as_secs(),
@@ -261,7 +261,7 @@ impl Viewer {
             lanes: self.build_lanes(store, &rows, &visible_operations),
             key,
             store,
-            sources: self.sources(),
+            sources: self.history_sources(),
             total: total as u64,
             note: (visible_operations.len() < total).then(|| {
                 let [shown, total] =
@@ -280,8 +280,8 @@ impl Viewer {
     fn operation(&self, store: Option<u32>, number: u32) -> TimelineOperation {
         let index = number as usize;
         match store {
-            None => TimelineOperation::request(number, &self.recording.operations[index]),
-            Some(_) => TimelineOperation::call(&self.recording.store_calls[index]),
+            None => TimelineOperation::from_request(number, &self.recording.operations[index]),
+            Some(_) => TimelineOperation::from_store_call(&self.recording.store_calls[index]),
         }
     }
 
@@ -321,12 +321,17 @@ impl Viewer {
         matches!(load, Some(Load::Closed { .. }))
     }
 
-    fn limits(&self, range: &Stretch, store: Option<u32>, operations: &[(u32, Row)]) -> TimeRange {
+    fn operations_time_range(
+        &self,
+        range: &Stretch,
+        store: Option<u32>,
+        operations: &[(u32, Row)],
+    ) -> TimeRange {
         let end = self.recording.end;
         let lookup = |number: u32| self.operation(store, number);
         match range {
             Stretch::Between { from, to } => {
-                time_range::within(Instant::from_secs(*from), Instant::from_secs(*to), end)
+                time_range::clamp_to_run(Instant::from_secs(*from), Instant::from_secs(*to), end)
             }
             Stretch::Around { at, about } => {
                 let starts: Vec<_> = operations
@@ -362,29 +367,31 @@ impl Viewer {
             .collect();
         for (number, row) in operations {
             if let Ok(row_index) = rows.binary_search(row) {
-                lanes[row_index].bars.push(self.bar(store, *number));
+                lanes[row_index]
+                    .bars
+                    .push(self.operation_bar(store, *number));
             }
         }
         lanes
     }
 
-    pub(super) fn bar(&self, store: Option<u32>, number: u32) -> Bar {
+    pub(super) fn operation_bar(&self, store: Option<u32>, number: u32) -> Bar {
         let operation = self.operation(store, number);
-        let caller = self.caller(operation.request);
+        let caller = self.caller_label(operation.request);
         Bar {
             request: operation.request,
             key: operation.key,
             from: operation.from.as_secs(),
             to: (operation.to != Instant::NEVER).then(|| operation.to.as_secs()),
-            open: operation.is_open(),
+            open: operation.is_indeterminate(),
             label: operation.label(),
-            says: operation.says(&caller),
+            says: operation.describe(&caller),
             tone: operation.tone(),
         }
     }
 
     /// Names the caller of an operation for display: a request and its client, or a background task.
-    fn caller(&self, request: u32) -> String {
+    fn caller_label(&self, request: u32) -> String {
         let Some(operation) = self.recording.operations.get(request as usize) else {
             return "A background task".to_owned();
         };
@@ -399,7 +406,7 @@ impl Viewer {
         }
     }
 
-    fn sources(&self) -> Vec<Source> {
+    fn history_sources(&self) -> Vec<Source> {
         let shape = &self.plan.shape;
         let stores = shape.traits.iter().enumerate();
         let stores = stores.filter(|(_, traits)| traits.is_store);
@@ -416,7 +423,11 @@ impl Viewer {
 }
 
 /// Keeps the marked operations and the earliest others, up to `max` in total.
-fn keep_first(operations: &mut Vec<(u32, Row)>, max: usize, is_marked: &impl Fn(u32) -> bool) {
+fn keep_marked_and_earliest(
+    operations: &mut Vec<(u32, Row)>,
+    max: usize,
+    is_marked: &impl Fn(u32) -> bool,
+) {
     if operations.len() <= max {
         return;
     }
@@ -434,7 +445,11 @@ fn keep_first(operations: &mut Vec<(u32, Row)>, max: usize, is_marked: &impl Fn(
 }
 
 /// The rows to draw, in order. Empty rows between used rows are included only if they fit.
-fn rows(operations: &[(u32, Row)], max: usize, is_marked: &impl Fn(u32) -> bool) -> Vec<Row> {
+fn visible_rows(
+    operations: &[(u32, Row)],
+    max: usize,
+    is_marked: &impl Fn(u32) -> bool,
+) -> Vec<Row> {
     let mut used_rows: Vec<Row> = operations.iter().map(|(_, row)| *row).collect();
     sort::ascending(&mut used_rows);
     used_rows.dedup();

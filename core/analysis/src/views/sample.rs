@@ -3,7 +3,11 @@
 /// Keeps at most `limit` items, in their original order.
 ///
 /// Lower ranks take priority. A rank that does not fit is sampled at regular intervals, which preserves the relative density over time.
-pub(super) fn evenly<T>(elements: Vec<T>, limit: usize, rank: impl Fn(&T) -> Rank) -> Vec<T> {
+pub(super) fn downsample_evenly<T>(
+    elements: Vec<T>,
+    limit: usize,
+    rank: impl Fn(&T) -> SamplingRank,
+) -> Vec<T> {
     let mut counts = [0; RANK_COUNT];
     for element in &elements {
         counts[rank(element) as usize] += 1;
@@ -38,7 +42,7 @@ const RANK_COUNT: usize = 3;
 
 /// An item's sampling priority, highest first.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Rank {
+pub(super) enum SamplingRank {
     /// Items related to the selection.
     Wanted,
     /// Rare, significant items.
@@ -55,17 +59,17 @@ mod tests {
         clippy::trivially_copy_pass_by_ref,
         reason = "ranks are asked of whatever is listed, by reference"
     )]
-    fn rank(number: &u32) -> Rank {
+    fn rank(number: &u32) -> SamplingRank {
         match number {
-            500 | 501 => Rank::Wanted,
-            n if n % 100 == 7 => Rank::Rare,
-            _ => Rank::Common,
+            500 | 501 => SamplingRank::Wanted,
+            n if n % 100 == 7 => SamplingRank::Rare,
+            _ => SamplingRank::Common,
         }
     }
 
     #[test]
     fn the_sample_covers_the_list_evenly() {
-        let sample = evenly((0..1000).collect(), 112, rank);
+        let sample = downsample_evenly((0..1000).collect(), 112, rank);
         assert_eq!(sample.len(), 112);
         assert!(sample.is_sorted());
         for decile in 0..10 {
@@ -76,12 +80,16 @@ mod tests {
     }
 
     #[test]
-    fn lower_ranks_go_first() {
-        assert_eq!(evenly((0..1000).collect(), 2, rank), [500, 501]);
-        let sample = evenly((0..1000).collect(), 12, rank);
-        assert!(sample.iter().all(|number| rank(number) != Rank::Common));
-        assert_eq!(evenly(vec![1, 2, 3], 3, rank), [1, 2, 3]);
-        assert!(evenly(Vec::new(), 3, rank).is_empty());
-        assert!(evenly(vec![1, 2, 3], 0, rank).is_empty());
+    fn low_priority_items_are_dropped_first() {
+        assert_eq!(downsample_evenly((0..1000).collect(), 2, rank), [500, 501]);
+        let sample = downsample_evenly((0..1000).collect(), 12, rank);
+        assert!(
+            sample
+                .iter()
+                .all(|number| rank(number) != SamplingRank::Common)
+        );
+        assert_eq!(downsample_evenly(vec![1, 2, 3], 3, rank), [1, 2, 3]);
+        assert!(downsample_evenly(Vec::new(), 3, rank).is_empty());
+        assert!(downsample_evenly(vec![1, 2, 3], 0, rank).is_empty());
     }
 }

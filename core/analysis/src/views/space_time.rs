@@ -6,9 +6,9 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::{NO_REQUEST, Status, Verb};
 use serde::{Deserialize, Serialize};
 
-use super::causal_trace::{CausalTrace, End, Event, EventKind, Message};
-use super::causality::Cone;
-use super::sample::{Rank, evenly};
+use super::causal_trace::{CausalTrace, DeliveryOutcome, Event, EventKind, Message};
+use super::causality::CausalCone;
+use super::sample::{SamplingRank, downsample_evenly};
 use super::time_range::{self, TimeRange};
 use super::{Stretch, Viewer};
 
@@ -171,43 +171,43 @@ impl Viewer {
         let range = self.time_range(causal_trace, &query.stretch);
         let exists = |event: &u32| (*event as usize) < causal_trace.events.len();
         let selected_event = query.chosen.filter(exists);
-        let cone = selected_event.map(|event| causal_trace.cone(event));
+        let cone = selected_event.map(|event| causal_trace.causal_cone(event));
         let relations = CausalRelations {
             causal_trace,
-            chosen: selected_event,
+            selected_event,
             cone: cone.as_ref(),
         };
         let messages: Vec<(&Message, Tie)> = causal_trace
             .messages
             .iter()
-            .filter(|message| message.sent <= range.1 && message.until() >= range.0)
-            .map(|message| (message, relations.of_message(message)))
+            .filter(|message| message.sent_at <= range.1 && message.end_time() >= range.0)
+            .map(|message| (message, relations.classify_message(message)))
             .collect();
         let events: Vec<(u32, &Event, Tie)> = (0..)
             .zip(&causal_trace.events)
             .filter(|(_, event)| {
-                (range.0..=range.1).contains(&event.at) && is_drawn_as_event(event.what)
+                (range.0..=range.1).contains(&event.at) && is_drawn_as_event(event.kind)
             })
-            .map(|(number, event)| (number, event, relations.of_event(number)))
+            .map(|(number, event)| (number, event, relations.classify_event(number)))
             .collect();
         let caps = (query.messages as usize, query.events as usize);
         SpaceTime {
             from: range.0.as_secs(),
             to: range.1.as_secs(),
-            notes: self.notes(causal_trace, (messages.len(), events.len()), caps),
-            traffic: traffic(&messages, range, caps.0),
-            messages: evenly(messages, caps.0, |(_, tie)| rank_of(*tie, false))
+            notes: self.omission_notes(causal_trace, (messages.len(), events.len()), caps),
+            traffic: traffic_histogram(&messages, range, caps.0),
+            messages: downsample_evenly(messages, caps.0, |(_, tie)| rank_of(*tie, false))
                 .into_iter()
-                .map(|(message, tie)| self.arrow(message, tie))
+                .map(|(message, tie)| self.message_arrow(message, tie))
                 .collect(),
-            events: evenly(events, caps.1, |(_, event, tie)| {
-                rank_of(*tie, is_rare(event.what))
+            events: downsample_evenly(events, caps.1, |(_, event, tie)| {
+                rank_of(*tie, is_rare(event.kind))
             })
             .into_iter()
             .map(|(number, event, tie)| self.diagram_event(number, event, tie))
             .collect(),
-            statuses: self.statuses(causal_trace, range),
-            chosen: selected_event.map(|event| self.chosen(&relations, event)),
+            statuses: self.outage_spans(causal_trace, range),
+            chosen: selected_event.map(|event| self.describe_selection(&relations, event)),
         }
     }
 
@@ -215,10 +215,10 @@ impl Viewer {
         let end = self.recording.end;
         match range {
             Stretch::Between { from, to } => {
-                time_range::within(Instant::from_secs(*from), Instant::from_secs(*to), end)
+                time_range::clamp_to_run(Instant::from_secs(*from), Instant::from_secs(*to), end)
             }
             Stretch::Around { at, about } => {
-                let sent = causal_trace.messages.iter().map(|message| message.sent);
+                let sent = causal_trace.messages.iter().map(|message| message.sent_at);
                 time_range::around(&sent.collect::<Vec<_>>(), *at, *about, end)
             }
             Stretch::Of { requests } => {
@@ -231,47 +231,47 @@ impl Viewer {
         }
     }
 
-    fn notes(
+    fn omission_notes(
         &self,
         causal_trace: &CausalTrace,
         totals: (usize, usize),
         caps: (usize, usize),
     ) -> Vec<String> {
-        let print = |count: usize| Unit::Count.print(count as f64);
+        let format_count = |count: usize| Unit::Count.print(count as f64);
         let omission_note = |noun: &str, total: usize, max: usize, reason: &str| {
-            let [shown, all] = [print(max), print(total)];
+            let [shown, all] = [format_count(max), format_count(total)];
             (total > max).then(|| format!("Showing {shown} of {all} {noun}, {reason}"))
         };
         let total = self.recording.operations.len();
-        let traced = causal_trace.requests;
-        let sampling_note = ((traced as usize) < total).then(|| {
-            let [traced, total] = [print(traced as usize), print(total)];
+        let traced_count = causal_trace.traced_request_count;
+        let sampling_note = ((traced_count as usize) < total).then(|| {
+            let [traced, total] = [format_count(traced_count as usize), format_count(total)];
             format!(
                 "The trace is sampled: it covers {traced} of {total} requests. When you select an event, its causes and effects are highlighted only if they belong to a sampled request."
             )
         });
         let reason = "sampled at regular intervals. The histogram at the top counts all messages; zoom in to see individual messages.";
-        let messages = omission_note("messages", totals.0, caps.0, reason);
+        let messages_note = omission_note("messages", totals.0, caps.0, reason);
         let reason = "because not all fit. Request starts and completions are hidden first; zoom in to see them.";
-        let events = omission_note("events", totals.1, caps.1, reason);
-        messages
+        let events_note = omission_note("events", totals.1, caps.1, reason);
+        messages_note
             .into_iter()
-            .chain(events)
+            .chain(events_note)
             .chain(sampling_note)
             .collect()
     }
 
-    fn arrow(&self, message: &Message, tie: Tie) -> Arrow {
+    fn message_arrow(&self, message: &Message, tie: Tie) -> Arrow {
         let link = &self.plan.shape.topology.links[message.link as usize];
         Arrow {
-            number: message.source,
+            number: message.send_event,
             from: link.from,
             to: link.to,
-            sent: message.sent.as_secs(),
-            fate: match message.end {
-                End::Received(at, _) => Fate::Received { at: at.as_secs() },
-                End::Lost(at) => Fate::Lost { at: at.as_secs() },
-                End::Flying(until) => Fate::Flying {
+            sent: message.sent_at.as_secs(),
+            fate: match message.delivery {
+                DeliveryOutcome::Received(at, _) => Fate::Received { at: at.as_secs() },
+                DeliveryOutcome::Lost(at) => Fate::Lost { at: at.as_secs() },
+                DeliveryOutcome::Flying(until) => Fate::Flying {
                     until: until.as_secs(),
                 },
             },
@@ -289,14 +289,14 @@ impl Viewer {
             (request, 0 | 1) => format!(" for request #{request}"),
             (request, attempt) => format!(" for request #{request}, attempt {attempt}"),
         };
-        let transit_time = |at: Instant| Unit::Seconds.print((at - message.sent).as_secs());
-        let delivery = match message.end {
-            End::Received(at, _) => format!("arrived after {}", transit_time(at)),
-            End::Lost(at) if at == message.sent => "was lost".to_owned(),
-            End::Lost(at) => format!("was lost after {}", transit_time(at)),
-            End::Flying(_) => "was in flight at the end of the run".to_owned(),
+        let transit_time = |at: Instant| Unit::Seconds.print((at - message.sent_at).as_secs());
+        let delivery = match message.delivery {
+            DeliveryOutcome::Received(at, _) => format!("arrived after {}", transit_time(at)),
+            DeliveryOutcome::Lost(at) if at == message.sent_at => "was lost".to_owned(),
+            DeliveryOutcome::Lost(at) => format!("was lost after {}", transit_time(at)),
+            DeliveryOutcome::Flying(_) => "was in flight at the end of the run".to_owned(),
         };
-        let (kind, sent) = (message.kind.word(), message.sent.as_secs());
+        let (kind, sent) = (message.kind.word(), message.sent_at.as_secs());
         format!("{kind}{request_text}, {endpoints}, sent at {sent:.6} s, {delivery}")
     }
 
@@ -313,7 +313,7 @@ impl Viewer {
     }
 
     fn describe_event(&self, event: &Event) -> (String, Tone) {
-        match event.what {
+        match event.kind {
             EventKind::Sent(message) => (format!("sends message #{message}"), Tone::Plain),
             EventKind::Received(message) => (format!("receives message #{message}"), Tone::Plain),
             EventKind::Invoked(request) => {
@@ -353,11 +353,11 @@ impl Viewer {
     }
 
     /// The intervals within a time range during which processes were not up.
-    fn statuses(&self, causal_trace: &CausalTrace, (from, to): TimeRange) -> Vec<StatusSpan> {
+    fn outage_spans(&self, causal_trace: &CausalTrace, (from, to): TimeRange) -> Vec<StatusSpan> {
         let changes = causal_trace
             .events
             .iter()
-            .filter_map(|event| match event.what {
+            .filter_map(|event| match event.kind {
                 EventKind::Status(status) => Some((event.process, event.at, status)),
                 _ => None,
             });
@@ -378,9 +378,9 @@ impl Viewer {
         spans
     }
 
-    fn chosen(&self, relations: &CausalRelations<'_>, number: u32) -> Chosen {
+    fn describe_selection(&self, relations: &CausalRelations<'_>, number: u32) -> Chosen {
         let event = &relations.causal_trace.events[number as usize];
-        let says = match event.what {
+        let description = match event.kind {
             EventKind::Sent(message) | EventKind::Received(message) => {
                 self.describe_message(&relations.causal_trace.messages[message as usize])
             }
@@ -395,7 +395,7 @@ impl Viewer {
         Chosen {
             number,
             at: event.at.as_secs(),
-            says,
+            says: description,
             ties: self.describe_causes(relations, number),
         }
     }
@@ -405,15 +405,15 @@ impl Viewer {
         let trace = relations.causal_trace;
         let past_events = (0..number)
             .rev()
-            .filter(|event| relations.of_event(*event) == Tie::Past);
+            .filter(|event| relations.classify_event(*event) == Tie::Past);
         let received_messages =
-            past_events.filter_map(|event| match trace.events[event as usize].what {
+            past_events.filter_map(|event| match trace.events[event as usize].kind {
                 EventKind::Received(message) => Some(&trace.messages[message as usize]),
                 _ => None,
             });
         let describe = |message: &Message| {
             let endpoints = self.plan.shape.topology.way(message.link);
-            let (kind, at) = (message.kind.word(), message.until().as_secs());
+            let (kind, at) = (message.kind.word(), message.end_time().as_secs());
             format!("{kind} from {endpoints} at {at:.6} s")
         };
         let mut descriptions: Vec<String> = received_messages.map(describe).collect();
@@ -444,17 +444,20 @@ fn is_drawn_as_event(kind: EventKind) -> bool {
 /// Classifies events and messages as causes or effects of the selected event.
 struct CausalRelations<'a> {
     causal_trace: &'a CausalTrace,
-    chosen: Option<u32>,
-    cone: Option<&'a Cone>,
+    selected_event: Option<u32>,
+    cone: Option<&'a CausalCone>,
 }
 
 impl CausalRelations<'_> {
-    fn of_event(&self, event: u32) -> Tie {
+    fn classify_event(&self, event: u32) -> Tie {
         let Some(cone) = self.cone else {
             return Tie::Apart;
         };
-        match (cone.past[event as usize], cone.future[event as usize]) {
-            _ if self.chosen == Some(event) => Tie::Chosen,
+        match (
+            cone.is_cause[event as usize],
+            cone.is_effect[event as usize],
+        ) {
+            _ if self.selected_event == Some(event) => Tie::Chosen,
             (true, _) => Tie::Past,
             (_, true) => Tie::Future,
             _ => Tie::Apart,
@@ -462,17 +465,17 @@ impl CausalRelations<'_> {
     }
 
     /// A message is a cause of the selection if its receive event is a cause, and an effect if its send event is an effect.
-    fn of_message(&self, message: &Message) -> Tie {
-        if self.chosen == Some(message.source) {
+    fn classify_message(&self, message: &Message) -> Tie {
+        if self.selected_event == Some(message.send_event) {
             return Tie::Chosen;
         }
-        let receipt = match message.end {
-            End::Received(_, event) => Some(event),
-            End::Lost(_) | End::Flying(_) => None,
+        let receipt = match message.delivery {
+            DeliveryOutcome::Received(_, event) => Some(event),
+            DeliveryOutcome::Lost(_) | DeliveryOutcome::Flying(_) => None,
         };
         match (
-            receipt.map(|event| self.of_event(event)),
-            self.of_event(message.source),
+            receipt.map(|event| self.classify_event(event)),
+            self.classify_event(message.send_event),
         ) {
             (Some(Tie::Past | Tie::Chosen), _) => Tie::Past,
             (_, Tie::Future | Tie::Chosen) => Tie::Future,
@@ -485,13 +488,13 @@ impl CausalRelations<'_> {
 const TRAFFIC_BINS: u64 = 120;
 
 /// A histogram of send times; empty if there are at most `max` messages.
-fn traffic(messages: &[(&Message, Tie)], (from, to): TimeRange, max: usize) -> Vec<u32> {
+fn traffic_histogram(messages: &[(&Message, Tie)], (from, to): TimeRange, max: usize) -> Vec<u32> {
     if messages.len() <= max {
         return Vec::new();
     }
     let mut counts = vec![0; TRAFFIC_BINS as usize];
     let range_nanos = (to - from).0.max(1);
-    let send_times = messages.iter().map(|(message, _)| message.sent);
+    let send_times = messages.iter().map(|(message, _)| message.sent_at);
     for sent_at in send_times.filter(|sent| *sent >= from) {
         let bin =
             u128::from((sent_at - from).0) * u128::from(TRAFFIC_BINS) / u128::from(range_nanos);
@@ -501,11 +504,11 @@ fn traffic(messages: &[(&Message, Tie)], (from, to): TimeRange, max: usize) -> V
 }
 
 /// The sampling priority of a message or event.
-fn rank_of(tie: Tie, rare: bool) -> Rank {
+fn rank_of(tie: Tie, rare: bool) -> SamplingRank {
     match (tie, rare) {
-        (Tie::Past | Tie::Chosen | Tie::Future, _) => Rank::Wanted,
-        (Tie::Apart, true) => Rank::Rare,
-        (Tie::Apart, false) => Rank::Common,
+        (Tie::Past | Tie::Chosen | Tie::Future, _) => SamplingRank::Wanted,
+        (Tie::Apart, true) => SamplingRank::Rare,
+        (Tie::Apart, false) => SamplingRank::Common,
     }
 }
 

@@ -6,7 +6,7 @@ use netsplit_base::summary::Holds;
 use netsplit_engine::recording::What;
 use netsplit_model::scenario::Document;
 
-use super::causal_trace::{CausalTrace, End, EventKind};
+use super::causal_trace::{CausalTrace, DeliveryOutcome, EventKind};
 use super::*;
 use crate::experiment::{self, Run};
 
@@ -73,8 +73,8 @@ fn transitive_closure(causal_trace: &CausalTrace) -> Vec<Vec<bool>> {
         let mut causes: Vec<usize> = (0..later)
             .filter(|earlier| causal_trace.events[*earlier].chain == event.chain)
             .collect();
-        if let EventKind::Received(message) = event.what {
-            causes.push(causal_trace.messages[message as usize].source as usize);
+        if let EventKind::Received(message) = event.kind {
+            causes.push(causal_trace.messages[message as usize].send_event as usize);
         }
         for cause in causes {
             let inherited = predecessors[cause].clone();
@@ -96,23 +96,25 @@ fn effects_are_the_transitive_closure_and_causes_a_part_of_it() {
         let count = causal_trace.events.len();
         assert!(count > 300, "{count} events");
         for event in (0..count).step_by(7) {
-            let cone = causal_trace.cone(event as u32);
-            let effect = match causal_trace.events[event].what {
-                EventKind::Sent(message) => match causal_trace.messages[message as usize].end {
-                    End::Received(_, receipt) => receipt as usize,
-                    End::Lost(_) | End::Flying(_) => event,
-                },
+            let cone = causal_trace.causal_cone(event as u32);
+            let effect = match causal_trace.events[event].kind {
+                EventKind::Sent(message) => {
+                    match causal_trace.messages[message as usize].delivery {
+                        DeliveryOutcome::Received(_, receipt) => receipt as usize,
+                        DeliveryOutcome::Lost(_) | DeliveryOutcome::Flying(_) => event,
+                    }
+                }
                 _ => event,
             };
             for (other, other_predecessors) in predecessors.iter().enumerate() {
                 let is_cause = other == event || predecessors[event][other];
                 assert!(
-                    is_cause || !cone.past[other],
+                    is_cause || !cone.is_cause[other],
                     "{seed}: {other} before {event}"
                 );
                 let is_effect = other == effect || other_predecessors[effect];
                 assert_eq!(
-                    cone.future[other], is_effect,
+                    cone.is_effect[other], is_effect,
                     "{seed}: {other} after {event}"
                 );
             }
@@ -125,7 +127,7 @@ fn events_of_a_chain_stay_at_one_process_and_in_the_order_of_time() {
     let run = run(3);
     let causal_trace = CausalTrace::new(&run.plan, &run.recording);
     assert!(causal_trace.events.is_sorted_by_key(|event| event.at));
-    for chain in 0..causal_trace.chains {
+    for chain in 0..causal_trace.chain_count {
         let chain_events = causal_trace
             .events
             .iter()
@@ -134,13 +136,13 @@ fn events_of_a_chain_stay_at_one_process_and_in_the_order_of_time() {
         assert!(processes.len() <= 1, "chain {chain} is at {processes:?}");
     }
     for event in &causal_trace.events {
-        if let EventKind::Received(message) = event.what {
+        if let EventKind::Received(message) = event.kind {
             let message = &causal_trace.messages[message as usize];
             let link = &run.plan.shape.topology.links[message.link as usize];
             assert_eq!(link.to, event.process);
             assert_eq!(
                 link.from,
-                causal_trace.events[message.source as usize].process
+                causal_trace.events[message.send_event as usize].process
             );
         }
     }
@@ -195,13 +197,13 @@ fn causal_relations_do_not_depend_on_the_time_range() {
     let mut viewer = viewer(&run);
     let full_view = viewer.space_time(&all_messages(whole_run(), None));
     let middle = &full_view.messages[full_view.messages.len() / 2];
-    let chosen = Some(middle.number);
-    let full_view = viewer.space_time(&all_messages(whole_run(), chosen));
+    let selected_event = Some(middle.number);
+    let full_view = viewer.space_time(&all_messages(whole_run(), selected_event));
     let window = Stretch::Between {
         from: middle.sent - 0.02,
         to: middle.sent + 0.02,
     };
-    let partial_view = viewer.space_time(&all_messages(window, chosen));
+    let partial_view = viewer.space_time(&all_messages(window, selected_event));
     assert_eq!(partial_view.chosen, full_view.chosen);
     let relations: BTreeSet<u8> = partial_view
         .messages
@@ -222,11 +224,11 @@ fn causal_relations_do_not_depend_on_the_time_range() {
 fn downsampling_is_noted_and_keeps_causally_related_messages() {
     let run = run(2);
     let mut viewer = viewer(&run);
-    let chosen = viewer.space_time(&all_messages(whole_run(), None)).messages[40].number;
+    let selected_event = viewer.space_time(&all_messages(whole_run(), None)).messages[40].number;
     let sampled_view = viewer.space_time(&WantedSpaceTime {
         messages: 30,
         events: 30,
-        ..all_messages(whole_run(), Some(chosen))
+        ..all_messages(whole_run(), Some(selected_event))
     });
     assert_eq!(sampled_view.messages.len(), 30);
     assert_eq!(sampled_view.notes.len(), 2, "{:?}", sampled_view.notes);
@@ -315,11 +317,11 @@ fn an_operation_keeps_its_lane_across_time_ranges() {
     };
     for start in 0..10 {
         let from = 0.05 * f64::from(start);
-        let stretch = Stretch::Between {
+        let time_range = Stretch::Between {
             from,
             to: from + 0.08,
         };
-        let partial_view = viewer.operations(&all_operations(stretch, None));
+        let partial_view = viewer.operations(&all_operations(time_range, None));
         let open_loop_lanes = partial_view.lanes.iter().filter(|lane| lane.user.is_none());
         for bar in open_loop_lanes.flat_map(|lane| &lane.bars) {
             assert_eq!(

@@ -36,7 +36,7 @@ pub enum Stretch {
 pub(super) type TimeRange = (Instant, Instant);
 
 /// Clamps a range to the run, and extends it to the minimum length.
-pub(super) fn within(from: Instant, to: Instant, end: Instant) -> TimeRange {
+pub(super) fn clamp_to_run(from: Instant, to: Instant, end: Instant) -> TimeRange {
     let from = from.min(Instant(end.0.saturating_sub(MIN_LENGTH.0)));
     (from, to.min(end).max(from + MIN_LENGTH))
 }
@@ -51,7 +51,7 @@ pub(super) fn around(starts: &[Instant], at: f64, count: u32, end: Instant) -> T
         _ => starts[first_index],
     };
     let to = starts.get(middle + half).copied().unwrap_or(end);
-    within(from, to, end)
+    clamp_to_run(from, to, end)
 }
 
 /// Returns the range that covers all `spans`, with a margin on both sides.
@@ -61,5 +61,5 @@ pub(super) fn enclosing(spans: impl Iterator<Item = TimeRange>, end: Instant) ->
         .reduce(|(first, last), (from, to)| (first.min(from), last.max(to)))?;
     let margin = Span((to - from).0 / 5).0.max(MIN_LENGTH.0);
     let from = Instant(from.0.saturating_sub(margin));
-    Some(within(from, to + Span(margin), end))
+    Some(clamp_to_run(from, to + Span(margin), end))
 }

@@ -5,12 +5,12 @@ use std::cmp::Ordering;
 use netsplit_base::summary::Holds;
 use serde::{Deserialize, Serialize};
 
-use super::trial::{Measurement, Sample};
+use super::trial::{Measurement, RunSample};
 use super::{Options, Status};
 use crate::experiment::seeds::Estimate;
 
 /// The minimum number of paired runs needed to eliminate a design because of its measured cost.
-const MIN_PAIRS: u32 = 3;
+const MIN_PAIRED_RUNS: u32 = 3;
 
 /// A design and its runs so far.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -18,9 +18,9 @@ pub(super) struct Candidate {
     /// The design's index in the parameter space.
     pub(super) design: u32,
     /// The runs on the screening seeds, which all designs share.
-    pub(super) screening: Vec<Sample>,
+    pub(super) screening: Vec<RunSample>,
     /// The runs on the confirmation seeds, which screening did not use.
-    pub(super) confirmation: Vec<Sample>,
+    pub(super) confirmation: Vec<RunSample>,
     /// The mean cost of the screening runs.
     pub(super) cost: Option<f64>,
     /// The reason for eliminating the design; `None` while the design can still win.
@@ -42,23 +42,24 @@ impl Candidate {
     }
 
     /// Adds a run. All screening runs must be added before any confirmation run.
-    pub(super) fn add(&mut self, result: Measurement, options: &Options) {
+    pub(super) fn record_run(&mut self, result: Measurement, options: &Options) {
         match result.0 {
             Err(error) => (self.rejection, self.error) = (Some(Status::Invalid), Some(error)),
             Ok(sample) if self.screening.len() < options.seeds as usize => {
                 self.screening.push(sample);
                 self.cost = mean(self.screening.iter().filter_map(|run| run.cost));
-                self.rejection = rejection(&self.screening, options.seeds, options.pass_rate);
+                self.rejection =
+                    rejection_status(&self.screening, options.seeds, options.pass_rate);
             }
             Ok(sample) => {
                 self.confirmation.push(sample);
                 let seeds = options.confirmation_seeds;
-                self.rejection = rejection(&self.confirmation, seeds, options.pass_rate);
+                self.rejection = rejection_status(&self.confirmation, seeds, options.pass_rate);
             }
         }
     }
 
-    pub(super) fn runs(&self) -> impl Iterator<Item = &Sample> {
+    pub(super) fn runs(&self) -> impl Iterator<Item = &RunSample> {
         self.screening.iter().chain(&self.confirmation)
     }
 
@@ -77,7 +78,7 @@ impl Candidate {
         });
         let difference = Estimate::of(&differences.collect::<Vec<_>>());
         !difference.is_some_and(|estimate| {
-            estimate.runs >= MIN_PAIRS && estimate.mean > 0.0 && estimate.is_clear()
+            estimate.runs >= MIN_PAIRED_RUNS && estimate.mean > 0.0 && estimate.is_clear()
         })
     }
 }
@@ -100,7 +101,7 @@ pub(super) fn mean(mut values: impl Iterator<Item = f64>) -> Option<f64> {
 }
 
 /// Returns a rejection status if `runs` can no longer reach `pass_rate` over `seeds` seeds.
-fn rejection(runs: &[Sample], seeds: u32, pass_rate: f64) -> Option<Status> {
+fn rejection_status(runs: &[RunSample], seeds: u32, pass_rate: f64) -> Option<Status> {
     let allowed_failures = (f64::from(seeds) * (1.0 - pass_rate) + 1e-9) as usize;
     let count = |holds| runs.iter().filter(|run| run.holds == holds).count();
     if count(Holds::No) > allowed_failures {

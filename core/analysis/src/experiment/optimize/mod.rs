@@ -35,13 +35,13 @@ pub use outcome::{Confirmation, DesignResult, Outcome, RunCounts, Status};
 pub use trial::{DesignTrial, Measurement};
 
 /// Smallest number of screening runs in a round.
-const SCREENING_BATCH: u32 = 2;
+const MIN_SCREENING_BATCH: u32 = 2;
 
 /// Smallest number of confirmation runs in a round. Most confirmations succeed, so few runs are wasted.
-const CONFIRMATION_BATCH: u32 = 8;
+const MIN_CONFIRMATION_BATCH: u32 = 8;
 
 /// The metric that is minimized by default.
-const COST: &str = "cost";
+const DEFAULT_COST_METRIC: &str = "cost";
 
 /// Settings of an optimization.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -74,7 +74,7 @@ impl Default for Options {
             seeds: 20,
             confirmation_seeds: 20,
             pass_rate: 1.0,
-            minimize: COST.to_owned(),
+            minimize: DEFAULT_COST_METRIC.to_owned(),
             latency: None,
         }
     }
@@ -128,8 +128,8 @@ impl Optimizer {
     /// If the scenario has no SLOs, the space is too large, a value is invalid in every combination, no node has a
     /// price, or an option is out of range.
     pub fn new(document: &Document, space: Space, options: Options) -> Result<Self, Issues> {
-        validate::options(&options)?;
-        let design = validate::space(document, &space, &options)?;
+        validate::check_options(&options)?;
+        let design = validate::check_space(document, &space, &options)?;
         let latency = options.latency.clone();
         let mut optimizer = Self {
             document: document.clone(),
@@ -146,19 +146,20 @@ impl Optimizer {
             runs: 0,
         };
         let candidates = optimizer.candidates.iter();
-        let survey = candidates.flat_map(|candidate| optimizer.batch(candidate, 0..1, 1));
-        optimizer.slots = survey.collect();
+        let initial_runs =
+            candidates.flat_map(|candidate| optimizer.plan_batch(candidate, 0..1, 1));
+        optimizer.slots = initial_runs.collect();
         Ok(optimizer)
     }
 
     /// The next run to evaluate. `None` if the search is over, or must wait for the results of runs in flight.
     pub fn next_trial(&mut self) -> Option<(TrialNumber, DesignTrial)> {
         let (round, place) = (self.round, self.started);
-        let slot = self.slots.get(place as usize)?;
+        let scheduled_run = self.slots.get(place as usize)?;
         let trial = DesignTrial {
             document: self.document.clone(),
-            settings: self.space.settings(slot.design),
-            seed: slot.seed,
+            settings: self.space.settings(scheduled_run.design),
+            seed: scheduled_run.seed,
             cost: self.options.minimize.clone(),
             latency: self.latency.clone(),
         };
@@ -223,7 +224,7 @@ impl Optimizer {
                 self.hard_seeds.retain(|seed| *seed != scheduled_run.seed);
                 self.hard_seeds.insert(0, scheduled_run.seed);
             }
-            self.candidates[scheduled_run.design as usize].add(result, &self.options);
+            self.candidates[scheduled_run.design as usize].record_run(result, &self.options);
         }
         (self.phase, self.slots) = self.plan_round();
         self.round += 1;
@@ -235,33 +236,38 @@ impl Optimizer {
         // The number of runs per design doubles each round, so a design that fails early wastes few runs.
         let screening_batch = |candidate: &Candidate| {
             let completed_runs = candidate.screening.len() as u32;
-            self.batch(candidate, 0..seeds, completed_runs.max(SCREENING_BATCH))
+            self.plan_batch(candidate, 0..seeds, completed_runs.max(MIN_SCREENING_BATCH))
         };
         let unscreened = self
-            .survivors()
+            .remaining_candidates()
             .filter(|candidate| !self.is_screened(candidate));
-        let Some(leader) = self.leader() else {
+        let Some(leader) = self.best_candidate() else {
             let cheapest = unscreened.min_by(|left, right| compare_cost(left, right));
             return (
                 Phase::Screening,
                 cheapest.map(screening_batch).unwrap_or_default(),
             );
         };
-        let rivals = unscreened.filter(|candidate| candidate.may_beat(leader));
-        let rival_runs: Vec<_> = rivals.flat_map(screening_batch).collect();
+        let possibly_cheaper = unscreened.filter(|candidate| candidate.may_beat(leader));
+        let rival_runs: Vec<_> = possibly_cheaper.flat_map(screening_batch).collect();
         if !rival_runs.is_empty() {
             return (Phase::Screening, rival_runs);
         }
-        let count = CONFIRMATION_BATCH.max(leader.confirmation.len() as u32);
+        let batch_size = MIN_CONFIRMATION_BATCH.max(leader.confirmation.len() as u32);
         (
             Phase::Confirmation,
-            self.batch(leader, seeds..seeds + confirmation_seeds, count),
+            self.plan_batch(leader, seeds..seeds + confirmation_seeds, batch_size),
         )
     }
 
     /// Schedules up to `count` new runs of a design, using seeds at `offsets` from the first seed. Seeds on which other designs failed come first,
     /// because a load burst that breaks one design tends to break similar designs.
-    fn batch(&self, candidate: &Candidate, offsets: Range<u32>, count: u32) -> Vec<ScheduledRun> {
+    fn plan_batch(
+        &self,
+        candidate: &Candidate,
+        offsets: Range<u32>,
+        count: u32,
+    ) -> Vec<ScheduledRun> {
         let first_seed = self.options.first_seed;
         let mut used_seeds: SortedSet<_> = candidate.runs().map(|run| run.seed).collect();
         let hard_seeds = self.hard_seeds.iter().copied();
@@ -280,7 +286,7 @@ impl Optimizer {
         seeds.take(count as usize).map(schedule_run).collect()
     }
 
-    fn survivors(&self) -> impl Iterator<Item = &Candidate> {
+    fn remaining_candidates(&self) -> impl Iterator<Item = &Candidate> {
         let candidates = self.candidates.iter();
         candidates.filter(|candidate| candidate.rejection.is_none())
     }
@@ -290,9 +296,9 @@ impl Optimizer {
     }
 
     /// The cheapest design that passed on the shared seeds and has not failed its confirmation.
-    fn leader(&self) -> Option<&Candidate> {
+    fn best_candidate(&self) -> Option<&Candidate> {
         let screened = self
-            .survivors()
+            .remaining_candidates()
             .filter(|candidate| self.is_screened(candidate));
         screened.min_by(|left, right| compare_cost(left, right))
     }

@@ -154,7 +154,7 @@ impl DesignResult {
 
 impl Outcome {
     /// The designs to plot, cheapest first: the Pareto frontier plus the winner, even if the winner is not on the frontier. Without a winner,
-    /// [`Self::closest`] is added instead.
+    /// [`Self::closest_to_passing`] is added instead.
     pub fn frontier_with_winner(&self) -> Vec<&DesignResult> {
         let mut designs: Vec<_> = self.frontier.iter().collect();
         let best = self.winner.as_ref().or(self.closest.as_ref());
@@ -193,8 +193,8 @@ impl Confirmation {
 impl Optimizer {
     /// The result of the optimization. While the search is still running, it covers only completed batches of runs and has no winner.
     pub fn outcome(&self) -> Outcome {
-        let winner = self.leader().filter(|_| self.is_over());
-        let result = |candidate: &Candidate| self.result(candidate, winner);
+        let winner = self.best_candidate().filter(|_| self.is_over());
+        let result = |candidate: &Candidate| self.design_result(candidate, winner);
         let mut inconclusive: Vec<_> = self
             .candidates
             .iter()
@@ -211,7 +211,7 @@ impl Optimizer {
             .filter(|candidate| candidate.error.is_some() || !candidate.screening.is_empty());
         let designs: Vec<_> = evaluated_candidates.map(result).collect();
         let catalogue = catalogue();
-        let metric = |id: &str| (id.to_owned(), catalogue.unit_of(id).unwrap_or(Unit::Count));
+        let id_and_unit = |id: &str| (id.to_owned(), catalogue.unit_of(id).unwrap_or(Unit::Count));
         Outcome {
             assumptions: self.assumptions(inconclusive.first().copied().or(winner)),
             holds: match (self.is_over() && inconclusive.is_empty(), winner) {
@@ -221,12 +221,12 @@ impl Optimizer {
             },
             winner: winner.map(result),
             confirmation: winner.map(|winner| self.confirmation(winner)),
-            closest: self.closest().map(result),
+            closest: self.closest_to_passing().map(result),
             inconclusive: inconclusive.into_iter().map(result).collect(),
             frontier: frontier(&designs),
             designs,
-            cost_metric: metric(&self.options.minimize),
-            latency_metric: metric(&self.latency),
+            cost_metric: id_and_unit(&self.options.minimize),
+            latency_metric: id_and_unit(&self.latency),
             runs: self.run_counts(),
         }
     }
@@ -236,14 +236,17 @@ impl Optimizer {
         let build_design = |candidate: &Candidate| {
             Design::with(&self.document, &self.space.settings(candidate.design)).ok()
         };
-        let Some(design) = cheapest.or_else(|| self.closest()).and_then(build_design) else {
+        let Some(design) = cheapest
+            .or_else(|| self.closest_to_passing())
+            .and_then(build_design)
+        else {
             return Vec::new();
         };
         let assumptions = Assumptions::of(design.plan());
         let mut caveats = assumptions.caveats();
         if is_cost(&self.options.minimize)
             || is_cost(&self.latency)
-            || design.plan().wants(super::COST)
+            || design.plan().wants(super::DEFAULT_COST_METRIC)
         {
             caveats.extend(assumptions.prices.clone());
         }
@@ -259,7 +262,7 @@ impl Optimizer {
         caveats
     }
 
-    fn result(&self, candidate: &Candidate, winner: Option<&Candidate>) -> DesignResult {
+    fn design_result(&self, candidate: &Candidate, winner: Option<&Candidate>) -> DesignResult {
         let is_winner = winner.is_some_and(|winner| winner.design == candidate.design);
         let failed_run = candidate.runs().find(|run| run.holds != Holds::Yes);
         let failure_reason =
@@ -288,7 +291,7 @@ impl Optimizer {
             .filter(|candidate| !candidate.confirmation.is_empty())
             .count() as u32;
         let confirmation_runs = winner.confirmation.iter();
-        let chance = Chance {
+        let pass_rate = Chance {
             runs: confirmation_runs.len() as u32,
             times: confirmation_runs
                 .filter(|run| run.holds == Holds::Yes)
@@ -300,18 +303,18 @@ impl Optimizer {
         let verdicts: SortedSet<_> = verdicts.cloned().collect();
         Confirmation {
             first_seed: self.options.first_seed.wrapping_add(self.options.seeds),
-            runs: chance.runs,
-            passed: chance.times,
+            runs: pass_rate.runs,
+            passed: pass_rate.times,
             attempts,
-            min_pass_rate: chance.lower_bound(alpha),
+            min_pass_rate: pass_rate.lower_bound(alpha),
             confidence: CONFIDENCE,
             failed_verdicts: verdicts.into_iter().collect(),
         }
     }
 
     /// If every design was rejected, returns the design with the smallest mean distance from its SLOs.
-    fn closest(&self) -> Option<&Candidate> {
-        if self.survivors().next().is_some() {
+    fn closest_to_passing(&self) -> Option<&Candidate> {
+        if self.remaining_candidates().next().is_some() {
             return None;
         }
         let candidates = self.candidates.iter();

@@ -16,24 +16,24 @@ fn optimizer() -> Optimizer {
 
 #[test]
 fn the_order_of_results_and_duplicates_do_not_matter() {
-    let mut serial = optimizer();
-    assert_eq!(serial.outcome().winner, None);
-    while let Some((number, trial)) = serial.next_trial() {
-        serial.record(number, trial.evaluate());
+    let mut serial_optimizer = optimizer();
+    assert_eq!(serial_optimizer.outcome().winner, None);
+    while let Some((number, trial)) = serial_optimizer.next_trial() {
+        serial_optimizer.record(number, trial.evaluate());
     }
-    let mut reversed = optimizer();
-    while !reversed.is_over() {
-        let round: Vec<_> = std::iter::from_fn(|| reversed.next_trial()).collect();
+    let mut reversed_optimizer = optimizer();
+    while !reversed_optimizer.is_over() {
+        let round: Vec<_> = std::iter::from_fn(|| reversed_optimizer.next_trial()).collect();
         for (number, trial) in round.into_iter().rev() {
             let result = trial.evaluate();
-            reversed.record(number, result.clone());
-            reversed.record(number, result);
+            reversed_optimizer.record(number, result.clone());
+            reversed_optimizer.record(number, result);
         }
     }
-    let outcome = serial.outcome();
-    assert_eq!(outcome, reversed.outcome());
+    let outcome = serial_optimizer.outcome();
+    assert_eq!(outcome, reversed_optimizer.outcome());
     assert_eq!(outcome.winner.map(|winner| winner.passed), Some(7));
-    assert_eq!(outcome.runs.total, reversed.expected_runs());
+    assert_eq!(outcome.runs.total, reversed_optimizer.expected_runs());
 }
 
 #[test]
@@ -61,7 +61,7 @@ fn the_closest_design_is_plotted_even_if_it_is_not_on_the_frontier() {
     let closest = outcome.winner.take().unwrap();
     outcome.frontier.retain(|design| *design != closest);
     outcome.closest = Some(closest.clone());
-    let plotted = outcome.frontier_with_winner();
-    assert!(plotted.contains(&&closest));
-    assert!(plotted.is_sorted_by(|a, b| a.cost <= b.cost));
+    let plotted_designs = outcome.frontier_with_winner();
+    assert!(plotted_designs.contains(&&closest));
+    assert!(plotted_designs.is_sorted_by(|a, b| a.cost <= b.cost));
 }

@@ -7,7 +7,7 @@ use netsplit_model::assumptions::Assumptions;
 use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
-use super::COST;
+use super::DEFAULT_COST_METRIC;
 use super::validate::require_fault_targets;
 use crate::experiment::backlog::Backlog;
 use crate::experiment::seeds::{Answers, Design};
@@ -25,11 +25,11 @@ pub struct DesignTrial {
 
 /// The result of a [`DesignTrial`]: a run, or the reason why the design is invalid.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Measurement(pub(super) Result<Sample, String>);
+pub struct Measurement(pub(super) Result<RunSample, String>);
 
 /// The measurements that the optimizer keeps from one run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub(super) struct Sample {
+pub(super) struct RunSample {
     pub(super) seed: u32,
     /// The combined outcome of all SLOs, as `netsplit run` reports it. A backlog that keeps growing also counts as a failure.
     pub(super) holds: Holds,
@@ -50,16 +50,16 @@ impl DesignTrial {
     /// Validates and simulates the design, and returns its measurements.
     pub fn evaluate(&self) -> Measurement {
         let design = Design::with(&self.document, &self.settings).and_then(require_fault_targets);
-        let sample = design.map(|design| self.sample(&design));
+        let sample = design.map(|design| self.measure_design(&design));
         Measurement(sample.map_err(|issues| issues.to_string()))
     }
 
-    fn sample(&self, design: &Design) -> Sample {
+    fn measure_design(&self, design: &Design) -> RunSample {
         let (plan, (answers, backlog)) = (
             design.plan(),
             design.run_for_capacity(self.seed, &[&self.cost, &self.latency, "availability"]),
         );
-        let is_cost_fixed = self.cost == COST && plan.deployments.is_empty();
+        let is_cost_fixed = self.cost == DEFAULT_COST_METRIC && plan.deployments.is_empty();
         let cost = if is_cost_fixed {
             Some(plan.price)
         } else {
@@ -67,40 +67,49 @@ impl DesignTrial {
         };
         let outcomes = answers.holds.iter().map(|(_, holds)| *holds);
         let objectives = plan.goals.iter().zip(outcomes);
-        let mut misses: Vec<_> = objectives
+        let mut unmet_requirements: Vec<_> = objectives
             .filter(|(_, holds)| *holds != Holds::Yes)
-            .map(|((want, goal), holds)| UnmetRequirement::of(want, goal, holds, &answers))
+            .map(|((want, goal), holds)| UnmetRequirement::for_slo(want, goal, holds, &answers))
             .collect();
-        if misses.iter().all(|miss| miss.holds != Holds::No) {
-            if !misses.is_empty() && Assumptions::of(plan).capacity.is_some() {
-                misses = vec![UnmetRequirement::assumed_capacity()];
+        if unmet_requirements
+            .iter()
+            .all(|miss| miss.outcome != Holds::No)
+        {
+            if !unmet_requirements.is_empty() && Assumptions::of(plan).capacity.is_some() {
+                unmet_requirements = vec![UnmetRequirement::assumed_capacity()];
             }
-            misses.extend(backlog.as_ref().map(UnmetRequirement::growing));
+            unmet_requirements.extend(backlog.as_ref().map(UnmetRequirement::growing_backlog));
         }
         if answers.is_truncated() {
-            misses.retain(|miss| miss.holds == Holds::No);
-            misses.push(UnmetRequirement::inconclusive(
+            unmet_requirements.retain(|miss| miss.outcome == Holds::No);
+            unmet_requirements.push(UnmetRequirement::inconclusive(
                 "the run hit a limit".to_owned(),
             ));
         } else if cost.is_none() {
             let reason = format!("{} was not measured", self.cost);
-            misses.push(UnmetRequirement::inconclusive(reason));
+            unmet_requirements.push(UnmetRequirement::inconclusive(reason));
         }
-        if misses.is_empty() && answers.missed_a_fault() {
+        if unmet_requirements.is_empty() && answers.missed_a_fault() {
             let reason = "no target of a fault existed while it was active";
-            misses.push(UnmetRequirement::inconclusive(reason.to_owned()));
+            unmet_requirements.push(UnmetRequirement::inconclusive(reason.to_owned()));
         }
         let verdicts = answers.holds.iter().skip(plan.goals.len());
         let verdict_failures = verdicts.filter(|(_, holds)| *holds == Holds::No);
-        Sample {
+        RunSample {
             seed: self.seed,
-            holds: Holds::all(misses.iter().map(|miss| miss.holds)),
+            holds: Holds::all(unmet_requirements.iter().map(|miss| miss.outcome)),
             cost,
             is_cost_fixed,
             latency: answers.value(&self.latency),
             availability: answers.value("availability"),
-            shortfall: misses.iter().map(|miss| miss.distance).sum(),
-            reasons: misses.into_iter().map(|miss| miss.reason).collect(),
+            shortfall: unmet_requirements
+                .iter()
+                .map(|miss| miss.threshold_distance)
+                .sum(),
+            reasons: unmet_requirements
+                .into_iter()
+                .map(|miss| miss.reason)
+                .collect(),
             failed_verdicts: verdict_failures.map(|(name, _)| name.clone()).collect(),
         }
     }
@@ -108,38 +117,38 @@ impl DesignTrial {
 
 /// A requirement that a run did not meet.
 struct UnmetRequirement {
-    holds: Holds,
+    outcome: Holds,
     reason: String,
     /// Relative distance from the threshold, from 0 to 1.
-    distance: f64,
+    threshold_distance: f64,
 }
 
 impl UnmetRequirement {
     fn inconclusive(reason: String) -> Self {
         Self {
-            holds: Holds::Undecided,
+            outcome: Holds::Undecided,
             reason,
-            distance: 1.0,
+            threshold_distance: 1.0,
         }
     }
 
     /// An inconclusive result caused by assumed capacity. Its distance is 0 because no SLO failed, so the design ranks ahead of any failed design.
     fn assumed_capacity() -> Self {
         Self {
-            distance: 0.0,
+            threshold_distance: 0.0,
             ..Self::inconclusive("the result depends on assumed capacity".to_owned())
         }
     }
 
-    fn growing(backlog: &Backlog) -> Self {
+    fn growing_backlog(backlog: &Backlog) -> Self {
         Self {
-            holds: Holds::No,
+            outcome: Holds::No,
             reason: backlog.to_string(),
-            distance: backlog.growth / (backlog.growth + 1.0),
+            threshold_distance: backlog.growth / (backlog.growth + 1.0),
         }
     }
 
-    fn of(want: &str, goal: &Goal, holds: Holds, answers: &Answers) -> Self {
+    fn for_slo(want: &str, goal: &Goal, holds: Holds, answers: &Answers) -> Self {
         if holds == Holds::Undecided {
             return Self::inconclusive(format!("{want} is inconclusive"));
         }
@@ -148,9 +157,9 @@ impl UnmetRequirement {
             None => (format!("{want} failed"), 1.0),
         };
         Self {
-            holds,
+            outcome: holds,
             reason,
-            distance,
+            threshold_distance: distance,
         }
     }
 }

@@ -8,7 +8,7 @@ use netsplit_engine::plan::{Comparison, Goal, Plan};
 use netsplit_model::evaluation;
 use netsplit_model::scenario::Document;
 
-use super::{COST, Options, Space};
+use super::{DEFAULT_COST_METRIC, Options, Space};
 use crate::experiment::catalogue;
 use crate::experiment::seeds::Design;
 use crate::experiment::space::MAX_OPTIMIZED_DESIGNS;
@@ -16,7 +16,7 @@ use crate::experiment::space::MAX_OPTIMIZED_DESIGNS;
 /// The limit on the number of screening seeds and, separately, of confirmation seeds.
 const MAX_SEEDS: u32 = 10_000;
 
-pub(super) fn options(options: &Options) -> Result<(), Issue> {
+pub(super) fn check_options(options: &Options) -> Result<(), Issue> {
     for seeds in [options.seeds, options.confirmation_seeds] {
         if !(1..=MAX_SEEDS).contains(&seeds) {
             let problem = format!("expected 1 to {MAX_SEEDS} seeds, found {seeds}");
@@ -57,12 +57,12 @@ fn higher_is_better(id: &str) -> bool {
 }
 
 /// Checks the space, and returns its first valid design.
-pub(super) fn space(
+pub(super) fn check_space(
     document: &Document,
     space: &Space,
     options: &Options,
 ) -> Result<Design, Issues> {
-    space.limit(MAX_OPTIMIZED_DESIGNS)?;
+    space.check_size(MAX_OPTIMIZED_DESIGNS)?;
     space.check_distinct(document)?;
     let first_design = first_valid_design(document, space, |_| true)?;
     if first_design.1.plan().goals.is_empty() {
@@ -83,7 +83,7 @@ pub(super) fn space(
         }
     }
     check_fault_targets(document, space)?;
-    if options.minimize == COST {
+    if options.minimize == DEFAULT_COST_METRIC {
         check_prices(document, space)?;
     }
     Ok(first_design.1)

@@ -47,7 +47,7 @@ pub struct TimeParameter {
 }
 
 impl TimeParameter {
-    pub(super) fn of(timeout: &Timeout) -> Self {
+    pub(super) fn from_timeout(timeout: &Timeout) -> Self {
         Self {
             path: timeout.path.clone(),
             seconds: timeout.value.as_secs(),

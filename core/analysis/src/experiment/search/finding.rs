@@ -9,7 +9,7 @@ use netsplit_model::scenario::{Fault, Scenario};
 use serde::Serialize;
 
 use super::super::{catalogue, objective, summarise};
-use super::faults;
+use super::document_faults;
 
 /// A counterexample: a failing scenario, shrunk as far as the search could.
 #[doc(alias = "Counterexample")]
@@ -65,21 +65,21 @@ impl Finding {
         );
         // Round up to a whole millisecond, so that the link opens just after the violation.
         let at = (at * 1e3).ceil() / 1e3;
-        let says = self.says(&summary)?;
+        let says = self.describe_result(&summary)?;
         let evidence = evidence.map(|evidence| evidence.says.clone());
-        let proof = evidence
+        let evidence_parameter = evidence
             .is_some()
             .then(|| ("proof".to_owned(), self.want.clone()));
         let link = Link {
             at: Some(at),
-            view: proof.into_iter().collect(),
+            view: evidence_parameter.into_iter().collect(),
             ..self.link.clone()
         };
         Ok(Told {
             violated: self.want.clone(),
             evidence: evidence.filter(|evidence| !says.contains(evidence)),
             says,
-            without: self.control_result()?,
+            without: self.result_without_faults()?,
             at,
             faults: self.faults(),
             seed: self.link.seed,
@@ -87,23 +87,23 @@ impl Finding {
         })
     }
 
-    fn says(&self, summary: &Summary) -> Result<String, Issues> {
+    fn describe_result(&self, summary: &Summary) -> Result<String, Issues> {
         let goal = Goal::parse(&self.want, &catalogue()).map_err(Issue::whole)?;
         Ok(objective(&self.want, &goal, &summary.metrics, &summary.verdicts).says)
     }
 
     /// Reruns the check without the faults that reproduce the failure. The result shows whether the check was already close to failing.
-    fn control_result(&self) -> Result<Option<String>, Issues> {
-        let mut faults = faults(&self.link.document);
+    fn result_without_faults(&self) -> Result<Option<String>, Issues> {
+        let mut faults = document_faults(&self.link.document);
         if faults.len() <= self.spared {
             return Ok(None);
         }
         faults.truncate(self.spared);
         let mut document = self.link.document.clone();
         document.set("faults", faults.into())?;
-        crate::experiment::drop_leftovers(&mut document);
+        crate::experiment::drop_dangling_items(&mut document);
         let summary = summarise(&document, self.link.seed)?;
-        self.says(&summary).map(Some)
+        self.describe_result(&summary).map(Some)
     }
 
     /// The midpoint of the first fault needed to reproduce the failure. A failed SLO has no timestamp of its own, so the report uses this time.

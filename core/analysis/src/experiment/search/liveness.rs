@@ -7,7 +7,7 @@ use netsplit_base::time::Span;
 use netsplit_engine::plan::Goal;
 use serde_json::Value;
 
-use super::space::span;
+use super::space::time_field;
 use crate::experiment::catalogue;
 
 /// Verdicts and metrics that measure recovery from a fault. They do not apply to a run without faults.
@@ -32,7 +32,7 @@ const FINAL_STATE_CHECKS: [&str; 13] = [
 
 /// The precondition that a run must meet before an SLO or verdict can be checked.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Needs {
+pub(super) enum Precondition {
     /// The check applies to every run.
     Nothing,
     /// The run must have time to recover from the added faults.
@@ -41,9 +41,9 @@ pub(super) enum Needs {
     FaultAndRecovery,
 }
 
-impl Needs {
+impl Precondition {
     /// The precondition for checking the named SLO or verdict.
-    pub(super) fn of(want: &str) -> Self {
+    pub(super) fn for_check(want: &str) -> Self {
         match Goal::parse(want, &catalogue()) {
             Ok(Goal::Metric { id, .. } | Goal::Verdict(id))
                 if RECOVERY_CHECKS.contains(&id.as_str()) =>
@@ -74,8 +74,8 @@ impl Needs {
 
 /// True if the run continues after the end of a fault for at least as long as the fault lasted.
 fn leaves_recovery_time(fault: &Value, duration: Span) -> bool {
-    let at = span(fault, "at").unwrap_or_default();
-    match span(fault, "lasts") {
+    let at = time_field(fault, "at").unwrap_or_default();
+    match time_field(fault, "lasts") {
         Some(fault_duration) => at + fault_duration * 2 <= duration,
         None => matches!(
             fault["fault"].as_str(),

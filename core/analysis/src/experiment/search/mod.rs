@@ -24,11 +24,11 @@ use serde_json::Value;
 use super::trial::{Experiment, Trial, TrialNumber, TrialResult};
 use super::violated::checks_to_evaluate;
 use super::{Chance, InconclusiveRuns, plan};
-use liveness::Needs;
+use liveness::Precondition;
 use reorder::ReorderBuffer;
-use shrink::{Case, Limits, STRATEGIES};
-use space::Space;
-use tally::Tally;
+use shrink::{Case, SHRINK_STRATEGIES, ShrinkConstraints};
+use space::FaultSpace;
+use tally::RunTally;
 
 /// The maximum number of runs for shrinking.
 const MAX_SHRINK_RUNS: u32 = 300;
@@ -60,45 +60,45 @@ pub struct Bounds {
 pub struct Search {
     link: Link,
     bounds: Bounds,
-    space: Space,
+    fault_space: FaultSpace,
     /// The scenario's faults before the search adds any.
     original_faults: Vec<Value>,
     /// The number of leading faults that shrinking must keep.
-    spared: usize,
-    wants: Vec<String>,
+    fixed_fault_count: usize,
+    checks: Vec<String>,
     /// The checks that a run must decide: [`Bounds::want`], or else the scenario's SLOs.
-    required: Vec<String>,
+    required_checks: Vec<String>,
     /// True if the scenario violates one of its objectives without any change.
     fails_unchanged: bool,
     /// Objectives and verdicts that are violated without any change.
     violated_before: Vec<String>,
-    reorder: ReorderBuffer,
-    tried: u32,
-    tally: Tally,
+    reorder_buffer: ReorderBuffer,
+    completed_runs: u32,
+    run_counts: RunTally,
     stage: Stage,
 }
 
 #[derive(Debug)]
 enum Stage {
     Searching,
-    Shrinking(Shrinking),
+    Shrinking(ShrinkState),
     Ended(Option<Finding>),
 }
 
 /// The state of shrinking a failing case.
 #[derive(Debug)]
-struct Shrinking {
+struct ShrinkState {
     faults_at_first: usize,
-    smallest: Case,
-    want: String,
+    smallest_case: Case,
+    failed_check: String,
     /// Cases to try next.
-    next: Vec<Case>,
+    candidates: Vec<Case>,
     /// The cases that did not reproduce the failure.
-    refuted: Vec<Case>,
-    strategy: usize,
+    rejected_cases: Vec<Case>,
+    strategy_index: usize,
     /// True if the current pass over the shrinking strategies has made progress.
     has_progressed: bool,
-    runs: u32,
+    run_count: u32,
 }
 
 impl Search {
@@ -110,33 +110,33 @@ impl Search {
     /// If the scenario is invalid, the requested check does not apply, or faults are required but have no target.
     pub fn new(link: Link, bounds: Bounds) -> Result<Self, Issues> {
         let plan = plan(&link.document)?;
-        let wants = checks_to_evaluate(&plan, bounds.want.as_deref())?;
-        let required = match bounds.want {
-            Some(_) => wants.clone(),
+        let checks = checks_to_evaluate(&plan, bounds.want.as_deref())?;
+        let required_checks = match bounds.want {
+            Some(_) => checks.clone(),
             None => plan.goals.iter().map(|(want, _)| want.clone()).collect(),
         };
-        let space = Space::new(&link.document, &*link.document.scenario()?, &plan);
-        if space.is_empty() && bounds.faults.0 > 0 {
+        let fault_space = FaultSpace::new(&link.document, &*link.document.scenario()?, &plan);
+        if fault_space.is_empty() && bounds.faults.0 > 0 {
             let problem = "this scenario has nothing to inject a fault into; set the number of faults to 0 to vary only the seed";
             return Err(Issue::whole(problem).into());
         }
-        let spared = link
+        let fixed_fault_count = link
             .lab
             .as_ref()
-            .map_or(0, |_| faults(&link.original).len());
+            .map_or(0, |_| document_faults(&link.original).len());
         Ok(Self {
-            original_faults: faults(&link.document),
-            spared,
+            original_faults: document_faults(&link.document),
+            fixed_fault_count,
             link,
             bounds,
-            space,
-            wants,
-            required,
+            fault_space,
+            checks,
+            required_checks,
             fails_unchanged: false,
             violated_before: Vec::new(),
-            reorder: ReorderBuffer::default(),
-            tried: 0,
-            tally: Tally::default(),
+            reorder_buffer: ReorderBuffer::default(),
+            completed_runs: 0,
+            run_counts: RunTally::default(),
             stage: Stage::Searching,
         })
     }
@@ -156,12 +156,12 @@ impl Search {
 
     /// The number of runs so far, excluding shrinking.
     pub fn tried(&self) -> u32 {
-        self.tried
+        self.completed_runs
     }
 
     /// The SLOs and verdicts (built-in checks) that the search tries to violate.
     pub fn wants(&self) -> &[String] {
-        &self.wants
+        &self.checks
     }
 
     /// The checks that the unchanged scenario already fails, which the search ignores.
@@ -176,7 +176,10 @@ impl Search {
     pub fn outcome(&self) -> Holds {
         if self.finding().is_some() || self.fails_unchanged {
             Holds::No
-        } else if self.is_over() && self.tally.passed > 0 && self.tally.inconclusive.runs == 0 {
+        } else if self.is_over()
+            && self.run_counts.passed_runs > 0
+            && self.run_counts.inconclusive.runs == 0
+        {
             Holds::Yes
         } else {
             Holds::Undecided
@@ -185,50 +188,60 @@ impl Search {
 
     /// The number of runs that passed every required check, ignoring [`Self::violated_before`].
     pub fn passed(&self) -> u32 {
-        self.tally.passed
+        self.run_counts.passed_runs
     }
 
     /// The number of runs in which the SLO or verdict (built-in check) named `want` passed.
     pub fn passed_for(&self, want: &str) -> u32 {
-        self.tally.checked.get(want).copied().unwrap_or_default()
+        self.run_counts
+            .passes_by_check
+            .get(want)
+            .copied()
+            .unwrap_or_default()
     }
 
     /// The runs that were truncated, had an invalid scenario, or left a requested check undecided.
     pub fn inconclusive(&self) -> &InconclusiveRuns {
-        &self.tally.inconclusive
+        &self.run_counts.inconclusive
     }
 
     /// The estimated probability of a violation, given that none was observed. Use [`Chance::interval`] for its upper confidence bound. `None`
     /// if no run passed or a violation was found.
     pub fn bound(&self) -> Option<Chance> {
-        let runs = self.tally.passed;
-        (runs > 0 && !self.shrinks() && self.finding().is_none())
-            .then_some(Chance { times: 0, runs })
+        let passed_runs = self.run_counts.passed_runs;
+        (passed_runs > 0 && !self.shrinks() && self.finding().is_none()).then_some(Chance {
+            times: 0,
+            runs: passed_runs,
+        })
     }
 
     /// Describes the faults that this search can inject.
     pub fn coverage(&self) -> Coverage {
-        let wants = self
-            .wants
+        let conditional_checks = self
+            .checks
             .iter()
-            .filter(|want| Needs::of(want) != Needs::Nothing);
+            .filter(|want| Precondition::for_check(want) != Precondition::Nothing);
         Coverage {
             faults: self.bounds.faults,
-            after_recovery: wants.cloned().collect(),
-            ..self.space.coverage()
+            after_recovery: conditional_checks.cloned().collect(),
+            ..self.fault_space.coverage()
         }
     }
 
     /// The objectives and verdicts that can be checked in a case.
     fn applicable_checks(&self, case: &Case) -> Vec<String> {
         let applies = |want: &&String| {
-            Needs::of(want).is_met(&case.faults, &self.original_faults, self.space.duration)
+            Precondition::for_check(want).is_met(
+                &case.faults,
+                &self.original_faults,
+                self.fault_space.run_duration,
+            )
         };
-        self.wants.iter().filter(applies).cloned().collect()
+        self.checks.iter().filter(applies).cloned().collect()
     }
 
     /// The case for a run index. Run 0 is the unchanged scenario; later runs use successive seeds and cycle through the fault counts.
-    fn case(&self, run_index: u32) -> Case {
+    fn case_for_run(&self, run_index: u32) -> Case {
         let (min, max) = self.bounds.faults;
         let fault_count = match run_index.checked_sub(1) {
             Some(index) => min + index % (max.saturating_sub(min) + 1),
@@ -238,13 +251,13 @@ impl Search {
             seed: self.link.seed.wrapping_add(run_index),
             faults: [
                 self.original_faults.clone(),
-                self.space.draw(run_index, fault_count),
+                self.fault_space.draw_faults(run_index, fault_count),
             ]
             .concat(),
         }
     }
 
-    fn document(&self, case: &Case) -> Document {
+    fn case_document(&self, case: &Case) -> Document {
         let mut document = self.link.document.clone();
         let faults = if case.faults.is_empty() {
             Value::Null
@@ -255,7 +268,7 @@ impl Search {
         let _ = document.set("faults", faults);
         if !case.faults.starts_with(&self.original_faults) {
             // A control or a claim may name a fault that shrinking has removed.
-            super::drop_leftovers(&mut document);
+            super::drop_dangling_items(&mut document);
         }
         document
     }
@@ -266,37 +279,43 @@ impl Search {
         first_violation: Option<String>,
         result: TrialResult,
     ) {
-        self.tried = run_index + 1;
-        let case = self.case(run_index);
+        self.completed_runs = run_index + 1;
+        let case = self.case_for_run(run_index);
         match first_violation {
             Some(_) if run_index == 0 && self.bounds.want.is_none() => {
                 let violated = &result.violated;
-                self.fails_unchanged = self.required.iter().any(|want| violated.contains(want));
-                self.wants.retain(|want| !violated.contains(want));
-                self.required.retain(|want| !violated.contains(want));
+                self.fails_unchanged = self
+                    .required_checks
+                    .iter()
+                    .any(|want| violated.contains(want));
+                self.checks.retain(|want| !violated.contains(want));
+                self.required_checks.retain(|want| !violated.contains(want));
                 self.violated_before.clone_from(violated);
             }
-            Some(want) => return self.shrink(case, want),
+            Some(want) => return self.start_shrinking(case, want),
             None => {}
         }
-        self.tally
-            .add(result, &self.applicable_checks(&case), &self.required);
-        if self.tried >= self.bounds.runs || self.wants.is_empty() {
+        self.run_counts.record_run(
+            result,
+            &self.applicable_checks(&case),
+            &self.required_checks,
+        );
+        if self.completed_runs >= self.bounds.runs || self.checks.is_empty() {
             self.stage = Stage::Ended(None);
         }
     }
 
-    fn shrink(&mut self, case: Case, want: String) {
-        self.wants = vec![want.clone()];
-        self.stage = Stage::Shrinking(Shrinking {
-            faults_at_first: case.faults.len() - self.spared,
-            smallest: case,
-            want,
-            next: Vec::new(),
-            refuted: Vec::new(),
-            strategy: 0,
+    fn start_shrinking(&mut self, case: Case, want: String) {
+        self.checks = vec![want.clone()];
+        self.stage = Stage::Shrinking(ShrinkState {
+            faults_at_first: case.faults.len() - self.fixed_fault_count,
+            smallest_case: case,
+            failed_check: want,
+            candidates: Vec::new(),
+            rejected_cases: Vec::new(),
+            strategy_index: 0,
             has_progressed: false,
-            runs: 0,
+            run_count: 0,
         });
         self.plan_shrink_round();
     }
@@ -306,17 +325,17 @@ impl Search {
         let Stage::Shrinking(shrinking) = &mut self.stage else {
             return;
         };
-        shrinking.runs += 1;
-        let case = shrinking.next[case_index as usize].clone();
+        shrinking.run_count += 1;
+        let case = shrinking.candidates[case_index as usize].clone();
         if reproduces {
-            shrinking.smallest = case;
+            shrinking.smallest_case = case;
             shrinking.has_progressed = true;
         } else {
-            shrinking.refuted.push(case);
+            shrinking.rejected_cases.push(case);
         }
-        let is_last = case_index as usize + 1 == shrinking.next.len();
-        if shrinking.runs == MAX_SHRINK_RUNS {
-            self.end();
+        let is_last = case_index as usize + 1 == shrinking.candidates.len();
+        if shrinking.run_count == MAX_SHRINK_RUNS {
+            self.finish_shrinking();
         } else if reproduces || is_last {
             self.plan_shrink_round();
         }
@@ -327,41 +346,42 @@ impl Search {
         let Stage::Shrinking(shrinking) = &mut self.stage else {
             return;
         };
-        let limits = Limits {
-            seed: self.link.seed,
-            spared: self.spared,
-            space: &self.space,
+        let constraints = ShrinkConstraints {
+            preferred_seed: self.link.seed,
+            fixed_fault_count: self.fixed_fault_count,
+            fault_space: &self.fault_space,
         };
-        self.reorder.restart();
+        self.reorder_buffer.start_round();
         loop {
-            if shrinking.strategy == STRATEGIES.len() {
+            if shrinking.strategy_index == SHRINK_STRATEGIES.len() {
                 if !std::mem::take(&mut shrinking.has_progressed) {
-                    return self.end();
+                    return self.finish_shrinking();
                 }
-                shrinking.strategy = 0;
+                shrinking.strategy_index = 0;
             }
-            let mut candidates = STRATEGIES[shrinking.strategy](&shrinking.smallest, &limits);
-            candidates.retain(|case| !shrinking.refuted.contains(case));
-            shrinking.next = candidates;
-            if !shrinking.next.is_empty() {
+            let mut candidates =
+                SHRINK_STRATEGIES[shrinking.strategy_index](&shrinking.smallest_case, &constraints);
+            candidates.retain(|case| !shrinking.rejected_cases.contains(case));
+            shrinking.candidates = candidates;
+            if !shrinking.candidates.is_empty() {
                 return;
             }
-            shrinking.strategy += 1;
+            shrinking.strategy_index += 1;
         }
     }
 
-    fn end(&mut self) {
+    fn finish_shrinking(&mut self) {
         if let Stage::Shrinking(shrinking) = &self.stage {
             let finding = Finding {
-                want: shrinking.want.clone(),
+                want: shrinking.failed_check.clone(),
                 link: Link {
-                    document: self.document(&shrinking.smallest),
-                    seed: shrinking.smallest.seed,
+                    document: self.case_document(&shrinking.smallest_case),
+                    seed: shrinking.smallest_case.seed,
                     ..self.link.clone()
                 },
-                spared: self.spared,
+                spared: self.fixed_fault_count,
                 faults_at_first: shrinking.faults_at_first,
-                runs: shrinking.runs,
+                runs: shrinking.run_count,
             };
             self.stage = Stage::Ended(Some(finding));
         }
@@ -372,17 +392,24 @@ impl Experiment for Search {
     fn next_trial(&mut self) -> Option<(TrialNumber, Trial)> {
         let (number, case) = match &self.stage {
             Stage::Searching => {
-                let number = self.reorder.issue(self.bounds.runs.max(1))?;
-                (number, self.case(number.place))
+                let trial_number = self
+                    .reorder_buffer
+                    .issue_trial_number(self.bounds.runs.max(1))?;
+                (trial_number, self.case_for_run(trial_number.place))
             }
             Stage::Shrinking(shrinking) => {
-                let number = self.reorder.issue(shrinking.next.len() as u32)?;
-                (number, shrinking.next[number.place as usize].clone())
+                let trial_number = self
+                    .reorder_buffer
+                    .issue_trial_number(shrinking.candidates.len() as u32)?;
+                (
+                    trial_number,
+                    shrinking.candidates[trial_number.place as usize].clone(),
+                )
             }
             Stage::Ended(_) => return None,
         };
         let trial = Trial {
-            document: self.document(&case),
+            document: self.case_document(&case),
             seed: case.seed,
             other_luck: None,
             wants: self.applicable_checks(&case),
@@ -395,10 +422,10 @@ impl Experiment for Search {
     }
 
     fn record(&mut self, number: TrialNumber, result: TrialResult) {
-        self.reorder.insert(number, result);
-        while let Some((index, result)) = self.reorder.take() {
+        self.reorder_buffer.insert(number, result);
+        while let Some((index, result)) = self.reorder_buffer.pop_in_order() {
             let first_violation = self
-                .wants
+                .checks
                 .iter()
                 .find(|want| result.violated.contains(want));
             let first_violation = first_violation.cloned();
@@ -415,7 +442,7 @@ impl Experiment for Search {
     }
 }
 
-fn faults(document: &Document) -> Vec<Value> {
+fn document_faults(document: &Document) -> Vec<Value> {
     let faults = document.get("faults").and_then(Value::as_array);
     faults.cloned().unwrap_or_default()
 }

@@ -8,14 +8,14 @@ use crate::experiment::{TrialNumber, TrialResult};
 #[derive(Default, Debug)]
 pub(super) struct ReorderBuffer {
     round: u32,
-    issued: u32,
-    released: u32,
-    buffered: SortedMap<u32, TrialResult>,
+    issued_count: u32,
+    released_count: u32,
+    buffered_results: SortedMap<u32, TrialResult>,
 }
 
 impl ReorderBuffer {
     /// Starts a new round. Results of earlier rounds are ignored.
-    pub(super) fn restart(&mut self) {
+    pub(super) fn start_round(&mut self) {
         *self = Self {
             round: self.round + 1,
             ..Self::default()
@@ -23,29 +23,29 @@ impl ReorderBuffer {
     }
 
     /// Issues the next trial number, if its index is below `end`.
-    pub(super) fn issue(&mut self, end: u32) -> Option<TrialNumber> {
-        let place = self.issued;
-        (place < end).then(|| {
-            self.issued += 1;
+    pub(super) fn issue_trial_number(&mut self, end: u32) -> Option<TrialNumber> {
+        let trial_index = self.issued_count;
+        (trial_index < end).then(|| {
+            self.issued_count += 1;
             TrialNumber {
                 round: self.round,
-                place,
+                place: trial_index,
             }
         })
     }
 
     /// Buffers a result of the current round.
     pub(super) fn insert(&mut self, number: TrialNumber, result: TrialResult) {
-        if number.round == self.round && number.place < self.issued {
-            self.buffered.insert(number.place, result);
+        if number.round == self.round && number.place < self.issued_count {
+            self.buffered_results.insert(number.place, result);
         }
     }
 
     /// The next result in order, if it has arrived.
-    pub(super) fn take(&mut self) -> Option<(u32, TrialResult)> {
-        let index = self.released;
-        let result = self.buffered.remove(&index)?;
-        self.released += 1;
+    pub(super) fn pop_in_order(&mut self) -> Option<(u32, TrialResult)> {
+        let index = self.released_count;
+        let result = self.buffered_results.remove(&index)?;
+        self.released_count += 1;
         Some((index, result))
     }
 }

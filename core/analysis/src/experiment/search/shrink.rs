@@ -5,7 +5,7 @@
 use netsplit_base::time::Span;
 use serde_json::{Value, json};
 
-use super::space::{Space, milder, span, with_field};
+use super::space::{FaultSpace, milder_variants, time_field, with_field};
 
 /// A test case: a seed and a list of faults.
 #[derive(Clone, PartialEq, Debug)]
@@ -17,29 +17,29 @@ pub(super) struct Case {
 
 /// The constraints on shrinking.
 #[derive(Debug)]
-pub(super) struct Limits<'a> {
+pub(super) struct ShrinkConstraints<'a> {
     /// The preferred seed, from which the search started.
-    pub(super) seed: u32,
+    pub(super) preferred_seed: u32,
     /// The number of leading faults that must not change.
-    pub(super) spared: usize,
-    pub(super) space: &'a Space,
+    pub(super) fixed_fault_count: usize,
+    pub(super) fault_space: &'a FaultSpace,
 }
 
 /// A shrinking strategy, which returns candidate cases, smallest first.
-type Strategy = fn(&Case, &Limits<'_>) -> Vec<Case>;
+type ShrinkStrategy = fn(&Case, &ShrinkConstraints<'_>) -> Vec<Case>;
 
 /// The shrinking strategies, in the order of their use.
-pub(super) const STRATEGIES: [Strategy; 6] = [
+pub(super) const SHRINK_STRATEGIES: [ShrinkStrategy; 6] = [
     fewer_faults,
     original_seed,
     milder_faults,
     shorter_faults,
     later_starts,
-    rounder_starts,
+    rounded_start_times,
 ];
 
-fn original_seed(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
-    let seed = limits.seed;
+fn original_seed(case: &Case, limits: &ShrinkConstraints<'_>) -> Vec<Case> {
+    let seed = limits.preferred_seed;
     let reseeded_case = (case.seed != seed).then(|| Case {
         seed,
         ..case.clone()
@@ -48,15 +48,15 @@ fn original_seed(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
 }
 
 /// Removes all faults, then each half, each quarter and so on.
-fn fewer_faults(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
-    let count = case.faults.len().saturating_sub(limits.spared);
+fn fewer_faults(case: &Case, limits: &ShrinkConstraints<'_>) -> Vec<Case> {
+    let removable_count = case.faults.len().saturating_sub(limits.fixed_fault_count);
     let mut cases = Vec::new();
-    let mut chunk_size = count;
+    let mut chunk_size = removable_count;
     while chunk_size > 0 {
-        for from in (limits.spared..case.faults.len()).step_by(chunk_size) {
+        for from in (limits.fixed_fault_count..case.faults.len()).step_by(chunk_size) {
             let mut smaller_case = case.clone();
-            let to = (from + chunk_size).min(case.faults.len());
-            smaller_case.faults.drain(from..to);
+            let chunk_end = (from + chunk_size).min(case.faults.len());
+            smaller_case.faults.drain(from..chunk_end);
             cases.push(smaller_case);
         }
         chunk_size /= 2;
@@ -64,18 +64,23 @@ fn fewer_faults(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
     cases
 }
 
-fn milder_faults(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
-    replace_each_fault(case, limits, milder)
+fn milder_faults(case: &Case, limits: &ShrinkConstraints<'_>) -> Vec<Case> {
+    replace_each_fault(case, limits, milder_variants)
 }
 
-fn shorter_faults(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
-    replace_each_fault(case, limits, |fault| limits.space.shorter(fault))
+fn shorter_faults(case: &Case, limits: &ShrinkConstraints<'_>) -> Vec<Case> {
+    replace_each_fault(case, limits, |fault| {
+        limits.fault_space.shorter_variants(fault)
+    })
 }
 
 /// Delays a fault by all, half or a quarter of the available time, which leaves more of the run undisturbed.
-fn later_starts(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
+fn later_starts(case: &Case, limits: &ShrinkConstraints<'_>) -> Vec<Case> {
     replace_each_fault(case, limits, |fault| {
-        let (Some(at), latest) = (span(fault, "at"), limits.space.latest_start(fault)) else {
+        let (Some(at), latest) = (
+            time_field(fault, "at"),
+            limits.fault_space.latest_start(fault),
+        ) else {
             return Vec::new();
         };
         let max_delay = latest.0.saturating_sub(at.0);
@@ -95,9 +100,9 @@ fn later_starts(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
 }
 
 /// Rounds a fault's start up to a multiple of 1 s, 100 ms or 10 ms.
-fn rounder_starts(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
+fn rounded_start_times(case: &Case, limits: &ShrinkConstraints<'_>) -> Vec<Case> {
     replace_each_fault(case, limits, |fault| {
-        let Some(at) = span(fault, "at") else {
+        let Some(at) = time_field(fault, "at") else {
             return Vec::new();
         };
         let steps = [1000, 100, 10].into_iter();
@@ -117,11 +122,11 @@ fn format_rounded_up(time: Span, millis: u64) -> String {
 /// Returns one case for each way of replacing a single fault with a smaller variant.
 fn replace_each_fault(
     case: &Case,
-    limits: &Limits<'_>,
+    limits: &ShrinkConstraints<'_>,
     smaller_variants: impl Fn(&Value) -> Vec<Value>,
 ) -> Vec<Case> {
     let mut cases = Vec::new();
-    for index in limits.spared..case.faults.len() {
+    for index in limits.fixed_fault_count..case.faults.len() {
         for fault in smaller_variants(&case.faults[index]) {
             let mut candidate = case.clone();
             candidate.faults[index] = fault;

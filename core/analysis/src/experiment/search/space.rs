@@ -57,7 +57,7 @@ const WEIGHTED_CLASSES: [FaultClass; 9] = [
 ];
 
 /// Each fault type with a severity field and its values, mildest first. A type may have several such fields.
-fn severities() -> [(&'static str, &'static str, Value); 10] {
+fn severity_levels() -> [(&'static str, &'static str, Value); 10] {
     [
         ("crash", "scope", json!(["process", "host"])),
         ("pause", "", json!([])),
@@ -74,7 +74,7 @@ fn severities() -> [(&'static str, &'static str, Value); 10] {
 
 /// A node or call, with the faults that can target it.
 #[derive(Debug)]
-struct Target {
+struct FaultTarget {
     name: String,
     /// The names of the node's processes. Empty if the target is a call.
     processes: Vec<String>,
@@ -83,22 +83,22 @@ struct Target {
 
 /// All faults that a search may try.
 #[derive(Debug)]
-pub(super) struct Space {
-    parts: Vec<Target>,
+pub(super) struct FaultSpace {
+    targets: Vec<FaultTarget>,
     /// Time parameters of the design, the longest first.
     timeouts: Vec<Timeout>,
     /// Zones and regions whose loss leaves some server running.
     zones: Vec<String>,
     /// Groups of targets that can be lost while every node keeps a replica. Each replicated node has a group, and one more group holds the zones and
     /// regions.
-    redundant: Vec<Vec<String>>,
+    redundant_groups: Vec<Vec<String>>,
     /// All lengths of temporary faults, the shortest first.
-    lengths: Vec<Span>,
+    fault_durations: Vec<Span>,
     /// Length of a run.
-    pub(super) duration: Span,
+    pub(super) run_duration: Span,
 }
 
-impl Space {
+impl FaultSpace {
     /// The fault space of all server nodes and their calls. Clients are not targets.
     pub(super) fn new(document: &Document, scenario: &Scenario, plan: &Plan) -> Self {
         let topology = &plan.shape.topology;
@@ -123,7 +123,7 @@ impl Space {
             .map(|node| (&node.name, process_names(node.processes())));
         let calls = topology.routes.iter().filter(|route| is_server(route.from));
         let calls = calls.map(|route| (&route.name, Vec::new()));
-        let targets = nodes.chain(calls).map(|(name, processes)| Target {
+        let targets = nodes.chain(calls).map(|(name, processes)| FaultTarget {
             name: name.clone(),
             processes,
             faults: mishaps(document, name)
@@ -141,42 +141,42 @@ impl Space {
         let mut timeouts = Timeout::all(scenario);
         sort::by_key(&mut timeouts, |timeout| std::cmp::Reverse(timeout.value));
         let mut space = Self {
-            parts: targets.filter(|part| !part.faults.is_empty()).collect(),
+            targets: targets.filter(|part| !part.faults.is_empty()).collect(),
             timeouts,
             zones,
-            redundant: redundant_groups.filter(|group| !group.is_empty()).collect(),
-            lengths: Vec::new(),
-            duration: plan.duration,
+            redundant_groups: redundant_groups.filter(|group| !group.is_empty()).collect(),
+            fault_durations: Vec::new(),
+            run_duration: plan.duration,
         };
         let timeout_lengths = space
             .reachable_timeouts()
             .iter()
-            .flat_map(|timeout| timeout.lengths(space.max_length()));
+            .flat_map(|timeout| timeout.outlasting_durations(space.max_fault_duration()));
         let mut lengths: Vec<_> = timeout_lengths
-            .chain(space.short_lengths(Span::ZERO))
-            .chain([space.fraction(0.5)])
+            .chain(space.short_durations(Span::ZERO))
+            .chain([space.fraction_of_run(0.5)])
             .collect();
         sort::ascending(&mut lengths);
         lengths.dedup();
-        space.lengths = lengths;
+        space.fault_durations = lengths;
         space
     }
 
     /// True if no fault has a target.
     pub(super) fn is_empty(&self) -> bool {
-        self.parts.is_empty()
+        self.targets.is_empty()
     }
 
     /// The description of this space.
     pub(super) fn coverage(&self) -> Coverage {
         let target_names = |select_nodes: bool| {
-            let parts = self
-                .parts
+            let targets = self
+                .targets
                 .iter()
                 .filter(|part| part.processes.is_empty() != select_nodes);
-            parts.map(|part| part.name.clone()).collect()
+            targets.map(|part| part.name.clone()).collect()
         };
-        let faults = self.parts.iter().flat_map(|part| &part.faults);
+        let faults = self.targets.iter().flat_map(|part| &part.faults);
         let mut kinds: Vec<_> = faults
             .filter_map(|fault| Some(fault["fault"].as_str()?.to_owned()))
             .collect();
@@ -186,29 +186,32 @@ impl Space {
             &self.timeouts[..self.timeouts.len() - self.reachable_timeouts().len()];
         let seconds = |length: Option<&Span>| length.map_or(0.0, |length| length.as_secs());
         Coverage {
-            duration: self.duration.as_secs(),
+            duration: self.run_duration.as_secs(),
             kinds,
             nodes: target_names(true),
             calls: target_names(false),
-            lengths: (seconds(self.lengths.first()), seconds(self.lengths.last())),
+            lengths: (
+                seconds(self.fault_durations.first()),
+                seconds(self.fault_durations.last()),
+            ),
             timeouts: self
                 .reachable_timeouts()
                 .iter()
-                .map(TimeParameter::of)
+                .map(TimeParameter::from_timeout)
                 .collect(),
             timeouts_not_reached: unreachable_timeouts
                 .iter()
                 .rev()
-                .map(TimeParameter::of)
+                .map(TimeParameter::from_timeout)
                 .collect(),
             zones: self.zones.clone(),
-            permanent: self.redundant.concat(),
+            permanent: self.redundant_groups.concat(),
             ..Coverage::default()
         }
     }
 
     /// Draws the random faults of a run. The same run number always gives the same faults.
-    pub(super) fn draw(&self, run: u32, fault_count: u32) -> Vec<Value> {
+    pub(super) fn draw_faults(&self, run: u32, fault_count: u32) -> Vec<Value> {
         let random = Luck::new(Seed(0));
         let draw = |fault: u32, choice: u32| {
             let key = u64::from(run) << 32 | u64::from(fault) << 8 | u64::from(choice);
@@ -219,31 +222,31 @@ impl Space {
             )
         };
         let fault_indices = 0..fault_count;
-        let faults =
-            fault_indices.filter_map(|fault| self.fault(fault == 0, &|choice| draw(fault, choice)));
+        let faults = fault_indices
+            .filter_map(|fault| self.draw_fault(fault == 0, &|choice| draw(fault, choice)));
         faults.collect()
     }
 
     /// Draws one fault. Only a run's first fault may be permanent, because two permanent faults could remove all replicas of a node.
-    fn fault(&self, is_first: bool, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
-        let fault = match pick(&WEIGHTED_CLASSES, draw(7))? {
+    fn draw_fault(&self, is_first: bool, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+        let fault = match pick_random(&WEIGHTED_CLASSES, draw(7))? {
             FaultClass::Short => None,
-            FaultClass::Long => self.long_outage(draw),
-            FaultClass::Zone => self.zone_loss(draw),
-            FaultClass::Permanent => self.permanent_loss(draw).filter(|_| is_first),
+            FaultClass::Long => self.draw_long_outage(draw),
+            FaultClass::Zone => self.draw_zone_loss(draw),
+            FaultClass::Permanent => self.draw_permanent_loss(draw).filter(|_| is_first),
         };
-        let mut fault = fault.or_else(|| self.short_fault(draw))?;
+        let mut fault = fault.or_else(|| self.draw_short_fault(draw))?;
         let latest_start_ms = self.latest_start(&fault).as_millis();
         let at = Span::from_millis((draw(6).uniform() * latest_start_ms) as u64);
         fault["at"] = json!(at.to_string());
         Some(fault)
     }
 
-    fn short_fault(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
-        let target = pick(&self.parts, draw(0))?;
-        let mut fault = target.randomize(pick(&target.faults, draw(1))?, draw)?;
+    fn draw_short_fault(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+        let target = pick_random(&self.targets, draw(0))?;
+        let mut fault = target.randomize_fault(pick_random(&target.faults, draw(1))?, draw)?;
         if fault.get("lasts").is_some() {
-            let length = *pick(&self.short_lengths(min_duration(&fault)), draw(5))?;
+            let length = *pick_random(&self.short_durations(min_duration(&fault)), draw(5))?;
             fault["lasts"] = json!(length.to_string());
         }
         Some(fault)
@@ -251,82 +254,87 @@ impl Space {
 
     /// Draws an outage that outlasts a timeout or lasts half the run. Half of these outages hit the node that declares the timeout. The rest hit a
     /// random node, because a timeout can involve other nodes: the lock service declares a lease, but the lease expires when its holder pauses.
-    fn long_outage(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+    fn draw_long_outage(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
         let timeouts = self.reachable_timeouts();
         let timeout = timeouts.get(draw(8).below(timeouts.len() as u32 + 1) as usize);
         let length = match timeout {
-            Some(timeout) => *pick(&timeout.lengths(self.max_length()), draw(5))?,
-            None => self.fraction(0.5),
+            Some(timeout) => *pick_random(
+                &timeout.outlasting_durations(self.max_fault_duration()),
+                draw(5),
+            )?,
+            None => self.fraction_of_run(0.5),
         };
         let nodes: Vec<_> = self
-            .parts
+            .targets
             .iter()
             .filter(|part| !part.processes.is_empty())
             .collect();
-        let owner = timeout.and_then(|timeout| nodes.iter().find(|part| part.name == timeout.node));
-        let target = owner
+        let timeout_owner =
+            timeout.and_then(|timeout| nodes.iter().find(|part| part.name == timeout.node));
+        let target = timeout_owner
             .filter(|_| draw(9).chance(0.5))
-            .or_else(|| pick(&nodes, draw(0)))?;
+            .or_else(|| pick_random(&nodes, draw(0)))?;
         let is_outage = |fault: &&Value| OUTAGE_KINDS.iter().any(|kind| fault["fault"] == *kind);
         let outages: Vec<_> = target.faults.iter().filter(is_outage).collect();
-        let fault = target.randomize(pick(&outages, draw(1))?, draw)?;
+        let fault = target.randomize_fault(pick_random(&outages, draw(1))?, draw)?;
         Some(with_field(&fault, "lasts", json!(length.to_string())))
     }
 
-    fn zone_loss(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
-        let length = pick(&self.lengths, draw(5))?.to_string();
+    fn draw_zone_loss(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+        let length = pick_random(&self.fault_durations, draw(5))?.to_string();
         Some(with_field(
-            &host_loss(pick(&self.zones, draw(0))?),
+            &host_loss(pick_random(&self.zones, draw(0))?),
             "lasts",
             json!(length),
         ))
     }
 
-    fn permanent_loss(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
-        let group = pick(&self.redundant, draw(0))?;
-        pick(group, draw(4)).map(|target| host_loss(target))
+    fn draw_permanent_loss(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+        let group = pick_random(&self.redundant_groups, draw(0))?;
+        pick_random(group, draw(4)).map(|target| host_loss(target))
     }
 
     /// The timeouts that a temporary fault can outlast.
     fn reachable_timeouts(&self) -> &[Timeout] {
-        let is_too_long = |timeout: &Timeout| !timeout.is_outlasted_by(self.max_length());
+        let is_too_long = |timeout: &Timeout| !timeout.is_outlasted_by(self.max_fault_duration());
         &self.timeouts[self.timeouts.partition_point(is_too_long)..]
     }
 
     /// The short-fault lengths that are at least `min`. The shortest is kept even if it exceeds a quarter of the run.
-    fn short_lengths(&self, min: Span) -> Vec<Span> {
+    fn short_durations(&self, min: Span) -> Vec<Span> {
         let lengths = SHORT_DURATIONS_MS.into_iter().map(Span::from_millis);
         let mut lengths: Vec<_> = lengths.filter(|length| *length >= min).collect();
         lengths.truncate(
             lengths
-                .partition_point(|length| length.0 <= self.duration.0 / 4)
+                .partition_point(|length| length.0 <= self.run_duration.0 / 4)
                 .max(1),
         );
         lengths
     }
 
-    fn max_length(&self) -> Span {
-        self.fraction(MAX_LENGTH_FRACTION)
+    fn max_fault_duration(&self) -> Span {
+        self.fraction_of_run(MAX_LENGTH_FRACTION)
     }
 
     /// A fraction of the run, in whole milliseconds.
-    fn fraction(&self, fraction: f64) -> Span {
-        Span::from_millis((self.duration.scaled(fraction).as_millis() as u64).max(1))
+    fn fraction_of_run(&self, fraction: f64) -> Span {
+        Span::from_millis((self.run_duration.scaled(fraction).as_millis() as u64).max(1))
     }
 
     /// The last moment at which a fault may begin.
     pub(super) fn latest_start(&self, fault: &Value) -> Span {
-        let length = span(fault, "lasts").unwrap_or(Span::ZERO);
-        (self.duration.scaled(LATEST_END_FRACTION) - length)
-            .max((self.duration - length).scaled(0.5))
+        let length = time_field(fault, "lasts").unwrap_or(Span::ZERO);
+        (self.run_duration.scaled(LATEST_END_FRACTION) - length)
+            .max((self.run_duration - length).scaled(0.5))
     }
 
     /// Returns up to two shorter variants of a fault: one with the median of the shorter lengths, and one with the next shorter length.
-    pub(super) fn shorter(&self, fault: &Value) -> Vec<Value> {
-        let remaining = self.duration - span(fault, "at").unwrap_or_default();
-        let length_range = min_duration(fault)..span(fault, "lasts").unwrap_or(remaining);
+    pub(super) fn shorter_variants(&self, fault: &Value) -> Vec<Value> {
+        let remaining_time = self.run_duration - time_field(fault, "at").unwrap_or_default();
+        let length_range =
+            min_duration(fault)..time_field(fault, "lasts").unwrap_or(remaining_time);
         let shorter_lengths: Vec<_> = self
-            .lengths
+            .fault_durations
             .iter()
             .filter(|length| length_range.contains(length))
             .collect();
@@ -342,20 +350,23 @@ impl Space {
     }
 }
 
-impl Target {
+impl FaultTarget {
     /// Gives a fault a random severity, and aims it at a random process of this target.
-    fn randomize(&self, fault: &Value, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+    fn randomize_fault(&self, fault: &Value, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
         let mut fault = fault.clone();
-        let severity_table = severities();
+        let severity_table = severity_levels();
         let severity_fields: Vec<_> = severity_table
             .iter()
             .filter(|(kind, ..)| fault["fault"] == *kind)
             .collect();
-        let (_, field, values) = pick(&severity_fields, draw(2))?;
-        if let Some(value) = values.as_array().and_then(|values| pick(values, draw(3))) {
+        let (_, field, values) = pick_random(&severity_fields, draw(2))?;
+        if let Some(value) = values
+            .as_array()
+            .and_then(|values| pick_random(values, draw(3)))
+        {
             fault[*field] = value.clone();
         }
-        if let Some(process) = pick(&self.processes, draw(4)) {
+        if let Some(process) = pick_random(&self.processes, draw(4)) {
             let (field, value) = match fault.get("target") {
                 Some(_) => ("target", json!(process)),
                 None => ("from", json!([process])),
@@ -413,12 +424,12 @@ fn host_loss(target: &str) -> Value {
 
 /// True if a search tries faults of this kind.
 fn is_searched_kind(fault: &Value) -> bool {
-    severities()
+    severity_levels()
         .iter()
         .any(|(kind, ..)| fault["fault"] == *kind)
 }
 
-fn pick<T>(choices: &[T], draw: Draw) -> Option<&T> {
+fn pick_random<T>(choices: &[T], draw: Draw) -> Option<&T> {
     choices.get(draw.below(choices.len() as u32) as usize)
 }
 
@@ -432,14 +443,14 @@ fn min_duration(fault: &Value) -> Span {
 }
 
 /// Reads a fault's time field, such as `at` or `lasts`.
-pub(super) fn span(fault: &Value, field: &str) -> Option<Span> {
+pub(super) fn time_field(fault: &Value, field: &str) -> Option<Span> {
     fault.get(field)?.as_str()?.parse().ok()
 }
 
 /// Less severe versions of a fault, mildest first.
-pub(super) fn milder(fault: &Value) -> Vec<Value> {
+pub(super) fn milder_variants(fault: &Value) -> Vec<Value> {
     let mut variants = Vec::new();
-    for (_, field, values) in severities()
+    for (_, field, values) in severity_levels()
         .iter()
         .filter(|(kind, ..)| fault["fault"] == *kind)
     {

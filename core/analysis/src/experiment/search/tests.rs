@@ -7,8 +7,8 @@ use serde_json::json;
 use super::*;
 
 /// A scenario with three app servers, one database and the given faults.
-fn scenario(faults: &Value) -> Document {
-    let value = json!({
+fn scenario_with_faults(faults: &Value) -> Document {
+    let scenario_json = json!({
         "v": 1,
         "title": "Planted",
         "duration": "10s",
@@ -22,10 +22,10 @@ fn scenario(faults: &Value) -> Document {
         "faults": faults,
         "objectives": [{ "want": "availability >= 97%" }]
     });
-    Document::from_value(value).unwrap()
+    Document::from_value(scenario_json).unwrap()
 }
 
-fn bounds(runs: u32, faults: (u32, u32), want: Option<&str>) -> Bounds {
+fn search_bounds(runs: u32, faults: (u32, u32), want: Option<&str>) -> Bounds {
     Bounds {
         runs,
         faults,
@@ -60,10 +60,14 @@ fn shrinking_keeps_only_the_necessary_fault() {
         { "fault": "pause", "at": "5s", "lasts": "100ms", "target": "app/2" },
         { "fault": "slow", "at": "6s", "lasts": "1s", "target": "app/3", "factor": 2 }
     ]);
-    let want = "availability >= 97%";
-    let search = run_search(&scenario(&planted_faults), bounds(1, (0, 0), Some(want)), 1);
+    let slo = "availability >= 97%";
+    let search = run_search(
+        &scenario_with_faults(&planted_faults),
+        search_bounds(1, (0, 0), Some(slo)),
+        1,
+    );
     let finding = search.finding().expect("it breaks as it is");
-    let remaining_faults = faults(&finding.link.document);
+    let remaining_faults = document_faults(&finding.link.document);
     assert_eq!(remaining_faults.len(), 1, "{remaining_faults:?}");
     assert_eq!(
         (
@@ -72,7 +76,7 @@ fn shrinking_keeps_only_the_necessary_fault() {
         ),
         (&json!("crash"), &json!("db"))
     );
-    let duration = space::span(&remaining_faults[0], "lasts").unwrap();
+    let duration = space::time_field(&remaining_faults[0], "lasts").unwrap();
     assert!(
         duration <= Span::from_millis(1000),
         "shorter is enough: {duration}"
@@ -91,20 +95,20 @@ fn shrinking_keeps_only_the_necessary_fault() {
 
 #[test]
 fn search_finds_a_fault_that_the_failure_requires() {
-    let document = scenario(&json!([]));
-    let search = run_search(&document, bounds(200, (1, 3), None), 1);
+    let document = scenario_with_faults(&json!([]));
+    let search = run_search(&document, search_bounds(200, (1, 3), None), 1);
     let finding = search.finding().expect("one database is not enough");
     assert_eq!(finding.want, "availability >= 97%");
-    let remaining_faults = faults(&finding.link.document);
+    let remaining_faults = document_faults(&finding.link.document);
     assert_eq!(remaining_faults.len(), 1, "{remaining_faults:?}");
     let violations = |document: &Document| {
         let (document, seed) = (document.clone(), finding.link.seed);
-        let wants = vec![finding.want.clone()];
+        let checks = vec![finding.want.clone()];
         Trial {
             other_luck: None,
             document,
             seed,
-            wants,
+            wants: checks,
         }
         .run()
     };
@@ -118,21 +122,21 @@ fn search_finds_a_fault_that_the_failure_requires() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn result_order_does_not_affect_the_finding() {
-    let document = scenario(&json!([]));
-    let find = |max_in_flight| {
-        let search = run_search(&document, bounds(200, (1, 3), None), max_in_flight);
+    let document = scenario_with_faults(&json!([]));
+    let search_outcome = |max_in_flight| {
+        let search = run_search(&document, search_bounds(200, (1, 3), None), max_in_flight);
         (search.tried(), search.finding().cloned())
     };
-    let serial_result = find(1);
+    let serial_result = search_outcome(1);
     assert!(serial_result.1.is_some());
-    assert_eq!(serial_result, find(7));
+    assert_eq!(serial_result, search_outcome(7));
 }
 
 #[test]
 fn a_search_without_a_failure_uses_all_its_runs() {
     let search = run_search(
-        &scenario(&json!([])),
-        bounds(25, (0, 2), Some("conservation")),
+        &scenario_with_faults(&json!([])),
+        search_bounds(25, (0, 2), Some("conservation")),
         4,
     );
     assert_eq!((search.tried(), search.finding()), (25, None));
@@ -141,7 +145,11 @@ fn a_search_without_a_failure_uses_all_its_runs() {
 #[test]
 fn checks_that_already_fail_are_ignored() {
     let crash = json!([{ "fault": "crash", "at": "1s", "target": "db" }]);
-    let search = run_search(&scenario(&crash), bounds(3, (0, 0), None), 2);
+    let search = run_search(
+        &scenario_with_faults(&crash),
+        search_bounds(3, (0, 0), None),
+        2,
+    );
     assert!(
         search
             .violated_before()
@@ -157,8 +165,8 @@ fn an_inapplicable_check_is_refused() {
         ("linearisable", "did you mean `linearizable`?"),
         ("one-majority", "applies to this scenario"),
     ] {
-        let link = Link::to(scenario(&json!([])));
-        let issues = Search::new(link, bounds(1, (0, 0), Some(want))).unwrap_err();
+        let link = Link::to(scenario_with_faults(&json!([])));
+        let issues = Search::new(link, search_bounds(1, (0, 0), Some(want))).unwrap_err();
         assert!(issues.to_string().contains(expected_text), "{issues}");
     }
 }
@@ -167,17 +175,17 @@ fn an_inapplicable_check_is_refused() {
 fn every_drawn_fault_is_allowed_and_ends_in_time_unless_permanent() {
     for lab in ["start", "raft-replication", "caching", "saga-orchestration"] {
         let document = netsplit_model::presets::find(lab).unwrap().document();
-        let space = Space::new(
+        let space = FaultSpace::new(
             &document,
             &document.scenario().unwrap(),
             &plan(&document).unwrap(),
         );
-        let drawn_faults: Vec<_> = (0..40).flat_map(|run| space.draw(run, 5)).collect();
+        let drawn_faults: Vec<_> = (0..40).flat_map(|run| space.draw_faults(run, 5)).collect();
         assert_eq!(drawn_faults.len(), 200, "{lab}");
         let mut with_faults = document.clone();
         for fault in &drawn_faults {
             with_faults.intervene(fault.clone());
-            let duration = space::span(fault, "lasts").unwrap_or(Span::ZERO);
+            let duration = space::time_field(fault, "lasts").unwrap_or(Span::ZERO);
             assert!(
                 fault["fault"] != "loss" || duration >= Span::from_millis(1000),
                 "{fault}"

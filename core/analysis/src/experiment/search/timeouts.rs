@@ -56,7 +56,7 @@ impl Timeout {
     }
 
     /// Fault lengths that outlast the timeout, in whole milliseconds and at most `longest`.
-    pub(super) fn lengths(&self, longest: Span) -> [Span; 3] {
+    pub(super) fn outlasting_durations(&self, longest: Span) -> [Span; 3] {
         LENGTH_FACTORS.map(|factor| {
             Span::from_millis(self.value.scaled(factor).as_millis() as u64).min(longest)
         })

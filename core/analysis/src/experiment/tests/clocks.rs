@@ -8,7 +8,7 @@ use crate::experiment::*;
 
 /// The time in seconds at which three Raft replicas elect their first leader, with `fault` on all clocks.
 fn first_election_time(fault: &Value) -> f64 {
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "10s",
         "nodes": {
             "users": { "kind": "client" },
@@ -17,7 +17,7 @@ fn first_election_time(fault: &Value) -> f64 {
         "workload": { "users": { "loop": "open", "to": "db", "rate": "1/s" } },
         "faults": [fault]
     });
-    let run = run(&Document::from_value(value).unwrap(), 1).unwrap();
+    let run = run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     let mut observations = run.recording.observations.iter();
     let is_election_win = |observed: &Observed| {
         matches!(
@@ -55,7 +55,7 @@ fn running_timers_follow_a_clock_rate_change() {
 
 /// The mean time in seconds that a request spends in the service. Each request needs 500 ms of work, and its caller times out after 100 ms.
 fn mean_service_time(propagate: bool) -> f64 {
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "20s", "cool_down": "0s", "network": { "latency": "0s" },
         "nodes": {
             "users": { "kind": "client" },
@@ -64,7 +64,7 @@ fn mean_service_time(propagate: bool) -> f64 {
         "calls": { "users->app": { "timeout": "100ms", "propagate": propagate } },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "20/s", "arrivals": "constant" } }
     });
-    let run = run(&Document::from_value(value).unwrap(), 1).unwrap();
+    let run = run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     let app = run.summary.nodes.iter().find(|node| node.node == "app");
     app.and_then(|node| node.time_in_node).unwrap()
 }

@@ -10,7 +10,7 @@ use crate::experiment::*;
 
 /// Runs a gateway with 20 threads. Reads call service A, which takes 1 s, and writes call service B, which takes 5 ms.
 fn run_gateway(bulkhead: &Value) -> Run {
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "30s", "warm_up": "5s", "cool_down": "5s",
         "nodes": {
             "users": { "kind": "client" },
@@ -24,7 +24,7 @@ fn run_gateway(bulkhead: &Value) -> Run {
         "network": { "latency": "1ms" },
         "workload": { "users": { "loop": "open", "to": "gateway", "rate": "100/s", "mix": { "reads": "50%" } } }
     });
-    let run = run(&Document::from_value(value).unwrap(), 1).unwrap();
+    let run = run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     for verdict in &run.summary.verdicts {
         assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
     }

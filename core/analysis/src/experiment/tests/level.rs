@@ -60,7 +60,7 @@ fn sampling_does_not_change_the_run() {
 #[test]
 fn sampling_approximates_request_metrics_in_less_memory() {
     let plan_with_duration = |seconds: u32| {
-        let value = serde_json::json!({
+        let scenario_json = serde_json::json!({
             "v": 1,
             "duration": format!("{seconds}s"),
             "nodes": {
@@ -69,7 +69,7 @@ fn sampling_approximates_request_metrics_in_less_memory() {
             },
             "workload": { "users": { "loop": "open", "to": "app", "rate": "5000/s" } }
         });
-        Arc::new(plan(&Document::from_value(value).unwrap()).unwrap())
+        Arc::new(plan(&Document::from_value(scenario_json).unwrap()).unwrap())
     };
     let plan = plan_with_duration(10);
     let [full, sample] = [Level::Full, Level::Sample(10)].map(|level| {
@@ -96,7 +96,7 @@ fn sampling_approximates_request_metrics_in_less_memory() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn truncation_is_independent_of_the_recording_level() {
-    let value = serde_json::json!({
+    let scenario_json = serde_json::json!({
         "v": 1,
         "nodes": {
             "users": { "kind": "client" },
@@ -104,7 +104,7 @@ fn truncation_is_independent_of_the_recording_level() {
         },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "1000000/s" } }
     });
-    let plan = Arc::new(plan(&Document::from_value(value).unwrap()).unwrap());
+    let plan = Arc::new(plan(&Document::from_value(scenario_json).unwrap()).unwrap());
     let [full, totals] = record_at_both_levels(&plan);
     assert!(full.truncated.is_some());
     assert_eq!((full.end, full.events), (totals.end, totals.events));

@@ -7,7 +7,7 @@ use super::*;
 use serde_json::{Value, json};
 
 fn run_workload(workload: &Value, kind_delays: &Value) -> Run {
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "10s", "cool_down": "0s",
         "nodes": {
             "users": { "kind": "client" },
@@ -16,7 +16,7 @@ fn run_workload(workload: &Value, kind_delays: &Value) -> Run {
         "network": { "latency": "1ms", "links": { "users->db": { "kinds": kind_delays } } },
         "workload": { "users": workload }
     });
-    run(&Document::from_value(value).unwrap(), 1).unwrap()
+    run(&Document::from_value(scenario_json).unwrap(), 1).unwrap()
 }
 
 fn closed_loop(overrides: &Value) -> Value {
@@ -31,7 +31,7 @@ fn closed_loop(overrides: &Value) -> Value {
 fn closed_loop_users_repeat_their_journey() {
     let journey = json!({ "journey": ["write", "read", "read"], "mix": { "reads": "0%" } });
     let run = run_workload(&closed_loop(&journey), &json!({}));
-    let kinds = |user| {
+    let request_kinds_of = |user| {
         let requests = run.recording.operations.iter();
         let requests = requests.filter(move |operation| operation.user == user);
         requests.map(|operation| operation.kind).collect::<Vec<_>>()
@@ -39,7 +39,7 @@ fn closed_loop_users_repeat_their_journey() {
     let (read, write) = (Verb::Read, Verb::Write);
     let expected_kinds = [write, read, read, write, read, read, write];
     for user in 0..2 {
-        assert_eq!(kinds(user)[..7], expected_kinds);
+        assert_eq!(request_kinds_of(user)[..7], expected_kinds);
     }
 }
 

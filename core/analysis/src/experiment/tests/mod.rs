@@ -91,12 +91,12 @@ fn the_replication_mode_determines_the_messages() {
     let single_node_run = run(&document, 1).unwrap();
     let raft = serde_json::json!({ "mode": "raft", "replicas": 3 });
     document.set("nodes.db.replication", raft).unwrap();
-    let raft = run(&document, 1).unwrap();
-    for verdict in &raft.summary.verdicts {
+    let raft_run = run(&document, 1).unwrap();
+    for verdict in &raft_run.summary.verdicts {
         assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
     }
-    assert!(raft.summary.metric("availability").unwrap().value > Some(0.9));
-    let entries = &raft.recording.entries;
+    assert!(raft_run.summary.metric("availability").unwrap().value > Some(0.9));
+    let entries = &raft_run.recording.entries;
     let sent_count = |message_kind| {
         entries
             .iter()
@@ -124,7 +124,7 @@ fn the_replication_mode_determines_the_messages() {
 }
 
 fn raft_store(faults: &serde_json::Value) -> Document {
-    let value = serde_json::json!({
+    let scenario_json = serde_json::json!({
         "v": 1, "duration": "10s", "warm_up": "1s",
         "nodes": {
             "users": { "kind": "client" },
@@ -135,7 +135,7 @@ fn raft_store(faults: &serde_json::Value) -> Document {
         "workload": { "users": { "loop": "open", "to": "db", "rate": "100/s", "mix": { "reads": "50%", "keys": 5 } } },
         "faults": faults
     });
-    Document::from_value(value).unwrap()
+    Document::from_value(scenario_json).unwrap()
 }
 
 #[test]
@@ -166,7 +166,7 @@ fn a_raft_store_survives_the_crash_of_two_of_five() {
 
 #[test]
 fn a_crashed_in_memory_store_is_not_linearizable() {
-    let value = serde_json::json!({
+    let scenario_json = serde_json::json!({
         "v": 1, "duration": "10s",
         "nodes": {
             "users": { "kind": "client" },
@@ -175,7 +175,7 @@ fn a_crashed_in_memory_store_is_not_linearizable() {
         "workload": { "users": { "loop": "open", "to": "db", "rate": "200/s", "mix": { "reads": "50%", "keys": 3 } } },
         "faults": [{ "fault": "crash", "at": "5s", "lasts": "1s", "target": "db" }]
     });
-    let run = run(&Document::from_value(value).unwrap(), 1).unwrap();
+    let run = run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     let verdict = run
         .summary
         .verdicts
@@ -208,7 +208,7 @@ fn nothing_is_acknowledged_without_a_majority() {
 }
 
 fn run_with_callee_outage(call: &serde_json::Value) -> Run {
-    let value = serde_json::json!({
+    let scenario_json = serde_json::json!({
         "v": 1, "duration": "20s",
         "nodes": {
             "users": { "kind": "client" },
@@ -219,7 +219,7 @@ fn run_with_callee_outage(call: &serde_json::Value) -> Run {
         "workload": { "users": { "loop": "open", "to": "app", "rate": "50/s" } },
         "faults": [{ "fault": "crash", "at": "2s", "lasts": "10s", "target": "part", "scope": "host" }]
     });
-    run(&Document::from_value(value).unwrap(), 1).unwrap()
+    run(&Document::from_value(scenario_json).unwrap(), 1).unwrap()
 }
 
 #[test]
@@ -254,12 +254,12 @@ fn a_breaker_fails_fast_and_lets_probes_through() {
 
 #[test]
 fn back_off_spreads_retries_over_the_outage() {
-    let retry = |backoff: &str| {
+    let retry_policy = |backoff: &str| {
         serde_json::json!({ "timeout": "200ms", "retry": {
             "attempts": 8, "backoff": backoff, "base": "200ms", "jitter": "full" } })
     };
-    let without_backoff = run_with_callee_outage(&retry("none"));
-    let with_backoff = run_with_callee_outage(&retry("exponential"));
+    let without_backoff = run_with_callee_outage(&retry_policy("none"));
+    let with_backoff = run_with_callee_outage(&retry_policy("exponential"));
     let availability = |run: &Run| run.summary.metric("availability").unwrap().value;
     assert!(
         availability(&with_backoff) > availability(&without_backoff),
@@ -272,7 +272,7 @@ fn back_off_spreads_retries_over_the_outage() {
 
 #[test]
 fn requests_held_by_a_pause_are_refused_after_a_crash() {
-    let value = serde_json::json!({
+    let scenario_json = serde_json::json!({
         "v": 1, "duration": "10s",
         "nodes": { "users": { "kind": "client" }, "app": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }] } } },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s" } },
@@ -281,7 +281,7 @@ fn requests_held_by_a_pause_are_refused_after_a_crash() {
             { "fault": "crash", "at": "3s", "lasts": "1s", "target": "app" }
         ]
     });
-    let run = run(&Document::from_value(value).unwrap(), 1).unwrap();
+    let run = run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     let requests_between = |from: f64, to: f64| {
         let requests = run.recording.operations.iter();
         requests.filter(move |operation| (from..to).contains(&operation.arrived.as_secs()))
@@ -297,7 +297,7 @@ fn requests_held_by_a_pause_are_refused_after_a_crash() {
     }
 }
 
-fn value(run: &super::Run, id: &str) -> f64 {
+fn metric_value(run: &super::Run, id: &str) -> f64 {
     let metric = run.summary.metric(id).and_then(|metric| metric.value);
     metric.unwrap_or_else(|| panic!("{id} was measured"))
 }

@@ -26,11 +26,11 @@ fn service(work: &str, concurrency: u32, replicas: u32) -> Value {
     json!({ "kind": "service", "replicas": replicas, "concurrency": concurrency, "handlers": { "any": [{ "work": work }] } })
 }
 
-fn metric(summary: &Summary, id: &str) -> f64 {
+fn metric_value(summary: &Summary, id: &str) -> f64 {
     summary.metric(id).unwrap().value.unwrap()
 }
 
-fn node<'a>(summary: &'a Summary, name: &str) -> &'a NodeSummary {
+fn node_summary<'a>(summary: &'a Summary, name: &str) -> &'a NodeSummary {
     summary.nodes.iter().find(|node| node.node == name).unwrap()
 }
 
@@ -47,7 +47,7 @@ fn assert_near(actual: f64, expected: f64, tolerance: f64) {
 
 #[test]
 fn amplification_covers_only_the_measurement_window() {
-    let errors =
+    let error_faults =
         json!([{ "fault": "errors", "at": "5s", "lasts": "5s", "target": "app", "share": "30%" }]);
     let document = scenario(
         "1000/s",
@@ -58,12 +58,12 @@ fn amplification_covers_only_the_measurement_window() {
                 "calls",
                 json!({ "users->app": { "retry": { "attempts": 4 } } }),
             ),
-            ("faults", errors),
+            ("faults", error_faults),
         ],
     );
     // With up to four attempts that each fail 30 % of the time, the mean is (1 - 0.3^4) / 0.7 attempts.
     assert_near(
-        metric(&run(&document, 1).unwrap().summary, "amplification"),
+        metric_value(&run(&document, 1).unwrap().summary, "amplification"),
         1.417,
         0.02,
     );
@@ -74,7 +74,7 @@ fn mean_queue_length_never_exceeds_the_maximum() {
     let summary = run(&scenario("100/s", &service("100ms", 1, 2), &[]), 1)
         .unwrap()
         .summary;
-    let app = node(&summary, "app");
+    let app = node_summary(&summary, "app");
     assert!(app.queue_mean > 700.0, "{}", app.queue_mean);
     assert!(app.queue_mean <= f64::from(app.queue_max));
     // An excess of 80 requests/s for 18 s is still queued at the end of the window.
@@ -91,7 +91,7 @@ fn node_statistics_cover_only_the_measurement_window() {
         &[("warm_up", json!("10s")), ("faults", slowdown)],
     );
     let summary = run(&document, 1).unwrap().summary;
-    let app = node(&summary, "app");
+    let app = node_summary(&summary, "app");
     assert_near(app.throughput, 100.0, 0.002);
     assert_near(app.time_in_node.unwrap(), 0.1, 1e-9);
     assert_near(app.utilisation.unwrap(), 1.0 / 3.0, 0.002);
@@ -106,12 +106,16 @@ fn unfinished_requests_do_not_lower_mean_residence_time() {
         &[("warm_up", json!("0s")), ("cool_down", json!("0s"))],
     );
     let summary = run(&document, 1).unwrap().summary;
-    assert_near(node(&summary, "app").time_in_node.unwrap(), 0.7, 1e-9);
+    assert_near(
+        node_summary(&summary, "app").time_in_node.unwrap(),
+        0.7,
+        1e-9,
+    );
     // An unfinished request that is already slower than the rest raises the mean.
     let stall = json!([{ "fault": "slow", "at": "10s", "target": "app", "factor": 1000 }]);
     let document = scenario("5/s", &service("700ms", 1000, 1), &[("faults", stall)]);
     let summary = run(&document, 1).unwrap().summary;
-    assert!(node(&summary, "app").time_in_node > Some(3.0));
+    assert!(node_summary(&summary, "app").time_in_node > Some(3.0));
 }
 
 #[test]
@@ -130,8 +134,8 @@ fn overall_latency_includes_failed_requests() {
         )
         .unwrap();
     let summary = run(&document, 1).unwrap().summary;
-    assert_near(metric(&summary, "p99"), 1.0, 1e-6);
-    assert!(metric(&summary, "p99_success") < 0.02);
+    assert_near(metric_value(&summary, "p99"), 1.0, 1e-6);
+    assert!(metric_value(&summary, "p99_success") < 0.02);
     let [overall, successes] = &summary.objectives[..] else {
         panic!("there are two objectives");
     };
@@ -162,15 +166,15 @@ fn a_truncated_run_is_checked_only_on_observed_data() {
     };
     let (full_run, truncated_run) = (run_with_budget(u64::MAX), run_with_budget(30_000));
     assert!(truncated_run.truncated.is_some() && truncated_run.duration > truncated_run.window.1);
-    assert_eq!(metric(&truncated_run, "availability"), 1.0);
+    assert_eq!(metric_value(&truncated_run, "availability"), 1.0);
     assert_near(
-        metric(&truncated_run, "mean"),
-        metric(&full_run, "mean"),
+        metric_value(&truncated_run, "mean"),
+        metric_value(&full_run, "mean"),
         0.1,
     );
     assert_near(
-        metric(&truncated_run, "p99"),
-        metric(&full_run, "p99"),
+        metric_value(&truncated_run, "p99"),
+        metric_value(&full_run, "p99"),
         0.25,
     );
 }
@@ -224,7 +228,7 @@ fn unknown_outcomes_do_not_lower_availability() {
 }
 
 #[test]
-fn a_slow_process_is_shown_as_impaired_beside_its_mark() {
+fn a_slow_process_shows_both_its_impairment_and_its_role_badge() {
     let slowdown = json!([{ "fault": "slow", "at": "5s", "target": "leader:app", "factor": 8 }]);
     let store = json!({ "kind": "store", "replication": { "mode": "raft", "replicas": 3 } });
     let run = run(&scenario("10/s", &store, &[("faults", slowdown)]), 1).unwrap();

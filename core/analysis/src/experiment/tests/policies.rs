@@ -6,12 +6,12 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::scenario::Document;
 use serde_json::{Value, json};
 
-use super::{Counts, value};
+use super::{Counts, metric_value};
 use crate::experiment::*;
 
 /// A scenario in which users call A, A calls B, and B has a fault. Users send 10 requests/s for 100 s.
-fn two_tiers(call: &Value, fault: &Value) -> Document {
-    let value = json!({
+fn two_tier_scenario(call: &Value, fault: &Value) -> Document {
+    let scenario_json = json!({
         "v": 1, "duration": "100s", "cool_down": "0s",
         "nodes": {
             "users": { "kind": "client" },
@@ -23,10 +23,10 @@ fn two_tiers(call: &Value, fault: &Value) -> Document {
         "workload": { "users": { "loop": "open", "to": "a", "rate": "10/s", "arrivals": "constant", "mix": { "reads": "50%" } } },
         "faults": [fault]
     });
-    Document::from_value(value).unwrap()
+    Document::from_value(scenario_json).unwrap()
 }
 
-fn simulate(document: &Document) -> Run {
+fn run_checked(document: &Document) -> Run {
     let run = run(document, 1).unwrap();
     for verdict in &run.summary.verdicts {
         assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
@@ -37,17 +37,17 @@ fn simulate(document: &Document) -> Run {
 /// Half of the calls to B end in an error.
 fn run_with_errors(call: &Value) -> Run {
     let fault = json!({ "fault": "errors", "at": "0s", "target": "b", "share": "50%" });
-    simulate(&two_tiers(call, &fault))
+    run_checked(&two_tier_scenario(call, &fault))
 }
 
 /// B is 1000 times slower between 20 and 40 s.
 fn run_with_slowdown(call: &Value) -> Run {
     let fault =
         json!({ "fault": "slow", "at": "20s", "lasts": "20s", "target": "b", "factor": 1000 });
-    simulate(&two_tiers(call, &fault))
+    run_checked(&two_tier_scenario(call, &fault))
 }
 
-fn route(run: &Run) -> &RouteSummary {
+fn route_a_to_b(run: &Run) -> &RouteSummary {
     let routes = run.summary.routes.iter();
     routes
         .into_iter()
@@ -57,12 +57,12 @@ fn route(run: &Run) -> &RouteSummary {
 
 /// The mean number of attempts per call.
 fn amplification(run: &Run) -> f64 {
-    route(run).attempts as f64 / route(run).originals as f64
+    route_a_to_b(run).attempts as f64 / route_a_to_b(run).originals as f64
 }
 
 /// The validation error for a call to a store with these policies; empty if they are valid.
 fn validation_error(call: &Value) -> String {
-    let mut document = two_tiers(
+    let mut document = two_tier_scenario(
         call,
         &json!({ "fault": "pause", "at": "0s", "target": "b" }),
     );
@@ -74,9 +74,13 @@ fn validation_error(call: &Value) -> String {
 
 #[test]
 fn only_listed_failure_kinds_are_retried() {
-    let retry = |on: Value| run_with_errors(&json!({ "retry": { "attempts": 3, "on": on } }));
-    assert_eq!(amplification(&retry(json!(["timeout", "refused"]))), 1.0);
-    let retried_load = amplification(&retry(json!(["error"])));
+    let run_retrying_on =
+        |on: Value| run_with_errors(&json!({ "retry": { "attempts": 3, "on": on } }));
+    assert_eq!(
+        amplification(&run_retrying_on(json!(["timeout", "refused"]))),
+        1.0
+    );
+    let retried_load = amplification(&run_retrying_on(json!(["error"])));
     let expected = netsplit_machines::resilience::expected_attempts(0.5, 3);
     assert!(
         (retried_load / expected - 1.0).abs() < 0.05,
@@ -86,11 +90,13 @@ fn only_listed_failure_kinds_are_retried() {
 
 #[test]
 fn idempotent_only_does_not_retry_writes() {
-    let retry = |idempotent_only: bool| {
+    let run_with_retry = |idempotent_only: bool| {
         run_with_errors(&json!({ "retry": { "attempts": 2, "idempotent_only": idempotent_only } }))
     };
-    let (attempts_retrying_all, attempts_retrying_reads) =
-        (route(&retry(false)).attempts, route(&retry(true)).attempts);
+    let (attempts_retrying_all, attempts_retrying_reads) = (
+        route_a_to_b(&run_with_retry(false)).attempts,
+        route_a_to_b(&run_with_retry(true)).attempts,
+    );
     // Half of the requests fail, and half of those are reads.
     assert!(
         (1450..=1550).contains(&attempts_retrying_all),
@@ -103,11 +109,11 @@ fn idempotent_only_does_not_retry_writes() {
 }
 
 #[test]
-fn a_budget_caps_retries_at_its_share_when_everything_fails() {
+fn a_retry_budget_caps_the_retry_ratio_when_every_call_fails() {
     let fault = json!({ "fault": "errors", "at": "0s", "target": "b", "share": "100%" });
     let load_with = |budget: Value| {
         let call = json!({ "retry": { "attempts": 4, "budget": budget } });
-        amplification(&simulate(&two_tiers(&call, &fault)))
+        amplification(&run_checked(&two_tier_scenario(&call, &fault)))
     };
     assert_eq!(load_with(Value::Null), 4.0, "n times the load");
     for (ratio, expected) in [("0%", 1.0), ("20%", 1.2), ("50%", 1.5)] {
@@ -149,7 +155,7 @@ fn a_deadline_ends_a_call_with_all_its_attempts() {
         "{}",
         max_latency(&with_deadline)
     );
-    assert!(route(&with_deadline).attempts < route(&without_deadline).attempts);
+    assert!(route_a_to_b(&with_deadline).attempts < route_a_to_b(&without_deadline).attempts);
 }
 
 #[test]
@@ -158,23 +164,23 @@ fn deadline_propagation_prevents_wasted_work() {
     let run_with = |propagate: bool| {
         let policies = json!({ "timeout": "500ms", "propagate": propagate });
         let fault = json!({ "fault": "pause", "at": "20s", "lasts": "10s", "target": "b" });
-        let mut document = two_tiers(&policies, &fault);
+        let mut document = two_tier_scenario(&policies, &fault);
         let handlers = json!({ "any": [{ "work": "90ms" }] });
         let single_threaded = json!({ "kind": "service", "concurrency": 1, "handlers": handlers });
         document.set("nodes.b", single_threaded).unwrap();
-        simulate(&document)
+        run_checked(&document)
     };
     let (baseline, with_propagation) = (run_with(false), run_with(true));
     assert!(
-        value(&with_propagation, "wasted") < value(&baseline, "wasted") / 2.0,
+        metric_value(&with_propagation, "wasted") < metric_value(&baseline, "wasted") / 2.0,
         "{} and {}",
-        value(&with_propagation, "wasted"),
-        value(&baseline, "wasted")
+        metric_value(&with_propagation, "wasted"),
+        metric_value(&baseline, "wasted")
     );
     // Without propagation, B keeps serving requests that have already timed out.
     let (baseline, with_propagation) = (
-        value(&baseline, "availability"),
-        value(&with_propagation, "availability"),
+        metric_value(&baseline, "availability"),
+        metric_value(&with_propagation, "availability"),
     );
     assert!(
         baseline < 0.4 && with_propagation > 0.85,
@@ -184,13 +190,13 @@ fn deadline_propagation_prevents_wasted_work() {
 
 #[test]
 fn a_deadline_bounds_downstream_calls() {
-    let mut document = two_tiers(
+    let mut document = two_tier_scenario(
         &json!({ "timeout": "5s" }),
         &json!({ "fault": "pause", "at": "20s", "lasts": "20s", "target": "b" }),
     );
     let client_policy = json!({ "deadline": "300ms", "propagate": true });
     document.set("calls.users->a", client_policy).unwrap();
-    let run = simulate(&document);
+    let run = run_checked(&document);
     // A's call to B ends at the users' 300 ms deadline, not at A's own 5 s timeout.
     let node_a = run.summary.nodes.iter().find(|node| node.node == "a");
     let mean = node_a
@@ -207,15 +213,15 @@ fn fallback_responses_are_counted_separately() {
         run_with_slowdown(&json!({ "timeout": "500ms", "breaker": breaker, "fallback": fallback }))
     };
     let (baseline, with_fallback) = (run_with("none"), run_with("static"));
-    assert!(value(&baseline, "availability") < 0.85);
-    assert_eq!(value(&with_fallback, "availability"), 1.0);
+    assert!(metric_value(&baseline, "availability") < 0.85);
+    assert_eq!(metric_value(&with_fallback, "availability"), 1.0);
     assert_eq!(
-        value(&baseline, "goodput"),
-        value(&with_fallback, "goodput")
+        metric_value(&baseline, "goodput"),
+        metric_value(&with_fallback, "goodput")
     );
-    assert_eq!(value(&baseline, "fallbacks"), 0.0);
-    let failure_ratio = 1.0 - value(&baseline, "availability");
-    assert!((value(&with_fallback, "fallbacks") - failure_ratio).abs() < 1e-9);
+    assert_eq!(metric_value(&baseline, "fallbacks"), 0.0);
+    let failure_ratio = 1.0 - metric_value(&baseline, "availability");
+    assert!((metric_value(&with_fallback, "fallbacks") - failure_ratio).abs() < 1e-9);
 }
 
 #[test]
@@ -264,12 +270,13 @@ fn a_breaker_can_be_reconfigured_mid_run() {
     let breaker = json!({ "failures": 3, "open": "60s" });
     let fault =
         json!({ "fault": "slow", "at": "20s", "lasts": "10s", "target": "b", "factor": 1000 });
-    let mut document = two_tiers(&json!({ "timeout": "500ms", "breaker": breaker }), &fault);
-    let original_rejections = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
+    let mut document =
+        two_tier_scenario(&json!({ "timeout": "500ms", "breaker": breaker }), &fault);
+    let original_rejections = run_checked(&document).attempts("a->b", Outcome::BreakerOpen);
     let set_fault =
         json!({ "fault": "set", "at": "25s", "path": "calls.a->b.breaker.open", "value": "1s" });
     document.set("faults", json!([fault, set_fault])).unwrap();
-    let reconfigured_rejections = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
+    let reconfigured_rejections = run_checked(&document).attempts("a->b", Outcome::BreakerOpen);
     assert!(
         original_rejections > 500 && reconfigured_rejections < 150,
         "{original_rejections} and {reconfigured_rejections}"
@@ -280,11 +287,12 @@ fn a_breaker_can_be_reconfigured_mid_run() {
 fn a_crash_resets_breaker_state() {
     let fault = json!({ "fault": "pause", "at": "10s", "lasts": "20s", "target": "b" });
     let breaker = json!({ "failures": 3, "open": "600s" });
-    let mut document = two_tiers(&json!({ "timeout": "500ms", "breaker": breaker }), &fault);
-    let rejections = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
+    let mut document =
+        two_tier_scenario(&json!({ "timeout": "500ms", "breaker": breaker }), &fault);
+    let rejections = run_checked(&document).attempts("a->b", Outcome::BreakerOpen);
     let restart = json!({ "fault": "restart", "at": "50s", "target": "a", "boot": "1s" });
     document.set("faults", json!([fault, restart])).unwrap();
-    let rejections_with_restart = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
+    let rejections_with_restart = run_checked(&document).attempts("a->b", Outcome::BreakerOpen);
     assert!(
         rejections > 850 && rejections_with_restart < 450,
         "{rejections} and {rejections_with_restart}"
@@ -295,7 +303,7 @@ fn a_crash_resets_breaker_state() {
 fn breaker_states_appear_in_the_views() {
     let breaker = json!({ "failures": 3, "open": "30s" });
     let fault = json!({ "fault": "pause", "at": "10s", "lasts": "20s", "target": "b" });
-    let run = simulate(&two_tiers(
+    let run = run_checked(&two_tier_scenario(
         &json!({ "timeout": "500ms", "breaker": breaker }),
         &fault,
     ));

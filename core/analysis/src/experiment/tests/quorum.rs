@@ -7,8 +7,8 @@ use netsplit_engine::vocabulary::Outcome;
 use super::*;
 use serde_json::{Value, json};
 
-fn store(replication: &Value, network: &Value, faults: &Value) -> Document {
-    let value = json!({
+fn store_scenario(replication: &Value, network: &Value, faults: &Value) -> Document {
+    let scenario_json = json!({
         "v": 1, "duration": "10s", "warm_up": "1s",
         "nodes": {
             "users": { "kind": "client" },
@@ -19,17 +19,17 @@ fn store(replication: &Value, network: &Value, faults: &Value) -> Document {
         "workload": { "users": { "loop": "open", "to": "db", "rate": "100/s", "mix": { "reads": "50%", "keys": 3 } } },
         "faults": faults
     });
-    Document::from_value(value).unwrap()
+    Document::from_value(scenario_json).unwrap()
 }
 
-fn quorum(strict: bool) -> Value {
+fn quorum_replication(strict: bool) -> Value {
     json!({
         "mode": "quorum", "replicas": 3, "write": 2, "read": 2, "timeout": "200ms",
         "write_back": strict, "read_before_write": strict
     })
 }
 
-fn linearizable(run: &Run) -> Holds {
+fn linearizability_outcome(run: &Run) -> Holds {
     let verdicts = &run.summary.verdicts;
     let verdict = verdicts.iter().find(|verdict| verdict.id == "linearizable");
     verdict.unwrap().holds
@@ -53,7 +53,11 @@ fn a_quorum_store_survives_minority_but_not_majority_loss() {
         { "fault": "crash", "at": "5s", "lasts": "3s", "target": "db/2", "scope": "host" }
     ]);
     let run = run(
-        &store(&quorum(true), &json!({ "latency": "1ms" }), &faults),
+        &store_scenario(
+            &quorum_replication(true),
+            &json!({ "latency": "1ms" }),
+            &faults,
+        ),
         1,
     )
     .unwrap();
@@ -75,7 +79,7 @@ fn a_quorum_store_survives_minority_but_not_majority_loss() {
     assert!(count_outcome(5.5, 7.5, Outcome::Unavailable).0 > 20);
     let (successes, total) = count_outcome(8.5, 9.5, Outcome::Success);
     assert_eq!(successes, total, "it is whole again");
-    assert_eq!(linearizable(&run), Holds::Yes);
+    assert_eq!(linearizability_outcome(&run), Holds::Yes);
 }
 
 #[test]
@@ -91,8 +95,9 @@ fn linearizability_needs_write_back_and_read_before_write() {
         { "fault": "pause", "at": "5s", "lasts": "500ms", "target": "db/3" }
     ]);
     let linearizable_runs = |strict, seeds: u32| {
-        let document = store(&quorum(strict), &network, &faults);
-        let verdicts = (1..=seeds).map(|seed| linearizable(&run(&document, seed).unwrap()));
+        let document = store_scenario(&quorum_replication(strict), &network, &faults);
+        let verdicts =
+            (1..=seeds).map(|seed| linearizability_outcome(&run(&document, seed).unwrap()));
         verdicts.filter(|holds| *holds == Holds::Yes).count()
     };
     assert_eq!(linearizable_runs(true, 20), 20);
@@ -101,9 +106,9 @@ fn linearizability_needs_write_back_and_read_before_write() {
 
 #[test]
 fn an_oversized_quorum_is_rejected_in_settings_and_in_set_faults() {
-    let mut replication = quorum(false);
+    let mut replication = quorum_replication(false);
     replication["write"] = json!(4);
-    let error = run(&store(&replication, &json!({}), &json!([])), 1)
+    let error = run(&store_scenario(&replication, &json!({}), &json!([])), 1)
         .unwrap_err()
         .to_string();
     assert!(
@@ -112,16 +117,23 @@ fn an_oversized_quorum_is_rejected_in_settings_and_in_set_faults() {
         "{error}"
     );
     let set_read_quorum = |value: u32| json!([{ "fault": "set", "at": "5s", "path": "nodes.db.replication.read", "value": value }]);
-    let error = run(&store(&quorum(false), &json!({}), &set_read_quorum(4)), 1)
-        .unwrap_err()
-        .to_string();
+    let error = run(
+        &store_scenario(&quorum_replication(false), &json!({}), &set_read_quorum(4)),
+        1,
+    )
+    .unwrap_err()
+    .to_string();
     assert!(
         error.contains("faults.0")
             && error.contains("expected a value from 1 to 3 (the number of replicas), found 4"),
         "{error}"
     );
     let network = json!({ "links": { "db->db": { "latency": "20ms" } } });
-    let reconfigured_run = run(&store(&quorum(false), &network, &set_read_quorum(1)), 1).unwrap();
+    let reconfigured_run = run(
+        &store_scenario(&quorum_replication(false), &network, &set_read_quorum(1)),
+        1,
+    )
+    .unwrap();
     let max_read_latency = |from, to| {
         let reads = requests_between(&reconfigured_run, from, to).into_iter();
         let reads = reads.filter(|request| request.kind == netsplit_engine::vocabulary::Verb::Read);
@@ -137,16 +149,20 @@ fn an_oversized_quorum_is_rejected_in_settings_and_in_set_faults() {
 #[test]
 fn the_replication_mode_determines_messages_history_and_verdict() {
     let network = json!({ "latency": "exp(30ms)" });
-    let run_with = |replication: Value| run(&store(&replication, &network, &json!([])), 1).unwrap();
+    let run_with =
+        |replication: Value| run(&store_scenario(&replication, &network, &json!([])), 1).unwrap();
     let single = run_with(json!({ "mode": "single" }));
     let raft = run_with(json!({ "mode": "raft", "replicas": 3 }));
     let weak_quorum = run_with(json!({ "mode": "quorum", "replicas": 3, "write": 1, "read": 1 }));
     let stale_reads = |run: &Run| run.summary.metric("stale_reads").unwrap().value.unwrap();
     assert_eq!(
-        (linearizable(&single), linearizable(&raft)),
+        (
+            linearizability_outcome(&single),
+            linearizability_outcome(&raft)
+        ),
         (Holds::Yes, Holds::Yes)
     );
-    assert_eq!(linearizable(&weak_quorum), Holds::No);
+    assert_eq!(linearizability_outcome(&weak_quorum), Holds::No);
     assert!(
         stale_reads(&single) == 0.0 && stale_reads(&raft) == 0.0 && stale_reads(&weak_quorum) > 0.0
     );
@@ -160,7 +176,7 @@ fn state_tables_show_lagging_replicas() {
     let faults =
         json!([{ "fault": "crash", "at": "2s", "lasts": "2s", "target": "db/1", "scope": "host" }]);
     let replication = json!({ "mode": "quorum", "replicas": 3, "read_repair": false });
-    let run = run(&store(&replication, &network, &faults), 1).unwrap();
+    let run = run(&store_scenario(&replication, &network, &faults), 1).unwrap();
     let node = run
         .plan
         .shape
@@ -193,16 +209,16 @@ fn state_tables_show_lagging_replicas() {
     assert!(stale_cells(2) + stale_cells(3) < 3);
 }
 
-fn with_coordinators(faults: &Value) -> Run {
+fn run_with_coordinators(faults: &Value) -> Run {
     let replication =
         json!({ "mode": "quorum", "replicas": 3, "coordinators": 2, "timeout": "200ms" });
     let network = json!({ "latency": "1ms" });
-    run(&store(&replication, &network, faults), 1).unwrap()
+    run(&store_scenario(&replication, &network, faults), 1).unwrap()
 }
 
 #[test]
 fn coordinators_serve_calls_and_store_no_data() {
-    let run = with_coordinators(&json!([]));
+    let run = run_with_coordinators(&json!([]));
     let node = &run.plan.shape.topology.nodes[0];
     let names: Vec<_> = run.plan.shape.topology.processes[..5]
         .iter()
@@ -243,7 +259,7 @@ fn a_quorum_store_is_unavailable_without_coordinators() {
     let crash =
         |target: &str| json!({ "fault": "crash", "at": "2s", "target": target, "scope": "host" });
     let availability = |faults: &Value| {
-        let run = with_coordinators(faults);
+        let run = run_with_coordinators(faults);
         let requests = requests_between(&run, 2.0, 8.0);
         let success_count = requests
             .iter()

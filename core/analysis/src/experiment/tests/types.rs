@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 use crate::experiment::*;
 
 /// A scenario in which one service handles `slow` requests in 50 ms and `quick` requests in 1 ms.
-fn shop(objective: &str, request_types: &Value) -> Document {
-    let value = json!({
+fn two_request_type_scenario(objective: &str, request_types: &Value) -> Document {
+    let scenario_json = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "1s",
         "requests": {
             "quick": { "share": 3, "keys": 1 },
@@ -25,17 +25,18 @@ fn shop(objective: &str, request_types: &Value) -> Document {
         "workload": { "users": { "loop": "open", "to": "shop", "rate": "200/s", "mix": { "requests": request_types } } },
         "objectives": [{ "want": objective }]
     });
-    Document::from_value(value).unwrap()
+    Document::from_value(scenario_json).unwrap()
 }
 
 fn validation_error(objective: &str, request_types: &Value) -> String {
-    let issues = run(&shop(objective, request_types), 1).unwrap_err();
+    let issues = run(&two_request_type_scenario(objective, request_types), 1).unwrap_err();
     issues.to_string()
 }
 
 #[test]
 fn each_request_type_has_its_handler_weight_and_metrics() {
-    let document = shop("p99 of slow <= 60ms", &json!(["slow", "quick", "never"]));
+    let document =
+        two_request_type_scenario("p99 of slow <= 60ms", &json!(["slow", "quick", "never"]));
     let run = run(&document, 1).unwrap();
     let value = |id: &str| run.summary.metric(id).and_then(|metric| metric.value);
     assert_eq!(value("p50 of quick"), Some(0.001));

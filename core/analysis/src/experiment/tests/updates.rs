@@ -8,8 +8,8 @@ use super::*;
 use serde_json::{Value, json};
 
 /// Runs five clients that update the same two keys through a service.
-fn run_editors(replication: &Value, steps: &Value, retry: &Value) -> Run {
-    let value = json!({
+fn run_concurrent_updates(replication: &Value, steps: &Value, retry: &Value) -> Run {
+    let scenario_json = json!({
         "v": 1, "duration": "10s",
         "nodes": {
             "editors": { "kind": "client" },
@@ -21,7 +21,7 @@ fn run_editors(replication: &Value, steps: &Value, retry: &Value) -> Run {
             "editors": { "loop": "closed", "to": "app", "users": 5, "think": "20ms", "mix": { "reads": "0%", "keys": 2 } }
         }
     });
-    run(&Document::from_value(value).unwrap(), 1).unwrap()
+    run(&Document::from_value(scenario_json).unwrap(), 1).unwrap()
 }
 
 fn update_steps() -> Value {
@@ -36,7 +36,7 @@ fn replication_modes() -> [Value; 3] {
     ]
 }
 
-fn linearizable(run: &Run) -> Holds {
+fn linearizability_outcome(run: &Run) -> Holds {
     let mut verdicts = run.summary.verdicts.iter();
     verdicts
         .find(|verdict| verdict.id == "linearizable")
@@ -50,7 +50,7 @@ fn cas_calls(run: &Run) -> impl Iterator<Item = &StoreCall> {
 }
 
 /// Asserts that no update was lost: each successful write to a key expected the value of the previous successful write.
-fn check_chain(run: &Run) {
+fn assert_no_lost_update(run: &Run) {
     for key in 0..2 {
         let mut current_value = 0;
         let mut successful_writes: Vec<_> = cas_calls(run)
@@ -68,9 +68,9 @@ fn check_chain(run: &Run) {
 #[test]
 fn compare_and_set_prevents_lost_updates() {
     for replication in replication_modes() {
-        let run = run_editors(&replication, &update_steps(), &json!({}));
-        assert_eq!(linearizable(&run), Holds::Yes);
-        check_chain(&run);
+        let run = run_concurrent_updates(&replication, &update_steps(), &json!({}));
+        assert_eq!(linearizability_outcome(&run), Holds::Yes);
+        assert_no_lost_update(&run);
         let (successes, failures) = (run.ended(Outcome::Success), run.ended(Outcome::Conflict));
         let conflicts = cas_calls(&run).filter(|call| call.is_conflict()).count();
         assert!(
@@ -84,11 +84,12 @@ fn compare_and_set_prevents_lost_updates() {
 fn a_conflict_is_retried_only_if_configured() {
     let failures = |on: Value| {
         let retry = json!({ "attempts": 20, "on": on });
-        run_editors(&json!({ "mode": "single" }), &update_steps(), &retry).ended(Outcome::Conflict)
+        run_concurrent_updates(&json!({ "mode": "single" }), &update_steps(), &retry)
+            .ended(Outcome::Conflict)
     };
     assert!(failures(json!(["error", "timeout"])) > 20);
     assert_eq!(failures(json!(["conflict"])), 0);
-    let default_retries = run_editors(
+    let default_retries = run_concurrent_updates(
         &json!({ "mode": "single" }),
         &update_steps(),
         &json!({ "attempts": 20 }),
@@ -96,18 +97,18 @@ fn a_conflict_is_retried_only_if_configured() {
     assert!(default_retries.ended(Outcome::Conflict) > 20);
     // A conflicting write has no effect, so it is safe to retry.
     let idempotent_only = json!({ "attempts": 20, "on": ["conflict"], "idempotent_only": true });
-    let idempotent_only = run_editors(
+    let idempotent_only = run_concurrent_updates(
         &json!({ "mode": "raft" }),
         &update_steps(),
         &idempotent_only,
     );
     assert_eq!(idempotent_only.ended(Outcome::Conflict), 0);
-    check_chain(&idempotent_only);
+    assert_no_lost_update(&idempotent_only);
 }
 
 #[test]
 fn a_conflict_opens_no_breaker_and_leaves_the_leader_known() {
-    let value = json!({
+    let scenario_json = json!({
         "v": 1, "duration": "10s",
         "nodes": {
             "editors": { "kind": "client" },
@@ -120,7 +121,7 @@ fn a_conflict_opens_no_breaker_and_leaves_the_leader_known() {
         },
         "warm_up": "1s"
     });
-    let run = run(&Document::from_value(value).unwrap(), 1).unwrap();
+    let run = run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     let outcomes = &run
         .summary
         .routes
@@ -164,7 +165,7 @@ fn a_conflict_opens_no_breaker_and_leaves_the_leader_known() {
 
 #[test]
 fn a_handler_returns_the_value_that_it_read() {
-    let run = run_editors(
+    let run = run_concurrent_updates(
         &json!({ "mode": "single" }),
         &json!([{ "read": "db" }]),
         &json!({}),

@@ -7,48 +7,50 @@ use netsplit_engine::vocabulary::{Outcome, Verb};
 use netsplit_machines::resilience::{Growth, Jitter};
 use serde_json::{Value, json};
 
-use super::system::{Call, System, fault_on, host_crash, path, readable};
+use super::system::{Call, System, fault_on, format_duration, host_crash, parameter_path};
 use super::{Change, Finding, words};
 
 /// A finding on a call. The paths of `fix` are relative to the call.
-fn finding(
+fn call_finding(
     call: &Call<'_>,
     problem: impl Into<String>,
     remedy: impl Into<String>,
     fix: &[(&str, Value)],
     fault: Value,
 ) -> Finding {
-    let path = |(field, value): &(&str, Value)| (call.path(field), value.clone());
+    let with_full_path = |(field, value): &(&str, Value)| (call.policy_path(field), value.clone());
     Finding {
-        path: call.path(""),
+        path: call.policy_path(""),
         problem: problem.into(),
         remedy: remedy.into(),
-        fix: fix.iter().map(path).collect(),
-        milder: Vec::new(),
+        fix: fix.iter().map(with_full_path).collect(),
+        milder_alternatives: Vec::new(),
         exposing_fault: fault,
     }
 }
 
 /// Applies a rule to each call.
-fn each_call<'a>(
+fn check_each_call<'a>(
     system: &'a System<'_>,
     rule: impl Fn(&Call<'a>) -> Option<Finding>,
 ) -> Vec<Finding> {
     system.calls().filter_map(|call| rule(&call)).collect()
 }
 
-pub(super) fn no_timeout(system: &System<'_>) -> Vec<Finding> {
-    each_call(system, |call| {
+pub(super) fn find_missing_timeouts(system: &System<'_>) -> Vec<Finding> {
+    check_each_call(system, |call| {
         let waits_forever = !system.has_time_limit(call) && system.is_waited_for(call.route);
         waits_forever.then(|| {
             let callee = &system.node(call.to).name;
             // The timeout must also cover the callee's downstream calls.
-            let downstream_times = system.below(call).filter_map(|below| below.longest());
+            let downstream_times = system
+                .nested_calls(call)
+                .filter_map(|below| below.max_call_duration());
             let timeout =
                 downstream_times.fold(Span::from_millis(1000), |max, below| max.max(below * 2));
             let consequence = if system.traits(call.from).sends {
                 "the request waits forever"
-            } else if system.is_relayed(call.route) {
+            } else if system.is_outbox_route(call.route) {
                 "the outbox relay waits forever and publishes no further events"
             } else {
                 "a thread of the caller blocks forever"
@@ -57,16 +59,22 @@ pub(super) fn no_timeout(system: &System<'_>) -> Vec<Finding> {
                 format!("the call has no timeout: if {callee} does not respond, {consequence}");
             let scaled_timeout = |factor: u64| {
                 let timeout = (timeout * factor).min(Span::from_millis(3_600_000));
-                let fix = vec![(call.path("timeout"), json!(timeout.to_string()))];
-                Change::new(format!("Set a timeout of {}", readable(timeout)), fix)
+                let fix = vec![(call.policy_path("timeout"), json!(timeout.to_string()))];
+                Change::new(
+                    format!("Set a timeout of {}", format_duration(timeout)),
+                    fix,
+                )
             };
-            let Change { remedy, fix } = scaled_timeout(1);
+            let Change {
+                description: remedy,
+                settings: fix,
+            } = scaled_timeout(1);
             Finding {
-                path: call.path(""),
+                path: call.policy_path(""),
                 problem,
                 remedy,
                 fix,
-                milder: [5, 30, 300].map(scaled_timeout).into(),
+                milder_alternatives: [5, 30, 300].map(scaled_timeout).into(),
                 exposing_fault: host_crash(callee),
             }
         })
@@ -74,24 +82,26 @@ pub(super) fn no_timeout(system: &System<'_>) -> Vec<Finding> {
 }
 
 /// Finds callees that keep working after their caller has timed out.
-pub(super) fn timeout_outlived(system: &System<'_>) -> Vec<Finding> {
-    each_call(system, |call| {
+pub(super) fn find_work_after_timeout(system: &System<'_>) -> Vec<Finding> {
+    check_each_call(system, |call| {
         let timeout = call
-            .longest_attempt()
+            .max_attempt_duration()
             .filter(|_| !call.settings.propagate)?;
         let outlives_timeout = |downstream: Call<'_>| {
-            let longest = downstream.longest().filter(|longest| *longest > timeout)?;
+            let longest = downstream
+                .max_call_duration()
+                .filter(|longest| *longest > timeout)?;
             Some((downstream.name.to_owned(), downstream.to, longest))
         };
-        let (name, to, longest) = system.below(call).find_map(outlives_timeout)?;
+        let (name, to, longest) = system.nested_calls(call).find_map(outlives_timeout)?;
         let problem = format!(
             "the call times out after {}, but {name} may continue processing the request for {}: that work is wasted",
-            readable(timeout),
-            readable(longest)
+            format_duration(timeout),
+            format_duration(longest)
         );
         let remedy = "Propagate the deadline to the callee";
         let fault = fault_on("slow", &system.node(to).name);
-        Some(finding(
+        Some(call_finding(
             call,
             problem,
             remedy,
@@ -101,10 +111,10 @@ pub(super) fn timeout_outlived(system: &System<'_>) -> Vec<Finding> {
     })
 }
 
-pub(super) fn retry_storm(system: &System<'_>) -> Vec<Finding> {
-    each_call(system, |call| {
+pub(super) fn find_retry_amplification(system: &System<'_>) -> Vec<Finding> {
+    check_each_call(system, |call| {
         let attempts = call.settings.retry.attempts;
-        let (inner_attempts, leaf) = system.attempts_below(call.to);
+        let (inner_attempts, leaf) = system.downstream_amplification(call.to);
         let amplification = attempts.saturating_mul(inner_attempts);
         (attempts > 1 && amplification > attempts).then(|| {
             let leaf = &system.node(leaf).name;
@@ -112,13 +122,13 @@ pub(super) fn retry_storm(system: &System<'_>) -> Vec<Finding> {
                 "retry amplification: this call makes {attempts} attempts and downstream calls also retry, so one request can become {attempts} x {inner_attempts} = {amplification} attempts at {leaf}"
             );
             let remedy = "Retry only in the layer closest to the failing dependency";
-            finding(call, problem, remedy, &[("retry.attempts", json!(1))], fault_on("slow", leaf))
+            call_finding(call, problem, remedy, &[("retry.attempts", json!(1))], fault_on("slow", leaf))
         })
     })
 }
 
-pub(super) fn retry_waves(system: &System<'_>) -> Vec<Finding> {
-    each_call(system, |call| {
+pub(super) fn find_unjittered_retries(system: &System<'_>) -> Vec<Finding> {
+    check_each_call(system, |call| {
         let retry = &call.settings.retry;
         let is_synchronized =
             retry.backoff.growth == Growth::None || retry.backoff.jitter == Jitter::None;
@@ -130,13 +140,13 @@ pub(super) fn retry_waves(system: &System<'_>) -> Vec<Finding> {
                 // Avoid full jitter: its shortest waits use up the attempts before the callee recovers.
                 ("retry.jitter", json!("decorrelated")),
             ];
-            finding(call, problem, remedy, &fix, fault_on("crash", &system.node(call.to).name))
+            call_finding(call, problem, remedy, &fix, fault_on("crash", &system.node(call.to).name))
         })
     })
 }
 
-pub(super) fn retry_unlimited(system: &System<'_>) -> Vec<Finding> {
-    each_call(system, |call| {
+pub(super) fn find_unbudgeted_retries(system: &System<'_>) -> Vec<Finding> {
+    check_each_call(system, |call| {
         let attempts = call.settings.retry.attempts;
         (attempts > 1 && call.settings.retry_limits.is_none()).then(|| {
             let problem = format!(
@@ -144,21 +154,21 @@ pub(super) fn retry_unlimited(system: &System<'_>) -> Vec<Finding> {
             );
             let remedy = "Add a retry budget of 20 % of requests";
             let fault = fault_on("slow", &system.node(call.to).name);
-            finding(call, problem, remedy, &[("retry.budget", json!({}))], fault)
+            call_finding(call, problem, remedy, &[("retry.budget", json!({}))], fault)
         })
     })
 }
 
-pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
-    each_call(system, |call| {
+pub(super) fn find_non_idempotent_retries(system: &System<'_>) -> Vec<Finding> {
+    check_each_call(system, |call| {
         let settings = call.settings;
         let repeats_writes = !settings.retry.rules.idempotent_only && !settings.knows_repetitions;
         let is_unsafe = || {
-            system.writes(call)
+            system.has_side_effects(call)
                 || settings.retried.contain(Outcome::Timeout) && system.may_write(call)
         };
         (settings.retry.attempts > 1 && repeats_writes && is_unsafe()).then(|| {
-            let problem = if system.writes(call) {
+            let problem = if system.has_side_effects(call) {
                 "the call retries a non-idempotent write: if the first attempt took effect but its response came too late, the write takes effect twice"
             } else {
                 "the call retries a traced operation that may be a write: unless it is idempotent, a late response makes it take effect twice"
@@ -166,8 +176,8 @@ pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
             let callee = &system.node(call.to).name;
             let remedy = "Retry only idempotent requests";
             let fix = [("retry.idempotent_only", json!(true))];
-            let mut finding = finding(call, problem, remedy, &fix, fault_on("slow", callee));
-            finding.milder.extend(deduplication(system, call.to));
+            let mut finding = call_finding(call, problem, remedy, &fix, fault_on("slow", callee));
+            finding.milder_alternatives.extend(deduplication_fix(system, call.to));
             finding
         })
     })
@@ -177,18 +187,18 @@ pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
 pub(super) fn allows_fallback(system: &System<'_>, call: &Call<'_>) -> bool {
     let callee = system.node(call.to);
     let changes_data = |downstream: Call<'_>| {
-        system.writes(&downstream) || system.traits(downstream.to).calls_later
+        system.has_side_effects(&downstream) || system.traits(downstream.to).calls_later
     };
     !system.may_write(call)
-        && !system.downstream(call).any(changes_data)
+        && !system.call_tree(call).any(changes_data)
         && !system.traits(call.to).grants_locks
         && [&callee.name, &callee.label]
             .iter()
-            .all(|name| words::precious(name).is_none())
+            .all(|name| words::critical_data_word(name).is_none())
 }
 
 /// Returns the change that enables idempotency keys at a node, if the node supports them and does not use them yet.
-pub(super) fn deduplication(system: &System<'_>, node: u16) -> Option<Change> {
+pub(super) fn deduplication_fix(system: &System<'_>, node: u16) -> Option<Change> {
     let (name, parameters) = (&system.node(node).name, system.parameters(node));
     let mut replication = parameters["replication"].clone();
     let (field, value) = if parameters["idempotent"] == false {
@@ -206,7 +216,7 @@ pub(super) fn deduplication(system: &System<'_>, node: u16) -> Option<Change> {
     let remedy = format!("Deduplicate writes at {name} with idempotency keys");
     Some(Change::new(
         remedy,
-        vec![(path("nodes", name, field), value)],
+        vec![(parameter_path("nodes", name, field), value)],
     ))
 }
 
@@ -219,8 +229,8 @@ const CLIENT_ERRORS: [(Outcome, &str); 5] = [
     (Outcome::Conflict, "409"),
 ];
 
-pub(super) fn retry_client_errors(system: &System<'_>) -> Vec<Finding> {
-    each_call(system, |call| {
+pub(super) fn find_retried_client_errors(system: &System<'_>) -> Vec<Finding> {
+    check_each_call(system, |call| {
         let is_futile = |(outcome, _): &(Outcome, &str)| {
             call.settings.retried.contain(*outcome)
                 && (*outcome != Outcome::Conflict || !has_transient_conflicts(system, call))
@@ -232,7 +242,7 @@ pub(super) fn retry_client_errors(system: &System<'_>) -> Vec<Finding> {
             let problem = format!(
                 "the call retries client errors (HTTP {statuses}): the same request fails again, so these retries only add load and latency"
             );
-            let retry_on = system.expanded["calls"][call.name]["retry"]["on"].as_array();
+            let retry_on = system.expanded_json["calls"][call.name]["retry"]["on"].as_array();
             let is_kept = |word: &&Value| futile_errors.iter().all(|(outcome, _)| **word != outcome.word());
             let kept_outcomes: Vec<_> = retry_on.into_iter().flatten().filter(is_kept).collect();
             let fix = if kept_outcomes.is_empty() {
@@ -241,7 +251,7 @@ pub(super) fn retry_client_errors(system: &System<'_>) -> Vec<Finding> {
                 ("retry.on", json!(kept_outcomes))
             };
             let remedy = format!("Do not retry HTTP {statuses}");
-            finding(call, problem, remedy, &[fix], fault_on("slow", &system.node(call.to).name))
+            call_finding(call, problem, remedy, &[fix], fault_on("slow", &system.node(call.to).name))
         })
     })
 }
@@ -274,7 +284,7 @@ fn has_transient_conflicts(system: &System<'_>, call: &Call<'_>) -> bool {
     };
     let mut flows = reachable_nodes
         .iter()
-        .flat_map(|node| system.arrivals(*node));
+        .flat_map(|node| system.inbound_flows(*node));
     call.settings.knows_repetitions
         || flows.any(|((.., verb), _)| verb == Verb::CompareAndSet)
         || reachable_nodes
@@ -283,91 +293,94 @@ fn has_transient_conflicts(system: &System<'_>, call: &Call<'_>) -> bool {
             .any(has_transactions)
 }
 
-pub(super) fn hedge_unlimited(system: &System<'_>) -> Vec<Finding> {
-    each_call(system, |call| {
+pub(super) fn find_unbudgeted_hedges(system: &System<'_>) -> Vec<Finding> {
+    check_each_call(system, |call| {
         let hedge = call.settings.hedge?;
         (hedge.budget > 500).then(|| {
             let problem = "hedged requests have no effective budget: when every request is slow, the load doubles";
             let remedy = "Limit hedged requests to 10 % of calls";
             let fault = fault_on("slow", &system.node(call.to).name);
-            finding(call, problem, remedy, &[("hedge.budget", json!("10%"))], fault)
+            call_finding(call, problem, remedy, &[("hedge.budget", json!("10%"))], fault)
         })
     })
 }
 
 /// A caller's thread pool that an unprotected call exhausts if its callee hangs.
-struct Exhaustion {
+struct PoolExhaustion {
     threads: f64,
     /// Time until no thread is left.
-    within: Span,
+    time_to_exhaust: Span,
     /// True if requests that do not need the callee use the same threads.
     is_shared: bool,
 }
 
-fn exhaustion(system: &System<'_>, call: &Call<'_>) -> Option<Exhaustion> {
-    let threads = system.slots(call.from)?;
-    let (call_rate, other_rate) = system.split_by(call.route);
-    let max_wait = call.longest().unwrap_or(system.plan.duration).as_secs();
-    (call_rate * max_wait >= threads && !call.settings.has_gates()).then(|| Exhaustion {
+fn pool_exhaustion(system: &System<'_>, call: &Call<'_>) -> Option<PoolExhaustion> {
+    let threads = system.total_threads(call.from)?;
+    let (call_rate, other_rate) = system.split_rate_by_route(call.route);
+    let max_wait = call
+        .max_call_duration()
+        .unwrap_or(system.plan.duration)
+        .as_secs();
+    (call_rate * max_wait >= threads && !call.settings.has_gates()).then(|| PoolExhaustion {
         threads,
-        within: Span::from_secs(threads / call_rate),
+        time_to_exhaust: Span::from_secs(threads / call_rate),
         is_shared: other_rate >= 0.1 * call_rate && other_rate > 0.0,
     })
 }
 
 /// Finds calls without a circuit breaker whose caller runs out of threads if the callee hangs. Reports them only if other requests share those
 /// threads, or if a fault in the scenario targets the callee.
-pub(super) fn no_breaker(system: &System<'_>) -> Vec<Finding> {
-    each_call(system, |call| {
+pub(super) fn find_missing_breakers(system: &System<'_>) -> Vec<Finding> {
+    check_each_call(system, |call| {
         // Without a timeout, a breaker would never see the failures.
-        let wait = call
-            .longest_attempt()
+        let attempt_wait = call
+            .max_attempt_duration()
             .filter(|_| call.settings.eject.is_none())?;
-        let pool = exhaustion(system, call)?;
-        (pool.is_shared || system.hit_by_faults().any(|node| node == call.to)).then(|| {
+        let exhausted_pool = pool_exhaustion(system, call)?;
+        (exhausted_pool.is_shared || system.faulted_nodes().any(|node| node == call.to)).then(|| {
             let (caller, callee) = (&system.node(call.from).name, &system.node(call.to).name);
             let problem = format!(
                 "the call has no active circuit breaker: if {callee} hangs, each attempt waits {}, and {caller} runs out of threads within {} (cascading failure)",
-                readable(wait),
-                readable(pool.within)
+                format_duration(attempt_wait),
+                format_duration(exhausted_pool.time_to_exhaust)
             );
             let remedy = format!("Add a circuit breaker that fails fast while {callee} is failing");
             let fix = [("breaker.enabled", json!(true))];
-            let mut finding = finding(call, problem, remedy, &fix, host_crash(callee));
-            finding.milder.push(brief_breaker(call));
+            let mut finding = call_finding(call, problem, remedy, &fix, host_crash(callee));
+            finding.milder_alternatives.push(short_open_breaker_fix(call));
             finding
         })
     })
 }
 
 /// Returns the change that adds a circuit breaker with a short open period.
-pub(super) fn brief_breaker(call: &Call<'_>) -> Change {
+pub(super) fn short_open_breaker_fix(call: &Call<'_>) -> Change {
     let remedy = format!(
         "Add a circuit breaker to {} that stays open for 2 s",
         call.name
     );
     let fix = vec![
-        (call.path("breaker.enabled"), json!(true)),
-        (call.path("breaker.open"), json!("2s")),
+        (call.policy_path("breaker.enabled"), json!(true)),
+        (call.policy_path("breaker.open"), json!("2s")),
     ];
     Change::new(remedy, fix)
 }
 
 /// Finds calls whose callee, if it hangs, would block all the threads that the caller also needs for other requests.
-pub(super) fn no_bulkhead(system: &System<'_>) -> Vec<Finding> {
-    each_call(system, |call| {
-        let pool = exhaustion(system, call)?;
-        let threads = pool.threads;
-        pool.is_shared.then(|| {
+pub(super) fn find_missing_bulkheads(system: &System<'_>) -> Vec<Finding> {
+    check_each_call(system, |call| {
+        let exhausted_pool = pool_exhaustion(system, call)?;
+        let threads = exhausted_pool.threads;
+        exhausted_pool.is_shared.then(|| {
             let (caller, callee) = (&system.node(call.from).name, &system.node(call.to).name);
             let permits = (threads / f64::from(system.initial_replicas(call.from)) / 2.0).max(1.0);
             let problem = format!(
                 "if {callee} hangs, calls to it exhaust the thread pool of {caller} (size {threads}) within {}, which also blocks unrelated requests",
-                readable(pool.within)
+                format_duration(exhausted_pool.time_to_exhaust)
             );
             let remedy = format!("Add a bulkhead that limits the call to half of the caller's threads ({permits:.0} per instance)");
             let fix = [("bulkhead", json!({ "permits": permits as u32 }))];
-            finding(call, problem, remedy, &fix, host_crash(callee))
+            call_finding(call, problem, remedy, &fix, host_crash(callee))
         })
     })
 }

@@ -6,9 +6,9 @@ use netsplit_model::node_kinds;
 use netsplit_model::scenario::Step;
 use serde_json::{Value, json};
 
-use super::calls::{allows_fallback, brief_breaker};
-use super::steps::{self, Block};
-use super::system::{MAX_DEPTH, System, fault_on, path};
+use super::calls::{allows_fallback, short_open_breaker_fix};
+use super::steps::{self, StepBlock};
+use super::system::{MAX_CALL_DEPTH, System, fault_on, parameter_path};
 use super::words;
 use super::{Change, Finding};
 
@@ -24,9 +24,9 @@ const MIN_CHAIN_LENGTH: usize = 5;
 /// A node's handler, or a step list nested in a handler.
 struct Handler<'a> {
     node: &'a NodeShape,
-    block: Block<'a>,
+    block: StepBlock<'a>,
     /// The handler's request rates per second, as (writes, other requests).
-    rates: (f64, f64),
+    request_rates: (f64, f64),
 }
 
 impl Handler<'_> {
@@ -59,7 +59,7 @@ fn handlers<'a>(system: &'a System<'_>) -> Vec<Handler<'a>> {
         for (name, steps) in handlers {
             let mut rates = (0.0, 0.0);
             let arrivals = system
-                .arrivals(index)
+                .inbound_flows(index)
                 .filter(|(flow, _)| system.handler_for(*flow) == Some(name));
             for ((.., verb), rate) in arrivals {
                 *(if verb.mutates() {
@@ -69,9 +69,13 @@ fn handlers<'a>(system: &'a System<'_>) -> Vec<Handler<'a>> {
                 }) += rate;
             }
             if rates != (0.0, 0.0) {
-                let path = path("nodes", &node.name, &format!("handlers.{name}"));
-                let blocks = steps::blocks(path, steps).into_iter();
-                active_handlers.extend(blocks.map(|block| Handler { node, block, rates }));
+                let path = parameter_path("nodes", &node.name, &format!("handlers.{name}"));
+                let blocks = steps::step_blocks(path, steps).into_iter();
+                active_handlers.extend(blocks.map(|block| Handler {
+                    node,
+                    block,
+                    request_rates: rates,
+                }));
             }
         }
     }
@@ -88,11 +92,11 @@ fn called_service<'a>(system: &System<'a>, step: &'a Step) -> Option<&'a str> {
 }
 
 /// Finds synchronous calls that appear to be notifications, and could be events.
-pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
+pub(super) fn find_synchronous_notifications(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for handler in handlers(system)
         .iter()
-        .filter(|handler| handler.rates.1 == 0.0 && !handler.block.is_guarded)
+        .filter(|handler| handler.request_rates.1 == 0.0 && !handler.block.is_guarded)
     {
         let callees: Vec<_> = handler
             .block
@@ -102,7 +106,7 @@ pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
             .collect();
         let is_subscriber = |name: &&str| {
             let label = system.scenario.nodes[*name].common.label.as_deref();
-            words::listens(name) || label.is_some_and(words::listens)
+            words::suggests_subscriber(name) || label.is_some_and(words::suggests_subscriber)
         };
         let subscribers: Vec<_> = if callees.len() >= MIN_CALLS_FOR_EVENT {
             callees
@@ -119,8 +123,8 @@ pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
                 "{caller} calls {subscriber_list} synchronously before it responds: the latencies add up, and any failed call fails the request"
             ),
             remedy: format!("Publish an event instead, and let {subscriber_list} consume it asynchronously"),
-            fix: publish(system, handler, &subscribers),
-            milder: Vec::new(),
+            fix: publish_event_fix(system, handler, &subscribers),
+            milder_alternatives: Vec::new(),
             exposing_fault: fault_on("crash", last_subscriber),
         });
     }
@@ -128,7 +132,7 @@ pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
 }
 
 /// The changes that replace calls with an event. They add a broker unless a suitable topic exists.
-fn publish(
+fn publish_event_fix(
     system: &System<'_>,
     handler: &Handler<'_>,
     subscribers: &[&str],
@@ -163,12 +167,12 @@ fn publish(
         let topics =
             json!({ &topic: { "to": subscribers, "delivery": "queue", "deliveries": 10 } });
         fix.push((
-            path("nodes", &broker, ""),
+            parameter_path("nodes", &broker, ""),
             json!({ "kind": "broker", "queue": 1000, "topics": topics }),
         ));
         for name in subscribers {
             fix.push((
-                path("calls", &format!("{broker}->{name}"), ""),
+                parameter_path("calls", &format!("{broker}->{name}"), ""),
                 json!({ "timeout": "10s" }),
             ));
         }
@@ -176,35 +180,43 @@ fn publish(
     });
     let is_notified =
         |step: &Step| called_service(system, step).is_some_and(|name| subscribers.contains(&name));
-    let event = json!({ "publish": topic, "to": broker });
-    fix.push((handler.path(), handler.replace_steps(event, is_notified)));
-    let timeout = path("calls", &format!("{caller}->{broker}"), "timeout");
+    let publish_step = json!({ "publish": topic, "to": broker });
+    fix.push((
+        handler.path(),
+        handler.replace_steps(publish_step, is_notified),
+    ));
+    let timeout = parameter_path("calls", &format!("{caller}->{broker}"), "timeout");
     if document.get(&timeout).is_none() {
         fix.push((timeout, json!("1s")));
     }
     // Remove the policies of calls that no longer exist, because the planner rejects them.
     let kind = node_kinds::of(&system.scenario.nodes[caller]);
     let handlers = kind.handlers().into_iter().flatten();
-    let calls: Vec<_> = handlers.flat_map(|(_, body)| steps::calls(body)).collect();
+    let calls: Vec<_> = handlers
+        .flat_map(|(_, body)| steps::all_calls(body))
+        .collect();
     let unused_callees = subscribers.iter().filter(|name| {
         let block_steps = handler.block.steps.iter();
         let replaced_steps =
             block_steps.filter(|step| called_service(system, step) == Some(**name));
         replaced_steps.count() == calls.iter().filter(|(callee, _)| callee == *name).count()
     });
-    fix.extend(
-        unused_callees.map(|name| (path("calls", &format!("{caller}->{name}"), ""), Value::Null)),
-    );
+    fix.extend(unused_callees.map(|name| {
+        (
+            parameter_path("calls", &format!("{caller}->{name}"), ""),
+            Value::Null,
+        )
+    }));
     fix
 }
 
 /// Finds long sequences of calls that could run in parallel.
-pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
+pub(super) fn find_sequential_calls(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for handler in handlers(system) {
         let is_call =
             |step: &Step| matches!(step, Step::Call(_) | Step::Endpoint(_) | Step::FanOut(_));
-        findings.extend(sequential_repeats(&handler));
+        findings.extend(find_n_plus_one_calls(&handler));
         let call_steps: Vec<_> = handler
             .block
             .steps
@@ -230,8 +242,9 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
                 json!({ "parallel": callees })
             }
             _ => {
-                let lists: Vec<_> = call_steps.iter().map(|step| [step.write()]).collect();
-                json!({ "parallel": lists })
+                let parallel_branches: Vec<_> =
+                    call_steps.iter().map(|step| [step.write()]).collect();
+                json!({ "parallel": parallel_branches })
             }
         };
         let (caller, callee) = (&handler.node.name, callees[0]);
@@ -242,7 +255,10 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
         let zones = |name: &str| node_kinds::of(&system.scenario.nodes[name]).hosting().zones;
         let is_cross_zone = zones(caller) != zones(callee);
         if is_cross_zone {
-            fix.push((path("nodes", caller, "zones"), json!(zones(callee))));
+            fix.push((
+                parameter_path("nodes", caller, "zones"),
+                json!(zones(callee)),
+            ));
         }
         let zone_advice = if is_cross_zone {
             format!(", from the same zone as {callee}")
@@ -257,7 +273,7 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
             ),
             remedy: format!("Make the calls in parallel{zone_advice} (backend for frontend)"),
             fix,
-            milder: Vec::new(),
+            milder_alternatives: Vec::new(),
             exposing_fault: fault_on("slow", callee),
         });
     }
@@ -265,7 +281,7 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
 }
 
 /// Finds loops that make sequential calls (the N+1 query pattern).
-fn sequential_repeats(handler: &Handler<'_>) -> Vec<Finding> {
+fn find_n_plus_one_calls(handler: &Handler<'_>) -> Vec<Finding> {
     let check_step = |(index, step): (usize, &Step)| {
         let Step::Repeat(repeat) = step else {
             return None;
@@ -288,7 +304,7 @@ fn sequential_repeats(handler: &Handler<'_>) -> Vec<Finding> {
             ),
             remedy: format!("Run up to {concurrency} iterations in parallel"),
             fix: vec![(format!("{path}.concurrency"), json!(concurrency))],
-            milder: Vec::new(),
+            milder_alternatives: Vec::new(),
             exposing_fault: fault_on("slow", callee),
             path,
         })
@@ -303,7 +319,7 @@ fn sequential_repeats(handler: &Handler<'_>) -> Vec<Finding> {
 }
 
 /// Finds long synchronous call chains.
-pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
+pub(super) fn find_long_chains(system: &System<'_>) -> Vec<Finding> {
     let client_calls = system.calls().filter(|call| system.traits(call.from).sends);
     let chains = client_calls.filter_map(|call| {
         let chain = longest_chain(system, call.to);
@@ -316,16 +332,22 @@ pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
             .map(|node| system.node(*node).name.as_str())
             .collect();
         let (caller, callee) = (names[MIN_CHAIN_LENGTH - 3], names[MIN_CHAIN_LENGTH - 2]);
-        let call_path = path("calls", &format!("{caller}->{callee}"), "");
+        let call_path = parameter_path("calls", &format!("{caller}->{callee}"), "");
         if findings.iter().any(|finding| finding.path == call_path) {
             continue;
         }
-        let Change { remedy, fix } = match system.calls().find(|edge| edge.path("") == call_path) {
+        let Change {
+            description: remedy,
+            settings: fix,
+        } = match system
+            .calls()
+            .find(|edge| edge.policy_path("") == call_path)
+        {
             Some(edge) if allows_fallback(system, &edge) => Change::new(
                 format!("Use a fallback response in {caller} when {callee} fails"),
-                vec![(edge.path("fallback"), json!("static"))],
+                vec![(edge.policy_path("fallback"), json!("static"))],
             ),
-            Some(edge) if !edge.settings.has_gates() => brief_breaker(&edge),
+            Some(edge) if !edge.settings.has_gates() => short_open_breaker_fix(&edge),
             _ => continue,
         };
         findings.push(Finding {
@@ -334,7 +356,7 @@ pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
                 names.join(", ")
             ),
 remedy, fix,
-            milder: Vec::new(),
+            milder_alternatives: Vec::new(),
             exposing_fault: fault_on("crash", names[names.len() - 1]),
             path: call_path,
         });
@@ -345,7 +367,7 @@ remedy, fix,
 /// The longest chain of hard service dependencies that starts at a node.
 fn longest_chain(system: &System<'_>, start_node: u16) -> Vec<u16> {
     let mut chains: Vec<Vec<u16>> = vec![Vec::new(); system.plan.shape.traits.len()];
-    for _ in 0..MAX_DEPTH {
+    for _ in 0..MAX_CALL_DEPTH {
         let previous_chains = chains.clone();
         for (node, _, kind) in system.nodes() {
             if kind.handlers().is_none() {

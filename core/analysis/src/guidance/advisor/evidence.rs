@@ -9,7 +9,7 @@ use super::system::System;
 use super::{Advice, apply_rules};
 
 /// False if a finding depends on a value that was assumed rather than read from an imported file.
-pub(super) fn supports(system: &System<'_>, advice: &Advice) -> bool {
+pub(super) fn has_evidence_for(system: &System<'_>, advice: &Advice) -> bool {
     let field = match advice.rule {
         "no-timeout" | "timeout-outlived" => "timeout",
         "no-bulkhead" => "bulkhead",
@@ -34,7 +34,8 @@ pub(super) fn supports(system: &System<'_>, advice: &Advice) -> bool {
                 .path
                 .strip_prefix("nodes.")
                 .and_then(|name| system.plan.shape.node(name));
-            return node.is_none_or(|node| Resource::Cpu(node).assumed(system).is_none());
+            return node
+                .is_none_or(|node| Resource::Cpu(node).assumed_value_path(system).is_none());
         }
         _ => return true,
     };
@@ -52,7 +53,9 @@ pub fn assumptions(document: &Document) -> Result<Vec<String>, Issues> {
     let system = System::new(document)?;
     let mut sentences = Assumptions::of(&system.plan).caveats();
     let advice = apply_rules(&system);
-    let skipped_advice = advice.iter().filter(|advice| !supports(&system, advice));
+    let skipped_advice = advice
+        .iter()
+        .filter(|advice| !has_evidence_for(&system, advice));
     let mut rules: Vec<_> = skipped_advice.map(|advice| advice.rule).collect();
     rules.dedup();
     if !rules.is_empty() {

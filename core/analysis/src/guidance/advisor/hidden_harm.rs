@@ -6,11 +6,11 @@ use netsplit_engine::plan::MixSettings;
 use netsplit_model::scenario::Document;
 
 use super::steps;
-use super::system::{Call, System, typed};
+use super::system::{Call, System, parse_parameter};
 use crate::experiment::backlog::async_routes;
 
 /// Keeps the routes on which a failed call loses data, even if its request succeeds.
-pub(in crate::guidance) fn retain_writes(document: &Document, routes: &mut Vec<u16>) {
+pub(in crate::guidance) fn retain_data_loss_routes(document: &Document, routes: &mut Vec<u16>) {
     let Ok(system) = System::new(document) else {
         return;
     };
@@ -29,19 +29,19 @@ pub(in crate::guidance) fn retain_writes(document: &Document, routes: &mut Vec<u
             system.traits(call.from).takes_events
         } else if background_routes.contains(route) {
             system
-                .downstream(&call)
+                .call_tree(&call)
                 .any(|downstream| targets_store(&downstream))
                 || has_request_types && system.may_write(&call)
         } else {
             (targets_store(&call) || has_request_types && call.settings.fallback)
-                && system.writes(&call)
+                && system.has_side_effects(&call)
         }
     });
 }
 
 /// Finds a health probe that calls one of `nodes` and takes longer than `outage` to reach its failure threshold. Returns the probe's description and
 /// that duration.
-pub(in crate::guidance) fn slow_probe(
+pub(in crate::guidance) fn find_slow_probe(
     document: &Document,
     nodes: &[u16],
     outage: Span,
@@ -58,10 +58,11 @@ pub(in crate::guidance) fn slow_probe(
         let mut calls = system.calls().filter(is_probed);
         let is_affected = calls.any(|call| {
             system
-                .downstream(&call)
+                .call_tree(&call)
                 .any(|downstream| nodes.contains(&downstream.to))
         });
-        let time_to_fail = typed::<Span>(&probe["period"])? * (probe["failures"].as_u64()? + 1);
+        let time_to_fail =
+            parse_parameter::<Span>(&probe["period"])? * (probe["failures"].as_u64()? + 1);
         let name = format!("{kind} probe of {}", system.node(node).name);
         (is_affected && time_to_fail > outage).then_some((name, time_to_fail))
     };

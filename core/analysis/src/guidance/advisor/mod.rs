@@ -64,14 +64,17 @@ pub struct Advice {
 #[derive(Clone, PartialEq, Debug)]
 struct Change {
     /// The change, as an imperative sentence.
-    remedy: String,
+    description: String,
     /// Paths and their new values.
-    fix: Vec<(String, Value)>,
+    settings: Vec<(String, Value)>,
 }
 
 impl Change {
     fn new(remedy: String, fix: Vec<(String, Value)>) -> Self {
-        Self { remedy, fix }
+        Self {
+            description: remedy,
+            settings: fix,
+        }
     }
 }
 
@@ -90,7 +93,7 @@ struct Finding {
     problem: String,
     remedy: String,
     fix: Vec<(String, Value)>,
-    milder: Vec<Change>,
+    milder_alternatives: Vec<Change>,
     exposing_fault: Value,
 }
 
@@ -101,189 +104,189 @@ const RULES: [Rule; 27] = [
         lab: "flash-sale",
         source: "Kleppmann 2017, \"Designing Data-Intensive Applications\", chapter 9, \"Relying on Linearizability\"",
         key_metrics: &["stale_cost", "stale_reads", "writes_lost"],
-        find: nodes::money_eventual,
+        find: nodes::find_unsafe_critical_stores,
     },
     Rule {
         name: "stale-reads",
         lab: "quorum",
         source: "Kleppmann 2017, \"Designing Data-Intensive Applications\", chapter 5, \"Problems with Replication Lag\"",
         key_metrics: &["stale_reads"],
-        find: nodes::stale_reads,
+        find: nodes::find_stale_reads,
     },
     Rule {
         name: "writes-lost",
         lab: "leader-follower",
         source: "Kleppmann 2017, \"Designing Data-Intensive Applications\", chapter 5, \"Handling Node Outages\"",
         key_metrics: &["writes_lost", "events_lost"],
-        find: nodes::writes_lost,
+        find: nodes::find_lost_writes,
     },
     Rule {
         name: "no-majority",
         lab: "two-is-not-enough",
         source: "Ongaro and Ousterhout 2014, \"In Search of an Understandable Consensus Algorithm\", section 2",
         key_metrics: &["availability"],
-        find: nodes::no_majority,
+        find: nodes::find_even_replica_counts,
     },
     Rule {
         name: "no-timeout",
         lab: "circuit-breaker",
         source: "Nygard 2018, \"Release It!\", section 5.1",
         key_metrics: &["availability", "p99"],
-        find: calls::no_timeout,
+        find: calls::find_missing_timeouts,
     },
     Rule {
         name: "no-bulkhead",
         lab: "bulkhead",
         source: "Nygard 2018, \"Release It!\", section 5.3",
         key_metrics: &["availability", "p99"],
-        find: calls::no_bulkhead,
+        find: calls::find_missing_bulkheads,
     },
     Rule {
         name: "no-breaker",
         lab: "circuit-breaker",
         source: "Nygard 2018, \"Release It!\", section 5.2",
         key_metrics: &["availability", "p99"],
-        find: calls::no_breaker,
+        find: calls::find_missing_breakers,
     },
     Rule {
         name: "retry-twice",
         lab: "retry-rules",
         source: "RFC 9110, section 9.2.2",
         key_metrics: &["duplicates"],
-        find: calls::retry_twice,
+        find: calls::find_non_idempotent_retries,
     },
     Rule {
         name: "retry-client-errors",
         lab: "retry-rules",
         source: "RFC 9110, section 15.5",
         key_metrics: &["amplification"],
-        find: calls::retry_client_errors,
+        find: calls::find_retried_client_errors,
     },
     Rule {
         name: "retry-storm",
         lab: "metastable-retry",
         source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 22, \"Retries\"",
         key_metrics: &["amplification", "peak"],
-        find: calls::retry_storm,
+        find: calls::find_retry_amplification,
     },
     Rule {
         name: "retry-waves",
         lab: "retry-jitter",
         source: "Brooker 2015, \"Exponential Backoff And Jitter\"",
         key_metrics: &["peak", "availability"],
-        find: calls::retry_waves,
+        find: calls::find_unjittered_retries,
     },
     Rule {
         name: "retry-unlimited",
         lab: "metastable-retry",
         source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 21, \"Deciding to Retry\"",
         key_metrics: &["amplification", "peak"],
-        find: calls::retry_unlimited,
+        find: calls::find_unbudgeted_retries,
     },
     Rule {
         name: "timeout-outlived",
         lab: "timeouts-and-deadlines",
         source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 22, \"Latency and Deadlines\"",
         key_metrics: &["wasted"],
-        find: calls::timeout_outlived,
+        find: calls::find_work_after_timeout,
     },
     Rule {
         name: "hedge-unlimited",
         lab: "hedged-requests",
         source: "Dean and Barroso 2013, \"The Tail at Scale\", CACM 56(2)",
         key_metrics: &["amplification", "peak"],
-        find: calls::hedge_unlimited,
+        find: calls::find_unbudgeted_hedges,
     },
     Rule {
         name: "endless-queue",
         lab: "backpressure",
         source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 22, \"Queue Management\"",
         key_metrics: &["goodput", "p99"],
-        find: nodes::endless_queue,
+        find: nodes::find_unbounded_queues,
     },
     Rule {
         name: "no-health-check",
         lab: "failure-detection",
         source: "Beyer et al. 2016, \"Site Reliability Engineering\", chapter 20, \"Identifying Bad Tasks\"",
         key_metrics: &["availability"],
-        find: deployment::no_health_check,
+        find: deployment::find_missing_health_checks,
     },
     Rule {
         name: "fragile-liveness",
         lab: "liveness-cascade",
         source: "Kubernetes documentation, \"Configure Liveness, Readiness and Startup Probes\"",
         key_metrics: &["availability", "p99"],
-        find: deployment::fragile_liveness,
+        find: deployment::find_fragile_liveness_probes,
     },
     Rule {
         name: "deep-readiness",
         lab: "liveness-cascade",
         source: "Kubernetes documentation, \"Configure Liveness, Readiness and Startup Probes\"",
         key_metrics: &["availability"],
-        find: deployment::deep_readiness,
+        find: deployment::find_deep_readiness_probes,
     },
     Rule {
         name: "eject-all",
         lab: "load-balancing",
         source: "Envoy documentation, \"Panic threshold\"",
         key_metrics: &["availability"],
-        find: deployment::eject_all,
+        find: deployment::find_unlimited_ejection,
     },
     Rule {
         name: "connection-limit",
         lab: "connection-stampede",
         source: "HikariCP documentation, \"About Pool Sizing\"",
         key_metrics: &["availability", "p99"],
-        find: deployment::connection_limit,
+        find: deployment::find_exceeded_connection_limits,
     },
     Rule {
         name: "no-graceful-shutdown",
         lab: "rolling-deployment",
         source: "Kubernetes documentation, \"Pod Lifecycle\", \"Termination of Pods\"",
         key_metrics: &["availability"],
-        find: deployment::no_graceful_shutdown,
+        find: deployment::find_abrupt_shutdowns,
     },
     Rule {
         name: "no-readiness",
         lab: "rolling-deployment",
         source: "Kubernetes documentation, \"Pod Lifecycle\", \"Container probes\"",
         key_metrics: &["availability"],
-        find: deployment::no_readiness,
+        find: deployment::find_missing_readiness_probes,
     },
     Rule {
         name: "cpu-throttling",
         lab: "cpu-throttling",
         source: "Linux kernel documentation, \"CFS Bandwidth Control\"",
         key_metrics: &["p99"],
-        find: deployment::cpu_throttling,
+        find: deployment::find_cpu_throttling,
     },
     Rule {
         name: "shared-database",
         lab: "shared-database",
         source: "Newman 2015, \"Building Microservices\", chapter 4, \"The Shared Database\"",
         key_metrics: &["availability", "p99"],
-        find: nodes::shared_database,
+        find: nodes::find_shared_databases,
     },
     Rule {
         name: "calls-for-events",
         lab: "sync-or-events",
         source: "Hohpe and Woolf 2003, \"Enterprise Integration Patterns\", \"Publish-Subscribe Channel\"",
         key_metrics: &["availability", "p50", "p99"],
-        find: chains::calls_for_events,
+        find: chains::find_synchronous_notifications,
     },
     Rule {
         name: "calls-in-a-row",
         lab: "chatty-services",
         source: "Newman 2015, \"Pattern: Backends For Frontends\"",
         key_metrics: &["p50", "p99"],
-        find: chains::calls_in_a_row,
+        find: chains::find_sequential_calls,
     },
     Rule {
         name: "long-chain",
         lab: "distributed-monolith",
         source: "Treynor et al. 2017, \"The Calculus of Service Availability\", ACM Queue 15(2)",
         key_metrics: &["availability", "fallbacks"],
-        find: chains::long_chain,
+        find: chains::find_long_chains,
     },
 ];
 
@@ -293,12 +296,12 @@ const RULES: [Rule; 27] = [
 /// # Errors
 /// Every validation error in the scenario.
 pub fn advise(document: &Document) -> Result<Vec<Advice>, Issues> {
-    Ok(supported_advice(&System::new(document)?))
+    Ok(advice_with_evidence(&System::new(document)?))
 }
 
-fn supported_advice(system: &System<'_>) -> Vec<Advice> {
+fn advice_with_evidence(system: &System<'_>) -> Vec<Advice> {
     let mut advice = apply_rules(system);
-    advice.retain(|advice| evidence::supports(system, advice));
+    advice.retain(|advice| evidence::has_evidence_for(system, advice));
     advice
 }
 
@@ -320,14 +323,14 @@ pub fn grouped(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues
             .split('/')
             .next()?;
         let node = system.plan.shape.node(target)?;
-        let rate: f64 = system.arrivals(node).map(|(_, rate)| rate).sum();
+        let rate: f64 = system.inbound_flows(node).map(|(_, rate)| rate).sum();
         Some((
-            system.hit_by_faults().any(|hit| hit == node),
+            system.faulted_nodes().any(|hit| hit == node),
             rate.round() as u64,
         ))
     };
     let mut groups = Vec::new();
-    for same_rule in supported_advice(&system).chunk_by(|left, right| left.rule == right.rule) {
+    for same_rule in advice_with_evidence(&system).chunk_by(|left, right| left.rule == right.rule) {
         let mut findings = same_rule.to_vec();
         if findings.len() < MIN_GROUP_SIZE {
             groups.extend(findings.into_iter().map(|advice| (advice, Vec::new())));
@@ -352,7 +355,7 @@ fn apply_rules(system: &System<'_>) -> Vec<Advice> {
             fix: finding.fix,
             lab: rule.lab,
             source: rule.source,
-            milder: finding.milder,
+            milder: finding.milder_alternatives,
             exposing_fault: finding.exposing_fault,
             key_metrics: rule.key_metrics,
         };
@@ -373,15 +376,15 @@ impl Advice {
         for (path, value) in &self.fix {
             fixed_document.set(path, value.clone())?;
         }
-        crate::experiment::drop_leftovers(&mut fixed_document);
+        crate::experiment::drop_dangling_items(&mut fixed_document);
         Ok(fixed_document)
     }
 
     /// Returns a copy of this advice for each of its less restrictive alternatives.
-    pub(super) fn milder(&self) -> impl Iterator<Item = Self> {
+    pub(super) fn milder_alternatives(&self) -> impl Iterator<Item = Self> {
         self.milder.iter().map(|change| Self {
-            remedy: change.remedy.clone(),
-            fix: change.fix.clone(),
+            remedy: change.description.clone(),
+            fix: change.settings.clone(),
             ..self.clone()
         })
     }

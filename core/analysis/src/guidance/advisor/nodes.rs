@@ -5,11 +5,11 @@ use netsplit_engine::plan::{Comparison, Goal, Load};
 use netsplit_model::node_kinds::contract::{Promise, Weakness};
 use serde_json::{Value, json};
 
-use super::system::{System, fault_on, path};
+use super::system::{System, fault_on, parameter_path};
 use super::{Change, Finding, words};
 
 /// Reports each guarantee that a node lacks, if `why_needed` returns a reason why the design needs it.
-fn missing_guarantees(
+fn find_missing_guarantees(
     system: &System<'_>,
     fault_for: fn(&NodeShape) -> Value,
     why_needed: impl Fn(&NodeShape, &Weakness) -> Option<String>,
@@ -21,11 +21,11 @@ fn missing_guarantees(
                 continue;
             };
             findings.push(Finding {
-                path: path("nodes", &node.name, ""),
+                path: parameter_path("nodes", &node.name, ""),
                 problem: format!("{}{reason}", weakness.why),
-                remedy: remedy(&weakness.fix),
-                fix: below(node, &weakness.fix),
-                milder: Vec::new(),
+                remedy: describe_fix(&weakness.fix),
+                fix: with_full_paths(node, &weakness.fix),
+                milder_alternatives: Vec::new(),
                 exposing_fault: fault_for(node),
             });
         }
@@ -34,14 +34,14 @@ fn missing_guarantees(
 }
 
 /// The topic that a parameter belongs to, and the parameter's path within it.
-fn topic_of(path: &str) -> Option<(&str, &str)> {
+fn split_topic_path(path: &str) -> Option<(&str, &str)> {
     path.strip_prefix("topics.")?.split_once('.')
 }
 
 /// Merges a weakness that several topics share into one entry.
 fn merge_by_field(weaknesses: Vec<Weakness>) -> Vec<Weakness> {
     let topic_field = |weakness: &Weakness| {
-        let (topic, field) = topic_of(&weakness.fix.first()?.0)?;
+        let (topic, field) = split_topic_path(&weakness.fix.first()?.0)?;
         Some((topic.to_owned(), field.to_owned()))
     };
     let mut groups: Vec<(Weakness, Vec<String>)> = Vec::new();
@@ -73,14 +73,15 @@ fn merge_by_field(weaknesses: Vec<Weakness>) -> Vec<Weakness> {
 }
 
 /// Turns the node-relative paths of a fix into full paths.
-pub(super) fn below(node: &NodeShape, fix: &[(String, Value)]) -> Vec<(String, Value)> {
-    let with_full_path =
-        |(field, value): &(String, Value)| (path("nodes", &node.name, field), value.clone());
+pub(super) fn with_full_paths(node: &NodeShape, fix: &[(String, Value)]) -> Vec<(String, Value)> {
+    let with_full_path = |(field, value): &(String, Value)| {
+        (parameter_path("nodes", &node.name, field), value.clone())
+    };
     fix.iter().map(with_full_path).collect()
 }
 
 /// Describes a fix as a sentence that lists the parameters and their new values.
-pub(super) fn remedy(fix: &[(String, Value)]) -> String {
+pub(super) fn describe_fix(fix: &[(String, Value)]) -> String {
     let describe_edit = |(path, value): &(String, Value)| {
         let name = path.rsplit('.').next().unwrap_or(path).replace('_', " ");
         let value = value.get("mode").unwrap_or(value);
@@ -93,7 +94,7 @@ pub(super) fn remedy(fix: &[(String, Value)]) -> String {
     for edit in fix {
         let (setting, topic) = (
             describe_edit(edit),
-            topic_of(&edit.0).map(|(topic, _)| topic),
+            split_topic_path(&edit.0).map(|(topic, _)| topic),
         );
         match settings.iter_mut().find(|(known, _)| *known == setting) {
             Some((_, topics)) => topics.extend(topic),
@@ -111,11 +112,11 @@ pub(super) fn remedy(fix: &[(String, Value)]) -> String {
     format!("Set {}", changes.join(", "))
 }
 
-fn crash_first_process(node: &NodeShape) -> Value {
+fn first_process_crash(node: &NodeShape) -> Value {
     fault_on("crash", &first_process(node))
 }
 
-fn slow_first_process(node: &NodeShape) -> Value {
+fn first_process_slowdown(node: &NodeShape) -> Value {
     fault_on("slow", &first_process(node))
 }
 
@@ -126,7 +127,7 @@ fn first_process(node: &NodeShape) -> String {
 }
 
 /// Describes an SLO that strictly requires this guarantee, if there is one.
-fn requiring_slo(system: &System<'_>, promise: Promise) -> Option<String> {
+fn slo_requiring(system: &System<'_>, promise: Promise) -> Option<String> {
     let names: &[&str] = match promise {
         Promise::Fresh => &[
             "linearizable",
@@ -160,37 +161,38 @@ fn requiring_slo(system: &System<'_>, promise: Promise) -> Option<String> {
     Some(format!("; this puts the SLO \"{slo}\" at risk"))
 }
 
-pub(super) fn stale_reads(system: &System<'_>) -> Vec<Finding> {
-    missing_guarantees(system, slow_first_process, |node, weakness| {
+pub(super) fn find_stale_reads(system: &System<'_>) -> Vec<Finding> {
+    find_missing_guarantees(system, first_process_slowdown, |node, weakness| {
         let is_about_reads = matches!(weakness.promise, Promise::Fresh | Promise::InOrder);
         let is_critical = critical_data_evidence(system, node).is_some();
-        requiring_slo(system, weakness.promise).filter(|_| is_about_reads && !is_critical)
+        slo_requiring(system, weakness.promise).filter(|_| is_about_reads && !is_critical)
     })
 }
 
-pub(super) fn writes_lost(system: &System<'_>) -> Vec<Finding> {
-    missing_guarantees(system, crash_first_process, |node, weakness| {
+pub(super) fn find_lost_writes(system: &System<'_>) -> Vec<Finding> {
+    find_missing_guarantees(system, first_process_crash, |node, weakness| {
         let is_critical = critical_data_evidence(system, node).is_some();
-        requiring_slo(system, weakness.promise)
+        slo_requiring(system, weakness.promise)
             .filter(|_| weakness.promise == Promise::Kept && !is_critical)
     })
 }
 
-pub(super) fn no_majority(system: &System<'_>) -> Vec<Finding> {
-    missing_guarantees(system, crash_first_process, |_, weakness| {
+pub(super) fn find_even_replica_counts(system: &System<'_>) -> Vec<Finding> {
+    find_missing_guarantees(system, first_process_crash, |_, weakness| {
         (weakness.promise == Promise::Spare).then(String::new)
     })
 }
 
 /// Returns evidence that a store holds money or stock, based on its name or on the cost of a stale response.
 fn critical_data_evidence(system: &System<'_>, node: &NodeShape) -> Option<String> {
-    let keyword = words::precious(&node.name).or_else(|| words::precious(&node.label));
+    let keyword =
+        words::critical_data_word(&node.name).or_else(|| words::critical_data_word(&node.label));
     if let Some(word) = keyword {
         return Some(format!("this store appears to hold critical data ({word})"));
     }
     let nodes = system.plan.shape.topology.nodes.iter();
     let index = nodes.take_while(|other| other.name != node.name).count() as u16;
-    let stale_costs = system.arrivals(index).map(|((_, kind, ..), _)| {
+    let stale_costs = system.inbound_flows(index).map(|((_, kind, ..), _)| {
         let cost = (kind.0 as usize)
             .checked_sub(1)
             .and_then(|kind| system.plan.stale_costs.get(kind));
@@ -200,7 +202,7 @@ fn critical_data_evidence(system: &System<'_>, node: &NodeShape) -> Option<Strin
     (cost > 0.0).then(|| format!("a stale response costs ${cost:.2}"))
 }
 
-pub(super) fn money_eventual(system: &System<'_>) -> Vec<Finding> {
+pub(super) fn find_unsafe_critical_stores(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (index, node, kind) in system.nodes() {
         let weaknesses = kind.weaknesses();
@@ -218,22 +220,22 @@ pub(super) fn money_eventual(system: &System<'_>) -> Vec<Finding> {
         let replicas = (node.members() | 1).max(3);
         let raft = json!({ "mode": "raft", "replicas": replicas });
         findings.push(Finding {
-            path: path("nodes", &node.name, ""),
+            path: parameter_path("nodes", &node.name, ""),
             problem: format!(
                 "{reason}, but {}; money and stock need strong consistency",
                 weakness.why
             ),
             remedy: format!("Replicate with Raft on {replicas} replicas"),
-            fix: vec![(path("nodes", &node.name, "replication"), raft)],
-            milder: Vec::new(),
-            exposing_fault: crash_first_process(node),
+            fix: vec![(parameter_path("nodes", &node.name, "replication"), raft)],
+            milder_alternatives: Vec::new(),
+            exposing_fault: first_process_crash(node),
         });
     }
     findings
 }
 
 /// Finds unbounded queues that can grow without limit, because the concurrency of their callers is unlimited too.
-pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
+pub(super) fn find_unbounded_queues(system: &System<'_>) -> Vec<Finding> {
     let unbounded_input = has_unbounded_arrivals(system);
     let nodes = system.nodes().filter_map(|(index, node, _)| {
         let pool = &system.plan.settings[0].nodes[index as usize].pool;
@@ -243,18 +245,18 @@ pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
             let limit_queue = |per_thread: u32| {
                 let queue_limit = threads.saturating_mul(per_thread).min(10_000_000);
                 let remedy = format!("Limit the queue to {queue_limit} requests per instance and shed the excess load");
-                Change::new(remedy, vec![(path("nodes", &node.name, "queue"), json!(queue_limit))])
+                Change::new(remedy, vec![(parameter_path("nodes", &node.name, "queue"), json!(queue_limit))])
             };
-            let Change { remedy, fix } = limit_queue(5);
+            let Change { description: remedy, settings: fix } = limit_queue(5);
             Finding {
-                path: path("nodes", &node.name, ""),
+                path: parameter_path("nodes", &node.name, ""),
                 problem: format!(
                     "the queue of {} is unbounded: under overload, requests wait so long that their callers have already given up",
                     node.name
                 ),
                 remedy,
                 fix,
-                milder: [50, 500].map(limit_queue).into(),
+                milder_alternatives: [50, 500].map(limit_queue).into(),
                 exposing_fault: fault_on("slow", &node.name),
             }
         })
@@ -270,9 +272,9 @@ fn has_unbounded_arrivals(system: &System<'_>) -> Vec<bool> {
         workload.is_some_and(|workload| matches!(workload.load, Load::Open { .. }))
     };
     let mut is_unbounded = vec![false; settings.len()];
-    for _ in 0..super::system::MAX_DEPTH {
+    for _ in 0..super::system::MAX_CALL_DEPTH {
         for call in system.calls() {
-            let has_thread_limit = system.slots(call.from).is_some();
+            let has_thread_limit = system.total_threads(call.from).is_some();
             let propagates =
                 is_open_loop(call.from) || is_unbounded[call.from as usize] && !has_thread_limit;
             is_unbounded[call.to as usize] |= propagates;
@@ -282,7 +284,7 @@ fn has_unbounded_arrivals(system: &System<'_>) -> Vec<bool> {
 }
 
 /// Finds a database that several independent services share.
-pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
+pub(super) fn find_shared_databases(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (index, node, kind) in system.nodes() {
         let is_database = system.traits(index).is_store
@@ -324,15 +326,15 @@ pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
             .collect();
         let caller = &system.node(last_call.from).name;
         findings.push(Finding {
-            path: path("nodes", &node.name, ""),
+            path: parameter_path("nodes", &node.name, ""),
             problem: format!(
                 "{} share a database: one slow query or schema change in {} stalls all of these services",
                 names.join(" and "),
                 node.name
             ),
             remedy: format!("Give {caller} its own database"),
-            fix: dedicated_copy(system, caller, &node.name),
-            milder: Vec::new(),
+            fix: dedicated_node_fix(system, caller, &node.name),
+            milder_alternatives: Vec::new(),
             exposing_fault: fault_on("pause", &node.name),
         });
     }
@@ -340,11 +342,11 @@ pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
 }
 
 /// The changes that give a caller its own copy of a node, including the `set` faults on that node.
-fn dedicated_copy(system: &System<'_>, caller: &str, node: &str) -> Vec<(String, Value)> {
+fn dedicated_node_fix(system: &System<'_>, caller: &str, node: &str) -> Vec<(String, Value)> {
     let document = system.document;
     let value = |path: &str| document.get(path).cloned().unwrap_or_default();
     let (old_call, copy_name) = (format!("{caller}->{node}"), format!("{caller}-{node}"));
-    let mut copy = value(&path("nodes", node, ""));
+    let mut copy = value(&parameter_path("nodes", node, ""));
     if let Some(copy) = copy.as_object_mut() {
         copy.remove("place");
         copy.insert(
@@ -359,27 +361,28 @@ fn dedicated_copy(system: &System<'_>, caller: &str, node: &str) -> Vec<(String,
             )),
         );
     }
-    let handlers_path = path("nodes", caller, "handlers");
+    let handlers_path = parameter_path("nodes", caller, "handlers");
     let mut fix = vec![
-        (path("nodes", &copy_name, ""), copy),
+        (parameter_path("nodes", &copy_name, ""), copy),
         (
             handlers_path.clone(),
             replace_name(&value(&handlers_path), node, &copy_name),
         ),
         (
-            path("calls", &format!("{caller}->{copy_name}"), ""),
-            value(&path("calls", &old_call, "")),
+            parameter_path("calls", &format!("{caller}->{copy_name}"), ""),
+            value(&parameter_path("calls", &old_call, "")),
         ),
-        (path("calls", &old_call, ""), Value::Null),
+        (parameter_path("calls", &old_call, ""), Value::Null),
     ];
     fix.extend(
-        faults(&value("faults"), node, &copy_name).map(|faults| ("faults".to_owned(), faults)),
+        with_copied_set_faults(&value("faults"), node, &copy_name)
+            .map(|faults| ("faults".to_owned(), faults)),
     );
     fix
 }
 
 /// The fault list, with each `set` fault on `node` copied for `copy_name`; `None` if there is no such fault.
-fn faults(faults: &Value, node: &str, copy_name: &str) -> Option<Value> {
+fn with_copied_set_faults(faults: &Value, node: &str, copy_name: &str) -> Option<Value> {
     let prefix = format!("nodes.{node}.");
     let copy_fault = |fault: &Value| {
         let field = fault.get("path")?.as_str()?.strip_prefix(&prefix)?;

@@ -2,7 +2,7 @@
 
 use netsplit_engine::vocabulary::Outcome;
 
-use super::system::{Call, System, path};
+use super::system::{Call, System, parameter_path};
 use crate::guidance::simulator::{Run, Sample};
 
 /// A resource can be the bottleneck only at or above this utilisation.
@@ -29,7 +29,7 @@ pub(in crate::guidance) enum Resource {
 }
 
 /// The utilisation of a resource.
-pub(super) struct Usage {
+pub(super) struct ResourceUsage {
     pub(super) resource: Resource,
     pub(super) mean: f64,
     /// The utilisation in the busiest third of the measurement window. The mean can hide an overload, because an overloaded instance may be restarted
@@ -43,14 +43,14 @@ pub(in crate::guidance) struct Bottleneck {
     /// The name of the resource's node or call.
     pub(in crate::guidance) target: String,
     /// A description of the resource, such as `the CPU of db`.
-    pub(in crate::guidance) name: String,
+    pub(in crate::guidance) description: String,
     pub(in crate::guidance) utilisation: f64,
     /// The path of an assumed value that determines its capacity.
-    pub(in crate::guidance) assumed: Option<String>,
+    pub(in crate::guidance) assumed_value_path: Option<String>,
 }
 
 impl Resource {
-    fn target<'a>(self, system: &'a System<'_>) -> &'a str {
+    fn target_name<'a>(self, system: &'a System<'_>) -> &'a str {
         match self {
             Self::Threads(node) | Self::Cpu(node) => &system.node(node).name,
             Self::Connections(route) | Self::Bulkhead(route) | Self::Deliveries(route) => {
@@ -71,12 +71,12 @@ impl Resource {
         caller != callee
             && calls.any(|call| {
                 system
-                    .downstream(&call)
+                    .call_tree(&call)
                     .any(|downstream| downstream.to == callee)
             })
     }
 
-    pub(super) fn name(self, system: &System<'_>) -> String {
+    pub(super) fn description(self, system: &System<'_>) -> String {
         let kind = match self {
             Self::Threads(_) => "thread pool",
             Self::Cpu(_) => "CPU",
@@ -84,14 +84,14 @@ impl Resource {
             Self::Bulkhead(_) => "bulkhead",
             Self::Deliveries(_) => "delivery parallelism",
         };
-        format!("the {kind} of {}", self.target(system))
+        format!("the {kind} of {}", self.target_name(system))
     }
 
-    pub(super) fn assumed(self, system: &System<'_>) -> Option<String> {
-        let target = self.target(system);
+    pub(super) fn assumed_value_path(self, system: &System<'_>) -> Option<String> {
+        let target = self.target_name(system);
         let document = system.document;
         let assumed_work = || {
-            let values = document.assumed_values(&path("nodes", target, "handlers"));
+            let values = document.assumed_values(&parameter_path("nodes", target, "handlers"));
             values
                 .into_iter()
                 .map(|(path, _)| path)
@@ -99,18 +99,23 @@ impl Resource {
         };
         let path = match self {
             Self::Threads(_) => {
-                assumed_work().unwrap_or_else(|| path("nodes", target, "concurrency"))
+                assumed_work().unwrap_or_else(|| parameter_path("nodes", target, "concurrency"))
             }
-            Self::Cpu(_) if !document.is_assumed(&path("nodes", target, "cpu.limit")) => {
+            Self::Cpu(_) if !document.is_assumed(&parameter_path("nodes", target, "cpu.limit")) => {
                 assumed_work()?
             }
-            Self::Cpu(_) => assumed_work().unwrap_or_else(|| path("nodes", target, "cpu.cores")),
-            Self::Connections(_) => path("calls", target, "connections.size"),
-            Self::Bulkhead(_) => path("calls", target, "bulkhead.permits"),
+            Self::Cpu(_) => {
+                assumed_work().unwrap_or_else(|| parameter_path("nodes", target, "cpu.cores"))
+            }
+            Self::Connections(_) => parameter_path("calls", target, "connections.size"),
+            Self::Bulkhead(_) => parameter_path("calls", target, "bulkhead.permits"),
             Self::Deliveries(route) => {
                 let call = system.call(route);
-                let field = format!("topics.{}.parallel", topics(system, &call).next()?);
-                path("nodes", &system.node(call.from).name, &field)
+                let field = format!(
+                    "topics.{}.parallel",
+                    delivered_topics(system, &call).next()?
+                );
+                parameter_path("nodes", &system.node(call.from).name, &field)
             }
         };
         document.is_assumed(&path).then_some(path)
@@ -118,7 +123,10 @@ impl Resource {
 }
 
 /// The topics that a broker delivers on a call.
-fn topics<'a>(system: &'a System<'_>, call: &Call<'_>) -> impl Iterator<Item = &'a String> {
+fn delivered_topics<'a>(
+    system: &'a System<'_>,
+    call: &Call<'_>,
+) -> impl Iterator<Item = &'a String> {
     let callee = &system.node(call.to).name;
     let topics = system.parameters(call.from)["topics"].as_object();
     topics
@@ -134,15 +142,15 @@ fn topics<'a>(system: &'a System<'_>, call: &Call<'_>) -> impl Iterator<Item = &
 }
 
 /// Returns the utilisation of every resource that has a limit.
-pub(super) fn usages(system: &System<'_>, run: &Run) -> Vec<Usage> {
+pub(super) fn resource_usages(system: &System<'_>, run: &Run) -> Vec<ResourceUsage> {
     let mut usages = Vec::new();
-    for (node, load) in (0..).zip(&run.measurements.nodes) {
+    for (node, load) in (0..).zip(&run.measurements.node_loads) {
         let resources = [
-            (Resource::Threads(node), load.threads),
-            (Resource::Cpu(node), load.cpu),
+            (Resource::Threads(node), load.thread_utilisation),
+            (Resource::Cpu(node), load.cpu_utilisation),
         ];
         usages.extend(resources.into_iter().filter_map(|(resource, thirds)| {
-            Some(Usage {
+            Some(ResourceUsage {
                 resource,
                 mean: thirds?.iter().sum::<f64>() / 3.0,
                 peak: thirds?.into_iter().fold(0.0, f64::max).min(1.0),
@@ -159,7 +167,7 @@ pub(super) fn usages(system: &System<'_>, run: &Run) -> Vec<Usage> {
 
 /// Estimates the utilisation of a call's limits by Little's law. Each request holds a connection or permit for a network round trip plus its time in
 /// the callee.
-fn call_usages(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
+fn call_usages(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<ResourceUsage> {
     let (plan, route) = (&system.plan, usize::from(call.route));
     let outcomes = &run.routes[route].outcomes;
     let count = |outcome: Outcome| outcomes.get(outcome as usize).map_or(0.0, |n| *n as f64);
@@ -169,7 +177,7 @@ fn call_usages(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
         Outcome::BulkheadFull,
         Outcome::BreakerOpen,
     ];
-    let callee = &run.nodes[usize::from(call.to)];
+    let callee_summary = &run.nodes[usize::from(call.to)];
     let rate = (completed_count - unsent_outcomes.map(count).iter().sum::<f64>()) / run.duration;
     let profile = plan
         .shape
@@ -180,29 +188,31 @@ fn call_usages(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
             .latency
             .mean()
     });
-    let hold_time = callee.time_in_node.unwrap_or(0.0) + 2.0 * latency.unwrap_or(0.0);
-    let in_flight = rate.min(callee.throughput) * hold_time;
+    let hold_time = callee_summary.time_in_node.unwrap_or(0.0) + 2.0 * latency.unwrap_or(0.0);
+    let in_flight = rate.min(callee_summary.throughput) * hold_time;
 
     let policies = system.policies(call);
     let pool = &policies["connections"];
     let [callers, callees] =
         [call.from, call.to].map(|node| f64::from(system.initial_replicas(node)));
     let is_spread = pool["per_instance"] == true && system.handlers(call.to).is_some();
-    let pools = callers * if is_spread { callees } else { 1.0 };
+    let pool_count = callers * if is_spread { callees } else { 1.0 };
     let streams = pool["streams"].as_f64().unwrap_or(1.0);
-    let connections = pool["size"].as_f64().map(|size| size * streams * pools);
+    let connection_capacity = pool["size"]
+        .as_f64()
+        .map(|size| size * streams * pool_count);
     let permits = policies["bulkhead"]["permits"]
         .as_f64()
         .map(|permits| permits * callers);
     let parallelism =
         |topic: &String| system.parameters(call.from)["topics"][topic]["parallel"].as_f64();
-    let deliveries = topics(system, call)
+    let delivery_capacity = delivered_topics(system, call)
         .filter_map(parallelism)
         .reduce(|sum, partitions| sum + partitions);
     let limits = [
         (
             Resource::Connections(call.route),
-            connections,
+            connection_capacity,
             count(Outcome::NoConnection),
         ),
         (
@@ -210,7 +220,7 @@ fn call_usages(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
             permits,
             count(Outcome::BulkheadFull),
         ),
-        (Resource::Deliveries(call.route), deliveries, 0.0),
+        (Resource::Deliveries(call.route), delivery_capacity, 0.0),
     ];
     let usage = |(resource, limit, rejections): (Resource, Option<f64>, f64)| {
         let mean = (in_flight / limit?).min(1.0);
@@ -219,7 +229,7 @@ fn call_usages(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
         } else {
             mean
         };
-        Some(Usage {
+        Some(ResourceUsage {
             resource,
             mean,
             peak,
@@ -239,7 +249,7 @@ pub(in crate::guidance) fn bottleneck(
 ) -> Option<Bottleneck> {
     let system = System::new(&loaded.document).ok()?;
     let [loaded_usages, light_usages] =
-        [loaded, light].map(|sample| usages(&system, &sample.runs[0]));
+        [loaded, light].map(|sample| resource_usages(&system, &sample.runs[0]));
     let pairs = loaded_usages.iter().zip(&light_usages);
     let pairs = pairs.filter(|(_, light)| light.mean * ratio >= MIN_DEMAND);
     let max_peak = pairs
@@ -248,7 +258,7 @@ pub(in crate::guidance) fn bottleneck(
         .fold(0.0, f64::max);
     let saturated =
         pairs.filter(|(usage, _)| usage.peak >= BUSY_THRESHOLD.max(TIE_RATIO * max_peak));
-    let is_blocked = |usage: &Usage| {
+    let is_blocked = |usage: &ResourceUsage| {
         let mut full_resources = saturated
             .clone()
             .filter(|(other, _)| other.peak >= FULL_THRESHOLD);
@@ -260,9 +270,9 @@ pub(in crate::guidance) fn bottleneck(
     let resource = usage.resource;
     Some(Bottleneck {
         resource,
-        target: resource.target(&system).to_owned(),
-        name: resource.name(&system),
+        target: resource.target_name(&system).to_owned(),
+        description: resource.description(&system),
         utilisation: usage.peak,
-        assumed: resource.assumed(&system),
+        assumed_value_path: resource.assumed_value_path(&system),
     })
 }

@@ -20,7 +20,7 @@ pub(super) enum Operation<'a> {
 }
 
 /// A list of steps that run in sequence: a handler, or the body of a step.
-pub(super) struct Block<'a> {
+pub(super) struct StepBlock<'a> {
     /// Dotted path in the scenario.
     pub(super) path: String,
     pub(super) steps: &'a [Step],
@@ -64,8 +64,8 @@ fn direct_calls(step: &Step) -> impl Iterator<Item = (&str, Operation<'_>)> {
 }
 
 /// A handler at `path` and every step list nested in it, outermost first.
-pub(super) fn blocks(path: String, steps: &[Step]) -> Vec<Block<'_>> {
-    let mut blocks = vec![Block {
+pub(super) fn step_blocks(path: String, steps: &[Step]) -> Vec<StepBlock<'_>> {
+    let mut blocks = vec![StepBlock {
         path,
         steps,
         is_guarded: false,
@@ -74,7 +74,7 @@ pub(super) fn blocks(path: String, steps: &[Step]) -> Vec<Block<'_>> {
     while let Some(parent) = blocks.get(next_index) {
         let mut nested = Vec::new();
         for (index, step) in parent.steps.iter().enumerate() {
-            nested.extend(step.bodies().into_iter().map(|(field, steps)| Block {
+            nested.extend(step.bodies().into_iter().map(|(field, steps)| StepBlock {
                 path: format!("{}.{index}.{field}", parent.path),
                 steps,
                 is_guarded: parent.is_guarded || field == "try" || field.starts_with("async"),
@@ -88,7 +88,7 @@ pub(super) fn blocks(path: String, steps: &[Step]) -> Vec<Block<'_>> {
 
 /// The calls outside `try` and `async`, whose failure fails the whole request.
 pub(super) fn awaited_calls(steps: &[Step]) -> Vec<(&str, Operation<'_>)> {
-    let blocks = blocks(String::new(), steps).into_iter();
+    let blocks = step_blocks(String::new(), steps).into_iter();
     let steps = blocks
         .filter(|block| !block.is_guarded)
         .flat_map(|block| block.steps);
@@ -97,8 +97,8 @@ pub(super) fn awaited_calls(steps: &[Step]) -> Vec<(&str, Operation<'_>)> {
 }
 
 /// Every call that steps may make, at any depth: the callee and the operation.
-pub(super) fn calls(steps: &[Step]) -> Vec<(&str, Operation<'_>)> {
-    let blocks = blocks(String::new(), steps).into_iter();
+pub(super) fn all_calls(steps: &[Step]) -> Vec<(&str, Operation<'_>)> {
+    let blocks = step_blocks(String::new(), steps).into_iter();
     let steps = blocks.flat_map(|block| block.steps);
     steps.flat_map(direct_calls).collect()
 }

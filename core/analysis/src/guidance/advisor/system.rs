@@ -17,7 +17,7 @@ use netsplit_model::scenario::{Deed, Document, Provenance, Scenario, Step};
 use serde_json::{Value, json};
 
 use super::steps::{self, Operation};
-use super::words::only_reads;
+use super::words::suggests_read_only;
 use crate::experiment;
 
 /// A scenario with its plan.
@@ -26,15 +26,15 @@ pub(super) struct System<'a> {
     pub(super) scenario: std::sync::Arc<Scenario>,
     pub(super) plan: Plan,
     /// The scenario as JSON, with all defaults filled in.
-    pub(super) expanded: Value,
+    pub(super) expanded_json: Value,
     /// The routes that follow call policies.
-    routes: Vec<u16>,
+    policy_routes: Vec<u16>,
     /// The requests per second of each flow, without failures.
-    flows: BTreeMap<Flow, f64>,
+    flow_rates: BTreeMap<Flow, f64>,
     /// For each node, the worst-case retry amplification downstream, and the node that receives it.
-    attempts: Vec<(u32, u16)>,
+    retry_amplification: Vec<(u32, u16)>,
     /// For each node, whether every incoming call propagates a deadline.
-    bounded: Vec<bool>,
+    inherits_deadline: Vec<bool>,
     /// Routes that lead back to an earlier service in the call chain. Call graph traversals skip them.
     back_edges: SortedSet<u16>,
 }
@@ -52,7 +52,7 @@ pub(super) struct Call<'a> {
 }
 
 /// The maximum call depth to analyse.
-pub(super) const MAX_DEPTH: usize = 16;
+pub(super) const MAX_CALL_DEPTH: usize = 16;
 
 impl<'a> System<'a> {
     pub(super) fn new(document: &'a Document) -> Result<Self, Issues> {
@@ -60,27 +60,27 @@ impl<'a> System<'a> {
         let scenario = document.scenario()?;
         let mut system = Self {
             document,
-            expanded: scenario.write(),
+            expanded_json: scenario.write(),
             scenario,
             plan,
-            routes: Vec::new(),
-            flows: BTreeMap::new(),
-            attempts: Vec::new(),
-            bounded: Vec::new(),
+            policy_routes: Vec::new(),
+            flow_rates: BTreeMap::new(),
+            retry_amplification: Vec::new(),
+            inherits_deadline: Vec::new(),
             back_edges: SortedSet::new(),
         };
         let routes = 0..system.plan.shape.routes.len() as u16;
-        system.routes = routes.filter(|route| system.has_policies(*route)).collect();
+        system.policy_routes = routes.filter(|route| system.has_policies(*route)).collect();
         system.back_edges = super::cycles::back_edges(&system.plan.shape);
-        system.flows = system.estimate_flows();
-        system.bounded = system.propagate_deadlines();
-        system.attempts = system.compute_amplification();
+        system.flow_rates = system.estimate_flows();
+        system.inherits_deadline = system.propagate_deadlines();
+        system.retry_amplification = system.compute_amplification();
         Ok(system)
     }
 
     /// Every call that has policies, in the order of their names.
     pub(super) fn calls(&self) -> impl Iterator<Item = Call<'_>> {
-        self.routes.iter().map(|route| self.call(*route))
+        self.policy_routes.iter().map(|route| self.call(*route))
     }
 
     /// The calls that do not close a cycle of services.
@@ -96,7 +96,7 @@ impl<'a> System<'a> {
         let is_reached_by_step = || {
             let callee = &self.node(call.to).name;
             let handlers = self.handlers(call.from).into_iter().flatten();
-            let mut calls = handlers.flat_map(|(_, steps)| steps::calls(steps));
+            let mut calls = handlers.flat_map(|(_, steps)| steps::all_calls(steps));
             calls.any(|(name, _)| name == callee)
         };
         !self.plan.shape.is_between_peers(route)
@@ -105,40 +105,43 @@ impl<'a> System<'a> {
             && !self.is_coordinator(call.from)
             && (self.traits(call.to).refuses_calls.is_none()
                 || is_reached_by_step()
-                || self.is_relayed(route))
+                || self.is_outbox_route(route))
     }
 
     /// True if an outbox relay publishes on a route.
-    pub(super) fn is_relayed(&self, route: u16) -> bool {
+    pub(super) fn is_outbox_route(&self, route: u16) -> bool {
         let settings = &self.plan.settings[0].nodes[self.call(route).from as usize];
         let mut ops = settings.handlers.background.iter().flat_map(Program::ops);
         ops.any(|op| matches!(op, Op::Publish { .. }) && op.routes().contains(&route))
     }
 
-    fn kind(&self, node: u16) -> &dyn NodeKind {
+    fn node_kind(&self, node: u16) -> &dyn NodeKind {
         node_kinds::of(&self.scenario.nodes[&self.node(node).name])
     }
 
     /// The handlers of a node, if the scenario describes them as steps.
     pub(super) fn handlers(&self, node: u16) -> Option<&BTreeMap<String, Vec<Step>>> {
-        self.kind(node).handlers()
+        self.node_kind(node).handlers()
     }
 
     /// The parameters of a node, with all defaults filled in.
     pub(super) fn parameters(&self, node: u16) -> &Value {
-        &self.expanded["nodes"][&self.node(node).name]
+        &self.expanded_json["nodes"][&self.node(node).name]
     }
 
     /// The policies of a call, with all defaults filled in; `null` if the scenario has no entry for it.
     pub(super) fn policies(&self, call: &Call<'_>) -> &Value {
-        &self.expanded["calls"][call.name]
+        &self.expanded_json["calls"][call.name]
     }
 
     /// The maximum replica count of a node, excluding the extra replicas of a rollout.
     pub(super) fn max_replicas(&self, node: u16) -> u64 {
         let parameters = self.parameters(node);
-        let counts = [&parameters["autoscale"]["max"], &parameters["replicas"]];
-        counts.into_iter().find_map(Value::as_u64).unwrap_or(1)
+        let replica_counts = [&parameters["autoscale"]["max"], &parameters["replicas"]];
+        replica_counts
+            .into_iter()
+            .find_map(Value::as_u64)
+            .unwrap_or(1)
     }
 
     /// The name of the handler that serves a flow. Looks for the flow's endpoint, request type or topic first, then its operation, then `any`.
@@ -187,7 +190,7 @@ impl<'a> System<'a> {
     }
 
     /// The nodes with at least one process that a fault targets.
-    pub(super) fn hit_by_faults(&self) -> impl Iterator<Item = u16> {
+    pub(super) fn faulted_nodes(&self) -> impl Iterator<Item = u16> {
         let is_targeted = |node: &NodeShape| {
             let mut targets = self.plan.faults.iter().flat_map(|fault| &fault.processes);
             targets.any(|process| node.processes().contains(process))
@@ -197,7 +200,7 @@ impl<'a> System<'a> {
     }
 
     /// The total number of threads of a node's processes; `None` if it is unlimited.
-    pub(super) fn slots(&self, node: u16) -> Option<f64> {
+    pub(super) fn total_threads(&self, node: u16) -> Option<f64> {
         let threads = self.plan.settings[0].nodes[node as usize].pool.slots?;
         Some(f64::from(threads) * f64::from(self.initial_replicas(node)))
     }
@@ -208,27 +211,27 @@ impl<'a> System<'a> {
     }
 
     /// The calls that the callee makes while its caller waits. Empty for a broker, which delivers asynchronously.
-    pub(super) fn below(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
+    pub(super) fn nested_calls(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
         let callee = Some(call.to).filter(|to| !self.traits(*to).calls_later);
         self.calls().filter(move |below| Some(below.from) == callee)
     }
 
     /// True if repeating a call may repeat its effect.
-    pub(super) fn writes(&self, call: &Call<'_>) -> bool {
+    pub(super) fn has_side_effects(&self, call: &Call<'_>) -> bool {
         let callee = &self.node(call.to).name;
         if let Some(repeats) = self.saga_repeats_effects(call.from, callee) {
             return repeats;
         }
         let Some(handlers) = self.handlers(call.from) else {
             let site = Site::new(&self.scenario, &self.node(call.from).name, node_kinds::of);
-            let mut incoming = self.arrivals(call.to).peekable();
+            let mut incoming = self.inbound_flows(call.to).peekable();
             let may_write =
                 incoming.peek().is_none() || incoming.any(|((.., verb), _)| verb.mutates());
-            return may_write && self.kind(call.from).writes_to(site, callee);
+            return may_write && self.node_kind(call.from).writes_to(site, callee);
         };
         let parameters = self.parameters(call.to);
         handlers.iter().any(|(handler, steps)| {
-            let mut calls = steps::calls(steps).into_iter();
+            let mut calls = steps::all_calls(steps).into_iter();
             calls.any(|(name, operation)| {
                 name == callee
                     && match operation {
@@ -246,25 +249,26 @@ impl<'a> System<'a> {
         })
     }
 
-    /// Like [`Self::writes`], but also true for traced operations that may be writes. Traces do not show whether an operation changes data.
+    /// Like [`Self::has_side_effects`], but also true for traced operations that may be writes. Traces do not show whether an operation changes data.
     pub(super) fn may_write(&self, call: &Call<'_>) -> bool {
         let is_unknown = |downstream: Call<'_>| {
             ["handlers", "transactions"].iter().any(|key| {
                 let path = format!("nodes.{}.{key}", self.node(downstream.to).name);
                 let operations = self.document.get(&path).and_then(Value::as_object);
                 self.document.provenance(&path) == Some(Provenance::Measured)
-                    && operations
-                        .is_some_and(|operations| !operations.keys().all(|name| only_reads(name)))
+                    && operations.is_some_and(|operations| {
+                        !operations.keys().all(|name| suggests_read_only(name))
+                    })
             })
         };
-        self.writes(call) || self.downstream(call).any(is_unknown)
+        self.has_side_effects(call) || self.call_tree(call).any(is_unknown)
     }
 
     /// This call and all the downstream calls that it causes while its caller waits.
-    pub(super) fn downstream(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
+    pub(super) fn call_tree(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
         let (mut routes, mut next) = (vec![call.route], 0);
         while let Some(route) = routes.get(next).copied() {
-            for child in self.below(&self.call(route)) {
+            for child in self.nested_calls(&self.call(route)) {
                 if !routes.contains(&child.route) {
                     routes.push(child.route);
                 }
@@ -277,7 +281,7 @@ impl<'a> System<'a> {
     /// True if a handler may receive writes. Falls back to the handler's name if its node has no estimated traffic, as behind an `else` branch or an
     /// outbox.
     fn handles_writes(&self, node: u16, handler: &str) -> bool {
-        let mut flows = self.arrivals(node).map(|(flow, _)| flow).peekable();
+        let mut flows = self.inbound_flows(node).map(|(flow, _)| flow).peekable();
         if flows.peek().is_none() {
             let request = self.scenario.requests.get(handler);
             return request.map_or(handler != "read", |request| request.does == Deed::Write);
@@ -288,19 +292,19 @@ impl<'a> System<'a> {
     }
 
     /// The worst-case retry amplification downstream of a node, and the node that receives it.
-    pub(super) fn attempts_below(&self, node: u16) -> (u32, u16) {
+    pub(super) fn downstream_amplification(&self, node: u16) -> (u32, u16) {
         if self.traits(node).calls_later {
             (1, node)
         } else {
-            self.attempts[node as usize]
+            self.retry_amplification[node as usize]
         }
     }
 
     fn compute_amplification(&self) -> Vec<(u32, u16)> {
-        let nodes = self.plan.shape.topology.nodes.len() as u16;
-        let mut worst_cases: Vec<_> = (0..nodes).map(|node| (1, node)).collect();
+        let node_count = self.plan.shape.topology.nodes.len() as u16;
+        let mut worst_cases: Vec<_> = (0..node_count).map(|node| (1, node)).collect();
         // Each round propagates the amplification one hop upstream.
-        for _ in 0..MAX_DEPTH {
+        for _ in 0..MAX_CALL_DEPTH {
             let previous_round = worst_cases.clone();
             for call in self.forward_calls() {
                 let (inner_factor, leaf) = if self.traits(call.to).calls_later {
@@ -318,19 +322,19 @@ impl<'a> System<'a> {
 
     /// True if a call has a time limit of its own, or inherits a propagated deadline.
     pub(super) fn has_time_limit(&self, call: &Call<'_>) -> bool {
-        call.longest_attempt().is_some() || self.bounded[call.from as usize]
+        call.max_attempt_duration().is_some() || self.inherits_deadline[call.from as usize]
     }
 
     /// Propagates deadlines from the clients, and returns for each node whether all its incoming calls carry one.
     fn propagate_deadlines(&self) -> Vec<bool> {
-        let mut bounded = vec![false; self.plan.shape.topology.nodes.len()];
-        for _ in 0..MAX_DEPTH {
-            let previous = bounded.clone();
-            for (node, bounded) in (0u16..).zip(&mut bounded) {
+        let mut inherits_deadline = vec![false; self.plan.shape.topology.nodes.len()];
+        for _ in 0..MAX_CALL_DEPTH {
+            let previous = inherits_deadline.clone();
+            for (node, bounded) in (0u16..).zip(&mut inherits_deadline) {
                 let mut incoming = self.calls().filter(|call| call.to == node).peekable();
                 let has_deadline = |call: Call<'_>| {
                     let has_limit =
-                        call.longest_attempt().is_some() || previous[call.from as usize];
+                        call.max_attempt_duration().is_some() || previous[call.from as usize];
                     call.settings.propagate && has_limit
                 };
                 *bounded = !self.traits(node).calls_later
@@ -338,20 +342,20 @@ impl<'a> System<'a> {
                     && incoming.all(has_deadline);
             }
         }
-        bounded
+        inherits_deadline
     }
 
     /// Splits the caller's request rate into the requests that wait for this route, and the rest.
-    pub(super) fn split_by(&self, route: u16) -> (f64, f64) {
-        let mut split = (0.0, 0.0);
-        for (flow, rate) in self.arrivals(self.call(route).from) {
-            let ops = self.happy_path(self.program(flow));
+    pub(super) fn split_rate_by_route(&self, route: u16) -> (f64, f64) {
+        let mut rates = (0.0, 0.0);
+        for (flow, rate) in self.inbound_flows(self.call(route).from) {
+            let ops = self.happy_path_ops(self.handler_program(flow));
             let waits = ops
                 .iter()
-                .any(|(op, usage)| waits(op, *usage) && op.routes().contains(&route));
-            *(if waits { &mut split.0 } else { &mut split.1 }) += rate;
+                .any(|(op, usage)| blocks_handler(op, *usage) && op.routes().contains(&route));
+            *(if waits { &mut rates.0 } else { &mut rates.1 }) += rate;
         }
-        split
+        rates
     }
 
     /// True if a client or handler waits for calls on this route.
@@ -360,23 +364,26 @@ impl<'a> System<'a> {
         let settings = &self.plan.settings[0].nodes[from as usize];
         let mut ops = settings.handlers.all().flat_map(Program::used_ops);
         self.traits(from).sends
-            || ops.any(|(op, usage)| waits(op, usage) && op.routes().contains(&route))
+            || ops.any(|(op, usage)| blocks_handler(op, usage) && op.routes().contains(&route))
     }
 
     /// The flows into a node, with their requests per second.
-    pub(super) fn arrivals(&self, node: u16) -> impl Iterator<Item = (Flow, f64)> {
-        let inbound = self.flows.iter().filter(move |((to, ..), _)| *to == node);
+    pub(super) fn inbound_flows(&self, node: u16) -> impl Iterator<Item = (Flow, f64)> {
+        let inbound = self
+            .flow_rates
+            .iter()
+            .filter(move |((to, ..), _)| *to == node);
         inbound.map(|(flow, rate)| (*flow, *rate))
     }
 
     /// The program that handles a flow.
-    pub(super) fn program(&self, (node, kind, endpoint, verb): Flow) -> &Program {
+    pub(super) fn handler_program(&self, (node, kind, endpoint, verb): Flow) -> &Program {
         let settings = &self.plan.settings[0].nodes[node as usize];
         settings.handlers.at(endpoint, verb, kind)
     }
 
     /// The instructions that a program executes if nothing fails and every cache lookup misses. All arms of a branch are included.
-    pub(super) fn happy_path<'p>(&self, program: &'p Program) -> Vec<(&'p Op, Usage)> {
+    pub(super) fn happy_path_ops<'p>(&self, program: &'p Program) -> Vec<(&'p Op, Usage)> {
         let mut ops = Vec::new();
         let mut position = 0;
         // Jumps only go forwards, so the instruction count bounds this loop.
@@ -399,25 +406,25 @@ impl<'a> System<'a> {
 
     /// Estimates the request rate of every flow, by following client traffic through the call graph.
     fn estimate_flows(&self) -> BTreeMap<Flow, f64> {
-        let mut totals = BTreeMap::new();
-        let mut frontier = self.sources();
-        for _ in 0..MAX_DEPTH {
+        let mut flow_rates = BTreeMap::new();
+        let mut frontier = self.client_flows();
+        for _ in 0..MAX_CALL_DEPTH {
             let mut next_frontier = BTreeMap::new();
             for (flow, rate) in &frontier {
-                *totals.entry(*flow).or_insert(0.0) += rate;
+                *flow_rates.entry(*flow).or_insert(0.0) += rate;
                 for (to, fan_out) in self.downstream_flows(*flow) {
                     *next_frontier.entry(to).or_insert(0.0) += rate * fan_out;
                 }
             }
             frontier = next_frontier;
         }
-        totals
+        flow_rates
     }
 
     /// The downstream flows of one request, each with its mean number of requests.
     fn downstream_flows(&self, flow: Flow) -> Vec<(Flow, f64)> {
         let (node, kind, endpoint, verb) = flow;
-        let inherited = if self.traits(node).takes_events {
+        let inherited_endpoint = if self.traits(node).takes_events {
             0
         } else {
             endpoint
@@ -429,23 +436,25 @@ impl<'a> System<'a> {
             (kind, verb)
         };
         let mut next_flows: Vec<_> = self.saga_flows(flow).map(|step| (step, 1.0)).collect();
-        for (op, usage) in self.happy_path(self.program(flow)) {
+        for (op, usage) in self.happy_path_ops(self.handler_program(flow)) {
             let routes = op.routes();
-            let share = 1.0 / routes.len().max(1) as f64;
+            let route_weight = 1.0 / routes.len().max(1) as f64;
             let (kind, verb, times) = match op {
                 Op::Read(_) => (kind, Verb::Read, 1.0),
                 Op::CompareAndSet(_) => (kind, Verb::CompareAndSet, 1.0),
                 Op::Transaction { verb, .. } => (kind, *verb, 1.0),
                 Op::Lock(_) | Op::Put { .. } => (kind, Verb::Write, 1.0),
                 Op::Publish { topic, .. } | Op::Enclose(topic) => {
-                    next_flows.extend(self.subscribers(*topic).map(|flow| (flow, usage.mean)));
+                    next_flows.extend(self.subscriber_flows(*topic).map(|flow| (flow, usage.mean)));
                     (*topic, Verb::Event, 1.0)
                 }
-                Op::Pass { reach, .. } if *reach == Reach::One => (kind, verb, share),
+                Op::Pass { reach, .. } if *reach == Reach::One => (kind, verb, route_weight),
                 // A cross-shard write reads both keys before writing them, which makes four requests.
-                Op::Pass { reach, .. } if *reach == Reach::Two => {
-                    (kind, verb, share * if verb.mutates() { 4.0 } else { 2.0 })
-                }
+                Op::Pass { reach, .. } if *reach == Reach::Two => (
+                    kind,
+                    verb,
+                    route_weight * if verb.mutates() { 4.0 } else { 2.0 },
+                ),
                 Op::Calls(_)
                 | Op::Endpoint { .. }
                 | Op::Async(_)
@@ -466,7 +475,10 @@ impl<'a> System<'a> {
                 | Op::Poison(_)
                 | Op::Jump(_) => continue,
             };
-            let (endpoint, times) = (op.endpoint().unwrap_or(inherited), times * usage.mean);
+            let (endpoint, times) = (
+                op.endpoint().unwrap_or(inherited_endpoint),
+                times * usage.mean,
+            );
             let to_flow = |route: &u16| ((self.call(*route).to, kind, endpoint, verb), times);
             next_flows.extend(routes.iter().map(to_flow));
         }
@@ -474,7 +486,7 @@ impl<'a> System<'a> {
     }
 
     /// The deliveries of an event: one flow for each subscriber to its topic.
-    fn subscribers(&self, topic: RequestKind) -> impl Iterator<Item = Flow> {
+    fn subscriber_flows(&self, topic: RequestKind) -> impl Iterator<Item = Flow> {
         let shape = &self.plan.shape;
         let name = shape.topic_name(topic);
         let names = self
@@ -484,8 +496,8 @@ impl<'a> System<'a> {
     }
 
     /// The traffic that clients send.
-    fn sources(&self) -> BTreeMap<Flow, f64> {
-        let mut sources = BTreeMap::new();
+    fn client_flows(&self) -> BTreeMap<Flow, f64> {
+        let mut flow_rates = BTreeMap::new();
         let clients = self.plan.shape.client_routes.iter();
         for (settings, route) in self.plan.settings[0].nodes.iter().zip(clients) {
             let (Some(workload), Some(route)) = (&settings.workload, route) else {
@@ -503,15 +515,15 @@ impl<'a> System<'a> {
             };
             let to = self.call(*route).to;
             for (kind, verb, share) in request_mix(&workload.mix) {
-                *sources.entry((to, kind, 0, verb)).or_insert(0.0) += rate * share;
+                *flow_rates.entry((to, kind, 0, verb)).or_insert(0.0) += rate * share;
             }
         }
-        sources
+        flow_rates
     }
 }
 
 /// True if the instruction blocks the handler until its calls have ended.
-fn waits(op: &Op, usage: Usage) -> bool {
+fn blocks_handler(op: &Op, usage: Usage) -> bool {
     !usage.is_async
         && !matches!(
             op,
@@ -547,12 +559,12 @@ fn request_mix(mix: &MixSettings) -> Vec<(RequestKind, Verb, f64)> {
 
 impl Call<'_> {
     /// The path of a policy of the call.
-    pub(super) fn path(&self, policy: &str) -> String {
-        path("calls", self.name, policy)
+    pub(super) fn policy_path(&self, policy: &str) -> String {
+        parameter_path("calls", self.name, policy)
     }
 
     /// Longest time that an attempt can take.
-    pub(super) fn longest_attempt(&self) -> Option<Span> {
+    pub(super) fn max_attempt_duration(&self) -> Option<Span> {
         let settings = self.settings;
         match (settings.timeout, settings.deadline) {
             (Some(timeout), Some(deadline)) => Some(timeout.min(deadline)),
@@ -561,7 +573,7 @@ impl Call<'_> {
     }
 
     /// Longest time that the call can take with all its attempts, without the waits between them.
-    pub(super) fn longest(&self) -> Option<Span> {
+    pub(super) fn max_call_duration(&self) -> Option<Span> {
         let total = |attempt: Span| attempt * u64::from(self.settings.retry.attempts);
         match (self.settings.deadline, self.settings.timeout.map(total)) {
             (Some(deadline), Some(total)) => Some(deadline.min(total)),
@@ -571,7 +583,7 @@ impl Call<'_> {
 }
 
 /// The path `section.name.field`, or `section.name` if `field` is empty.
-pub(super) fn path(section: &str, name: &str, field: &str) -> String {
+pub(super) fn parameter_path(section: &str, name: &str, field: &str) -> String {
     let base_path = Path::root().child(section).child(name);
     match field {
         "" => base_path.as_str().to_owned(),
@@ -580,12 +592,12 @@ pub(super) fn path(section: &str, name: &str, field: &str) -> String {
 }
 
 /// The typed value of a parameter; `None` if it is not set.
-pub(super) fn typed<T: Field>(value: &Value) -> Option<T> {
+pub(super) fn parse_parameter<T: Field>(value: &Value) -> Option<T> {
     T::read(value, &Path::root(), &mut Issues::default())
 }
 
 /// Formats a duration with three significant digits, such as `1.67 s`.
-pub(super) fn readable(span: Span) -> String {
+pub(super) fn format_duration(span: Span) -> String {
     Unit::Seconds.print(span.as_secs())
 }
 

@@ -11,12 +11,12 @@ use crate::guidance::worth;
 /// Seeds on which both designs run.
 const SEEDS: u32 = 5;
 
-fn cases() -> Value {
+fn rule_test_cases() -> Value {
     serde_json::from_str(include_str!("mistakes.json")).unwrap()
 }
 
-fn sound_design() -> Document {
-    Document::from_value(cases()["sound"].clone()).unwrap()
+fn lint_free_design() -> Document {
+    Document::from_value(rule_test_cases()["sound"].clone()).unwrap()
 }
 
 fn with_changes(document: &Document, changes: &Value) -> Document {
@@ -35,7 +35,7 @@ fn triggered_rules(document: &Document) -> Vec<&'static str> {
 
 #[test]
 fn every_rule_has_a_case_and_a_lab() {
-    let cases = cases();
+    let cases = rule_test_cases();
     let cases = cases["mistakes"].as_array().unwrap().iter();
     let cases: Vec<_> = cases.map(|case| case["rule"].as_str().unwrap()).collect();
     assert_eq!(cases, RULES.map(|rule| rule.name));
@@ -50,11 +50,11 @@ fn every_rule_has_a_case_and_a_lab() {
 
 #[test]
 fn each_rule_detects_and_fixes_its_mistake_without_false_positives() {
-    assert_eq!(triggered_rules(&sound_design()), [""; 0]);
-    let (cases, mut mismatches) = (cases(), Vec::new());
+    assert_eq!(triggered_rules(&lint_free_design()), [""; 0]);
+    let (cases, mut mismatches) = (rule_test_cases(), Vec::new());
     for case in cases["mistakes"].as_array().unwrap() {
         let rule = case["rule"].as_str().unwrap();
-        let flawed_design = with_changes(&sound_design(), &case["mistake"]);
+        let flawed_design = with_changes(&lint_free_design(), &case["mistake"]);
         let fixed_design = advise(&flawed_design).unwrap()[0]
             .mend(&flawed_design)
             .unwrap();
@@ -74,9 +74,9 @@ fn each_rule_detects_and_fixes_its_mistake_without_false_positives() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn each_fix_improves_the_metrics_of_its_rule() {
-    let (cases, mut ineffective_fixes) = (cases(), Vec::new());
+    let (cases, mut ineffective_fixes) = (rule_test_cases(), Vec::new());
     for case in cases["mistakes"].as_array().unwrap() {
-        let flawed_design = with_changes(&sound_design(), &case["mistake"]);
+        let flawed_design = with_changes(&lint_free_design(), &case["mistake"]);
         let advice = advise(&flawed_design).unwrap().swap_remove(0);
         let differences = worth(&flawed_design, &advice, |trial| {
             (1..=SEEDS).map(|seed| trial.run(seed)).collect()

@@ -1,7 +1,7 @@
 //! Guesses a node's role from its name, because a scenario does not declare how critical its data is.
 
 /// Words that suggest money or stock, where a stale read or a duplicate is costly.
-const CRITICAL_DATA: [&str; 24] = [
+const CRITICAL_DATA_WORDS: [&str; 24] = [
     "money",
     "payment",
     "payments",
@@ -45,29 +45,31 @@ const SUBSCRIBER_WORDS: [&str; 12] = [
 ];
 
 /// Words that suggest a database, regardless of the node kind.
-const DATABASES: [&str; 7] = [
+const DATABASE_WORDS: [&str; 7] = [
     "db", "database", "sql", "postgres", "mysql", "oracle", "mongo",
 ];
 
 /// Returns the first word in `text` that suggests money or stock.
-pub(super) fn precious(text: &str) -> Option<String> {
-    words(text).find(|word| CRITICAL_DATA.contains(&word.as_str()))
+pub(super) fn critical_data_word(text: &str) -> Option<String> {
+    lowercase_words(text).find(|word| CRITICAL_DATA_WORDS.contains(&word.as_str()))
 }
 
 /// True if a name suggests a service that could be notified asynchronously.
-pub(super) fn listens(text: &str) -> bool {
-    words(text).any(|word| SUBSCRIBER_WORDS.contains(&word.as_str()))
+pub(super) fn suggests_subscriber(text: &str) -> bool {
+    lowercase_words(text).any(|word| SUBSCRIBER_WORDS.contains(&word.as_str()))
 }
 
 /// True if the name of a traced operation says that it only reads, as `get-items` or `select` do.
-pub(super) fn only_reads(name: &str) -> bool {
+pub(super) fn suggests_read_only(name: &str) -> bool {
     const READ_VERBS: [&str; 6] = ["get", "head", "list", "select", "find", "search"];
     const WRITE_VERBS: [&str; 7] = ["post", "put", "patch", "add", "set", "save", "new"];
     // These write verbs also match inside a word, as in `findandmodify` or `getorcreatecart`.
     const WRITE_STEMS: [&str; 7] = [
         "create", "insert", "update", "modify", "replace", "remove", "delete",
     ];
-    let words: Vec<_> = words(name).filter(|word| !word.is_empty()).collect();
+    let words: Vec<_> = lowercase_words(name)
+        .filter(|word| !word.is_empty())
+        .collect();
     // Check both ends of the name: an HTTP method precedes its route, and an RPC method follows its service.
     let is_http_get = words.iter().take(2).any(|word| word == "get");
     let is_read = |word: &String| READ_VERBS.iter().any(|verb| word.starts_with(verb));
@@ -80,10 +82,10 @@ pub(super) fn only_reads(name: &str) -> bool {
 
 /// True if a text names a database.
 pub(super) fn is_database(text: &str) -> bool {
-    words(text).any(|word| DATABASES.contains(&word.as_str()))
+    lowercase_words(text).any(|word| DATABASE_WORDS.contains(&word.as_str()))
 }
 
-fn words(text: &str) -> impl Iterator<Item = String> {
+fn lowercase_words(text: &str) -> impl Iterator<Item = String> {
     let words = text.split(|letter: char| !letter.is_alphabetic());
     words.map(str::to_lowercase)
 }
@@ -93,8 +95,8 @@ mod tests {
     #[test]
     fn a_write_verb_outweighs_a_read_verb() {
         for name in ["findandmodify", "create-listing", "save-search"] {
-            assert!(!super::only_reads(name), "{name}");
+            assert!(!super::suggests_read_only(name), "{name}");
         }
-        assert!(super::only_reads("get-settings"));
+        assert!(super::suggests_read_only("get-settings"));
     }
 }

@@ -2,17 +2,17 @@
 
 use serde_json::{Value, json};
 
-use super::{CRASHES, Cell, Design, label, outlier_detection};
+use super::{CRASH_TIMES, Cell, DesignBuilder, node_label, outlier_detection};
 
-impl Design<'_> {
+impl DesignBuilder<'_> {
     /// Adds the database, or several shards behind a router.
-    pub(super) fn add_data(&mut self, cell: &Cell) {
+    pub(super) fn add_database(&mut self, cell: &Cell) {
         let caller = if self.has_inline_cache() {
             "cache"
         } else {
             "app"
         };
-        let (caller, db) = (cell.name(caller), cell.name("db"));
+        let (caller, db) = (cell.node_name(caller), cell.node_name("db"));
         let kind = if self.has_leader() {
             "database"
         } else {
@@ -21,7 +21,7 @@ impl Design<'_> {
         let mut store = json!({
             "kind": kind, "zones": cell.zones, "queue": 160,
             "read": "exp(1ms)", "write": "exp(1ms)", "fsync": "exp(2ms)",
-            "replication": self.part("replication")
+            "replication": self.decision_fragment("replication")
         });
         if cell.is_multi_region() && self.has_choice("replication", "bounded") {
             // Failure detection must outlast several round trips between regions.
@@ -48,14 +48,14 @@ impl Design<'_> {
             db_policies["connections"] =
                 json!({ "size": 20, "wait": "500ms", "per_instance": true });
         }
-        let Some(partitioning) = self.part("partitioning").cloned() else {
-            self.add(db.clone(), store, &label("Database", &cell.suffix));
+        let Some(partitioning) = self.decision_fragment("partitioning").cloned() else {
+            self.add_node(db.clone(), store, &node_label("Database", &cell.suffix));
             self.add_call(&caller, &db, db_policies);
             return self.add_database_crash(&db);
         };
         let shards = ["1", "2", "3"].map(|number| format!("{db}-{number}"));
         for (shard, number) in shards.iter().zip(1..) {
-            self.add(shard.clone(), store.clone(), &format!("Shard {number}"));
+            self.add_node(shard.clone(), store.clone(), &format!("Shard {number}"));
             self.add_call(&db, shard, db_policies.clone());
         }
         self.add_database_crash(&shards[0]);
@@ -63,7 +63,7 @@ impl Design<'_> {
         if let (Some(router), Some(fields)) = (router.as_object_mut(), partitioning.as_object()) {
             router.extend(fields.clone());
         }
-        self.add(db.clone(), router, &label("Router", &cell.suffix));
+        self.add_node(db.clone(), router, &node_label("Router", &cell.suffix));
         let policies = json!({
             "timeout": "2700ms", "propagate": true, "balance": "nearest", "eject": outlier_detection(3), "bulkhead": { "permits": 48 }
         });
@@ -78,19 +78,19 @@ impl Design<'_> {
             } else {
                 format!("{db}/1")
             };
-            self.add_crash("database", CRASHES[1], &target);
+            self.add_crash("database", CRASH_TIMES[1], &target);
         }
     }
 
     pub(super) fn add_cache(&mut self, cell: &Cell) {
-        let Some(mut cache) = self.part("cache").cloned() else {
+        let Some(mut cache) = self.decision_fragment("cache").cloned() else {
             return;
         };
         cache["kind"] = json!("cache");
         cache["queue"] = json!(500);
-        let name = cell.name("cache");
+        let name = cell.node_name("cache");
         let policies = if self.has_inline_cache() {
-            cache["store"] = json!(cell.name("db"));
+            cache["store"] = json!(cell.node_name("db"));
             cache["zone"] = json!(cell.zones[0]);
             json!({ "timeout": "2800ms", "propagate": true, "bulkhead": { "permits": 48 } })
         } else {
@@ -99,24 +99,25 @@ impl Design<'_> {
             // Keep the timeout short: if the cache is down, a request waits for both the lookup and the fill.
             json!({ "timeout": "20ms" })
         };
-        self.add_call(&cell.name("app"), &name, policies);
-        self.add(name, cache, &label("Cache", &cell.suffix));
+        self.add_call(&cell.node_name("app"), &name, policies);
+        self.add_node(name, cache, &node_label("Cache", &cell.suffix));
     }
 
     pub(super) fn add_saga(&mut self, cell: &Cell) {
         if !self.has_choice("transactions", "saga") {
             return;
         }
-        let [checkout, buyer, seller] = ["checkout", "buyer", "seller"].map(|name| cell.name(name));
+        let [checkout, buyer, seller] =
+            ["checkout", "buyer", "seller"].map(|name| cell.node_name(name));
         let orchestrator = json!({
             "kind": "orchestrator", "replicas": 3, "zones": cell.nearby_zones(),
             "steps": [{ "transaction": "debit", "at": buyer, "compensate": "credit" }, { "transaction": "credit", "at": seller }],
             "timeout": "300ms", "longest": "2s", "queue": 500
         });
-        self.add(
+        self.add_node(
             checkout.clone(),
             orchestrator,
-            &label("Checkout", &cell.suffix),
+            &node_label("Checkout", &cell.suffix),
         );
         for (name, title) in [(buyer, "Buyer's wallet"), (seller, "Seller's wallet")] {
             let mut wallet = raft_database(cell);
@@ -131,9 +132,9 @@ impl Design<'_> {
                 &name,
                 json!({ "timeout": "300ms", "eject": outlier_detection(2) }),
             );
-            self.add(name, wallet, &label(title, &cell.suffix));
+            self.add_node(name, wallet, &node_label(title, &cell.suffix));
         }
-        self.add_call(&cell.name("app"), &checkout, leader_call_policies());
+        self.add_call(&cell.node_name("app"), &checkout, leader_call_policies());
     }
 
     /// Adds the event store for event sourcing or CQRS, and the read model for CQRS.
@@ -141,33 +142,38 @@ impl Design<'_> {
         if self.has_choice("model", "state") {
             return;
         }
-        let [app, history, reports] = ["app", "history", "reports"].map(|name| cell.name(name));
+        let [app, history, reports] =
+            ["app", "history", "reports"].map(|name| cell.node_name(name));
         if self.has_read_model() {
             let projection = json!({
                 "kind": "projection", "follows": history, "replicas": 3, "zones": cell.zones, "queue": 160, "poll": "50ms"
             });
-            let mut policies = side_call_policies();
+            let mut policies = secondary_call_policies();
             policies["eject"] = outlier_detection(2);
             policies["balance"] = json!("nearest");
             self.add_call(&app, &reports, policies);
-            self.add(reports, projection, &label("Read model", &cell.suffix));
+            self.add_node(reports, projection, &node_label("Read model", &cell.suffix));
         }
         let store = json!({ "kind": "event-store", "zone": cell.zones[0], "queue": 160, "fsync": "exp(2ms)" });
-        self.add_call(&app, &history, side_call_policies());
-        self.add(history, store, &label("Event store", &cell.suffix));
+        self.add_call(&app, &history, secondary_call_policies());
+        self.add_node(history, store, &node_label("Event store", &cell.suffix));
     }
 
-    pub(super) fn add_events(&mut self, cell: &Cell) {
+    pub(super) fn add_outbox_pipeline(&mut self, cell: &Cell) {
         if !self.has_choice("transactions", "outbox") {
             return;
         }
-        let [orders, events] = ["orders", "events"].map(|name| cell.name(name));
+        let [orders, events] = ["orders", "events"].map(|name| cell.node_name(name));
         let topic = format!("order-placed{}", cell.suffix);
         let outbox = json!({ "publish": topic, "to": events, "poll": "50ms" });
         let mut database = raft_database(cell);
         database["outbox"] = outbox;
-        self.add(orders.clone(), database, &label("Orders", &cell.suffix));
-        self.add_call(&cell.name("app"), &orders, leader_call_policies());
+        self.add_node(
+            orders.clone(),
+            database,
+            &node_label("Orders", &cell.suffix),
+        );
+        self.add_call(&cell.node_name("app"), &orders, leader_call_policies());
         // Without a timeout, the outbox relay would wait forever for a broker whose host is lost.
         self.add_call(
             &orders,
@@ -179,19 +185,19 @@ impl Design<'_> {
             ("mail", "Mail"),
             ("analytics", "Analytics"),
         ];
-        let consumer_names = subscribers.map(|(name, _)| cell.name(name));
+        let consumer_names = subscribers.map(|(name, _)| cell.node_name(name));
         // A failed event is redelivered, and finally moved to the dead-letter queue.
         let topics = json!({ topic: { "to": consumer_names, "parallel": 16, "deliveries": 20, "pause": "200ms" } });
         let broker = json!({ "kind": "broker", "topics": topics, "queue": 1000, "replicated": { "zones": cell.nearby_zones(), "lag": "2s", "timeout": "2s" } });
-        self.add(events.clone(), broker, &label("Events", &cell.suffix));
+        self.add_node(events.clone(), broker, &node_label("Events", &cell.suffix));
         for (name, title) in subscribers {
-            let name = cell.name(name);
+            let name = cell.node_name(name);
             let service = json!({
                 "kind": "service", "replicas": 2, "zones": cell.zones, "concurrency": 16, "queue": 200,
                 "handlers": { "any": [{ "work": "exp(20ms)" }] }
             });
             self.add_call(&events, &name, json!({ "timeout": "5s" }));
-            self.add(name, service, &label(title, &cell.suffix));
+            self.add_node(name, service, &node_label(title, &cell.suffix));
         }
     }
 }
@@ -210,6 +216,6 @@ fn leader_call_policies() -> Value {
 }
 
 /// Policies for a dependency that only some request types use.
-fn side_call_policies() -> Value {
+fn secondary_call_policies() -> Value {
     json!({ "timeout": "2500ms", "propagate": true, "bulkhead": { "permits": 16 } })
 }

@@ -7,7 +7,7 @@ use netsplit_base::summary::Holds;
 use super::*;
 use crate::experiment;
 use crate::guidance::advisor;
-use crate::guidance::guide::{self, tests::all_answers};
+use crate::guidance::guide::{self, tests::all_answer_combinations};
 
 /// The number of seeds on which each template must meet its SLOs.
 const SEEDS: u32 = 20;
@@ -26,7 +26,7 @@ fn missed_slos(design: &Document, seed: u32) -> Vec<String> {
 
 /// Returns enough answer sets to cover every pair of decisions for each `place` answer. With `NETSPLIT_FULL`, returns all answer sets.
 fn covering_answers(guide: &Guide) -> Vec<Answers> {
-    let mut combinations = all_answers(guide);
+    let mut combinations = all_answer_combinations(guide);
     if std::env::var_os("NETSPLIT_FULL").is_some() {
         return combinations;
     }

@@ -6,23 +6,23 @@ use netsplit_model::scenario::Provenance;
 use super::Weakness;
 use super::experiments::Experiment;
 use crate::guidance::advisor::UNTRACED_CONSUMERS;
-use crate::guidance::advisor::hidden_harm::slow_probe;
-use crate::guidance::measurements::thirds;
+use crate::guidance::advisor::hidden_harm::find_slow_probe;
+use crate::guidance::measurements::window_thirds;
 use crate::guidance::simulator::Sample;
 
 /// Returns the reason to skip an experiment, if it is known in advance to be inconclusive.
-pub(super) fn untestable(experiment: &Experiment, baseline: &Sample) -> Option<&'static str> {
+pub(super) fn skip_reason(experiment: &Experiment, baseline: &Sample) -> Option<&'static str> {
     if !has_traffic(experiment, baseline) {
         return Some(
             "No simulated request reaches the target. Add the calls to it, or import traces that show them. If they are rare, raise the duration.",
         );
     }
-    if experiment.target == UNTRACED_CONSUMERS && is_assumed(experiment, baseline) {
+    if experiment.target == UNTRACED_CONSUMERS && has_assumed_handlers(experiment, baseline) {
         return Some(
             "The traces show no consumer, so this node is a placeholder. Import the consumers' traces.",
         );
     }
-    (experiment.weakness == Weakness::SlowDependency && is_assumed(experiment, baseline))
+    (experiment.weakness == Weakness::SlowDependency && has_assumed_handlers(experiment, baseline))
         .then_some("The service time is assumed. Import traces to measure it.")
 }
 
@@ -38,17 +38,17 @@ fn has_traffic(experiment: &Experiment, baseline: &Sample) -> bool {
         (totals.attempts > 0 || totals.messages > Some(0))
             && [route.from, route.to]
                 .iter()
-                .any(|end| experiment.nodes.contains(end))
+                .any(|end| experiment.target_nodes.contains(end))
     })
 }
 
 /// Returns the reason why an experiment that showed no degradation is still inconclusive, if there is one.
-pub(super) fn untested(
+pub(super) fn inconclusive_reason(
     experiment: &Experiment,
     baseline: &Sample,
     sample: &Sample,
 ) -> Option<String> {
-    let loads = &baseline.runs[0].measurements.nodes;
+    let loads = &baseline.runs[0].measurements.node_loads;
     let is_reached = |node: &u16| {
         loads
             .get(usize::from(*node))
@@ -59,7 +59,7 @@ pub(super) fn untested(
             && node_provenance(baseline, *node) == Some(Provenance::Measured)
             && !has_miss_path(baseline, *node)
     };
-    let mut nodes = experiment.nodes.iter();
+    let mut nodes = experiment.target_nodes.iter();
     let reason = match experiment.weakness {
         Weakness::Bottleneck => None,
         _ if !nodes.clone().any(is_reached) => {
@@ -73,19 +73,19 @@ pub(super) fn untested(
     let capacity_caveat = || Assumptions::of(&sample.plan).capacity.clone();
     let reason = reason.map(str::to_owned);
     reason
-        .or_else(|| probe(experiment, baseline))
+        .or_else(|| slow_probe_caveat(experiment, baseline))
         .or_else(capacity_caveat)
 }
 
 /// Describes a health probe that calls the target but cannot reach its failure threshold before the fault ends.
-fn probe(experiment: &Experiment, baseline: &Sample) -> Option<String> {
-    if experiment.comparison != super::Comparison::Outage {
+fn slow_probe_caveat(experiment: &Experiment, baseline: &Sample) -> Option<String> {
+    if experiment.comparison != super::ComparisonMode::Outage {
         return None;
     }
-    let [_, middle, _] = thirds(&baseline.plan);
-    let (probe, time) = slow_probe(
+    let [_, middle, _] = window_thirds(&baseline.plan);
+    let (probe, time) = find_slow_probe(
         &baseline.document,
-        &experiment.nodes,
+        &experiment.target_nodes,
         middle.end - middle.start,
     )?;
     Some(format!(
@@ -107,20 +107,20 @@ fn node_provenance(baseline: &Sample, node: u16) -> Option<Provenance> {
 }
 
 /// True if the target's handlers were assumed during import, rather than measured.
-fn is_assumed(experiment: &Experiment, baseline: &Sample) -> bool {
+fn has_assumed_handlers(experiment: &Experiment, baseline: &Sample) -> bool {
     let handlers = format!("nodes.{}.handlers", experiment.target);
-    let mut nodes = experiment.nodes.iter();
+    let mut nodes = experiment.target_nodes.iter();
     nodes.any(|node| node_provenance(baseline, *node) == Some(Provenance::Assumed))
         && baseline.document.is_assumed(&handlers)
 }
 
 /// True if all servers are in one zone.
 pub(super) fn has_one_zone(baseline: &Sample) -> bool {
-    super::experiments::zones(&baseline.plan).len() == 1
+    super::experiments::servers_by_zone(&baseline.plan).len() == 1
 }
 
 /// Describes the assumptions on which an experiment's finding depends.
-pub(super) fn of_harm(experiment: &Experiment, baseline: &Sample) -> Vec<String> {
+pub(super) fn for_finding(experiment: &Experiment, baseline: &Sample) -> Vec<String> {
     let (name, document, shape) = (&experiment.target, &baseline.document, &baseline.plan.shape);
     let mut assumptions = Vec::new();
     match experiment.weakness {
@@ -138,7 +138,7 @@ pub(super) fn of_harm(experiment: &Experiment, baseline: &Sample) -> Vec<String>
     let mut routes = shape.routes.iter().zip(&shape.topology.routes);
     let is_handling_assumed = routes.any(|(route, route_shape)| {
         let is_internal = !shape.traits[usize::from(route.from)].sends;
-        experiment.nodes.contains(&route.to)
+        experiment.target_nodes.contains(&route.to)
             && (is_internal || baseline.plan.initial_processes(route.to).len() > 1)
             && document.is_assumed(&format!("calls.{}.fallback", route_shape.name))
     });
@@ -150,21 +150,23 @@ pub(super) fn of_harm(experiment: &Experiment, baseline: &Sample) -> Vec<String>
 }
 
 /// Describes the side effect of a fault that the design survived.
-pub(super) fn side_effect(
+pub(super) fn describe_side_effect(
     experiment: &Experiment,
     baseline: &Sample,
     sample: &Sample,
 ) -> Option<String> {
     let [before, after] = [baseline, sample].map(|sample| &sample.runs[0]);
     let failure_count = |sample: &Sample| {
-        let endpoints = sample.runs[0].measurements.middle.endpoints.iter();
-        endpoints.map(|endpoint| endpoint.failed).sum::<u32>()
+        let endpoints = sample.runs[0].measurements.middle_third.endpoints.iter();
+        endpoints
+            .map(|endpoint| endpoint.failure_count)
+            .sum::<u32>()
     };
     let effect = if experiment.weakness == Weakness::Bottleneck {
         return None;
-    } else if after.value("fallbacks") > 1.5 * before.value("fallbacks") {
+    } else if after.metric_or_zero("fallbacks") > 1.5 * before.metric_or_zero("fallbacks") {
         "some responses are degraded by a fallback".to_owned()
-    } else if experiment.comparison == super::Comparison::Outage {
+    } else if experiment.comparison == super::ComparisonMode::Outage {
         "the work of that node is skipped or delayed".to_owned()
     } else {
         let extra_failures = failure_count(sample).saturating_sub(failure_count(baseline));
@@ -178,7 +180,7 @@ pub(super) fn side_effect(
 }
 
 /// The assumptions and gaps of the whole stress test, as sentences.
-pub(super) fn of_baseline(baseline: &Sample) -> Vec<String> {
+pub(super) fn for_baseline(baseline: &Sample) -> Vec<String> {
     let mut notes = Assumptions::of(&baseline.plan).caveats();
     let (document, topology) = (&baseline.document, &baseline.plan.shape.topology);
     let mut routes = topology.routes.iter();

@@ -8,9 +8,9 @@ use netsplit_engine::plan::{Load, Plan};
 use netsplit_model::scenario::{Document, FaultKind};
 use serde_json::{Value, json};
 
-use super::{Comparison, Weakness};
-use crate::experiment::drop_leftovers;
-use crate::guidance::measurements::thirds;
+use super::{ComparisonMode, Weakness};
+use crate::experiment::drop_dangling_items;
+use crate::guidance::measurements::window_thirds;
 use crate::guidance::simulator::Sample;
 
 /// The factor by which a dependency is slowed down.
@@ -30,8 +30,8 @@ pub(super) struct Experiment {
     pub(super) title: String,
     pub(super) document: Document,
     /// The nodes that the fault hits.
-    pub(super) nodes: Vec<u16>,
-    pub(super) comparison: Comparison,
+    pub(super) target_nodes: Vec<u16>,
+    pub(super) comparison: ComparisonMode,
 }
 
 /// Removes a scenario's faults, except background error rates. Returns the new scenario and the number of faults removed.
@@ -54,22 +54,22 @@ pub fn without_incidents(document: &Document) -> Result<(Document, usize), Issue
     fault_free.set("faults", background_faults.into())?;
     fault_free.set("story", json!({}))?;
     fault_free.set("claims", json!([]))?;
-    drop_leftovers(&mut fault_free);
+    drop_dangling_items(&mut fault_free);
     Ok((fault_free, removed_count))
 }
 
 /// Creates the experiments that crash or slow down each node and fail each zone, during the middle third of the measurement window.
-pub(super) fn faults(baseline: &Sample) -> Vec<Experiment> {
+pub(super) fn fault_experiments(baseline: &Sample) -> Vec<Experiment> {
     let topology = &baseline.plan.shape.topology;
-    let [_, middle, _] = thirds(&baseline.plan);
+    let [_, middle, _] = window_thirds(&baseline.plan);
     let [start, duration] =
         [Span(middle.start.0), middle.end - middle.start].map(|span| span.to_string());
     let mut experiments = Vec::new();
-    let mut inject = |weakness, target: &str, nodes, title: String, mut fault: Value| {
-        let comparison = if fault == crash(target) {
-            Comparison::Outage
+    let mut add_experiment = |weakness, target: &str, nodes, title: String, mut fault: Value| {
+        let comparison = if fault == crash_fault(target) {
+            ComparisonMode::Outage
         } else {
-            Comparison::Fault
+            ComparisonMode::Fault
         };
         (fault["at"], fault["lasts"]) = (json!(start), json!(duration));
         let mut faults = baseline.document.value()["faults"]
@@ -85,7 +85,7 @@ pub(super) fn faults(baseline: &Sample) -> Vec<Experiment> {
                 target,
                 title,
                 document,
-                nodes,
+                target_nodes: nodes,
                 comparison,
             });
         }
@@ -94,13 +94,13 @@ pub(super) fn faults(baseline: &Sample) -> Vec<Experiment> {
     for (node, index) in nodes.filter(|(node, _)| node.kind != "client") {
         let processes = baseline.plan.initial_processes(index);
         for (weakness, title, fault) in node_faults(node, processes.len()) {
-            inject(weakness, &node.name, vec![index], title, fault);
+            add_experiment(weakness, &node.name, vec![index], title, fault);
         }
     }
-    for (zone, nodes) in zones(&baseline.plan) {
+    for (zone, nodes) in servers_by_zone(&baseline.plan) {
         // Crash the hosts, so that callers get no response instead of a refused connection.
         let fault = json!({ "fault": "crash", "scope": "host", "target": format!("zone:{zone}") });
-        inject(
+        add_experiment(
             Weakness::Zone,
             zone,
             nodes,
@@ -112,7 +112,7 @@ pub(super) fn faults(baseline: &Sample) -> Vec<Experiment> {
 }
 
 /// Maps each zone to the node indices of the servers that start in it.
-pub(super) fn zones(plan: &Plan) -> SortedMap<&str, Vec<u16>> {
+pub(super) fn servers_by_zone(plan: &Plan) -> SortedMap<&str, Vec<u16>> {
     let (topology, mut zones) = (&plan.shape.topology, SortedMap::<_, Vec<_>>::new());
     let nodes = topology.nodes.iter().zip(0..);
     for (_, node) in nodes.filter(|(node, _)| node.kind != "client") {
@@ -124,7 +124,7 @@ pub(super) fn zones(plan: &Plan) -> SortedMap<&str, Vec<u16>> {
     zones
 }
 
-fn crash(target: &str) -> Value {
+fn crash_fault(target: &str) -> Value {
     json!({ "fault": "crash", "target": target })
 }
 
@@ -132,24 +132,24 @@ fn crash(target: &str) -> Value {
 fn node_faults(node: &NodeShape, instances: usize) -> Vec<(Weakness, String, Value)> {
     let (name, label, single_point) = (&node.name, &node.label, Weakness::SinglePointOfFailure);
     let mut faults = if instances == 1 {
-        vec![(single_point, format!("{label} crashes"), crash(name))]
+        vec![(single_point, format!("{label} crashes"), crash_fault(name))]
     } else {
         let (leader, first_instance) = (format!("leader:{name}"), format!("{name}/1"));
         vec![
             (
                 single_point,
                 format!("The leader of {label} crashes"),
-                crash(&leader),
+                crash_fault(&leader),
             ),
             (
                 single_point,
                 format!("One instance of {label} crashes"),
-                crash(&first_instance),
+                crash_fault(&first_instance),
             ),
             (
                 Weakness::HardDependency,
                 format!("All instances of {label} crash"),
-                crash(name),
+                crash_fault(name),
             ),
         ]
     };
@@ -183,7 +183,7 @@ fn is_steady(plan: &Plan) -> bool {
 }
 
 /// Creates an experiment with `factor` times the load. A run with constant load is shortened, but keeps at least as many requests as the baseline.
-pub(super) fn load(baseline: &Sample, factor: f64) -> Option<Experiment> {
+pub(super) fn load_experiment(baseline: &Sample, factor: f64) -> Option<Experiment> {
     let mut document = baseline.document.clone();
     let current_load = document
         .get("global.load")
@@ -196,17 +196,17 @@ pub(super) fn load(baseline: &Sample, factor: f64) -> Option<Experiment> {
     let window = run.window.1 - run.window.0;
     let min_window = (window / factor)
         .max(MIN_WINDOW_SECS)
-        .max(MIN_WINDOW_P99_MULTIPLE * run.value("p99"));
+        .max(MIN_WINDOW_P99_MULTIPLE * run.metric_or_zero("p99"));
     if window - min_window >= 1.0 && is_steady(plan) {
         let duration = (run.duration - window + min_window).ceil();
         document
             .set("duration", json!(format!("{duration}s")))
             .ok()?;
-        drop_leftovers(&mut document);
+        drop_dangling_items(&mut document);
     }
     Some(Experiment {
-        nodes: Vec::new(),
-        comparison: Comparison::Load,
+        target_nodes: Vec::new(),
+        comparison: ComparisonMode::Load,
         weakness: Weakness::Bottleneck,
         target: String::new(),
         title: format!("The load is {factor} times higher"),

@@ -12,9 +12,9 @@ use serde::Serialize;
 
 use super::caveats;
 use super::experiments::Experiment;
-use super::harm::{Comparison, Harm};
+use super::harm::{ComparisonMode, Degradation};
 use crate::guidance::Assessment;
-use crate::guidance::advisor::diagnosis::{Incident, remedy};
+use crate::guidance::advisor::diagnosis::{Incident, find_incident_fix};
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::simulator::{Run, Sample, Simulator};
 
@@ -96,7 +96,7 @@ pub struct Finding {
     #[serde(skip)]
     baseline: Document,
     #[serde(skip)]
-    comparison: Comparison,
+    comparison: ComparisonMode,
 }
 
 /// The cost of a finding against one availability SLO.
@@ -109,9 +109,9 @@ struct IncidentCost {
 
 impl IncidentCost {
     /// The cost against the availability SLO that allows the fewest such incidents.
-    fn of(comparison: Comparison, baseline: &Sample, after: &Run) -> Option<Self> {
+    fn of(comparison: ComparisonMode, baseline: &Sample, after: &Run) -> Option<Self> {
         // An overload lasts until the end of the run.
-        let is_lower_bound = comparison == Comparison::Load || after.measurements.may_cost_more;
+        let is_lower_bound = comparison == ComparisonMode::Load || after.measurements.may_cost_more;
         let cost = |(slo, goal): &(String, Goal)| match goal {
             Goal::Metric {
                 id,
@@ -145,26 +145,26 @@ impl IncidentCost {
 impl Finding {
     pub(super) fn new(
         experiment: Experiment,
-        harm: Harm,
+        harm: Degradation,
         baseline: &Sample,
         sample: &Sample,
     ) -> Self {
         let (before, after) = (&baseline.runs[0], &sample.runs[0]);
         let [availability, p99] =
-            ["availability", "p99"].map(|id| [before, after].map(|run| run.value(id)));
+            ["availability", "p99"].map(|id| [before, after].map(|run| run.metric_or_zero(id)));
         let doublings = libm::log2((p99[1] / p99[0].max(1e-9)).max(1.0));
         let mut evidence = harm.evidence;
         if evidence.is_empty() {
             let broken_slos = after
                 .objectives
                 .iter()
-                .filter(|slo| harm.broken.contains(&slo.want));
+                .filter(|slo| harm.violated_slos.contains(&slo.want));
             evidence.extend(broken_slos.map(|slo| slo.says.clone()));
         }
         // Omit these figures for a total outage, in which latency shows only how long the simulated clients wait.
         let is_total_outage =
             experiment.weakness == Weakness::Zone && caveats::has_one_zone(baseline);
-        if !harm.broken.is_empty() && !is_total_outage {
+        if !harm.violated_slos.is_empty() && !is_total_outage {
             let [availability, p99] =
                 [(Unit::Share, availability), (Unit::Seconds, p99)].map(|(unit, [old, new])| {
                     format!("{} (baseline: {})", unit.print(new), unit.print(old))
@@ -173,14 +173,19 @@ impl Finding {
                 "Over the whole run, availability is {availability} and p99 latency is {p99}."
             ));
         }
-        let caveats = caveats::of_harm(&experiment, baseline);
+        let finding_caveats = caveats::for_finding(&experiment, baseline);
         let is_assumed = |slo: &&String| Assumptions::of(&baseline.plan).is_assumed_slo(slo);
         let mut finding = Self {
             weakness: experiment.weakness,
             target: experiment.target,
             title: experiment.title,
-            assumed_slos: harm.broken.iter().filter(is_assumed).cloned().collect(),
-            broken: harm.broken,
+            assumed_slos: harm
+                .violated_slos
+                .iter()
+                .filter(is_assumed)
+                .cloned()
+                .collect(),
+            broken: harm.violated_slos,
             harm: (availability[0] - availability[1]).max(0.0) + 0.01 * doublings,
             evidence,
             amplification: None,
@@ -188,12 +193,12 @@ impl Finding {
             load: None,
             incident: IncidentCost::of(experiment.comparison, baseline, after),
             resource: None,
-            lost: harm.lost,
+            lost: harm.max_availability_drop,
             baseline: baseline.document.clone(),
             comparison: experiment.comparison,
         };
         finding.note_amplification(before, after);
-        finding.evidence.extend(caveats);
+        finding.evidence.extend(finding_caveats);
         finding
     }
 
@@ -239,7 +244,7 @@ impl Finding {
     }
 
     /// Orders findings by the likelihood of their failure type, then by severity.
-    pub(super) fn order(&self, other: &Self, has_one_zone: bool) -> Ordering {
+    pub(super) fn compare_priority(&self, other: &Self, has_one_zone: bool) -> Ordering {
         let rank = |finding: &Self| {
             let rarity = match finding.weakness {
                 Weakness::Bottleneck if finding.load <= Some(1.0) => 0,
@@ -267,42 +272,44 @@ impl Finding {
     /// Returns `(fix, true)` if the fix removes the degradation, or `(fix, false)` for the best partial fix, whose warning describes the
     /// remaining problem. Returns `None` if no change helped.
     pub fn fix(&self, simulator: &Simulator<'_>) -> Option<(Assessment, bool)> {
-        let baseline = simulator.sample(&self.baseline).ok()?;
-        let sample = simulator.sample(&self.document).ok()?;
-        let compare = |comparison, run: &Run| Harm::of(comparison, &baseline, run);
+        let baseline = simulator.run_all_seeds(&self.baseline).ok()?;
+        let sample = simulator.run_all_seeds(&self.document).ok()?;
+        let compare = |comparison, run: &Run| Degradation::of(comparison, &baseline, run);
         // A fix that adds a replica turns the outage into a partial fault, so tolerate the loss of in-flight requests.
         let comparison = match self.comparison {
-            Comparison::Outage if compare(Comparison::Fault, sample.runs.first()?).is_some() => {
-                Comparison::Fault
+            ComparisonMode::Outage
+                if compare(ComparisonMode::Fault, sample.runs.first()?).is_degraded() =>
+            {
+                ComparisonMode::Fault
             }
             unchanged => unchanged,
         };
         let [normal_goodput, fault_goodput] =
-            [&baseline, &sample].map(|sample| sample.runs[0].value("goodput"));
+            [&baseline, &sample].map(|sample| sample.runs[0].metric_or_zero("goodput"));
         let min_goodput = (MIN_GOODPUT_RATIO * normal_goodput).min(0.9 * fault_goodput);
-        let gap = |run: &Run| {
-            let harm = compare(comparison, run);
-            if run.truncated.is_some() || run.value("goodput") < min_goodput {
+        let degradation_score = |run: &Run| {
+            let degradation = compare(comparison, run);
+            if run.truncated.is_some() || run.metric_or_zero("goodput") < min_goodput {
                 f64::MAX
             } else {
-                harm.size + 0.01 * harm.undecided.len() as f64
+                degradation.severity + 0.01 * degradation.inconclusive_slos.len() as f64
             }
         };
         let incident = Incident {
             title: &self.title,
-            broken: &self.broken,
+            violated_slos: &self.broken,
             bottleneck: self.resource,
-            gap: &gap,
+            degradation_score: &degradation_score,
         };
-        let (mut fix, passes) = remedy(&sample, &incident, simulator)?;
+        let (mut fix, passes) = find_incident_fix(&sample, &incident, simulator)?;
         if !passes {
             let fixed_sample = simulator
-                .sample(&fix.advice.mend(&self.document).ok()?)
+                .run_all_seeds(&fix.advice.mend(&self.document).ok()?)
                 .ok()?;
             let remaining_slos = fixed_sample
                 .runs
                 .iter()
-                .map(|run| compare(comparison, run).broken)
+                .map(|run| compare(comparison, run).violated_slos)
                 .find(|broken| !broken.is_empty());
             let shortfall = remaining_slos.map_or_else(
                 || "some harm remains".to_owned(),

@@ -6,9 +6,9 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Goal, Plan};
 use netsplit_model::scenario::Document;
 
-use crate::guidance::advisor::hidden_harm::retain_writes;
+use crate::guidance::advisor::hidden_harm::retain_data_loss_routes;
 use crate::guidance::effect::is_latency;
-use crate::guidance::measurements::{Endpoint, Period, QUANTILES};
+use crate::guidance::measurements::{EndpointStats, PeriodStats, QUANTILES};
 use crate::guidance::simulator::{Run, Sample};
 
 /// An endpoint counts as degraded only if at least this ratio and this number of its requests fail, because any crash loses a few in-flight requests.
@@ -29,7 +29,7 @@ const DATA_LOSS_METRICS: [&str; 3] = ["writes_lost", "events_lost", "dead_letter
 
 /// How a run is compared with the baseline.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Comparison {
+pub(super) enum ComparisonMode {
     /// Both runs have the same requests, and are compared during the fault.
     Fault,
     /// Like `Fault`, but a whole node is down, so even one failed request proves a dependency on it.
@@ -40,23 +40,23 @@ pub(super) enum Comparison {
 
 /// The degradation of one run, compared with the baseline.
 #[derive(Default)]
-pub(super) struct Harm {
+pub(super) struct Degradation {
     /// The SLOs that pass in the baseline and fail here.
-    pub(super) broken: Vec<String>,
+    pub(super) violated_slos: Vec<String>,
     /// The SLOs that pass in the baseline and cannot be evaluated here.
-    pub(super) undecided: Vec<String>,
+    pub(super) inconclusive_slos: Vec<String>,
     pub(super) evidence: Vec<String>,
     /// The largest availability drop of any endpoint.
-    pub(super) lost: f64,
+    pub(super) max_availability_drop: f64,
     /// A severity score, which the search for a fix minimizes.
-    pub(super) size: f64,
+    pub(super) severity: f64,
 }
 
-impl Comparison {
-    fn period(self, run: &Run) -> &Period {
+impl ComparisonMode {
+    fn period(self, run: &Run) -> &PeriodStats {
         match self {
-            Self::Fault | Self::Outage => &run.measurements.middle,
-            Self::Load => &run.measurements.whole,
+            Self::Fault | Self::Outage => &run.measurements.middle_third,
+            Self::Load => &run.measurements.whole_window,
         }
     }
 
@@ -68,71 +68,79 @@ impl Comparison {
     }
 
     /// The increase in an endpoint's error rate, if it is large enough to matter and exceeds random variation.
-    fn error_rate_increase(self, before: &Endpoint, after: &Endpoint) -> Option<f64> {
-        let [old_count, new_count] = [before, after].map(|endpoint| f64::from(endpoint.requests));
-        let baseline_rate = f64::from(before.failed) / old_count;
-        let increase = f64::from(after.failed) / new_count - baseline_rate;
-        let noise = if self == Self::Load {
-            let pooled_rate = f64::from(before.failed + after.failed) / (old_count + new_count);
+    fn error_rate_increase(self, before: &EndpointStats, after: &EndpointStats) -> Option<f64> {
+        let [old_count, new_count] =
+            [before, after].map(|endpoint| f64::from(endpoint.request_count));
+        let baseline_rate = f64::from(before.failure_count) / old_count;
+        let increase = f64::from(after.failure_count) / new_count - baseline_rate;
+        let noise_threshold = if self == Self::Load {
+            let pooled_rate =
+                f64::from(before.failure_count + after.failure_count) / (old_count + new_count);
             3.0 * (pooled_rate * (1.0 - pooled_rate) * (1.0 / old_count + 1.0 / new_count)).sqrt()
-        } else if after.failed == after.requests {
+        } else if after.failure_count == after.request_count {
             0.0
         } else {
             2.0 * (baseline_rate * (1.0 - baseline_rate) / new_count).sqrt()
         };
         let is_large = increase >= MIN_FAILURE_RATIO
             && (increase * new_count).round() >= MIN_FAILURE_COUNT.min(new_count / 4.0);
-        (increase > noise && (is_large || self == Self::Outage)).then_some(increase)
+        (increase > noise_threshold && (is_large || self == Self::Outage)).then_some(increase)
     }
 }
 
-impl Harm {
-    pub(super) fn of(comparison: Comparison, baseline: &Sample, after: &Run) -> Self {
+impl Degradation {
+    pub(super) fn of(comparison: ComparisonMode, baseline: &Sample, after: &Run) -> Self {
         let (plan, before) = (&baseline.plan, &*baseline.runs[after.seed as usize - 1]);
-        let mut harm = Self::default();
-        for ((_, old), (slo, new)) in before.slos().zip(after.slos()) {
+        let mut degradation = Self::default();
+        for ((_, old), (slo, new)) in before.slo_outcomes().zip(after.slo_outcomes()) {
             match (old, new) {
-                (Holds::Yes, Holds::No) => harm.broken.push(slo.to_owned()),
-                (Holds::Yes, Holds::Undecided) => harm.undecided.push(slo.to_owned()),
+                (Holds::Yes, Holds::No) => degradation.violated_slos.push(slo.to_owned()),
+                (Holds::Yes, Holds::Undecided) => {
+                    degradation.inconclusive_slos.push(slo.to_owned())
+                }
                 (Holds::No | Holds::Undecided, _) | (_, Holds::Yes) => {}
             }
         }
-        harm.size = 0.01 * harm.broken.len() as f64;
+        degradation.severity = 0.01 * degradation.violated_slos.len() as f64;
         let [old, new] = [before, after].map(|run| comparison.period(run));
-        harm.add_endpoints(comparison, old, new, acceptable_latency(plan, before));
+        degradation.add_degraded_endpoints(comparison, old, new, acceptable_latency(plan, before));
         let baseline_growth = old.backlog.as_ref().map_or(0.0, |backlog| backlog.growth);
         if let Some(backlog) = new
             .backlog
             .as_ref()
             .filter(|backlog| backlog.growth > 1.5 * baseline_growth)
         {
-            harm.size += 0.1;
-            let period_text = if backlog.is_overflow() && comparison != Comparison::Load {
+            degradation.severity += 0.1;
+            let period_text = if backlog.is_overflow() && comparison != ComparisonMode::Load {
                 "Over the whole run"
             } else {
                 comparison.period_phrase()
             };
-            harm.evidence.push(format!("{period_text}, {backlog}."));
+            degradation
+                .evidence
+                .push(format!("{period_text}, {backlog}."));
         }
         for metric in DATA_LOSS_METRICS.iter().filter_map(|id| after.metric(id)) {
             let value = metric.value.unwrap_or(0.0);
             // Skip load experiments, in which a rare loss can appear simply because there are more requests.
-            if comparison != Comparison::Load && value > 2.0 * before.value(&metric.id) {
-                let [new, old] =
-                    [value, before.value(&metric.id)].map(|value| metric.unit.print(value));
-                harm.size += 0.1;
-                harm.evidence
+            if comparison != ComparisonMode::Load && value > 2.0 * before.metric_or_zero(&metric.id)
+            {
+                let [new, old] = [value, before.metric_or_zero(&metric.id)]
+                    .map(|value| metric.unit.print(value));
+                degradation.severity += 0.1;
+                degradation
+                    .evidence
                     .push(format!("{}: {new} (baseline: {old}).", metric.name));
             }
         }
-        if comparison != Comparison::Load && harm.lost == 0.0 {
-            harm.add_lost_writes(&baseline.document, before, after);
+        if comparison != ComparisonMode::Load && degradation.max_availability_drop == 0.0 {
+            degradation.add_lost_writes(&baseline.document, before, after);
         }
-        harm
+        degradation
     }
 
-    pub(super) fn is_some(&self) -> bool {
-        self.size > 0.0
+    pub(super) fn is_degraded(&self) -> bool {
+        self.severity > 0.0
     }
 
     fn add_lost_writes(&mut self, document: &Document, before: &Run, after: &Run) {
@@ -146,22 +154,22 @@ impl Harm {
             .filter(|route| route_pair(*route).is_some_and(|(old, new)| loses_calls(old, new)))
             .collect();
         if !routes.is_empty() {
-            retain_writes(document, &mut routes);
+            retain_data_loss_routes(document, &mut routes);
         }
-        self.size += 0.1 * routes.len() as f64;
+        self.severity += 0.1 * routes.len() as f64;
         for (old, new) in routes.into_iter().filter_map(route_pair).take(MAX_LISTED) {
-            let (name, old, new) = (&old.route, successes(old), successes(new));
+            let (name, old, new) = (&old.route, success_count(old), success_count(new));
             self.evidence.push(format!(
                 "Only {new} calls on {name} succeed (baseline: {old}), and clients do not see the others fail."
             ));
         }
     }
 
-    fn add_endpoints(
+    fn add_degraded_endpoints(
         &mut self,
-        comparison: Comparison,
-        old: &Period,
-        new: &Period,
+        comparison: ComparisonMode,
+        old: &PeriodStats,
+        new: &PeriodStats,
         max_latency: f64,
     ) {
         let mut degradations = Vec::new();
@@ -170,24 +178,27 @@ impl Harm {
             let Some(after) = new.endpoints.iter().find(|endpoint| endpoint.name == *name) else {
                 // Closed-loop clients send nothing while they wait for a response.
                 if new.endpoints.is_empty() {
-                    self.lost = 1.0;
+                    self.max_availability_drop = 1.0;
                     degradations.push((1.0, format!("clients are blocked and send no {name}")));
                 }
                 continue;
             };
             if let Some(increase) = comparison.error_rate_increase(before, after) {
-                self.lost = self.lost.max(increase);
+                self.max_availability_drop = self.max_availability_drop.max(increase);
                 let text = format!(
                     "{} of {} {name} fail or get no response (baseline: {} of {})",
-                    after.failed, after.requests, before.failed, before.requests
+                    after.failure_count,
+                    after.request_count,
+                    before.failure_count,
+                    before.request_count
                 );
                 degradations.push((increase, text));
             } else {
-                degradations.extend(slowdown(before, after, max_latency));
+                degradations.extend(significant_slowdown(before, after, max_latency));
             }
         }
         degradations.sort_by(|(left, ..), (right, ..)| right.total_cmp(left));
-        self.size += degradations.iter().map(|(size, _)| size).sum::<f64>();
+        self.severity += degradations.iter().map(|(size, _)| size).sum::<f64>();
         let worst_cases = degradations.iter().take(MAX_LISTED);
         self.evidence.extend(
             worst_cases.map(|(_, text)| format!("{}, {text}.", comparison.period_phrase())),
@@ -199,24 +210,29 @@ impl Harm {
     }
 }
 
-fn successes(route: &RouteSummary) -> f64 {
+fn success_count(route: &RouteSummary) -> f64 {
     route.outcomes.first().map_or(0.0, |count| *count as f64)
 }
 
 /// True if significantly fewer calls succeed because of failures, rather than because closed-loop clients send fewer requests.
 fn loses_calls(before: &RouteSummary, after: &RouteSummary) -> bool {
     let failures = |route: &RouteSummary| route.outcomes.iter().skip(1).sum::<u64>() as f64;
-    let lost_calls = (successes(before) - successes(after)).min(failures(after) - failures(before));
-    lost_calls >= MIN_FAILURE_COUNT.max(MIN_LOST_WRITE_RATIO * successes(before))
+    let lost_calls =
+        (success_count(before) - success_count(after)).min(failures(after) - failures(before));
+    lost_calls >= MIN_FAILURE_COUNT.max(MIN_LOST_WRITE_RATIO * success_count(before))
 }
 
 /// Returns the severity and description of a significant slowdown, at the highest quantile that has enough requests.
-fn slowdown(before: &Endpoint, after: &Endpoint, max_latency: f64) -> Option<(f64, String)> {
-    let requests = before.requests.min(after.requests);
+fn significant_slowdown(
+    before: &EndpointStats,
+    after: &EndpointStats,
+    max_latency: f64,
+) -> Option<(f64, String)> {
+    let requests = before.request_count.min(after.request_count);
     let index = QUANTILES
         .iter()
         .position(|(.., min_requests)| requests >= *min_requests)?;
-    let [old, new] = [before, after].map(|endpoint| endpoint.latencies[index]);
+    let [old, new] = [before, after].map(|endpoint| endpoint.latency_quantiles[index]);
     let excess_factor = new / max_latency.max(MIN_SLOWDOWN * old).max(1e-9);
     (excess_factor > 1.0).then(|| {
         let [old, new] = [old, new].map(|value| Unit::Seconds.print(value));
@@ -234,7 +250,7 @@ fn acceptable_latency(plan: &Plan, baseline: &Run) -> f64 {
     });
     bounds
         .reduce(f64::max)
-        .unwrap_or(MIN_SLOWDOWN * baseline.value("p99"))
+        .unwrap_or(MIN_SLOWDOWN * baseline.metric_or_zero("p99"))
 }
 
 #[cfg(test)]
@@ -245,7 +261,7 @@ mod tests {
     use crate::guidance::simulator::{Job, Simulator};
 
     /// Simulates 50 requests/s for 12 s, in which `web` makes the `calls` and then writes to `log` asynchronously.
-    fn design(calls: &[&str], log: &Value, faults: &Value) -> Sample {
+    fn simulate_design(calls: &[&str], log: &Value, faults: &Value) -> Sample {
         let mut steps: Vec<_> = calls.iter().map(|to| json!({ "call": to })).collect();
         steps.push(json!({ "async": ["log"] }));
         let scenario = json!({
@@ -258,7 +274,9 @@ mod tests {
         });
         let run = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
         let document = Document::from_value(scenario).unwrap();
-        Simulator::new(1, 3e5, &run).sample(&document).unwrap()
+        Simulator::new(1, 3e5, &run)
+            .run_all_seeds(&document)
+            .unwrap()
     }
 
     #[test]
@@ -266,15 +284,15 @@ mod tests {
         let log = json!({ "kind": "store" });
         let crash = json!([{ "fault": "crash", "target": "log", "at": "4s", "duration": "4s" }]);
         let (before, after) = (
-            design(&[], &log, &json!([])),
-            design(&["cache"], &log, &crash),
+            simulate_design(&[], &log, &json!([])),
+            simulate_design(&["cache"], &log, &crash),
         );
         let log_route_index = |sample: &Sample| {
             let mut routes = sample.runs[0].routes.iter();
             routes.position(|route| route.route == "web->log").unwrap()
         };
         assert_ne!(log_route_index(&before), log_route_index(&after));
-        let evidence = Harm::of(Comparison::Fault, &before, &after.runs[0]).evidence;
+        let evidence = Degradation::of(ComparisonMode::Fault, &before, &after.runs[0]).evidence;
         // The 200 writes of the 4 s outage are lost.
         let expected = "Only 399 calls on web->log succeed (baseline: 599)";
         assert!(
@@ -289,10 +307,10 @@ mod tests {
     fn an_overflow_is_not_attributed_to_the_time_of_the_fault() {
         let with_log_work = |work: &str| {
             let log = json!({ "kind": "service", "concurrency": 1, "queue": 5, "handlers": { "any": [{ "work": work }] } });
-            design(&[], &log, &json!([]))
+            simulate_design(&[], &log, &json!([]))
         };
-        let evidence = Harm::of(
-            Comparison::Fault,
+        let evidence = Degradation::of(
+            ComparisonMode::Fault,
             &with_log_work("1ms"),
             &with_log_work("50ms").runs[0],
         )

@@ -3,8 +3,10 @@
 use netsplit_base::unit::Unit;
 use netsplit_model::assumptions::Assumptions;
 
-use super::harm::Harm;
-use super::{Finding, NotTested, Outcome, Weakness, classify, experiments, run};
+use super::harm::Degradation;
+use super::{
+    ExperimentOutcome, Finding, NotTested, Weakness, classify, experiments, run_first_seed,
+};
 use crate::guidance::advisor::resources::{Bottleneck, bottleneck};
 use crate::guidance::simulator::{Sample, Simulator};
 
@@ -12,7 +14,7 @@ use crate::guidance::simulator::{Sample, Simulator};
 const MAX_LOAD_FACTOR: f64 = 64.0;
 
 /// The number of bisection steps between the last passing load and the first failing load.
-const BISECTIONS: usize = 3;
+const BISECTION_STEPS: usize = 3;
 
 /// A load counts as light if it is at most this fraction of the saturating load.
 const LIGHT_LOAD_RATIO: f64 = 0.25;
@@ -22,7 +24,10 @@ const SHEDDING_AVAILABILITY: f64 = 0.95;
 const FULL_UTILISATION: f64 = 0.9;
 
 /// Returns the outcome at the lowest load that degrades the system, or else at the highest load tried.
-pub(super) fn raise(baseline: &Sample, simulator: &Simulator<'_>) -> Option<Outcome> {
+pub(super) fn find_breaking_load(
+    baseline: &Sample,
+    simulator: &Simulator<'_>,
+) -> Option<ExperimentOutcome> {
     let search = LoadSearch {
         baseline,
         simulator,
@@ -31,36 +36,39 @@ pub(super) fn raise(baseline: &Sample, simulator: &Simulator<'_>) -> Option<Outc
         return Some(outcome);
     }
     let (mut low, mut high) = (1.0, 2.0);
-    let (mut outcome, mut sample) = search.at(high)?;
-    while !matches!(outcome, Outcome::Harmed(_)) {
-        let is_affordable = 2.0 * sample.runs[0].events as f64 <= simulator.budget();
+    let (mut outcome, mut sample) = search.run_at_load(high)?;
+    while !matches!(outcome, ExperimentOutcome::Harmed(_)) {
+        let is_affordable = 2.0 * sample.runs[0].events as f64 <= simulator.event_budget();
         let can_double = is_affordable && high < MAX_LOAD_FACTOR && !sample.is_truncated();
-        let Some(next_result) = can_double.then(|| search.at(2.0 * high)).flatten() else {
+        let Some(next_result) = can_double.then(|| search.run_at_load(2.0 * high)).flatten() else {
             return Some(match outcome {
-                Outcome::Survived(..) => {
-                    Outcome::Survived(format!("The load is up to {high} times higher"), None)
-                }
+                ExperimentOutcome::Survived(..) => ExperimentOutcome::Survived(
+                    format!("The load is up to {high} times higher"),
+                    None,
+                ),
                 other => other,
             });
         };
         (low, high, (outcome, sample)) = (high, 2.0 * high, next_result);
     }
-    for _ in 0..BISECTIONS {
+    for _ in 0..BISECTION_STEPS {
         // An assumed limit is not worth locating precisely.
         if search
             .find_bottleneck(&sample, high)
-            .is_some_and(|bottleneck| bottleneck.assumed.is_some())
+            .is_some_and(|bottleneck| bottleneck.assumed_value_path.is_some())
         {
             break;
         }
         let middle = f64::midpoint(low, high);
-        match search.at(middle)? {
-            worse @ (Outcome::Harmed(_), _) => (high, (outcome, sample)) = (middle, worse),
+        match search.run_at_load(middle)? {
+            worse @ (ExperimentOutcome::Harmed(_), _) => {
+                (high, (outcome, sample)) = (middle, worse)
+            }
             _ => low = middle,
         }
     }
     Some(match outcome {
-        Outcome::Harmed(finding) => search.explain(*finding, &sample, high),
+        ExperimentOutcome::Harmed(finding) => search.explain_bottleneck(*finding, &sample, high),
         other => other,
     })
 }
@@ -71,34 +79,35 @@ struct LoadSearch<'a> {
 }
 
 impl LoadSearch<'_> {
-    fn at(&self, factor: f64) -> Option<(Outcome, Sample)> {
-        let experiment = experiments::load(self.baseline, factor)?;
-        let sample = run(&experiment.document, self.simulator)?;
+    fn run_at_load(&self, factor: f64) -> Option<(ExperimentOutcome, Sample)> {
+        let experiment = experiments::load_experiment(self.baseline, factor)?;
+        let sample = run_first_seed(&experiment.document, self.simulator)?;
         Some((classify(experiment, self.baseline, &sample), sample))
     }
 
     /// Detects a design that is overloaded at its configured load, using a lightly loaded run as the baseline.
-    fn existing_overload(&self) -> Option<Outcome> {
+    fn existing_overload(&self) -> Option<ExperimentOutcome> {
         let run = &self.baseline.runs[0];
         // A bounded queue sheds load instead of growing.
         let sheds_load = || {
-            run.value("availability") < SHEDDING_AVAILABILITY
+            run.metric_or_zero("availability") < SHEDDING_AVAILABILITY
                 && (self.find_bottleneck(self.baseline, 1.0))
                     .is_some_and(|bottleneck| bottleneck.utilisation >= FULL_UTILISATION)
         };
-        if run.measurements.whole.backlog.is_none() && !sheds_load() {
+        if run.measurements.whole_window.backlog.is_none() && !sheds_load() {
             return None;
         }
-        let (_, light_sample) = self.at(LIGHT_LOAD_RATIO)?;
-        let mut experiment = experiments::load(self.baseline, 1.0)?;
+        let (_, light_sample) = self.run_at_load(LIGHT_LOAD_RATIO)?;
+        let mut experiment = experiments::load_experiment(self.baseline, 1.0)?;
         "The present load is too high".clone_into(&mut experiment.title);
-        let mut harm = Harm::of(experiment.comparison, &light_sample, run);
-        harm.evidence
+        let mut degradation = Degradation::of(experiment.comparison, &light_sample, run);
+        degradation
+            .evidence
             .push("The baseline of this finding is a quarter of the present load.".to_owned());
-        let finding = harm
-            .is_some()
-            .then(|| Finding::new(experiment, harm, &light_sample, self.baseline))?;
-        Some(self.explain(finding, self.baseline, 1.0))
+        let finding = degradation
+            .is_degraded()
+            .then(|| Finding::new(experiment, degradation, &light_sample, self.baseline))?;
+        Some(self.explain_bottleneck(finding, self.baseline, 1.0))
     }
 
     fn find_bottleneck(&self, sample: &Sample, factor: f64) -> Option<Bottleneck> {
@@ -107,17 +116,22 @@ impl LoadSearch<'_> {
         } else {
             bottleneck(
                 sample,
-                &self.at(LIGHT_LOAD_RATIO)?.1,
+                &self.run_at_load(LIGHT_LOAD_RATIO)?.1,
                 factor / LIGHT_LOAD_RATIO,
             )
         }
     }
 
-    fn explain(&self, mut finding: Finding, sample: &Sample, factor: f64) -> Outcome {
+    fn explain_bottleneck(
+        &self,
+        mut finding: Finding,
+        sample: &Sample,
+        factor: f64,
+    ) -> ExperimentOutcome {
         finding.load = Some(factor);
         let capacity_caveat = &Assumptions::of(&sample.plan).capacity;
         let not_tested = |reason| {
-            Outcome::NotTested(NotTested {
+            ExperimentOutcome::NotTested(NotTested {
                 weakness: Weakness::Bottleneck,
                 title: "The load rises".to_owned(),
                 reason,
@@ -129,10 +143,10 @@ impl LoadSearch<'_> {
             }
             let hint = "The limiting resource was not identified. Open the run to look for lock contention, a rate limit or an SLO with little margin.";
             finding.evidence.push(hint.to_owned());
-            return Outcome::Harmed(Box::new(finding));
+            return ExperimentOutcome::Harmed(Box::new(finding));
         };
-        let name = &bottleneck.name;
-        if let Some(path) = &bottleneck.assumed {
+        let name = &bottleneck.description;
+        if let Some(path) = &bottleneck.assumed_value_path {
             return not_tested(format!(
                 "The real capacity is unknown. In the model, {name} is saturated at {factor} times the load, but `{path}` was assumed, not measured. Set that value, or pass `kubectl top pods` output to `netsplit model`."
             ));
@@ -146,6 +160,6 @@ impl LoadSearch<'_> {
                 .map(|reason| format!("Another resource may saturate earlier. {reason}")),
         );
         (finding.target, finding.resource) = (bottleneck.target, Some(bottleneck.resource));
-        Outcome::Harmed(Box::new(finding))
+        ExperimentOutcome::Harmed(Box::new(finding))
     }
 }

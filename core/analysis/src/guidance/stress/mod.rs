@@ -17,7 +17,7 @@ use serde_json::json;
 use super::simulator::{Job, Sample, Simulator};
 use experiments::Experiment;
 pub use finding::{Finding, Weakness};
-use harm::{Comparison, Harm};
+use harm::{ComparisonMode, Degradation};
 
 /// The event budget for one run under higher load, and for the search for one fix.
 const EVENT_BUDGET: f64 = 8e6;
@@ -87,23 +87,23 @@ pub fn stress_test_with(
     simulator: &Simulator<'_>,
     on_finding: &dyn Fn(&Finding),
 ) -> Result<StressReport, Issues> {
-    let (baseline, notes) = baseline(document, simulator)?;
+    let (baseline, notes) = run_baseline(document, simulator)?;
     let mut report = StressReport {
         findings: Vec::new(),
         survived: Vec::new(),
         inconclusive: Vec::new(),
         not_tested: Vec::new(),
-        assumptions: caveats::of_baseline(&baseline),
+        assumptions: caveats::for_baseline(&baseline),
         notes,
     };
     // Skip faults that the planner rejects, such as a leader crash in a service that has no leader.
-    let experiments = experiments::faults(&baseline).into_iter();
+    let experiments = experiments::fault_experiments(&baseline).into_iter();
     let mut pending = Vec::new();
     for experiment in
         experiments.filter(|experiment| crate::experiment::plan(&experiment.document).is_ok())
     {
-        match caveats::untestable(&experiment, &baseline) {
-            Some(reason) => report.add(not_tested(experiment, reason), on_finding),
+        match caveats::skip_reason(&experiment, &baseline) {
+            Some(reason) => report.add_outcome(not_tested(experiment, reason), on_finding),
             None => pending.push(experiment),
         }
     }
@@ -113,14 +113,14 @@ pub fn stress_test_with(
             .iter()
             .map(|experiment| experiment.document.clone())
             .collect();
-        for (experiment, sample) in batch.into_iter().zip(simulator.probe(&documents, 1)) {
+        for (experiment, sample) in batch.into_iter().zip(simulator.run_on_seed(&documents, 1)) {
             if let Some(sample) = sample {
-                report.add(classify(experiment, &baseline, &sample), on_finding);
+                report.add_outcome(classify(experiment, &baseline, &sample), on_finding);
             }
         }
     }
-    if let Some(outcome) = load::raise(&baseline, simulator) {
-        report.add(outcome, on_finding);
+    if let Some(outcome) = load::find_breaking_load(&baseline, simulator) {
+        report.add_outcome(outcome, on_finding);
     }
     if document.scenario()?.objectives.is_empty() {
         for finding in &mut report.findings {
@@ -130,12 +130,12 @@ pub fn stress_test_with(
     let has_one_zone = caveats::has_one_zone(&baseline);
     report
         .findings
-        .sort_by(|left, right| left.order(right, has_one_zone));
+        .sort_by(|left, right| left.compare_priority(right, has_one_zone));
     Ok(report)
 }
 
 /// The result of one experiment.
-enum Outcome {
+enum ExperimentOutcome {
     Harmed(Box<Finding>),
     /// The system withstood the experiment. Holds its title, and a note on any side effect.
     Survived(String, Option<String>),
@@ -143,40 +143,45 @@ enum Outcome {
     Truncated(Box<Experiment>),
 }
 
-fn not_tested(experiment: Experiment, reason: &str) -> Outcome {
-    Outcome::NotTested(NotTested {
+fn not_tested(experiment: Experiment, reason: &str) -> ExperimentOutcome {
+    ExperimentOutcome::NotTested(NotTested {
         weakness: experiment.weakness,
         title: experiment.title,
         reason: reason.to_owned(),
     })
 }
 
-fn classify(experiment: Experiment, baseline: &Sample, sample: &Sample) -> Outcome {
+fn classify(experiment: Experiment, baseline: &Sample, sample: &Sample) -> ExperimentOutcome {
     if sample.is_truncated() {
-        return Outcome::Truncated(Box::new(experiment));
+        return ExperimentOutcome::Truncated(Box::new(experiment));
     }
     let (before, after) = (&baseline.runs[0], &sample.runs[0]);
-    let harm = Harm::of(experiment.comparison, baseline, after);
-    let mut endpoints = before.measurements.whole.endpoints.iter();
-    if harm.is_some() {
-        Outcome::Harmed(Box::new(Finding::new(experiment, harm, baseline, sample)))
-    } else if endpoints.all(|endpoint| endpoint.failed == endpoint.requests)
-        || before.value("availability") == 0.0
+    let degradation = Degradation::of(experiment.comparison, baseline, after);
+    let mut endpoints = before.measurements.whole_window.endpoints.iter();
+    if degradation.is_degraded() {
+        ExperimentOutcome::Harmed(Box::new(Finding::new(
+            experiment,
+            degradation,
+            baseline,
+            sample,
+        )))
+    } else if endpoints.all(|endpoint| endpoint.failure_count == endpoint.request_count)
+        || before.metric_or_zero("availability") == 0.0
     {
         not_tested(
             experiment,
             "No client request succeeds in the baseline, so there is nothing to compare.",
         )
-    } else if let Some(reason) = caveats::untested(&experiment, baseline, sample) {
+    } else if let Some(reason) = caveats::inconclusive_reason(&experiment, baseline, sample) {
         not_tested(experiment, &reason)
-    } else if let Some(slo) = harm.undecided.first() {
+    } else if let Some(slo) = degradation.inconclusive_slos.first() {
         not_tested(
             experiment,
             &format!("The SLO {slo} is inconclusive in this run."),
         )
     } else {
-        let note = caveats::side_effect(&experiment, baseline, sample);
-        Outcome::Survived(experiment.title, note)
+        let note = caveats::describe_side_effect(&experiment, baseline, sample);
+        ExperimentOutcome::Survived(experiment.title, note)
     }
 }
 
@@ -189,22 +194,22 @@ impl StressReport {
             .is_some_and(|finding| rank < 3 || finding.weakness == Weakness::Bottleneck)
     }
 
-    fn add(&mut self, outcome: Outcome, on_finding: &dyn Fn(&Finding)) {
+    fn add_outcome(&mut self, outcome: ExperimentOutcome, on_finding: &dyn Fn(&Finding)) {
         match outcome {
-            Outcome::Harmed(finding) => {
+            ExperimentOutcome::Harmed(finding) => {
                 on_finding(&finding);
                 self.findings.push(*finding);
             }
-            Outcome::Survived(title, note) => {
+            ExperimentOutcome::Survived(title, note) => {
                 self.survived.push(title);
                 self.notes.extend(note);
             }
-            Outcome::NotTested(untested) => self.not_tested.push(untested),
-            Outcome::Truncated(experiment) => {
+            ExperimentOutcome::NotTested(untested) => self.not_tested.push(untested),
+            ExperimentOutcome::Truncated(experiment) => {
                 let reason =
                     "The run was truncated. Shorten the duration or lower the request rate.";
                 self.inconclusive.push(experiment.title.clone());
-                self.add(not_tested(*experiment, reason), on_finding);
+                self.add_outcome(not_tested(*experiment, reason), on_finding);
             }
         }
     }
@@ -239,11 +244,13 @@ impl StressReport {
     }
 }
 
-fn run(document: &Document, simulator: &Simulator<'_>) -> Option<Sample> {
-    simulator.probe(std::slice::from_ref(document), 1).pop()?
+fn run_first_seed(document: &Document, simulator: &Simulator<'_>) -> Option<Sample> {
+    simulator
+        .run_on_seed(std::slice::from_ref(document), 1)
+        .pop()?
 }
 
-fn baseline(
+fn run_baseline(
     document: &Document,
     simulator: &Simulator<'_>,
 ) -> Result<(Sample, Vec<String>), Issues> {
@@ -252,7 +259,7 @@ fn baseline(
     let measure = |fault_free: &Document| {
         crate::experiment::plan(fault_free)?;
         let problem = "the stress test cannot start because the baseline run was truncated; shorten the duration or lower the request rate";
-        let sample = run(fault_free, simulator).filter(|sample| !sample.is_truncated());
+        let sample = run_first_seed(fault_free, simulator).filter(|sample| !sample.is_truncated());
         sample.ok_or_else(|| Issues::from(Issue::whole(problem.to_owned())))
     };
     let (mut sample, mut notes) = (measure(&fault_free)?, Vec::new());
@@ -263,7 +270,9 @@ fn baseline(
         ));
     }
     if sample.runs[0].objectives.is_empty() {
-        let p99_limit_ms = (2000.0 * sample.runs[0].value("p99")).ceil().max(1.0);
+        let p99_limit_ms = (2000.0 * sample.runs[0].metric_or_zero("p99"))
+            .ceil()
+            .max(1.0);
         let default_slos = [
             "availability >= 99%".to_owned(),
             format!("p99 <= {p99_limit_ms}ms"),
@@ -278,20 +287,20 @@ fn baseline(
         )?;
         sample = measure(&fault_free)?;
     }
-    let slos = sample.runs[0].slos();
+    let slos = sample.runs[0].slo_outcomes();
     let unmet_slos = listed(slos.filter_map(|(slo, holds)| (holds != Holds::Yes).then_some(slo)));
     if !unmet_slos.is_empty() {
         notes.push(format!(
             "These SLOs do not pass even without a fault: {unmet_slos}."
         ));
     }
-    notes.extend(idle_endpoints(&sample));
+    notes.extend(idle_endpoints_note(&sample));
     Ok((sample, notes))
 }
 
 /// Returns a note that lists the request types with no requests while the faults are active.
-fn idle_endpoints(baseline: &Sample) -> Option<String> {
-    let tested_endpoints = &baseline.runs[0].measurements.middle.endpoints;
+fn idle_endpoints_note(baseline: &Sample) -> Option<String> {
+    let tested_endpoints = &baseline.runs[0].measurements.middle_third.endpoints;
     let is_idle = |index| {
         tested_endpoints
             .iter()

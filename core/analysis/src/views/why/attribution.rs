@@ -17,11 +17,11 @@ use super::journey::{Attempt, Call, Journey};
 
 impl TracedRun<'_> {
     pub(super) fn is_projection(&self, process: u32) -> bool {
-        self.index.projections.contains(&process)
+        self.observation_index.projections.contains(&process)
     }
 
     pub(super) fn is_transactional(&self, process: u32) -> bool {
-        self.index.databases.contains(&process)
+        self.observation_index.databases.contains(&process)
     }
 
     /// Replaces the unknown mechanisms of a harm's parts, and keeps their sum. Each result comes with its original place.
@@ -39,7 +39,7 @@ impl TracedRun<'_> {
                 .request
                 .filter(|_| part.cause.mechanism == Mechanism::Unknown);
             let Some((request, journey)) =
-                request.and_then(|request| Some((request, self.journey(request)?)))
+                request.and_then(|request| Some((request, self.request_trace(request)?)))
             else {
                 attributed.push((self.refine_by_network(part), origin));
                 continue;
@@ -54,16 +54,16 @@ impl TracedRun<'_> {
                     continue;
                 }
                 (Harm::Backlog, Place::Call(route)) => {
-                    let limit = *limits
+                    let bottleneck = *limits
                         .entry(route)
                         .or_insert_with(|| self.delivery_bottleneck(route, at, latest));
                     let broker = self.first_caller(route);
-                    let outage = self.circumstances.unreachable(
+                    let outage = self.conditions.unreachable_callee(
                         route,
                         broker,
                         at + (latest - at).scaled(0.5),
                     );
-                    outage.or(limit).map(|(delay, place)| Cause {
+                    outage.or(bottleneck).map(|(delay, place)| Cause {
                         mechanism: Mechanism::Spent(delay),
                         place,
                     })
@@ -86,8 +86,8 @@ impl TracedRun<'_> {
         let cause = match (part.cause.mechanism, part.cause.place) {
             (Mechanism::ConcurrentWrite, Place::Process(process))
                 if self
-                    .circumstances
-                    .missing_peers(process, None, part.witness.at)
+                    .conditions
+                    .unreachable_peer_counts(process, None, part.witness.at)
                     .0
                     > 0 =>
             {
@@ -110,9 +110,11 @@ impl TracedRun<'_> {
             return None;
         };
         match harm {
-            Harm::Failures => Some(self.root(request).cause),
+            Harm::Failures => Some(self.root_cause(request).cause),
             Harm::Fallbacks | Harm::PartialRequests => self.first_failure(request, journey),
-            Harm::Compensations | Harm::CommitAborts => self.rollback(request, journey, process),
+            Harm::Compensations | Harm::CommitAborts => {
+                self.rollback_cause(request, journey, process)
+            }
             Harm::StaleReads | Harm::StaleResponses | Harm::StaleCost => {
                 self.stale_source(journey, process)
             }
@@ -121,7 +123,7 @@ impl TracedRun<'_> {
                 self.dual_write_failure(harm, request, journey)
             }
             Harm::AbandonedSagas => self.failed_compensation(request, journey, process, at),
-            Harm::ExpiredLeases => self.stalled_holder(journey, process, at),
+            Harm::ExpiredLeases => self.lock_holder_stall(journey, process, at),
             _ => None,
         }
     }
@@ -137,7 +139,7 @@ impl TracedRun<'_> {
             .iter()
             .filter(|call| harm == Harm::UnpublishedRows || !is_delivery(call));
         let failed = calls.find(|call| call.has_failed())?;
-        Some(self.root_of_call(request, journey, failed).cause)
+        Some(self.call_root_cause(request, journey, failed).cause)
     }
 
     /// The failure of the last compensation that a saga sent to a participant.
@@ -154,16 +156,21 @@ impl TracedRun<'_> {
             .last()
             .filter(|call| call.has_failed())
         {
-            return Some(self.root_of_call(request, journey, call).cause);
+            return Some(self.call_root_cause(request, journey, call).cause);
         }
-        let orchestrator = self.index.progress.get(&request)?.first()?.process;
-        let (shape, circumstances) = (&self.plan.shape, &self.circumstances);
+        let orchestrator = self
+            .observation_index
+            .progress
+            .get(&request)?
+            .first()?
+            .process;
+        let (shape, circumstances) = (&self.plan.shape, &self.conditions);
         let [from, to] =
             [orchestrator, participant].map(|process| shape.processes[process as usize].node);
         let route = shape.routes_of[usize::from(from)]
             .iter()
             .find(|route| shape.routes[usize::from(**route)].to == to)?;
-        let (delay, place) = circumstances.unreachable(*route, orchestrator, at)?;
+        let (delay, place) = circumstances.unreachable_callee(*route, orchestrator, at)?;
         Some(Cause {
             mechanism: Mechanism::TimedOut(delay),
             place,
@@ -171,7 +178,12 @@ impl TracedRun<'_> {
     }
 
     /// The state of the task that holds a lock when its lease expires.
-    fn stalled_holder(&self, journey: &Journey, lock_service: u32, at: Instant) -> Option<Cause> {
+    fn lock_holder_stall(
+        &self,
+        journey: &Journey,
+        lock_service: u32,
+        at: Instant,
+    ) -> Option<Cause> {
         let shape = &self.plan.shape;
         let is_lock = |call: &usize| {
             shape.routes[usize::from(journey.calls[*call].route)].to
@@ -180,7 +192,7 @@ impl TracedRun<'_> {
         let holder = journey.tasks.iter().find(|task| {
             (task.entered..=task.left).contains(&at) && task.calls.iter().any(is_lock)
         })?;
-        let mut outages = self.circumstances.outages[holder.process as usize].iter();
+        let mut outages = self.conditions.outages[holder.process as usize].iter();
         let stall = outages.find(|outage| {
             (holder.entered..=at).contains(&outage.from)
                 && (at <= outage.to || outage_delay(outage) == Delay::Downtime)
@@ -194,8 +206,8 @@ impl TracedRun<'_> {
 
     /// The cause of the first failed call of a request.
     fn first_failure(&self, request: u32, journey: &Journey) -> Option<Cause> {
-        let failed = awaited(journey).find(|call| call.has_failed())?;
-        Some(self.root_of_call(request, journey, failed).cause)
+        let failed = awaited_calls(journey).find(|call| call.has_failed())?;
+        Some(self.call_root_cause(request, journey, failed).cause)
     }
 
     /// Splits a duration at a coordinator along its critical path.
@@ -206,20 +218,20 @@ impl TracedRun<'_> {
         journey: &Journey,
         coordinator: u32,
     ) -> Vec<Part> {
-        let (from, mut path) = (part.witness.at, self.path(journey));
+        let (from, mut path) = (part.witness.at, self.path_builder(journey));
         let to = from + Span::from_secs(part.amount);
         let progress = part
             .witness
             .request
-            .and_then(|request| self.index.progress.get(&request));
+            .and_then(|request| self.observation_index.progress.get(&request));
         let final_event = progress.into_iter().flatten().find(|seen| seen.at == to);
         let mut since = from;
-        for outage in self.circumstances.outages[coordinator as usize]
+        for outage in self.conditions.outages[coordinator as usize]
             .iter()
             .filter(|_| harm == Harm::InDoubt)
         {
             if outage.from < to && since < outage.to {
-                path.wait(
+                path.add_wait(
                     coordinator,
                     (Delay::Unknown, part.cause.place),
                     since,
@@ -228,7 +240,7 @@ impl TracedRun<'_> {
                 since = outage.to.min(to);
             }
         }
-        path.inside(
+        path.add_internal_wait(
             final_event.map_or(coordinator, |seen| seen.process),
             (since, to),
             final_event.map_or(Instant::NEVER, |_| to),
@@ -238,20 +250,20 @@ impl TracedRun<'_> {
                 mechanism: Mechanism::Spent(segment.delay),
                 place: segment.place,
             },
-            amount: segment.time.as_secs(),
+            amount: segment.duration.as_secs(),
             witness: part.witness,
         });
         parts.collect()
     }
 
     /// The failure of the step that made a coordinator compensate or abort.
-    pub(super) fn rollback(
+    pub(super) fn rollback_cause(
         &self,
         request: u32,
         journey: &Journey,
         coordinator: u32,
     ) -> Option<Cause> {
-        let (plan, progress) = (self.plan, self.index.progress.get(&request)?);
+        let (plan, progress) = (self.plan, self.observation_index.progress.get(&request)?);
         let node = plan.shape.processes[coordinator as usize].node;
         let mut awaited = None;
         for event in progress {
@@ -289,7 +301,8 @@ impl TracedRun<'_> {
                     let failed = steps
                         .filter(|call| call.has_failed() && call.to <= event.at)
                         .last();
-                    let cause = failed.map(|call| self.root_of_call(request, journey, call).cause);
+                    let cause =
+                        failed.map(|call| self.call_root_cause(request, journey, call).cause);
                     return cause.or_else(|| {
                         let awaited = awaited
                             .map(|route| vec![route])
@@ -336,11 +349,16 @@ impl TracedRun<'_> {
                 .get(request as usize)
                 .map(|operation| operation.key)
         });
-        let holders = self.index.doubts.iter().filter(|&(&(holder, process), _)| {
-            holder != request
-                && key(holder) == key(request)
-                && shape.processes[process as usize].node == shape.routes[usize::from(route)].to
-        });
+        let holders =
+            self.observation_index
+                .in_doubt_periods
+                .iter()
+                .filter(|&(&(holder, process), _)| {
+                    holder != request
+                        && key(holder) == key(request)
+                        && shape.processes[process as usize].node
+                            == shape.routes[usize::from(route)].to
+                });
         let locked_time: u64 = holders
             .map(|(_, &(since, until))| until.min(to).since(since.max(from)).0)
             .sum();
@@ -348,30 +366,32 @@ impl TracedRun<'_> {
     }
 
     /// The reason why a coordinator heard nothing on the awaited routes in a time range.
-    fn silence_cause(
+    fn no_response_cause(
         &self,
         request: u32,
         coordinator: u32,
         awaited: &[u16],
         [from, to]: [Instant; 2],
     ) -> (Delay, Place) {
-        let circumstances = &self.circumstances;
-        let obstacle = |at| match awaited {
-            [] => circumstances.obstacle(coordinator, None, at),
+        let circumstances = &self.conditions;
+        let unreachable_at = |at| match awaited {
+            [] => circumstances.unreachable_dependency(coordinator, None, at),
             routes => routes
                 .iter()
-                .find_map(|route| circumstances.unreachable(*route, coordinator, at)),
+                .find_map(|route| circumstances.unreachable_callee(*route, coordinator, at)),
         };
-        obstacle(from).or_else(|| obstacle(to)).unwrap_or_else(|| {
-            let locked = awaited
-                .iter()
-                .find(|route| self.is_locked(request, **route, from, to));
-            match (locked, awaited.first()) {
-                (Some(route), _) => (Delay::InDoubtLock, Place::Call(*route)),
-                (None, Some(route)) => (Delay::Unknown, Place::Call(*route)),
-                (None, None) => (Delay::Timer, Place::Process(coordinator)),
-            }
-        })
+        unreachable_at(from)
+            .or_else(|| unreachable_at(to))
+            .unwrap_or_else(|| {
+                let locked_route = awaited
+                    .iter()
+                    .find(|route| self.is_locked(request, **route, from, to));
+                match (locked_route, awaited.first()) {
+                    (Some(route), _) => (Delay::InDoubtLock, Place::Call(*route)),
+                    (None, Some(route)) => (Delay::Unknown, Place::Call(*route)),
+                    (None, None) => (Delay::Timer, Place::Process(coordinator)),
+                }
+            })
     }
 
     /// The message or timer that triggered a decision to roll back. `awaited` has the routes of the missing replies, if they are known.
@@ -391,7 +411,7 @@ impl TracedRun<'_> {
                     }
                 }
                 Trigger::Timer => {
-                    let (delay, place) = self.silence_cause(
+                    let (delay, place) = self.no_response_cause(
                         request,
                         decided.process,
                         awaited,
@@ -413,12 +433,12 @@ impl TracedRun<'_> {
     fn stale_source(&self, journey: &Journey, reader: u32) -> Option<Cause> {
         let shape = &self.plan.shape;
         let node = |process: u32| usize::from(shape.processes[process as usize].node);
-        let answers = journey
+        let successful_attempts = journey
             .calls
             .iter()
             .filter_map(Call::decisive)
             .filter(|attempt| attempt.outcome == Some(Outcome::Success));
-        let tasks = answers.filter_map(|attempt| Some(&journey.tasks[attempt.task?]));
+        let tasks = successful_attempts.filter_map(|attempt| Some(&journey.tasks[attempt.task?]));
         let mut sources = tasks.filter(|task| {
             task.calls.is_empty()
                 && (!shape.traits[node(reader)].is_store
@@ -427,9 +447,9 @@ impl TracedRun<'_> {
         });
         sources.find_map(|task| {
             let (process, at) = (task.process, task.left);
-            let key = self.circumstances.ring_key(journey, process, at);
+            let key = self.conditions.ring_key(journey, process, at);
             let (term, mut peers) = (
-                self.index.leads(process, at),
+                self.observation_index.leader_term(process, at),
                 node_of(self.plan, process).processes(),
             );
             let mechanism = if self.is_projection(process) {
@@ -440,9 +460,9 @@ impl TracedRun<'_> {
                 return None;
             } else if term.is_some() {
                 peers
-                    .any(|peer| self.index.leads(peer, at) > term)
+                    .any(|peer| self.observation_index.leader_term(peer, at) > term)
                     .then_some(Mechanism::DeposedLeader)?
-            } else if self.circumstances.is_isolated(process, key, at) {
+            } else if self.conditions.is_isolated(process, key, at) {
                 Mechanism::IsolatedReplica
             } else {
                 Mechanism::LaggingReplica
@@ -455,11 +475,11 @@ impl TracedRun<'_> {
     fn duplicate_cause(&self, request: u32, journey: &Journey, executor: u32) -> Option<Cause> {
         let processes = node_of(self.plan, executor).processes();
         let direct_cause = journey.calls.iter().enumerate().find_map(|(index, call)| {
-            let mut arrived = call
+            let mut delivered_attempts = call
                 .attempts
                 .iter()
-                .filter(|attempt| reaches(journey, attempt, &processes));
-            match (arrived.next()?, arrived.next()) {
+                .filter(|attempt| reaches_processes(journey, attempt, &processes));
+            match (delivered_attempts.next()?, delivered_attempts.next()) {
                 (first, Some(second)) => {
                     Some(self.retry_cause(request, journey, call, [first, second]))
                 }
@@ -484,7 +504,7 @@ impl TracedRun<'_> {
         let is_delivery =
             shape.traits[usize::from(shape.routes[usize::from(call.route)].from)].calls_later;
         let sender = self.first_caller(call.route);
-        let mut outages = self.circumstances.outages[sender as usize].iter();
+        let mut outages = self.conditions.outages[sender as usize].iter();
         if outages.any(|outage| {
             (call.from..repeat.from).contains(&outage.from)
                 && outage_delay(outage) == Delay::Downtime
@@ -506,12 +526,12 @@ impl TracedRun<'_> {
         if next.sent < first.over {
             Mechanism::Hedged.on(call.route)
         } else {
-            self.root_of_attempt(request, journey, call, first).cause
+            self.attempt_root_cause(request, journey, call, first).cause
         }
     }
 
     /// Visits each attempt below a call, with its route and the cause of the outermost retry that led to it.
-    pub(super) fn retries(
+    pub(super) fn visit_attempts(
         &self,
         (request, journey): (u32, &Journey),
         call: &Call,
@@ -531,7 +551,7 @@ impl TracedRun<'_> {
                 .iter()
                 .flat_map(|task| &journey.tasks[*task].calls)
             {
-                self.retries((request, journey), &journey.calls[*inner], cause, visit);
+                self.visit_attempts((request, journey), &journey.calls[*inner], cause, visit);
             }
         }
     }
@@ -544,13 +564,13 @@ impl TracedRun<'_> {
         to: Instant,
     ) -> Option<(Delay, Place)> {
         let mut segments = Vec::new();
-        for journey in self.journeys.values() {
-            let mut path = self.path(journey);
+        for journey in self.request_traces.values() {
+            let mut path = self.path_builder(journey);
             for call in journey
                 .background()
                 .filter(|call| call.route == route && call.from <= to && from <= call.to)
             {
-                path.call(
+                path.add_call(
                     call,
                     self.first_caller(route),
                     call.from,
@@ -559,12 +579,16 @@ impl TracedRun<'_> {
             }
             segments.append(&mut path.segments);
         }
-        self.largest(&segments)
+        self.dominant_delay(&segments)
     }
 }
 
 /// True if an attempt, or a call below it, was admitted by one of these processes.
-fn reaches(journey: &Journey, attempt: &Attempt, processes: &std::ops::Range<u32>) -> bool {
+fn reaches_processes(
+    journey: &Journey,
+    attempt: &Attempt,
+    processes: &std::ops::Range<u32>,
+) -> bool {
     attempt
         .task
         .map(|task| &journey.tasks[task])
@@ -574,12 +598,12 @@ fn reaches(journey: &Journey, attempt: &Attempt, processes: &std::ops::Range<u32
                 .iter()
                 .flat_map(|call| &journey.calls[*call].attempts);
             processes.contains(&task.process)
-                || nested.any(|attempt| reaches(journey, attempt, processes))
+                || nested.any(|attempt| reaches_processes(journey, attempt, processes))
         })
 }
 
 /// The client's call, and the calls that a handler waited for.
-pub(super) fn awaited(journey: &Journey) -> impl Iterator<Item = &Call> {
+pub(super) fn awaited_calls(journey: &Journey) -> impl Iterator<Item = &Call> {
     let nested = journey.calls.iter().filter(|call| call.is_awaited);
     journey.calls.first().into_iter().chain(nested)
 }

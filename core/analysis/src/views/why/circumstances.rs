@@ -24,30 +24,30 @@ use super::journey::{Journey, Outage, outages};
 const LATENCY_SAMPLES: u64 = 2000;
 
 /// A time range, and the activity that fills it.
-pub(super) type Period = (Instant, Instant, Delay);
+pub(super) type DelayPeriod = (Instant, Instant, Delay);
 
-pub(super) struct Circumstances<'a> {
+pub(super) struct RunConditions<'a> {
     plan: &'a Plan,
     pub(super) outages: Vec<Vec<Outage>>,
     /// The faults of each link.
-    faults: SortedMap<u32, Vec<(Instant, Instant, Effect)>>,
+    link_faults: SortedMap<u32, Vec<(Instant, Instant, Effect)>>,
     /// By process: the periods in which its store has no leader or its ballot is preempted, in time order.
-    stalls: Vec<Vec<Period>>,
+    stalls: Vec<Vec<DelayPeriod>>,
     /// Cached latency bounds, by settings version and link profile.
     max_latencies: Vec<Vec<OnceCell<Span>>>,
     /// By store and start time: the key of each call to a ring; `None` if simultaneous calls differ.
     ring_keys: SortedMap<(u16, Instant), Option<u32>>,
 }
 
-impl<'a> Circumstances<'a> {
+impl<'a> RunConditions<'a> {
     pub(super) fn of(plan: &'a Plan, recording: &Recording) -> Self {
         let mut faults = SortedMap::<_, Vec<_>>::new();
-        let fixed = plan.faults.iter().map(|fault| (fault, &fault.links));
-        let resolved = recording
+        let static_targets = plan.faults.iter().map(|fault| (fault, &fault.links));
+        let resolved_targets = recording
             .resolved_targets
             .iter()
             .map(|hit| (&plan.faults[hit.fault as usize], &hit.links));
-        for (fault, links) in fixed.chain(resolved) {
+        for (fault, links) in static_targets.chain(resolved_targets) {
             for link in links {
                 faults
                     .entry(*link)
@@ -55,7 +55,7 @@ impl<'a> Circumstances<'a> {
                     .extend(fault.effect.map(|effect| (fault.from, fault.to, effect)));
             }
         }
-        let mut stalls = preemptions(plan, recording);
+        let mut stalls = preemption_periods(plan, recording);
         for (store, periods) in vacancies(&Facts::new(plan, recording)) {
             for process in node_of(plan, store).processes() {
                 let periods = periods
@@ -69,34 +69,39 @@ impl<'a> Circumstances<'a> {
         Self {
             plan,
             outages: outages(plan, recording),
-            faults,
+            link_faults: faults,
             stalls,
             max_latencies,
             ring_keys: ring_keys(plan, recording),
         }
     }
 
-    fn effects(&self, link: u32, from: Instant, to: Instant) -> impl Iterator<Item = Effect> {
-        let faults = self.faults.get(&link).into_iter().flatten();
+    fn link_fault_effects(
+        &self,
+        link: u32,
+        from: Instant,
+        to: Instant,
+    ) -> impl Iterator<Item = Effect> {
+        let faults = self.link_faults.get(&link).into_iter().flatten();
         faults
             .filter(move |fault| fault.0 <= to && from < fault.1)
             .map(|fault| fault.2)
     }
 
-    pub(super) fn is_cut(&self, link: u32, from: Instant, to: Instant) -> bool {
-        self.effects(link, from, to)
+    pub(super) fn is_partitioned(&self, link: u32, from: Instant, to: Instant) -> bool {
+        self.link_fault_effects(link, from, to)
             .any(|effect| effect == Effect::Cut)
     }
 
     /// The link that carries requests between two processes.
-    pub(super) fn link(&self, route: u16, caller: u32, callee: u32) -> u32 {
+    pub(super) fn request_link(&self, route: u16, caller: u32, callee: u32) -> u32 {
         let [from, to] =
             [caller, callee].map(|process| self.plan.shape.processes[process as usize].replica);
         self.plan.shape.routes[usize::from(route)].link(from, to)
     }
 
     /// Classifies the time of a message on a link. A stream records a lost packet only as a delay beyond the link's latency.
-    pub(super) fn transit(&self, link: u32, from: Instant, to: Instant) -> Delay {
+    pub(super) fn classify_transit(&self, link: u32, from: Instant, to: Instant) -> Delay {
         let (settings, index) = (
             settings_at(self.plan, from),
             usize::from(self.plan.shape.link_profiles[link as usize]),
@@ -106,7 +111,7 @@ impl<'a> Circumstances<'a> {
             profile.loss + profile.added_loss,
             profile.retransmit.scaled(0.25),
         );
-        for effect in self.effects(link, from, to) {
+        for effect in self.link_fault_effects(link, from, to) {
             match effect {
                 Effect::Cut => return Delay::Partition,
                 Effect::Loss { share, .. } => loss += share,
@@ -146,20 +151,22 @@ impl<'a> Circumstances<'a> {
     pub(super) fn mean_latency(&self, link: u32, at: Instant) -> f64 {
         let profile = &settings_at(self.plan, at).profiles
             [usize::from(self.plan.shape.link_profiles[link as usize])];
-        let extra = self.effects(link, at, at).map(|effect| match effect {
-            Effect::Latency(extra) => extra.as_secs(),
-            _ => 0.0,
-        });
+        let extra = self
+            .link_fault_effects(link, at, at)
+            .map(|effect| match effect {
+                Effect::Latency(extra) => extra.as_secs(),
+                _ => 0.0,
+            });
         profile.latency.mean().unwrap_or(f64::INFINITY) + extra.sum::<f64>()
     }
 
     /// The parts of a time range in which a process's store has no leader, or its ballot is preempted.
-    pub(super) fn stalls(
+    pub(super) fn stalls_between(
         &self,
         process: u32,
         from: Instant,
         to: Instant,
-    ) -> impl Iterator<Item = Period> {
+    ) -> impl Iterator<Item = DelayPeriod> {
         let periods = &self.stalls[process as usize];
         let later = periods[periods.partition_point(|period| period.1 <= from)..].iter();
         later
@@ -168,7 +175,7 @@ impl<'a> Circumstances<'a> {
     }
 
     /// Classifies a wait before an attempt. It is for a connection if no other policy of the route can make a call wait.
-    pub(super) fn admission(&self, route: u16, at: Instant) -> Delay {
+    pub(super) fn classify_admission_wait(&self, route: u16, at: Instant) -> Delay {
         let settings = &settings_at(self.plan, at).routes[usize::from(route)];
         let queues = settings
             .gates
@@ -183,7 +190,7 @@ impl<'a> Circumstances<'a> {
     }
 
     /// The reason why a process does not run at an instant.
-    pub(super) fn outage(&self, process: u32, at: Instant) -> Option<Delay> {
+    pub(super) fn outage_at(&self, process: u32, at: Instant) -> Option<Delay> {
         let mut outages = self.outages[process as usize].iter();
         outages
             .find(|outage| {
@@ -217,7 +224,12 @@ impl<'a> Circumstances<'a> {
     }
 
     /// The number of a process's fellow replicas that a partition separates from it, and the number that are otherwise unreachable.
-    pub(super) fn missing_peers(&self, process: u32, key: Option<u32>, at: Instant) -> (u32, u32) {
+    pub(super) fn unreachable_peer_counts(
+        &self,
+        process: u32,
+        key: Option<u32>,
+        at: Instant,
+    ) -> (u32, u32) {
         let shape = &self.plan.shape;
         let Some(route) = shape.peer_routes[usize::from(shape.processes[process as usize].node)]
         else {
@@ -226,12 +238,12 @@ impl<'a> Circumstances<'a> {
         let (mut cut, mut down) = (0, 0);
         for peer in self.replicas(process, key).filter(|peer| *peer != process) {
             let links = [
-                self.link(route, process, peer),
-                self.link(route, peer, process),
+                self.request_link(route, process, peer),
+                self.request_link(route, peer, process),
             ];
-            if links.iter().any(|link| self.is_cut(*link, at, at)) {
+            if links.iter().any(|link| self.is_partitioned(*link, at, at)) {
                 cut += 1;
-            } else if self.outage(peer, at).is_some() {
+            } else if self.outage_at(peer, at).is_some() {
                 down += 1;
             }
         }
@@ -240,12 +252,12 @@ impl<'a> Circumstances<'a> {
 
     /// True if a partition leaves a replica without a majority.
     pub(super) fn is_isolated(&self, process: u32, key: Option<u32>, at: Instant) -> bool {
-        let (cut, down) = self.missing_peers(process, key, at);
+        let (cut, down) = self.unreachable_peer_counts(process, key, at);
         cut > 0 && 2 * (cut + down) >= self.replicas(process, key).count() as u32
     }
 
     /// The unreachable peer or participant of a process whose protocol makes no progress at an instant.
-    pub(super) fn obstacle(
+    pub(super) fn unreachable_dependency(
         &self,
         process: u32,
         key: Option<u32>,
@@ -262,11 +274,11 @@ impl<'a> Circumstances<'a> {
             .filter(|route| is_coordinator && !shape.is_between_peers(**route));
         let participant = routes
             .copied()
-            .find_map(|route| self.unreachable(route, process, at));
+            .find_map(|route| self.unreachable_callee(route, process, at));
         let machine = self.plan.settings[0].nodes[node].machine.as_ref();
         let needs_majority =
             machine.and_then(|machine| machine.leadership()) == Some(Leadership::ByMajority);
-        participant.or_else(|| match self.missing_peers(process, key, at) {
+        participant.or_else(|| match self.unreachable_peer_counts(process, key, at) {
             (0, 0) => None,
             // A majority is up, so the replica that is down does not explain the wait.
             (0, down) if needs_majority && 2 * down < shape.topology.nodes[node].members() => None,
@@ -276,7 +288,7 @@ impl<'a> Circumstances<'a> {
     }
 
     /// The first callee of a route that is down or partitioned from a caller.
-    pub(super) fn unreachable(
+    pub(super) fn unreachable_callee(
         &self,
         route: u16,
         caller: u32,
@@ -286,10 +298,10 @@ impl<'a> Circumstances<'a> {
         let mut callees = shape.topology.nodes[usize::from(shape.routes[usize::from(route)].to)]
             .member_processes();
         callees.find_map(|callee| {
-            let link = self.link(route, caller, callee);
-            let is_cut = self.is_cut(link, at, at) || self.is_cut(link ^ 1, at, at);
+            let link = self.request_link(route, caller, callee);
+            let is_cut = self.is_partitioned(link, at, at) || self.is_partitioned(link ^ 1, at, at);
             let outage = self
-                .outage(callee, at)
+                .outage_at(callee, at)
                 .map(|delay| (delay, Place::Process(callee)));
             outage.or(is_cut.then_some((Delay::Partition, Place::Call(route))))
         })
@@ -322,7 +334,7 @@ pub(super) fn outage_delay(outage: &Outage) -> Delay {
 }
 
 /// The periods in which each process was preempted: from the start of a losing ballot until its next ballot.
-fn preemptions(plan: &Plan, recording: &Recording) -> Vec<Vec<Period>> {
+fn preemption_periods(plan: &Plan, recording: &Recording) -> Vec<Vec<DelayPeriod>> {
     let processes = &plan.shape.processes;
     let (mut periods, mut open_ballots) = (
         vec![Vec::new(); processes.len()],
@@ -343,8 +355,8 @@ fn preemptions(plan: &Plan, recording: &Recording) -> Vec<Vec<Period>> {
         let slot = (processes[process].node, decree);
         match change {
             DecreeChange::Promised | DecreeChange::Accepted(_) => {
-                let highest = promised.entry(slot).or_insert(ballot.0);
-                *highest = ballot.0.max(*highest);
+                let highest_ballot = promised.entry(slot).or_insert(ballot.0);
+                *highest_ballot = ballot.0.max(*highest_ballot);
             }
             DecreeChange::Learned(value) => chosen.extend([(slot, value.proposed.proposer())]),
             DecreeChange::Begun => {

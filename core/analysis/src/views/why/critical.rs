@@ -18,8 +18,8 @@ use netsplit_engine::recording::{Annotation, Recording, Step};
 use netsplit_engine::vocabulary::{Outcome, Status};
 use netsplit_model::internal::cause::Delay;
 
-use super::circumstances::Circumstances;
-use super::index::Index;
+use super::circumstances::RunConditions;
+use super::index::ObservationIndex;
 use super::journey::{Attempt, Call, Journey, Task, journeys};
 use super::lag::LogGrowth;
 use super::{Place, Spent};
@@ -29,20 +29,20 @@ use super::{Place, Spent};
 pub(super) struct Segment {
     pub(super) delay: Delay,
     pub(super) place: Place,
-    pub(super) time: Span,
+    pub(super) duration: Span,
 }
 
 /// The traced requests of a run.
 pub(super) struct TracedRun<'a> {
     pub(super) plan: &'a Plan,
     pub(super) recording: &'a Recording,
-    pub(super) journeys: BTreeMap<u32, Journey>,
-    pub(super) circumstances: Circumstances<'a>,
-    pub(super) index: Index<'a>,
+    pub(super) request_traces: BTreeMap<u32, Journey>,
+    pub(super) conditions: RunConditions<'a>,
+    pub(super) observation_index: ObservationIndex<'a>,
     pub(super) lineage: Lineage,
-    pub(super) logs: LogGrowth,
+    pub(super) log_growth: LogGrowth,
     /// By process: its periods of CPU throttling.
-    throttles: Vec<Vec<(Instant, Instant)>>,
+    throttled_periods: Vec<Vec<(Instant, Instant)>>,
 }
 
 impl<'a> TracedRun<'a> {
@@ -51,20 +51,24 @@ impl<'a> TracedRun<'a> {
         Self {
             plan,
             recording,
-            journeys: journeys(&plan.shape, steps, recording.end),
-            circumstances: Circumstances::of(plan, recording),
-            index: Index::of(recording),
+            request_traces: journeys(&plan.shape, steps, recording.end),
+            conditions: RunConditions::of(plan, recording),
+            observation_index: ObservationIndex::of(recording),
             lineage: Lineage::default(),
-            logs: LogGrowth::of(plan, recording),
-            throttles: vec![Vec::new(); plan.shape.processes.len()],
+            log_growth: LogGrowth::of(plan, recording),
+            throttled_periods: vec![Vec::new(); plan.shape.processes.len()],
         }
     }
 
     /// Adds the rerun's lineage and annotations, without which waits inside a process stay unknown.
-    pub(super) fn with(mut self, lineage: Lineage, annotations: &[(Instant, Annotation)]) -> Self {
+    pub(super) fn with_lineage(
+        mut self,
+        lineage: Lineage,
+        annotations: &[(Instant, Annotation)],
+    ) -> Self {
         for &(at, annotation) in annotations {
             if let Annotation::Throttled(process, is_throttled) = annotation {
-                let periods = &mut self.throttles[process as usize];
+                let periods = &mut self.throttled_periods[process as usize];
                 if let Some((_, end)) = periods.last_mut() {
                     *end = at.min(*end);
                 }
@@ -80,41 +84,41 @@ impl<'a> TracedRun<'a> {
     }
 
     /// The activity that takes most of the time at one node or on one route, and the place of its longest segment.
-    pub(super) fn largest(&self, segments: &[Segment]) -> Option<(Delay, Place)> {
+    pub(super) fn dominant_delay(&self, segments: &[Segment]) -> Option<(Delay, Place)> {
         let key = |segment: &Segment| (segment.delay, segment.place.of_node(&self.plan.shape));
         let mut times = SortedMap::<_, u64>::new();
         for segment in segments {
-            *times.entry(key(segment)).or_default() += segment.time.0;
+            *times.entry(key(segment)).or_default() += segment.duration.0;
         }
         let (largest, _) = times.into_iter().max_by_key(|(_, time)| *time)?;
         let longest = segments
             .iter()
             .filter(|segment| key(segment) == largest)
-            .max_by_key(|segment| segment.time)?;
+            .max_by_key(|segment| segment.duration)?;
         Some((longest.delay, longest.place))
     }
 
     /// The trace of a request, if it was traced.
-    pub(super) fn journey(&self, request: u32) -> Option<&Journey> {
-        self.journeys.get(&request)
+    pub(super) fn request_trace(&self, request: u32) -> Option<&Journey> {
+        self.request_traces.get(&request)
     }
 
     /// A request's intended send time and its completion time, capped at the end of the run.
-    pub(super) fn span(&self, request: u32) -> (Instant, Instant) {
+    pub(super) fn request_time_range(&self, request: u32) -> (Instant, Instant) {
         let request = &self.recording.operations[request as usize];
         (request.arrived, request.completed.min(self.recording.end))
     }
 
     /// The segments of a request's critical path, unordered.
-    pub(super) fn segments(&self, request: u32) -> Vec<Segment> {
-        let Some(journey) = self.journey(request) else {
+    pub(super) fn critical_path(&self, request: u32) -> Vec<Segment> {
+        let Some(journey) = self.request_trace(request) else {
             return Vec::new();
         };
-        let mut path = self.path(journey);
+        let mut path = self.path_builder(journey);
         if let Some(call) = journey.calls.first() {
             let client = self.first_caller(call.route);
-            let (from, to) = self.span(request);
-            path.call(call, client, from, to);
+            let (from, to) = self.request_time_range(request);
+            path.add_call(call, client, from, to);
         }
         path.segments
     }
@@ -127,29 +131,29 @@ impl<'a> TracedRun<'a> {
         attempt: &Attempt,
         to: Instant,
     ) -> Vec<Segment> {
-        let waiter = journey.tasks.iter().find(|task| {
+        let calling_task = journey.tasks.iter().find(|task| {
             task.calls
                 .iter()
                 .any(|index| std::ptr::eq(&raw const journey.calls[*index], call))
         });
-        let caller = waiter.map_or(self.first_caller(call.route), |task| task.process);
-        let mut path = self.path(journey);
-        path.attempt(call, attempt, caller, (attempt.sent, to));
+        let caller = calling_task.map_or(self.first_caller(call.route), |task| task.process);
+        let mut path = self.path_builder(journey);
+        path.add_attempt(call, attempt, caller, (attempt.sent, to));
         path.segments
     }
 
     /// The critical path of a task while it held its thread.
     pub(super) fn thread_segments(&self, journey: &Journey, task: &Task) -> Vec<Segment> {
-        let mut path = self.path(journey);
+        let mut path = self.path_builder(journey);
         let mut task = task.clone();
         task.entered = task.begun;
-        path.task(&task, task.left);
+        path.add_task(&task, task.left);
         path.segments
     }
 
     /// The time that a process was down or paused between `from` and `to`.
     pub(super) fn downtime(&self, process: u32, from: Instant, to: Instant) -> Span {
-        let outages = self.circumstances.outages[process as usize].iter();
+        let outages = self.conditions.outages[process as usize].iter();
         Span(
             outages
                 .map(|outage| (outage.to.min(to) - outage.from.max(from)).0)
@@ -157,9 +161,9 @@ impl<'a> TracedRun<'a> {
         )
     }
 
-    pub(super) fn path<'b>(&'b self, journey: &'b Journey) -> Path<'b> {
-        Path {
-            journey,
+    pub(super) fn path_builder<'b>(&'b self, journey: &'b Journey) -> CriticalPathBuilder<'b> {
+        CriticalPathBuilder {
+            trace: journey,
             run: self,
             segments: Vec::new(),
         }
@@ -167,23 +171,32 @@ impl<'a> TracedRun<'a> {
 }
 
 /// A critical path under construction.
-pub(super) struct Path<'a> {
-    pub(super) journey: &'a Journey,
+pub(super) struct CriticalPathBuilder<'a> {
+    pub(super) trace: &'a Journey,
     pub(super) run: &'a TracedRun<'a>,
     pub(super) segments: Vec<Segment>,
 }
 
-impl Path<'_> {
-    pub(super) fn add(&mut self, delay: Delay, place: Place, from: Instant, to: Instant) {
+impl CriticalPathBuilder<'_> {
+    pub(super) fn add_segment(&mut self, delay: Delay, place: Place, from: Instant, to: Instant) {
         if from < to {
-            let time = to - from;
-            self.segments.push(Segment { delay, place, time });
+            let duration = to - from;
+            self.segments.push(Segment {
+                delay,
+                place,
+                duration,
+            });
         }
     }
 
     /// The periods of CPU throttling that overlap a time range, clipped to it.
-    fn throttles(&self, process: u32, from: Instant, to: Instant) -> Vec<(Instant, Instant)> {
-        let periods = &self.run.throttles[process as usize];
+    fn throttled_periods(
+        &self,
+        process: u32,
+        from: Instant,
+        to: Instant,
+    ) -> Vec<(Instant, Instant)> {
+        let periods = &self.run.throttled_periods[process as usize];
         let later = periods[periods.partition_point(|(_, end)| *end <= from)..].iter();
         later
             .take_while(|(start, _)| *start < to)
@@ -191,52 +204,56 @@ impl Path<'_> {
             .collect()
     }
 
-    fn work(&mut self, process: u32, mut from: Instant, to: Instant) {
-        let here = Place::Process(process);
-        for (start, end) in self.throttles(process, from, to) {
-            self.add(Delay::Work, here, from, start);
-            self.add(Delay::Throttled, here, start, end);
+    fn add_work(&mut self, process: u32, mut from: Instant, to: Instant) {
+        let place = Place::Process(process);
+        for (start, end) in self.throttled_periods(process, from, to) {
+            self.add_segment(Delay::Work, place, from, start);
+            self.add_segment(Delay::Throttled, place, start, end);
             from = end;
         }
-        self.add(Delay::Work, here, from, to);
+        self.add_segment(Delay::Work, place, from, to);
     }
 
     /// Adds a message's network time. The wait for a paused or throttled receiver counts at the receiver.
-    fn travel(&mut self, link: u32, from: Instant, to: Instant) {
+    fn add_transit(&mut self, link: u32, from: Instant, to: Instant) {
         let (circumstances, ends) = (
-            &self.run.circumstances,
+            &self.run.conditions,
             &self.run.plan.shape.topology.links[link as usize],
         );
         let mut outages = circumstances.outages[ends.to as usize].iter();
         let pause = outages.find(|outage| outage.to == to && outage.status == Status::Paused);
-        let (receiver_delay, arrival) = match (pause, self.throttles(ends.to, from, to).last()) {
-            (Some(outage), _) => (Delay::Pause, outage.from.clamp(from, to)),
-            (None, Some(&(start, end))) if end == to => (Delay::Throttled, start),
-            (None, _) => (Delay::Pause, to),
-        };
-        self.add(
-            circumstances.transit(link, from, arrival),
+        let (receiver_delay, arrival) =
+            match (pause, self.throttled_periods(ends.to, from, to).last()) {
+                (Some(outage), _) => (Delay::Pause, outage.from.clamp(from, to)),
+                (None, Some(&(start, end))) if end == to => (Delay::Throttled, start),
+                (None, _) => (Delay::Pause, to),
+            };
+        self.add_segment(
+            circumstances.classify_transit(link, from, arrival),
             Place::Call(ends.route as u16),
             from,
             arrival,
         );
-        self.add(receiver_delay, Place::Process(ends.to), arrival, to);
+        self.add_segment(receiver_delay, Place::Process(ends.to), arrival, to);
     }
 
     /// Classifies an attempt that has not reached its callee by `to`.
-    fn undelivered(
+    fn classify_undelivered(
         &self,
         route: u16,
         [caller, callee]: [u32; 2],
         attempt: &Attempt,
         to: Instant,
     ) -> (Delay, Place) {
-        let circumstances = &self.run.circumstances;
-        let transit =
-            circumstances.transit(circumstances.link(route, caller, callee), attempt.sent, to);
+        let circumstances = &self.run.conditions;
+        let transit = circumstances.classify_transit(
+            circumstances.request_link(route, caller, callee),
+            attempt.sent,
+            to,
+        );
         match circumstances
-            .outage(callee, attempt.sent)
-            .or_else(|| circumstances.outage(callee, to))
+            .outage_at(callee, attempt.sent)
+            .or_else(|| circumstances.outage_at(callee, to))
         {
             Some(outage) => (outage, Place::Process(callee)),
             None if transit == Delay::Network && attempt.task.is_none() => {
@@ -247,18 +264,18 @@ impl Path<'_> {
     }
 
     /// Adds a call up to `to`: the awaited attempt, and the attempts and waits before it.
-    pub(super) fn call(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
+    pub(super) fn add_call(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
         let awaited_attempt = call.awaited(to);
         let sent = awaited_attempt.map_or(to, |attempt| attempt.sent.max(from));
         if let Some(attempt) = awaited_attempt {
-            self.attempt(call, attempt, caller, (sent, to));
+            self.add_attempt(call, attempt, caller, (sent, to));
         }
-        self.unsuccessful_attempts(call, caller, from, sent);
+        self.add_unsuccessful_attempts(call, caller, from, sent);
     }
 
     /// Adds the waits and the attempts that did not produce the response.
-    fn unsuccessful_attempts(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
-        let (shape, circumstances) = (&self.run.plan.shape, &self.run.circumstances);
+    fn add_unsuccessful_attempts(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
+        let (shape, circumstances) = (&self.run.plan.shape, &self.run.conditions);
         let store =
             shape.topology.nodes[usize::from(shape.routes[usize::from(call.route)].to)].first;
         let (call_place, mut until) = (Place::Call(call.route), to);
@@ -273,7 +290,7 @@ impl Path<'_> {
                     (Delay::Backoff, call_place, wait.from)
                 }
                 (Some(wait), _) => (
-                    circumstances.admission(call.route, from),
+                    circumstances.classify_admission_wait(call.route, from),
                     call_place,
                     wait.from,
                 ),
@@ -284,8 +301,8 @@ impl Path<'_> {
                         to: Some(callee),
                         ..
                     }),
-                ) if circumstances.is_cut(
-                    circumstances.link(call.route, caller, callee),
+                ) if circumstances.is_partitioned(
+                    circumstances.request_link(call.route, caller, callee),
                     sent,
                     sent,
                 ) =>
@@ -301,14 +318,18 @@ impl Path<'_> {
                     to.map_or(call_place, Place::Process),
                     *sent,
                 ),
-                (None, None) => (circumstances.admission(call.route, from), call_place, from),
+                (None, None) => (
+                    circumstances.classify_admission_wait(call.route, from),
+                    call_place,
+                    from,
+                ),
             };
-            self.unless_stalled(store, (delay, place), since.max(from), until);
+            self.add_unless_stalled(store, (delay, place), since.max(from), until);
             until = since;
         }
     }
 
-    fn attempt(
+    fn add_attempt(
         &mut self,
         call: &Call,
         attempt: &Attempt,
@@ -316,39 +337,40 @@ impl Path<'_> {
         (from, to): (Instant, Instant),
     ) {
         let Some(callee) = attempt.to else {
-            return self.add(Delay::FailedAttempt, Place::Call(call.route), from, to);
+            return self.add_segment(Delay::FailedAttempt, Place::Call(call.route), from, to);
         };
-        let link = self.run.circumstances.link(call.route, caller, callee);
-        let task = attempt.task.map(|place| &self.journey.tasks[place]);
+        let link = self.run.conditions.request_link(call.route, caller, callee);
+        let task = attempt.task.map(|place| &self.trace.tasks[place]);
         let is_answered = attempt.over <= to && attempt.outcome != Some(Outcome::Timeout);
         match task.filter(|task| task.entered <= to) {
             Some(task) => {
                 let task_end = task.left.min(to);
-                self.travel(link, from, task.entered);
-                if let Some(crash) = self.crash(task, task_end) {
-                    self.task(task, crash);
-                    self.add(Delay::Downtime, Place::Process(callee), crash, to);
+                self.add_transit(link, from, task.entered);
+                if let Some(crash) = self.crash_time(task, task_end) {
+                    self.add_task(task, crash);
+                    self.add_segment(Delay::Downtime, Place::Process(callee), crash, to);
                 } else {
-                    self.task(task, task_end);
-                    self.travel(link ^ 1, task_end, to);
+                    self.add_task(task, task_end);
+                    self.add_transit(link ^ 1, task_end, to);
                 }
             }
             // The callee refused the attempt without starting a task.
             None if is_answered => {
                 let midpoint = from + (to - from).scaled(0.5);
-                self.travel(link, from, midpoint);
-                self.travel(link ^ 1, midpoint, to);
+                self.add_transit(link, from, midpoint);
+                self.add_transit(link ^ 1, midpoint, to);
             }
             None => {
-                let (delay, place) = self.undelivered(call.route, [caller, callee], attempt, to);
-                self.add(delay, place, from, to);
+                let (delay, place) =
+                    self.classify_undelivered(call.route, [caller, callee], attempt, to);
+                self.add_segment(delay, place, from, to);
             }
         }
     }
 
     /// When the process of a task crashed, if it did before the task was done.
-    fn crash(&self, task: &Task, before: Instant) -> Option<Instant> {
-        let mut outages = self.run.circumstances.outages[task.process as usize].iter();
+    fn crash_time(&self, task: &Task, before: Instant) -> Option<Instant> {
+        let mut outages = self.run.conditions.outages[task.process as usize].iter();
         let crash = outages.find(|outage| {
             outage.status != Status::Paused && outage.from >= task.entered && outage.from < before
         });
@@ -356,35 +378,40 @@ impl Path<'_> {
     }
 
     /// Adds a task by walking back from its response, always through the work or call that ended last.
-    fn task(&mut self, task: &Task, to: Instant) {
+    fn add_task(&mut self, task: &Task, to: Instant) {
         let (process, begun) = (task.process, task.begun.min(to));
         let mut until = to;
         while begun < until {
             let work = task.last_work(until);
-            let call = task.last_call(self.journey, until);
+            let call = task.last_call(self.trace, until);
             let work_end = work.map_or(begun, |(_, ended)| ended.min(until));
             let call_end = call.map_or(begun, |call| call.to.min(until));
-            let ended = work_end.max(call_end).max(begun);
-            self.blocked(task, ended, until);
+            let last_activity_end = work_end.max(call_end).max(begun);
+            self.add_blocked_time(task, last_activity_end, until);
             until = match (work, call) {
-                (Some((began, _)), _) if work_end == ended => {
-                    self.work(process, began.max(begun), ended);
+                (Some((began, _)), _) if work_end == last_activity_end => {
+                    self.add_work(process, began.max(begun), last_activity_end);
                     began
                 }
-                (_, Some(call)) if call_end == ended => {
-                    let began = call.from.max(begun);
+                (_, Some(call)) if call_end == last_activity_end => {
+                    let call_start = call.from.max(begun);
                     // The task moved on without this response, unless the path ends while the task is still waiting.
-                    if call.to > ended && (ended < to || task.left <= to) {
-                        self.unsuccessful_attempts(call, process, began, ended);
+                    if call.to > last_activity_end && (last_activity_end < to || task.left <= to) {
+                        self.add_unsuccessful_attempts(
+                            call,
+                            process,
+                            call_start,
+                            last_activity_end,
+                        );
                     } else {
-                        self.call(call, process, began, ended);
+                        self.add_call(call, process, call_start, last_activity_end);
                     }
-                    began
+                    call_start
                 }
                 _ => begun,
             };
         }
-        self.wait(
+        self.add_wait(
             process,
             (Delay::Queue, Place::Process(process)),
             task.entered,
@@ -393,31 +420,36 @@ impl Path<'_> {
     }
 
     /// Adds a period in which a task neither works nor calls.
-    pub(super) fn blocked(&mut self, task: &Task, from: Instant, to: Instant) {
+    pub(super) fn add_blocked_time(&mut self, task: &Task, from: Instant, to: Instant) {
         if from >= to {
             return;
         }
-        let work = task
+        let next_work_start = task
             .works
             .iter()
             .map(|work| work.0)
             .find(|start| *start >= to);
         // Between its statements, a transaction waits only for locks.
-        if work.is_some() && task.last_work(to).is_some() && self.run.is_transactional(task.process)
+        if next_work_start.is_some()
+            && task.last_work(to).is_some()
+            && self.run.is_transactional(task.process)
         {
-            return self.wait(
+            return self.add_wait(
                 task.process,
                 (Delay::Lock, Place::Process(task.process)),
                 from,
                 to,
             );
         }
-        let call = task
+        let next_call_start = task
             .calls
             .iter()
-            .map(|call| self.journey.calls[*call].from)
+            .map(|call| self.trace.calls[*call].from)
             .find(|start| *start >= to);
-        let end = work.into_iter().chain(call).fold(task.left, Instant::min);
-        self.inside(task.process, (from, to), end);
+        let end = next_work_start
+            .into_iter()
+            .chain(next_call_start)
+            .fold(task.left, Instant::min);
+        self.add_internal_wait(task.process, (from, to), end);
     }
 }

@@ -15,11 +15,11 @@ pub(super) struct Delivery {
     /// The route from the broker to the subscriber.
     pub(super) route: u16,
     /// When the broker had stored the event.
-    pub(super) published: Instant,
+    pub(super) published_at: Instant,
     /// The times of the first delivery attempt, and of the last attempt before the event was handled.
-    pub(super) sent: Option<(Instant, Instant)>,
+    pub(super) attempt_times: Option<(Instant, Instant)>,
     /// When a handler first completed the event.
-    pub(super) handled: Option<Instant>,
+    pub(super) handled_at: Option<Instant>,
     /// True if the broker no longer holds the event for this subscriber.
     pub(super) is_closed: bool,
 }
@@ -28,7 +28,7 @@ pub(super) struct Delivery {
 type Deliveries = SortedMap<(u16, u32, u16), Delivery>;
 
 /// Every delivery of a run, in the order of publication.
-pub(super) fn all(shape: &Shape, recording: &Recording) -> Vec<Delivery> {
+pub(super) fn collect_deliveries(shape: &Shape, recording: &Recording) -> Vec<Delivery> {
     let changes = recording
         .observations
         .iter()
@@ -38,7 +38,7 @@ pub(super) fn all(shape: &Shape, recording: &Recording) -> Vec<Delivery> {
         });
     let mut routes: SortedMap<RequestKind, SortedSet<u16>> = SortedMap::new();
     for (_, event, change) in changes.clone() {
-        if let Some(route) = route(change) {
+        if let Some(route) = subscriber_route(change) {
             routes.entry(event.topic()).or_default().insert(route);
         }
     }
@@ -51,18 +51,20 @@ pub(super) fn all(shape: &Shape, recording: &Recording) -> Vec<Delivery> {
                 .range_mut((broker, event.number() + 1, 0)..=(broker, u32::MAX, u16::MAX));
             lost.for_each(|(_, delivery)| delivery.is_closed = true);
         }
-        let subscribed = routes.get(&event.topic()).into_iter().flatten();
-        for to in subscribed.filter(|to| route(change).is_none_or(|named| named == **to)) {
-            apply(&mut deliveries, shape, *to, (seen, event, change));
+        let subscriber_routes = routes.get(&event.topic()).into_iter().flatten();
+        for to in subscriber_routes
+            .filter(|to| subscriber_route(change).is_none_or(|named| named == **to))
+        {
+            apply_event_change(&mut deliveries, shape, *to, (seen, event, change));
         }
     }
     let mut deliveries: Vec<_> = deliveries.into_values().collect();
-    netsplit_base::sort::by_key(&mut deliveries, |delivery| delivery.published);
+    netsplit_base::sort::by_key(&mut deliveries, |delivery| delivery.published_at);
     deliveries
 }
 
 /// The route to the subscriber that a change names.
-fn route(change: EventChange) -> Option<u16> {
+fn subscriber_route(change: EventChange) -> Option<u16> {
     match change {
         EventChange::Delivered { to }
         | EventChange::Acknowledged { to }
@@ -74,7 +76,7 @@ fn route(change: EventChange) -> Option<u16> {
 }
 
 /// Applies a change to the delivery of its event on one route.
-fn apply(
+fn apply_event_change(
     deliveries: &mut Deliveries,
     shape: &Shape,
     route: u16,
@@ -86,24 +88,25 @@ fn apply(
         deliveries.entry(key).or_insert(Delivery {
             request,
             route,
-            published: at,
-            sent: None,
-            handled: None,
+            published_at: at,
+            attempt_times: None,
+            handled_at: None,
             is_closed: false,
         });
     }
     let Some(delivery) = deliveries
         .get_mut(&key)
-        .filter(|delivery| delivery.handled.is_none())
+        .filter(|delivery| delivery.handled_at.is_none())
     else {
         return;
     };
     match change {
         EventChange::Delivered { .. } => {
-            delivery.sent = Some((delivery.sent.map_or(at, |(first, _)| first), at));
+            delivery.attempt_times =
+                Some((delivery.attempt_times.map_or(at, |(first, _)| first), at));
         }
         EventChange::Handled => {
-            delivery.handled =
+            delivery.handled_at =
                 (shape.processes[seen.process as usize].node == ends.to).then_some(at);
         }
         EventChange::Acknowledged { .. }

@@ -20,37 +20,37 @@ const MAX_COMPONENTS: usize = 8;
 const DOMINANT_SHARE: f64 = 0.6;
 
 /// A component above this fraction of the difference is described as "nearly all" of it.
-const NEARLY_ALL: f64 = 0.95;
+const NEARLY_ALL_RATIO: f64 = 0.95;
 
 /// A difference up to this fraction of the typical latency is negligible.
-const NEGLIGIBLE: f64 = 0.05;
+const NEGLIGIBLE_RATIO: f64 = 0.05;
 
 /// The mean time of slow and of typical requests in one latency component, in seconds.
 #[derive(Clone, Copy, Debug, Default)]
-struct Means {
+struct ComponentMeans {
     slow: f64,
-    usual: f64,
+    typical: f64,
 }
 
-impl Means {
+impl ComponentMeans {
     /// The extra time of slow requests, in seconds.
     fn excess(self) -> f64 {
-        self.slow - self.usual
+        self.slow - self.typical
     }
 
     /// The larger of the two means.
-    fn largest(self) -> f64 {
-        self.slow.max(self.usual)
+    fn larger_mean(self) -> f64 {
+        self.slow.max(self.typical)
     }
 }
 
 /// Latency components, keyed by activity and location.
-type Parts = SortedMap<(Delay, Place), Means>;
+type LatencyComponents = SortedMap<(Delay, Place), ComponentMeans>;
 
 impl Viewer {
     /// Compares the latency breakdowns of slow and typical requests. `steps` must cover the requests of both groups.
     pub fn why(&self, groups: &Groups, steps: &[Step]) -> Why {
-        self.latency(&TracedRun::new(&self.plan, &self.recording, steps), groups)
+        self.latency_breakdown(&TracedRun::new(&self.plan, &self.recording, steps), groups)
     }
 
     /// Like [`Self::why`], and also explains failed requests and event delays.
@@ -66,21 +66,21 @@ impl Viewer {
         annotations: &[(Instant, Annotation)],
     ) -> Explanation {
         let traced_run =
-            TracedRun::new(&self.plan, &self.recording, steps).with(lineage, annotations);
+            TracedRun::new(&self.plan, &self.recording, steps).with_lineage(lineage, annotations);
         Explanation {
-            latency: self.latency(&traced_run, groups),
-            failures: groups.failed.explain(&traced_run),
-            events: groups.events.explain(&traced_run),
+            latency: self.latency_breakdown(&traced_run, groups),
+            failures: groups.failure_sample.explain(&traced_run),
+            events: groups.event_sample.explain(&traced_run),
         }
     }
 
-    fn latency(&self, traced_run: &TracedRun<'_>, groups: &Groups) -> Why {
-        let by_place = parts(traced_run, groups);
+    fn latency_breakdown(&self, traced_run: &TracedRun<'_>, groups: &Groups) -> Why {
+        let by_place = latency_components(traced_run, groups);
         let by_node = sum_by_node(&by_place, &self.plan.shape);
-        let [slow, usual] =
-            [&groups.slow, &groups.usual].map(|group| summarise_group(traced_run, group));
-        let says = if slow.mean - usual.mean > usual.mean * NEGLIGIBLE {
-            self.difference(&by_place, &by_node, slow.mean - usual.mean)
+        let [slow, usual] = [&groups.slow_requests, &groups.typical_requests]
+            .map(|group| summarise_group(traced_run, group));
+        let description = if slow.mean - usual.mean > usual.mean * NEGLIGIBLE_RATIO {
+            self.describe_difference(&by_place, &by_node, slow.mean - usual.mean)
         } else {
             "Slow requests take about as long as typical requests.".to_owned()
         };
@@ -88,10 +88,10 @@ impl Viewer {
             slow,
             usual,
             parts: self.describe_components(&by_node),
-            says,
-            shows: groups.wanted.says(),
+            says: description,
+            shows: groups.query.heading(),
             shown: groups
-                .shown
+                .waterfall_requests
                 .iter()
                 .filter_map(|request| self.waterfall(traced_run, *request))
                 .collect(),
@@ -99,10 +99,10 @@ impl Viewer {
     }
 
     /// Describes the largest components, and sums the rest into one entry.
-    fn describe_components(&self, parts: &Parts) -> Vec<Part> {
+    fn describe_components(&self, parts: &LatencyComponents) -> Vec<Part> {
         let mut parts: Vec<_> = parts.iter().collect();
         sort::by(&mut parts, |(_, left), (_, right)| {
-            right.largest().total_cmp(&left.largest())
+            right.larger_mean().total_cmp(&left.larger_mean())
         });
         let others = parts.split_off(parts.len().min(MAX_COMPONENTS));
         sort::by(&mut parts, |(_, left), (_, right)| {
@@ -114,7 +114,7 @@ impl Viewer {
                 spent: breakdown::category(*delay),
                 says: breakdown::label(*delay, *place, &self.plan.shape),
                 slow: means.slow,
-                usual: means.usual,
+                usual: means.typical,
             })
             .collect();
         if !others.is_empty() {
@@ -122,15 +122,20 @@ impl Viewer {
                 spent: Spent::Rest,
                 says: REST.to_owned(),
                 slow: others.iter().map(|(_, means)| means.slow).sum(),
-                usual: others.iter().map(|(_, means)| means.usual).sum(),
+                usual: others.iter().map(|(_, means)| means.typical).sum(),
             });
         }
         components
     }
 
     /// Describes the largest difference, and names the process if one process causes most of it.
-    fn difference(&self, by_place: &Parts, by_node: &Parts, extra_latency: f64) -> String {
-        let Some((&(delay, node), means)) = largest(by_node.iter()) else {
+    fn describe_difference(
+        &self,
+        by_place: &LatencyComponents,
+        by_node: &LatencyComponents,
+        extra_latency: f64,
+    ) -> String {
+        let Some((&(delay, node), means)) = largest_difference(by_node.iter()) else {
             return String::new();
         };
         let shape = &self.plan.shape;
@@ -138,7 +143,7 @@ impl Viewer {
         let at_node = by_place.iter();
         let at_node = at_node
             .filter(|((activity, place), _)| *activity == delay && place.of_node(shape) == node);
-        let culprit = match largest(at_node) {
+        let process_note = match largest_difference(at_node) {
             Some(((_, Place::Process(process)), at_process))
                 if at_process.excess() > means.excess() * DOMINANT_SHARE =>
             {
@@ -148,64 +153,71 @@ impl Viewer {
             }
             _ => None,
         };
-        let culprit = culprit.unwrap_or_default();
+        let process_note = process_note.unwrap_or_default();
         let [total, part] =
             [extra_latency, means.excess()].map(|seconds| Unit::Seconds.print(seconds));
-        if means.excess() > extra_latency * NEARLY_ALL {
+        if means.excess() > extra_latency * NEARLY_ALL_RATIO {
             return format!(
-                "Slow requests take {total} longer than typical requests. Nearly all of the extra latency is {label}{culprit}."
+                "Slow requests take {total} longer than typical requests. Nearly all of the extra latency is {label}{process_note}."
             );
         }
         format!(
-            "Slow requests take {total} longer than typical requests. The largest part of the extra latency, {part}, is {label}{culprit}."
+            "Slow requests take {total} longer than typical requests. The largest part of the extra latency, {part}, is {label}{process_note}."
         )
     }
 }
 
 /// The part with the largest difference.
-fn largest<'a>(
-    parts: impl Iterator<Item = (&'a (Delay, Place), &'a Means)>,
-) -> Option<(&'a (Delay, Place), &'a Means)> {
+fn largest_difference<'a>(
+    parts: impl Iterator<Item = (&'a (Delay, Place), &'a ComponentMeans)>,
+) -> Option<(&'a (Delay, Place), &'a ComponentMeans)> {
     parts.max_by(|(_, left), (_, right)| left.excess().total_cmp(&right.excess()))
 }
 
 /// Mean time of both groups, by process and by call.
-fn parts(traced_run: &TracedRun<'_>, groups: &Groups) -> Parts {
-    let mut parts = Parts::new();
-    let set_slow = |means: &mut Means, seconds| means.slow = seconds;
-    let set_usual = |means: &mut Means, seconds| means.usual = seconds;
+fn latency_components(traced_run: &TracedRun<'_>, groups: &Groups) -> LatencyComponents {
+    let mut parts = LatencyComponents::new();
+    let set_slow = |means: &mut ComponentMeans, seconds| means.slow = seconds;
+    let set_usual = |means: &mut ComponentMeans, seconds| means.typical = seconds;
     for (group, set) in [
-        (&groups.slow, set_slow as fn(&mut Means, f64)),
-        (&groups.usual, set_usual),
+        (
+            &groups.slow_requests,
+            set_slow as fn(&mut ComponentMeans, f64),
+        ),
+        (&groups.typical_requests, set_usual),
     ] {
         let mut sums: SortedMap<(Delay, Place), u128> = SortedMap::new();
         for segment in group
             .iter()
-            .flat_map(|request| traced_run.segments(*request))
+            .flat_map(|request| traced_run.critical_path(*request))
         {
-            *sums.entry((segment.delay, segment.place)).or_default() += u128::from(segment.time.0);
+            *sums.entry((segment.delay, segment.place)).or_default() +=
+                u128::from(segment.duration.0);
         }
         for (component, sum) in sums {
-            set(parts.entry(component).or_default(), mean(sum, group.len()));
+            set(
+                parts.entry(component).or_default(),
+                mean_seconds(sum, group.len()),
+            );
         }
     }
     parts
 }
 
 /// Sums the components of each node's processes.
-fn sum_by_node(by_place: &Parts, shape: &Shape) -> Parts {
-    let mut by_node = Parts::new();
+fn sum_by_node(by_place: &LatencyComponents, shape: &Shape) -> LatencyComponents {
+    let mut by_node = LatencyComponents::new();
     for ((delay, place), at_place) in by_place {
         let means = by_node.entry((*delay, place.of_node(shape))).or_default();
         means.slow += at_place.slow;
-        means.usual += at_place.usual;
+        means.typical += at_place.typical;
     }
     by_node
 }
 
 fn summarise_group(traced_run: &TracedRun<'_>, requests: &[u32]) -> Group {
     let latency = |request: &u32| {
-        let (from, to) = traced_run.span(*request);
+        let (from, to) = traced_run.request_time_range(*request);
         to - from
     };
     let sum = requests
@@ -220,10 +232,10 @@ fn summarise_group(traced_run: &TracedRun<'_>, requests: &[u32]) -> Group {
             .min()
             .unwrap_or_default()
             .as_secs(),
-        mean: mean(sum, requests.len()),
+        mean: mean_seconds(sum, requests.len()),
     }
 }
 
-fn mean(sum: u128, count: usize) -> f64 {
+fn mean_seconds(sum: u128, count: usize) -> f64 {
     sum as f64 / count.max(1) as f64 / 1e9
 }

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use super::critical::TracedRun;
 use super::deliveries::{self, Delivery};
-use super::groups::stratified;
+use super::groups::stratified_sample;
 use super::journey::{Attempt, Call, Journey};
 use super::{Place, breakdown};
 
@@ -78,7 +78,7 @@ pub enum EventStage {
 
 /// The key of a delay component. A node is identified by its first process.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Delay {
+enum DelayComponent {
     Publish(Place),
     BrokerDown(Place),
     Backlog(Place),
@@ -86,7 +86,7 @@ enum Delay {
     Handler(cause::Delay, Place),
 }
 
-impl Delay {
+impl DelayComponent {
     fn describe(self, shape: &Shape) -> (EventStage, String) {
         match self {
             Self::Publish(broker) => (
@@ -116,81 +116,85 @@ impl Delay {
 /// The deliveries whose requests are traced.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(super) struct EventSample {
-    handled: u32,
-    pending: u32,
-    dropped: u32,
+    handled_count: u32,
+    pending_count: u32,
+    dropped_count: u32,
     /// Candidates for the slowest 1 %. The time to publish is known only after their requests have been traced.
-    candidates: Vec<Delivery>,
+    slow_candidates: Vec<Delivery>,
     /// Size of the slowest 1 %.
-    slow: usize,
-    usual: Vec<Delivery>,
+    slow_count: usize,
+    typical_deliveries: Vec<Delivery>,
 }
 
 impl EventSample {
     /// Slow and typical deliveries of the events that were published in a time range.
     pub(super) fn of(plan: &Plan, recording: &Recording, (from, to): (Instant, Instant)) -> Self {
-        let mut published = deliveries::all(&plan.shape, recording);
-        published.retain(|delivery| (from..to).contains(&delivery.published));
+        let mut published = deliveries::collect_deliveries(&plan.shape, recording);
+        published.retain(|delivery| (from..to).contains(&delivery.published_at));
         let total = published.len();
-        published.retain(|delivery| delivery.handled.is_some() || !delivery.is_closed);
-        let handled = published
+        published.retain(|delivery| delivery.handled_at.is_some() || !delivery.is_closed);
+        let handled_count = published
             .iter()
-            .filter(|delivery| delivery.handled.is_some())
+            .filter(|delivery| delivery.handled_at.is_some())
             .count();
-        let mut ranked = stratified(&published, MAX_RANKED);
+        let mut ranked = stratified_sample(&published, MAX_RANKED);
         let count = ranked.len();
         let (slow, typical_count) = ((count / 100 + 1).min(count), count.div_ceil(10));
-        let end = |delivery: &Delivery| delivery.handled.unwrap_or(recording.end);
-        sort::by_key(&mut ranked, |delivery| end(delivery) - delivery.published);
-        let usual = stratified(
+        let end = |delivery: &Delivery| delivery.handled_at.unwrap_or(recording.end);
+        sort::by_key(&mut ranked, |delivery| {
+            end(delivery) - delivery.published_at
+        });
+        let typical_deliveries = stratified_sample(
             &ranked[(count - typical_count) / 2..][..typical_count],
             MAX_TYPICAL,
         );
         let mut candidates = ranked.split_off(count - slow);
         // The age of its request bounds the time that an event took to publish.
-        let arrived = |delivery: &Delivery| {
+        let arrival_time = |delivery: &Delivery| {
             recording
                 .operations
                 .get(delivery.request as usize)
-                .map_or(delivery.published, |request| request.arrived)
+                .map_or(delivery.published_at, |request| request.arrived)
         };
-        sort::by_key(&mut ranked, |delivery| end(delivery) - arrived(delivery));
+        sort::by_key(&mut ranked, |delivery| {
+            end(delivery) - arrival_time(delivery)
+        });
         candidates.extend(ranked.iter().rev().take(slow));
         Self {
-            handled: handled as u32,
-            pending: (published.len() - handled) as u32,
-            dropped: (total - published.len()) as u32,
-            candidates,
-            slow,
-            usual,
+            handled_count: handled_count as u32,
+            pending_count: (published.len() - handled_count) as u32,
+            dropped_count: (total - published.len()) as u32,
+            slow_candidates: candidates,
+            slow_count: slow,
+            typical_deliveries,
         }
     }
 
     /// The client requests that caused the sampled events.
     pub(super) fn requests(&self) -> Vec<u32> {
-        self.candidates
+        self.slow_candidates
             .iter()
-            .chain(&self.usual)
+            .chain(&self.typical_deliveries)
             .map(|delivery| delivery.request)
             .collect()
     }
 
     /// Breaks down the delays of the sampled events; `None` if there are no events.
     pub(super) fn explain(&self, traced_run: &TracedRun<'_>) -> Option<EventDelays> {
-        if self.handled + self.pending + self.dropped == 0 {
+        if self.handled_count + self.pending_count + self.dropped_count == 0 {
             return None;
         }
-        let [mut slow, usual] = [&self.candidates, &self.usual].map(|group| {
+        let [mut slow, usual] = [&self.slow_candidates, &self.typical_deliveries].map(|group| {
             group
                 .iter()
-                .map(|delivery| traced_run.delays(delivery))
+                .map(|delivery| traced_run.delivery_delays(delivery))
                 .collect::<Vec<_>>()
         });
         sort::by_key(&mut slow, |delays| {
             delays.iter().map(|(_, time)| time.0).sum::<u64>()
         });
-        let slow = &slow[slow.len() - self.slow..];
-        let mut means: SortedMap<Delay, [f64; 2]> = SortedMap::new();
+        let slow = &slow[slow.len() - self.slow_count..];
+        let mut means: SortedMap<DelayComponent, [f64; 2]> = SortedMap::new();
         for (column, group) in [slow, &usual].into_iter().enumerate() {
             for (delay, time) in group
                 .iter()
@@ -200,7 +204,7 @@ impl EventSample {
                 means.entry(*delay).or_default()[column] += time.as_secs() / group.len() as f64;
             }
         }
-        let part = |(delay, [slow, usual]): (Delay, [f64; 2])| {
+        let part = |(delay, [slow, usual]): (DelayComponent, [f64; 2])| {
             let (stage, says) = delay.describe(&traced_run.plan.shape);
             EventPart {
                 stage,
@@ -211,9 +215,9 @@ impl EventSample {
         };
         let parts: Vec<_> = means.into_iter().map(part).collect();
         let mut delays = EventDelays {
-            handled: self.handled,
-            pending: self.pending,
-            dropped: self.dropped,
+            handled: self.handled_count,
+            pending: self.pending_count,
+            dropped: self.dropped_count,
             slow: parts.iter().fold(0.0, |sum, part| sum + part.slow),
             usual: parts.iter().fold(0.0, |sum, part| sum + part.usual),
             parts,
@@ -249,7 +253,7 @@ impl EventDelays {
 
 impl TracedRun<'_> {
     /// The parts of one delivery's delay, which add up to it.
-    fn delays(&self, delivery: &Delivery) -> Vec<(Delay, Span)> {
+    fn delivery_delays(&self, delivery: &Delivery) -> Vec<(DelayComponent, Span)> {
         let shape = &self.plan.shape;
         let route = &shape.routes[delivery.route as usize];
         let [broker, subscriber] =
@@ -257,32 +261,33 @@ impl TracedRun<'_> {
         let [at_broker, at_subscriber] =
             [broker, subscriber].map(|node| Place::Process(node.first));
         let (published, end) = (
-            delivery.published,
-            delivery.handled.unwrap_or(self.recording.end),
+            delivery.published_at,
+            delivery.handled_at.unwrap_or(self.recording.end),
         );
-        let (first_sent, last_sent) = delivery.sent.unwrap_or((end, end));
-        let journey = self.journey(delivery.request);
-        let began =
-            journey.and_then(|journey| publish_began(shape, journey, route.from, published));
+        let (first_sent, last_sent) = delivery.attempt_times.unwrap_or((end, end));
+        let journey = self.request_trace(delivery.request);
+        let publish_start =
+            journey.and_then(|journey| publish_start_time(shape, journey, route.from, published));
         let mut delays = vec![(
-            Delay::Publish(at_broker),
-            published - began.unwrap_or(published),
+            DelayComponent::Publish(at_broker),
+            published - publish_start.unwrap_or(published),
         )];
-        let handling = journey.and_then(|journey| Some((journey, handling(journey, delivery)?)));
+        let handling =
+            journey.and_then(|journey| Some((journey, handling_attempt(journey, delivery)?)));
         let handler_began = if let Some((journey, (call, attempt))) = handling {
             let segments = self
                 .attempt_segments(journey, call, attempt, end)
                 .into_iter();
             delays.extend(segments.map(|segment| {
                 (
-                    Delay::Handler(segment.delay, segment.place.of_node(shape)),
-                    segment.time,
+                    DelayComponent::Handler(segment.delay, segment.place.of_node(shape)),
+                    segment.duration,
                 )
             }));
             attempt.sent
-        } else if delivery.handled.is_some() {
+        } else if delivery.handled_at.is_some() {
             delays.push((
-                Delay::Handler(cause::Delay::Unknown, at_subscriber),
+                DelayComponent::Handler(cause::Delay::Unknown, at_subscriber),
                 end - last_sent,
             ));
             last_sent
@@ -290,8 +295,16 @@ impl TracedRun<'_> {
             end
         };
         for (delay, from, to) in [
-            (Delay::Backlog(at_subscriber), published, first_sent),
-            (Delay::Redelivery(at_subscriber), first_sent, handler_began),
+            (
+                DelayComponent::Backlog(at_subscriber),
+                published,
+                first_sent,
+            ),
+            (
+                DelayComponent::Redelivery(at_subscriber),
+                first_sent,
+                handler_began,
+            ),
         ] {
             let downtime = if broker.replicas == 1 {
                 self.downtime(broker.first, from, to)
@@ -299,7 +312,7 @@ impl TracedRun<'_> {
                 Span::ZERO
             };
             delays.extend([
-                (Delay::BrokerDown(at_broker), downtime),
+                (DelayComponent::BrokerDown(at_broker), downtime),
                 (delay, to - from - downtime),
             ]);
         }
@@ -308,14 +321,17 @@ impl TracedRun<'_> {
 }
 
 /// The attempt whose handler completed an event, or that is in flight at the end of the run.
-fn handling<'a>(journey: &'a Journey, delivery: &Delivery) -> Option<(&'a Call, &'a Attempt)> {
-    let (first, last) = delivery.sent?;
+fn handling_attempt<'a>(
+    journey: &'a Journey,
+    delivery: &Delivery,
+) -> Option<(&'a Call, &'a Attempt)> {
+    let (first, last) = delivery.attempt_times?;
     let calls = journey
         .background()
         .filter(|call| call.route == delivery.route && (first..=last).contains(&call.from));
     let mut attempts =
         calls.flat_map(|call| call.attempts.iter().map(move |attempt| (call, attempt)));
-    attempts.find(|(call, attempt)| match delivery.handled {
+    attempts.find(|(call, attempt)| match delivery.handled_at {
         Some(at) => attempt
             .task
             .is_some_and(|task| journey.tasks[task].left == at),
@@ -327,7 +343,7 @@ fn handling<'a>(journey: &'a Journey, delivery: &Delivery) -> Option<(&'a Call, 
 ///
 /// Publishing starts with the call that the broker answered at `stored`. No such call exists if the event was acknowledged early or came with another
 /// event's acknowledgement. The start is then the last call to the broker or the last handler completion, whichever is later.
-fn publish_began(
+fn publish_start_time(
     shape: &Shape,
     journey: &Journey,
     broker: u16,
@@ -346,12 +362,15 @@ fn publish_began(
     let publishes = tasks
         .clone()
         .filter(|(_, route, task)| route.to == broker && task.entered <= stored);
-    let answered = publishes.clone().find(|(.., task)| task.left == stored);
-    answered.map(|(call, ..)| call.from).or_else(|| {
-        let handlers = tasks.filter(|(_, route, task)| route.from == broker && task.left <= stored);
-        publishes
-            .map(|(call, ..)| call.from)
-            .chain(handlers.map(|(.., task)| task.left))
-            .max()
-    })
+    let acknowledged_publish = publishes.clone().find(|(.., task)| task.left == stored);
+    acknowledged_publish
+        .map(|(call, ..)| call.from)
+        .or_else(|| {
+            let handlers =
+                tasks.filter(|(_, route, task)| route.from == broker && task.left <= stored);
+            publishes
+                .map(|(call, ..)| call.from)
+                .chain(handlers.map(|(.., task)| task.left))
+                .max()
+        })
 }

@@ -17,7 +17,7 @@ use netsplit_model::internal::was_killed;
 use serde::{Deserialize, Serialize};
 
 use super::critical::TracedRun;
-use super::groups::stratified;
+use super::groups::stratified_sample;
 use super::journey::{Attempt, Call, Journey};
 use super::{Place, breakdown, words};
 
@@ -59,14 +59,14 @@ pub struct FailureCause {
 /// The failed requests that are traced.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(super) struct FailureSample {
-    requests: u32,
-    failed: u32,
-    followed: Vec<u32>,
+    request_count: u32,
+    failure_count: u32,
+    traced_requests: Vec<u32>,
 }
 
 /// Where and how a failure began.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) struct Root {
+pub(super) struct RootCause {
     pub(super) place: Place,
     /// `None` if the run ended first.
     pub(super) outcome: Option<Outcome>,
@@ -76,26 +76,26 @@ pub(super) struct Root {
 impl FailureSample {
     /// A sample of the failures among these requests.
     pub(super) fn of(recording: &Recording, measured: Range<u32>) -> Self {
-        let requests = measured.len() as u32;
+        let request_count = measured.len() as u32;
         let failed = measured.filter(|number| !recording.operations[*number as usize].is_success());
         let failed: Vec<_> = failed.collect();
         Self {
-            requests,
-            failed: failed.len() as u32,
-            followed: stratified(&failed, MAX_TRACED),
+            request_count,
+            failure_count: failed.len() as u32,
+            traced_requests: stratified_sample(&failed, MAX_TRACED),
         }
     }
 
-    pub(super) fn requests(&self) -> &[u32] {
-        &self.followed
+    pub(super) fn traced_requests(&self) -> &[u32] {
+        &self.traced_requests
     }
 
     /// Groups the failures by root cause.
     pub(super) fn explain(&self, traced_run: &TracedRun<'_>) -> Failures {
         let shape = &traced_run.plan.shape;
-        let mut by_cause: SortedMap<Root, Vec<(u32, Place)>> = SortedMap::new();
-        for request in &self.followed {
-            let root = traced_run.root(*request);
+        let mut by_cause: SortedMap<RootCause, Vec<(u32, Place)>> = SortedMap::new();
+        for request in &self.traced_requests {
+            let root = traced_run.root_cause(*request);
             let place = root.place.of_node(shape);
             let cause = Cause {
                 place: root.cause.place.of_node(shape),
@@ -108,7 +108,7 @@ impl FailureSample {
                 },
             };
             by_cause
-                .entry(Root {
+                .entry(RootCause {
                     place,
                     cause,
                     ..root
@@ -116,7 +116,7 @@ impl FailureSample {
                 .or_default()
                 .push((*request, root.place));
         }
-        let cause = |(root, requests): (Root, Vec<(u32, Place)>)| FailureCause {
+        let cause = |(root, requests): (RootCause, Vec<(u32, Place)>)| FailureCause {
             at: match root.place {
                 Place::Process(process) => {
                     let node = shape.processes[process as usize].node;
@@ -124,9 +124,9 @@ impl FailureSample {
                 }
                 Place::Call(route) => shape.topology.routes[route as usize].name.clone(),
             },
-            outcome: root.word().to_owned(),
-            share: requests.len() as f64 / self.followed.len() as f64,
-            says: root.says(&requests.iter().map(|(_, place)| *place).collect(), shape),
+            outcome: root.outcome_word().to_owned(),
+            share: requests.len() as f64 / self.traced_requests.len() as f64,
+            says: root.describe(&requests.iter().map(|(_, place)| *place).collect(), shape),
             example: requests[0].0,
         };
         let mut causes: Vec<_> = by_cause.into_iter().map(cause).collect();
@@ -134,38 +134,42 @@ impl FailureSample {
             right.share.total_cmp(&left.share)
         });
         Failures {
-            requests: self.requests,
-            failed: self.failed,
-            followed: self.followed.len() as u32,
-            says: self.says(causes.first()),
+            requests: self.request_count,
+            failed: self.failure_count,
+            followed: self.traced_requests.len() as u32,
+            says: self.describe(causes.first()),
             causes,
         }
     }
 
-    fn says(&self, main: Option<&FailureCause>) -> String {
-        let count = |number: usize| Unit::Count.print(number as f64);
-        let (total, failed) = (count(self.requests as usize), count(self.failed as usize));
+    fn describe(&self, main: Option<&FailureCause>) -> String {
+        let format_count = |number: usize| Unit::Count.print(number as f64);
+        let (total, failed) = (
+            format_count(self.request_count as usize),
+            format_count(self.failure_count as usize),
+        );
         let Some(main) = main else {
             return format!("No request failed ({total} in total).");
         };
-        let ratio = Unit::Share.print(f64::from(self.failed) / f64::from(self.requests));
+        let ratio =
+            Unit::Share.print(f64::from(self.failure_count) / f64::from(self.request_count));
         let mut says = vec![format!(
             "{failed} of {total} requests failed ({ratio}). Main cause: {}.",
             main.says
         )];
-        if self.followed.len() < self.failed as usize {
+        if self.traced_requests.len() < self.failure_count as usize {
             says.push(format!(
                 "The percentage for each cause is estimated from a sample of {} failed requests.",
-                count(self.followed.len())
+                format_count(self.traced_requests.len())
             ));
         }
         says.join(" ")
     }
 }
 
-impl Root {
+impl RootCause {
     /// A call that timed out or never ended, mostly during one activity.
-    fn of_wait(call: &Call, outcome: Option<Outcome>, (delay, place): (Delay, Place)) -> Self {
+    fn from_wait(call: &Call, outcome: Option<Outcome>, (delay, place): (Delay, Place)) -> Self {
         let mechanism =
             outcome.map_or(Mechanism::Unfinished(delay), |_| Mechanism::TimedOut(delay));
         Self {
@@ -175,13 +179,13 @@ impl Root {
         }
     }
 
-    fn word(self) -> &'static str {
+    fn outcome_word(self) -> &'static str {
         self.outcome.map_or("unfinished", Outcome::word)
     }
 
     /// The cause in words. A process is named if it is the only one of `places`.
-    fn says(self, places: &SortedSet<Place>, shape: &Shape) -> String {
-        let (outcome, name) = (self.word(), self.place.name(shape));
+    fn describe(self, places: &SortedSet<Place>, shape: &Shape) -> String {
+        let (outcome, name) = (self.outcome_word(), self.place.name(shape));
         let description = match places.first() {
             Some(Place::Process(process)) if places.len() == 1 => {
                 format!(
@@ -222,38 +226,45 @@ impl Root {
 
 impl TracedRun<'_> {
     /// The root cause of a failed request.
-    pub(super) fn root(&self, request: u32) -> Root {
-        if let Some(journey) = self.journey(request)
+    pub(super) fn root_cause(&self, request: u32) -> RootCause {
+        if let Some(journey) = self.request_trace(request)
             && let Some(call) = journey.calls.first()
         {
-            return self.root_of_call(request, journey, call);
+            return self.call_root_cause(request, journey, call);
         }
         let operation = &self.recording.operations[request as usize];
         let cause = Mechanism::Unknown
             .at(self.plan.shape.topology.nodes[usize::from(operation.client)].first);
-        Root {
+        RootCause {
             place: cause.place,
             outcome: operation.outcome,
             cause,
         }
     }
 
-    pub(super) fn root_of_call(&self, request: u32, journey: &Journey, call: &Call) -> Root {
+    pub(super) fn call_root_cause(
+        &self,
+        request: u32,
+        journey: &Journey,
+        call: &Call,
+    ) -> RootCause {
         if let Some(attempt) = call.decisive() {
-            return self.root_of_attempt(request, journey, call, attempt);
+            return self.attempt_root_cause(request, journey, call, attempt);
         }
         // The call timed out while waiting for a permit, or never ended.
         let outcome = (call.to != Instant::NEVER).then_some(Outcome::Timeout);
-        let delay = self.circumstances.admission(call.route, call.from);
-        Root::of_wait(call, outcome, (delay, Place::Call(call.route)))
+        let delay = self
+            .conditions
+            .classify_admission_wait(call.route, call.from);
+        RootCause::from_wait(call, outcome, (delay, Place::Call(call.route)))
     }
 
     /// The state of a callee that explains its response to an attempt.
     fn callee_state(&self, request: u32, journey: &Journey, attempt: &Attempt) -> Option<Cause> {
-        let (process, circumstances) = (attempt.to?, &self.circumstances);
+        let (process, circumstances) = (attempt.to?, &self.conditions);
         let is_down = [attempt.sent, attempt.over]
             .iter()
-            .any(|at| circumstances.outage(process, *at) == Some(Delay::Downtime));
+            .any(|at| circumstances.outage_at(process, *at) == Some(Delay::Downtime));
         let key = circumstances.ring_key(journey, process, attempt.sent);
         let outages = &circumstances.outages[process as usize];
         let mechanism = match attempt.outcome? {
@@ -265,13 +276,20 @@ impl TracedRun<'_> {
             Outcome::Refused if is_down && attempt.task.is_some() => Mechanism::Crashed,
             Outcome::Refused if is_down => Mechanism::Down,
             Outcome::Unavailable
-                if circumstances.missing_peers(process, key, attempt.sent).1 > 0 =>
+                if circumstances
+                    .unreachable_peer_counts(process, key, attempt.sent)
+                    .1
+                    > 0 =>
             {
                 Mechanism::ReplicaDown
             }
-            Outcome::Conflict if self.index.fenced.contains(&request) => Mechanism::Fenced,
+            Outcome::Conflict if self.observation_index.fenced_requests.contains(&request) => {
+                Mechanism::Fenced
+            }
             Outcome::ServiceUnavailable
-                if self.index.is_replaying(process, attempt.sent, attempt.over) =>
+                if self
+                    .observation_index
+                    .is_replaying(process, attempt.sent, attempt.over) =>
             {
                 Mechanism::Replaying
             }
@@ -280,13 +298,13 @@ impl TracedRun<'_> {
         Some(mechanism.at(process))
     }
 
-    pub(super) fn root_of_attempt(
+    pub(super) fn attempt_root_cause(
         &self,
         request: u32,
         journey: &Journey,
         call: &Call,
         attempt: &Attempt,
-    ) -> Root {
+    ) -> RootCause {
         let place = attempt.to.map_or(Place::Call(call.route), Place::Process);
         let Some(outcome) = attempt
             .outcome
@@ -294,32 +312,35 @@ impl TracedRun<'_> {
         else {
             let segments =
                 self.attempt_segments(journey, call, attempt, attempt.over.min(self.recording.end));
-            return Root::of_wait(
+            return RootCause::from_wait(
                 call,
                 attempt.outcome,
-                self.largest(&segments).unwrap_or((Delay::Unknown, place)),
+                self.dominant_delay(&segments)
+                    .unwrap_or((Delay::Unknown, place)),
             );
         };
         if let Some(inner) = attempt
             .task
             .and_then(|task| journey.tasks[task].failed_call(journey))
         {
-            return self.root_of_call(request, journey, inner);
+            return self.call_root_cause(request, journey, inner);
         }
-        let key = |process| self.circumstances.ring_key(journey, process, attempt.sent);
+        let key = |process| self.conditions.ring_key(journey, process, attempt.sent);
         let underlying_cause = attempt.to.and_then(|process| match outcome {
-            Outcome::Compensated | Outcome::Aborted => self.rollback(request, journey, process),
+            Outcome::Compensated | Outcome::Aborted => {
+                self.rollback_cause(request, journey, process)
+            }
             Outcome::NotLeader | Outcome::Deposed | Outcome::Unavailable
                 if self
-                    .circumstances
+                    .conditions
                     .is_isolated(process, key(process), attempt.sent) =>
             {
                 Some(Mechanism::Minority.at(process))
             }
             Outcome::NotLeader | Outcome::Deposed | Outcome::Unavailable | Outcome::Refused => {
                 let stalls = self
-                    .circumstances
-                    .stalls(process, attempt.sent, attempt.over);
+                    .conditions
+                    .stalls_between(process, attempt.sent, attempt.over);
                 match stalls.max_by_key(|(from, to, _)| *to - *from)? {
                     (.., Delay::Leaderless(reason)) => {
                         Some(Mechanism::NoLeader(reason).at(process))
@@ -332,7 +353,7 @@ impl TracedRun<'_> {
         });
         let underlying_cause =
             underlying_cause.or_else(|| self.callee_state(request, journey, attempt));
-        Root {
+        RootCause {
             place,
             outcome: Some(outcome),
             cause: underlying_cause.unwrap_or(Cause {

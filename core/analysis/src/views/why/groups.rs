@@ -23,17 +23,17 @@ const MAX_WATERFALLS: usize = 8;
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Groups {
     /// The requests at or above p99, slowest first.
-    pub(super) slow: Vec<u32>,
+    pub(super) slow_requests: Vec<u32>,
     /// The 10 % of requests around the median.
-    pub(super) usual: Vec<u32>,
+    pub(super) typical_requests: Vec<u32>,
     /// The query that selected `shown`.
-    pub(super) wanted: WantedRequests,
+    pub(super) query: WantedRequests,
     /// The requests to show as waterfalls.
-    pub(super) shown: Vec<u32>,
+    pub(super) waterfall_requests: Vec<u32>,
     /// Requests that failed.
-    pub(super) failed: FailureSample,
+    pub(super) failure_sample: FailureSample,
     /// Slow and typical deliveries of events.
-    pub(super) events: EventSample,
+    pub(super) event_sample: EventSample,
 }
 
 impl Groups {
@@ -48,12 +48,12 @@ impl Groups {
         sort::by_key(&mut requests, |number| (latency(number), *number));
         let count = requests.len();
         // The slow group starts at the nearest rank of p99.
-        let slow = (count / 100 + 1).min(count);
+        let slow_count = (count / 100 + 1).min(count);
         let typical_count = count.div_ceil(10);
         let typical_start = (count - typical_count) / 2;
-        let slow = downsample(requests[count - slow..].iter().rev(), MAX_PER_GROUP);
-        let shown = match wanted {
-            WantedRequests::Slowest => slow.iter().take(MAX_WATERFALLS).copied().collect(),
+        let slow_requests = downsample(requests[count - slow_count..].iter().rev(), MAX_PER_GROUP);
+        let waterfall_requests = match wanted {
+            WantedRequests::Slowest => slow_requests.iter().take(MAX_WATERFALLS).copied().collect(),
             WantedRequests::Took { from, to } => {
                 let [first, last] = [from, to].map(|bound| {
                     requests.partition_point(|number| latency(number).as_secs() < bound)
@@ -70,26 +70,26 @@ impl Groups {
             }
         };
         Self {
-            slow,
-            usual: downsample(
+            slow_requests,
+            typical_requests: downsample(
                 requests[typical_start..typical_start + typical_count].iter(),
                 MAX_PER_GROUP,
             ),
-            wanted,
-            shown,
-            failed: FailureSample::of(recording, count_before(from)..count_before(to)),
-            events: EventSample::of(plan, recording, (from, to)),
+            query: wanted,
+            waterfall_requests,
+            failure_sample: FailureSample::of(recording, count_before(from)..count_before(to)),
+            event_sample: EventSample::of(plan, recording, (from, to)),
         }
     }
 
     /// The ids of all requests to trace, possibly with duplicates.
     pub fn requests(&self) -> Vec<u32> {
-        let events = self.events.requests();
+        let events = self.event_sample.requests();
         [
-            &self.slow[..],
-            &self.usual,
-            &self.shown,
-            self.failed.requests(),
+            &self.slow_requests[..],
+            &self.typical_requests,
+            &self.waterfall_requests,
+            self.failure_sample.traced_requests(),
             &events,
         ]
         .concat()
@@ -110,7 +110,7 @@ fn slowest_at(recording: &Recording, at: Instant) -> Vec<u32> {
 }
 
 /// A stratified random sample of at most `max` items. A fixed stride would correlate with round robin.
-pub(super) fn stratified<T: Copy>(population: &[T], max: usize) -> Vec<T> {
+pub(super) fn stratified_sample<T: Copy>(population: &[T], max: usize) -> Vec<T> {
     let (count, random) = (population.len().min(max) as u64, Luck::new(Seed(0)));
     let pick = |range: u64| {
         let [from, to] = [range, range + 1].map(|range| range * population.len() as u64 / count);

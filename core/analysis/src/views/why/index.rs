@@ -9,24 +9,24 @@ use netsplit_machines::transactions::two_phase::Turn;
 
 /// The observations that attributions look up.
 #[derive(Default)]
-pub(super) struct Index<'a> {
+pub(super) struct ObservationIndex<'a> {
     /// The progress of sagas and distributed transactions, by request.
     pub(super) progress: SortedMap<u32, Vec<&'a Observation>>,
     /// The role changes of each process.
-    roles: SortedMap<u32, Vec<(Instant, ReplicaRole, u32)>>,
+    role_changes: SortedMap<u32, Vec<(Instant, ReplicaRole, u32)>>,
     /// The in-doubt period of each transaction, keyed by request and participant.
-    pub(super) doubts: SortedMap<(u32, u32), (Instant, Instant)>,
+    pub(super) in_doubt_periods: SortedMap<(u32, u32), (Instant, Instant)>,
     pub(super) projections: SortedSet<u32>,
     pub(super) databases: SortedSet<u32>,
     /// By participant and time of a prepare vote: when the previous transaction on that key ended there.
-    pub(super) releases: SortedMap<(u32, Instant), Instant>,
+    pub(super) lock_release_times: SortedMap<(u32, Instant), Instant>,
     /// The requests that a fencing token has rejected.
-    pub(super) fenced: SortedSet<u32>,
+    pub(super) fenced_requests: SortedSet<u32>,
     /// By process: the end and the duration of each replay of an event log.
     replays: SortedMap<u32, Vec<(Instant, Span)>>,
 }
 
-impl<'a> Index<'a> {
+impl<'a> ObservationIndex<'a> {
     pub(super) fn of(recording: &'a Recording) -> Self {
         let (mut index, mut released) = (Self::default(), SortedMap::new());
         for observation in &recording.observations {
@@ -35,17 +35,17 @@ impl<'a> Index<'a> {
                 change: CommitmentChange::Part { turn, .. },
             } = observation.what
             {
-                let doubt = index
-                    .doubts
+                let in_doubt_period = index
+                    .in_doubt_periods
                     .entry((transaction as u32, observation.process))
                     .or_insert((observation.at, Instant::NEVER));
                 let request = recording.operations.get(transaction as u32 as usize);
                 let lock = (observation.process, request.map(|request| request.key));
                 if matches!(turn, Turn::Committed | Turn::Aborted) {
-                    doubt.1 = doubt.1.min(observation.at);
+                    in_doubt_period.1 = in_doubt_period.1.min(observation.at);
                     released.insert(lock, observation.at);
-                } else if doubt.0 == observation.at {
-                    index.releases.extend(
+                } else if in_doubt_period.0 == observation.at {
+                    index.lock_release_times.extend(
                         released
                             .get(&lock)
                             .map(|at| ((observation.process, observation.at), *at)),
@@ -62,7 +62,7 @@ impl<'a> Index<'a> {
                     .or_default()
                     .push(observation),
                 Observed::Became { role, term } => index
-                    .roles
+                    .role_changes
                     .entry(observation.process)
                     .or_default()
                     .push((observation.at, role, term)),
@@ -74,7 +74,7 @@ impl<'a> Index<'a> {
                     request,
                     refused: true,
                     ..
-                } => index.fenced.extend([request]),
+                } => index.fenced_requests.extend([request]),
                 Observed::Source(
                     SourceChange::Replayed { took, .. } | SourceChange::Rebuilt { took },
                 ) => index
@@ -98,8 +98,8 @@ impl<'a> Index<'a> {
     }
 
     /// The term in which a process considers itself the leader.
-    pub(super) fn leads(&self, process: u32, at: Instant) -> Option<u32> {
-        let roles = self.roles.get(&process)?;
+    pub(super) fn leader_term(&self, process: u32, at: Instant) -> Option<u32> {
+        let roles = self.role_changes.get(&process)?;
         let (_, role, term) = roles[..roles.partition_point(|change| change.0 <= at)].last()?;
         (*role == ReplicaRole::Leader).then_some(*term)
     }

@@ -41,7 +41,7 @@ impl LogGrowth {
     }
 
     /// When a process first had an entry beyond an index.
-    fn passed(&self, process: u32, index: u32) -> Option<Instant> {
+    fn first_time_beyond(&self, process: u32, index: u32) -> Option<Instant> {
         let log = &self.0[process as usize];
         log.get(log.partition_point(|(_, last)| *last <= index))
             .map(|(at, _)| *at)
@@ -51,36 +51,37 @@ impl LogGrowth {
 impl TracedRun<'_> {
     /// The reachable follower that completes a leader's majority, if it lags at an instant.
     pub(super) fn lagging_follower(&self, leader: u32, at: Instant) -> Option<u32> {
-        let (plan, circumstances) = (self.plan, &self.circumstances);
+        let (plan, circumstances) = (self.plan, &self.conditions);
         let (store, _) = plan.led_stores().find(|(store, leadership)| {
             *leadership == Leadership::ByMajority && store.processes().contains(&leader)
         })?;
         let node = usize::from(plan.shape.processes[leader as usize].node);
         let route = plan.shape.peer_routes[node]?;
-        let link = |follower| circumstances.link(route, leader, follower);
-        let reachable = store.member_processes().filter(|follower| {
+        let link = |follower| circumstances.request_link(route, leader, follower);
+        let reachable_followers = store.member_processes().filter(|follower| {
             *follower != leader
-                && circumstances.outage(*follower, at).is_none()
-                && !circumstances.is_cut(link(*follower), at, at)
+                && circumstances.outage_at(*follower, at).is_none()
+                && !circumstances.is_partitioned(link(*follower), at, at)
         });
-        let mut followers: Vec<_> = reachable
-            .map(|follower| (self.logs.last_index(follower, at), follower))
+        let mut followers: Vec<_> = reachable_followers
+            .map(|follower| (self.log_growth.last_index(follower, at), follower))
             .collect();
         sort::ascending(&mut followers);
         let (index, follower) = *followers
             .iter()
             .nth_back((store.members() as usize / 2).checked_sub(1)?)?;
-        let sync: f64 = settings_at(plan, at).nodes[node]
+        let mean_fsync_secs: f64 = settings_at(plan, at).nodes[node]
             .fsync
             .iter()
             .filter_map(Sampler::mean)
             .sum();
-        let round_trip = sync
+        let round_trip = mean_fsync_secs
             + circumstances.mean_latency(link(follower), at)
-            + circumstances.mean_latency(circumstances.link(route, follower, leader), at);
+            + circumstances.mean_latency(circumstances.request_link(route, follower, leader), at);
         // A replica with an empty log may not be a member yet.
         (index > 0
-            && (at - self.logs.passed(leader, index)?).as_secs() > MAX_LAG_ROUND_TRIPS * round_trip)
+            && (at - self.log_growth.first_time_beyond(leader, index)?).as_secs()
+                > MAX_LAG_ROUND_TRIPS * round_trip)
             .then_some(follower)
     }
 }

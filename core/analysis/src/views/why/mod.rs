@@ -89,7 +89,7 @@ pub enum WantedRequests {
 
 impl WantedRequests {
     /// A heading for the selected requests.
-    fn says(self) -> String {
+    fn heading(self) -> String {
         match self {
             Self::Slowest => "The slowest requests".to_owned(),
             Self::Took { from, to } => {
@@ -170,7 +170,7 @@ pub struct Row {
 impl Waterfall {
     /// The seconds elapsed from the request's start to `moment`, a simulated time in seconds.
     pub fn since(&self, moment: f64) -> f64 {
-        between(self.from, moment)
+        seconds_between(self.from, moment)
     }
 }
 
@@ -178,11 +178,11 @@ impl Row {
     /// The duration in seconds; `None` if the row did not end.
     #[doc(alias = "duration")]
     pub fn lasts(&self) -> Option<f64> {
-        self.to.map(|to| between(self.from, to))
+        self.to.map(|to| seconds_between(self.from, to))
     }
 }
 
 /// Seconds between two moments, to the nanosecond.
-fn between(from: f64, to: f64) -> f64 {
+fn seconds_between(from: f64, to: f64) -> f64 {
     (Instant::from_secs(to) - Instant::from_secs(from)).as_secs()
 }

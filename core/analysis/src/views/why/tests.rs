@@ -30,15 +30,15 @@ fn trace_all(run: &Run) -> Recording {
 fn time_by_activity(run: &Run) -> BTreeMap<Spent, f64> {
     let steps = trace_all(run).steps;
     let traced_run = TracedRun::new(&run.plan, &run.recording, &steps);
-    let mut spent = BTreeMap::new();
+    let mut activity_times = BTreeMap::new();
     for request in 0..run.recording.operations.len() as u32 {
-        for segment in traced_run.segments(request) {
-            *spent
+        for segment in traced_run.critical_path(request) {
+            *activity_times
                 .entry(super::breakdown::category(segment.delay))
-                .or_default() += segment.time.as_secs();
+                .or_default() += segment.duration.as_secs();
         }
     }
-    spent
+    activity_times
 }
 
 #[test]
@@ -54,11 +54,11 @@ fn critical_path_segments_sum_to_latency_in_every_lab() {
         );
         let traced_run = TracedRun::new(&run.plan, &run.recording, &rerun.steps);
         for request in 0..rerun.operations.len() as u32 {
-            let (from, to) = traced_run.span(request);
+            let (from, to) = traced_run.request_time_range(request);
             let sum = traced_run
-                .segments(request)
+                .critical_path(request)
                 .iter()
-                .map(|segment| segment.time.0)
+                .map(|segment| segment.duration.0)
                 .sum();
             assert_eq!(Span(sum), to - from, "{}: request {request}", preset.id);
         }
@@ -82,11 +82,18 @@ fn mm1_scenario(load: f64) -> Value {
 #[ignore = "slow: cargo xtask test"]
 fn mm1_queueing_fraction_equals_utilisation() {
     for load in [0.3, 0.6] {
-        let spent = time_by_activity(&run(mm1_scenario(load)));
-        let [waiting, work] = [Spent::Queue, Spent::Work].map(|activity| spent[&activity]);
-        let share = waiting / (waiting + work);
-        assert!((share - load).abs() < 0.03, "{load}: {share}");
-        assert_eq!(spent.len(), 3, "there are links beside: {spent:?}");
+        let activity_times = time_by_activity(&run(mm1_scenario(load)));
+        let [waiting, work] = [Spent::Queue, Spent::Work].map(|activity| activity_times[&activity]);
+        let queueing_fraction = waiting / (waiting + work);
+        assert!(
+            (queueing_fraction - load).abs() < 0.03,
+            "{load}: {queueing_fraction}"
+        );
+        assert_eq!(
+            activity_times.len(),
+            3,
+            "there are links beside: {activity_times:?}"
+        );
     }
 }
 
@@ -128,7 +135,7 @@ fn components_sum_to_the_mean_latency_of_each_group() {
 }
 
 #[test]
-fn one_slow_replica_is_named() {
+fn latency_is_attributed_to_the_slow_replica() {
     let breakdown = replica_breakdown(|scenario| {
         scenario["faults"] =
             json!([{ "fault": "slow", "at": "0s", "target": "db/2", "factor": 8 }]);
@@ -141,7 +148,7 @@ fn one_slow_replica_is_named() {
 }
 
 #[test]
-fn a_paused_replica_is_named() {
+fn latency_is_attributed_to_the_paused_replica() {
     let breakdown = replica_breakdown(|scenario| {
         scenario["faults"] =
             json!([{ "fault": "pause", "at": "5s", "lasts": "900ms", "target": "db/3" }]);
@@ -189,12 +196,12 @@ fn waterfall_rows_nest_within_their_parents() {
         let mut ancestors: Vec<&Row> = Vec::new();
         for row in &request.rows {
             ancestors.truncate(row.depth as usize);
-            let outer = ancestors
+            let parent_range = ancestors
                 .last()
                 .map_or((request.from, Some(request.to)), |row| (row.from, row.to));
             assert!(
-                row.from >= outer.0 && row.to <= outer.1,
-                "{row:?} in {outer:?}"
+                row.from >= parent_range.0 && row.to <= parent_range.1,
+                "{row:?} in {parent_range:?}"
             );
             ancestors.push(row);
         }
@@ -210,7 +217,7 @@ fn waterfalls_match_the_request_query() {
         let request = &operations[number as usize];
         (request.completed - request.arrived).as_secs()
     };
-    let shown = |wanted| Groups::of(&run.plan, &run.recording, wanted).shown;
+    let shown = |wanted| Groups::of(&run.plan, &run.recording, wanted).waterfall_requests;
     let took = WantedRequests::Took {
         from: 0.01,
         to: 0.02,

@@ -6,17 +6,17 @@ use netsplit_model::internal::cause::Delay;
 
 use super::Place;
 use super::circumstances::{node_of, outage_delay};
-use super::critical::Path;
+use super::critical::CriticalPathBuilder;
 
-impl Path<'_> {
+impl CriticalPathBuilder<'_> {
     /// Adds the part from `from` to `to` of a wait that ends at `end`.
-    pub(super) fn inside(
+    pub(super) fn add_internal_wait(
         &mut self,
         process: u32,
         (from, mut to): (Instant, Instant),
         mut end: Instant,
     ) {
-        let (plan, journey) = (self.run.plan, self.journey);
+        let (plan, journey) = (self.run.plan, self.trace);
         let node = plan.shape.processes[process as usize].node;
         // No task waits for the calls of a saga's steps.
         while plan.orchestrator(process).is_some()
@@ -28,14 +28,19 @@ impl Path<'_> {
                 })
                 .max_by_key(|call| call.to.min(to))
         {
-            self.trace_lineage(process, (step.to.min(to), to), end);
-            self.call(step, process, step.from, step.to.min(to));
+            self.add_lineage_segments(process, (step.to.min(to), to), end);
+            self.add_call(step, process, step.from, step.to.min(to));
             (to, end) = (step.from, step.from);
         }
-        self.trace_lineage(process, (from, to), end);
+        self.add_lineage_segments(process, (from, to), end);
     }
 
-    fn trace_lineage(&mut self, process: u32, (from, mut to): (Instant, Instant), end: Instant) {
+    fn add_lineage_segments(
+        &mut self,
+        process: u32,
+        (from, mut to): (Instant, Instant),
+        end: Instant,
+    ) {
         if from >= to {
             return;
         }
@@ -43,24 +48,27 @@ impl Path<'_> {
         let shape = &run.plan.shape;
         let traits = &shape.traits[usize::from(shape.processes[process as usize].node)];
         if traits.grants_locks {
-            return self.wait(process, (Delay::Lock, here), from, to);
+            return self.add_wait(process, (Delay::Lock, here), from, to);
         }
         let lag = run
             .lagging_follower(process, from)
             .map(|follower| (Delay::FollowerLag, Place::Process(follower)));
         let (mut next_delay, mut release) = (Delay::Unknown, None);
         for activity in run.lineage.chain(process, end) {
-            let mut cause = self.classify(process, &activity, activity.from.max(from));
+            let mut cause = self.classify_activity(process, &activity, activity.from.max(from));
             let handler = activity.process.unwrap_or(process);
-            release = release.or(run.index.releases.get(&(handler, activity.to)));
+            release = release.or(run
+                .observation_index
+                .lock_release_times
+                .get(&(handler, activity.to)));
             // The message that let a participant prepare was the decision of the lock's holder, so the rest of the chain is the holder's.
             if cause.0 != Delay::Replication
                 && matches!(activity.trigger, Trigger::Message(_))
                 && release.take().is_some_and(|at| activity.to <= *at)
             {
                 let arrived = (from + (activity.to - activity.from)).min(to);
-                self.wait(process, cause, from, arrived);
-                return self.wait(process, (Delay::Lock, Place::Process(handler)), arrived, to);
+                self.add_wait(process, cause, from, arrived);
+                return self.add_wait(process, (Delay::Lock, Place::Process(handler)), arrived, to);
             }
             let is_shipped = matches!(next_delay, Delay::Replication | Delay::FollowerLag);
             // A transaction resumes when the holder of its lock finishes a statement.
@@ -86,18 +94,20 @@ impl Path<'_> {
             ) {
                 cause = lag.unwrap_or(cause);
             }
-            self.wait(process, cause, since, to);
+            self.add_wait(process, cause, since, to);
             to = since;
             if to == from {
                 return;
             }
         }
-        let obstacle = self
-            .obstacle(process, from + (to - from).scaled(0.5))
+        let unreachable_dependency = self
+            .unreachable_dependency(process, from + (to - from).scaled(0.5))
             .filter(|_| end >= run.recording.end);
-        self.wait(
+        self.add_wait(
             process,
-            obstacle.or(lag).unwrap_or((Delay::Unknown, here)),
+            unreachable_dependency
+                .or(lag)
+                .unwrap_or((Delay::Unknown, here)),
             from,
             to,
         );
@@ -119,8 +129,13 @@ impl Path<'_> {
         }
     }
 
-    fn classify(&self, waiter: u32, activity: &Activity, since: Instant) -> (Delay, Place) {
-        let (plan, circumstances) = (self.run.plan, &self.run.circumstances);
+    fn classify_activity(
+        &self,
+        waiter: u32,
+        activity: &Activity,
+        since: Instant,
+    ) -> (Delay, Place) {
+        let (plan, circumstances) = (self.run.plan, &self.run.conditions);
         let process = activity.process.unwrap_or(waiter);
         let (place, middle) = (
             Place::Process(process),
@@ -130,7 +145,7 @@ impl Path<'_> {
             Trigger::Message(link) | Trigger::Retransmission(link) => {
                 let route = plan.shape.topology.links[link as usize].route as u16;
                 // A held message is rescheduled at the instant at which its partition heals.
-                let delay = match circumstances.transit(
+                let delay = match circumstances.classify_transit(
                     link,
                     Instant(activity.from.0.saturating_sub(1)),
                     activity.to,
@@ -160,45 +175,45 @@ impl Path<'_> {
                 (Delay::Unknown, place)
             }
             Trigger::Timer => self
-                .obstacle(process, middle)
+                .unreachable_dependency(process, middle)
                 .unwrap_or((Delay::Timer, place)),
             Trigger::Other => self
-                .obstacle(waiter, middle)
+                .unreachable_dependency(waiter, middle)
                 .unwrap_or((Delay::Unknown, Place::Process(waiter))),
         }
     }
 
     /// The unreachable peer or participant that this request needs at a process.
-    fn obstacle(&self, process: u32, at: Instant) -> Option<(Delay, Place)> {
-        let circumstances = &self.run.circumstances;
-        circumstances.obstacle(
+    fn unreachable_dependency(&self, process: u32, at: Instant) -> Option<(Delay, Place)> {
+        let circumstances = &self.run.conditions;
+        circumstances.unreachable_dependency(
             process,
-            circumstances.ring_key(self.journey, process, at),
+            circumstances.ring_key(self.trace, process, at),
             at,
         )
     }
 
     /// Adds a wait at a process. Its downtime takes precedence, and then the stalls of its store.
-    pub(super) fn wait(
+    pub(super) fn add_wait(
         &mut self,
         process: u32,
         cause: (Delay, Place),
         mut from: Instant,
         to: Instant,
     ) {
-        for outage in &self.run.circumstances.outages[process as usize] {
+        for outage in &self.run.conditions.outages[process as usize] {
             let (begins, ends) = (outage.from.max(from), outage.to.min(to));
             if begins < ends {
-                self.unless_stalled(process, cause, from, begins);
-                self.add(outage_delay(outage), Place::Process(process), begins, ends);
+                self.add_unless_stalled(process, cause, from, begins);
+                self.add_segment(outage_delay(outage), Place::Process(process), begins, ends);
                 from = ends;
             }
         }
-        self.unless_stalled(process, cause, from, to);
+        self.add_unless_stalled(process, cause, from, to);
     }
 
     /// Adds an activity, except while the store of `process` is stalled.
-    pub(super) fn unless_stalled(
+    pub(super) fn add_unless_stalled(
         &mut self,
         process: u32,
         (delay, place): (Delay, Place),
@@ -206,11 +221,11 @@ impl Path<'_> {
         to: Instant,
     ) {
         let run = self.run;
-        for (begins, ends, stall) in run.circumstances.stalls(process, from, to) {
-            self.add(delay, place, from, begins);
-            self.add(stall, Place::Process(process), begins, ends);
+        for (begins, ends, stall) in run.conditions.stalls_between(process, from, to) {
+            self.add_segment(delay, place, from, begins);
+            self.add_segment(stall, Place::Process(process), begins, ends);
             from = ends;
         }
-        self.add(delay, place, from, to);
+        self.add_segment(delay, place, from, to);
     }
 }

@@ -23,25 +23,27 @@ impl Viewer {
     }
 
     pub(super) fn waterfall(&self, followed: &TracedRun<'_>, request: u32) -> Option<Waterfall> {
-        let journey = followed.journey(request)?;
+        let journey = followed.request_trace(request)?;
         let mut rows = RowBuilder {
-            followed,
+            traced_run: followed,
             shape: &self.plan.shape,
-            journey,
+            trace: journey,
             rows: Vec::new(),
         };
-        rows.call(journey.calls.first()?, 0);
-        journey.background().for_each(|call| rows.background(call));
+        rows.add_call(journey.calls.first()?, 0);
+        journey
+            .background()
+            .for_each(|call| rows.add_background_call(call));
         let mut rows = rows.rows;
         let omitted = rows.len().saturating_sub(MAX_ROWS) as u32;
         rows.truncate(MAX_ROWS);
-        let (from, to) = followed.span(request);
+        let (from, to) = followed.request_time_range(request);
         Some(Waterfall {
             request,
             from: from.as_secs(),
             to: to.as_secs(),
             failed: !self.recording.operations[request as usize].is_success(),
-            says: self.bar(None, request).says,
+            says: self.operation_bar(None, request).says,
             rows,
             more: omitted,
         })
@@ -50,14 +52,14 @@ impl Viewer {
 
 /// Writes the rows of a request.
 struct RowBuilder<'a> {
-    followed: &'a TracedRun<'a>,
+    traced_run: &'a TracedRun<'a>,
     shape: &'a Shape,
-    journey: &'a Journey,
+    trace: &'a Journey,
     rows: Vec<Row>,
 }
 
 /// A child of a call or task in the waterfall.
-enum Part<'a> {
+enum RowItem<'a> {
     Time(Spent, Instant),
     /// A wait inside a task's process, until this time.
     Blocked(&'a Task, Instant),
@@ -67,7 +69,7 @@ enum Part<'a> {
 
 impl RowBuilder<'_> {
     /// A call that the request did not wait for. It may end after the request.
-    fn background(&mut self, call: &Call) {
+    fn add_background_call(&mut self, call: &Call) {
         self.rows.push(Row {
             depth: 0,
             from: call.from.as_secs(),
@@ -77,19 +79,19 @@ impl RowBuilder<'_> {
             outcome: String::new(),
             tone: Tone::Plain,
         });
-        self.call(call, 1);
+        self.add_call(call, 1);
     }
 
     /// The attempts of a call, and the waits between them.
-    fn call(&mut self, call: &Call, depth: u32) {
+    fn add_call(&mut self, call: &Call, depth: u32) {
         let waits = call
             .waits
             .iter()
-            .map(|wait| (wait.from, Part::Time(wait.spent, wait.to)));
+            .map(|wait| (wait.from, RowItem::Time(wait.spent, wait.to)));
         let attempts = call
             .attempts
             .iter()
-            .map(|attempt| (attempt.sent, Part::Attempt(attempt)));
+            .map(|attempt| (attempt.sent, RowItem::Attempt(attempt)));
         self.add_rows(
             waits.chain(attempts).collect(),
             depth,
@@ -98,25 +100,25 @@ impl RowBuilder<'_> {
     }
 
     /// Waits, work and calls of a task.
-    fn task(&mut self, task: &Task, depth: u32) {
-        let phases = self.journey.phases(task).into_iter();
+    fn add_task(&mut self, task: &Task, depth: u32) {
+        let phases = self.trace.phases(task).into_iter();
         let mut parts: Vec<_> = phases
             .map(|(from, to, spent)| match spent {
-                Spent::Inside => (from, Part::Blocked(task, to)),
-                _ => (from, Part::Time(spent, to)),
+                Spent::Inside => (from, RowItem::Blocked(task, to)),
+                _ => (from, RowItem::Time(spent, to)),
             })
             .collect();
-        let calls = task.calls.iter().map(|place| &self.journey.calls[*place]);
-        parts.extend(calls.map(|call| (call.from, Part::Call(call))));
+        let calls = task.calls.iter().map(|place| &self.trace.calls[*place]);
+        parts.extend(calls.map(|call| (call.from, RowItem::Call(call))));
         self.add_rows(parts, depth, Place::Process(task.process));
     }
 
-    fn add_rows(&mut self, mut parts: Vec<(Instant, Part<'_>)>, depth: u32, place: Place) {
+    fn add_rows(&mut self, mut parts: Vec<(Instant, RowItem<'_>)>, depth: u32, place: Place) {
         sort::by_key(&mut parts, |(from, _)| *from);
         for (from, part) in parts {
             match part {
-                Part::Time(_, to) if to == from => {}
-                Part::Time(spent, to) => self.rows.push(Row {
+                RowItem::Time(_, to) if to == from => {}
+                RowItem::Time(spent, to) => self.rows.push(Row {
                     depth,
                     from: from.as_secs(),
                     to: end_seconds(to),
@@ -125,46 +127,46 @@ impl RowBuilder<'_> {
                     outcome: String::new(),
                     tone: Tone::Plain,
                 }),
-                Part::Blocked(task, to) => {
-                    let mut path = self.followed.path(self.journey);
-                    path.blocked(task, from, to.min(self.followed.recording.end));
-                    let largest = self
-                        .followed
-                        .largest(&path.segments)
+                RowItem::Blocked(task, to) => {
+                    let mut path = self.traced_run.path_builder(self.trace);
+                    path.add_blocked_time(task, from, to.min(self.traced_run.recording.end));
+                    let dominant_delay = self
+                        .traced_run
+                        .dominant_delay(&path.segments)
                         .filter(|(delay, _)| *delay != Delay::Unknown);
-                    let says = largest.map(|(delay, place)| {
+                    let description = dominant_delay.map(|(delay, place)| {
                         format!("mostly {}", breakdown::label(delay, place, self.shape))
                     });
                     self.rows.push(Row {
                         depth,
                         from: from.as_secs(),
                         to: end_seconds(to),
-                        says: says.unwrap_or_else(|| Spent::Inside.does(place, self.shape)),
+                        says: description.unwrap_or_else(|| Spent::Inside.does(place, self.shape)),
                         spent: Some(Spent::Inside),
                         outcome: String::new(),
                         tone: Tone::Plain,
                     });
                 }
-                Part::Attempt(attempt) => self.attempt(attempt, depth),
-                Part::Call(call) => self.call(call, depth),
+                RowItem::Attempt(attempt) => self.add_attempt(attempt, depth),
+                RowItem::Call(call) => self.add_call(call, depth),
             }
         }
     }
 
-    fn attempt(&mut self, attempt: &Attempt, depth: u32) {
-        let to = attempt
+    fn add_attempt(&mut self, attempt: &Attempt, depth: u32) {
+        let callee_label = attempt
             .to
             .map(|to| self.shape.topology.processes[to as usize].label.as_str());
-        let to = to.unwrap_or("not sent");
-        let says = match attempt.number {
-            1 => to.to_owned(),
-            number => format!("{to}, attempt {number}"),
+        let callee_label = callee_label.unwrap_or("not sent");
+        let label = match attempt.number {
+            1 => callee_label.to_owned(),
+            number => format!("{callee_label}, attempt {number}"),
         };
         self.rows.push(Row {
             depth,
             from: attempt.sent.as_secs(),
             to: end_seconds(attempt.over),
-            says,
+            says: label,
             spent: None,
             outcome: attempt
                 .outcome
@@ -178,7 +180,7 @@ impl RowBuilder<'_> {
             },
         });
         if let Some(task) = attempt.task {
-            self.task(&self.journey.tasks[task], depth + 1);
+            self.add_task(&self.trace.tasks[task], depth + 1);
         }
     }
 }

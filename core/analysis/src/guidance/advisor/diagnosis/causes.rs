@@ -12,21 +12,21 @@ use serde_json::Value;
 
 use super::check::Check;
 use super::symptoms::{FailedAttempts, Symptoms, queueing_time};
-use crate::experiment::{self, drop_leftovers};
+use crate::experiment::{self, drop_dangling_items};
 use crate::guidance::advisor::apply_rules;
 use crate::guidance::advisor::resources::Resource;
-use crate::guidance::advisor::system::{System, readable};
+use crate::guidance::advisor::system::{System, format_duration};
 use crate::guidance::simulator::{Run, Sample, Simulator};
 use crate::views::why::change::{Profile, Profiler};
 
 /// The maximum number of causes of one kind.
-const MAX_PER_KIND: usize = 3;
+const MAX_CAUSES_PER_KIND: usize = 3;
 
 /// The maximum number of faults to test by removing each in turn.
 const MAX_FAULTS: usize = 8;
 
 /// Returns the reasons why a check does not pass on `seed`.
-pub(super) fn causes(
+pub(super) fn failure_causes(
     system: &System<'_>,
     check: &Check,
     baseline: &Sample,
@@ -47,7 +47,7 @@ pub(super) fn causes(
     let check_causes = if check.is_about_data() {
         data_causes(system, check, run)
     } else if check.id().starts_with("cost") {
-        Vec::from_iter(most_expensive(system))
+        Vec::from_iter(describe_costliest_node(system))
     } else {
         load_causes(system, check, run, profile)
     };
@@ -81,7 +81,7 @@ fn fault_causes(
     }
     let effect_of_removing = |removed: &[usize]| {
         let document = without_faults(system.document, removed)?;
-        let sample = simulator.probe(&[document], seed).pop()??;
+        let sample = simulator.run_on_seed(&[document], seed).pop()??;
         let rerun = sample
             .runs
             .first()
@@ -89,7 +89,7 @@ fn fault_causes(
         match (check.outcome(run)?, check.outcome(rerun)) {
             (_, Some(Holds::Yes)) => Some("the check passes"),
             (Holds::No, Some(Holds::Undecided) | None) => Some("the check does not fail"),
-            _ => (check.gap(rerun) < 0.5 * check.gap(run))
+            _ => (check.gap_to_passing(rerun) < 0.5 * check.gap_to_passing(run))
                 .then_some("the result is much closer to passing"),
         }
     };
@@ -103,11 +103,11 @@ fn fault_causes(
             describe_fault(system, run, *origin)
         ))
     });
-    let single_causes: Vec<_> = single_causes.take(MAX_PER_KIND).collect();
+    let single_causes: Vec<_> = single_causes.take(MAX_CAUSES_PER_KIND).collect();
     if !single_causes.is_empty() {
         return single_causes;
     }
-    let listed_faults = fault_indices.iter().take(MAX_PER_KIND);
+    let listed_faults = fault_indices.iter().take(MAX_CAUSES_PER_KIND);
     let descriptions: Vec<_> = listed_faults
         .map(|origin| describe_fault(system, run, *origin))
         .collect();
@@ -124,7 +124,7 @@ fn without_faults(document: &Document, removed_indices: &[usize]) -> Option<Docu
     let kept_faults: Value = kept_faults.map(|(_, fault)| fault.clone()).collect();
     let mut document = document.clone();
     document.set("faults", kept_faults).ok()?;
-    drop_leftovers(&mut document);
+    drop_dangling_items(&mut document);
     Some(document)
 }
 
@@ -191,7 +191,7 @@ fn data_causes(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String>
             .get(Outcome::Timeout as usize)
             .copied()
             .unwrap_or(0);
-        if retries_unsafely && timeouts > 0 && system.writes(&call) {
+        if retries_unsafely && timeouts > 0 && system.has_side_effects(&call) {
             causes.push(format!(
                 "{} retries writes that are not idempotent, and {} of its attempts timed out",
                 call.name,
@@ -199,7 +199,7 @@ fn data_causes(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String>
             ));
         }
     }
-    causes.truncate(MAX_PER_KIND);
+    causes.truncate(MAX_CAUSES_PER_KIND);
     let verdict = run.verdict(id);
     let evidence = verdict.and_then(|verdict| {
         verdict
@@ -214,7 +214,7 @@ fn data_causes(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String>
     causes
 }
 
-fn most_expensive(system: &System<'_>) -> Option<String> {
+fn describe_costliest_node(system: &System<'_>) -> Option<String> {
     let nodes = system.nodes();
     let prices = nodes.map(|(_, node, _)| (&node.name, monthly_cost(&system.scenario, &node.name)));
     let (name, price) = prices.max_by(|(_, left), (_, right)| left.total_cmp(right))?;
@@ -235,26 +235,26 @@ fn load_causes(
 ) -> Vec<String> {
     let symptoms = Symptoms::of(system, run);
     let root_failures = symptoms
-        .failed
+        .failed_attempts
         .iter()
         .filter(|failed| !failed.is_propagated);
-    let root_failures: Vec<_> = root_failures.take(MAX_PER_KIND).collect();
+    let root_failures: Vec<_> = root_failures.take(MAX_CAUSES_PER_KIND).collect();
     let has_outcome = |outcome| root_failures.iter().any(|failed| failed.outcome == outcome);
     let is_about_time = has_outcome(Some(Outcome::Timeout)) || check.time_limit(run).is_some();
     // Do not blame latency if some requests got no response, because their wait would be attributed to the caller.
     let is_slow = !has_outcome(None)
-        && (is_about_time || root_failures.is_empty() || !symptoms.saturated.is_empty());
-    let saturated = symptoms.saturated.iter().take(MAX_PER_KIND);
+        && (is_about_time || root_failures.is_empty() || !symptoms.saturated_nodes.is_empty());
+    let saturated = symptoms.saturated_nodes.iter().take(MAX_CAUSES_PER_KIND);
     let mut causes = deployment_causes(system, run);
     causes.extend(
         symptoms
-            .pools
+            .saturated_pools
             .iter()
-            .map(|pool| format!("{} is saturated", pool.resource.name(system))),
+            .map(|pool| format!("{} is saturated", pool.resource.description(system))),
     );
     causes.extend(saturated.map(|node| {
-        let assumed_path = Resource::Threads(*node).assumed(system);
-        saturation(run, *node)
+        let assumed_path = Resource::Threads(*node).assumed_value_path(system);
+        describe_saturation(run, *node)
             + &assumed_path
                 .map(|path| format!(" (`{path}` is assumed)"))
                 .unwrap_or_default()
@@ -282,7 +282,7 @@ fn load_causes(
         causes.push(description);
         return causes;
     }
-    causes.extend(symptoms.slowest.filter(|_| is_slow).map(|(node, time)| {
+    causes.extend(symptoms.slowest_node.filter(|_| is_slow).map(|(node, time)| {
         let (name, time) = (&system.node(node).name, Unit::Seconds.print(time));
         if system.traits(node).sends {
             format!("requests from {name} spend a mean of {time} on the network and waiting between attempts")
@@ -298,48 +298,49 @@ fn deployment_causes(system: &System<'_>, run: &Run) -> Vec<String> {
     let mut advice = apply_rules(system);
     advice.retain(|advice| match advice.rule {
         "deep-readiness" => {
-            run.value("availability") < 1.0
+            run.metric_or_zero("availability") < 1.0
                 && system
-                    .hit_by_faults()
+                    .faulted_nodes()
                     .any(|node| advice.exposing_fault["target"] == system.node(node).name)
         }
-        "connection-limit" => run.value("connections_refused") > 0.0,
+        "connection-limit" => run.metric_or_zero("connections_refused") > 0.0,
         _ => false,
     });
     advice.into_iter().map(|advice| advice.problem).collect()
 }
 
-fn saturation(run: &Summary, node: u16) -> String {
-    let load = &run.nodes[node as usize];
-    let utilisation = load.utilisation.unwrap_or(0.0);
+fn describe_saturation(run: &Summary, node: u16) -> String {
+    let node_summary = &run.nodes[node as usize];
+    let utilisation = node_summary.utilisation.unwrap_or(0.0);
     format!(
         "{} is saturated{}: its utilisation is {}, up to {} requests queue, and the mean wait is {}",
-        load.node,
+        node_summary.node,
         if utilisation < 0.9 { " at times" } else { "" },
         Unit::Share.print(utilisation),
-        Unit::Count.print(f64::from(load.queue_max)),
-        Unit::Seconds.print(queueing_time(load)),
+        Unit::Count.print(f64::from(node_summary.queue_max)),
+        Unit::Seconds.print(queueing_time(node_summary)),
     )
 }
 
 fn describe_attempts(system: &System<'_>, run: &Summary, failed: &FailedAttempts) -> String {
     let call = system.call(failed.route);
-    let total = run.routes[failed.route as usize].attempts;
-    let [count, total] = [failed.count, total].map(|count| Unit::Count.print(count as f64));
+    let total_attempts = run.routes[failed.route as usize].attempts;
+    let [count, total] =
+        [failed.count, total_attempts].map(|count| Unit::Count.print(count as f64));
     let missing_policy_note = |field: &str, policy: &str| {
-        if system.document.is_assumed(&call.path(field)) {
+        if system.document.is_assumed(&call.policy_path(field)) {
             format!(", and the model assumes no {policy}")
         } else {
             format!(", and the call has no {policy}")
         }
     };
-    let outcome_text = match (failed.outcome, call.longest_attempt()) {
+    let outcome_text = match (failed.outcome, call.max_attempt_duration()) {
         (None, _) => format!(
             "got no response{}",
             missing_policy_note("timeout", "timeout")
         ),
         (Some(Outcome::Timeout), Some(limit)) => {
-            format!("timed out after {}", readable(limit))
+            format!("timed out after {}", format_duration(limit))
         }
         (Some(outcome), _) => format!("ended as \"{}\"", outcome.word()),
     };

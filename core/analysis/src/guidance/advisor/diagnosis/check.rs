@@ -6,7 +6,7 @@ use netsplit_engine::plan::Goal;
 
 use super::Failure;
 use crate::guidance::effect::is_anomaly;
-use crate::guidance::simulator::{Sample, checks};
+use crate::guidance::simulator::{Sample, check_results};
 
 /// The verdicts about serving requests. All other verdicts are about data correctness.
 const SERVICE_VERDICTS: [&str; 3] = ["recovers", "contained", "no-crash-loop"];
@@ -19,44 +19,44 @@ pub(super) struct Check {
     /// The objective as written, or the id of the verdict.
     pub(super) name: String,
     /// The index among the SLOs; `None` for a verdict.
-    pub(super) objective: Option<usize>,
+    pub(super) slo_index: Option<usize>,
     goal: Goal,
 }
 
 impl Check {
     /// Returns the checks that fail or are inconclusive in at least one run of the sample, with SLOs first.
-    pub(super) fn not_passed(sample: &Sample) -> Vec<Self> {
+    pub(super) fn unmet_in(sample: &Sample) -> Vec<Self> {
         let mut unmet_checks: Vec<Self> = Vec::new();
         let goals = &sample.plan.goals;
         // Truncation makes every verdict inconclusive, so report only one inconclusive check.
         let is_redundant = |holds, unmet: &[Self]| {
             holds == Holds::Undecided && sample.is_truncated() && !unmet.is_empty()
         };
-        for (name, holds, _) in sample.runs.iter().flat_map(|run| checks(run)) {
-            let objective = goals.iter().position(|(want, _)| want == name);
+        for (name, holds, _) in sample.runs.iter().flat_map(|run| check_results(run)) {
+            let slo_index = goals.iter().position(|(want, _)| want == name);
             let is_listed = unmet_checks.iter().any(|check| check.name == name);
             if holds == Holds::Yes
                 || is_listed
-                || objective.is_none() && is_redundant(holds, &unmet_checks)
+                || slo_index.is_none() && is_redundant(holds, &unmet_checks)
             {
                 continue;
             }
             let verdict = || Goal::Verdict(name.to_owned());
             unmet_checks.push(Self {
                 name: name.to_owned(),
-                objective,
-                goal: objective.map_or_else(verdict, |index| goals[index].1.clone()),
+                slo_index,
+                goal: slo_index.map_or_else(verdict, |index| goals[index].1.clone()),
             });
         }
-        unmet_checks.sort_by_key(|check| check.objective.unwrap_or(usize::MAX));
+        unmet_checks.sort_by_key(|check| check.slo_index.unwrap_or(usize::MAX));
         unmet_checks
     }
 
     /// A placeholder check for a degradation that violates no SLO.
-    pub(super) fn unstated() -> Self {
+    pub(super) fn placeholder() -> Self {
         Self {
             name: String::new(),
-            objective: None,
+            slo_index: None,
             goal: Goal::Verdict("contained".to_owned()),
         }
     }
@@ -84,12 +84,12 @@ impl Check {
     }
 
     pub(super) fn outcome(&self, run: &Summary) -> Option<Holds> {
-        let check = checks(run).find(|(name, ..)| *name == self.name);
+        let check = check_results(run).find(|(name, ..)| *name == self.name);
         check.map(|(_, holds, _)| holds)
     }
 
     /// The distance of a run from passing: 0 if it passes.
-    pub(super) fn gap(&self, run: &Summary) -> f64 {
+    pub(super) fn gap_to_passing(&self, run: &Summary) -> f64 {
         match (&self.goal, self.outcome(run)) {
             (_, Some(Holds::Yes)) => 0.0,
             (Goal::Metric { id, bound, .. }, Some(Holds::No)) => {
@@ -103,7 +103,7 @@ impl Check {
     }
 
     /// The first seed on which the check fails, or else the first on which it is inconclusive.
-    pub(super) fn first_miss(&self, sample: &Sample) -> Option<u32> {
+    pub(super) fn first_unmet_seed(&self, sample: &Sample) -> Option<u32> {
         let outcomes = || sample.runs.iter().map(|run| self.outcome(run));
         let first_failure = outcomes().position(|holds| holds == Some(Holds::No));
         let first_not_passed =
@@ -112,15 +112,15 @@ impl Check {
     }
 
     /// Describes the failure on `seed`. The caller adds the causes and the fix.
-    pub(super) fn failure(&self, sample: &Sample, seed: u32) -> Failure {
+    pub(super) fn describe_failure(&self, sample: &Sample, seed: u32) -> Failure {
         let (name, run) = (&self.name, &sample.runs[seed as usize - 1]);
-        let check = checks(run).find(|(check_name, ..)| check_name == name);
+        let check = check_results(run).find(|(check_name, ..)| check_name == name);
         let (_, holds, message) = check.unwrap_or((
             name,
             Holds::Undecided,
             "This SLO or verdict was not evaluated",
         ));
-        let (rule, verb) = match (holds, self.objective) {
+        let (rule, verb) = match (holds, self.slo_index) {
             (Holds::No, Some(_)) => ("slo-failed", "failed"),
             (Holds::No, None) => ("verdict-failed", "failed"),
             (Holds::Undecided | Holds::Yes, _) => ("inconclusive", "was inconclusive"),
@@ -130,7 +130,7 @@ impl Check {
         let outcomes = sample.runs.iter().map(|run| self.outcome(run));
         let same_outcomes = outcomes.filter(|other| other.unwrap_or(Holds::Undecided) == holds);
         let (count, seeds) = (same_outcomes.count(), sample.runs.len());
-        let path = match self.objective {
+        let path = match self.slo_index {
             Some(index) => format!("objectives.{index}"),
             None => format!("verdicts.{name}"),
         };

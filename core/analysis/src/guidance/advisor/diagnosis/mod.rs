@@ -17,7 +17,7 @@ use super::{Advice, Change};
 use crate::guidance::assessment::{Assessment, Rating, assess};
 use crate::guidance::simulator::{Run, Sample, Simulator};
 use check::Check;
-use search::Search;
+use search::FixSearch;
 
 /// The diagnosis of an SLO or built-in correctness check that failed, or was inconclusive, on at least one seed.
 #[derive(Clone, Debug)]
@@ -46,7 +46,7 @@ pub struct Failure {
 
 impl Failure {
     pub(in crate::guidance) fn is_passed_by(&self, sample: &Sample) -> bool {
-        let mut unmet_checks = Check::not_passed(sample).into_iter();
+        let mut unmet_checks = Check::unmet_in(sample).into_iter();
         unmet_checks.all(|check| check.name != self.check)
     }
 
@@ -55,8 +55,8 @@ impl Failure {
             rule: self.rule,
             path: self.path.clone(),
             problem: self.problem.clone(),
-            remedy: change.remedy,
-            fix: change.fix,
+            remedy: change.description,
+            fix: change.settings,
             lab,
             source: "Simulation of this scenario",
             milder: Vec::new(),
@@ -73,33 +73,33 @@ impl Failure {
 /// # Errors
 /// Every validation error in the scenario.
 pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Failure>, Issues> {
-    let baseline = simulator.sample(document)?;
+    let baseline = simulator.run_all_seeds(document)?;
     let system = System::new(document)?;
     let mut failures = Vec::new();
     let mut known_fixes = Vec::new();
-    for check in Check::not_passed(&baseline) {
-        let Some(seed) = check.first_miss(&baseline) else {
+    for check in Check::unmet_in(&baseline) {
+        let Some(seed) = check.first_unmet_seed(&baseline) else {
             continue;
         };
-        let mut failure = check.failure(&baseline, seed);
-        let unconfirmed_slos = &baseline.runs[seed as usize - 1].unconfirmed;
+        let mut failure = check.describe_failure(&baseline, seed);
+        let unconfirmed_slos = &baseline.runs[seed as usize - 1].unconfirmed_slos;
         if check
-            .objective
+            .slo_index
             .is_some_and(|index| unconfirmed_slos.contains(&index))
         {
             failure.no_cure = Some("Supply the assumed values to decide this SLO".to_owned());
             failures.push(failure);
             continue;
         }
-        if failure.holds == Holds::No || check.objective.is_some() {
-            failure.causes = causes::causes(&system, &check, &baseline, seed, simulator);
+        if failure.holds == Holds::No || check.slo_index.is_some() {
+            failure.causes = causes::failure_causes(&system, &check, &baseline, seed, simulator);
         }
         if baseline.is_truncated() {
             let advice = "Fixes cannot be evaluated because the run was truncated; shorten the duration or lower the request rate";
             failure.no_cure = Some(advice.to_owned());
-        } else if failure.holds == Holds::No || check.objective.is_some() {
-            let result = Search::new(&check, &baseline, &failure, simulator).run(&known_fixes);
-            let candidate = result.steps.as_ref().map(|steps| {
+        } else if failure.holds == Holds::No || check.slo_index.is_some() {
+            let result = FixSearch::new(&check, &baseline, &failure, simulator).run(&known_fixes);
+            let candidate = result.best_fix.as_ref().map(|steps| {
                 assess(
                     document,
                     &failure.advice(steps.change.clone(), steps.lab),
@@ -109,7 +109,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             let candidate = candidate.filter(|assessment| assessment.rating != Rating::Harmful);
             if result.passes && candidate.is_some() {
                 failure.cure = candidate;
-                known_fixes.extend(result.steps);
+                known_fixes.extend(result.best_fix);
             } else {
                 failure.mitigation = candidate.filter(|assessment| assessment.benefit > 0.0);
                 failure.no_cure = Some(result.to_string());
@@ -128,32 +128,32 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
 pub(in crate::guidance) struct Incident<'a> {
     pub(in crate::guidance) title: &'a str,
     /// The SLOs that the incident violates.
-    pub(in crate::guidance) broken: &'a [String],
+    pub(in crate::guidance) violated_slos: &'a [String],
     pub(in crate::guidance) bottleneck: Option<Resource>,
     /// Scores the degradation that remains in a run.
-    pub(in crate::guidance) gap: &'a dyn Fn(&Run) -> f64,
+    pub(in crate::guidance) degradation_score: &'a dyn Fn(&Run) -> f64,
 }
 
 /// Returns the best fix for an incident, and whether it removes the degradation on every seed.
-pub(in crate::guidance) fn remedy(
+pub(in crate::guidance) fn find_incident_fix(
     sample: &Sample,
     incident: &Incident<'_>,
     simulator: &Simulator<'_>,
 ) -> Option<(Assessment, bool)> {
     let seed = sample.runs.first()?.seed;
-    let mut checks = Check::not_passed(sample).into_iter();
+    let mut checks = Check::unmet_in(sample).into_iter();
     let check = checks
-        .find(|check| incident.broken.contains(&check.name))
-        .unwrap_or_else(Check::unstated);
-    let mut failure = check.failure(sample, seed);
-    if check.objective.is_none() {
+        .find(|check| incident.violated_slos.contains(&check.name))
+        .unwrap_or_else(Check::placeholder);
+    let mut failure = check.describe_failure(sample, seed);
+    if check.slo_index.is_none() {
         (failure.rule, failure.path, failure.problem) =
             ("harm", String::new(), incident.title.to_owned());
     }
-    let result = Search::new(&check, sample, &failure, simulator)
+    let result = FixSearch::new(&check, sample, &failure, simulator)
         .for_incident(incident)
         .run(&[]);
-    let steps = result.steps?;
+    let steps = result.best_fix?;
     let mut fix = assess(
         &sample.document,
         &failure.advice(steps.change, steps.lab),

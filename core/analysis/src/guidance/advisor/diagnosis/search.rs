@@ -11,14 +11,14 @@ use netsplit_model::node_kinds;
 use netsplit_model::scenario::Document;
 
 use super::check::Check;
-use super::cures::{self, Cure};
+use super::cures::{self, CandidateFix};
 use super::{Failure, Incident};
 use crate::guidance::advisor::system::System;
-use crate::guidance::effect::{Effect, Harm, is_latency};
+use crate::guidance::effect::{MeasuredEffect, RegressionSeverity, is_latency};
 use crate::guidance::simulator::{Run, Sample, Simulator};
 
 /// The maximum number of changes to combine.
-const MAX_STEPS: usize = 5;
+const MAX_COMBINED_FIXES: usize = 5;
 
 /// The number of candidates that run in parallel. It is fixed so that the result does not depend on the thread count.
 const BATCH_SIZE: usize = 4;
@@ -41,11 +41,11 @@ const MAX_REGRESSION_FACTOR: f64 = 2.0;
 const EARLY_ACCEPT_RATIO: f64 = 0.7;
 
 /// The search budget for an incident, in runs. Scenarios with short runs get at least `MIN_EVENTS` events.
-const MAX_RUNS: f64 = 12.0;
-const MIN_EVENTS: f64 = 5e5;
+const INCIDENT_RUN_BUDGET: f64 = 12.0;
+const MIN_EVENT_BUDGET: f64 = 5e5;
 
 /// The search for one check.
-pub(super) struct Search<'a> {
+pub(super) struct FixSearch<'a> {
     check: &'a Check,
     baseline: &'a Sample,
     failure: &'a Failure,
@@ -53,9 +53,9 @@ pub(super) struct Search<'a> {
     /// If set, the goal is to remove this incident's degradation, and the check only selects the candidates.
     incident: Option<&'a Incident<'a>>,
     /// The simulator's event count at which the search stops.
-    deadline: f64,
+    event_limit: f64,
     /// The scenario text of each design tried so far.
-    tried: SortedSet<String>,
+    tried_designs: SortedSet<String>,
     /// If true, the search skips candidates that make latency or cost much worse.
     is_strict: bool,
 }
@@ -63,10 +63,10 @@ pub(super) struct Search<'a> {
 /// The result of a search.
 pub(super) struct SearchResult {
     /// The best combination of changes, if any helped.
-    pub(super) steps: Option<Cure>,
+    pub(super) best_fix: Option<CandidateFix>,
     /// True if these changes make the check pass on every seed.
     pub(super) passes: bool,
-    tried: usize,
+    tried_count: usize,
     is_exhausted: bool,
 }
 
@@ -75,7 +75,7 @@ impl fmt::Display for SearchResult {
         write!(
             formatter,
             "No fix was found (changes tried: {})",
-            self.tried
+            self.tried_count
         )?;
         if self.is_exhausted {
             write!(
@@ -87,73 +87,96 @@ impl fmt::Display for SearchResult {
     }
 }
 
-impl<'a> Search<'a> {
+impl<'a> FixSearch<'a> {
     pub(super) fn new(
         check: &'a Check,
         baseline: &'a Sample,
         failure: &'a Failure,
         simulator: &'a Simulator<'a>,
     ) -> Self {
-        let budget_ratio = if check.objective.is_some() { 1.0 } else { 0.25 };
+        let budget_ratio = if check.slo_index.is_some() { 1.0 } else { 0.25 };
         Self {
             check,
             baseline,
             failure,
             simulator,
             incident: None,
-            deadline: simulator.events() + budget_ratio * simulator.budget(),
-            tried: SortedSet::new(),
+            event_limit: simulator.simulated_events() + budget_ratio * simulator.event_budget(),
+            tried_designs: SortedSet::new(),
             is_strict: false,
         }
     }
 
     /// Configures the search to stop at the first change that resolves an incident.
     pub(super) fn for_incident(self, incident: &'a Incident<'a>) -> Self {
-        let events = (MAX_RUNS * self.baseline.runs[0].events as f64).max(MIN_EVENTS);
+        let events =
+            (INCIDENT_RUN_BUDGET * self.baseline.runs[0].events as f64).max(MIN_EVENT_BUDGET);
         Self {
             incident: Some(incident),
-            deadline: self.simulator.events() + events.min(self.simulator.budget()),
+            event_limit: self.simulator.simulated_events()
+                + events.min(self.simulator.event_budget()),
             ..self
         }
     }
 
-    fn gap(&self, run: &Run) -> f64 {
-        self.incident
-            .map_or_else(|| self.check.gap(run), |incident| (incident.gap)(run))
+    fn gap_to_passing(&self, run: &Run) -> f64 {
+        self.incident.map_or_else(
+            || self.check.gap_to_passing(run),
+            |incident| (incident.degradation_score)(run),
+        )
     }
 
-    fn first_miss(&self, sample: &Sample) -> Option<u32> {
+    fn first_unmet_seed(&self, sample: &Sample) -> Option<u32> {
         if self.incident.is_none() {
-            return self.check.first_miss(sample);
+            return self.check.first_unmet_seed(sample);
         }
-        Some(sample.runs.iter().find(|run| self.gap(run) > 0.0)?.seed)
+        Some(
+            sample
+                .runs
+                .iter()
+                .find(|run| self.gap_to_passing(run) > 0.0)?
+                .seed,
+        )
     }
 
     /// Returns the candidates for the next step. If the incident has a bottleneck, the first step must add capacity to it.
-    fn candidates(&self, system: &System<'_>, current: &Sample, is_first: bool) -> Vec<Cure> {
+    fn candidates(
+        &self,
+        system: &System<'_>,
+        current: &Sample,
+        is_first: bool,
+    ) -> Vec<CandidateFix> {
         let run = &current.runs[0];
         let Some(incident) = self.incident else {
-            return cures::candidates(system, self.check, run, self.check.time_limit(run), false);
+            return cures::candidate_fixes(
+                system,
+                self.check,
+                run,
+                self.check.time_limit(run),
+                false,
+            );
         };
-        let mut candidates = incident
-            .bottleneck
-            .map_or_else(Vec::new, |resource| cures::relief(system, resource));
+        let mut candidates = incident.bottleneck.map_or_else(Vec::new, |resource| {
+            cures::bottleneck_fixes(system, resource)
+        });
         if candidates.is_empty() || !is_first {
-            let limit = Check::not_passed(current)
+            let limit = Check::unmet_in(current)
                 .iter()
                 .find_map(|check| check.time_limit(run));
             candidates.splice(
                 0..0,
-                cures::candidates(system, self.check, run, limit, true),
+                cures::candidate_fixes(system, self.check, run, limit, true),
             );
         }
         candidates
     }
 
     /// Searches for a fix that loses no requests or data, and falls back to a lossy fix. `known_fixes`, which fixed other checks, are tried first.
-    pub(super) fn run(mut self, known_fixes: &[Cure]) -> SearchResult {
+    pub(super) fn run(mut self, known_fixes: &[CandidateFix]) -> SearchResult {
         // Allow losses for an incident, because its gap already counts lost requests and data.
-        let max_harm = self.incident.map_or(Harm::Overhead, |_| Harm::Loss);
+        let max_harm = self
+            .incident
+            .map_or(RegressionSeverity::Overhead, |_| RegressionSeverity::Loss);
         let (mut steps, mut passes) = self.hill_climb(known_fixes, max_harm);
         if passes && self.incident.is_none() && self.has_large_regression(&steps) {
             self.is_strict = true;
@@ -161,44 +184,49 @@ impl<'a> Search<'a> {
                 steps = cheaper_steps;
             }
         }
-        if !passes && max_harm < Harm::Loss {
-            let (lossy_steps, lossy_passes) = self.hill_climb(known_fixes, Harm::Loss);
+        if !passes && max_harm < RegressionSeverity::Loss {
+            let (lossy_steps, lossy_passes) =
+                self.hill_climb(known_fixes, RegressionSeverity::Loss);
             if lossy_passes || steps.is_empty() {
                 (steps, passes) = (lossy_steps, lossy_passes);
             }
         }
         if passes {
-            self.prune(&mut steps);
+            self.prune_redundant_steps(&mut steps);
         }
         SearchResult {
-            steps: Cure::combined(&steps),
+            best_fix: CandidateFix::merge_all(&steps),
             passes,
-            tried: self.tried.len(),
-            is_exhausted: self.is_exhausted(),
+            tried_count: self.tried_designs.len(),
+            is_exhausted: self.is_over_budget(),
         }
     }
 
     /// True if the changes make latency or cost much worse.
-    fn has_large_regression(&self, steps: &[Cure]) -> bool {
+    fn has_large_regression(&self, steps: &[CandidateFix]) -> bool {
         let sample = self
-            .design(steps)
-            .and_then(|design| self.simulator.sample(&design).ok());
+            .design_with_fixes(steps)
+            .and_then(|design| self.simulator.run_all_seeds(&design).ok());
         sample.is_some_and(|sample| is_much_worse(&self.baseline.runs[0], &sample.runs[0]))
     }
 
-    fn is_exhausted(&self) -> bool {
-        self.simulator.events() > self.deadline
+    fn is_over_budget(&self) -> bool {
+        self.simulator.simulated_events() > self.event_limit
     }
 
     /// Returns the changes that come closest to passing without exceeding `max_harm`, and whether they pass on all seeds.
-    fn hill_climb(&mut self, known_fixes: &[Cure], max_harm: Harm) -> (Vec<Cure>, bool) {
+    fn hill_climb(
+        &mut self,
+        known_fixes: &[CandidateFix],
+        max_harm: RegressionSeverity,
+    ) -> (Vec<CandidateFix>, bool) {
         let mut steps = Vec::new();
-        let Some(mut seed) = self.first_miss(self.baseline) else {
+        let Some(mut seed) = self.first_unmet_seed(self.baseline) else {
             return (steps, false);
         };
-        let mut current = self.baseline.on_seed(seed);
-        for _ in 0..MAX_STEPS {
-            let Ok(system) = System::new(&current.document) else {
+        let mut current_sample = self.baseline.on_seed(seed);
+        for _ in 0..MAX_COMBINED_FIXES {
+            let Ok(system) = System::new(&current_sample.document) else {
                 break;
             };
             let mut candidates = if steps.is_empty() {
@@ -206,69 +234,72 @@ impl<'a> Search<'a> {
             } else {
                 Vec::new()
             };
-            candidates.extend(self.candidates(&system, &current, steps.is_empty()));
-            let paths: Vec<_> = candidates
+            candidates.extend(self.candidates(&system, &current_sample, steps.is_empty()));
+            let fix_sequences: Vec<_> = candidates
                 .into_iter()
-                .map(|cure| cure.after(&steps))
+                .map(|cure| cure.appended_to(&steps))
                 .collect();
-            let gap = self.gap(&current.runs[0]);
-            let Some((path, probe)) = self.best(&paths, seed, gap, max_harm) else {
+            let gap = self.gap_to_passing(&current_sample.runs[0]);
+            let Some((path, probe)) = self.pick_best_sequence(&fix_sequences, seed, gap, max_harm)
+            else {
                 break;
             };
-            (steps, current) = (path, probe);
-            if self.gap(&current.runs[0]) > 0.0 {
+            (steps, current_sample) = (path, probe);
+            if self.gap_to_passing(&current_sample.runs[0]) > 0.0 {
                 continue;
             }
-            let Ok(sample) = self.simulator.sample(&current.document) else {
+            let Ok(sample) = self.simulator.run_all_seeds(&current_sample.document) else {
                 break;
             };
-            let Some(failing_seed) = self.first_miss(&sample) else {
+            let Some(failing_seed) = self.first_unmet_seed(&sample) else {
                 return (steps, true);
             };
-            (seed, current) = (failing_seed, sample.on_seed(failing_seed));
+            (seed, current_sample) = (failing_seed, sample.on_seed(failing_seed));
         }
         (steps, false)
     }
 
     /// Picks the first sequence of changes that passes on `seed`, preferring no overhead. If none passes, picks the sequence that narrows the gap
     /// most.
-    fn best(
+    fn pick_best_sequence(
         &mut self,
-        paths: &[Vec<Cure>],
+        paths: &[Vec<CandidateFix>],
         seed: u32,
         gap: f64,
-        max_harm: Harm,
-    ) -> Option<(Vec<Cure>, Sample)> {
+        max_harm: RegressionSeverity,
+    ) -> Option<(Vec<CandidateFix>, Sample)> {
         let before = self.baseline.on_seed(seed);
-        let mut best: Option<((f64, Harm), &Vec<Cure>, Sample)> = None;
+        let mut best: Option<((f64, RegressionSeverity), &Vec<CandidateFix>, Sample)> = None;
         let (batch_size, target_gap) = self
             .incident
             .map_or((BATCH_SIZE, 0.0), |_| (1, EARLY_ACCEPT_RATIO * gap));
         for batch in paths.chunks(batch_size) {
             let designs = batch
                 .iter()
-                .filter_map(|path| Some((path, self.design(path)?)));
+                .filter_map(|path| Some((path, self.design_with_fixes(path)?)));
             let (batch, designs): (Vec<_>, Vec<_>) = designs.unzip();
-            let probes = batch.into_iter().zip(self.simulator.probe(&designs, seed));
+            let probes = batch
+                .into_iter()
+                .zip(self.simulator.run_on_seed(&designs, seed));
             for (path, probe) in probes.filter_map(|(path, probe)| Some((path, probe?))) {
-                self.tried.insert(probe.document.text());
+                self.tried_designs.insert(probe.document.text());
                 let score = (
-                    self.gap(&probe.runs[0]),
-                    Effect::of(&before, &probe, &[]).harm,
+                    self.gap_to_passing(&probe.runs[0]),
+                    MeasuredEffect::from_samples(&before, &probe, &[]).severity,
                 );
                 let is_progress = score.0 < PROGRESS_RATIO * gap
                     && score.1 <= max_harm
                     && !self.passes_by_refusing(&before, &probe)
                     && !(self.is_strict && is_much_worse(&before.runs[0], &probe.runs[0]));
                 // A later candidate is a larger change, so it has to be clearly better.
-                let is_better_than = |(other, ..): &((f64, Harm), _, _)| {
+                let is_better_than = |(other, ..): &((f64, RegressionSeverity), _, _)| {
                     score.0 < PROGRESS_RATIO * other.0 || score.0 <= other.0 && score.1 < other.1
                 };
                 if is_progress && best.as_ref().is_none_or(is_better_than) {
                     best = Some((score, path, probe));
                 }
             }
-            if self.is_exhausted()
+            if self.is_over_budget()
                 || best
                     .as_ref()
                     .is_some_and(|((gap, _), ..)| *gap <= target_gap)
@@ -282,7 +313,7 @@ impl<'a> Search<'a> {
     /// True if a design looks better only because it fails requests, which lowers latency and avoids anomalies.
     fn passes_by_refusing(&self, before: &Sample, after: &Sample) -> bool {
         let (old, new) = (&before.runs[0], &after.runs[0]);
-        let [old_ratio, new_ratio] = [old, new].map(|run| run.value("availability"));
+        let [old_ratio, new_ratio] = [old, new].map(|run| run.metric_or_zero("availability"));
         let is_for_latency = is_latency(self.check.id());
         if (is_for_latency || self.incident.is_some())
             && new_ratio < old_ratio - MAX_AVAILABILITY_LOSS
@@ -304,11 +335,14 @@ impl<'a> Search<'a> {
     }
 
     /// Drops the steps that later ones made unnecessary.
-    fn prune(&self, steps: &mut Vec<Cure>) {
-        let harm_if_passing = |steps: &[Cure]| {
-            let sample = self.simulator.sample(&self.design(steps)?).ok()?;
-            let passes = self.first_miss(&sample).is_none();
-            passes.then(|| Effect::of(self.baseline, &sample, &[]).harm)
+    fn prune_redundant_steps(&self, steps: &mut Vec<CandidateFix>) {
+        let harm_if_passing = |steps: &[CandidateFix]| {
+            let sample = self
+                .simulator
+                .run_all_seeds(&self.design_with_fixes(steps)?)
+                .ok()?;
+            let passes = self.first_unmet_seed(&sample).is_none();
+            passes.then(|| MeasuredEffect::from_samples(self.baseline, &sample, &[]).severity)
         };
         let first_removable = usize::from(self.incident.is_some());
         for index in (first_removable..steps.len().saturating_sub(1)).rev() {
@@ -323,25 +357,26 @@ impl<'a> Search<'a> {
     }
 
     /// Applies the changes to the baseline. Returns `None` if the result is invalid or has fewer guarantees.
-    fn design(&self, steps: &[Cure]) -> Option<Document> {
-        let cure = Cure::combined(steps)?;
+    fn design_with_fixes(&self, steps: &[CandidateFix]) -> Option<Document> {
+        let cure = CandidateFix::merge_all(steps)?;
         let advice = self.failure.advice(cure.change, cure.lab);
         let design = advice.mend(&self.baseline.document).ok()?;
-        (missing_guarantees(&design)? <= missing_guarantees(&self.baseline.document)?)
+        (count_missing_guarantees(&design)? <= count_missing_guarantees(&self.baseline.document)?)
             .then_some(design)
     }
 }
 
 /// True if latency or cost rose by more than `MAX_REGRESSION_FACTOR`. Ignores latency that rose only because fewer requests fail fast.
 fn is_much_worse(before: &Run, after: &Run) -> bool {
-    let has_risen = |id: &&str| after.value(id) > MAX_REGRESSION_FACTOR * before.value(id);
+    let has_risen =
+        |id: &&str| after.metric_or_zero(id) > MAX_REGRESSION_FACTOR * before.metric_or_zero(id);
     let metrics: [&[&str]; 3] = [&["p50", "p50_success"], &["p99", "p99_success"], &["cost"]];
     metrics.iter().any(|ids| ids.iter().all(has_risen))
 }
 
 /// Counts the guarantees, such as durability, that the nodes lack. A fix must not raise this count, even if no fault in the scenario would expose the
 /// loss.
-fn missing_guarantees(document: &Document) -> Option<usize> {
+fn count_missing_guarantees(document: &Document) -> Option<usize> {
     let scenario = document.scenario().ok()?;
     let nodes = scenario.nodes.values();
     Some(

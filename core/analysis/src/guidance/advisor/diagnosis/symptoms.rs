@@ -3,7 +3,7 @@
 use netsplit_base::summary::{NodeSummary, Summary};
 use netsplit_engine::vocabulary::Outcome;
 
-use crate::guidance::advisor::resources::{Resource, Usage, usages};
+use crate::guidance::advisor::resources::{Resource, ResourceUsage, resource_usages};
 use crate::guidance::advisor::system::{Call, System};
 use crate::guidance::simulator::Run;
 
@@ -26,14 +26,14 @@ pub(super) struct FailedAttempts {
 /// The symptoms of one run.
 pub(super) struct Symptoms {
     /// Failed attempts, with root causes before propagated failures, then by descending count.
-    pub(super) failed: Vec<FailedAttempts>,
+    pub(super) failed_attempts: Vec<FailedAttempts>,
     /// Saturated connection pools whose callee is not saturated.
-    pub(super) pools: Vec<Usage>,
+    pub(super) saturated_pools: Vec<ResourceUsage>,
     /// Saturated nodes, the busiest first, but callees before the callers that wait for them.
-    pub(super) saturated: Vec<u16>,
+    pub(super) saturated_nodes: Vec<u16>,
     /// The node in which a request spends the most time outside queues and callees, with that time in seconds. For a client it is the time
     /// on the network and between attempts.
-    pub(super) slowest: Option<(u16, f64)>,
+    pub(super) slowest_node: Option<(u16, f64)>,
 }
 
 impl Symptoms {
@@ -54,34 +54,36 @@ impl Symptoms {
                 ratio >= SATURATION_THRESHOLD || has_long_queue || rejects_requests(*node)
             })
         });
-        let mut saturated: Vec<_> = saturated.map(|(node, _)| node).collect();
+        let mut saturated_nodes: Vec<_> = saturated.map(|(node, _)| node).collect();
         let utilisation = |node: &u16| run.nodes[*node as usize].utilisation.unwrap_or(0.0);
         let has_busy_callee = |node: &u16| {
             let mut calls = system.calls().filter(|call| call.from == *node);
             calls.any(|call| {
                 system
-                    .downstream(&call)
+                    .call_tree(&call)
                     .any(|downstream| utilisation(&downstream.to) >= SATURATION_THRESHOLD)
             })
         };
-        saturated.sort_by(|left, right| {
+        saturated_nodes.sort_by(|left, right| {
             has_busy_callee(left)
                 .cmp(&has_busy_callee(right))
                 .then(utilisation(right).total_cmp(&utilisation(left)))
         });
-        let mut pools = usages(system, run);
+        let mut pools = resource_usages(system, run);
         pools.retain(|usage| match usage.resource {
             Resource::Connections(route) => {
-                usage.mean >= SATURATION_THRESHOLD && !saturated.contains(&system.call(route).to)
+                usage.mean >= SATURATION_THRESHOLD
+                    && !saturated_nodes.contains(&system.call(route).to)
             }
             _ => false,
         });
-        let times = nodes().filter_map(|(node, _)| Some((node, self_time(system, run, node)?)));
+        let self_times =
+            nodes().filter_map(|(node, _)| Some((node, self_time(system, run, node)?)));
         Self {
-            slowest: times.max_by(|(_, left), (_, right)| left.total_cmp(right)),
-            failed,
-            pools,
-            saturated,
+            slowest_node: self_times.max_by(|(_, left), (_, right)| left.total_cmp(right)),
+            failed_attempts: failed,
+            saturated_pools: pools,
+            saturated_nodes,
         }
     }
 }
@@ -101,7 +103,9 @@ fn failed_attempts(system: &System<'_>, run: &Summary) -> Vec<FailedAttempts> {
     };
     let mut failed = Vec::new();
     for call in system.calls() {
-        let downstream_failures = system.below(&call).flat_map(|below| failures(below.route));
+        let downstream_failures = system
+            .nested_calls(&call)
+            .flat_map(|below| failures(below.route));
         let downstream_count: u64 = downstream_failures.map(|(_, count)| count).sum();
         failed.extend(failures(call.route).map(|(outcome, count)| FailedAttempts {
             route: call.route,
@@ -116,7 +120,7 @@ fn failed_attempts(system: &System<'_>, run: &Summary) -> Vec<FailedAttempts> {
                 route: call.route,
                 outcome: None,
                 count,
-                is_propagated: system.below(&call).any(|below| is_stuck(&below)),
+                is_propagated: system.nested_calls(&call).any(|below| is_stuck(&below)),
             });
         }
     }
@@ -146,16 +150,16 @@ pub(super) fn queueing_time(load: &NodeSummary) -> f64 {
 
 /// Estimates a node's time per request outside queues and callees, from mean times. Parallel calls are treated as sequential.
 fn self_time(system: &System<'_>, run: &Summary, node: u16) -> Option<f64> {
-    let load = &run.nodes[node as usize];
+    let node_summary = &run.nodes[node as usize];
     // The time in a broker includes its deliveries, which no request waits for.
     if system.traits(node).calls_later {
         return None;
     }
     let is_client = system.traits(node).sends;
-    let total = if is_client {
+    let total_time = if is_client {
         run.metric("mean")?.value?
     } else {
-        load.time_in_node? - queueing_time(load)
+        node_summary.time_in_node? - queueing_time(node_summary)
     };
     let attempts = |call: &Call<'_>| run.routes[call.route as usize].attempts as f64;
     let incoming_calls = system.calls().filter(|call| call.to == node);
@@ -171,6 +175,6 @@ fn self_time(system: &System<'_>, run: &Summary, node: u16) -> Option<f64> {
         };
         calls_per_request * run.nodes[call.to as usize].time_in_node.unwrap_or(0.0)
     });
-    let min_time = if is_client { total / 2.0 } else { 0.0 };
-    Some(total - callee_times.sum::<f64>()).filter(|time| *time > min_time)
+    let min_time = if is_client { total_time / 2.0 } else { 0.0 };
+    Some(total_time - callee_times.sum::<f64>()).filter(|time| *time > min_time)
 }

@@ -24,7 +24,7 @@ const LARGE_FACTOR: f64 = 1.5;
 const MANY_SEEDS: usize = 20;
 
 /// The minimum size at which an opposite effect counts as a trade-off.
-pub(super) const TRADE_OFF: f64 = 0.25;
+pub(super) const MIN_TRADE_OFF_SIZE: f64 = 0.25;
 
 /// Metrics without a causal breakdown that are reported even when they are not displayed.
 const GENERAL_METRICS: [&str; 6] = [
@@ -51,7 +51,7 @@ pub(super) enum Subject<'a> {
 pub(super) struct Effect<'a> {
     pub(super) subject: Subject<'a>,
     /// The means before and after, over the displayed seeds.
-    pub(super) shown: [f64; 2],
+    pub(super) displayed_means: [f64; 2],
     /// Before and after on each seed, with the index of that seed.
     pub(super) samples: Vec<(usize, [f64; 2])>,
     /// A weighted logarithm of its factor, which is comparable between metrics.
@@ -62,7 +62,7 @@ pub(super) struct Effect<'a> {
 }
 
 /// Splits the id of a metric into its base and its request type.
-pub(super) fn split(id: &str) -> (&str, Option<&str>) {
+pub(super) fn split_metric_id(id: &str) -> (&str, Option<&str>) {
     id.split_once(" of ")
         .map_or((id, None), |(base, kind)| (base, Some(kind)))
 }
@@ -91,13 +91,13 @@ impl<'a> Subject<'a> {
     }
 
     /// The values before and after. An undecided check counts as passed before the change, and gives `None` after it.
-    pub(super) fn values(self, runs: [&Answers; 2]) -> Option<[f64; 2]> {
+    pub(super) fn before_and_after(self, runs: [&Answers; 2]) -> Option<[f64; 2]> {
         let [before, after] = runs.map(|run| self.value(run));
         Some([before.or(self.is_verdict().then_some(0.0))?, after?])
     }
 
     /// The value as an amount of harm: an availability counts by its failures.
-    pub(super) fn harm(self, value: f64) -> f64 {
+    pub(super) fn harm_amount(self, value: f64) -> f64 {
         match self {
             Self::Metric(Metric {
                 unit: Unit::Share,
@@ -112,7 +112,7 @@ impl<'a> Subject<'a> {
         let Self::Metric(metric) = self else {
             return before != after;
         };
-        let larger = self.harm(before).max(self.harm(after));
+        let larger = self.harm_amount(before).max(self.harm_amount(after));
         let (scale, floor) = match metric.unit {
             Unit::Share if metric.better == Better::Higher => (larger.min(0.2), 2e-4),
             Unit::Share => (larger, 1e-3),
@@ -125,7 +125,7 @@ impl<'a> Subject<'a> {
     }
 
     /// The ratio of the larger harm to the smaller. An offset keeps a change from nothing to almost nothing small.
-    fn factor(self, values: [f64; 2]) -> f64 {
+    fn harm_ratio(self, values: [f64; 2]) -> f64 {
         let offset = match self {
             Self::Verdict { .. } => 1.0,
             Self::Metric(metric) => match (metric.unit, Harm::of(&metric.id)) {
@@ -147,7 +147,7 @@ impl<'a> Subject<'a> {
             }
         };
         let [before, after] = values
-            .map(|value| self.harm(value))
+            .map(|value| self.harm_amount(value))
             .map(|harm| (harm + offset) / complement(harm));
         before.max(after) / before.min(after)
     }
@@ -160,8 +160,8 @@ impl<'a> Subject<'a> {
     }
 
     /// The ranking weight. Verdicts outrank metrics, errors outrank latency, and median latency outranks tail latency.
-    fn weight(self, is_seen: bool) -> f64 {
-        let (base, _) = split(self.id());
+    fn ranking_weight(self, is_seen: bool) -> f64 {
+        let (base, _) = split_metric_id(self.id());
         let weight = match (base, Harm::of(base).filter(|harm| !harm.is_indirect())) {
             _ if self.is_verdict() => return 1000.0,
             ("offered", _) if !is_seen => return 0.05,
@@ -181,7 +181,7 @@ impl<'a> Subject<'a> {
 
 impl Effect<'_> {
     pub(super) fn has_risen(&self) -> bool {
-        self.shown[1] > self.shown[0]
+        self.displayed_means[1] > self.displayed_means[0]
     }
 
     pub(super) fn is_better(&self) -> Option<bool> {
@@ -204,7 +204,9 @@ impl Effect<'_> {
 
     /// Of the first `shown` seeds, the index of the one whose difference has the effect's direction and is closest to the mean.
     pub(super) fn typical_seed(&self, shown: usize) -> usize {
-        let ratio = |[before, after]: [f64; 2]| (after - before) / (self.shown[1] - self.shown[0]);
+        let ratio = |[before, after]: [f64; 2]| {
+            (after - before) / (self.displayed_means[1] - self.displayed_means[0])
+        };
         let candidates = self
             .samples
             .iter()
@@ -231,7 +233,7 @@ impl Effect<'_> {
         })
     }
 
-    fn confirm(&self, is_final_round: bool) -> bool {
+    fn passes_confirmation(&self, is_final_round: bool) -> bool {
         let (subject, count) = (self.subject, self.samples.len());
         let values = || self.samples.iter().map(|(_, values)| *values);
         let sign = if self.has_risen() { 1.0 } else { -1.0 };
@@ -254,18 +256,18 @@ impl Effect<'_> {
         let Some(means) = means(&self.samples).filter(|means| subject.is_noticeable(*means)) else {
             return false;
         };
-        let is_large = subject.factor(means) >= LARGE_FACTOR && self.size >= TRADE_OFF;
+        let is_large = subject.harm_ratio(means) >= LARGE_FACTOR && self.size >= MIN_TRADE_OFF_SIZE;
         let is_obvious = is_unanimous
             && (is_large && count >= MAX_SEEDS
-                || values().all(|values| subject.factor(values) >= OBVIOUS_FACTOR));
+                || values().all(|values| subject.harm_ratio(values) >= OBVIOUS_FACTOR));
         // Testing dozens of metrics in every round invites false positives, so the interval is widened.
-        let widening = match (is_large, is_final_round) {
-            _ if count >= MANY_SEEDS && self.size >= TRADE_OFF => 1.0,
+        let margin_factor = match (is_large, is_final_round) {
+            _ if count >= MANY_SEEDS && self.size >= MIN_TRADE_OFF_SIZE => 1.0,
             (true, true) => 1.25,
             (true, false) | (false, true) => 1.75,
             (false, false) => 3.0,
         };
-        is_obvious || mean > margin * widening && (is_large || count > 2)
+        is_obvious || mean > margin * margin_factor && (is_large || count > 2)
     }
 }
 
@@ -277,7 +279,7 @@ fn means(samples: &[(usize, [f64; 2])]) -> Option<[f64; 2]> {
 }
 
 /// The differences over the first `shown` pairs of runs, largest first. All pairs serve to confirm them.
-pub(super) fn effects<'a>(
+pub(super) fn noticeable_effects<'a>(
     pairs: &[[&'a Answers; 2]],
     shown: usize,
     focus: &[String],
@@ -291,24 +293,31 @@ pub(super) fn effects<'a>(
         let samples = pairs
             .iter()
             .enumerate()
-            .filter_map(|(index, runs)| Some((index, subject.values(*runs)?)));
+            .filter_map(|(index, runs)| Some((index, subject.before_and_after(*runs)?)));
         let samples: Vec<_> = samples.collect();
-        let shown = means(&samples[..samples.partition_point(|(index, _)| *index < shown)])
-            .filter(|values| subject.is_noticeable(*values))?;
+        let displayed_means =
+            means(&samples[..samples.partition_point(|(index, _)| *index < shown)])
+                .filter(|values| subject.is_noticeable(*values))?;
         let is_seen = focus.iter().any(|id| id == subject.id());
         // Four square roots approximate a logarithm, identically on every platform.
-        let size = subject.weight(is_seen)
+        let size = subject.ranking_weight(is_seen)
             * 16.0
-            * (subject.factor(shown).sqrt().sqrt().sqrt().sqrt() - 1.0);
+            * (subject
+                .harm_ratio(displayed_means)
+                .sqrt()
+                .sqrt()
+                .sqrt()
+                .sqrt()
+                - 1.0);
         let mut effect = Effect {
             subject,
-            shown,
+            displayed_means,
             samples,
             size,
             is_confirmed: false,
             is_seen,
         };
-        effect.is_confirmed = effect.confirm(pairs.len() >= MAX_SEEDS);
+        effect.is_confirmed = effect.passes_confirmation(pairs.len() >= MAX_SEEDS);
         Some(effect)
     };
     let mut effects: Vec<_> = subjects.filter_map(effect).collect();
@@ -317,11 +326,11 @@ pub(super) fn effects<'a>(
 }
 
 /// True if more seeds could change the sentence: the largest effect, the largest metric or the largest trade-off is in doubt.
-pub(super) fn is_in_doubt(effects: &[Effect<'_>]) -> bool {
+pub(super) fn needs_more_seeds(effects: &[Effect<'_>]) -> bool {
     let metric = effects.iter().find(|effect| !effect.subject.is_verdict());
-    let opposite = effects
-        .iter()
-        .find(|effect| effect.size >= TRADE_OFF && effect.is_better() != effects[0].is_better());
+    let opposite = effects.iter().find(|effect| {
+        effect.size >= MIN_TRADE_OFF_SIZE && effect.is_better() != effects[0].is_better()
+    });
     [effects.first(), metric, opposite]
         .into_iter()
         .flatten()

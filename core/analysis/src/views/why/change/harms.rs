@@ -6,15 +6,15 @@ use netsplit_model::internal::cause::{Delay, Harm, Mechanism};
 use super::super::words;
 use super::profile::Profile;
 use super::saturation::with_reason;
-use super::tally::{Growth, Tally};
-use super::{Clause, Pair};
+use super::tally::{CauseGrowth, CauseTotals};
+use super::{Clause, RunPair};
 
 /// The minimum fraction of a change that a mechanism must account for to explain it.
-const MIN_RATIO: f64 = 0.25;
+const MIN_EXPLAINED_RATIO: f64 = 0.25;
 
 /// The cause that explains the growth of a total.
-pub(super) fn main_growth(low: &Tally, high: &Tally) -> Option<Growth> {
-    let (growth, total) = (high.growth_since(low)?, high.total() - low.total());
+pub(super) fn main_growth(low: &CauseTotals, high: &CauseTotals) -> Option<CauseGrowth> {
+    let (growth, total) = (high.largest_growth_since(low)?, high.total() - low.total());
     let mechanism = growth.cause.mechanism;
     let is_known = !matches!(
         mechanism,
@@ -22,24 +22,28 @@ pub(super) fn main_growth(low: &Tally, high: &Tally) -> Option<Growth> {
     );
     (is_known
         && total > 0.0
-        && high.sum_of_origin(mechanism) - low.sum_of_origin(mechanism) >= MIN_RATIO * total)
+        && high.origin_total(mechanism) - low.origin_total(mechanism)
+            >= MIN_EXPLAINED_RATIO * total)
         .then_some(growth)
 }
 
 /// `may_vanish` is false if other runs than the good one have the harm too, so that "now" and "no longer" would overstate.
-pub(super) fn clause(
-    pair: Pair<'_>,
+pub(super) fn change_clause(
+    pair: RunPair<'_>,
     harm: Harm,
     kind: Option<&str>,
     may_vanish: bool,
 ) -> Option<Clause> {
-    let growth = main_growth(&pair.good.tally(harm, kind), &pair.bad.tally(harm, kind))?
-        .with_retries(&pair.bad.retries, &pair.bad.plan.shape);
+    let growth = main_growth(
+        &pair.good.totals_by_cause(harm, kind),
+        &pair.bad.totals_by_cause(harm, kind),
+    )?
+    .with_retries(&pair.bad.retries, &pair.bad.plan.shape);
     let mut text = describe(pair, (harm, kind), &growth, may_vanish)?;
-    if (harm, kind) == (Harm::Failures, None) && super::mix::shifts_failures(pair) {
+    if (harm, kind) == (Harm::Failures, None) && super::mix::explains_extra_failures(pair) {
         text = format!(
             "the request types that fail most make up a {} share of requests, so {text}",
-            pair.pick("larger", "smaller")
+            pair.pick_by_direction("larger", "smaller")
         );
     }
     Some(Clause {
@@ -49,22 +53,22 @@ pub(super) fn clause(
 }
 
 /// The main cause of a harm in one run. `link` joins its victims to their fate, as "that " does in "reads that return stale data".
-pub(super) fn main_part(
+pub(super) fn main_cause_clause(
     run: &Profile,
     harm: Harm,
     kind: Option<&str>,
     link: &str,
 ) -> Option<Clause> {
     let main = run
-        .tally(harm, kind)
-        .growth_since(&Tally::default())?
+        .totals_by_cause(harm, kind)
+        .largest_growth_since(&CauseTotals::default())?
         .with_retries(&run.retries, &run.plan.shape);
     let ((victims, consequence), predicate) = (
         words::victims(harm),
         words::predicate(harm, main.cause.mechanism)?,
     );
     Some(Clause {
-        text: main.locate(
+        text: main.fill_in_place(
             &format!("{victims} {link}{consequence}{predicate}"),
             &run.plan.shape,
         ),
@@ -73,18 +77,21 @@ pub(super) fn main_part(
 }
 
 fn describe(
-    pair: Pair<'_>,
+    pair: RunPair<'_>,
     (harm, kind): (Harm, Option<&str>),
-    growth: &Growth,
+    growth: &CauseGrowth,
     may_vanish: bool,
 ) -> Option<String> {
     let ((victims, consequence), shape) = (words::victims(harm), &pair.bad.plan.shape);
     let is_absolute = may_vanish && is_absent(pair.good, (harm, kind), growth);
-    let (now, more) = (pair.pick("now", "no longer"), pair.pick("more", "fewer"));
+    let (now, more) = (
+        pair.pick_by_direction("now", "no longer"),
+        pair.pick_by_direction("more", "fewer"),
+    );
     let duration_phrase = words::duration(
         harm,
         growth.cause.mechanism,
-        pair.pick("longer", "less time"),
+        pair.pick_by_direction("longer", "less time"),
         is_absolute.then_some(now),
     );
     let phrase = match (harm, growth.cause.mechanism) {
@@ -97,7 +104,7 @@ fn describe(
                 .iter()
                 .find(|(part, _)| part.cause == growth.cause)?;
             let subscriber = words::locate("@", *route, false, shape);
-            let predicate = growth.locate(&words::predicate(harm, mechanism)?, shape);
+            let predicate = growth.fill_in_place(&words::predicate(harm, mechanism)?, shape);
             return Some(format!("{more} events for {subscriber} {predicate}"));
         }
         (_, mechanism) => {
@@ -105,12 +112,12 @@ fn describe(
             let victims = kind.map_or(victims.to_owned(), |kind| {
                 format!("\u{201c}{kind}\u{201d} {victims}")
             });
-            if let Some(remedy) = remedy(pair, growth).filter(|_| harm == Harm::Failures) {
+            if let Some(remedy) = recovery_phrase(pair, growth).filter(|_| harm == Harm::Failures) {
                 let phrase = format!(
                     "{more} {victims} {remedy} after attempts {predicate}",
-                    more = pair.pick("fewer", "more")
+                    more = pair.pick_by_direction("fewer", "more")
                 );
-                return Some(growth.locate(&phrase, shape));
+                return Some(growth.fill_in_place(&phrase, shape));
             } else if is_absolute
                 && harm == Harm::Failures
                 && pair
@@ -131,12 +138,13 @@ fn describe(
 }
 
 /// True if a run has no occurrence of a cause. A sample of its harm cannot show that, but its totals may.
-fn is_absent(run: &Profile, (harm, kind): (Harm, Option<&str>), growth: &Growth) -> bool {
-    let is_never_seen = matches!(growth.cause.mechanism, Mechanism::Failed(outcome) if failed_attempts(run, &growth.name, outcome) == 0);
-    let is_spared =
-        |kind| harm == Harm::Failures && run.value(&format!("availability of {kind}")) == Some(1.0);
-    growth.low == 0.0
-        && (!run.sampled.contains(&harm) || is_never_seen || kind.is_some_and(is_spared))
+fn is_absent(run: &Profile, (harm, kind): (Harm, Option<&str>), growth: &CauseGrowth) -> bool {
+    let is_never_seen = matches!(growth.cause.mechanism, Mechanism::Failed(outcome) if failed_attempts(run, &growth.place_name, outcome) == 0);
+    let is_spared = |kind| {
+        harm == Harm::Failures && run.metric_value(&format!("availability of {kind}")) == Some(1.0)
+    };
+    growth.low_amount == 0.0
+        && (!run.sampled_harms.contains(&harm) || is_never_seen || kind.is_some_and(is_spared))
 }
 
 /// The attempts with this outcome on a route, or on all routes to a node.
@@ -148,14 +156,14 @@ fn failed_attempts(run: &Profile, name: &str, outcome: Outcome) -> u64 {
 }
 
 /// The clause for retry amplification.
-pub(super) fn retries(pair: Pair<'_>) -> Option<Clause> {
-    let [low, high] =
-        [pair.good, pair.bad].map(|run| Tally::of(run.retries.iter(), &run.plan.shape));
+pub(super) fn retry_clause(pair: RunPair<'_>) -> Option<Clause> {
+    let [low, high] = [pair.good, pair.bad]
+        .map(|run| CauseTotals::from_parts(run.retries.iter(), &run.plan.shape));
     let growth = main_growth(&low, &high)?;
     let predicate = words::predicate(Harm::Failures, growth.cause.mechanism)?;
     let phrase = format!(
         "{} attempts are repeated after they {predicate}",
-        pair.pick("more", "fewer")
+        pair.pick_by_direction("more", "fewer")
     );
     let retries = pair
         .bad
@@ -163,20 +171,21 @@ pub(super) fn retries(pair: Pair<'_>) -> Option<Clause> {
         .iter()
         .filter(|part| part.cause == growth.cause);
     Some(Clause {
-        text: growth.locate(&phrase, &pair.bad.plan.shape),
+        text: growth.fill_in_place(&phrase, &pair.bad.plan.shape),
         cause: Some((growth.cause, retries.map(|part| part.witness).collect())),
     })
 }
 
 /// Describes how the good run recovers from attempts that fail in both runs.
-fn remedy(pair: Pair<'_>, growth: &Growth) -> Option<&'static str> {
+fn recovery_phrase(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<&'static str> {
     let (good, bad) = (pair.good, pair.bad);
     let extra_fallbacks = good
-        .tally(Harm::Fallbacks, None)
-        .growth_since(&bad.tally(Harm::Fallbacks, None));
+        .totals_by_cause(Harm::Fallbacks, None)
+        .largest_growth_since(&bad.totals_by_cause(Harm::Fallbacks, None));
     if extra_fallbacks.is_some_and(|hidden| {
-        (hidden.cause.mechanism, &hidden.name) == (growth.cause.mechanism, &growth.name)
-            && 2.0 * (hidden.high - hidden.low) > growth.high - growth.low
+        (hidden.cause.mechanism, &hidden.place_name) == (growth.cause.mechanism, &growth.place_name)
+            && 2.0 * (hidden.high_amount - hidden.low_amount)
+                > growth.high_amount - growth.low_amount
     }) {
         return Some("get a fallback response");
     }
@@ -188,17 +197,17 @@ fn remedy(pair: Pair<'_>, growth: &Growth) -> Option<&'static str> {
         Mechanism::TimedOut(_) => Outcome::Timeout,
         _ => return None,
     };
-    let failure_count = |run: &Profile| failed_attempts(run, &growth.name, outcome);
+    let failure_count = |run: &Profile| failed_attempts(run, &growth.place_name, outcome);
     let recovered = |run: &Profile| -> Vec<bool> {
-        let routes = run.routes_to(&growth.name);
+        let routes = run.routes_to(&growth.place_name);
         let recoveries = run
-            .recoveries
+            .recovered_attempts
             .iter()
             .filter(|(route, first, _)| *first == outcome && routes.contains(&usize::from(*route)));
         recoveries.map(|(.., is_elsewhere)| *is_elsewhere).collect()
     };
     let retried = recovered(good);
-    let is_hidden = 2.0 * growth.low < growth.high
+    let is_hidden = 2.0 * growth.low_amount < growth.high_amount
         && 2 * failure_count(good) >= failure_count(bad).max(1)
         && retried.len() > 2 * recovered(bad).len();
     is_hidden.then_some(if retried.contains(&false) {

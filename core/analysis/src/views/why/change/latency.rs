@@ -7,8 +7,8 @@ use super::super::words;
 use super::harms::main_growth;
 use super::profile::{Profile, Trace};
 use super::saturation::with_reason;
-use super::tally::{Growth, Tally};
-use super::{Clause, Pair};
+use super::tally::{CauseGrowth, CauseTotals};
+use super::{Clause, RunPair};
 
 /// The number of traces around a percentile that are averaged.
 const TRACES_PER_PERCENTILE: usize = 24;
@@ -24,14 +24,14 @@ const MIN_TRANSIT_FACTOR: f64 = 2.0;
 
 /// The requests that a latency metric describes.
 #[derive(Clone, Copy)]
-pub(super) struct Band<'a> {
+pub(super) struct LatencyBand<'a> {
     /// `p50`, `p99` or the like, or `mean`.
     pub(super) statistic: &'a str,
     pub(super) only_successes: bool,
-    kind: Option<&'a str>,
+    request_type: Option<&'a str>,
 }
 
-impl<'a> Band<'a> {
+impl<'a> LatencyBand<'a> {
     /// The band of a metric, if it is a latency of client requests.
     pub(super) fn of(id: &'a str, kind: Option<&'a str>) -> Option<Self> {
         let statistic = id.trim_end_matches("_success");
@@ -40,31 +40,33 @@ impl<'a> Band<'a> {
         is_latency.then_some(Self {
             statistic,
             only_successes,
-            kind,
+            request_type: kind,
         })
     }
 
     /// The noun phrase for the requests in this band.
-    fn victims(self, runs: &[&Profile]) -> String {
+    fn requests_phrase(self, runs: &[&Profile]) -> String {
         let rank = match self.statistic {
             "mean" => "",
             "p50" => "typical ",
             _ => "the slowest ",
         };
-        let has_failures = runs.iter().any(|run| run.value("availability") < Some(1.0));
+        let has_failures = runs
+            .iter()
+            .any(|run| run.metric_value("availability") < Some(1.0));
         let success = if self.only_successes && has_failures {
             "successful "
         } else {
             ""
         };
         let kind = self
-            .kind
+            .request_type
             .map(|kind| format!("\u{201c}{kind}\u{201d} "))
             .unwrap_or_default();
         format!("{rank}{success}{kind}requests")
     }
 
-    fn mean(self) -> Self {
+    fn with_mean_statistic(self) -> Self {
         Self {
             statistic: "mean",
             ..self
@@ -72,11 +74,11 @@ impl<'a> Band<'a> {
     }
 
     /// The traces that stand for the metric, whose value is `latency`.
-    fn traces(self, run: &Profile, latency: f64) -> Vec<&Trace> {
+    fn representative_traces(self, run: &Profile, latency: f64) -> Vec<&Trace> {
         let is_mean = self.statistic == "mean";
         let mut traces: Vec<_> = run.traces.iter().collect();
         traces.retain(|trace| {
-            run.is_of(trace.request, self.kind)
+            run.has_request_type(trace.request, self.request_type)
                 && (trace.is_success || !self.only_successes)
                 && (trace.is_uniform || !is_mean)
         });
@@ -96,8 +98,8 @@ impl<'a> Band<'a> {
     }
 }
 
-fn tally(run: &Profile, traces: &[&Trace]) -> Tally {
-    Tally::of_time(
+fn mean_time_by_cause(run: &Profile, traces: &[&Trace]) -> CauseTotals {
+    CauseTotals::from_segments(
         traces.iter().flat_map(|trace| &trace.segments),
         traces.len(),
         &run.plan.shape,
@@ -105,43 +107,51 @@ fn tally(run: &Profile, traces: &[&Trace]) -> Tally {
 }
 
 /// The mean number of calls on a route, rounded.
-fn calls(run: &Profile, traces: &[&Trace], route: &str) -> f64 {
+fn mean_call_count(run: &Profile, traces: &[&Trace], route: &str) -> f64 {
     let routes = run.routes_to(route);
     let calls = traces
         .iter()
-        .flat_map(|trace| &trace.calls)
+        .flat_map(|trace| &trace.call_routes)
         .filter(|call| routes.contains(&usize::from(**call)));
     (calls.count() as f64 / traces.len().max(1) as f64).round()
 }
 
 /// The clause for the latency metric `id`.
-pub(super) fn clause(pair: Pair<'_>, band: Band<'_>, id: &str) -> Option<Clause> {
-    if band.kind.is_none()
-        && let Some(text) = super::mix::clause(pair, band)
+pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Option<Clause> {
+    if band.request_type.is_none()
+        && let Some(text) = super::mix::mix_shift_clause(pair, band)
     {
         return Some(Clause { text, cause: None });
     }
     let (good, bad) = (pair.good, pair.bad);
     let (fast, slow) = (
-        band.traces(good, good.value(id)?),
-        band.traces(bad, bad.value(id)?),
+        band.representative_traces(good, good.metric_value(id)?),
+        band.representative_traces(bad, bad.metric_value(id)?),
     );
-    let (low, high) = (tally(good, &fast), tally(bad, &slow));
+    let (low, high) = (
+        mean_time_by_cause(good, &fast),
+        mean_time_by_cause(bad, &slow),
+    );
     let growth = main_growth(&low, &high).filter(|_| !fast.is_empty())?;
     let mechanism @ Mechanism::Spent(delay) = growth.cause.mechanism else {
         return None;
     };
     // A percentile may fall on another kind of request, although no request spends longer on this activity.
-    let [good_time, bad_time] =
-        [good, bad].map(|run| tally(run, &band.mean().traces(run, 0.0)).sum(mechanism));
+    let [good_time, bad_time] = [good, bad].map(|run| {
+        mean_time_by_cause(
+            run,
+            &band.with_mean_statistic().representative_traces(run, 0.0),
+        )
+        .mechanism_total(mechanism)
+    });
     if band.statistic == "p50" && bad_time < good_time * MIN_FACTOR {
-        return clause(pair, band.mean(), id);
+        return clause(pair, band.with_mean_statistic(), id);
     }
-    let is_spread =
-        high.sum(mechanism) - low.sum(mechanism) > SPREAD_FACTOR * (growth.high - growth.low);
+    let is_spread = high.mechanism_total(mechanism) - low.mechanism_total(mechanism)
+        > SPREAD_FACTOR * (growth.high_amount - growth.low_amount);
     let [good_calls, bad_calls] = [
-        calls(good, &fast, &growth.name),
-        calls(bad, &slow, &growth.name),
+        mean_call_count(good, &fast, &growth.place_name),
+        mean_call_count(bad, &slow, &growth.place_name),
     ];
     let activity = words::activity(delay);
     let activity = match delay {
@@ -151,22 +161,23 @@ pub(super) fn clause(pair: Pair<'_>, band: Band<'_>, id: &str) -> Option<Clause>
         Delay::Retransmission if is_spread => "waiting for lost packets".to_owned(),
         Delay::Network if bad_calls > good_calls.max(1.0) => format!(
             "{activity}, as the calls per request go from {} to {}",
-            pair.pick(good_calls, bad_calls),
-            pair.pick(bad_calls, good_calls)
+            pair.pick_by_direction(good_calls, bad_calls),
+            pair.pick_by_direction(bad_calls, good_calls)
         ),
         Delay::Network if bad_calls > 1.0 && bad_calls == good_calls => {
             format!("{activity}, which each crosses in {bad_calls} calls")
         }
         _ => activity,
     };
-    let traffic_prefix =
-        (delay == Delay::Work && band.statistic == "mean" && is_reached_more(pair, &growth))
-            .then(|| pair.pick("more calls reach @, so ", "fewer calls reach @, so "));
+    let traffic_prefix = (delay == Delay::Work
+        && band.statistic == "mean"
+        && is_explained_by_call_count(pair, &growth))
+    .then(|| pair.pick_by_direction("more calls reach @, so ", "fewer calls reach @, so "));
     let phrase = format!(
         "{}{} spend {} {activity}",
         traffic_prefix.unwrap_or_default(),
-        band.victims(&[good, bad]),
-        pair.pick("longer", "less time")
+        band.requests_phrase(&[good, bad]),
+        pair.pick_by_direction("longer", "less time")
     );
     Some(Clause {
         text: with_reason(pair, &growth, &phrase),
@@ -175,20 +186,23 @@ pub(super) fn clause(pair: Pair<'_>, band: Band<'_>, id: &str) -> Option<Clause>
 }
 
 /// True if the number of calls per request, more than their length, explains the growth of the time at a node.
-fn is_reached_more(pair: Pair<'_>, growth: &Growth) -> bool {
+fn is_explained_by_call_count(pair: RunPair<'_>, growth: &CauseGrowth) -> bool {
     let [good_calls, bad_calls] = [pair.good, pair.bad].map(|run| {
         let calls: f64 = run
-            .routes_to(&growth.name)
+            .routes_to(&growth.place_name)
             .iter()
-            .map(|route| run.rates[*route].1)
+            .map(|route| run.attempt_rates[*route].1)
             .sum();
-        calls / run.value("offered").unwrap_or(f64::NAN)
+        calls / run.metric_value("offered").unwrap_or(f64::NAN)
     });
-    bad_calls / good_calls > (growth.high / growth.low).sqrt().max(MIN_FACTOR)
+    bad_calls / good_calls
+        > (growth.high_amount / growth.low_amount)
+            .sqrt()
+            .max(MIN_FACTOR)
 }
 
 /// The reason for timeouts during processing that takes as long as before: the network has used up the rest of the time.
-pub(super) fn slower_transit(pair: Pair<'_>, growth: &Growth) -> Option<String> {
+pub(super) fn slow_network_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
     let factor = |delay: Delay| {
         let [short, long] = [pair.good, pair.bad].map(|run| {
             let traces = run.traces.iter().filter(|trace| trace.is_uniform);
@@ -196,7 +210,7 @@ pub(super) fn slower_transit(pair: Pair<'_>, growth: &Growth) -> Option<String> 
                 .flat_map(|trace| &trace.segments)
                 .filter(|segment| segment.delay == delay);
             let (total, count) = segments.fold((0.0, 0.0), |(total, count), segment| {
-                (total + segment.time.as_secs(), count + 1.0)
+                (total + segment.duration.as_secs(), count + 1.0)
             });
             total / count
         });
@@ -209,22 +223,22 @@ pub(super) fn slower_transit(pair: Pair<'_>, growth: &Growth) -> Option<String> 
     applies.then(|| {
         format!(
             "the network uses up {} of the timeout",
-            pair.pick("more", "less")
+            pair.pick_by_direction("more", "less")
         )
     })
 }
 
 /// The largest component of the latency metric `id` in one run.
-pub(super) fn main_component(run: &Profile, band: Band<'_>, id: &str) -> Option<Clause> {
-    let traces = band.traces(run, run.value(id)?);
-    let main = main_growth(&Tally::default(), &tally(run, &traces))?;
+pub(super) fn main_component(run: &Profile, band: LatencyBand<'_>, id: &str) -> Option<Clause> {
+    let traces = band.representative_traces(run, run.metric_value(id)?);
+    let main = main_growth(&CauseTotals::default(), &mean_time_by_cause(run, &traces))?;
     let phrase = format!(
         "{} {}",
-        band.victims(&[run]),
+        band.requests_phrase(&[run]),
         words::predicate(Harm::Failures, main.cause.mechanism)?
     );
     Some(Clause {
-        text: main.locate(&phrase, &run.plan.shape),
+        text: main.fill_in_place(&phrase, &run.plan.shape),
         cause: Some((main.cause, witnesses(&traces, main.cause))),
     })
 }
@@ -236,6 +250,6 @@ fn witnesses(traces: &[&Trace], cause: Cause) -> Vec<Witness> {
         })
     });
     delayed
-        .map(|trace| cause.hits(trace.request, trace.arrived).witness)
+        .map(|trace| cause.hits(trace.request, trace.arrived_at).witness)
         .collect()
 }

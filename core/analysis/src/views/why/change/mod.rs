@@ -85,7 +85,7 @@ impl Change {
 
 /// Two runs, ordered by one harm.
 #[derive(Clone, Copy)]
-struct Pair<'a> {
+struct RunPair<'a> {
     good: &'a Profile,
     bad: &'a Profile,
     /// True if the change leads from the good run to the bad one.
@@ -94,9 +94,9 @@ struct Pair<'a> {
     is_single: bool,
 }
 
-impl Pair<'_> {
+impl RunPair<'_> {
     /// The word for the direction of the change.
-    fn pick<T>(self, worse: T, better: T) -> T {
+    fn pick_by_direction<T>(self, worse: T, better: T) -> T {
         if self.is_worse { worse } else { better }
     }
 }

@@ -6,9 +6,9 @@ use netsplit_machines::traffic::Order;
 use netsplit_model::internal::cause::{Delay, Mechanism};
 
 use super::super::{Place, words};
-use super::Pair;
+use super::RunPair;
 use super::profile::Profile;
-use super::tally::Growth;
+use super::tally::CauseGrowth;
 
 /// Jitter has an effect if removing it raises the retry ratio or the peak load by this factor.
 const HERD_FACTOR: f64 = 1.2;
@@ -17,7 +17,7 @@ const HERD_FACTOR: f64 = 1.2;
 const EXHAUSTED_RATIO: f64 = 0.9;
 
 /// The clause that precedes a cause. With several changes, another setting may have the same effect, so there is none.
-pub(super) fn reason(pair: Pair<'_>, growth: &Growth) -> Option<String> {
+pub(super) fn policy_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
     let shape = &pair.bad.plan.shape;
     let on_route = |route: usize| {
         let routes = [
@@ -28,10 +28,12 @@ pub(super) fn reason(pair: Pair<'_>, growth: &Growth) -> Option<String> {
             route,
         ];
         let phrase = match growth.cause.mechanism {
-            Mechanism::Spent(Delay::Work) => hedge_budget(pair, routes),
+            Mechanism::Spent(Delay::Work) => hedge_budget_reason(pair, routes),
             Mechanism::Spent(Delay::Backoff | Delay::Queue)
             | Mechanism::TimedOut(Delay::Queue)
-            | Mechanism::Failed(Outcome::Rejected | Outcome::Conflict) => jitter(pair, routes),
+            | Mechanism::Failed(Outcome::Rejected | Outcome::Conflict) => {
+                jitter_reason(pair, routes)
+            }
             _ => None,
         };
         Some(words::locate(
@@ -43,38 +45,38 @@ pub(super) fn reason(pair: Pair<'_>, growth: &Growth) -> Option<String> {
     };
     let found = pair
         .bad
-        .routes_to(&growth.name)
+        .routes_to(&growth.place_name)
         .into_iter()
         .find_map(on_route);
     found
-        .or_else(|| queue_order(pair, growth))
+        .or_else(|| queue_order_reason(pair, growth))
         .filter(|_| pair.is_single)
 }
 
 /// The extra attempts per original attempt on a route.
 fn extra_attempts(run: &Profile, route: usize) -> f64 {
-    let (attempts, originals) = run.rates[route];
+    let (attempts, originals) = run.attempt_rates[route];
     attempts / originals - 1.0
 }
 
-fn jitter(pair: Pair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str> {
+fn jitter_reason(pair: RunPair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str> {
     let backoff = |run: &Profile, route: usize| run.plan.settings[0].routes[route].retry.backoff;
     let (jittered, fixed) = (backoff(pair.good, good), backoff(pair.bad, bad));
     let is_herd = extra_attempts(pair.bad, bad) > HERD_FACTOR * extra_attempts(pair.good, good)
-        || pair.bad.peaks[bad] > HERD_FACTOR * pair.good.peaks[good];
+        || pair.bad.peak_attempt_rates[bad] > HERD_FACTOR * pair.good.peak_attempt_rates[good];
     (is_herd
         && jittered.growth == fixed.growth
         && jittered.jitter != Jitter::None
         && fixed.jitter == Jitter::None)
         .then(|| {
-            pair.pick(
+            pair.pick_by_direction(
                 "without jitter, retries reach @ in waves",
                 "jitter spreads out the retries to @",
             )
         })
 }
 
-fn hedge_budget(pair: Pair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str> {
+fn hedge_budget_reason(pair: RunPair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str> {
     let is_exhausted = |run: &Profile, route: usize| {
         let settings = &run.plan.settings[0].routes[route];
         let hedge = settings
@@ -83,7 +85,7 @@ fn hedge_budget(pair: Pair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str>
         Some(extra_attempts(run, route) * 1000.0 >= EXHAUSTED_RATIO * f64::from(hedge.budget))
     };
     (is_exhausted(pair.bad, bad)? && !is_exhausted(pair.good, good)?).then(|| {
-        pair.pick(
+        pair.pick_by_direction(
             "the hedge budget for @ runs out",
             "the hedge budget for @ no longer runs out",
         )
@@ -91,16 +93,16 @@ fn hedge_budget(pair: Pair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str>
 }
 
 /// The clause for a changed queue discipline, if the cause is queueing. Any change in retry load is a consequence.
-fn queue_order(pair: Pair<'_>, growth: &Growth) -> Option<String> {
+fn queue_order_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
     let order = |run: &Profile| {
         Some(
-            run.plan.settings[0].nodes[usize::from(run.plan.shape.node(&growth.name)?)]
+            run.plan.settings[0].nodes[usize::from(run.plan.shape.node(&growth.place_name)?)]
                 .pool
                 .order,
         )
     };
     let (good, bad) = (order(pair.good)?, order(pair.bad)?);
-    let phrase = match pair.pick(bad, good) {
+    let phrase = match pair.pick_by_direction(bad, good) {
         Order::Fifo => "@ serves the oldest queued request first",
         Order::Lifo => "@ serves the newest queued request first",
         Order::Adaptive => "@ serves a standing queue newest first",
@@ -111,5 +113,5 @@ fn queue_order(pair: Pair<'_>, growth: &Growth) -> Option<String> {
         growth.cause.mechanism,
         Mechanism::Spent(Delay::Queue) | Mechanism::TimedOut(Delay::Queue)
     );
-    (is_queueing && good != bad).then(|| growth.locate(phrase, &pair.bad.plan.shape))
+    (is_queueing && good != bad).then(|| growth.fill_in_place(phrase, &pair.bad.plan.shape))
 }

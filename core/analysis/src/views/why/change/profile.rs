@@ -15,19 +15,19 @@ use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
 use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Part, Witness};
 
-use super::super::attribution::awaited;
+use super::super::attribution::awaited_calls;
 use super::super::critical::{Segment, TracedRun};
-use super::super::groups::stratified;
+use super::super::groups::stratified_sample;
 use super::super::{Place, words};
 use super::Attribution;
-use super::evidence::split;
-use super::latency::{self, Band};
-use super::mix::Latency;
-use super::tally::Tally;
-use crate::experiment::again;
+use super::evidence::split_metric_id;
+use super::latency::{self, LatencyBand};
+use super::mix::MeasuredRequest;
+use super::tally::CauseTotals;
+use crate::experiment::traced_rerun;
 
 /// The numbers of traced requests: of all, of the slowest 2 %, and of the slowest 2 % of successes.
-const SAMPLES: [usize; 3] = [300, 80, 40];
+const SAMPLE_SIZES: [usize; 3] = [300, 80, 40];
 
 /// The maximum number of traced witnesses of one harm.
 const MAX_WITNESSES: usize = 400;
@@ -36,14 +36,14 @@ const MAX_WITNESSES: usize = 400;
 #[derive(Debug)]
 pub(super) struct Trace {
     pub(super) request: u32,
-    pub(super) arrived: Instant,
+    pub(super) arrived_at: Instant,
     pub(super) latency: f64,
     pub(super) is_success: bool,
     /// True if it belongs to the uniform sample of all requests.
     pub(super) is_uniform: bool,
     pub(super) segments: Vec<Segment>,
     /// The route of each of its calls.
-    pub(super) calls: Vec<u16>,
+    pub(super) call_routes: Vec<u16>,
 }
 
 /// What a run's requests spent their time on, and the causes of its harms.
@@ -51,38 +51,38 @@ pub(super) struct Trace {
 pub struct Profile {
     pub(super) plan: Arc<Plan>,
     pub(super) summary: Summary,
-    kinds: Vec<RequestKind>,
+    request_kinds: Vec<RequestKind>,
     /// Every measured request, fastest first.
-    pub(super) latencies: Vec<Latency>,
+    pub(super) latencies: Vec<MeasuredRequest>,
     pub(super) traces: Vec<Trace>,
     /// The parts of each harm, each with the place where the harm shows.
     pub(super) harms: SortedMap<Harm, Vec<(Part, Place)>>,
     /// The harms whose parts are a weighted sample.
-    pub(super) sampled: Vec<Harm>,
+    pub(super) sampled_harms: Vec<Harm>,
     /// By id of a failed verdict: the harm that a request of its counterexample suffers.
-    pub(super) violations: SortedMap<String, Harm>,
+    pub(super) harm_by_verdict: SortedMap<String, Harm>,
     /// The extra attempts per original attempt, on the route with the highest retry amplification.
     pub(super) retries: Vec<Part>,
     /// For each node: the mean time for which a traced task holds a thread.
-    pub(super) thread_times: Vec<Tally>,
+    pub(super) thread_times: Vec<CauseTotals>,
     /// For each node: that time over all tasks, in nanoseconds.
     pub(super) holding_times: Vec<f64>,
     /// The arrival of the first request that timed out or never completed.
     pub(super) first_timeout: Option<Instant>,
     /// For each node: the time for which that request holds a thread.
-    pub(super) first_timeout_thread_times: Vec<Tally>,
+    pub(super) first_timeout_thread_times: Vec<CauseTotals>,
     /// Every duplicate write.
-    pub(super) duplicates: Vec<Part>,
+    pub(super) duplicate_writes: Vec<Part>,
     /// Each traced failure whose retries returned to a replica that was down, with the route.
-    pub(super) revisits: Vec<(u32, u16)>,
+    pub(super) same_host_retries: Vec<(u32, u16)>,
     /// For each route: the attempts per second that were sent, and the first attempts among them.
-    pub(super) rates: Vec<(f64, f64)>,
+    pub(super) attempt_rates: Vec<(f64, f64)>,
     /// For each route: the most attempts that were sent in one time bin, per second.
-    pub(super) peaks: Vec<f64>,
+    pub(super) peak_attempt_rates: Vec<f64>,
     /// For each node: the mean number of threads of its running replicas, if they are limited.
-    pub(super) threads: Vec<Option<f64>>,
+    pub(super) thread_counts: Vec<Option<f64>>,
     /// The route and outcome of each traced attempt that a retry made up for, and whether another replica served the retry.
-    pub(super) recoveries: Vec<(u16, Outcome, bool)>,
+    pub(super) recovered_attempts: Vec<(u16, Outcome, bool)>,
 }
 
 /// The traced rerun that produces a [`Profile`]. It can be advanced incrementally.
@@ -90,9 +90,9 @@ pub struct Profiler {
     plan: Arc<Plan>,
     recording: Arc<Recording>,
     summary: Summary,
-    /// The requests of each of [`SAMPLES`].
-    samples: [Vec<u32>; 3],
-    latencies: Vec<Latency>,
+    /// The requests of each of [`SAMPLE_SIZES`].
+    sampled_requests: [Vec<u32>; 3],
+    latencies: Vec<MeasuredRequest>,
     /// Each harm with all its parts, and with the sample to trace.
     harms: Vec<(Harm, Vec<Part>, Vec<Part>)>,
     simulation: Simulation,
@@ -104,19 +104,20 @@ impl Profiler {
     pub fn new(plan: &Arc<Plan>, recording: &Arc<Recording>, summary: Summary, seed: u32) -> Self {
         let facts = Facts::new(plan, recording);
         let ((from, to), operations) = (facts.window(), &recording.operations);
-        let before = |moment| operations.partition_point(|request| request.arrived < moment) as u32;
-        let mut measured: Vec<u32> = (before(from)..before(to)).collect();
-        sort::by_key(&mut measured, |id| {
+        let count_before =
+            |moment| operations.partition_point(|request| request.arrived < moment) as u32;
+        let mut measured_requests: Vec<u32> = (count_before(from)..count_before(to)).collect();
+        sort::by_key(&mut measured_requests, |id| {
             operations[*id as usize].latency_until(recording.end)
         });
-        let mut successes = measured.clone();
+        let mut successes = measured_requests.clone();
         successes.retain(|id| operations[*id as usize].is_success());
         let slowest =
-            |ids: &[u32], max| stratified(&ids[ids.len() - ids.len().div_ceil(50)..], max);
+            |ids: &[u32], max| stratified_sample(&ids[ids.len() - ids.len().div_ceil(50)..], max);
         let samples = [
-            stratified(&measured, SAMPLES[0]),
-            slowest(&measured, SAMPLES[1]),
-            slowest(&successes, SAMPLES[2]),
+            stratified_sample(&measured_requests, SAMPLE_SIZES[0]),
+            slowest(&measured_requests, SAMPLE_SIZES[1]),
+            slowest(&successes, SAMPLE_SIZES[2]),
         ];
         let (mut followed, mut harms) = (samples.concat(), Vec::new());
         followed.extend(first_timeout(recording));
@@ -132,7 +133,7 @@ impl Profiler {
             let (unknown, mut known): (Vec<Part>, Vec<Part>) = parts
                 .iter()
                 .partition(|part| part.cause.mechanism == Mechanism::Unknown);
-            let sample = stratified(&unknown, MAX_WITNESSES);
+            let sample = stratified_sample(&unknown, MAX_WITNESSES);
             followed.extend(sample.iter().filter_map(|part| part.witness.request));
             let weight = unknown.len() as f64 / sample.len() as f64;
             known.extend(sample.iter().map(|part| Part {
@@ -143,9 +144,9 @@ impl Profiler {
         }
         let latency = |id: &u32| {
             let request = &operations[*id as usize];
-            Latency {
-                arrival: (*id, request.arrived),
-                seconds: request.latency_until(recording.end).as_secs(),
+            MeasuredRequest {
+                arrival_key: (*id, request.arrived),
+                latency_secs: request.latency_until(recording.end).as_secs(),
                 kind: recording
                     .kinds
                     .get(*id as usize)
@@ -155,13 +156,13 @@ impl Profiler {
             }
         };
         Self {
-            latencies: measured.iter().map(latency).collect(),
-            simulation: again(plan, recording, seed, &followed),
+            latencies: measured_requests.iter().map(latency).collect(),
+            simulation: traced_rerun(plan, recording, seed, &followed),
             lineage: Lineage::default(),
             plan: Arc::clone(plan),
             recording: Arc::clone(recording),
             summary,
-            samples,
+            sampled_requests: samples,
             harms,
         }
     }
@@ -172,7 +173,7 @@ impl Profiler {
     }
 
     /// Joins each failed verdict to the first harm to data whose witness is in its counterexample, or else to a harm that violates it.
-    fn violations(&self) -> SortedMap<String, Harm> {
+    fn harm_by_verdict(&self) -> SortedMap<String, Harm> {
         let violations = self.summary.verdicts.iter().filter_map(|verdict| {
             let requests = &verdict.evidence.as_ref()?.requests;
             let is_named = |part: &Part| {
@@ -200,67 +201,68 @@ impl Profiler {
     /// Completes the rerun.
     pub fn finish(mut self) -> Profile {
         while self.advance(u32::MAX) == Progress::Running {}
-        let violations = self.violations();
+        let violations = self.harm_by_verdict();
         let (plan, recording, summary) = (&self.plan, &*self.recording, self.summary);
         let rerun = self.simulation.finish();
-        let followed =
-            TracedRun::new(plan, recording, &rerun.steps).with(self.lineage, rerun.annotations());
+        let traced_run = TracedRun::new(plan, recording, &rerun.steps)
+            .with_lineage(self.lineage, rerun.annotations());
         let seconds = Facts::new(plan, recording).seconds().max(1e-9);
-        let rates = recording.routes.iter().map(|route| {
+        let attempt_rates = recording.routes.iter().map(|route| {
             (
                 route.window.attempts as f64 / seconds,
                 route.window.originals as f64 / seconds,
             )
         });
-        let [uniform, slowest @ ..] = &self.samples;
-        let traced = uniform
+        let [uniform, slowest @ ..] = &self.sampled_requests;
+        let traced_requests = uniform
             .iter()
             .map(|id| (id, true))
             .chain(slowest.iter().flatten().map(|id| (id, false)));
-        let sampled = self
+        let sampled_harms = self
             .harms
             .iter()
             .filter(|(_, parts, sample)| sample.len() < parts.len());
         let timed_out = first_timeout(recording);
         let of_harm = |wanted| self.harms.iter().find(|(harm, ..)| *harm == wanted);
         let failures = of_harm(Harm::Failures).map_or(&[][..], |(.., sample)| sample);
-        let revisits = failures.iter().filter_map(|part| {
+        let same_host_retries = failures.iter().filter_map(|part| {
             let request = part.witness.request?;
-            Some((request, followed.revisit(request)?))
+            Some((request, traced_run.same_host_retry_route(request)?))
         });
         Profile {
             first_timeout: timed_out.map(|id| recording.operations[id as usize].arrived),
-            first_timeout_thread_times: followed.thread_times(timed_out.as_slice(), recording.end),
-            duplicates: of_harm(Harm::Duplicates)
+            first_timeout_thread_times: traced_run
+                .thread_times(timed_out.as_slice(), recording.end),
+            duplicate_writes: of_harm(Harm::Duplicates)
                 .map_or_else(Vec::new, |(_, parts, _)| parts.clone()),
-            revisits: revisits.collect(),
-            traces: traced
-                .map(|(id, is_uniform)| followed.trace(*id, is_uniform))
+            same_host_retries: same_host_retries.collect(),
+            traces: traced_requests
+                .map(|(id, is_uniform)| traced_run.trace(*id, is_uniform))
                 .collect(),
             harms: self
                 .harms
                 .iter()
-                .map(|(harm, _, sample)| (*harm, followed.attribute(*harm, sample)))
+                .map(|(harm, _, sample)| (*harm, traced_run.attribute(*harm, sample)))
                 .collect(),
-            sampled: sampled.map(|(harm, ..)| *harm).collect(),
-            violations,
+            sampled_harms: sampled_harms.map(|(harm, ..)| *harm).collect(),
+            harm_by_verdict: violations,
             latencies: self.latencies,
-            retries: followed.amplification(uniform, &summary),
-            thread_times: followed.thread_times(uniform, Instant::NEVER),
+            retries: traced_run.amplification_parts(uniform, &summary),
+            thread_times: traced_run.thread_times(uniform, Instant::NEVER),
             holding_times: recording
                 .windows
                 .iter()
                 .map(|window| window.slot_area as f64 / window.left as f64)
                 .collect(),
-            rates: rates.collect(),
-            peaks: recording
+            attempt_rates: attempt_rates.collect(),
+            peak_attempt_rates: recording
                 .routes
                 .iter()
-                .map(|route| peak(route) / recording.bin.as_secs())
+                .map(|route| peak_attempts(route) / recording.bin.as_secs())
                 .collect(),
-            threads: thread_counts(&summary, recording, seconds),
-            recoveries: followed.recoveries(uniform),
-            kinds: recording.kinds.clone(),
+            thread_counts: thread_counts(&summary, recording, seconds),
+            recovered_attempts: traced_run.recovered_attempts(uniform),
+            request_kinds: recording.kinds.clone(),
             plan: Arc::clone(plan),
             summary,
         }
@@ -287,7 +289,7 @@ fn first_timeout(recording: &Recording) -> Option<u32> {
     Some(index as u32)
 }
 
-fn peak(route: &RouteSeries) -> f64 {
+fn peak_attempts(route: &RouteSeries) -> f64 {
     let sent = route
         .attempts
         .iter()
@@ -300,20 +302,20 @@ impl TracedRun<'_> {
     fn trace(&self, request: u32, is_uniform: bool) -> Trace {
         let operation = &self.recording.operations[request as usize];
         let calls = self
-            .journey(request)
+            .request_trace(request)
             .map_or(&[][..], |journey| &journey.calls);
         Trace {
             request,
-            arrived: operation.arrived,
+            arrived_at: operation.arrived,
             latency: operation.latency_until(self.recording.end).as_secs(),
             is_success: operation.is_success(),
             is_uniform,
-            segments: self.segments(request),
-            calls: calls.iter().map(|call| call.route).collect(),
+            segments: self.critical_path(request),
+            call_routes: calls.iter().map(|call| call.route).collect(),
         }
     }
 
-    fn amplification(&self, requests: &[u32], summary: &Summary) -> Vec<Part> {
+    fn amplification_parts(&self, requests: &[u32], summary: &Summary) -> Vec<Part> {
         let mut parts = Vec::new();
         let Some(factor) = summary
             .metric("amplification")
@@ -323,15 +325,15 @@ impl TracedRun<'_> {
             return parts;
         };
         let mut routes = self.recording.routes.iter();
-        let highest = routes
+        let most_amplified_route = routes
             .position(|route| share(route.window.attempts, route.window.originals) == Some(factor));
         for (request, journey) in requests
             .iter()
-            .filter_map(|id| Some((*id, self.journey(*id)?)))
+            .filter_map(|id| Some((*id, self.request_trace(*id)?)))
         {
             for call in journey.calls.iter().filter(|call| !call.is_awaited) {
-                self.retries((request, journey), call, None, &mut |route, cause| {
-                    let cause = cause.filter(|_| Some(usize::from(route)) == highest);
+                self.visit_attempts((request, journey), call, None, &mut |route, cause| {
+                    let cause = cause.filter(|_| Some(usize::from(route)) == most_amplified_route);
                     parts.extend(cause.map(|cause| cause.hits(request, call.from)));
                 });
             }
@@ -341,10 +343,13 @@ impl TracedRun<'_> {
     }
 
     /// An unfinished task counts until `end`, or not at all if that is [`Instant::NEVER`].
-    fn thread_times(&self, requests: &[u32], end: Instant) -> Vec<Tally> {
+    fn thread_times(&self, requests: &[u32], end: Instant) -> Vec<CauseTotals> {
         let shape = &self.plan.shape;
         let mut nodes = vec![(Vec::new(), 0); shape.topology.nodes.len()];
-        for journey in requests.iter().filter_map(|request| self.journey(*request)) {
+        for journey in requests
+            .iter()
+            .filter_map(|request| self.request_trace(*request))
+        {
             for task in journey
                 .tasks
                 .iter()
@@ -360,20 +365,23 @@ impl TracedRun<'_> {
         }
         nodes
             .iter()
-            .map(|(segments, count)| Tally::of_time(segments.iter(), *count, shape))
+            .map(|(segments, count)| CauseTotals::from_segments(segments.iter(), *count, shape))
             .collect()
     }
 
-    fn recoveries(&self, requests: &[u32]) -> Vec<(u16, Outcome, bool)> {
-        let journeys = requests.iter().filter_map(|request| self.journey(*request));
-        let recovered = journeys
-            .flat_map(awaited)
-            .filter_map(|call| match &call.attempts[..] {
-                [first, .., last] if last.outcome == Some(Outcome::Success) => {
-                    Some((call.route, first.outcome?, first.to != last.to))
-                }
-                _ => None,
-            });
+    fn recovered_attempts(&self, requests: &[u32]) -> Vec<(u16, Outcome, bool)> {
+        let journeys = requests
+            .iter()
+            .filter_map(|request| self.request_trace(*request));
+        let recovered =
+            journeys
+                .flat_map(awaited_calls)
+                .filter_map(|call| match &call.attempts[..] {
+                    [first, .., last] if last.outcome == Some(Outcome::Success) => {
+                        Some((call.route, first.outcome?, first.to != last.to))
+                    }
+                    _ => None,
+                });
         recovered.collect()
     }
 }
@@ -400,12 +408,12 @@ impl Profile {
 
     /// The main cause of a metric's harm or of a verdict's violation, and the clause that states it.
     pub fn attribution(&self, id: &str) -> Option<(Attribution, String)> {
-        let (base, kind) = split(id);
-        let clause = match Band::of(base, kind) {
+        let (base, kind) = split_metric_id(id);
+        let clause = match LatencyBand::of(base, kind) {
             Some(band) => latency::main_component(self, band, id)?,
-            None => super::harms::main_part(
+            None => super::harms::main_cause_clause(
                 self,
-                Harm::of(base).or_else(|| self.violations.get(id).copied())?,
+                Harm::of(base).or_else(|| self.harm_by_verdict.get(id).copied())?,
                 kind,
                 "",
             )?,
@@ -426,7 +434,7 @@ impl Profile {
     pub fn main_cause(&self, id: &str) -> Option<String> {
         let (attribution, clause) = self
             .attribution(id)
-            .filter(|_| Band::of(split(id).0, None).is_none())?;
+            .filter(|_| LatencyBand::of(split_metric_id(id).0, None).is_none())?;
         let at = Unit::Seconds.print(attribution.witnesses.first()?.at.as_secs());
         Some(format!("{clause}, for example at {at}"))
     }
@@ -438,17 +446,17 @@ impl Profile {
             .clone()
             .flat_map(|trace| &trace.segments)
             .filter(|segment| segment.delay != Delay::Queue);
-        let main = Tally::of_time(segments, traces.count(), &self.plan.shape)
-            .growth_since(&Tally::default())?;
+        let main = CauseTotals::from_segments(segments, traces.count(), &self.plan.shape)
+            .largest_growth_since(&CauseTotals::default())?;
         let Mechanism::Spent(delay) = main.cause.mechanism else {
             return None;
         };
         let phrase = format!(
             "requests spend a mean of {} {}",
-            Unit::Seconds.print(main.high),
+            Unit::Seconds.print(main.high_amount),
             words::activity(delay)
         );
-        Some((delay, main.locate(&phrase, &self.plan.shape)))
+        Some((delay, main.fill_in_place(&phrase, &self.plan.shape)))
     }
 
     /// The parts of a harm to requests of one type, or to all.
@@ -456,12 +464,12 @@ impl Profile {
         self.parts(harm).filter(move |part| {
             part.witness
                 .request
-                .is_none_or(|request| self.is_of(request, kind))
+                .is_none_or(|request| self.has_request_type(request, kind))
         })
     }
 
-    pub(super) fn tally(&self, harm: Harm, kind: Option<&str>) -> Tally {
-        Tally::of(self.parts_of(harm, kind), &self.plan.shape)
+    pub(super) fn totals_by_cause(&self, harm: Harm, kind: Option<&str>) -> CauseTotals {
+        CauseTotals::from_parts(self.parts_of(harm, kind), &self.plan.shape)
     }
 
     pub(super) fn witnesses(&self, harm: Harm, kind: Option<&str>, cause: Cause) -> Vec<Witness> {
@@ -472,9 +480,9 @@ impl Profile {
     }
 
     /// True if a request has this type, or none is given.
-    pub(super) fn is_of(&self, request: u32, kind: Option<&str>) -> bool {
+    pub(super) fn has_request_type(&self, request: u32, kind: Option<&str>) -> bool {
         let index = self
-            .kinds
+            .request_kinds
             .get(request as usize)
             .and_then(|kind| usize::from(kind.0).checked_sub(1));
         kind.is_none()
@@ -484,7 +492,7 @@ impl Profile {
                     .map(String::as_str)
     }
 
-    pub(super) fn value(&self, id: &str) -> Option<f64> {
+    pub(super) fn metric_value(&self, id: &str) -> Option<f64> {
         self.summary.metric(id)?.value
     }
 

@@ -3,22 +3,22 @@
 use netsplit_base::params::capital;
 use netsplit_model::internal::cause::Harm;
 
-use super::evidence::{self, Effect, MAX_SEEDS, Subject, TRADE_OFF, split};
-use super::latency::{self, Band};
-use super::settings::Influence;
-use super::study::{ChangeStudy, DesignId, Need};
-use super::{Attribution, Change, Clause, Pair, harms, mix};
+use super::evidence::{self, Effect, MAX_SEEDS, MIN_TRADE_OFF_SIZE, Subject, split_metric_id};
+use super::latency::{self, LatencyBand};
+use super::settings::SettingInfluence;
+use super::study::{ChangeStudy, DesignId, RequiredRun};
+use super::{Attribution, Change, Clause, RunPair, harms, mix};
 
 const BEFORE: DesignId = DesignId(0);
 const AFTER: DesignId = DesignId(1);
 
 /// The explanation, or the next run that it needs.
-pub(super) fn explain(study: &ChangeStudy) -> Result<Change, Need> {
+pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
     let mut pairs = Vec::new();
     let effects = loop {
         let runs = [
-            study.answers(BEFORE, pairs.len())?,
-            study.answers(AFTER, pairs.len())?,
+            study.results(BEFORE, pairs.len())?,
+            study.results(AFTER, pairs.len())?,
         ];
         if runs.iter().any(|run| run.is_truncated()) {
             return Ok(Change::neutral(
@@ -26,9 +26,10 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, Need> {
             ));
         }
         pairs.push(runs);
-        if pairs.len() >= study.shown {
-            let effects = evidence::effects(&pairs, study.shown, &study.focus);
-            if pairs.len() >= MAX_SEEDS || !evidence::is_in_doubt(&effects) {
+        if pairs.len() >= study.displayed_seed_count {
+            let effects =
+                evidence::noticeable_effects(&pairs, study.displayed_seed_count, &study.focus);
+            if pairs.len() >= MAX_SEEDS || !evidence::needs_more_seeds(&effects) {
                 break effects;
             }
         }
@@ -46,13 +47,19 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, Need> {
     describe(study, &effects, pairs.len())
 }
 
-fn describe(study: &ChangeStudy, effects: &[Effect<'_>], seeds: usize) -> Result<Change, Need> {
+fn describe(
+    study: &ChangeStudy,
+    effects: &[Effect<'_>],
+    seeds: usize,
+) -> Result<Change, RequiredRun> {
     let (mut confirmed, mut doubtful): (Vec<_>, Vec<_>) =
         effects.iter().partition(|effect| effect.is_confirmed);
     // When several seeds are displayed, a verdict that fails about as often as before is not reported.
     doubtful.retain(|effect| {
         effect.subject.is_verdict()
-            && (study.shown == 1 || effect.shown.contains(&0.0) || effect.is_significant())
+            && (study.displayed_seed_count == 1
+                || effect.displayed_means.contains(&0.0)
+                || effect.is_significant())
     });
     let violation = doubtful.iter().find(|effect| effect.has_risen());
     let by_chance = violation
@@ -86,13 +93,13 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>], seeds: usize) -> Result
         }
         (_, Some(other)) => format!(
             " But {}.",
-            cite(study, other, &mut causes)?.unwrap_or_else(|| statement(other))
+            cite_cause(study, other, &mut causes)?.unwrap_or_else(|| describe_effect(other))
         ),
         (_, None) => headline(study, &confirmed, &mut causes)?,
     };
-    let answer = omitted_latency(study, &confirmed, &causes)?;
+    let latency_sentence = omitted_latency(study, &confirmed, &causes)?;
     Ok(Change {
-        says: format!("{answer}{}.{follow_up}", capital(&lead_text)),
+        says: format!("{latency_sentence}{}.{follow_up}", capital(&lead_text)),
         is_better: lead.is_better(),
         subject: Some(lead.subject.id().to_owned()),
         settings,
@@ -105,10 +112,10 @@ fn omitted_latency(
     study: &ChangeStudy,
     confirmed: &[&Effect<'_>],
     causes: &[Attribution],
-) -> Result<String, Need> {
-    let lead = confirmed[0];
-    let is_displaced = lead.is_seen
-        && Harm::of(lead.subject.id()) == Some(Harm::Failures)
+) -> Result<String, RequiredRun> {
+    let lead_effect = confirmed[0];
+    let is_displaced = lead_effect.is_seen
+        && Harm::of(lead_effect.subject.id()) == Some(Harm::Failures)
         && !causes.is_empty()
         && causes
             .iter()
@@ -116,13 +123,13 @@ fn omitted_latency(
     let topic = confirmed.iter().find(|effect| {
         let id = effect.subject.id();
         study.topics.first().is_some_and(|first| first == id)
-            && Band::of(id, None).is_some()
-            && effect.is_better() == lead.is_better()
+            && LatencyBand::of(id, None).is_some()
+            && effect.is_better() == lead_effect.is_better()
     });
     let Some(effect) = topic.filter(|_| is_displaced) else {
         return Ok(String::new());
     };
-    Ok(cause(study, effect)?
+    Ok(cause_clause(study, effect)?
         .map_or_else(String::new, |clause| format!("{}. ", capital(&clause.text))))
 }
 
@@ -135,7 +142,7 @@ fn inconclusive_sentence(effects: &[Effect<'_>], seeds: usize) -> String {
     }) {
         Some(effect) => format!(
             "{}, but {seeds} seeds are too few to rule out chance.",
-            statement(effect)
+            describe_effect(effect)
         ),
         None => format!(
             "No clear effect: over {seeds} seeds, the differences are small or within chance."
@@ -155,19 +162,19 @@ fn prefer_topic(study: &ChangeStudy, confirmed: &[&Effect<'_>], lead: usize) -> 
 
 /// The index of the effect to report first. Among verdicts that change together, the verdict with the root harm wins. Availability wins over a latency
 /// change that is only survivorship bias.
-fn lead_index(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<usize, Need> {
+fn lead_index(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<usize, RequiredRun> {
     let failures = confirmed
         .iter()
         .position(|effect| Harm::of(effect.subject.id()) == Some(Harm::Failures));
-    if let (Some(band), Some(index)) = (Band::of(confirmed[0].subject.id(), None), failures)
-        && mix::is_survivorship(pair(study, confirmed[0])?, band)
+    if let (Some(band), Some(index)) = (LatencyBand::of(confirmed[0].subject.id(), None), failures)
+        && mix::is_survivorship_bias(representative_runs(study, confirmed[0])?, band)
     {
         return Ok(index);
     }
     // A larger change in all failures takes precedence over the failures of one request type.
-    let gain = |effect: &Effect<'_>| effect.shown[1] - effect.shown[0];
+    let gain = |effect: &Effect<'_>| effect.displayed_means[1] - effect.displayed_means[0];
     if let Some(index) = failures
-        && Harm::of(split(confirmed[0].subject.id()).0) == Some(Harm::Failures)
+        && Harm::of(split_metric_id(confirmed[0].subject.id()).0) == Some(Harm::Failures)
         && gain(confirmed[index]) / gain(confirmed[0]) > 1.0
     {
         return Ok(index);
@@ -177,11 +184,11 @@ fn lead_index(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<usize, N
     }
     let mut harms = Vec::new();
     for (index, effect) in confirmed.iter().enumerate() {
-        if effect.subject.is_verdict() && effect.shown == confirmed[0].shown {
+        if effect.subject.is_verdict() && effect.displayed_means == confirmed[0].displayed_means {
             harms.extend(
-                pair(study, effect)?
+                representative_runs(study, effect)?
                     .bad
-                    .violations
+                    .harm_by_verdict
                     .get(effect.subject.id())
                     .map(|harm| (*harm, index)),
             );
@@ -194,7 +201,7 @@ fn lead_index(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<usize, N
 fn skip_shared_cause(
     study: &ChangeStudy,
     confirmed: &[&Effect<'_>],
-) -> Result<Option<usize>, Need> {
+) -> Result<Option<usize>, RequiredRun> {
     let (lead, is_harm) = (confirmed[0], |effect: &Effect<'_>| {
         Harm::of(effect.subject.id()).is_some()
     });
@@ -206,13 +213,13 @@ fn skip_shared_cause(
     else {
         return Ok(None);
     };
-    let cause_of = |effect: &Effect<'_>| -> Result<_, Need> {
-        Ok(cause(study, effect)?.and_then(|clause| Some(clause.cause?.0)))
+    let cause_of = |effect: &Effect<'_>| -> Result<_, RequiredRun> {
+        Ok(cause_clause(study, effect)?.and_then(|clause| Some(clause.cause?.0)))
     };
-    let shared = cause_of(lead)?;
-    if shared.is_some() && shared == cause_of(opposite)? {
+    let lead_cause = cause_of(lead)?;
+    if lead_cause.is_some() && lead_cause == cause_of(opposite)? {
         for (index, effect) in confirmed.iter().enumerate() {
-            if is_harm(effect) && cause_of(effect)?.is_some_and(|cause| Some(cause) != shared) {
+            if is_harm(effect) && cause_of(effect)?.is_some_and(|cause| Some(cause) != lead_cause) {
                 return Ok(Some(index));
             }
         }
@@ -225,15 +232,15 @@ fn headline(
     study: &ChangeStudy,
     confirmed: &[&Effect<'_>],
     causes: &mut Vec<Attribution>,
-) -> Result<String, Need> {
+) -> Result<String, RequiredRun> {
     let (lead, is_latency) = (confirmed[0], |effect: &Effect<'_>| {
-        Band::of(split(effect.subject.id()).0, None).is_some()
+        LatencyBand::of(split_metric_id(effect.subject.id()).0, None).is_some()
     });
     let displayed_effect = confirmed
         .iter()
         .find(|effect| effect.is_seen && !(is_latency(effect) && is_latency(lead)));
     let clause = match displayed_effect.filter(|_| !lead.is_seen && !lead.subject.is_verdict()) {
-        Some(effect) if cause(study, lead)?.is_some() => cite(study, effect, causes)?,
+        Some(effect) if cause_clause(study, lead)?.is_some() => cite_cause(study, effect, causes)?,
         _ => None,
     };
     Ok(clause
@@ -243,14 +250,14 @@ fn headline(
 
 /// True if a sizeable effect opposes `lead` and is not merely a by-product of it.
 fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>]) -> bool {
-    let base = split(effect.subject.id()).0;
+    let base = split_metric_id(effect.subject.id()).0;
     let has_availability_moved = confirmed.iter().any(|other| {
         Harm::of(other.subject.id()) == Some(Harm::Failures)
             && other.is_better() == lead.is_better()
     });
     let are_successes_faster = confirmed.iter().any(|other| {
         !other.has_risen()
-            && Band::of(other.subject.id(), None).is_some_and(|band| band.only_successes)
+            && LatencyBand::of(other.subject.id(), None).is_some_and(|band| band.only_successes)
     });
     let is_flip_side = match Harm::of(base) {
         Some(Harm::Fallbacks) => has_availability_moved,
@@ -261,10 +268,10 @@ fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>
             has_availability_moved
                 && !effect.has_risen()
                 && !(effect.is_seen && are_successes_faster)
-                && Band::of(base, None).is_some()
+                && LatencyBand::of(base, None).is_some()
         }
     };
-    effect.size >= TRADE_OFF
+    effect.size >= MIN_TRADE_OFF_SIZE
         && !is_flip_side
         && effect
             .is_better()
@@ -277,29 +284,32 @@ fn lead_clause(
     confirmed: &[&Effect<'_>],
     credit: &str,
     causes: &mut Vec<Attribution>,
-) -> Result<String, Need> {
-    let lead = confirmed[0];
-    if let Some(clause) = cite(study, lead, causes)? {
+) -> Result<String, RequiredRun> {
+    let lead_effect = confirmed[0];
+    if let Some(clause) = cite_cause(study, lead_effect, causes)? {
         return Ok(clause + credit);
     }
     let others = confirmed[1..].iter().filter(|effect| {
-        effect.is_better() == lead.is_better()
-            && effect.size >= TRADE_OFF.min(lead.size / 2.0)
+        effect.is_better() == lead_effect.is_better()
+            && effect.size >= MIN_TRADE_OFF_SIZE.min(lead_effect.size / 2.0)
             && !effect.subject.is_verdict()
     });
     for effect in others {
-        if let Some(clause) = cite(study, effect, causes)? {
-            return Ok(format!("{}{credit}, and {clause}", statement(lead)));
+        if let Some(clause) = cite_cause(study, effect, causes)? {
+            return Ok(format!(
+                "{}{credit}, and {clause}",
+                describe_effect(lead_effect)
+            ));
         }
     }
-    Ok(statement(lead) + credit)
+    Ok(describe_effect(lead_effect) + credit)
 }
 
 /// States an effect without a cause.
-fn statement(effect: &Effect<'_>) -> String {
+fn describe_effect(effect: &Effect<'_>) -> String {
     match effect.subject {
         Subject::Verdict { name, .. } => {
-            let state = match effect.shown {
+            let state = match effect.displayed_means {
                 [_, 0.0] => "now passes",
                 [0.0, 1.0] => "now fails",
                 _ => "fails on more seeds",
@@ -307,7 +317,7 @@ fn statement(effect: &Effect<'_>) -> String {
             format!("\u{201c}{name}\u{201d} {state}")
         }
         Subject::Metric(metric) => {
-            let [before, after] = effect.shown.map(|value| metric.unit.print(value));
+            let [before, after] = effect.displayed_means.map(|value| metric.unit.print(value));
             format!(
                 "\u{201c}{}\u{201d} {} from {before} to {after}",
                 metric.name,
@@ -331,7 +341,7 @@ fn seed_dependent_verdict(study: &ChangeStudy, effect: &Effect<'_>) -> Option<St
     });
     let was_checked = |(index, _): &(usize, [f64; 2])| {
         study
-            .answers(BEFORE, *index)
+            .results(BEFORE, *index)
             .is_ok_and(|run| effect.subject.value(run).is_some())
     };
     if !effect.samples.iter().any(was_checked) {
@@ -344,7 +354,7 @@ fn seed_dependent_verdict(study: &ChangeStudy, effect: &Effect<'_>) -> Option<St
         "fails on {after} of {} seeds, against {before} before",
         effect.samples.len()
     );
-    Some(match (study.shown, effect.has_risen()) {
+    Some(match (study.displayed_seed_count, effect.has_risen()) {
         (1, true) => {
             format!("\u{201c}{name}\u{201d} fails in this run, which may be chance: it {counts}.")
         }
@@ -357,15 +367,21 @@ fn seed_dependent_verdict(study: &ChangeStudy, effect: &Effect<'_>) -> Option<St
 }
 
 /// The traced runs that stand for an effect.
-fn pair<'a>(study: &'a ChangeStudy, effect: &Effect<'_>) -> Result<Pair<'a>, Need> {
-    let (seed, is_worse) = (effect.typical_seed(study.shown), effect.is_worse());
+fn representative_runs<'a>(
+    study: &'a ChangeStudy,
+    effect: &Effect<'_>,
+) -> Result<RunPair<'a>, RequiredRun> {
+    let (seed, is_worse) = (
+        effect.typical_seed(study.displayed_seed_count),
+        effect.is_worse(),
+    );
     let (before, after) = (study.profile(BEFORE, seed)?, study.profile(AFTER, seed)?);
     let (good, bad) = if is_worse {
         (before, after)
     } else {
         (after, before)
     };
-    Ok(Pair {
+    Ok(RunPair {
         good,
         bad,
         is_worse,
@@ -374,12 +390,12 @@ fn pair<'a>(study: &'a ChangeStudy, effect: &Effect<'_>) -> Result<Pair<'a>, Nee
 }
 
 /// The words for the cause of an effect, which is added to `causes`.
-fn cite(
+fn cite_cause(
     study: &ChangeStudy,
     effect: &Effect<'_>,
     causes: &mut Vec<Attribution>,
-) -> Result<Option<String>, Need> {
-    Ok(cause(study, effect)?.map(|clause| {
+) -> Result<Option<String>, RequiredRun> {
+    Ok(cause_clause(study, effect)?.map(|clause| {
         causes.extend(clause.cause.map(|(cause, witnesses)| Attribution {
             subject: effect.subject.id().to_owned(),
             cause,
@@ -391,58 +407,61 @@ fn cite(
 }
 
 /// The clause for a verdict, from the harm that violates it.
-fn violation(pair: Pair<'_>, effect: &Effect<'_>, may_vanish: bool) -> Option<Clause> {
+fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) -> Option<Clause> {
     let (harm, statement) = (
-        *pair.bad.violations.get(effect.subject.id())?,
-        statement(effect),
+        *pair.bad.harm_by_verdict.get(effect.subject.id())?,
+        describe_effect(effect),
     );
-    if let Some(clause) = harms::clause(pair, harm, None, may_vanish) {
+    if let Some(clause) = harms::change_clause(pair, harm, None, may_vanish) {
         return Some(clause.rephrase(|text| format!("{text}, and {statement}")));
     }
     // The harm is as large in both runs, and violates the verdict in only one.
-    let link = pair.pick(", because of", ": it is no longer violated by");
-    let culprits = harms::main_part(pair.bad, harm, None, "that ")
+    let connective = pair.pick_by_direction(", because of", ": it is no longer violated by");
+    let main_cause = harms::main_cause_clause(pair.bad, harm, None, "that ")
         .filter(|_| harm != Harm::PartialRequests)?;
-    Some(culprits.rephrase(|text| format!("{statement}{link} {text}")))
+    Some(main_cause.rephrase(|text| format!("{statement}{connective} {text}")))
 }
 
 /// The clause that names the measured cause of an effect, if it has one.
-fn cause(study: &ChangeStudy, effect: &Effect<'_>) -> Result<Option<Clause>, Need> {
+fn cause_clause(study: &ChangeStudy, effect: &Effect<'_>) -> Result<Option<Clause>, RequiredRun> {
     let (id, is_worse, pair) = (effect.subject.id(), effect.is_worse(), || {
-        pair(study, effect)
+        representative_runs(study, effect)
     });
-    let may_vanish =
-        study.shown == 1 || effect.subject.harm(effect.shown[usize::from(!is_worse)]) == 0.0;
+    let may_vanish = study.displayed_seed_count == 1
+        || effect
+            .subject
+            .harm_amount(effect.displayed_means[usize::from(!is_worse)])
+            == 0.0;
     let Subject::Metric(metric) = effect.subject else {
         // A verdict can pass on every seed while its harm remains on some.
         let metric = pair()?
             .bad
-            .violations
+            .harm_by_verdict
             .get(id)
             .and_then(|harm| harm.metric());
         let good = if is_worse { BEFORE } else { AFTER };
-        let harm_remains = (0..study.shown)
-            .filter_map(|index| study.answers(good, index).ok()?.value(metric?))
+        let harm_remains = (0..study.displayed_seed_count)
+            .filter_map(|index| study.results(good, index).ok()?.value(metric?))
             .any(|value| value > 0.0);
-        return Ok(violation(
+        return Ok(violation_clause(
             pair()?,
             effect,
-            may_vanish && (study.shown == 1 || !harm_remains),
+            may_vanish && (study.displayed_seed_count == 1 || !harm_remains),
         ));
     };
-    let (base, kind) = split(id);
-    let clause = match (base, Harm::of(base), Band::of(base, kind)) {
-        (_, Some(harm), _) => harms::clause(pair()?, harm, kind, may_vanish),
+    let (base, kind) = split_metric_id(id);
+    let clause = match (base, Harm::of(base), LatencyBand::of(base, kind)) {
+        (_, Some(harm), _) => harms::change_clause(pair()?, harm, kind, may_vanish),
         (.., Some(band)) => latency::clause(pair()?, band, id),
-        ("error_budget", ..) => harms::clause(pair()?, Harm::Failures, kind, may_vanish),
-        ("amplification", ..) => harms::retries(pair()?),
+        ("error_budget", ..) => harms::change_clause(pair()?, Harm::Failures, kind, may_vanish),
+        ("amplification", ..) => harms::retry_clause(pair()?),
         _ => None,
     };
     if effect.is_seen {
         return Ok(clause);
     }
-    let [before, after] = effect.shown.map(|value| metric.unit.print(value));
-    let name = Band::of(base, kind).map_or(&*metric.name, |band| match band.statistic {
+    let [before, after] = effect.displayed_means.map(|value| metric.unit.print(value));
+    let name = LatencyBand::of(base, kind).map_or(&*metric.name, |band| match band.statistic {
         "mean" => "mean response time",
         percentile => percentile,
     });
@@ -452,27 +471,27 @@ fn cause(study: &ChangeStudy, effect: &Effect<'_>) -> Result<Option<Clause>, Nee
 }
 
 /// The influence of each differing setting, on this many seeds.
-fn influences(
+fn setting_influences(
     study: &ChangeStudy,
     subject: Subject<'_>,
     seeds: usize,
-) -> Result<Vec<Influence>, Need> {
+) -> Result<Vec<SettingInfluence>, RequiredRun> {
     let influence = |design: Option<DesignId>| {
         let mut samples = Vec::new();
         for (design, index) in (0..seeds).filter_map(|index| Some((design?, index))) {
-            let values =
-                subject.values([study.answers(BEFORE, index)?, study.answers(AFTER, index)?]);
-            let undone = subject.value(study.answers(design, index)?);
+            let values = subject
+                .before_and_after([study.results(BEFORE, index)?, study.results(AFTER, index)?]);
+            let reverted_value = subject.value(study.results(design, index)?);
             samples.extend(
                 values
-                    .zip(undone)
+                    .zip(reverted_value)
                     .map(|([before, after], undone)| [before, after, undone]),
             );
         }
-        Ok(Influence::of(&samples))
+        Ok(SettingInfluence::of(&samples))
     };
     study
-        .undone
+        .reverted_designs
         .iter()
         .map(|(_, design)| influence(*design))
         .collect()
@@ -482,9 +501,10 @@ fn influences(
 fn responsible_settings(
     study: &ChangeStudy,
     effect: &Effect<'_>,
-) -> Result<(Vec<String>, String), Need> {
-    use Influence::{Dispensable, Needed, Unknown};
-    let mut by_setting = influences(study, effect.subject, effect.samples.len().min(MAX_SEEDS))?;
+) -> Result<(Vec<String>, String), RequiredRun> {
+    use SettingInfluence::{Dispensable, Needed, Unknown};
+    let mut by_setting =
+        setting_influences(study, effect.subject, effect.samples.len().min(MAX_SEEDS))?;
     // A harmless setting reshuffles events, and so may seem needed on a few seeds.
     if by_setting
         .iter()
@@ -492,7 +512,7 @@ fn responsible_settings(
         .count()
         != 1
     {
-        by_setting = influences(study, effect.subject, MAX_SEEDS)?;
+        by_setting = setting_influences(study, effect.subject, MAX_SEEDS)?;
     }
     // Undoing one of two settings leaves the other alone.
     let reported_influence = match by_setting[..] {
@@ -501,7 +521,7 @@ fn responsible_settings(
         _ => Needed,
     };
     let paths = study
-        .undone
+        .reverted_designs
         .iter()
         .zip(&by_setting)
         .filter(|(_, influence)| **influence == reported_influence);

@@ -11,7 +11,7 @@ use crate::experiment::seeds::Estimate;
 const MAX_SETTINGS: usize = 4;
 
 /// A setting matters if undoing it removes more than this ratio of an effect.
-const MIN_RATIO: f64 = 0.3;
+const MIN_INFLUENCE_RATIO: f64 = 0.3;
 
 /// The top-level keys that cannot change a metric.
 const PRESENTATION_KEYS: [&str; 7] = [
@@ -28,13 +28,13 @@ const PRESENTATION_KEYS: [&str; 7] = [
 const VARIANT_KEYS: [&str; 4] = ["kind", "mode", "fault", "loop"];
 
 /// Each differing setting's path, with the later design in which it is undone. It is empty for a single setting, and `None` beyond [`MAX_SETTINGS`].
-pub(super) fn undone(
+pub(super) fn revert_each_setting(
     before: &Document,
     after: &Document,
 ) -> Option<Vec<(String, Option<Document>)>> {
     let (old, new) = (before.scenario().ok()?, after.scenario().ok()?);
     let mut changed = Vec::new();
-    differences(&mut Vec::new(), &old.write(), &new.write(), &mut changed);
+    collect_differences(&mut Vec::new(), &old.write(), &new.write(), &mut changed);
     let undo = |(path, value): (String, Value)| {
         let mut document = after.clone();
         let is_set = document
@@ -63,7 +63,7 @@ fn is_one_control(before: &Document, after: &Document) -> bool {
 }
 
 /// Collects the path and the old value of each difference.
-fn differences(
+fn collect_differences(
     path: &mut Vec<String>,
     old: &Value,
     new: &Value,
@@ -108,14 +108,14 @@ fn differences(
     }
     for (key, old, new) in children {
         path.push(key);
-        differences(path, old, new, changed);
+        collect_differences(path, old, new, changed);
         path.pop();
     }
 }
 
 /// What undoing a setting does to an effect.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Influence {
+pub(super) enum SettingInfluence {
     /// Undoing the setting removes a significant part of the effect.
     Needed,
     /// Most of the effect remains.
@@ -124,7 +124,7 @@ pub(super) enum Influence {
     Unknown,
 }
 
-impl Influence {
+impl SettingInfluence {
     /// Each sample has the values before, after, and with the setting undone.
     pub(super) fn of(samples: &[[f64; 3]]) -> Self {
         let effect = samples
@@ -137,9 +137,12 @@ impl Influence {
             .map(|[_, after, undone]| (after - undone) / effect)
             .collect();
         match Estimate::of(&removed_ratios).filter(|_| effect != 0.0) {
-            Some(ratio) if ratio.mean <= MIN_RATIO => Self::Dispensable,
+            Some(ratio) if ratio.mean <= MIN_INFLUENCE_RATIO => Self::Dispensable,
             Some(ratio)
-                if ratio.is_clear() || removed_ratios.iter().all(|ratio| *ratio > MIN_RATIO) =>
+                if ratio.is_clear()
+                    || removed_ratios
+                        .iter()
+                        .all(|ratio| *ratio > MIN_INFLUENCE_RATIO) =>
             {
                 Self::Needed
             }

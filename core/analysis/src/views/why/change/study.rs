@@ -22,7 +22,7 @@ use crate::experiment::{
 };
 
 /// The number of designs from earlier comparisons whose runs stay cached.
-const KEPT_DESIGNS: usize = 2;
+const MAX_CACHED_DESIGNS: usize = 2;
 
 /// The displayed results that the explanation must match.
 pub enum Scope {
@@ -38,19 +38,19 @@ pub(super) struct DesignId(pub(super) usize);
 
 /// A run that the explanation needs.
 #[derive(Clone, Copy)]
-pub(super) struct Need {
+pub(super) struct RequiredRun {
     design: DesignId,
     seed: u32,
     is_traced: bool,
 }
 
 /// A design and its runs, by seed.
-struct Runs {
+struct DesignRuns {
     document: Document,
     plan: Arc<Plan>,
-    answers: SortedMap<u32, Answers>,
+    results: SortedMap<u32, Answers>,
     profiles: SortedMap<u32, Profile>,
-    task: Option<(Need, Task)>,
+    task: Option<(RequiredRun, Task)>,
 }
 
 enum Task {
@@ -62,21 +62,21 @@ enum Task {
 /// Finds out why two designs differ.
 #[derive(Default)]
 pub struct ChangeStudy {
-    designs: Vec<Runs>,
+    designs: Vec<DesignRuns>,
     /// The first seed of both designs.
-    seeds: [u32; 2],
+    first_seeds: [u32; 2],
     /// The number of seeds whose results are displayed.
-    pub(super) shown: usize,
+    pub(super) displayed_seed_count: usize,
     /// The ids of the displayed metrics.
     pub focus: Vec<String>,
     /// The ids of the metrics and verdicts that a step asks about. Their side of a trade-off comes first.
     pub topics: Vec<String>,
     /// The path of each differing setting, and the design without it if that is valid.
-    pub(super) undone: Vec<(String, Option<DesignId>)>,
+    pub(super) reverted_designs: Vec<(String, Option<DesignId>)>,
     /// True if only one setting differs.
     pub(super) is_single: bool,
     /// The design whose run is in progress.
-    busy: Option<DesignId>,
+    running_design: Option<DesignId>,
 }
 
 impl ChangeStudy {
@@ -96,20 +96,20 @@ impl ChangeStudy {
             .position(|runs| runs.document == *document)
         {
             Some(index) => Ok(cached_designs.remove(index)),
-            None => experiment::plan(document).map(|plan| Runs {
+            None => experiment::plan(document).map(|plan| DesignRuns {
                 document: document.clone(),
                 plan: Arc::new(plan),
-                answers: SortedMap::new(),
+                results: SortedMap::new(),
                 profiles: SortedMap::new(),
                 task: None,
             }),
         };
         self.designs = vec![runs(documents[0])?, runs(documents[1])?];
-        let undone = settings::undone(documents[0], documents[1]);
+        let undone = settings::revert_each_setting(documents[0], documents[1]);
         self.is_single = undone.as_ref().is_some_and(Vec::is_empty);
         for (path, document) in undone.unwrap_or_default() {
             let design = document.and_then(|document| runs(&document).ok());
-            self.undone.push((
+            self.reverted_designs.push((
                 path,
                 design.is_some().then_some(DesignId(self.designs.len())),
             ));
@@ -118,21 +118,22 @@ impl ChangeStudy {
         self.designs.extend(
             cached_designs
                 .into_iter()
-                .take(KEPT_DESIGNS)
-                .map(|runs| Runs { task: None, ..runs }),
+                .take(MAX_CACHED_DESIGNS)
+                .map(|runs| DesignRuns { task: None, ..runs }),
         );
         self.focus = focus.to_vec();
         match scope {
-            Scope::Runs(seeds) => (self.seeds, self.shown) = (seeds, 1),
+            Scope::Runs(seeds) => (self.first_seeds, self.displayed_seed_count) = (seeds, 1),
             Scope::Means(answers) => {
-                (self.seeds, self.shown) = ([1, 1], answers[0].len().max(1));
+                (self.first_seeds, self.displayed_seed_count) = ([1, 1], answers[0].len().max(1));
                 for (runs, answers) in self.designs.iter_mut().zip(answers) {
-                    runs.answers.extend((1..).zip(answers));
+                    runs.results.extend((1..).zip(answers));
                 }
             }
         }
         for runs in &mut self.designs {
-            runs.profiles.retain(|seed, _| self.seeds.contains(seed));
+            runs.profiles
+                .retain(|seed, _| self.first_seeds.contains(seed));
         }
         Ok(())
     }
@@ -148,10 +149,10 @@ impl ChangeStudy {
         events: u32,
         recorded: &dyn Fn(usize) -> Option<Arc<Recording>>,
     ) -> Option<Change> {
-        if !self.resume(events) {
+        if !self.resume_run(events) {
             match sentence::explain(self) {
                 Ok(change) => return Some(change),
-                Err(need) => self.start(need, recorded),
+                Err(need) => self.start_run(need, recorded),
             }
         }
         None
@@ -164,10 +165,10 @@ impl ChangeStudy {
         events: u32,
         recorded: &dyn Fn(usize) -> Option<Arc<Recording>>,
     ) {
-        if !self.resume(events)
+        if !self.resume_run(events)
             && let Err(need) = self.profile(DesignId(side), 0)
         {
-            self.start(need, recorded);
+            self.start_run(need, recorded);
         }
     }
 
@@ -177,16 +178,18 @@ impl ChangeStudy {
     }
 
     /// Continues the run in progress, and returns false if there is none.
-    fn resume(&mut self, events: u32) -> bool {
-        let runs = self.busy.map(|design| &mut self.designs[design.0]);
+    fn resume_run(&mut self, events: u32) -> bool {
+        let runs = self
+            .running_design
+            .map(|design| &mut self.designs[design.0]);
         runs.filter(|runs| runs.task.is_some())
             .map(|runs| runs.advance(events))
             .is_some()
     }
 
-    fn start(&mut self, need: Need, recorded: &dyn Fn(usize) -> Option<Arc<Recording>>) {
+    fn start_run(&mut self, need: RequiredRun, recorded: &dyn Fn(usize) -> Option<Arc<Recording>>) {
         let (DesignId(index), seed) = (need.design, need.seed);
-        let is_shown = self.seeds.get(index) == Some(&seed);
+        let is_shown = self.first_seeds.get(index) == Some(&seed);
         let (runs, is_traced) = (&mut self.designs[index], need.is_traced || is_shown);
         runs.task.get_or_insert_with(|| {
             let level = if is_traced {
@@ -203,11 +206,11 @@ impl ChangeStudy {
             };
             let recording = is_shown.then(|| recorded(index)).flatten();
             (
-                Need { is_traced, ..need },
+                RequiredRun { is_traced, ..need },
                 recording.map_or_else(simulate, Task::Evaluate),
             )
         });
-        self.busy = Some(need.design);
+        self.running_design = Some(need.design);
     }
 
     /// Explains a change in one call.
@@ -230,29 +233,35 @@ impl ChangeStudy {
 
     /// All but the first pair of runs share their seed.
     fn seed(&self, design: DesignId, index: usize) -> u32 {
-        self.seeds[usize::from(design.0 > 0 || index > 0)].wrapping_add(index as u32)
+        self.first_seeds[usize::from(design.0 > 0 || index > 0)].wrapping_add(index as u32)
     }
 
-    pub(super) fn answers(&self, design: DesignId, index: usize) -> Result<&Answers, Need> {
+    pub(super) fn results(&self, design: DesignId, index: usize) -> Result<&Answers, RequiredRun> {
         let seed = self.seed(design, index);
-        self.designs[design.0].answers.get(&seed).ok_or(Need {
-            design,
-            seed,
-            is_traced: false,
-        })
+        self.designs[design.0]
+            .results
+            .get(&seed)
+            .ok_or(RequiredRun {
+                design,
+                seed,
+                is_traced: false,
+            })
     }
 
-    pub(super) fn profile(&self, design: DesignId, index: usize) -> Result<&Profile, Need> {
+    pub(super) fn profile(&self, design: DesignId, index: usize) -> Result<&Profile, RequiredRun> {
         let seed = self.seed(design, index);
-        self.designs[design.0].profiles.get(&seed).ok_or(Need {
-            design,
-            seed,
-            is_traced: true,
-        })
+        self.designs[design.0]
+            .profiles
+            .get(&seed)
+            .ok_or(RequiredRun {
+                design,
+                seed,
+                is_traced: true,
+            })
     }
 }
 
-impl Runs {
+impl DesignRuns {
     fn advance(&mut self, events: u32) {
         let Some((need, task)) = self.task.take() else {
             return;
@@ -263,13 +272,13 @@ impl Runs {
                 Progress::Ended => Task::Evaluate(Arc::new(simulation.finish())),
             },
             Task::Evaluate(recording) if need.is_traced && recording.truncated.is_none() => {
-                let (summary, _) = evaluate(&facts(&self.plan, &recording));
+                let (summary, _) = evaluate(&facts_without_incident_cost(&self.plan, &recording));
                 let holds = summary
                     .verdicts
                     .iter()
                     .map(|verdict| (verdict.name.clone(), verdict.holds))
                     .collect();
-                self.answers.entry(need.seed).or_insert_with(|| Answers {
+                self.results.entry(need.seed).or_insert_with(|| Answers {
                     metrics: summary.metrics.clone(),
                     holds,
                 });
@@ -278,9 +287,12 @@ impl Runs {
                 )))
             }
             Task::Evaluate(recording) => {
-                self.answers.insert(
+                self.results.insert(
                     need.seed,
-                    Design::answers_of(&facts(&self.plan, &recording), None),
+                    Design::evaluate_facts(
+                        &facts_without_incident_cost(&self.plan, &recording),
+                        None,
+                    ),
                 );
                 return;
             }
@@ -297,7 +309,7 @@ impl Runs {
 }
 
 /// The cost of an incident follows from availability, so an explanation makes no second run for it.
-fn facts<'a>(plan: &'a Plan, recording: &'a Recording) -> Facts<'a> {
+fn facts_without_incident_cost<'a>(plan: &'a Plan, recording: &'a Recording) -> Facts<'a> {
     let facts = Facts::new(plan, recording);
     skip_fault_free_run(&facts);
     facts

@@ -13,19 +13,19 @@ const DOMINANT_SHARE: f64 = 0.95;
 
 /// The amount at each place, keyed by mechanism and by node or route name.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Tally(SortedMap<(Mechanism, String), SortedMap<Place, f64>>);
+pub(super) struct CauseTotals(SortedMap<(Mechanism, String), SortedMap<Place, f64>>);
 
 /// A cause with its amounts in two runs. Its place belongs to the run with the higher amount.
-pub(super) struct Growth {
+pub(super) struct CauseGrowth {
     pub(super) cause: Cause,
     /// The name of its node or route.
-    pub(super) name: String,
+    pub(super) place_name: String,
     is_exact: bool,
-    pub(super) low: f64,
-    pub(super) high: f64,
+    pub(super) low_amount: f64,
+    pub(super) high_amount: f64,
 }
 
-impl Growth {
+impl CauseGrowth {
     /// Stops blaming a single replica if earlier attempts failed in the same way at its peers.
     pub(super) fn with_retries(mut self, retries: &[Part], shape: &Shape) -> Self {
         let Cause { mechanism, place } = self.cause;
@@ -37,12 +37,12 @@ impl Growth {
         self
     }
 
-    pub(super) fn locate(&self, phrase: &str, shape: &Shape) -> String {
+    pub(super) fn fill_in_place(&self, phrase: &str, shape: &Shape) -> String {
         words::locate(phrase, self.cause.place, self.is_exact, shape)
     }
 }
 
-impl Tally {
+impl CauseTotals {
     pub(super) fn add(&mut self, Cause { mechanism, place }: Cause, amount: f64, shape: &Shape) {
         let name = match place {
             Place::Process(process) => {
@@ -58,7 +58,7 @@ impl Tally {
             .or_default() += amount;
     }
 
-    pub(super) fn of<'a>(parts: impl Iterator<Item = &'a Part>, shape: &Shape) -> Self {
+    pub(super) fn from_parts<'a>(parts: impl Iterator<Item = &'a Part>, shape: &Shape) -> Self {
         let mut tally = Self::default();
         for part in parts {
             tally.add(part.cause, part.amount, shape);
@@ -67,7 +67,7 @@ impl Tally {
     }
 
     /// The mean time of `count` critical paths.
-    pub(super) fn of_time<'a>(
+    pub(super) fn from_segments<'a>(
         segments: impl Iterator<Item = &'a Segment>,
         count: usize,
         shape: &Shape,
@@ -78,7 +78,7 @@ impl Tally {
                 mechanism: Mechanism::Spent(segment.delay),
                 place: segment.place,
             };
-            tally.add(cause, segment.time.as_secs() / count as f64, shape);
+            tally.add(cause, segment.duration.as_secs() / count as f64, shape);
         }
         tally
     }
@@ -88,7 +88,7 @@ impl Tally {
     }
 
     /// The amount of a mechanism at all places.
-    pub(super) fn sum(&self, mechanism: Mechanism) -> f64 {
+    pub(super) fn mechanism_total(&self, mechanism: Mechanism) -> f64 {
         self.0
             .iter()
             .filter(|(key, _)| key.0 == mechanism)
@@ -97,39 +97,39 @@ impl Tally {
     }
 
     /// The amount of a mechanism together with the other symptoms of its origin.
-    pub(super) fn sum_of_origin(&self, mechanism: Mechanism) -> f64 {
+    pub(super) fn origin_total(&self, mechanism: Mechanism) -> f64 {
         self.0
             .iter()
-            .filter(|((other, _), _)| origin(*other) == origin(mechanism))
+            .filter(|((other, _), _)| origin_mechanism(*other) == origin_mechanism(mechanism))
             .flat_map(|(_, places)| places.values())
             .sum()
     }
 
     /// The mechanism that has grown most since `low` within the origin that has grown most, at the place where it has grown most.
-    pub(super) fn growth_since(&self, low: &Self) -> Option<Growth> {
+    pub(super) fn largest_growth_since(&self, low: &Self) -> Option<CauseGrowth> {
         let growths = self.0.iter().filter_map(|(key, places)| {
             let (place, largest) = places
                 .iter()
                 .max_by(|left, right| left.1.total_cmp(right.1))?;
             let high = places.values().sum::<f64>();
             let low = low.0.get(key).map_or(0.0, |places| places.values().sum());
-            (high > low).then(|| Growth {
+            (high > low).then(|| CauseGrowth {
                 cause: Cause {
                     mechanism: key.0,
                     place: *place,
                 },
-                name: key.1.clone(),
+                place_name: key.1.clone(),
                 is_exact: *largest >= DOMINANT_SHARE * high,
-                low,
-                high,
+                low_amount: low,
+                high_amount: high,
             })
         });
-        let rank = |growth: &Growth| {
+        let rank = |growth: &CauseGrowth| {
             let mechanism = growth.cause.mechanism;
             [
-                self.sum_of_origin(mechanism) - low.sum_of_origin(mechanism),
-                self.sum(mechanism) - low.sum(mechanism),
-                growth.high - growth.low,
+                self.origin_total(mechanism) - low.origin_total(mechanism),
+                self.mechanism_total(mechanism) - low.mechanism_total(mechanism),
+                growth.high_amount - growth.low_amount,
             ]
         };
         growths.reduce(|best, growth| {
@@ -143,9 +143,9 @@ impl Tally {
 }
 
 /// Maps failures with a common origin to one representative, since a change may merely swap one symptom for another.
-fn origin(mechanism: Mechanism) -> Mechanism {
+fn origin_mechanism(mechanism: Mechanism) -> Mechanism {
     match mechanism {
-        Mechanism::Unfinished(delay) => origin(Mechanism::TimedOut(delay)),
+        Mechanism::Unfinished(delay) => origin_mechanism(Mechanism::TimedOut(delay)),
         Mechanism::Minority => Mechanism::TimedOut(Delay::Partition),
         Mechanism::Down | Mechanism::Crashed | Mechanism::Killed => {
             Mechanism::TimedOut(Delay::Downtime)

@@ -17,65 +17,74 @@ const MAX_SYMPTOMS: usize = 3;
 
 /// A candidate change, and the lab that shows its pattern.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct Cure {
+pub(super) struct CandidateFix {
     pub(super) change: Change,
     pub(super) lab: &'static str,
 }
 
-impl Cure {
+impl CandidateFix {
     fn new(lab: &'static str, remedy: String, fix: Vec<(String, Value)>) -> Self {
         let change = Change::new(remedy, fix);
         Self { change, lab }
     }
 
     /// Appends this fix to `steps`, dropping any earlier fix whose settings it overwrites completely.
-    pub(super) fn after(self, steps: &[Self]) -> Vec<Self> {
-        let overwrites =
-            |path: &String| self.change.fix.iter().any(|(own_path, _)| own_path == path);
-        let is_still_needed =
-            |step: &&Self| !step.change.fix.iter().all(|(path, _)| overwrites(path));
+    pub(super) fn appended_to(self, steps: &[Self]) -> Vec<Self> {
+        let overwrites = |path: &String| {
+            self.change
+                .settings
+                .iter()
+                .any(|(own_path, _)| own_path == path)
+        };
+        let is_still_needed = |step: &&Self| {
+            !step
+                .change
+                .settings
+                .iter()
+                .all(|(path, _)| overwrites(path))
+        };
         let mut steps: Vec<_> = steps.iter().filter(is_still_needed).cloned().collect();
         steps.push(self);
         steps
     }
 
     /// Merges several fixes; `None` if `steps` is empty.
-    pub(super) fn combined(steps: &[Self]) -> Option<Self> {
+    pub(super) fn merge_all(steps: &[Self]) -> Option<Self> {
         let lab = steps.first()?.lab;
         let changes = || steps.iter().map(|step| &step.change);
         let mut remedies = Vec::new();
         for change in changes() {
-            if !remedies.contains(&change.remedy.as_str()) {
-                remedies.push(change.remedy.as_str());
+            if !remedies.contains(&change.description.as_str()) {
+                remedies.push(change.description.as_str());
             }
         }
-        let fix = changes().flat_map(|change| change.fix.clone());
+        let fix = changes().flat_map(|change| change.settings.clone());
         Some(Self::new(lab, remedies.join(". "), fix.collect()))
     }
 }
 
 /// The candidate fixes that add capacity to a saturated resource.
-pub(super) fn relief(system: &System<'_>, resource: Resource) -> Vec<Cure> {
+pub(super) fn bottleneck_fixes(system: &System<'_>, resource: Resource) -> Vec<CandidateFix> {
     match resource {
-        Resource::Cpu(node) => nodes::capacity(system, node),
+        Resource::Cpu(node) => nodes::capacity_fixes(system, node),
         Resource::Threads(node) => {
-            let mut cures = nodes::capacity(system, node);
-            cures.retain(|cure| cure.lab != "cpu-throttling");
-            cures
+            let mut fixes = nodes::capacity_fixes(system, node);
+            fixes.retain(|cure| cure.lab != "cpu-throttling");
+            fixes
         }
-        Resource::Connections(route) => calls::larger(
+        Resource::Connections(route) => calls::raise_limit_fixes(
             system,
             &system.call(route),
             ["connections", "size"],
             "connection-stampede",
         ),
-        Resource::Bulkhead(route) => calls::larger(
+        Resource::Bulkhead(route) => calls::raise_limit_fixes(
             system,
             &system.call(route),
             ["bulkhead", "permits"],
             "bulkhead",
         ),
-        Resource::Deliveries(_) => nodes::partitions(system),
+        Resource::Deliveries(_) => nodes::topic_partition_fixes(system),
     }
 }
 
@@ -84,75 +93,81 @@ const GENERAL_RULES: [&str; 4] = ["no-timeout", "no-bulkhead", "no-breaker", "en
 
 /// Returns the candidate fixes for a check that a run does not pass. `limit` is the exceeded latency threshold, in seconds. If a stress test injected
 /// the fault, fixes for its symptoms come before general advice.
-pub(super) fn candidates(
+pub(super) fn candidate_fixes(
     system: &System<'_>,
     check: &Check,
     run: &Run,
     limit: Option<f64>,
     is_injected: bool,
-) -> Vec<Cure> {
+) -> Vec<CandidateFix> {
     let symptoms = Symptoms::of(system, run);
-    let failures = || symptoms.failed.iter().take(MAX_SYMPTOMS);
+    let failures = || symptoms.failed_attempts.iter().take(MAX_SYMPTOMS);
     // Health checks are proposed later, after retries, because retries also save the requests that fail before detection.
     let mut advice = apply_rules(system);
     advice.retain(|advice| advice.rule != "no-health-check");
     let is_priority = |advice: &&Advice| {
         advice.rule == "deep-readiness" || !is_injected && !GENERAL_RULES.contains(&advice.rule)
     };
-    let saturated = || symptoms.saturated.iter().take(MAX_SYMPTOMS).copied();
-    let slowest = symptoms.slowest.map(|(node, _)| node);
-    let mut cures = Vec::new();
+    let saturated_nodes = || symptoms.saturated_nodes.iter().take(MAX_SYMPTOMS).copied();
+    let slowest_node = symptoms.slowest_node.map(|(node, _)| node);
+    let mut fixes = Vec::new();
     if check.is_about_data() {
-        cures.extend(nodes::guarantees(system));
-        cures.extend(failures().flat_map(|attempts| calls::longer_timeouts(system, run, attempts)));
-        cures.extend(advice.iter().map(as_cure));
-        cures.extend(nodes::switches(system, true));
-        cures.extend(nodes::leases(system));
+        fixes.extend(nodes::guarantee_fixes(system));
+        fixes.extend(
+            failures().flat_map(|attempts| calls::longer_timeout_fixes(system, run, attempts)),
+        );
+        fixes.extend(advice.iter().map(fix_from_advice));
+        fixes.extend(nodes::toggle_fixes(system, true));
+        fixes.extend(nodes::longer_lease_fixes(system));
     }
     if check.id().starts_with("cost") {
-        cures.extend(nodes::scale_in(system));
+        fixes.extend(nodes::scale_in_fixes(system));
     }
-    cures.extend(nodes::redundancy(system));
-    cures.extend(advice.iter().filter(is_priority).map(as_cure));
-    cures.extend(
+    fixes.extend(nodes::redundancy_fix(system));
+    fixes.extend(advice.iter().filter(is_priority).map(fix_from_advice));
+    fixes.extend(
         symptoms
-            .pools
+            .saturated_pools
             .iter()
-            .flat_map(|pool| relief(system, pool.resource)),
+            .flat_map(|pool| bottleneck_fixes(system, pool.resource)),
     );
     // Extra capacity hides many mistakes, so propose it early only for a node with high mean utilisation.
     let is_overloaded = |node: &u16| run.nodes[*node as usize].utilisation >= Some(0.8);
-    cures.extend(
-        saturated()
+    fixes.extend(
+        saturated_nodes()
             .filter(is_overloaded)
-            .flat_map(|node| nodes::capacity(system, node)),
+            .flat_map(|node| nodes::capacity_fixes(system, node)),
     );
-    cures.extend(failures().flat_map(|attempts| attempt_fixes(system, run, attempts, is_injected)));
-    let suspects = || {
-        slowest
+    fixes.extend(failures().flat_map(|attempts| attempt_fixes(system, run, attempts, is_injected)));
+    let suspect_nodes = || {
+        slowest_node
             .into_iter()
-            .chain(system.hit_by_faults())
+            .chain(system.faulted_nodes())
             .take(MAX_SYMPTOMS)
     };
     let calls_to = |node: u16| system.calls().filter(move |call| call.to == node);
-    let slow_calls = || suspects().flat_map(calls_to).filter(|_| limit.is_some());
-    cures.extend(slow_calls().flat_map(|call| calls::for_latency(system, &call, limit)));
-    cures.extend(saturated().flat_map(|node| nodes::capacity(system, node)));
-    cures.extend(nodes::partitions(system));
-    let switches = nodes::switches(system, false);
-    let general_fixes = advice.iter().map(as_cure).chain(switches);
+    let slow_calls = || {
+        suspect_nodes()
+            .flat_map(calls_to)
+            .filter(|_| limit.is_some())
+    };
+    fixes.extend(slow_calls().flat_map(|call| calls::latency_fixes(system, &call, limit)));
+    fixes.extend(saturated_nodes().flat_map(|node| nodes::capacity_fixes(system, node)));
+    fixes.extend(nodes::topic_partition_fixes(system));
+    let switches = nodes::toggle_fixes(system, false);
+    let general_fixes = advice.iter().map(fix_from_advice).chain(switches);
     // Load shedding drops requests and fallbacks degrade responses, so both follow the lossless fixes above.
-    let shedding = saturated().filter_map(|node| nodes::load_shedding(system, node));
+    let shedding = saturated_nodes().filter_map(|node| nodes::load_shedding_fix(system, node));
     let bad_calls = failures()
         .map(|attempts| system.call(attempts.route))
         .chain(slow_calls());
-    let fallbacks = bad_calls.filter_map(|call| calls::fallback(system, &call, limit));
+    let fallbacks = bad_calls.filter_map(|call| calls::fallback_fix(system, &call, limit));
     if is_injected {
-        cures.extend(fallbacks.chain(general_fixes));
+        fixes.extend(fallbacks.chain(general_fixes));
     } else {
-        cures.extend(general_fixes.chain(shedding).chain(fallbacks));
+        fixes.extend(general_fixes.chain(shedding).chain(fallbacks));
     }
-    distinct(cures)
+    distinct_fixes(fixes)
 }
 
 /// Candidate fixes for failed attempts. In a stress test, skipping broken connections comes first: writes are scored separately, so retrying only
@@ -162,24 +177,27 @@ fn attempt_fixes(
     run: &Run,
     failed: &FailedAttempts,
     is_injected: bool,
-) -> Vec<Cure> {
-    let mut cures = calls::for_failures(system, run, failed);
-    let position = if is_injected { 0 } else { cures.len() };
-    cures.splice(position..position, calls::reconnection(system, failed));
-    cures
+) -> Vec<CandidateFix> {
+    let mut fixes = calls::failure_fixes(system, run, failed);
+    let position = if is_injected { 0 } else { fixes.len() };
+    fixes.splice(
+        position..position,
+        calls::skip_disconnected_fix(system, failed),
+    );
+    fixes
 }
 
-fn as_cure(advice: &Advice) -> Cure {
+fn fix_from_advice(advice: &Advice) -> CandidateFix {
     let remedy = format!("{} ({})", advice.remedy, advice.path);
-    Cure::new(advice.lab, remedy, advice.fix.clone())
+    CandidateFix::new(advice.lab, remedy, advice.fix.clone())
 }
 
-fn distinct(cures: Vec<Cure>) -> Vec<Cure> {
-    let mut distinct: Vec<Cure> = Vec::new();
+fn distinct_fixes(cures: Vec<CandidateFix>) -> Vec<CandidateFix> {
+    let mut distinct: Vec<CandidateFix> = Vec::new();
     for cure in cures {
         if distinct
             .iter()
-            .all(|other| other.change.fix != cure.change.fix)
+            .all(|other| other.change.settings != cure.change.settings)
         {
             distinct.push(cure);
         }

@@ -5,36 +5,40 @@ use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
 use serde_json::{Value, json};
 
-use super::Cure;
+use super::CandidateFix;
 use crate::guidance::advisor::UNTRACED_CONSUMERS;
-use crate::guidance::advisor::calls::deduplication;
-use crate::guidance::advisor::nodes::{below, remedy};
-use crate::guidance::advisor::system::{System, path, readable, typed};
+use crate::guidance::advisor::calls::deduplication_fix;
+use crate::guidance::advisor::nodes::{describe_fix, with_full_paths};
+use crate::guidance::advisor::system::{System, format_duration, parameter_path, parse_parameter};
 
 /// The maximum number of single-parameter changes to try when no symptom suggests a fix.
-const MAX_SWITCHES: usize = 32;
+const MAX_TOGGLE_FIXES: usize = 32;
 
-fn set_field(
+fn node_field_fix(
     node: &NodeShape,
     lab: &'static str,
     remedy: String,
     field: &str,
     value: Value,
-) -> Cure {
-    Cure::new(lab, remedy, vec![(path("nodes", &node.name, field), value)])
+) -> CandidateFix {
+    CandidateFix::new(
+        lab,
+        remedy,
+        vec![(parameter_path("nodes", &node.name, field), value)],
+    )
 }
 
 /// Candidate fixes that add capacity to a node, such as more replicas or threads, in increasing amounts.
-pub(super) fn capacity(system: &System<'_>, index: u16) -> Vec<Cure> {
+pub(super) fn capacity_fixes(system: &System<'_>, index: u16) -> Vec<CandidateFix> {
     let (node, parameters) = (system.node(index), system.parameters(index));
     let name = &node.name;
-    let mut cures = cpu(node, parameters);
+    let mut fixes = cpu_fixes(node, parameters);
     if let Some((min, max)) = autoscale_range(parameters) {
-        cures.extend(autoscaling(node, min, max));
-    } else if let Some(old) = replicas(parameters) {
+        fixes.extend(autoscaling_fixes(node, min, max));
+    } else if let Some(old) = scalable_replica_count(parameters) {
         for new in [old + old.div_ceil(2), 2 * old, 3 * old, 5 * old, 10 * old] {
             let remedy = format!("Scale {name} to {new} replicas");
-            cures.push(set_field(
+            fixes.push(node_field_fix(
                 node,
                 "scaling-cost",
                 remedy,
@@ -46,7 +50,7 @@ pub(super) fn capacity(system: &System<'_>, index: u16) -> Vec<Cure> {
     if let Some(old) = parameters["concurrency"].as_u64() {
         for new in [2 * old, 4 * old, 16 * old] {
             let remedy = format!("Raise the concurrency limit of {name} to {new}");
-            cures.push(set_field(
+            fixes.push(node_field_fix(
                 node,
                 "scaling-cost",
                 remedy,
@@ -56,14 +60,20 @@ pub(super) fn capacity(system: &System<'_>, index: u16) -> Vec<Cure> {
         }
     }
     if let Some(old) = parameters["queue"].as_u64() {
-        let new = 10 * old.max(10);
-        let remedy = format!("Raise the queue limit of {name} to {new}");
-        cures.push(set_field(node, "backpressure", remedy, "queue", json!(new)));
+        let new_queue_limit = 10 * old.max(10);
+        let remedy = format!("Raise the queue limit of {name} to {new_queue_limit}");
+        fixes.push(node_field_fix(
+            node,
+            "backpressure",
+            remedy,
+            "queue",
+            json!(new_queue_limit),
+        ));
     }
     if parameters["replication"]["mode"] == "single" {
         let remedy = format!("Add two read replicas to {name}; reads may be stale");
         let replication = json!({ "mode": "leader-follower", "replicas": 3, "reads": "any" });
-        cures.push(set_field(
+        fixes.push(node_field_fix(
             node,
             "read-replicas",
             remedy,
@@ -71,25 +81,25 @@ pub(super) fn capacity(system: &System<'_>, index: u16) -> Vec<Cure> {
             replication,
         ));
     }
-    cures
+    fixes
 }
 
 /// Candidate fixes that raise the CPU limit or add cores.
-fn cpu(node: &NodeShape, parameters: &Value) -> Vec<Cure> {
+fn cpu_fixes(node: &NodeShape, parameters: &Value) -> Vec<CandidateFix> {
     let (name, cpu) = (&node.name, &parameters["cpu"]);
     let limits = cpu["limit"]
         .as_f64()
         .into_iter()
         .flat_map(|old| [2.0 * old, 4.0 * old]);
-    let limits = limits.map(|new| {
+    let limit_fixes = limits.map(|new| {
         let remedy = format!("Raise the CPU limit of {name} to {new}");
-        set_field(node, "cpu-throttling", remedy, "cpu.limit", json!(new))
+        node_field_fix(node, "cpu-throttling", remedy, "cpu.limit", json!(new))
     });
-    let cores = cpu["cores"].as_u64().map(|old| {
+    let more_cores_fix = cpu["cores"].as_u64().map(|old| {
         let remedy = format!("Give each replica of {name} {} cores", 2 * old);
-        set_field(node, "cpu-throttling", remedy, "cpu.cores", json!(2 * old))
+        node_field_fix(node, "cpu-throttling", remedy, "cpu.cores", json!(2 * old))
     });
-    limits.chain(cores).collect()
+    limit_fixes.chain(more_cores_fix).collect()
 }
 
 /// The minimum and maximum replica count of an autoscaled service.
@@ -99,7 +109,7 @@ fn autoscale_range(parameters: &Value) -> Option<(u64, u64)> {
 }
 
 /// The fields that make an autoscaled service start with, and keep, at least `min` replicas.
-fn autoscale_minimum(min: u64, max: u64) -> Vec<(String, Value)> {
+fn min_replica_fields(min: u64, max: u64) -> Vec<(String, Value)> {
     vec![
         ("replicas".to_owned(), json!(min)),
         ("autoscale.min".to_owned(), json!(min)),
@@ -108,11 +118,11 @@ fn autoscale_minimum(min: u64, max: u64) -> Vec<(String, Value)> {
 }
 
 /// Candidate fixes that raise the autoscaler's maximum (for sustained load) or its minimum (for bursts that outpace it).
-fn autoscaling(node: &NodeShape, min: u64, max: u64) -> Vec<Cure> {
+fn autoscaling_fixes(node: &NodeShape, min: u64, max: u64) -> Vec<CandidateFix> {
     let name = &node.name;
     let max_fixes = [2 * max, 5 * max].map(|new| {
         let remedy = format!("Raise the autoscaler's maximum for {name} to {new} replicas");
-        set_field(node, "autoscaling", remedy, "autoscale.max", json!(new))
+        node_field_fix(node, "autoscaling", remedy, "autoscale.max", json!(new))
     });
     let min_fixes = [2 * min, 3 * min, 5 * min, 10 * min].map(|new| {
         let raised_bounds = if new > max {
@@ -121,51 +131,55 @@ fn autoscaling(node: &NodeShape, min: u64, max: u64) -> Vec<Cure> {
             "minimum"
         };
         let remedy = format!("Raise the autoscaler's {raised_bounds} for {name} to {new} replicas");
-        Cure::new(
+        CandidateFix::new(
             "autoscaling",
             remedy,
-            below(node, &autoscale_minimum(new, max)),
+            with_full_paths(node, &min_replica_fields(new, max)),
         )
     });
     max_fixes.into_iter().chain(min_fixes).collect()
 }
 
 /// Candidate fixes that remove replicas, to meet a cost SLO.
-pub(super) fn scale_in(system: &System<'_>) -> Vec<Cure> {
-    let mut cures = Vec::new();
+pub(super) fn scale_in_fixes(system: &System<'_>) -> Vec<CandidateFix> {
+    let mut fixes = Vec::new();
     for (index, node, _) in system.nodes() {
         let parameters = system.parameters(index);
-        let old = parameters["replicas"].as_u64().unwrap_or(1);
-        for new in [old.saturating_sub(1), old * 3 / 4, old / 2]
-            .into_iter()
-            .filter(|new| *new > 0)
+        let old_replicas = parameters["replicas"].as_u64().unwrap_or(1);
+        for new in [
+            old_replicas.saturating_sub(1),
+            old_replicas * 3 / 4,
+            old_replicas / 2,
+        ]
+        .into_iter()
+        .filter(|new| *new > 0)
         {
             let remedy = format!("Reduce the replica count of {} to {new}", node.name);
-            cures.push(match autoscale_range(parameters) {
+            fixes.push(match autoscale_range(parameters) {
                 Some((_, max)) => {
                     let remedy = format!("{remedy}, and the autoscaler's minimum with it");
-                    Cure::new(
+                    CandidateFix::new(
                         "autoscaling",
                         remedy,
-                        below(node, &autoscale_minimum(new, max)),
+                        with_full_paths(node, &min_replica_fields(new, max)),
                     )
                 }
-                None => set_field(node, "scaling-cost", remedy, "replicas", json!(new)),
+                None => node_field_fix(node, "scaling-cost", remedy, "replicas", json!(new)),
             });
         }
     }
-    cures
+    fixes
 }
 
 /// Proposes a short queue, which lowers latency at the cost of availability.
-pub(super) fn load_shedding(system: &System<'_>, index: u16) -> Option<Cure> {
+pub(super) fn load_shedding_fix(system: &System<'_>, index: u16) -> Option<CandidateFix> {
     let node = system.node(index);
     let queue_limit = node.concurrency?;
     let remedy = format!(
         "Shed load at {}: queue at most {queue_limit} requests per instance",
         node.name
     );
-    Some(set_field(
+    Some(node_field_fix(
         node,
         "backpressure",
         remedy,
@@ -175,14 +189,14 @@ pub(super) fn load_shedding(system: &System<'_>, index: u16) -> Option<Cure> {
 }
 
 /// Candidate fixes that let each topic deliver more events in parallel.
-pub(super) fn partitions(system: &System<'_>) -> Vec<Cure> {
-    let mut cures = Vec::new();
+pub(super) fn topic_partition_fixes(system: &System<'_>) -> Vec<CandidateFix> {
+    let mut fixes = Vec::new();
     for (index, node, kind) in system.nodes() {
         for topic in kind.topics() {
-            let old = system.parameters(index)["topics"][topic]["parallel"].as_u64();
-            cures.extend(old.map(|old| {
+            let old_partitions = system.parameters(index)["topics"][topic]["parallel"].as_u64();
+            fixes.extend(old_partitions.map(|old| {
                 let remedy = format!("Deliver up to {} events of {topic} in parallel", 4 * old);
-                set_field(
+                node_field_fix(
                     node,
                     "sync-or-events",
                     remedy,
@@ -192,7 +206,7 @@ pub(super) fn partitions(system: &System<'_>) -> Vec<Cure> {
             }));
         }
     }
-    cures
+    fixes
 }
 
 /// True if the replicas of a node form a Raft group, whose leader does all the work.
@@ -202,7 +216,7 @@ fn has_replicated_log(parameters: &Value) -> bool {
 
 /// The number of replicas that share a node's load, or `None` if the node cannot scale out: unsharded caches would serve stale entries, and a router
 /// with cross-shard transactions has one process.
-fn replicas(parameters: &Value) -> Option<u64> {
+fn scalable_replica_count(parameters: &Value) -> Option<u64> {
     let is_cross_shard = parameters["pairs"].get(0).is_some();
     let can_scale =
         parameters["sharded"] != false && !is_cross_shard && !has_replicated_log(parameters);
@@ -211,17 +225,19 @@ fn replicas(parameters: &Value) -> Option<u64> {
 
 /// Proposes replicating every single point of failure that a fault targets. They are replicated together, because one remaining outage could hide the
 /// gain.
-pub(super) fn redundancy(system: &System<'_>) -> Option<Cure> {
+pub(super) fn redundancy_fix(system: &System<'_>) -> Option<CandidateFix> {
     let is_real = |node: &u16| system.node(*node).name != UNTRACED_CONSUMERS;
-    let nodes = system.hit_by_faults().filter(is_real);
-    let cures: Vec<_> = nodes.filter_map(|node| replicate(system, node)).collect();
-    Cure::combined(&cures)
+    let nodes = system.faulted_nodes().filter(is_real);
+    let fixes: Vec<_> = nodes
+        .filter_map(|node| replication_fix(system, node))
+        .collect();
+    CandidateFix::merge_all(&fixes)
 }
 
-fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
+fn replication_fix(system: &System<'_>, index: u16) -> Option<CandidateFix> {
     let (node, parameters) = (system.node(index), system.parameters(index));
     let name = &node.name;
-    let faults = system.expanded["faults"].as_array()?;
+    let faults = system.expanded_json["faults"].as_array()?;
     let zone = parameters["zones"]
         .as_array()
         .filter(|zones| zones.len() == 1);
@@ -238,10 +254,10 @@ fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
     } else if has_replicated_log(parameters) {
         fields.push(("replicas".to_owned(), json!(3)));
         format!("Replicate {name} with Raft on 3 replicas")
-    } else if replicas(parameters).is_some() {
+    } else if scalable_replica_count(parameters).is_some() {
         let replicas = if zone.is_some() { 3 } else { 2 };
         match autoscale_range(parameters) {
-            Some((_, max)) => fields = autoscale_minimum(replicas, max),
+            Some((_, max)) => fields = min_replica_fields(replicas, max),
             None => fields.push(("replicas".to_owned(), json!(replicas))),
         }
         instance = format!("{name}/1");
@@ -261,14 +277,14 @@ fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
     if let Some(zone) = zone {
         let (region, _) = zone.split_once('/')?;
         let all_zones = ["a", "b", "c"].map(|letter| format!("{region}/{letter}"));
-        let others = all_zones.into_iter().filter(|other| other != zone).take(2);
+        let other_zones = all_zones.into_iter().filter(|other| other != zone).take(2);
         fields.push((
             "zones".to_owned(),
-            [zone.to_owned()].into_iter().chain(others).collect(),
+            [zone.to_owned()].into_iter().chain(other_zones).collect(),
         ));
         remedy += " across three zones";
     }
-    let mut fix = below(node, &fields);
+    let mut fix = with_full_paths(node, &fields);
     // A fault on a node name hits all its processes. Retarget it so that it still hits only one, as in the original scenario.
     let stops_process = |fault: &Value| {
         let is_outage = ["crash", "restart", "pause"]
@@ -285,12 +301,12 @@ fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
         remedy =
             format!("{remedy} (the scenario's fault then targets only the instance {instance})");
     }
-    Some(Cure::new("nines", remedy, fix))
+    Some(CandidateFix::new("nines", remedy, fix))
 }
 
 /// Candidate fixes that give a node the guarantees that it lacks, both separately and combined.
-pub(super) fn guarantees(system: &System<'_>) -> Vec<Cure> {
-    let mut cures = Vec::new();
+pub(super) fn guarantee_fixes(system: &System<'_>) -> Vec<CandidateFix> {
+    let mut fixes = Vec::new();
     for (index, node, kind) in system.nodes() {
         let node_cures: Vec<_> = kind
             .weaknesses()
@@ -298,28 +314,32 @@ pub(super) fn guarantees(system: &System<'_>) -> Vec<Cure> {
             .map(|weakness| weakness.fix)
             .collect();
         let combined_fix = (node_cures.len() > 1).then(|| node_cures.concat());
-        cures.extend(node_cures.into_iter().chain(combined_fix).map(|fix| {
-            let remedy = format!("{} at {}", remedy(&fix), node.name);
-            Cure::new("consistency-spectrum", remedy, below(node, &fix))
+        fixes.extend(node_cures.into_iter().chain(combined_fix).map(|fix| {
+            let remedy = format!("{} at {}", describe_fix(&fix), node.name);
+            CandidateFix::new("consistency-spectrum", remedy, with_full_paths(node, &fix))
         }));
-        cures.extend(deduplication(system, index).map(|change| Cure {
+        fixes.extend(deduplication_fix(system, index).map(|change| CandidateFix {
             change,
             lab: "idempotency-keys",
         }));
     }
-    cures
+    fixes
 }
 
 /// Longer leases for lock services, to outlast a paused holder.
-pub(super) fn leases(system: &System<'_>) -> Vec<Cure> {
+pub(super) fn longer_lease_fixes(system: &System<'_>) -> Vec<CandidateFix> {
     let extend_lease = |index: u16, node: &NodeShape| {
         let lease = system
             .parameters(index)
             .get("lease")
             .filter(|_| system.traits(index).grants_locks)?;
-        let lease = typed::<Span>(lease)? * 5;
-        let remedy = format!("Raise the lease of {} to {}", node.name, readable(lease));
-        Some(set_field(
+        let lease = parse_parameter::<Span>(lease)? * 5;
+        let remedy = format!(
+            "Raise the lease of {} to {}",
+            node.name,
+            format_duration(lease)
+        );
+        Some(node_field_fix(
             node,
             "double-spend",
             remedy,
@@ -335,8 +355,8 @@ pub(super) fn leases(system: &System<'_>) -> Vec<Cure> {
 
 /// Candidate fixes that turn on one node flag, such as fencing. With `with_choices`, also tries each alternative value of a choice, such as the
 /// isolation level. Choices often trade correctness for speed, so try them only for correctness checks.
-pub(super) fn switches(system: &System<'_>, with_choices: bool) -> Vec<Cure> {
-    let mut cures = Vec::new();
+pub(super) fn toggle_fixes(system: &System<'_>, with_choices: bool) -> Vec<CandidateFix> {
+    let mut fixes = Vec::new();
     for (index, node, _) in system.nodes() {
         let mut declared_params = Vec::new();
         system.scenario.nodes[&node.name].list("", &mut declared_params);
@@ -357,14 +377,14 @@ pub(super) fn switches(system: &System<'_>, with_choices: bool) -> Vec<Cure> {
                 }
                 _ => continue,
             };
-            cures.extend(
+            fixes.extend(
                 values
                     .into_iter()
                     .filter(|new| new != current_value)
                     .map(|new| {
                         let value_text =
                             new.as_str().map_or_else(|| new.to_string(), str::to_owned);
-                        set_field(
+                        node_field_fix(
                             node,
                             "",
                             format!("Set {field} of {} to {value_text}", node.name),
@@ -375,6 +395,6 @@ pub(super) fn switches(system: &System<'_>, with_choices: bool) -> Vec<Cure> {
             );
         }
     }
-    cures.truncate(MAX_SWITCHES);
-    cures
+    fixes.truncate(MAX_TOGGLE_FIXES);
+    fixes
 }
