@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 use super::Variant;
 use super::keys::check_length;
-use super::text::Text;
+use super::text::SourceMap;
 
 /// A test case from a `netsplit` Markdown block: a scenario and its `expect` assertions. A block has one case for its initial state
 /// and one per walkthrough step.
@@ -52,7 +52,7 @@ struct Statement<'a> {
 }
 
 /// Flattens an `expect` value into a list of statements. The value is a statement, a list, or a map from design names to either.
-fn flatten<'a>(
+fn collect_statements<'a>(
     value: &'a Value,
     (design, path): (Option<&'a str>, Path),
     variants: &[Variant],
@@ -72,7 +72,7 @@ fn flatten<'a>(
         }
         Value::Array(items) => {
             for (index, item) in items.iter().enumerate() {
-                flatten(
+                collect_statements(
                     item,
                     (design, path.child(&index.to_string())),
                     variants,
@@ -83,7 +83,7 @@ fn flatten<'a>(
         Value::Object(entries) if design.is_none() && !variants.is_empty() => {
             for (name, nested) in entries {
                 if design_names().any(|known| known == name) {
-                    flatten(nested, (Some(name), path.child(name)), variants, out);
+                    collect_statements(nested, (Some(name), path.child(name)), variants, out);
                 } else {
                     out.1
                         .add(&path.child(name), unknown("design", name, design_names()));
@@ -101,15 +101,15 @@ fn flatten<'a>(
 
 impl Case {
     /// Builds the cases for the block or step at `path`: one per compared design, or a single case if there is no `compare`.
-    pub(super) fn all(
+    pub(super) fn for_each_design(
         document: &Document,
         variants: &[Variant],
         expect: &Value,
         path: &Path,
-        text: &Text,
+        text: &SourceMap,
     ) -> Result<Vec<Self>, Issues> {
         let mut flattened = (Vec::new(), Issues::default());
-        flatten(
+        collect_statements(
             expect,
             (None, path.child("expect")),
             variants,
@@ -143,7 +143,7 @@ impl Case {
         design: Option<&str>,
         statements: &[Statement<'_>],
         path: &Path,
-        text: &Text,
+        text: &SourceMap,
     ) -> Result<Self, Issues> {
         let (scenario, catalogue) = (document.scenario()?, runner::catalogue());
         let (mut expectations, mut issues) = (Vec::new(), Issues::default());
@@ -183,11 +183,11 @@ impl Case {
 
     /// Simulates this case with `seed`. Pass the returned summary to [`Expectation::check`].
     pub fn run(&self, seed: u32, limits: RunLimits) -> Summary {
-        let (plan, recording) = self.record(seed, limits);
+        let (plan, recording) = self.record_run(seed, limits);
         runner::judge(&plan, &recording)
     }
 
-    fn record(&self, seed: u32, limits: RunLimits) -> (Arc<Plan>, Recording) {
+    fn record_run(&self, seed: u32, limits: RunLimits) -> (Arc<Plan>, Recording) {
         let plan = Arc::new(Plan {
             limits,
             ..self.plan.clone()
@@ -203,7 +203,7 @@ pub fn run_case(
     seed: u32,
     limits: RunLimits,
 ) -> (runner::Run, Vec<Caveat>, Vec<Caveats>) {
-    let (plan, recording) = case.record(seed, limits);
+    let (plan, recording) = case.record_run(seed, limits);
     let facts = Facts::new(&plan, &recording);
     skip_fault_free_run(&facts);
     let ((summary, run_caveats), slo_caveats) = (evaluate(&facts), Caveats::of_slos(&facts));

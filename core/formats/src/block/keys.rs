@@ -85,7 +85,7 @@ declare! {
 }
 
 /// Splits a block into its own keys, its source and the keys of an inline scenario.
-pub(super) fn read(value: Value) -> Result<(Keys, Source, Value), Issues> {
+pub(super) fn split_block(value: Value) -> Result<(Keys, Source, Value), Issues> {
     let Value::Object(mut block_keys) = value else {
         return Err(missing_source_error());
     };
@@ -143,7 +143,7 @@ fn is_block_key(key: &str, value: &Value) -> bool {
 }
 
 /// Suggests a similar block key for each unknown scenario key that has no suggestion yet.
-pub(super) fn suggest(mut issues: Issues) -> Issues {
+pub(super) fn add_suggestions(mut issues: Issues) -> Issues {
     let names = block_key_names();
     for issue in &mut issues.0 {
         let hint = issue.key_hint();

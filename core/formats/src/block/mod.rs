@@ -29,16 +29,16 @@ pub use expectation::{Case, Expectation};
 use keys::Keys;
 pub use race::Variant;
 pub use text::BlockError;
-use text::Text;
+use text::SourceMap;
 
 /// A parsed `netsplit` block: the YAML or JSON that embeds a simulation in Markdown or HTML. Its settings are not yet validated against a scenario.
 #[derive(Clone, Debug)]
 pub struct Block {
-    text: Text,
+    source_map: SourceMap,
     keys: Keys,
     source: Source,
     /// The keys that belong to an inline scenario.
-    inline: Value,
+    inline_scenario: Value,
 }
 
 /// The source of the scenario that a `netsplit` Markdown block embeds.
@@ -81,13 +81,14 @@ impl Block {
     /// # Errors
     /// Syntax errors, unknown keys and values of the wrong type.
     pub fn parse(text: &str) -> Result<Self, Vec<BlockError>> {
-        let (text, value) = Text::parse(text)?;
-        let (keys, source, inline) = keys::read(value).map_err(|issues| text.locate(&issues))?;
+        let (text, value) = SourceMap::parse(text)?;
+        let (keys, source, inline) =
+            keys::split_block(value).map_err(|issues| text.locate_issues(&issues))?;
         Ok(Self {
-            text,
+            source_map: text,
             keys,
             source,
-            inline,
+            inline_scenario: inline,
         })
     }
 
@@ -98,7 +99,8 @@ impl Block {
 
     /// Builds the error to report if the block's scenario cannot be loaded. The error points at the key that names the lab or file.
     pub fn source_error(&self, problem: impl Into<String>) -> Vec<BlockError> {
-        self.text.locate(&self.source_issue(problem.into()))
+        self.source_map
+            .locate_issues(&self.source_issue(problem.into()))
     }
 
     /// Applies the block's settings to `source`, the scenario text loaded from [`Self::source`]. A block with an inline scenario ignores `source`.
@@ -106,7 +108,7 @@ impl Block {
     /// # Errors
     /// Everything that is wrong with the scenario, or with a setting, option, step or expectation.
     pub fn resolve(&self, source: &str) -> Result<Resolved, Vec<BlockError>> {
-        resolve::resolve(self, source).map_err(|issues| self.text.locate(&issues))
+        resolve::resolve(self, source).map_err(|issues| self.source_map.locate_issues(&issues))
     }
 
     fn source_issue(&self, problem: String) -> Issues {

@@ -78,7 +78,7 @@ pub(super) fn variants(block: &Block, document: &Document) -> Result<Vec<Variant
         variants.push(variant);
     }
     sort::by_key(&mut variants, |variant| {
-        block.text.key_position("compare", &variant.name)
+        block.source_map.key_position("compare", &variant.name)
     });
     issues.or(variants)
 }
@@ -91,7 +91,12 @@ fn changed_controls(document: &Document, original: &Document) -> Vec<String> {
 }
 
 /// Reports an issue if a compared design would override the slider or step setting `name`.
-pub(super) fn check_shared(variants: &[Variant], name: &String, path: &Path, issues: &mut Issues) {
+pub(super) fn check_not_overridden(
+    variants: &[Variant],
+    name: &String,
+    path: &Path,
+    issues: &mut Issues,
+) {
     if let Some(variant) = variants.iter().find(|variant| variant.fixed.contains(name)) {
         let design = &variant.name;
         let problem = format!(

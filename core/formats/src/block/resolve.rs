@@ -12,7 +12,7 @@ use netsplit_model::{evaluation, figures, runner};
 use serde_json::Value;
 
 use super::keys::{self, Keys, Step};
-use super::race::{self, as_settings, check_shared};
+use super::race::{self, as_settings, check_not_overridden};
 use super::{Block, Case, Resolved, Source, Variant};
 use crate::input;
 
@@ -22,7 +22,7 @@ const HIDEABLE_PARTS: [&str; 4] = ["title", "timeline", "verdict", "sentence"];
 pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
     let (keys, root) = (&block.keys, Path::root());
     let listed_steps = keys.listed_steps()?;
-    let original = load(block, source)?;
+    let original = load_scenario(block, source)?;
     let mut document = with_settings(&original, &as_settings(&keys.set), &root.child("set"))?;
     if let Some(steps) = &listed_steps {
         document.set("story.tries", steps.iter().map(to_story_step).collect())?;
@@ -60,8 +60,9 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
             )
         },
     );
-    let initial_cases = initial_document
-        .and_then(|opened| Case::all(&opened, &variants, &keys.expect, &root, &block.text));
+    let initial_cases = initial_document.and_then(|opened| {
+        Case::for_each_design(&opened, &variants, &keys.expect, &root, &block.source_map)
+    });
     let cases_per_step = steps.iter().enumerate().map(|(index, step)| {
         let expect = listed_steps
             .as_ref()
@@ -76,9 +77,9 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
         }
     }
     issues.or(())?;
-    let displayed_document = with_headline(keys, &document, &cases)?;
+    let displayed_document = with_key_metric(keys, &document, &cases)?;
     Ok(Resolved {
-        link: link(keys, &original, displayed_document, !steps.is_empty())?,
+        link: build_link(keys, &original, displayed_document, !steps.is_empty())?,
         title: keys.title.as_ref().unwrap_or(&scenario.title).clone(),
         height: keys.height,
         max_height: keys.max_height,
@@ -90,7 +91,7 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
 }
 
 /// If the scenario names no key metrics, makes a metric from the block's expectations the key metric.
-fn with_headline(keys: &Keys, document: &Document, cases: &[Case]) -> Result<Document, Issues> {
+fn with_key_metric(keys: &Keys, document: &Document, cases: &[Case]) -> Result<Document, Issues> {
     let (scenario, mut updated_document) = (document.scenario()?, document.clone());
     let needs_headline =
         keys.lab.is_none() && keys.tiles.is_none() && scenario.story.tiles.is_empty();
@@ -125,11 +126,11 @@ fn expected_metric(cases: &[Case], allow_passing: bool) -> Option<&str> {
 }
 
 /// Loads and validates the scenario, without applying the block's settings.
-fn load(block: &Block, source: &str) -> Result<Document, Issues> {
+fn load_scenario(block: &Block, source: &str) -> Result<Document, Issues> {
     let validate = |document: Document| runner::plan(&document).map(|_| document);
     let (Source::Lab(name) | Source::File(name)) = &block.source else {
-        let document = Document::from_value(block.inline.clone()).and_then(validate);
-        return document.map_err(keys::suggest);
+        let document = Document::from_value(block.inline_scenario.clone()).and_then(validate);
+        return document.map_err(keys::add_suggestions);
     };
     let source_error = |problem: String| block.source_issue(format!("in {name}: {problem}"));
     let json = input::scenario_json(source).map_err(|refusal| source_error(refusal.problem))?;
@@ -196,7 +197,7 @@ fn step_cases(
     let document = with_settings(document, &as_settings(&step.set), &path.child("set"))?;
     let (scenario, mut issues) = (document.scenario()?, Issues::default());
     for name in step.set.keys() {
-        check_shared(variants, name, &path.child("set").child(name), &mut issues);
+        check_not_overridden(variants, name, &path.child("set").child(name), &mut issues);
     }
     check_time(step.at, &scenario, &path.child("at"), &mut issues);
     check_figure(step.figure.as_deref(), &document, &path, &mut issues)?;
@@ -215,7 +216,7 @@ fn step_cases(
         }
     }
     issues.or(())?;
-    let mut cases = Case::all(&document, variants, expect, &path, &block.text)?;
+    let mut cases = Case::for_each_design(&document, variants, expect, &path, &block.source_map)?;
     for case in &mut cases {
         case.step = Some(index + 1);
     }
@@ -254,7 +255,7 @@ fn check_options(
                 unknown("control", name, control_names.iter().copied()),
             );
         }
-        check_shared(variants, name, &root.child(key), issues);
+        check_not_overridden(variants, name, &root.child(key), issues);
     }
     for part in keys
         .hide
@@ -319,7 +320,7 @@ fn check_figure(
 }
 
 /// Builds the block's link and opens it once, so that errors are reported here rather than on the web page.
-fn link(
+fn build_link(
     keys: &Keys,
     original: &Document,
     document: Document,

@@ -30,14 +30,14 @@ impl std::error::Error for BlockError {}
 
 /// Maps the key paths in a block to source positions.
 #[derive(Clone, Debug)]
-pub(super) struct Text {
+pub(super) struct SourceMap {
     /// The block as JSON with source positions.
     json: String,
     /// The first non-blank line, where errors about the block as a whole are reported.
     first_line: usize,
 }
 
-impl Text {
+impl SourceMap {
     pub(super) fn parse(text: &str) -> Result<(Self, Value), Vec<BlockError>> {
         let text = dedent(text.trim_start_matches('\u{feff}'));
         let blank_lines = text.lines().take_while(|line| line.is_empty()).count();
@@ -77,7 +77,7 @@ impl Text {
         }
     }
 
-    pub(super) fn locate(&self, issues: &Issues) -> Vec<BlockError> {
+    pub(super) fn locate_issues(&self, issues: &Issues) -> Vec<BlockError> {
         let locate = |issue: &Issue| {
             let (line, column) = self.issue_position(&issue.path);
             BlockError {

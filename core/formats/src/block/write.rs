@@ -14,24 +14,24 @@ const VIEW_OPTIONS: [&str; 10] = [
 /// Returns the YAML for a block that reproduces the run of `link`. The block names a lab and its settings if possible, and otherwise contains the
 /// whole scenario. A baseline is written as `compare`.
 pub fn block_text(link: &Link) -> String {
-    let lab = link
+    let lab_and_diff = link
         .lab
         .as_ref()
         .zip(settings_diff(&link.original, &link.document));
-    let base = if lab.is_some() {
+    let base = if lab_and_diff.is_some() {
         &link.original
     } else {
         &link.document
     };
     let baseline = link.baseline();
-    let pinned = baseline.as_ref().filter(|(_, seed)| *seed == link.seed);
-    let pinned = pinned.and_then(|(document, _)| settings_diff(base, document));
-    let is_comparison = pinned.is_some();
-    let (mut text, mut block_settings) = match &lab {
+    let same_seed_baseline = baseline.as_ref().filter(|(_, seed)| *seed == link.seed);
+    let baseline_diff = same_seed_baseline.and_then(|(document, _)| settings_diff(base, document));
+    let is_comparison = baseline_diff.is_some();
+    let (mut text, mut block_settings) = match &lab_and_diff {
         Some((id, set)) => (yaml_entry("lab", id.as_str()), set.clone()),
         None => (scenario_yaml(link, !is_comparison), Map::new()),
     };
-    if let Some(pinned) = pinned {
+    if let Some(pinned) = baseline_diff {
         text += "compare:\n";
         let names =
             [("name-a", "A"), ("name-b", "B")].map(|(key, name)| link.shown(key).unwrap_or(name));
@@ -72,7 +72,7 @@ pub fn block_text(link: &Link) -> String {
         text += &match key {
             // A comparison always shows the controls that its designs share.
             "controls" if is_comparison => continue,
-            "controls" if lab.is_none() => yaml_entry("sliders", as_list()),
+            "controls" if lab_and_diff.is_none() => yaml_entry("sliders", as_list()),
             "controls" | "tiles" => yaml_entry(key, as_list()),
             "autoplay" => yaml_entry(key, value == "1"),
             _ => yaml_entry(key, parse_scalar(value)),

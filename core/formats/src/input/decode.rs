@@ -60,11 +60,11 @@ pub struct Decoder<R> {
     encoding: Option<Encoding>,
     /// Bytes that were read and not yet decoded.
     pending: Vec<u8>,
-    output: Output,
+    output: DecodedText,
     /// Bytes of the output that the caller has already read.
-    delivered: usize,
+    read_offset: usize,
     /// The stream's final result, or `None` until the stream ends.
-    end: Option<Result<(), Refusal>>,
+    final_result: Option<Result<(), Refusal>>,
 }
 
 impl<R: Read> Decoder<R> {
@@ -74,9 +74,9 @@ impl<R: Read> Decoder<R> {
             source: reader,
             encoding: None,
             pending: Vec::new(),
-            output: Output::default(),
-            delivered: 0,
-            end: None,
+            output: DecodedText::default(),
+            read_offset: 0,
+            final_result: None,
         }
     }
 
@@ -85,15 +85,15 @@ impl<R: Read> Decoder<R> {
         let mut chunk = self.source.by_ref().take(CHUNK_BYTES);
         let is_last = (chunk.read_to_end(&mut self.pending)? as u64) < CHUNK_BYTES;
         self.output.text.clear();
-        self.delivered = 0;
+        self.read_offset = 0;
         if let Err(found) = self.decode_pending(is_last) {
             let (line, column) = (self.output.line + 1, self.output.column + 1);
             let problem = format!(
                 "expected UTF-8 or UTF-16 text at line {line}, column {column}, found {found}"
             );
-            self.end = Some(Err(problem.into()));
+            self.final_result = Some(Err(problem.into()));
         } else if is_last {
-            self.end = Some(Ok(()));
+            self.final_result = Some(Ok(()));
         }
         Ok(())
     }
@@ -122,8 +122,8 @@ impl<R: Read> Decoder<R> {
 
 impl<R: Read> Read for Decoder<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        while self.delivered == self.output.text.len() {
-            match &self.end {
+        while self.read_offset == self.output.text.len() {
+            match &self.final_result {
                 None => self.refill()?,
                 Some(Ok(())) => return Ok(0),
                 Some(Err(refusal)) => {
@@ -131,8 +131,8 @@ impl<R: Read> Read for Decoder<R> {
                 }
             }
         }
-        let length = (&self.output.text[self.delivered..]).read(buffer)?;
-        self.delivered += length;
+        let length = (&self.output.text[self.read_offset..]).read(buffer)?;
+        self.read_offset += length;
         Ok(length)
     }
 }
@@ -181,17 +181,17 @@ fn detect_encoding(start: &[u8]) -> Result<Encoding, String> {
 
 /// Decoded text, and the position of its end in the file. Each `push_*` method returns the number of bytes it consumed.
 #[derive(Default, Debug)]
-struct Output {
+struct DecodedText {
     text: Vec<u8>,
     /// The current line. Lines and columns are counted from 0.
     line: u64,
     column: u64,
     after_carriage_return: bool,
     /// Consecutive non-ASCII bytes that were read as Windows-1252.
-    run: usize,
+    non_ascii_run: usize,
 }
 
-impl Output {
+impl DecodedText {
     fn push(&mut self, character: char) -> Result<(), String> {
         match character {
             '\0' => return Err("a NUL byte, as in a binary file".to_owned()),
@@ -215,7 +215,7 @@ impl Output {
 
     /// Copies a run of printable ASCII, or else one control character.
     fn push_ascii(&mut self, bytes: &[u8]) -> Result<usize, String> {
-        self.run = 0;
+        self.non_ascii_run = 0;
         let mut length = 0;
         while length < bytes.len() && matches!(bytes[length], b' '..=b'~') {
             length += 1;
@@ -248,8 +248,8 @@ impl Output {
             (None, _) => {
                 let table_entry = WINDOWS_1252.get(usize::from(byte - 0x80));
                 let character = table_entry.copied().unwrap_or(char::from(byte));
-                self.run += 1;
-                if character == '\0' || self.run > MAX_NON_ASCII_RUN {
+                self.non_ascii_run += 1;
+                if character == '\0' || self.non_ascii_run > MAX_NON_ASCII_RUN {
                     return Err(invalid_byte_error(" of an unknown encoding"));
                 }
                 *encoding = Encoding::Windows1252;

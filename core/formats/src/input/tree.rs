@@ -47,7 +47,7 @@ impl fmt::Display for Position {
 pub(super) struct Node {
     pub(super) position: Position,
     pub(super) content: Rc<Content>,
-    size: Size,
+    size: ExpandedSize,
     tag: Option<MergeTag>,
 }
 
@@ -85,13 +85,13 @@ pub(super) struct Entry {
 
 /// The size of a value with its aliases expanded.
 #[derive(Clone, Copy, Default)]
-struct Size {
+struct ExpandedSize {
     values: usize,
     bytes: usize,
     depth: usize,
 }
 
-impl Size {
+impl ExpandedSize {
     fn add(&mut self, other: Self) {
         self.values += other.values;
         self.bytes += other.bytes;
@@ -102,7 +102,7 @@ impl Size {
 impl Node {
     pub(super) fn to_value(&self) -> Value {
         match &*self.content {
-            Content::Scalar(text, true) => plain_scalar(text),
+            Content::Scalar(text, true) => parse_plain_scalar(text),
             Content::Scalar(text, false) => Value::from(text.as_str()),
             Content::List(items) => items.iter().map(Self::to_value).collect(),
             Content::Map(entries) => {
@@ -114,7 +114,7 @@ impl Node {
     }
 
     /// Returns a mask of nested maps with `true` wherever a value has a [`MergeTag`], or null if no value has a tag.
-    pub(super) fn replaced(&self) -> Value {
+    pub(super) fn merge_tag_mask(&self) -> Value {
         if self.tag.is_some() {
             return Value::Bool(true);
         }
@@ -123,7 +123,7 @@ impl Node {
         };
         let mask: Map<_, _> = entries
             .iter()
-            .map(|entry| (entry.key.clone(), entry.value.replaced()))
+            .map(|entry| (entry.key.clone(), entry.value.merge_tag_mask()))
             .filter(|(_, child_mask)| !child_mask.is_null())
             .collect();
         if mask.is_empty() {
@@ -135,17 +135,17 @@ impl Node {
 }
 
 /// Parses an unquoted scalar as null, a boolean, a number or a string.
-fn plain_scalar(text: &str) -> Value {
+fn parse_plain_scalar(text: &str) -> Value {
     match text {
         "" | "~" | "null" | "Null" | "NULL" => Value::Null,
         "true" | "True" | "TRUE" => Value::Bool(true),
         "false" | "False" | "FALSE" => Value::Bool(false),
-        _ => number(text).unwrap_or_else(|| Value::from(text)),
+        _ => parse_number(text).unwrap_or_else(|| Value::from(text)),
     }
 }
 
 /// Parses a JSON number, also accepting `+1` and `.5`. `010` stays text, because YAML 1.1 reads it as 8 and YAML 1.2 as 10.
-fn number(text: &str) -> Option<Value> {
+fn parse_number(text: &str) -> Option<Value> {
     let number = match text.as_bytes() {
         [b'+', b'0'..=b'9', ..] => text[1..].parse(),
         [b'.', b'0'..=b'9', ..] => format!("0{text}").parse(),
@@ -165,9 +165,9 @@ struct OpenCollection {
 
 #[derive(Default)]
 struct Builder {
-    open: Vec<OpenCollection>,
+    open_collections: Vec<OpenCollection>,
     anchors: BTreeMap<usize, Node>,
-    aliased: Size,
+    aliased_size: ExpandedSize,
     documents: Vec<Node>,
 }
 
@@ -193,7 +193,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<Node>, String> {
             }
             _ => {}
         }
-        builder.accept(event, marker.into())?;
+        builder.handle_event(event, marker.into())?;
     }
 }
 
@@ -279,19 +279,19 @@ fn find_missing_colon(text: &str, error: &ScanError) -> Option<(&'static str, Po
 }
 
 impl Builder {
-    fn accept(&mut self, event: Event, position: Position) -> Result<(), String> {
+    fn handle_event(&mut self, event: Event, position: Position) -> Result<(), String> {
         match event {
-            Event::Alias(anchor) => self.alias(anchor, position)?,
+            Event::Alias(anchor) => self.expand_alias(anchor, position)?,
             Event::Scalar(text, style, anchor, tag) => {
                 let is_string = |tag: &Tag| tag.suffix == "str";
                 let is_plain = style == TScalarStyle::Plain && !tag.as_ref().is_some_and(is_string);
-                let size = Size {
+                let size = ExpandedSize {
                     values: 1,
                     bytes: text.len(),
                     depth: 0,
                 };
                 let content = Rc::new(Content::Scalar(text, is_plain));
-                self.add(
+                self.add_node(
                     Node {
                         position,
                         content,
@@ -303,15 +303,17 @@ impl Builder {
             }
             Event::SequenceStart(anchor, tag) | Event::MappingStart(anchor, tag) => {
                 self.check_depth(1, position)?;
-                self.open.push(OpenCollection {
+                self.open_collections.push(OpenCollection {
                     position,
                     anchor,
                     tag: MergeTag::of(tag.as_ref()),
                     children: Vec::new(),
                 });
             }
-            Event::SequenceEnd => self.close(|items| Ok(Content::List(items)))?,
-            Event::MappingEnd => self.close(|children| entries(&children).map(Content::Map))?,
+            Event::SequenceEnd => self.close_collection(|items| Ok(Content::List(items)))?,
+            Event::MappingEnd => {
+                self.close_collection(|children| build_entries(&children).map(Content::Map))?
+            }
             Event::Nothing
             | Event::StreamStart
             | Event::StreamEnd
@@ -322,39 +324,41 @@ impl Builder {
     }
 
     fn check_depth(&self, depth: usize, position: Position) -> Result<(), String> {
-        if self.open.len() + depth > MAX_DEPTH {
+        if self.open_collections.len() + depth > MAX_DEPTH {
             return Err(format!("{} at {position}", too_deep_message()));
         }
         Ok(())
     }
 
-    fn alias(&mut self, anchor: usize, position: Position) -> Result<(), String> {
+    fn expand_alias(&mut self, anchor: usize, position: Position) -> Result<(), String> {
         let Some(node) = self.anchors.get(&anchor).cloned() else {
             return Err(format!(
                 "the YAML alias at {position} is recursive: it refers to the anchor that contains it"
             ));
         };
         self.check_depth(node.size.depth, position)?;
-        self.aliased.add(node.size);
-        if self.aliased.values > MAX_ALIASED_VALUES || self.aliased.bytes > MAX_ALIASED_BYTES {
+        self.aliased_size.add(node.size);
+        if self.aliased_size.values > MAX_ALIASED_VALUES
+            || self.aliased_size.bytes > MAX_ALIASED_BYTES
+        {
             return Err(format!(
                 "the YAML aliases expand too much at {position}: they may produce at most {MAX_ALIASED_VALUES} values and {MAX_ALIASED_BYTES} bytes"
             ));
         }
-        self.add(Node { position, ..node }, 0);
+        self.add_node(Node { position, ..node }, 0);
         Ok(())
     }
 
-    fn close(
+    fn close_collection(
         &mut self,
         build_content: fn(Vec<Node>) -> Result<Content, String>,
     ) -> Result<(), String> {
-        let Some(collection) = self.open.pop() else {
+        let Some(collection) = self.open_collections.pop() else {
             return Ok(());
         };
-        let mut size = Size {
+        let mut size = ExpandedSize {
             values: 1,
-            ..Size::default()
+            ..ExpandedSize::default()
         };
         for child in &collection.children {
             size.add(child.size);
@@ -367,7 +371,7 @@ impl Builder {
             .map_or(collection.position, |child| child.position);
         let position = collection.position.min(first_child_position);
         let content = Rc::new(build_content(collection.children)?);
-        self.add(
+        self.add_node(
             Node {
                 position,
                 content,
@@ -380,11 +384,11 @@ impl Builder {
     }
 
     /// Adds a complete value to its parent. An `anchor` of 0 means that the value has no anchor.
-    fn add(&mut self, node: Node, anchor: usize) {
+    fn add_node(&mut self, node: Node, anchor: usize) {
         if anchor != 0 {
             self.anchors.insert(anchor, node.clone());
         }
-        match self.open.last_mut() {
+        match self.open_collections.last_mut() {
             Some(parent) => parent.children.push(node),
             None => self.documents.push(node),
         }
@@ -396,7 +400,7 @@ pub(super) fn too_deep_message() -> String {
 }
 
 /// Builds a map's entries. The map's own keys override merged keys (`<<`), and an earlier merged map overrides a later one.
-fn entries(children: &[Node]) -> Result<Vec<Entry>, String> {
+fn build_entries(children: &[Node]) -> Result<Vec<Entry>, String> {
     let (mut entries, mut merged_maps, mut keys) = (Vec::new(), Vec::new(), BTreeSet::new());
     for pair in children.chunks_exact(2) {
         let (position, value) = (pair[0].position, &pair[1]);

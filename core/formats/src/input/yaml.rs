@@ -30,7 +30,7 @@ pub fn read(text: &str) -> Result<Vec<Value>, String> {
 /// If the text is not valid YAML.
 pub fn read_with_tags(text: &str) -> Result<Vec<(Value, Value)>, String> {
     let text = text.trim_start_matches('\u{feff}');
-    let with_mask = |node: &Node| (node.to_value(), node.replaced());
+    let with_mask = |node: &Node| (node.to_value(), node.merge_tag_mask());
     let parse_as_yaml =
         || tree::parse(text).map(|documents| documents.iter().map(with_mask).collect());
     let json = strict_json(text);
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn refusals_give_the_cause_and_the_position() {
+    fn parse_errors_give_the_cause_and_position() {
         let alias_level =
             |n: usize| format!("a{n}: &a{n} [{}]\n", format!("*a{},", n - 1).repeat(9));
         let alias_bomb = format!(

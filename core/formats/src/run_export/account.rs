@@ -7,7 +7,7 @@ use netsplit_base::summary::{Better, Metric, Summary};
 /// worst availability and p99 latency.
 pub fn account(summary: &Summary) -> Vec<(f64, String)> {
     let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
-    let faults = faults.flat_map(|fault| {
+    let fault_events = faults.flat_map(|fault| {
         let end_event = (fault.to < summary.duration)
             .then(|| (fault.to, format!("Fault ended: {}.", fault.label)));
         [Some((fault.from, format!("{}.", fault.label))), end_event]
@@ -20,14 +20,19 @@ pub fn account(summary: &Summary) -> Vec<(f64, String)> {
             format!("Failed: {}. {description}.", verdict.name),
         ))
     });
-    let worst = ["availability", "p99"].map(|id| worst(summary, summary.metric(id)?));
-    let mut events: Vec<_> = faults.chain(worst).flatten().chain(violations).collect();
+    let worst_values =
+        ["availability", "p99"].map(|id| describe_worst_value(summary, summary.metric(id)?));
+    let mut events: Vec<_> = fault_events
+        .chain(worst_values)
+        .flatten()
+        .chain(violations)
+        .collect();
     sort::by(&mut events, |(left, _), (right, _)| left.total_cmp(right));
     events
 }
 
 /// The time and description of a metric's worst value; `None` if the metric is constant.
-fn worst(summary: &Summary, metric: &Metric) -> Option<(f64, String)> {
+fn describe_worst_value(summary: &Summary, metric: &Metric) -> Option<(f64, String)> {
     let (chart, line) = summary.line_of(metric)?;
     let sign = if metric.better == Better::Higher {
         -1.0

@@ -43,7 +43,10 @@ pub(super) struct Event {
 }
 
 /// Exports the history that the run's consistency verdicts checked, one event per line. Checking the export gives the same verdicts.
-pub(super) fn history(run: &Run, format_event: fn(&Event) -> String) -> Result<String, Issue> {
+pub(super) fn export_history(
+    run: &Run,
+    format_event: fn(&Event) -> String,
+) -> Result<String, Issue> {
     let facts = Facts::new(&run.plan, &run.recording);
     let mut requests = session_history(&facts).filter(|requests| !requests.is_empty());
     let Some(calls) = deciding_history(&facts).or_else(|| requests.take()) else {
@@ -57,7 +60,7 @@ pub(super) fn history(run: &Run, format_event: fn(&Event) -> String) -> Result<S
             "cannot export the history of a truncated run, because it could pass a check that the complete run would fail. {reason}"
         )));
     }
-    let mut history = events(run, &calls, false);
+    let mut history = history_events(run, &calls, false);
     if let Some(first_event) = history.first_mut() {
         first_event.declares_order = true;
     }
@@ -72,7 +75,7 @@ pub(super) fn history(run: &Run, format_event: fn(&Event) -> String) -> Result<S
             .map(client_view)
             .ne(calls.iter().map(client_view))
     }) {
-        history.extend(events(run, &requests, true));
+        history.extend(history_events(run, &requests, true));
     }
     sort::by_key(&mut history, |event| (event.at, event.kind != "invoke"));
     Ok(history
@@ -83,7 +86,7 @@ pub(super) fn history(run: &Run, format_event: fn(&Event) -> String) -> Result<S
         + "\n")
 }
 
-fn events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
+fn history_events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
     let users = users_of(&run.recording, calls);
     let user_count = users.iter().max().map_or(0, |last| last + 1);
     let (mut events, mut extra_processes) = (Vec::new(), BTreeMap::new());
@@ -108,7 +111,7 @@ fn events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
         let event = |at, kind, value| Event {
             at,
             kind,
-            function: function(call.kind),
+            function: function_name(call.kind),
             value: json!([call.key, value]),
             process,
             session: (process != user).then_some(user),
@@ -141,7 +144,7 @@ fn events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
     events
 }
 
-fn function(kind: Verb) -> &'static str {
+fn function_name(kind: Verb) -> &'static str {
     match kind {
         Verb::Read => "read",
         Verb::Write | Verb::Event => "write",
@@ -169,7 +172,7 @@ fn value_or_null(value: u32) -> Value {
 }
 
 /// Formats an event as EDN.
-pub(super) fn edn(event: &Event) -> String {
+pub(super) fn format_edn(event: &Event) -> String {
     let Event {
         at,
         kind,
@@ -213,7 +216,7 @@ fn edn_value(value: &Value) -> String {
 }
 
 /// Formats an event as JSON.
-pub(super) fn json(event: &Event) -> String {
+pub(super) fn format_json(event: &Event) -> String {
     let mut line = json!({ "type": event.kind, "f": event.function, "value": event.value, "process": event.process, "time": event.at.0 });
     if let Some(reason) = event.error {
         line["error"] = reason.into();

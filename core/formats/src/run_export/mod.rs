@@ -59,10 +59,10 @@ impl Format {
     /// If the run recorded no data of the kind that this format exports.
     pub fn write(self, run: &Run) -> Result<String, Issue> {
         match self {
-            Self::Edn => jepsen::history(run, jepsen::edn),
-            Self::Jsonl => jepsen::history(run, jepsen::json),
+            Self::Edn => jepsen::export_history(run, jepsen::format_edn),
+            Self::Jsonl => jepsen::export_history(run, jepsen::format_json),
             Self::Csv => Ok(series::csv(&run.summary)),
-            Self::Perfetto => Ok(perfetto::trace(run)),
+            Self::Perfetto => Ok(perfetto::trace_json(run)),
             Self::Mermaid => Ok(mermaid::flowchart(&run.summary.topology)),
         }
     }

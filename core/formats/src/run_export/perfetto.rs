@@ -8,12 +8,12 @@ use netsplit_model::runner::Run;
 use serde_json::{Value, json};
 
 /// The trace as JSON.
-pub(super) fn trace(run: &Run) -> String {
-    let mut events: Vec<Value> = track_names(run).collect();
-    events.extend(requests(run).flatten());
-    events.extend(calls(run).flatten());
+pub(super) fn trace_json(run: &Run) -> String {
+    let mut events: Vec<Value> = track_name_events(run).collect();
+    events.extend(request_spans(run).flatten());
+    events.extend(store_call_spans(run).flatten());
     events.extend(load_counters(run));
-    events.extend(faults(run));
+    events.extend(fault_events(run));
     json!({ "displayTimeUnit": "ms", "traceEvents": events }).to_string()
 }
 
@@ -23,18 +23,18 @@ fn micros(at: Instant) -> f64 {
 }
 
 /// The track number of a node. The first track shows faults.
-fn track(node: usize) -> usize {
+fn track_id(node: usize) -> usize {
     node + 1
 }
 
-fn track_names(run: &Run) -> impl Iterator<Item = Value> {
+fn track_name_events(run: &Run) -> impl Iterator<Item = Value> {
     let nodes = run.summary.topology.nodes.iter().enumerate();
-    let rows = nodes.map(|(index, node)| (track(index), node.label.as_str()));
+    let rows = nodes.map(|(index, node)| (track_id(index), node.label.as_str()));
     std::iter::once((0, "Faults")).chain(rows).map(|(row, name)| json!({ "ph": "M", "name": "process_name", "pid": row, "args": { "name": name } }))
 }
 
 /// The begin and end events of a span that may overlap others.
-fn span(
+fn span_events(
     node: usize,
     category: &str,
     id: usize,
@@ -42,18 +42,18 @@ fn span(
     (from, to): (Instant, Instant),
     end: Instant,
 ) -> [Value; 2] {
-    let event = |phase: &str, at: Instant| json!({ "ph": phase, "cat": category, "id": id, "pid": track(node), "tid": 0, "name": name, "ts": micros(at) });
+    let event = |phase: &str, at: Instant| json!({ "ph": phase, "cat": category, "id": id, "pid": track_id(node), "tid": 0, "name": name, "ts": micros(at) });
     [event("b", from), event("e", to.min(end))]
 }
 
-fn requests(run: &Run) -> impl Iterator<Item = [Value; 2]> {
+fn request_spans(run: &Run) -> impl Iterator<Item = [Value; 2]> {
     let requests = run.recording.operations.iter().enumerate();
     requests.map(|(number, request)| {
         let outcome = request
             .outcome
             .map_or("in flight", |outcome| outcome.word());
         let name = format!("{} {} {outcome}", request.kind.word(), request.key);
-        span(
+        span_events(
             request.client.into(),
             "request",
             number,
@@ -64,7 +64,7 @@ fn requests(run: &Run) -> impl Iterator<Item = [Value; 2]> {
     })
 }
 
-fn calls(run: &Run) -> impl Iterator<Item = [Value; 2]> {
+fn store_call_spans(run: &Run) -> impl Iterator<Item = [Value; 2]> {
     let calls = run.recording.store_calls.iter().enumerate();
     calls.map(|(number, call)| {
         let name = format!(
@@ -73,7 +73,7 @@ fn calls(run: &Run) -> impl Iterator<Item = [Value; 2]> {
             call.key,
             call.request
         );
-        span(
+        span_events(
             call.store.into(),
             "call",
             number,
@@ -93,12 +93,12 @@ fn load_counters(run: &Run) -> impl Iterator<Item = Value> {
         };
         let process = &topology.processes[process as usize];
         Some(json!({
-            "ph": "C", "pid": track(process.node as usize), "name": process.label, "ts": micros(entry.at), "args": { "busy": busy, "queued": queued }
+            "ph": "C", "pid": track_id(process.node as usize), "name": process.label, "ts": micros(entry.at), "args": { "busy": busy, "queued": queued }
         }))
     })
 }
 
-fn faults(run: &Run) -> impl Iterator<Item = Value> {
+fn fault_events(run: &Run) -> impl Iterator<Item = Value> {
     let faults = run
         .summary
         .faults

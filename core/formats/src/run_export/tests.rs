@@ -8,7 +8,7 @@ use netsplit_model::runner;
 
 use super::*;
 
-fn run(id: &str, seed: u32) -> Run {
+fn run_lab(id: &str, seed: u32) -> Run {
     runner::run(&presets::find(id).unwrap().document(), seed).unwrap()
 }
 
@@ -24,7 +24,7 @@ fn an_exported_history_gets_the_same_verdict_as_its_run() {
         ("leader-follower", 1),
         ("backoff-contention", 1),
     ] {
-        let run = run(id, seed);
+        let run = run_lab(id, seed);
         let verdict = run.summary.verdict("linearizable").unwrap().holds;
         let histories = [Format::Edn, Format::Jsonl]
             .map(|format| history::read(format.write(&run).unwrap().as_bytes()).unwrap());
@@ -41,7 +41,7 @@ fn an_exported_history_gets_the_same_verdict_as_its_run() {
 
 #[test]
 fn charts_export_as_csv_rows() {
-    let csv = Format::Csv.write(&run("start", 1)).unwrap();
+    let csv = Format::Csv.write(&run_lab("start", 1)).unwrap();
     let mut rows = csv.lines();
     assert_eq!(rows.next(), Some("seconds,chart,line,value"));
     assert!(rows.clone().count() > 100);
@@ -51,7 +51,7 @@ fn charts_export_as_csv_rows() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_perfetto_span_has_an_end_event() {
-    let run = run("start", 1);
+    let run = run_lab("start", 1);
     let trace: serde_json::Value =
         serde_json::from_str(&Format::Perfetto.write(&run).unwrap()).unwrap();
     let events = trace["traceEvents"].as_array().unwrap();
@@ -65,8 +65,8 @@ fn every_perfetto_span_has_an_end_event() {
 }
 
 #[test]
-fn an_architecture_is_a_flowchart() {
-    let text = Format::Mermaid.write(&run("start", 1)).unwrap();
+fn topology_exports_as_a_mermaid_flowchart() {
+    let text = Format::Mermaid.write(&run_lab("start", 1)).unwrap();
     assert!(text.starts_with("flowchart LR\n"));
     assert_eq!(text.matches(" --> ").count(), 3);
     assert!(text.contains("[(\""), "{text}");
@@ -88,7 +88,7 @@ fn csv_cells_cannot_inject_formulas() {
 }
 
 #[test]
-fn markdown_text_is_not_markup() {
+fn markdown_markup_is_escaped() {
     let escaped = markdown_text("~~a~~ &copy; $x$\n[b](c)");
     assert_eq!(escaped, r"\~\~a\~\~ \&copy; \$x\$ \[b\](c)");
 }

@@ -11,14 +11,14 @@ const MAX_SIMILARITY: usize = 1000;
 const MAX_COMPARISONS: usize = 250_000;
 
 /// Compares two values, tolerating the effects of printing and parsing: JavaScript turns `1.0` into `1`, and the last bit of a number may change.
-pub(super) fn same(old: &Value, new: &Value) -> bool {
+pub(super) fn approx_equal(old: &Value, new: &Value) -> bool {
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {
-            let is_unchanged = |(key, old)| new.get(key).is_some_and(|new| same(old, new));
+            let is_unchanged = |(key, old)| new.get(key).is_some_and(|new| approx_equal(old, new));
             old.len() == new.len() && old.iter().all(is_unchanged)
         }
         (Value::Array(old), Value::Array(new)) => {
-            old.len() == new.len() && old.iter().zip(new).all(|(old, new)| same(old, new))
+            old.len() == new.len() && old.iter().zip(new).all(|(old, new)| approx_equal(old, new))
         }
         _ if old.is_f64() || new.is_f64() => (old.as_f64().zip(new.as_f64()))
             .is_some_and(|(old, new)| (old - new).abs() <= 4.0 * f64::EPSILON * old.abs()),
@@ -27,35 +27,35 @@ pub(super) fn same(old: &Value, new: &Value) -> bool {
 }
 
 /// The number of values in a tree.
-pub(super) fn size(value: &Value) -> usize {
+pub(super) fn value_count(value: &Value) -> usize {
     1 + match value {
-        Value::Object(map) => map.values().map(size).sum(),
-        Value::Array(items) => items.iter().map(size).sum(),
+        Value::Object(map) => map.values().map(value_count).sum(),
+        Value::Array(items) => items.iter().map(value_count).sum(),
         _ => 0,
     }
 }
 
 /// The number of values that two trees have in common.
-fn shared_values(old: &Value, new: &Value) -> usize {
+fn shared_value_count(old: &Value, new: &Value) -> usize {
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {
-            let shared_in_child = |(key, old)| new.get(key).map(|new| shared_values(old, new));
+            let shared_in_child = |(key, old)| new.get(key).map(|new| shared_value_count(old, new));
             1 + old.iter().filter_map(shared_in_child).sum::<usize>()
         }
         (Value::Array(old), Value::Array(new)) => {
-            let shared_in_child = |(old, new)| shared_values(old, new);
+            let shared_in_child = |(old, new)| shared_value_count(old, new);
             1 + old.iter().zip(new).map(shared_in_child).sum::<usize>()
         }
-        _ => usize::from(same(old, new)),
+        _ => usize::from(approx_equal(old, new)),
     }
 }
 
 fn similarity(old: &Value, new: &Value) -> usize {
-    MAX_SIMILARITY * shared_values(old, new) / size(old).max(size(new))
+    MAX_SIMILARITY * shared_value_count(old, new) / value_count(old).max(value_count(new))
 }
 
 /// Pairs removed keys with added keys that have a similar value. Similar names break ties, as between `a->b` and `b->c`.
-pub(super) fn renames<'a>(
+pub(super) fn detect_renames<'a>(
     old: &'a Map<String, Value>,
     new: &'a Map<String, Value>,
 ) -> Vec<(&'a str, &'a str)> {
@@ -94,13 +94,13 @@ fn common_affix_len(old: &str, new: &str) -> usize {
 }
 
 /// Returns, for each new item, the index of the matching old item. The matching preserves order and maximises total similarity.
-pub(super) fn origins(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
-    let is_same = |(old, new): &(&Value, &Value)| same(old, new);
+pub(super) fn match_old_indices(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
+    let is_same = |(old, new): &(&Value, &Value)| approx_equal(old, new);
     let start = old.iter().zip(new).take_while(is_same).count();
     let pairs_from_end = old[start..].iter().rev().zip(new[start..].iter().rev());
     let suffix_len = pairs_from_end.take_while(is_same).count();
     let end = old.len() - suffix_len;
-    let middle = best_pairs(&old[start..end], &new[start..new.len() - suffix_len]);
+    let middle = align_items(&old[start..end], &new[start..new.len() - suffix_len]);
     let middle = middle.into_iter().map(|index| Some(start + index?));
     (0..start)
         .map(Some)
@@ -110,13 +110,13 @@ pub(super) fn origins(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
 }
 
 /// Returns the moves that put the items common to both lists into their new order. Each move is a pair of indices into `old`.
-pub(super) fn moves(old: &[Value], new: &[Value]) -> Vec<(usize, usize)> {
+pub(super) fn reorder_moves(old: &[Value], new: &[Value]) -> Vec<(usize, usize)> {
     if old.len().saturating_mul(new.len()) > MAX_COMPARISONS {
         return Vec::new();
     }
-    let origins = origins(old, new).into_iter().zip(new);
+    let origins = match_old_indices(old, new).into_iter().zip(new);
     let mut matched_origins: Vec<_> = origins
-        .map(|(origin, item)| origin.filter(|index| same(&old[*index], item)))
+        .map(|(origin, item)| origin.filter(|index| approx_equal(&old[*index], item)))
         .collect();
     let mut unmatched_indices: Vec<_> = (0..old.len())
         .filter(|index| !matched_origins.contains(&Some(*index)))
@@ -128,7 +128,7 @@ pub(super) fn moves(old: &[Value], new: &[Value]) -> Vec<(usize, usize)> {
     {
         let position = unmatched_indices
             .iter()
-            .position(|index| same(&old[*index], item));
+            .position(|index| approx_equal(&old[*index], item));
         *origin = position.map(|at| unmatched_indices.remove(at));
     }
     let mut destinations: Vec<_> = matched_origins.iter().copied().flatten().collect();
@@ -138,7 +138,7 @@ pub(super) fn moves(old: &[Value], new: &[Value]) -> Vec<(usize, usize)> {
 }
 
 /// Needleman-Wunsch alignment without a gap penalty.
-fn best_pairs(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
+fn align_items(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
     if old.len().saturating_mul(new.len()) > MAX_COMPARISONS {
         return (0..new.len())
             .map(|index| (index < old.len()).then_some(index))

@@ -2,8 +2,8 @@
 
 use serde_json::{Map, Value};
 
-use super::align::{moves, origins, renames, same};
-use super::print::{children, ordered, section_rank};
+use super::align::{approx_equal, detect_renames, match_old_indices, reorder_moves};
+use super::print::{children, in_print_order, section_rank};
 use super::splice::{Editor, Splice};
 use super::style::Style;
 use super::syntax::{Entry, Kind, Node, Source};
@@ -36,10 +36,10 @@ pub(super) fn next_pass(
 }
 
 fn update_entry(editor: &mut Editor<'_>, parent: &Node, entry: &Entry, old: &Value, new: &Value) {
-    if same(old, new) {
+    if approx_equal(old, new) {
         return;
     }
-    editor.changed.insert(&entry.head);
+    editor.changed_heads.insert(&entry.head);
     // Skip an entry whose anchor changes in this pass, because that change may already give it the right value.
     if !inherits_change(editor, &entry.value) {
         update_value(editor, parent, entry, old, new);
@@ -48,13 +48,15 @@ fn update_entry(editor: &mut Editor<'_>, parent: &Node, entry: &Entry, old: &Val
 
 /// True if a value is an alias of an anchor that this pass changes or removes, or merges such an anchor.
 fn inherits_change(editor: &Editor<'_>, node: &Node) -> bool {
-    let range = match node.position(MERGE_KEY) {
+    let range = match node.key_index(MERGE_KEY) {
         Some(index) => &node.entries[index].value.range,
         None if node.kind == Kind::Alias => &node.range,
         None => return false,
     };
     let mut aliases = editor.source.aliases_in(range).iter();
-    aliases.any(|(anchor, _)| editor.changed.contains(*anchor) || editor.removed.contains(*anchor))
+    aliases.any(|(anchor, _)| {
+        editor.changed_heads.contains(*anchor) || editor.removed.contains(*anchor)
+    })
 }
 
 fn update_value(editor: &mut Editor<'_>, parent: &Node, entry: &Entry, old: &Value, new: &Value) {
@@ -79,20 +81,21 @@ fn update_value(editor: &mut Editor<'_>, parent: &Node, entry: &Entry, old: &Val
         {
             let (alias, padding) = (
                 &editor.source.text[node.range.clone()],
-                editor.style.padding,
+                editor.style.brace_padding,
             );
             editor.splice(
                 node.range.clone(),
                 format!("{{{padding}{MERGE_KEY}: {alias}{padding}}}"),
             );
         }
-        _ => editor.replace(parent, entry, new),
+        _ => editor.replace_value(parent, entry, new),
     }
 }
 
 /// Returns true if `new` can be written as a merge of `old` plus overrides.
 fn can_use_merge_key(old: &Map<String, Value>, new: &Map<String, Value>) -> bool {
-    old.keys().all(|key| new.contains_key(key)) && old.iter().any(|(key, old)| same(old, &new[key]))
+    old.keys().all(|key| new.contains_key(key))
+        && old.iter().any(|(key, old)| approx_equal(old, &new[key]))
 }
 
 fn update_map(
@@ -102,29 +105,30 @@ fn update_map(
     new: &Map<String, Value>,
 ) {
     let prior_splice_count = editor.splices.len();
-    for (from, to) in renames(old, new) {
+    for (from, to) in detect_renames(old, new) {
         if let Some(key) = node
-            .position(from)
+            .key_index(from)
             .and_then(|index| node.entries[index].key.as_ref())
         {
-            editor.rename(key, to);
+            editor.rename_key(key, to);
         }
     }
     if editor.splices.len() > prior_splice_count {
         return;
     }
-    let is_inherited = |key: &str| node.position(key).is_none();
+    let is_inherited = |key: &str| node.key_index(key).is_none();
     let removed_keys: Vec<_> = old.keys().filter(|key| !new.contains_key(*key)).collect();
     // An inherited key cannot be deleted on its own. Remove the merge key instead; a later pass writes out the remaining inherited keys.
-    let obsolete_merge = node.position(MERGE_KEY).filter(|index| {
+    let obsolete_merge = node.key_index(MERGE_KEY).filter(|index| {
         let merge_text = &editor.source.text[node.entries[*index].value.range.clone()];
         merge_text == ALIAS_PLACEHOLDER || removed_keys.iter().any(|key| is_inherited(key))
     });
     let needs_entry = |(key, value): &(&str, &Value)| {
         is_inherited(key)
-            && (obsolete_merge.is_some() || !old.get(*key).is_some_and(|old| same(old, value)))
+            && (obsolete_merge.is_some()
+                || !old.get(*key).is_some_and(|old| approx_equal(old, value)))
     };
-    let new_entries: Vec<_> = ordered(new)
+    let new_entries: Vec<_> = in_print_order(new)
         .into_iter()
         .filter(needs_entry)
         .map(|(key, value)| (Some(key), value))
@@ -151,7 +155,7 @@ fn update_map(
             node,
             removed_keys
                 .iter()
-                .filter_map(|key| node.position(key))
+                .filter_map(|key| node.key_index(key))
                 .collect(),
         );
     }
@@ -183,7 +187,7 @@ fn update_list(editor: &mut Editor<'_>, node: &Node, old: &[Value], new: &[Value
     if node.entries.len() != old.len() {
         return;
     }
-    let origins = origins(old, new);
+    let origins = match_old_indices(old, new);
     let prior_splice_count = editor.splices.len();
     if editor.has_comment(node.range.start..editor.source.line_end(node.range.end)) {
         reorder(editor, node, old, new);
@@ -215,14 +219,17 @@ fn update_list(editor: &mut Editor<'_>, node: &Node, old: &[Value], new: &[Value
 
 /// Moves the unchanged items of a list into their new order, so that each keeps its comments.
 fn reorder(editor: &mut Editor<'_>, node: &Node, old: &[Value], new: &[Value]) {
-    let moves = moves(old, new);
+    let moves = reorder_moves(old, new);
     // An alias must stay below its anchor.
-    let has_anchor =
-        editor.source.code[node.range.clone()].contains('&') && !editor.source.aliases.is_empty();
+    let has_anchor = editor.source.without_comments[node.range.clone()].contains('&')
+        && !editor.source.aliases.is_empty();
     if moves.is_empty() || has_anchor {
         return;
     }
-    let lines = node.entries.iter().map(|entry| editor.own_lines(entry));
+    let lines = node
+        .entries
+        .iter()
+        .map(|entry| editor.entry_line_ranges(entry));
     if let Some(lines) = lines.collect::<Option<Vec<_>>>() {
         for (from, to) in moves {
             editor.move_item(&lines[from], &lines[to]);
@@ -243,7 +250,7 @@ fn drop_stale_comments(
     };
     for (origin, item) in origins.iter().zip(new) {
         if let Some(index) = origin.filter(|index| is_name(&old[*index]) && old[*index] != *item)
-            && let Some(tail) = editor.tail(&node.entries[index])
+            && let Some(tail) = editor.rest_of_line(&node.entries[index])
             && editor.has_comment(tail.clone())
         {
             editor.splice(tail, "");

@@ -16,7 +16,7 @@ use super::syntax::{Entry, Node, Source};
 pub fn locate_paths(text: &str, paths: &[impl AsRef<str>]) -> Vec<Range<usize>> {
     let body = text.trim_start_matches('\u{feff}');
     let offset = text.len() - body.len();
-    let parsed = super::read(body)
+    let parsed = super::parse_raw(body)
         .ok()
         .and_then(|value| Some((Source::parse(body)?, value)));
     let locate = |path: &str| {
@@ -27,7 +27,7 @@ pub fn locate_paths(text: &str, paths: &[impl AsRef<str>]) -> Vec<Range<usize>> 
             Some(key) if !entry.value.entries.is_empty() => key.range.clone(),
             _ => entry.range(),
         };
-        let length = source.code[start..end.min(source.line_end(start))]
+        let length = source.without_comments[start..end.min(source.line_end(start))]
             .trim_end()
             .len();
         Some(offset + start..offset + start + length)

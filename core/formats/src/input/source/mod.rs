@@ -19,7 +19,7 @@ use netsplit_model::scenario::{Document, read_json, strict_json};
 use serde_json::Value;
 
 use super::{Refusal, scenario_json};
-use align::same;
+use align::approx_equal;
 pub use locate::locate_paths;
 use style::Style;
 use syntax::Source;
@@ -41,9 +41,9 @@ use syntax::Source;
 /// # Errors
 /// If `text` does not parse, or the edited text would not parse to `after`.
 pub fn update_source(text: &str, after: &Document) -> Result<String, Refusal> {
-    let source_value = read(text)?;
+    let source_value = parse_raw(text)?;
     let before = Document::from_value(source_value.clone()).map_err(|issues| issues.to_string())?;
-    let target = spelling::respell(&source_value, before.value(), after.value());
+    let target = spelling::restore_spellings(&source_value, before.value(), after.value());
     let body = text.trim_start_matches('\u{feff}');
     let edited = rewrite(body, source_value, &target).ok_or_else(|| {
         "cannot apply this change without reformatting the scenario; edit its text instead"
@@ -59,11 +59,11 @@ pub fn print_source(document: &Document) -> String {
 
 /// Prints a map as compact YAML.
 pub(crate) fn print_map(map: &Value) -> String {
-    Style::default().document(map)
+    Style::default().print_document(map)
 }
 
 /// Parses `text` without normalizing its keys.
-fn read(text: &str) -> Result<Value, Refusal> {
+fn parse_raw(text: &str) -> Result<Value, Refusal> {
     let json = strict_json(&scenario_json(text.trim_start_matches('\u{feff}'))?);
     read_json(json.as_bytes()).map_err(|issues| issues.to_string().into())
 }
@@ -73,17 +73,17 @@ fn rewrite(text: &str, mut current: Value, target: &Value) -> Option<String> {
     /// A value may need one pass each for dropping its tag or alias, renaming, removal and insertion.
     const PASSES_PER_VALUE: usize = 4;
     let (mut text, mut style) = (text.to_owned(), None);
-    for _ in 0..PASSES_PER_VALUE * (align::size(&current) + align::size(target)) {
-        if same(&current, target) {
+    for _ in 0..PASSES_PER_VALUE * (align::value_count(&current) + align::value_count(target)) {
+        if approx_equal(&current, target) {
             return Some(text);
         }
         let source = Source::parse(&text)?;
-        let style = *style.get_or_insert_with(|| Style::of(&source));
+        let style = *style.get_or_insert_with(|| Style::infer(&source));
         let edited = splice::apply(&text, diff::next_pass(&source, style, &current, target))?;
         if edited == text {
             break;
         }
-        current = read(&edited).ok()?;
+        current = parse_raw(&edited).ok()?;
         text = edited;
     }
     None

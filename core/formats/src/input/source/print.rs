@@ -15,7 +15,7 @@ const SECTION_ORDER: &str = "$schema v id family title description duration warm
 const LEADING_KEYS: &str = "text kind fault mode loop name label want work call target at for from to rate replicas timeout min least";
 
 /// The position of a new value.
-pub(super) struct Place {
+pub(super) struct PrintContext {
     /// The indentation of the entry that holds the value.
     pub(super) indent: String,
     /// True inside a flow collection (brackets or braces).
@@ -48,7 +48,7 @@ fn is_collection(value: &Value) -> bool {
 }
 
 /// Returns a map's entries in print order: leading keys, other scalars, then collections.
-pub(super) fn ordered(map: &Map<String, Value>) -> Vec<(&str, &Value)> {
+pub(super) fn in_print_order(map: &Map<String, Value>) -> Vec<(&str, &Value)> {
     let mut entries: Vec<_> = map
         .iter()
         .map(|(key, value)| (key.as_str(), value))
@@ -60,7 +60,7 @@ pub(super) fn ordered(map: &Map<String, Value>) -> Vec<(&str, &Value)> {
 /// The entries of a map or the items of a list.
 pub(super) fn children(value: &Value) -> Vec<(Option<&str>, &Value)> {
     match value {
-        Value::Object(map) => ordered(map)
+        Value::Object(map) => in_print_order(map)
             .into_iter()
             .map(|(key, value)| (Some(key), value))
             .collect(),
@@ -70,60 +70,70 @@ pub(super) fn children(value: &Value) -> Vec<(Option<&str>, &Value)> {
 }
 
 impl Style {
-    pub(super) fn document(&self, root: &Value) -> String {
+    pub(super) fn print_document(&self, root: &Value) -> String {
         let mut sections = children(root);
         sections.sort_by_key(|(key, _)| key.map(section_rank));
-        let place = Place {
+        let context = PrintContext {
             indent: String::new(),
             in_flow: false,
             layout: Layout::Expanded,
         };
         sections
             .into_iter()
-            .map(|(key, value)| self.entry(key, value, &place) + "\n")
+            .map(|(key, value)| self.print_entry(key, value, &context) + "\n")
             .collect()
     }
 
     /// Prints a map entry or a list item, without indenting its first line.
-    pub(super) fn entry(&self, key: Option<&str>, value: &Value, place: &Place) -> String {
-        let text = self.value(key, value, place);
+    pub(super) fn print_entry(
+        &self,
+        key: Option<&str>,
+        value: &Value,
+        place: &PrintContext,
+    ) -> String {
+        let text = self.print_value(key, value, place);
         let space = if text.starts_with('\n') {
             ""
         } else {
-            self.space
+            self.separator_space
         };
         match key {
-            Some(key) => format!("{}:{space}{text}", self.string(key, true)),
+            Some(key) => format!("{}:{space}{text}", self.print_string(key, true)),
             None if place.in_flow => text,
             None => format!("- {}", text.trim_start()),
         }
     }
 
-    pub(super) fn inline_entry(&self, key: Option<&str>, value: &Value) -> String {
-        let place = Place {
+    pub(super) fn print_inline_entry(&self, key: Option<&str>, value: &Value) -> String {
+        let context = PrintContext {
             indent: String::new(),
             in_flow: true,
             layout: Layout::Inline,
         };
-        self.entry(key, value, &place)
+        self.print_entry(key, value, &context)
     }
 
     /// Prints the value of an entry. The text of a block collection starts with a line break.
-    pub(super) fn value(&self, key: Option<&str>, value: &Value, place: &Place) -> String {
+    pub(super) fn print_value(
+        &self,
+        key: Option<&str>,
+        value: &Value,
+        place: &PrintContext,
+    ) -> String {
         let children = children(value);
         let (open, padding, close) = match value {
-            Value::String(text) => return self.string(text, place.in_flow),
+            Value::String(text) => return self.print_string(text, place.in_flow),
             _ if children.is_empty() => return value.to_string(),
             Value::Array(_) => ('[', "", ']'),
-            _ => ('{', self.padding, '}'),
+            _ => ('{', self.brace_padding, '}'),
         };
         let inline: Vec<_> = children
             .iter()
-            .map(|(key, value)| self.inline_entry(*key, value))
+            .map(|(key, value)| self.print_inline_entry(*key, value))
             .collect();
         let inline = format!(
             "{open}{padding}{}{padding}{close}",
-            inline.join(&format!(",{}", self.space))
+            inline.join(&format!(",{}", self.separator_space))
         );
         let fits_on_line = self.is_compact
             && place.indent.len() + key.map_or(0, str::len) + 2 + inline.len() <= MAX_WIDTH;
@@ -140,7 +150,7 @@ impl Style {
             (false, Some(_)) if value.is_array() => self.list_indent,
             _ => self.indent,
         };
-        let child_place = Place {
+        let child_place = PrintContext {
             indent: format!("{}{extra_indent}", place.indent),
             in_flow: place.in_flow,
             layout: Layout::Fit,
@@ -149,7 +159,7 @@ impl Style {
             format!(
                 "\n{}{}",
                 child_place.indent,
-                self.entry(key, value, &child_place)
+                self.print_entry(key, value, &child_place)
             )
         };
         let lines: Vec<_> = children.into_iter().map(print_line).collect();
@@ -161,15 +171,15 @@ impl Style {
     }
 
     /// Prints `text` in the quoting style of `old`, the scalar that it replaces.
-    pub(super) fn string_like(&self, old: &str, text: &str, in_flow: bool) -> String {
+    pub(super) fn quote_like(&self, old: &str, text: &str, in_flow: bool) -> String {
         match old.chars().next() {
             Some('\'') if !text.contains(needs_escape) => format!("'{}'", text.replace('\'', "''")),
             Some('"') => double_quoted(text),
-            _ => self.string(text, in_flow),
+            _ => self.print_string(text, in_flow),
         }
     }
 
-    fn string(&self, text: &str, in_flow: bool) -> String {
+    fn print_string(&self, text: &str, in_flow: bool) -> String {
         if !self.is_json && is_safe_unquoted(text, in_flow) {
             text.to_owned()
         } else {
@@ -180,7 +190,7 @@ impl Style {
 
 /// Prints `text` in the style of the block scalar `old` (`|` or `>`). Returns `None` if `old` is not a block scalar or the style cannot represent
 /// `text`.
-pub(super) fn block_scalar(old: &str, text: &str) -> Option<String> {
+pub(super) fn print_block_scalar(old: &str, text: &str) -> Option<String> {
     let mut lines = old.strip_prefix(['|', '>'])?.lines();
     let comment = lines
         .next()?

@@ -4,31 +4,37 @@ use netsplit_model::internal::{standard_entry, standardized};
 use netsplit_model::scenario::{Document, canonical_key, canonical_path};
 use serde_json::{Map, Value};
 
-use super::align::{origins, renames, same};
+use super::align::{approx_equal, detect_renames, match_old_indices};
 
 /// Rewrites `after` with the aliases and shorthands of `written`, the source form of `before`.
-pub(super) fn respell(written: &Value, before: &Value, after: &Value) -> Value {
+pub(super) fn restore_spellings(written: &Value, before: &Value, after: &Value) -> Value {
     // New keys get their standard names, unless the text uses legacy names and no aliases.
     let naming_context = (written != before || standardized(before) == *before).then_some(after);
-    let mut target = Speller(before, naming_context).value(&[], written, before, after);
+    let mut target =
+        SpellingRestorer(before, naming_context).restore_value(&[], written, before, after);
     // A changed `kind` or `mode` may reject an existing alias. The second iteration replaces only the rejected aliases.
     for _ in 0..2 {
         let Ok(parsed) = Document::from_value(target.clone()) else {
             break;
         };
-        if same(parsed.value(), after) {
+        if approx_equal(parsed.value(), after) {
             return target;
         }
-        target = Speller(parsed.value(), None).value(&[], &target, parsed.value(), after);
+        target = SpellingRestorer(parsed.value(), None).restore_value(
+            &[],
+            &target,
+            parsed.value(),
+            after,
+        );
     }
     after.clone()
 }
 
 /// Restores the user's spellings. Field 0 is the scenario before the edit, which determines what each alias means. Field 1 is the edited scenario,
 /// present only if new keys should get their standard names.
-struct Speller<'a>(&'a Value, Option<&'a Value>);
+struct SpellingRestorer<'a>(&'a Value, Option<&'a Value>);
 
-impl Speller<'_> {
+impl SpellingRestorer<'_> {
     /// Returns the key and value to write for an entry that is not yet in the text.
     fn new_entry(&self, parent: &[&str], key: &str, value: &Value) -> (String, Value) {
         match self.1.filter(|_| !key.contains('.')) {
@@ -37,9 +43,15 @@ impl Speller<'_> {
         }
     }
 
-    fn value(&self, path: &[&str], written: &Value, before: &Value, after: &Value) -> Value {
+    fn restore_value(
+        &self,
+        path: &[&str],
+        written: &Value,
+        before: &Value,
+        after: &Value,
+    ) -> Value {
         match (written, before, after) {
-            _ if same(before, after) => written.clone(),
+            _ if approx_equal(before, after) => written.clone(),
             _ if written == before && self.1.is_none() => after.clone(),
             (Value::String(_), Value::Object(_), Value::Object(slo))
                 if path.first() == Some(&"objectives") =>
@@ -47,12 +59,12 @@ impl Speller<'_> {
                 slo.get("want").unwrap_or(after).clone()
             }
             (Value::Object(written), Value::Object(before), Value::Object(after)) => {
-                self.map(path, written, before, after).into()
+                self.restore_map(path, written, before, after).into()
             }
             (Value::Array(_), Value::Array(before), Value::Array(after)) => {
                 let respell_item =
                     |(index, (origin, new)): (usize, (Option<usize>, &Value))| match origin {
-                        Some(old) => self.value(
+                        Some(old) => self.restore_value(
                             &[path, &[&old.to_string()]].concat(),
                             &written[old],
                             &before[old],
@@ -63,7 +75,7 @@ impl Speller<'_> {
                         }
                         None => self.new_entry(path, &index.to_string(), new).1,
                     };
-                origins(before, after)
+                match_old_indices(before, after)
                     .into_iter()
                     .zip(after)
                     .enumerate()
@@ -83,14 +95,14 @@ impl Speller<'_> {
         }
     }
 
-    fn map(
+    fn restore_map(
         &self,
         path: &[&str],
         written: &Map<String, Value>,
         before: &Map<String, Value>,
         after: &Map<String, Value>,
     ) -> Map<String, Value> {
-        let renames = renames(before, after);
+        let renames = detect_renames(before, after);
         let respell_entry = |(key, new): (&String, &Value)| {
             let rename = renames.iter().find(|(_, to)| to == key);
             let old_key = rename.map_or(key.as_str(), |(from, _)| from);
@@ -108,7 +120,7 @@ impl Speller<'_> {
             let key = if rename.is_some() { key } else { spelling };
             (
                 key.clone(),
-                self.value(&[path, &[old_key]].concat(), written, before, new),
+                self.restore_value(&[path, &[old_key]].concat(), written, before, new),
             )
         };
         after.iter().map(respell_entry).collect()

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use serde_json::Value;
 
-use super::print::{Layout, Place, block_scalar, children};
+use super::print::{Layout, PrintContext, children, print_block_scalar};
 use super::style::Style;
 use super::syntax::{Entry, Key, Kind, Node, Source};
 
@@ -25,9 +25,9 @@ pub(super) fn apply(text: &str, mut splices: Vec<Splice>) -> Option<String> {
 
 /// Byte ranges that do not overlap.
 #[derive(Default)]
-pub(super) struct Ranges(BTreeMap<usize, usize>);
+pub(super) struct DisjointRanges(BTreeMap<usize, usize>);
 
-impl Ranges {
+impl DisjointRanges {
     pub(super) fn insert(&mut self, range: &Range<usize>) {
         if !range.is_empty() {
             self.0.insert(range.start, range.end);
@@ -46,11 +46,11 @@ pub(super) struct Editor<'a> {
     pub(super) style: Style,
     pub(super) splices: Vec<Splice>,
     /// The text that the splices replace.
-    pub(super) removed: Ranges,
+    pub(super) removed: DisjointRanges,
     /// The `Entry::head` ranges of entries whose value changes in this pass or the next.
-    pub(super) changed: Ranges,
+    pub(super) changed_heads: DisjointRanges,
     /// The `Entry::head` ranges of entries that stop being maps, so that merge keys can no longer refer to their anchors.
-    pub(super) former_maps: Ranges,
+    pub(super) former_maps: DisjointRanges,
 }
 
 impl<'a> Editor<'a> {
@@ -59,9 +59,9 @@ impl<'a> Editor<'a> {
             source,
             style,
             splices: Vec::new(),
-            removed: Ranges::default(),
-            changed: Ranges::default(),
-            former_maps: Ranges::default(),
+            removed: DisjointRanges::default(),
+            changed_heads: DisjointRanges::default(),
+            former_maps: DisjointRanges::default(),
         }
     }
 
@@ -72,16 +72,16 @@ impl<'a> Editor<'a> {
     }
 
     pub(super) fn has_comment(&self, range: Range<usize>) -> bool {
-        self.source.text[range.clone()] != self.source.code[range]
+        self.source.text[range.clone()] != self.source.without_comments[range]
     }
 
-    pub(super) fn rename(&mut self, key: &Key, name: &str) {
+    pub(super) fn rename_key(&mut self, key: &Key, name: &str) {
         let old = &self.source.text[key.range.clone()];
-        self.splice(key.range.clone(), self.style.string_like(old, name, true));
+        self.splice(key.range.clone(), self.style.quote_like(old, name, true));
     }
 
     /// Replaces the value of an entry, preserving its key, anchor and trailing comment.
-    pub(super) fn replace(&mut self, parent: &Node, entry: &Entry, value: &Value) {
+    pub(super) fn replace_value(&mut self, parent: &Node, entry: &Entry, value: &Value) {
         let (source, range, head_end) = (self.source, entry.value.range.clone(), entry.head.end);
         if let Some(tag) = &entry.tag {
             // The tag applies to the old value, so remove it now and replace the value in the next pass.
@@ -89,16 +89,19 @@ impl<'a> Editor<'a> {
         }
         let (old_text, place) = (
             &source.text[range.clone()],
-            self.place(parent, entry, value),
+            self.print_context(parent, entry, value),
         );
         let new_text = match value {
-            Value::String(text) => block_scalar(old_text, text)
-                .unwrap_or_else(|| self.style.string_like(old_text, text, place.in_flow)),
-            _ => self.style.value(entry.name(), value, &place),
+            Value::String(text) => print_block_scalar(old_text, text)
+                .unwrap_or_else(|| self.style.quote_like(old_text, text, place.in_flow)),
+            _ => self.style.print_value(entry.name(), value, &place),
         };
         let (head_line_end, is_block) = (source.line_end(head_end), new_text.starts_with('\n'));
         if range.start > head_line_end && (is_block || entry.value.kind == Kind::Block) {
-            self.splice(self.lines(range), if is_block { &new_text } else { "" });
+            self.splice(
+                self.extend_to_lines(range),
+                if is_block { &new_text } else { "" },
+            );
             if !is_block {
                 self.splice(head_end..head_end, format!(" {new_text}"));
             }
@@ -128,20 +131,20 @@ impl<'a> Editor<'a> {
         let Some(neighbour) = parent.entries.get(index.saturating_sub(1)) else {
             return self.insert_into_empty(parent, key, value);
         };
-        let place = self.place(parent, neighbour, value);
-        let (start, indent) = (neighbour.head.start, &place.indent);
-        let separator = match place.layout {
-            Layout::Inline => format!(",{}", self.style.space),
-            _ if place.in_flow => format!(",\n{indent}"),
+        let context = self.print_context(parent, neighbour, value);
+        let (start, indent) = (neighbour.head.start, &context.indent);
+        let separator = match context.layout {
+            Layout::Inline => format!(",{}", self.style.separator_space),
+            _ if context.in_flow => format!(",\n{indent}"),
             _ if self.uses_blank_lines(parent, index) => format!("\n\n{indent}"),
             _ => format!("\n{indent}"),
         };
         let printed = entries
             .iter()
-            .map(|(key, value)| self.style.entry(*key, value, &place));
+            .map(|(key, value)| self.style.print_entry(*key, value, &context));
         let new_text = printed.collect::<Vec<_>>().join(&separator);
-        if index > 0 && place.in_flow {
-            self.insert_in_flow(neighbour, &new_text, &place);
+        if index > 0 && context.in_flow {
+            self.insert_in_flow(neighbour, &new_text, &context);
         } else if index > 0 {
             let offset = self.nested_comments_end(neighbour);
             self.splice(offset..offset, separator + &new_text);
@@ -159,7 +162,7 @@ impl<'a> Editor<'a> {
     /// Inserts the first entry between brackets that contain only comments.
     fn insert_into_empty(&mut self, parent: &Node, key: Option<&str>, value: &Value) {
         let closing_bracket = parent.range.end - 1;
-        let new_text = self.style.inline_entry(key, value);
+        let new_text = self.style.print_inline_entry(key, value);
         if self.source.starts_line(closing_bracket) {
             let (at, indent) = (
                 self.source.line_start(closing_bracket),
@@ -171,11 +174,14 @@ impl<'a> Editor<'a> {
         }
     }
 
-    fn insert_in_flow(&mut self, previous: &Entry, new_text: &str, place: &Place) {
+    fn insert_in_flow(&mut self, previous: &Entry, new_text: &str, place: &PrintContext) {
         let (end, comma) = (previous.value.range.end, self.comma_after(previous));
         let previous_end = comma.map_or(end, |comma| comma + 1);
         if place.layout == Layout::Inline || !self.source.ends_line(previous_end) {
-            return self.splice(end..end, format!(",{}{new_text}", self.style.space));
+            return self.splice(
+                end..end,
+                format!(",{}{new_text}", self.style.separator_space),
+            );
         }
         let (previous_comma, trailing_comma) = if comma.is_some() {
             ("", ",")
@@ -207,7 +213,7 @@ impl<'a> Editor<'a> {
             None => {}
         }
         let range = match (source.starts_line(start), source.ends_line(end)) {
-            (true, true) => self.lines(start..end),
+            (true, true) => self.extend_to_lines(start..end),
             (false, ends_line) if ends_line || trailing_comma.is_none() => {
                 source.text[..start].trim_end().len()..end
             }
@@ -221,14 +227,14 @@ impl<'a> Editor<'a> {
         let (source, entry) = (self.source, &parent.entries[index]);
         let start = entry.head.start;
         let Some(tail) = self
-            .tail(entry)
+            .rest_of_line(entry)
             .filter(|tail| self.has_comment(start..tail.end))
         else {
             return self.remove(parent, index);
         };
         let lines = source.text[start..tail.end]
             .lines()
-            .zip(source.code[start..tail.end].lines());
+            .zip(source.without_comments[start..tail.end].lines());
         let comments = lines.map(|(text, code)| text[code.trim_end().len()..].trim());
         let comments: Vec<_> = comments.filter(|comment| !comment.is_empty()).collect();
         let separator = format!("\n{}", " ".repeat(source.column(start)));
@@ -245,17 +251,17 @@ impl<'a> Editor<'a> {
 
     /// Returns the ranges of an entry's leading comments, the entry itself and the rest of its line. Returns `None` if it shares a line with another
     /// entry.
-    pub(super) fn own_lines(&self, entry: &Entry) -> Option<[Range<usize>; 3]> {
+    pub(super) fn entry_line_ranges(&self, entry: &Entry) -> Option<[Range<usize>; 3]> {
         let start = entry.head.start;
         let tail = self
-            .tail(entry)
+            .rest_of_line(entry)
             .filter(|_| self.source.starts_line(start))?;
         let leading_comments = self.leading_comments_start(start)..self.source.line_start(start);
         Some([leading_comments, entry.range(), tail])
     }
 
     /// Returns the rest of an entry's last line, after any comma, provided that it is blank or a comment.
-    pub(super) fn tail(&self, entry: &Entry) -> Option<Range<usize>> {
+    pub(super) fn rest_of_line(&self, entry: &Entry) -> Option<Range<usize>> {
         let (end, line_end) = (
             entry.value.range.end,
             self.source.line_end(entry.value.range.end),
@@ -271,7 +277,7 @@ impl<'a> Editor<'a> {
             let rest = text[self.source.line_end(range.end)..].trim_start();
             return self.splice(range.start..text.len() - rest.len(), "");
         }
-        let (mut lines, newline) = (self.lines(range), self.style.newline);
+        let (mut lines, newline) = (self.extend_to_lines(range), self.style.newline);
         let rest = &text[lines.end..];
         // Keep one of the blank lines around the entry.
         if text[..lines.start].ends_with(newline)
@@ -283,7 +289,7 @@ impl<'a> Editor<'a> {
     }
 
     /// Chooses the indentation and layout for a value that replaces `entry` or is inserted next to it.
-    fn place(&self, parent: &Node, entry: &Entry, value: &Value) -> Place {
+    fn print_context(&self, parent: &Node, entry: &Entry, value: &Value) -> PrintContext {
         let (source, start) = (self.source, entry.head.start);
         let in_flow = parent.kind == Kind::Flow;
         let mut siblings = std::iter::once(entry).chain(parent.entries.iter().rev());
@@ -300,7 +306,7 @@ impl<'a> Editor<'a> {
         } else {
             " ".repeat(source.column(start))
         };
-        Place {
+        PrintContext {
             indent,
             in_flow,
             layout,
@@ -308,7 +314,7 @@ impl<'a> Editor<'a> {
     }
 
     /// Extends `range` to whole lines, including the preceding line break.
-    fn lines(&self, range: Range<usize>) -> Range<usize> {
+    fn extend_to_lines(&self, range: Range<usize>) -> Range<usize> {
         let before = &self.source.text[..self.source.line_start(range.start)];
         let before = before.strip_suffix('\n').unwrap_or(before);
         before.trim_end_matches('\r').len()..self.source.line_end(range.end)
@@ -319,9 +325,9 @@ impl<'a> Editor<'a> {
     }
 
     fn comma_after(&self, entry: &Entry) -> Option<usize> {
-        let rest = self.source.code[entry.value.range.end..].trim_start();
+        let rest = self.source.without_comments[entry.value.range.end..].trim_start();
         rest.starts_with(',')
-            .then(|| self.source.code.len() - rest.len())
+            .then(|| self.source.without_comments.len() - rest.len())
     }
 
     fn is_comment_line(&self, start: usize) -> bool {

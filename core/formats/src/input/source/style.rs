@@ -15,9 +15,9 @@ pub(super) struct Style {
     /// The indentation of a block list below its key.
     pub(super) list_indent: &'static str,
     /// The white space inside the braces of a one-line map.
-    pub(super) padding: &'static str,
+    pub(super) brace_padding: &'static str,
     /// The white space after a colon or a comma.
-    pub(super) space: &'static str,
+    pub(super) separator_space: &'static str,
 }
 
 impl Default for Style {
@@ -28,15 +28,15 @@ impl Default for Style {
             newline: "\n",
             indent: "  ",
             list_indent: "  ",
-            padding: " ",
-            space: " ",
+            brace_padding: " ",
+            separator_space: " ",
         }
     }
 }
 
 impl Style {
     /// Infers each convention from its first occurrence in the text.
-    pub(super) fn of(source: &Source<'_>) -> Self {
+    pub(super) fn infer(source: &Source<'_>) -> Self {
         let (text, entries) = (source.text, descendants(&source.root));
         let is_json = !is_yaml(text);
         let nested_indent = |is_map: bool| {
@@ -73,8 +73,8 @@ impl Style {
             newline: if text.contains("\r\n") { "\r\n" } else { "\n" },
             indent,
             list_indent: nested_indent(false).unwrap_or(indent),
-            padding: if is_padded { " " } else { "" },
-            space: if is_minified { "" } else { " " },
+            brace_padding: if is_padded { " " } else { "" },
+            separator_space: if is_minified { "" } else { " " },
         }
     }
 }

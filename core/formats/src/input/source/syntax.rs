@@ -14,7 +14,7 @@ use crate::input::tree::{self, Content};
 pub(super) struct Source<'a> {
     pub(super) text: &'a str,
     /// The text with each comment byte replaced by a space.
-    pub(super) code: String,
+    pub(super) without_comments: String,
     pub(super) root: Node,
     /// Every alias in source order, as the offset of its anchor and its own range.
     pub(super) aliases: Vec<(usize, Range<usize>)>,
@@ -68,7 +68,7 @@ impl Node {
             .is_some_and(|entry| entry.key.is_some())
     }
 
-    pub(super) fn position(&self, name: &str) -> Option<usize> {
+    pub(super) fn key_index(&self, name: &str) -> Option<usize> {
         self.entries
             .iter()
             .position(|entry| entry.name() == Some(name))
@@ -89,13 +89,13 @@ impl<'a> Source<'a> {
     /// Parses `text`. The scenario reader must already have accepted it, which bounds its size and depth.
     pub(super) fn parse(text: &'a str) -> Option<Self> {
         if is_yaml(text) {
-            Self::yaml(text)
+            Self::parse_yaml(text)
         } else {
-            Self::json(text)
+            Self::parse_json(text)
         }
     }
 
-    fn json(text: &'a str) -> Option<Self> {
+    fn parse_json(text: &'a str) -> Option<Self> {
         let collect_options = CollectOptions {
             comments: CommentCollectionStrategy::AsTokens,
             tokens: true,
@@ -106,13 +106,13 @@ impl<'a> Source<'a> {
         let comments = tokens.filter(|range| text[range.clone()].starts_with('/'));
         Some(Self {
             text,
-            code: blank_comments(text, comments),
+            without_comments: blank_comments(text, comments),
             root: json_node(&parsed.value?),
             aliases: Vec::new(),
         })
     }
 
-    fn yaml(text: &'a str) -> Option<Self> {
+    fn parse_yaml(text: &'a str) -> Option<Self> {
         let tree = yaml_parser::parse(text).ok()?;
         let ranges_of_kind = |kind| {
             let elements = tree.descendants_with_tokens();
@@ -133,7 +133,7 @@ impl<'a> Source<'a> {
         let is_map = |node: &SyntaxNode| matches!(node.kind(), Yaml::BLOCK_MAP | Yaml::FLOW_MAP);
         Some(Self {
             text,
-            code: blank_comments(text, ranges_of_kind(Yaml::COMMENT)),
+            without_comments: blank_comments(text, ranges_of_kind(Yaml::COMMENT)),
             root: yaml_node(&tree.descendants().find(is_map)?.into()),
             aliases,
         })
@@ -146,13 +146,15 @@ impl<'a> Source<'a> {
     }
 
     pub(super) fn line_start(&self, offset: usize) -> usize {
-        self.code[..offset].rfind('\n').map_or(0, |end| end + 1)
+        self.without_comments[..offset]
+            .rfind('\n')
+            .map_or(0, |end| end + 1)
     }
 
     /// The offset of the next line break.
     pub(super) fn line_end(&self, offset: usize) -> usize {
-        let length = self.code[offset..].find(['\r', '\n']);
-        length.map_or(self.code.len(), |length| offset + length)
+        let length = self.without_comments[offset..].find(['\r', '\n']);
+        length.map_or(self.without_comments.len(), |length| offset + length)
     }
 
     pub(super) fn column(&self, offset: usize) -> usize {
@@ -166,11 +168,15 @@ impl<'a> Source<'a> {
     }
 
     pub(super) fn starts_line(&self, offset: usize) -> bool {
-        self.code[self.line_start(offset)..offset].trim().is_empty()
+        self.without_comments[self.line_start(offset)..offset]
+            .trim()
+            .is_empty()
     }
 
     pub(super) fn ends_line(&self, offset: usize) -> bool {
-        self.code[offset..self.line_end(offset)].trim().is_empty()
+        self.without_comments[offset..self.line_end(offset)]
+            .trim()
+            .is_empty()
     }
 
     /// True for a collection whose entries start below its key or bracket.
@@ -226,7 +232,7 @@ fn yaml_range(element: &SyntaxElement) -> Range<usize> {
 }
 
 /// The children of an element, without white space, comments and wrapper nodes.
-fn parts(element: &SyntaxElement) -> Vec<SyntaxElement> {
+fn significant_children(element: &SyntaxElement) -> Vec<SyntaxElement> {
     let node = element.as_node().into_iter();
     node.flat_map(SyntaxNode::children_with_tokens)
         .flat_map(|child| match child.kind() {
@@ -237,7 +243,7 @@ fn parts(element: &SyntaxElement) -> Vec<SyntaxElement> {
             | Yaml::FLOW_MAP_ENTRIES
             | Yaml::FLOW_MAP_VALUE
             | Yaml::FLOW_SEQ_ENTRIES
-            | Yaml::PROPERTIES => parts(&child),
+            | Yaml::PROPERTIES => significant_children(&child),
             _ => vec![child],
         })
         .collect()
@@ -251,7 +257,7 @@ fn yaml_node(element: &SyntaxElement) -> Node {
         Yaml::ALIAS => return Node::leaf(Kind::Alias, range),
         _ => return Node::leaf(Kind::Scalar, range),
     };
-    let parts = parts(element);
+    let parts = significant_children(element);
     let nodes = parts.iter().filter(|part| part.as_node().is_some());
     let entries: Vec<_> = nodes.map(yaml_entry).collect();
     if let (Kind::Block, Some(last)) = (kind, entries.last()) {
@@ -267,7 +273,7 @@ fn yaml_node(element: &SyntaxElement) -> Node {
 fn yaml_entry(element: &SyntaxElement) -> Entry {
     let start = yaml_range(element).start;
     let (mut key, mut head, mut tag, mut value) = (None, start..start, None, None);
-    for part in parts(element) {
+    for part in significant_children(element) {
         match part.kind() {
             Yaml::BLOCK_MAP_KEY | Yaml::FLOW_MAP_KEY => key = yaml_key(&part),
             Yaml::TAG_PROPERTY => tag = Some(yaml_range(&part)),
@@ -289,7 +295,7 @@ fn yaml_entry(element: &SyntaxElement) -> Entry {
 }
 
 fn yaml_key(element: &SyntaxElement) -> Option<Key> {
-    let scalar = parts(element).pop()?;
+    let scalar = significant_children(element).pop()?;
     let (mut name, range) = (scalar.to_string(), yaml_range(&scalar));
     if scalar.kind() != Yaml::PLAIN_SCALAR
         && let Content::Scalar(unquoted, _) = &*tree::parse(&name).ok()?.first()?.content

@@ -7,7 +7,7 @@ use netsplit_model::presets;
 use super::*;
 
 fn document(text: &str) -> Document {
-    Document::from_value(read(text).unwrap()).unwrap()
+    Document::from_value(parse_raw(text).unwrap()).unwrap()
 }
 
 /// For each `(before, after)` pair, asserts that updating `before` to the value of `after` produces exactly the text `after`.
@@ -163,10 +163,15 @@ fn one_pass_edits_every_alias() {
             .map(|index| format!("b{index}: {alias}\n"))
             .collect();
         let text = format!("v: 1\na: &s {{ p: 1, q: 2 }}\n{}", entries.concat());
-        let mut target = read(&text.replace("p: 1", "p: 5")).unwrap();
+        let mut target = parse_raw(&text.replace("p: 1", "p: 5")).unwrap();
         target["a"]["p"] = 1.into();
         let source = Source::parse(&text).unwrap();
-        let splices = diff::next_pass(&source, Style::of(&source), &read(&text).unwrap(), &target);
+        let splices = diff::next_pass(
+            &source,
+            Style::infer(&source),
+            &parse_raw(&text).unwrap(),
+            &target,
+        );
         assert_eq!(splices.len(), 300, "{alias}");
     }
 }

@@ -42,7 +42,7 @@ impl Generator {
     }
 
     /// Appends a unique word to the text and returns it.
-    fn word(&mut self) -> String {
+    fn write_unique_word(&mut self) -> String {
         let word = format!("w{}é", self.text.len());
         let quote = if self.is_json {
             "\""
@@ -79,7 +79,7 @@ impl Generator {
             }
             let start = self.text.len();
             let key = if is_map {
-                self.word()
+                self.write_unique_word()
             } else {
                 index.to_string()
             };
@@ -95,7 +95,7 @@ impl Generator {
                 self.write_collection(&pointer, indent + 2, is_flow);
             } else {
                 self.text += " ";
-                self.word();
+                self.write_unique_word();
             }
             self.entries.push((pointer, start..self.text.len()));
         }
@@ -177,7 +177,10 @@ fn random_edit(rng: &mut Rng, root: &mut Value, pointer: &str) -> Edit {
 fn checked_update(text: &str, after: &Value) -> String {
     let edited = update_source(text, &Document::from_value(after.clone()).unwrap());
     let edited = edited.unwrap_or_else(|refusal| panic!("{refusal}\n{text}\n{after}"));
-    assert!(super::same(document(&edited).value(), after), "{edited}");
+    assert!(
+        super::approx_equal(document(&edited).value(), after),
+        "{edited}"
+    );
     edited
 }
 
@@ -187,7 +190,7 @@ fn is_subsequence(part: &str, whole: &str) -> bool {
 }
 
 fn any_edit_changes_only_its_own_part_of_the_text(sample: Sample) {
-    for seed in sample.of(0..SEEDS) {
+    for seed in sample.select(0..SEEDS) {
         let Generator {
             mut rng,
             text,
@@ -247,7 +250,7 @@ fn random_pointer(rng: &mut Rng, value: &Value) -> Option<String> {
 fn series_of_edits_give_the_right_value_with_and_without_anchors(sample: Sample) {
     const TEXT: &str = "---\nv: 1\na: &a\n  p: &p 1\n  q: &q [1, *p]\nb: &b {<<: *a, r: 2}\nc:\n  <<: [*b, *a]\n  p: 3\n\
         d:\n- *a\n- <<: *b\n- &e\n  s: *q\n- |\n  text\n- ~\ne: *e\nf:\ng: [h: 1, !!str 2]\n# end\n";
-    for seed in sample.of(0..SEEDS / 5) {
+    for seed in sample.select(0..SEEDS / 5) {
         let mut rng = Rng::with_seed(seed);
         let mut text = if rng.bool() {
             TEXT.to_owned()
