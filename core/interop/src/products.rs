@@ -46,12 +46,12 @@ declare! {
 
 /// The default call policies, such as retries, of all known third-party products.
 pub fn policies() -> Vec<Policy> {
-    read(POLICIES).unwrap_or_default()
+    parse_json_list(POLICIES).unwrap_or_default()
 }
 
 /// The default node settings of all known third-party products.
 pub fn node_defaults() -> Vec<NodeDefault> {
-    read(NODE_DEFAULTS).unwrap_or_default()
+    parse_json_list(NODE_DEFAULTS).unwrap_or_default()
 }
 
 /// Applies `(path, value)` settings like [`change`], except that a third-party product's defaults are merged into the existing object
@@ -113,11 +113,11 @@ fn field_settings(
 const POLICIES: &[u8] = include_bytes!("../products.json");
 const NODE_DEFAULTS: &[u8] = include_bytes!("../node-defaults.json");
 
-fn read<T: Field>(json: &[u8]) -> Result<Vec<T>, Issues> {
+fn parse_json_list<T: Field>(json: &[u8]) -> Result<Vec<T>, Issues> {
     let value = read_json(json)?;
     let mut issues = Issues::default();
-    let read = Vec::read(&value, &Path::root(), &mut issues);
-    issues.or(read.unwrap_or_default())
+    let parsed_items = Vec::read(&value, &Path::root(), &mut issues);
+    issues.or(parsed_items.unwrap_or_default())
 }
 
 impl NodeDefault {
@@ -175,7 +175,7 @@ mod tests {
             },
             "workload": { "users": { "loop": "open", "to": "service", "rate": "5/s" } }
         });
-        for default in read::<NodeDefault>(NODE_DEFAULTS).unwrap() {
+        for default in parse_json_list::<NodeDefault>(NODE_DEFAULTS).unwrap() {
             let mut document = Document::from_value(scenario.clone()).unwrap();
             let node = format!("nodes.{}", default.kind);
             let path = format!(
@@ -189,8 +189,11 @@ mod tests {
             apply(&mut document, &path, &text).unwrap_or_else(|issue| panic!("{path}: {issue}"));
             assert_eq!(merged_document.scenario(), document.scenario(), "{path}");
             runner::run(&document, 1).unwrap_or_else(|issues| panic!("{path}: {issues}"));
-            let states = parameters(&document, &document, &node);
-            let parameter = states.into_iter().find(|state| state.name == path).unwrap();
+            let parameter_states = parameters(&document, &document, &node);
+            let parameter = parameter_states
+                .into_iter()
+                .find(|state| state.name == path)
+                .unwrap();
             let Some(fields) = default.value.as_object() else {
                 assert_eq!(parameter.text, text, "{path}");
                 continue;
@@ -204,7 +207,7 @@ mod tests {
 
     #[test]
     fn every_default_policy_is_valid_and_runs() {
-        let defaults = read::<Policy>(POLICIES).unwrap();
+        let defaults = parse_json_list::<Policy>(POLICIES).unwrap();
         assert!(defaults.len() > 20);
         for policy in defaults {
             let mut document = presets::first().document();
@@ -215,8 +218,10 @@ mod tests {
             apply(&mut document, &path, &policy.text())
                 .unwrap_or_else(|issue| panic!("{name}: {issue}"));
             runner::run(&document, 1).unwrap_or_else(|issues| panic!("{name}: {issues}"));
-            let states = parameters(&document, &document, "calls.lb->app");
-            let parameter = states.into_iter().find(|state| state.name == path);
+            let parameter_states = parameters(&document, &document, "calls.lb->app");
+            let parameter = parameter_states
+                .into_iter()
+                .find(|state| state.name == path);
             assert_eq!(
                 parameter.map(|state| state.text),
                 Some(policy.text()),

@@ -8,7 +8,7 @@ const ASSUMED_DEFAULTS_NOTE: &str = "This scenario was imported, so its default 
 
 /// Removes each policy of the selected calls that contains an assumed value. Returns the remaining scenario and remarks that list the removed
 /// policies.
-pub(super) fn remove(
+pub(super) fn remove_policies(
     document: &Document,
     is_selected: &dyn Fn(&str) -> bool,
 ) -> Result<(Document, Vec<String>), Issues> {

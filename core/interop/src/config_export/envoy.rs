@@ -6,19 +6,21 @@ use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Jitter, RetryHos
 use serde_json::{Value, json};
 
 use super::outliers::{
-    EJECTION_DIFFERENCES, common_lb_config, has_two_panic_thresholds, health_checks, outliers,
+    EJECTION_DIFFERENCES, common_lb_config, has_two_panic_thresholds, health_checks,
+    outlier_detection,
 };
 use super::policies::{
-    Policies, backs_off, bucket, counts_slow_calls, has_bulkhead_queue, has_rate_limit_queue,
-    has_sliding_window, honours_retry_after, is_adaptive, is_retried, retries_local_rejections,
-    seconds, single_attempt_timeout, statuses, total_timeout,
+    CallPolicies, counts_slow_calls, has_adaptive_limit, has_bulkhead_queue,
+    has_exponential_backoff, has_rate_limit_queue, has_sliding_window, honours_retry_after,
+    is_retried, protobuf_duration, rate_limit_bucket, retries_local_rejections, retryable_statuses,
+    single_attempt_timeout, total_timeout,
 };
 use super::yaml::{Map, Yaml};
 use super::{BREAKER_DIFFERENCES, Difference, Export, Product, TIED_HEDGING};
 
 pub(super) const PRODUCT: Product = Product {
-    comment: Some("#"),
-    about: &[
+    comment_prefix: Some("#"),
+    header_lines: &[
         "This configuration is for Envoy 1.36 and later (API v3). Omitted settings use Envoy's defaults.",
         "Each calling service has an Envoy listener that routes requests to upstream services by host name. Addresses and ports are placeholders.",
     ],
@@ -95,7 +97,7 @@ pub(super) const PROXY_DIFFERENCES: &[Difference] = &[
         "bulkhead.wait: no equivalent; a request can wait for a connection until it times out",
     ),
     (
-        |call| backs_off(call) && call.retry.jitter != Jitter::Full,
+        |call| has_exponential_backoff(call) && call.retry.jitter != Jitter::Full,
         "retry.jitter: Envoy always uses full jitter, a random delay between zero and the backoff",
     ),
     (
@@ -120,7 +122,7 @@ pub(super) const PROXY_DIFFERENCES: &[Difference] = &[
     ),
     (
         |call| {
-            let retry_flags = STATUS_503.map(|failed| retries_on(call, failed));
+            let retry_flags = HTTP_503_FAILURES.map(|failed| retries_on(call, failed));
             retry_flags.contains(&true) && retry_flags.contains(&false)
         },
         "retry.on: the outcomes rejected, not leader, deposed, unavailable and service unavailable all map to HTTP 503, so retrying any of them retries all of them",
@@ -128,7 +130,7 @@ pub(super) const PROXY_DIFFERENCES: &[Difference] = &[
 ];
 
 /// The failures that a proxy sees as HTTP 503.
-const STATUS_503: [Failed; 5] = [
+const HTTP_503_FAILURES: [Failed; 5] = [
     Failed::Rejected,
     Failed::NotLeader,
     Failed::Deposed,
@@ -147,7 +149,7 @@ pub(super) fn has_extension(call: &Call, path: &str) -> bool {
 
 /// The connect timeout and the policy that it comes from. Defaults to `limit`, the call's overall time limit.
 pub(super) fn connect_timeout(
-    policies: &Policies,
+    policies: &CallPolicies,
     limit: Option<Span>,
 ) -> (Option<Span>, &'static str) {
     match policies.connect_timeout {
@@ -170,7 +172,9 @@ const DIFFERENCES: &[Difference] = &[
         "health_check.panic: health checks and outlier detection share one panic threshold; the outlier detection threshold is exported",
     ),
     (
-        |call| backs_off(call) && call.retry.factor != 2.0 && call.retry.factor != 1.0,
+        |call| {
+            has_exponential_backoff(call) && call.retry.factor != 2.0 && call.retry.factor != 1.0
+        },
         "retry.factor: the backoff multiplier is always 2",
     ),
     (
@@ -197,7 +201,7 @@ const DIFFERENCES: &[Difference] = &[
         "hedge.budget: hedged requests count as retries and share the retry limit",
     ),
     (
-        is_adaptive,
+        has_adaptive_limit,
         "limit: no equivalent; the closest options are the adaptive_concurrency and admission_control filters",
     ),
     (
@@ -209,7 +213,7 @@ const DIFFERENCES: &[Difference] = &[
         "limit: calls over the rate limit are rejected instead of queued",
     ),
     (
-        |call| bucket(call).is_some() && is_retried(call),
+        |call| rate_limit_bucket(call).is_some() && is_retried(call),
         "limit: retries do not count against the rate limit",
     ),
 ];
@@ -231,7 +235,7 @@ const MIN_RETRY_DELAY: Span = Span::from_millis(1);
 /// Port of the first listener.
 const FIRST_PORT: usize = 10_000;
 
-fn write(calls: &[Policies]) -> Export {
+fn write(calls: &[CallPolicies]) -> Export {
     let callers = calls.chunk_by(|previous, next| previous.caller == next.caller);
     let listeners: Yaml = callers.enumerate().map(listener).collect();
     let clusters: Yaml = calls.iter().map(cluster).collect();
@@ -239,13 +243,19 @@ fn write(calls: &[Policies]) -> Export {
         .with("clusters", clusters)
         .with("listeners", listeners);
     Export {
-        text: Map::default().with("static_resources", resources).text(),
+        text: Map::default()
+            .with("static_resources", resources)
+            .yaml_text(),
         notes: Vec::new(),
     }
 }
 
-fn cluster(policies: &Policies) -> Map {
-    let Policies { name, call, .. } = policies;
+fn cluster(policies: &CallPolicies) -> Map {
+    let CallPolicies {
+        export_name: name,
+        call,
+        ..
+    } = policies;
     let (call_timeout, _) = if call.hedge.is_some() {
         total_timeout(call)
     } else {
@@ -258,27 +268,33 @@ fn cluster(policies: &Policies) -> Map {
         .with("load_assignment", load_assignment(policies))
         .with_comment(
             "lb_policy",
-            policies.knows("balance").then(|| balance(call)),
+            policies.is_known("balance").then(|| lb_policy(call)),
             "balance",
         )
-        .with_comment("connect_timeout", timeout.map(seconds), comment)
+        .with_comment("connect_timeout", timeout.map(protobuf_duration), comment)
         .with(
             "circuit_breakers",
-            thresholds(call, policies.knows("bulkhead")),
+            breaker_thresholds(call, policies.is_known("bulkhead")),
         )
         .with("health_checks", health_checks(call))
-        .with("outlier_detection", outliers(call))
+        .with("outlier_detection", outlier_detection(call))
         .with("common_lb_config", common_lb_config(call))
 }
 
-fn load_assignment(Policies { name, callee, .. }: &Policies) -> Value {
+fn load_assignment(
+    CallPolicies {
+        export_name: name,
+        callee,
+        ..
+    }: &CallPolicies,
+) -> Value {
     let address = json!({ "socket_address": { "address": callee, "port_value": 80 } });
     let endpoint = json!({ "endpoint": { "address": address } });
     json!({ "cluster_name": name, "endpoints": [{ "lb_endpoints": [endpoint] }] })
 }
 
 /// The load-balancing algorithm, as Envoy and Istio name it.
-pub(super) fn balance(call: &Call) -> &'static str {
+pub(super) fn lb_policy(call: &Call) -> &'static str {
     match call.balance {
         Balance::Random => "RANDOM",
         Balance::RoundRobin | Balance::Nearest | Balance::Weighted | Balance::ConsistentHash => {
@@ -288,7 +304,7 @@ pub(super) fn balance(call: &Call) -> &'static str {
     }
 }
 
-fn thresholds(call: &Call, overrides_defaults: bool) -> Map {
+fn breaker_thresholds(call: &Call, overrides_defaults: bool) -> Map {
     let bulkhead = call.bulkhead.as_ref();
     let limits = [
         (
@@ -380,14 +396,14 @@ pub(super) fn percent(share: Share) -> f64 {
     f64::from(share.thousandths()) / 10.0
 }
 
-fn listener((index, calls): (usize, &[Policies])) -> Map {
+fn listener((index, calls): (usize, &[CallPolicies])) -> Map {
     let caller = calls.first().map(|policies| policies.caller.as_str());
     let address = json!({ "address": "127.0.0.1", "port_value": FIRST_PORT + index });
     let hosts: Yaml = calls.iter().map(virtual_host).collect();
     let manager = Map::default()
         .with("@type", CONNECTION_MANAGER)
         .with("stat_prefix", caller)
-        .with("http_filters", filters(calls))
+        .with("http_filters", http_filters(calls))
         .with("route_config", Map::default().with("virtual_hosts", hosts));
     let filter = Map::default()
         .with("name", "envoy.filters.network.http_connection_manager")
@@ -402,7 +418,7 @@ fn listener((index, calls): (usize, &[Policies])) -> Map {
 }
 
 /// A listener's HTTP filters: the rate limiter, if needed, and the router.
-fn filters(calls: &[Policies]) -> Value {
+fn http_filters(calls: &[CallPolicies]) -> Value {
     let router =
         json!({ "name": "envoy.filters.http.router", "typed_config": { "@type": ROUTER } });
     let limiter = json!({
@@ -411,7 +427,7 @@ fn filters(calls: &[Policies]) -> Value {
     });
     let has_rate_limit = calls
         .iter()
-        .any(|policies| bucket(&policies.call).is_some());
+        .any(|policies| rate_limit_bucket(&policies.call).is_some());
     has_rate_limit
         .then_some(limiter)
         .into_iter()
@@ -419,22 +435,26 @@ fn filters(calls: &[Policies]) -> Value {
         .collect()
 }
 
-fn virtual_host(policies: &Policies) -> Map {
+fn virtual_host(policies: &CallPolicies) -> Map {
     let route = Map::default()
         .with("match", json!({ "prefix": "/" }))
         .with("route", route(policies))
-        .with("typed_per_filter_config", limit(&policies.call));
+        .with("typed_per_filter_config", rate_limit_config(&policies.call));
     Map::default()
-        .with("name", policies.name.as_str())
+        .with("name", policies.export_name.as_str())
         .with("domains", json!([policies.callee]))
         .with("routes", Yaml::List(vec![route]))
 }
 
-fn route(policies: &Policies) -> Map {
-    let Policies { name, call, .. } = policies;
+fn route(policies: &CallPolicies) -> Map {
+    let CallPolicies {
+        export_name: name,
+        call,
+        ..
+    } = policies;
     let (timeout, comment) = match total_timeout(call) {
         (None, _) => (
-            policies.knows("deadline").then_some(Span::ZERO),
+            policies.is_known("deadline").then_some(Span::ZERO),
             "no limit; Envoy's default is 15 s",
         ),
         timeout_and_comment => timeout_and_comment,
@@ -443,18 +463,18 @@ fn route(policies: &Policies) -> Map {
     let hedge = hedge.map(|_| json!({ "hedge_on_per_try_timeout": true }));
     Map::default()
         .with("cluster", name.as_str())
-        .with_comment("timeout", timeout.map(seconds), comment)
-        .with("retry_policy", retries(call))
+        .with_comment("timeout", timeout.map(protobuf_duration), comment)
+        .with("retry_policy", retry_policy(call))
         .with_comment("hedge_policy", hedge, "hedge")
 }
 
 /// The retry policy. Envoy treats hedged requests as retries.
-fn retries(call: &Call) -> Map {
+fn retry_policy(call: &Call) -> Map {
     let Some((retries, comment)) = retry_count(call) else {
         return Map::default();
     };
-    let retry_on = conditions(call).join(",");
-    let statuses = is_retried(call).then(|| statuses(call));
+    let retry_on = retry_conditions(call).join(",");
+    let statuses = is_retried(call).then(|| retryable_statuses(call));
     let (per_try_timeout, timeout_source) = match &call.hedge {
         Some(hedge) => (Some(hedge.after), "hedge.after"),
         None => (call.timeout, "timeout"),
@@ -470,7 +490,7 @@ fn retries(call: &Call) -> Map {
         .with("retriable_status_codes", statuses)
         .with_comment(
             "per_try_timeout",
-            per_try_timeout.map(seconds),
+            per_try_timeout.map(protobuf_duration),
             timeout_source,
         )
         .with_comment(
@@ -482,8 +502,8 @@ fn retries(call: &Call) -> Map {
             "host_selection_retry_max_attempts",
             avoids_tried_hosts.then_some(10),
         )
-        .with("retry_back_off", backoff(call))
-        .with("rate_limited_retry_back_off", retry_after(call))
+        .with("retry_back_off", backoff_config(call))
+        .with("rate_limited_retry_back_off", retry_after_config(call))
         .with_comment(
             "retriable_request_headers",
             read_only_headers(call),
@@ -510,7 +530,7 @@ fn retry_count(call: &Call) -> Option<(u32, &'static str)> {
 }
 
 /// The `retry_on` conditions. HTTP statuses are listed separately.
-pub(super) fn conditions(call: &Call) -> Vec<&'static str> {
+pub(super) fn retry_conditions(call: &Call) -> Vec<&'static str> {
     let is_retryable = |failure| retries_on(call, failure);
     let connection_conditions =
         is_retryable(Failed::Refused).then_some(["connect-failure", "refused-stream"]);
@@ -519,9 +539,9 @@ pub(super) fn conditions(call: &Call) -> Vec<&'static str> {
     conditions.chain(["retriable-status-codes"]).collect()
 }
 
-fn backoff(call: &Call) -> Map {
+fn backoff_config(call: &Call) -> Map {
     let (base, cap) = (call.retry.base.min(call.retry.cap), call.retry.cap);
-    let (base, cap, comment) = match (is_retried(call), backs_off(call)) {
+    let (base, cap, comment) = match (is_retried(call), has_exponential_backoff(call)) {
         (false, _) => return Map::default(),
         (true, true) if call.retry.factor == 1.0 => (
             base,
@@ -536,11 +556,11 @@ fn backoff(call: &Call) -> Map {
         ),
     };
     Map::default()
-        .with_comment("base_interval", seconds(base), comment)
-        .with_comment("max_interval", seconds(cap), "retry.cap")
+        .with_comment("base_interval", protobuf_duration(base), comment)
+        .with_comment("max_interval", protobuf_duration(cap), "retry.cap")
 }
 
-fn retry_after(call: &Call) -> Map {
+fn retry_after_config(call: &Call) -> Map {
     let header = json!({ "name": "Retry-After", "format": "SECONDS" });
     let headers = honours_retry_after(call).then(|| json!([header]));
     Map::default().with_comment("reset_headers", headers, "retry.retry_after")
@@ -553,14 +573,14 @@ fn read_only_headers(call: &Call) -> Option<Value> {
     retries_only_reads.then(|| ["GET", "HEAD"].map(method_matcher).into_iter().collect())
 }
 
-fn limit(call: &Call) -> Map {
-    let Some(bucket) = bucket(call) else {
+fn rate_limit_config(call: &Call) -> Map {
+    let Some(bucket) = rate_limit_bucket(call) else {
         return Map::default();
     };
     let tokens = Map::default()
         .with_comment("max_tokens", bucket.capacity, "limit")
-        .with("tokens_per_fill", bucket.tokens)
-        .with("fill_interval", seconds(bucket.interval));
+        .with("tokens_per_fill", bucket.tokens_per_refill)
+        .with("fill_interval", protobuf_duration(bucket.refill_interval));
     let all_requests = json!({ "default_value": { "numerator": 100 } });
     let limit = Map::default()
         .with("@type", RATE_LIMIT_FILTER)

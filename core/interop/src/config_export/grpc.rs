@@ -7,14 +7,15 @@ use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Hedge, RetryHost
 use serde_json::{Value, json};
 
 use super::policies::{
-    Policies, backs_off, honours_retry_after, is_retried, seconds, single_attempt_timeout,
+    CallPolicies, has_exponential_backoff, honours_retry_after, is_retried, protobuf_duration,
+    single_attempt_timeout,
 };
 use super::yaml::{Map, Yaml};
 use super::{Difference, Export, IN_PROCESS_DIFFERENCES, Product, TIED_HEDGING};
 
 pub(super) const PRODUCT: Product = Product {
-    comment: None,
-    about: &[
+    comment_prefix: None,
+    header_lines: &[
         "This file has one gRPC service config per channel, keyed by call name. Retries follow the gRPC retry design (gRFC A6) and were tested with gRPC 1.86.",
         "To extract the service config of one call, run: jq '.\"shop->db\"'",
     ],
@@ -74,7 +75,7 @@ const DIFFERENCES: &[Difference] = &[
         "retry.attempts: capped at 5 unless the channel raises the limit",
     ),
     (
-        backs_off,
+        has_exponential_backoff,
         "retry.jitter: gRPC always applies up to 20 % jitter in either direction",
     ),
     (
@@ -149,29 +150,29 @@ const DIFFERENCES: &[Difference] = &[
 /// A channel's default cap on attempts per call.
 const MAX_ATTEMPTS: u32 = 5;
 
-fn write(calls: &[Policies]) -> Export {
+fn write(calls: &[CallPolicies]) -> Export {
     let channels = calls.iter().fold(Map::default(), |channels, policies| {
-        channels.with(&policies.called, channel(policies))
+        channels.with(&policies.call_name, service_config(policies))
     });
     Export {
-        text: format!("{:#}\n", channels.json()),
+        text: format!("{:#}\n", channels.json_value()),
         notes: channels.comments(""),
     }
 }
 
-fn channel(policies: &Policies) -> Map {
+fn service_config(policies: &CallPolicies) -> Map {
     let call = &policies.call;
     Map::default()
         .with_comment(
             "loadBalancingConfig",
-            policies.knows("balance").then(|| balancers(call)),
+            policies.is_known("balance").then(|| lb_policies(call)),
             "balance",
         )
         .with("methodConfig", Yaml::List(vec![method_config(call)]))
-        .with("retryThrottling", throttling(call))
+        .with("retryThrottling", retry_throttling(call))
 }
 
-fn throttling(call: &Call) -> Map {
+fn retry_throttling(call: &Call) -> Map {
     let Some(tokens) = &call.retry.tokens else {
         return Map::default();
     };
@@ -181,7 +182,7 @@ fn throttling(call: &Call) -> Map {
 }
 
 /// Load-balancing policies in order of preference. A client uses the first that it supports.
-fn balancers(call: &Call) -> Value {
+fn lb_policies(call: &Call) -> Value {
     let round_robin = json!({ "round_robin": {} });
     match call.balance {
         Balance::Random
@@ -198,13 +199,13 @@ fn balancers(call: &Call) -> Value {
 fn method_config(call: &Call) -> Map {
     let (timeout, comment) = total_timeout(call);
     let (hedging, retries) = match &call.hedge {
-        Some(hedge) => (hedging(hedge), Map::default()),
-        None => (Map::default(), retries(call)),
+        Some(hedge) => (hedging_policy(hedge), Map::default()),
+        None => (Map::default(), retry_policy(call)),
     };
     // A name without a service matches every method.
     Map::default()
         .with("name", json!([{}]))
-        .with_comment("timeout", timeout.map(seconds), comment)
+        .with_comment("timeout", timeout.map(protobuf_duration), comment)
         .with("hedgingPolicy", hedging)
         .with("retryPolicy", retries)
 }
@@ -222,13 +223,17 @@ fn total_timeout(call: &Call) -> (Option<Span>, &'static str) {
     }
 }
 
-fn hedging(hedge: &Hedge) -> Map {
+fn hedging_policy(hedge: &Hedge) -> Map {
     Map::default()
         .with_comment("maxAttempts", 2, "hedge")
-        .with_comment("hedgingDelay", seconds(hedge.after), "hedge.after")
+        .with_comment(
+            "hedgingDelay",
+            protobuf_duration(hedge.after),
+            "hedge.after",
+        )
 }
 
-fn retries(call: &Call) -> Map {
+fn retry_policy(call: &Call) -> Map {
     let codes = retryable_codes(call);
     if !is_retried(call) || codes.is_empty() {
         return Map::default();
@@ -237,22 +242,22 @@ fn retries(call: &Call) -> Map {
     Map::default()
         .with_comment("maxAttempts", attempts, "retry.attempts")
         .with_comment("retryableStatusCodes", codes, "retry.on")
-        .and(backoff(call))
+        .with_entries(backoff_config(call))
 }
 
-fn backoff(call: &Call) -> Map {
+fn backoff_config(call: &Call) -> Map {
     let retry = &call.retry;
-    if !backs_off(call) {
+    if !has_exponential_backoff(call) {
         let comment = "retry.backoff: the shortest backoff that gRPC allows";
         return Map::default()
             .with_comment("initialBackoff", "0.001s", comment)
             .with("maxBackoff", "0.001s")
             .with("backoffMultiplier", 1);
     }
-    let base = seconds(retry.base);
+    let base = protobuf_duration(retry.base);
     Map::default()
         .with_comment("initialBackoff", base, "retry.base, retry.backoff")
-        .with_comment("maxBackoff", seconds(retry.cap), "retry.cap")
+        .with_comment("maxBackoff", protobuf_duration(retry.cap), "retry.cap")
         .with_comment("backoffMultiplier", retry.factor, "retry.factor")
 }
 

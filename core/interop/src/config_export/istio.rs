@@ -7,23 +7,23 @@ use netsplit_model::scenario::{Call, Eject};
 use serde_json::{Value, json};
 
 use super::envoy::{
-    PROXY_DIFFERENCES, QUEUE_COMMENT, avoids_failed_host, balance, conditions, connect_timeout,
-    has_extension, max_connections, min_retry_concurrency, percent,
+    PROXY_DIFFERENCES, QUEUE_COMMENT, avoids_failed_host, connect_timeout, has_extension,
+    lb_policy, max_connections, min_retry_concurrency, percent, retry_conditions,
 };
 use super::outliers::{
-    EJECTION_DIFFERENCES, EXPIRY_COMMENT, counts_errors, expiry_interval, panic_threshold,
+    EJECTION_DIFFERENCES, EXPIRY_COMMENT, counts_http_500, expiry_interval, panic_threshold,
     sweep_interval,
 };
 use super::policies::{
-    Policies, backs_off, honours_retry_after, is_retried, seconds, single_attempt_timeout,
-    statuses, total_timeout,
+    CallPolicies, has_exponential_backoff, honours_retry_after, is_retried, protobuf_duration,
+    retryable_statuses, single_attempt_timeout, total_timeout,
 };
 use super::yaml::{Map, Yaml};
 use super::{BREAKER_DIFFERENCES, Difference, Export, Product};
 
 pub(super) const PRODUCT: Product = Product {
-    comment: Some("#"),
-    about: &[
+    comment_prefix: Some("#"),
+    header_lines: &[
         "This configuration is for Istio 1.27 and later (networking.istio.io/v1). Omitted settings use Istio's defaults.",
         "The resources select workloads by their `app` label, and assume that all services are in the same namespace.",
     ],
@@ -55,7 +55,7 @@ const DIFFERENCES: &[Difference] = &[
         "eject.longest: no equivalent; the maximum ejection time is 300 s",
     ),
     (
-        |call| backs_off(call) && call.retry.factor != 2.0,
+        |call| has_exponential_backoff(call) && call.retry.factor != 2.0,
         "retry.factor: the backoff multiplier is always 2",
     ),
     (
@@ -68,7 +68,7 @@ const DIFFERENCES: &[Difference] = &[
         "limit: no equivalent in these resources; use an EnvoyFilter",
     ),
     (
-        backs_off,
+        has_exponential_backoff,
         "retry.cap: no equivalent; the maximum backoff is ten times retry.base",
     ),
     (
@@ -84,19 +84,22 @@ fn trips_on_failure_rate(call: &Call) -> bool {
         .is_some_and(|breaker| breaker.rate.is_some())
 }
 
-fn write(all_calls: &[Policies]) -> Export {
-    let mut callees: BTreeMap<&str, Vec<&Policies>> = BTreeMap::new();
+fn write(all_calls: &[CallPolicies]) -> Export {
+    let mut calls_by_callee: BTreeMap<&str, Vec<&CallPolicies>> = BTreeMap::new();
     for policies in all_calls {
-        callees.entry(&policies.callee).or_default().push(policies);
+        calls_by_callee
+            .entry(&policies.callee)
+            .or_default()
+            .push(policies);
     }
-    let services = callees
+    let services = calls_by_callee
         .iter()
         .map(|(callee, calls)| virtual_service(callee, calls));
     let resources = all_calls
         .iter()
         .filter_map(destination_rule)
         .chain(services);
-    let texts: Vec<_> = resources.map(|resource| resource.text()).collect();
+    let texts: Vec<_> = resources.map(|resource| resource.yaml_text()).collect();
     Export {
         text: texts.join("---\n"),
         notes: Vec::new(),
@@ -112,21 +115,21 @@ fn resource(kind: &str, name: &str, spec: Map) -> Map {
 }
 
 /// Formats a duration. Istio requires at least 1 ms.
-fn duration(span: Span) -> String {
-    seconds(span.max(Span::from_millis(1)))
+fn format_duration(span: Span) -> String {
+    protobuf_duration(span.max(Span::from_millis(1)))
 }
 
-fn destination_rule(policies: &Policies) -> Option<Map> {
+fn destination_rule(policies: &CallPolicies) -> Option<Map> {
     let call = &policies.call;
     let load_balancer = Map::default().with_comment(
         "simple",
-        policies.knows("balance").then(|| balance(call)),
+        policies.is_known("balance").then(|| lb_policy(call)),
         "balance",
     );
     let policy = Map::default()
         .with("loadBalancer", load_balancer)
         .with("connectionPool", connection_pool(policies))
-        .with("outlierDetection", outliers(policies))
+        .with("outlierDetection", outlier_detection(policies))
         .with("retryBudget", retry_budget(call));
     if policy.is_empty() {
         return None;
@@ -136,10 +139,10 @@ fn destination_rule(policies: &Policies) -> Option<Map> {
         .with("host", policies.callee.as_str())
         .with("workloadSelector", caller_selector)
         .with("trafficPolicy", policy);
-    Some(resource("DestinationRule", &policies.name, spec))
+    Some(resource("DestinationRule", &policies.export_name, spec))
 }
 
-fn connection_pool(policies: &Policies) -> Map {
+fn connection_pool(policies: &CallPolicies) -> Map {
     let call = &policies.call;
     let bulkhead = call.bulkhead.as_ref();
     let permits = bulkhead.map(|bulkhead| bulkhead.permits);
@@ -150,7 +153,11 @@ fn connection_pool(policies: &Policies) -> Map {
     };
     let (timeout, timeout_comment) = connect_timeout(policies, single_attempt_timeout(call).0);
     let tcp = Map::default()
-        .with_comment("connectTimeout", timeout.map(duration), timeout_comment)
+        .with_comment(
+            "connectTimeout",
+            timeout.map(format_duration),
+            timeout_comment,
+        )
         .with_comment("maxConnections", connections, source.unwrap_or_default());
     let http = Map::default()
         .with_comment("http2MaxRequests", permits, "bulkhead.permits")
@@ -174,12 +181,18 @@ fn max_ejection_percent(eject: &Eject, replicas: Option<u64>) -> (u64, &'static 
     }
 }
 
-fn outliers(Policies { call, replicas, .. }: &Policies) -> Map {
+fn outlier_detection(
+    CallPolicies {
+        call,
+        callee_replicas: replicas,
+        ..
+    }: &CallPolicies,
+) -> Map {
     if let Some(eject) = &call.eject {
         let (max_percent, comment) = max_ejection_percent(eject, *replicas);
         let (interval, interval_source) = sweep_interval(eject);
         let (panic_percent, panic_source) = panic_threshold(eject);
-        let threshold = if counts_errors(eject) {
+        let threshold = if counts_http_500(eject) {
             Map::default().with_comment("consecutive5xxErrors", eject.failures, "eject.failures")
         } else {
             Map::default()
@@ -187,8 +200,12 @@ fn outliers(Policies { call, replicas, .. }: &Policies) -> Map {
                 .with_comment("consecutive5xxErrors", 0, "eject.on")
         };
         return threshold
-            .with_comment("baseEjectionTime", duration(eject.lasts), "eject.lasts")
-            .with_comment("interval", duration(interval), interval_source)
+            .with_comment(
+                "baseEjectionTime",
+                format_duration(eject.lasts),
+                "eject.lasts",
+            )
+            .with_comment("interval", format_duration(interval), interval_source)
             .with_comment("minHealthPercent", panic_percent as u32, panic_source)
             .with_comment("maxEjectionPercent", max_percent, comment);
     }
@@ -203,10 +220,14 @@ fn outliers(Policies { call, replicas, .. }: &Policies) -> Map {
         .with_comment("consecutive5xxErrors", breaker.failures, "breaker.failures")
         .with_comment(
             "interval",
-            duration(expiry_interval(breaker.open)),
+            format_duration(expiry_interval(breaker.open)),
             EXPIRY_COMMENT,
         )
-        .with_comment("baseEjectionTime", duration(breaker.open), "breaker.open")
+        .with_comment(
+            "baseEjectionTime",
+            format_duration(breaker.open),
+            "breaker.open",
+        )
         .with("maxEjectionPercent", 100)
 }
 
@@ -229,14 +250,16 @@ fn retry_budget(call: &Call) -> Map {
         .with_comment("minRetryConcurrency", minimum, source)
 }
 
-fn virtual_service(callee: &str, calls: &[&Policies]) -> Map {
+fn virtual_service(callee: &str, calls: &[&CallPolicies]) -> Map {
     let default_route = Map::default().with_comment(
         "route",
         destination(callee),
         "default route for callers without policies",
     );
-    let is_imported = calls.iter().any(|policies| policies.unknown.is_some());
-    let default_route = default_route.with("retries", retries(&Call::default(), !is_imported));
+    let is_imported = calls
+        .iter()
+        .any(|policies| policies.assumed_defaults.is_some());
+    let default_route = default_route.with("retries", retry_policy(&Call::default(), !is_imported));
     let routes = calls.iter().map(|policies| route(policies));
     let routes: Yaml = routes.chain([default_route]).collect();
     let spec = Map::default()
@@ -249,19 +272,19 @@ fn destination(callee: &str) -> Value {
     json!([{ "destination": { "host": callee } }])
 }
 
-fn route(policies: &Policies) -> Map {
+fn route(policies: &CallPolicies) -> Map {
     let call = &policies.call;
     let (timeout, comment) = total_timeout(call);
     let caller_match = json!([{ "sourceLabels": { "app": policies.caller } }]);
     Map::default()
-        .with("name", policies.name.as_str())
+        .with("name", policies.export_name.as_str())
         .with("match", caller_match)
         .with("route", destination(&policies.callee))
-        .with_comment("timeout", timeout.map(duration), comment)
-        .with("retries", retries(call, policies.knows("retry")))
+        .with_comment("timeout", timeout.map(format_duration), comment)
+        .with("retries", retry_policy(call, policies.is_known("retry")))
 }
 
-fn retries(call: &Call, overrides_default: bool) -> Map {
+fn retry_policy(call: &Call, overrides_default: bool) -> Map {
     if !is_retried(call) {
         return Map::default().with_comment(
             "attempts",
@@ -270,8 +293,8 @@ fn retries(call: &Call, overrides_default: bool) -> Map {
         );
     }
     let retry = &call.retry;
-    let base = Some(retry.base).filter(|_| backs_off(call));
-    let base = duration(base.unwrap_or(Span::ZERO));
+    let base = Some(retry.base).filter(|_| has_exponential_backoff(call));
+    let base = format_duration(base.unwrap_or(Span::ZERO));
     Map::default()
         .with_comment(
             "attempts",
@@ -279,7 +302,11 @@ fn retries(call: &Call, overrides_default: bool) -> Map {
             "retry.attempts, excluding the first attempt",
         )
         .with_comment("retryOn", conditions_and_statuses(call), "retry.on")
-        .with_comment("perTryTimeout", call.timeout.map(duration), "timeout")
+        .with_comment(
+            "perTryTimeout",
+            call.timeout.map(format_duration),
+            "timeout",
+        )
         .with_comment("backoff", base, "retry.base, retry.backoff")
         .with_comment(
             "retryIgnorePreviousHosts",
@@ -289,7 +316,9 @@ fn retries(call: &Call, overrides_default: bool) -> Map {
 }
 
 fn conditions_and_statuses(call: &Call) -> String {
-    let statuses = statuses(call).into_iter().map(|status| status.to_string());
-    let conditions = conditions(call).into_iter().map(str::to_owned);
+    let statuses = retryable_statuses(call)
+        .into_iter()
+        .map(|status| status.to_string());
+    let conditions = retry_conditions(call).into_iter().map(str::to_owned);
     conditions.chain(statuses).collect::<Vec<_>>().join(",")
 }

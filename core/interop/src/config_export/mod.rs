@@ -24,7 +24,7 @@ use netsplit_model::policies::breaker::params::Counted;
 use netsplit_model::runner;
 use netsplit_model::scenario::{Call, Document, RetryHost};
 
-use policies::Policies;
+use policies::CallPolicies;
 
 /// The proxy or resilience library whose configuration format is used for call policies.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -139,15 +139,15 @@ const LIBRARY_DIFFERENCES: &[Difference] = &[(
 /// The exporter for one product.
 struct Product {
     /// The comment prefix; `None` if the format has no comments.
-    comment: Option<&'static str>,
+    comment_prefix: Option<&'static str>,
     /// Header lines: the product version, and how to use the file.
-    about: &'static [&'static str],
+    header_lines: &'static [&'static str],
     /// The product's differences from the simulation.
     differences: &'static [&'static [Difference]],
     /// Returns whether the exported configuration of a call reproduces the extension key at the given path.
     has_extension: fn(&Call, &str) -> bool,
     /// Writes the policies of all calls.
-    write: fn(&[Policies]) -> Export,
+    write: fn(&[CallPolicies]) -> Export,
 }
 
 /// Policies that are exported even at their default values, because the products' defaults differ from Netsplit's.
@@ -174,18 +174,18 @@ pub fn export_selected(
     format: Format,
     is_selected: &dyn Fn(&str) -> bool,
 ) -> Result<Export, Issues> {
-    let (exportable_document, omission_remarks) = assumed::remove(document, is_selected)?;
-    let mut calls = policies::of(&*exportable_document.scenario()?);
-    calls.retain(|policies| is_selected(&policies.called));
+    let (exportable_document, omission_remarks) = assumed::remove_policies(document, is_selected)?;
+    let mut calls = policies::of_scenario(&*exportable_document.scenario()?);
+    calls.retain(|policies| is_selected(&policies.call_name));
     for policies in calls
         .iter_mut()
         .filter(|_| exportable_document.has_provenance())
     {
         let is_unknown = |key: &&str| {
-            let path = format!("calls.{}.{key}", policies.called);
+            let path = format!("calls.{}.{key}", policies.call_name);
             exportable_document.get(&path).is_none() && exportable_document.is_assumed(&path)
         };
-        policies.unknown = Some(
+        policies.assumed_defaults = Some(
             ALWAYS_EXPORTED_POLICIES
                 .into_iter()
                 .filter(is_unknown)
@@ -244,11 +244,11 @@ impl FromStr for Format {
 
 impl Product {
     /// Exports the policies. Remarks become header comments, or notes if the format has no comments.
-    fn export(&self, calls: &[Policies], omission_remarks: Vec<String>) -> Export {
-        let mut remarks = self.remarks(calls);
+    fn export(&self, calls: &[CallPolicies], omission_remarks: Vec<String>) -> Export {
+        let mut remarks = self.file_remarks(calls);
         remarks.extend(omission_remarks);
         let Export { text, notes } = (self.write)(calls);
-        let Some(comment_prefix) = self.comment else {
+        let Some(comment_prefix) = self.comment_prefix else {
             remarks.extend(notes);
             return Export {
                 text,
@@ -261,18 +261,27 @@ impl Product {
     }
 
     /// Remarks on the whole file: the version, usage, and differences from the simulation.
-    fn remarks(&self, calls: &[Policies]) -> Vec<String> {
+    fn file_remarks(&self, calls: &[CallPolicies]) -> Vec<String> {
         if calls.is_empty() {
             return vec![NO_POLICIES_NOTE.to_owned()];
         }
-        let mut remarks: Vec<_> = self.about.iter().map(|line| (*line).to_owned()).collect();
+        let mut remarks: Vec<_> = self
+            .header_lines
+            .iter()
+            .map(|line| (*line).to_owned())
+            .collect();
         let differences = self.differences.iter().copied().flatten();
         let differences = differences.chain(COMMON_DIFFERENCES);
         let extension_remarks = calls.iter().filter_map(|policies| {
-            let mut paths = policies.extensions.clone();
+            let mut paths = policies.extension_paths.clone();
             paths.retain(|path| !(self.has_extension)(&policies.call, path));
-            (!paths.is_empty())
-                .then(|| format!("- {}: not exported ({})", paths.join(", "), policies.called))
+            (!paths.is_empty()).then(|| {
+                format!(
+                    "- {}: not exported ({})",
+                    paths.join(", "),
+                    policies.call_name
+                )
+            })
         });
         let mut sentences = differences
             .filter_map(|difference| describe_difference(difference, calls))
@@ -287,8 +296,11 @@ impl Product {
 }
 
 /// Describes a difference and names the affected calls; `None` if there are none.
-fn describe_difference((affects, sentence): &Difference, all_calls: &[Policies]) -> Option<String> {
+fn describe_difference(
+    (affects, sentence): &Difference,
+    all_calls: &[CallPolicies],
+) -> Option<String> {
     let calls = all_calls.iter().filter(|policies| affects(&policies.call));
-    let names: Vec<_> = calls.map(|policies| policies.called.as_str()).collect();
+    let names: Vec<_> = calls.map(|policies| policies.call_name.as_str()).collect();
     (!names.is_empty()).then(|| format!("- {sentence} ({})", names.join(", ")))
 }

@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::Difference;
 use super::envoy::percent;
-use super::policies::seconds;
+use super::policies::protobuf_duration;
 use super::yaml::{Map, Yaml};
 
 /// The parts of `eject` that neither Envoy nor Istio has.
@@ -48,7 +48,7 @@ fn counts_other_failures(eject: &Eject) -> bool {
 }
 
 /// Whether outlier detection counts HTTP 500 as a failure, in addition to gateway errors.
-pub(super) fn counts_errors(eject: &Eject) -> bool {
+pub(super) fn counts_http_500(eject: &Eject) -> bool {
     eject.on.contains(&Failed::Error)
 }
 
@@ -110,10 +110,14 @@ pub(super) fn health_checks(call: &Call) -> Yaml {
             CheckType::Tcp => ("tcp_health_check", json!({})),
             CheckType::Http => ("http_health_check", json!({ "path": path })),
         };
-        let timeout = seconds(check.check_timeout.unwrap_or(check.interval));
+        let timeout = protobuf_duration(check.check_timeout.unwrap_or(check.interval));
         Map::default()
-            .with_comment("interval", seconds(check.interval), "health_check.interval")
-            .with("no_traffic_interval", seconds(check.interval))
+            .with_comment(
+                "interval",
+                protobuf_duration(check.interval),
+                "health_check.interval",
+            )
+            .with("no_traffic_interval", protobuf_duration(check.interval))
             .with_comment("timeout", timeout, "health_check.check_timeout")
             .with_comment("healthy_threshold", check.rise, "health_check.rise")
             .with_comment("unhealthy_threshold", check.fall, "health_check.fall")
@@ -122,8 +126,8 @@ pub(super) fn health_checks(call: &Call) -> Yaml {
     checks.collect()
 }
 
-fn ejection(eject: &Eject) -> Map {
-    let threshold = if counts_errors(eject) {
+fn ejection_config(eject: &Eject) -> Map {
+    let threshold = if counts_http_500(eject) {
         Map::default().with_comment("consecutive_5xx", eject.failures, "eject.failures")
     } else {
         Map::default()
@@ -136,11 +140,19 @@ fn ejection(eject: &Eject) -> Map {
             .with("enforcing_consecutive_5xx", 0)
     };
     // Envoy rejects a base ejection time above the maximum ejection time.
-    let base = eject.lasts.min(eject.longest);
+    let base_ejection_time = eject.lasts.min(eject.longest);
     let (interval, comment) = sweep_interval(eject);
     threshold
-        .with_comment("base_ejection_time", seconds(base), "eject.lasts")
-        .with_comment("max_ejection_time", seconds(eject.longest), "eject.longest")
+        .with_comment(
+            "base_ejection_time",
+            protobuf_duration(base_ejection_time),
+            "eject.lasts",
+        )
+        .with_comment(
+            "max_ejection_time",
+            protobuf_duration(eject.longest),
+            "eject.longest",
+        )
         .with_comment(
             "max_ejection_percent",
             percent(eject.most) as u32,
@@ -151,27 +163,27 @@ fn ejection(eject: &Eject) -> Map {
             eject.always_one,
             "eject.always_one",
         )
-        .with_comment("interval", seconds(interval), comment)
+        .with_comment("interval", protobuf_duration(interval), comment)
 }
 
-pub(super) fn outliers(call: &Call) -> Map {
+pub(super) fn outlier_detection(call: &Call) -> Map {
     let no_success_rate = Map::default().with_comment(
         "enforcing_success_rate",
         0,
         "disables success rate ejection",
     );
     if let Some(eject) = &call.eject {
-        return ejection(eject).and(no_success_rate);
+        return ejection_config(eject).with_entries(no_success_rate);
     }
     let Some(breaker) = &call.breaker else {
         return Map::default();
     };
-    let open_duration = seconds(breaker.open);
+    let open_duration = protobuf_duration(breaker.open);
     trip_condition(call)
         .with_comment("base_ejection_time", open_duration.as_str(), "breaker.open")
         .with_comment("max_ejection_time", open_duration, "constant ejection time")
         .with("max_ejection_percent", 100)
-        .and(no_success_rate)
+        .with_entries(no_success_rate)
 }
 
 /// The breaker's trip condition: consecutive failures, or a failure rate.
@@ -180,7 +192,7 @@ fn trip_condition(call: &Call) -> Map {
         return Map::default();
     };
     let Some(rate) = &breaker.rate else {
-        let interval = seconds(expiry_interval(breaker.open));
+        let interval = protobuf_duration(expiry_interval(breaker.open));
         return Map::default()
             .with_comment("consecutive_5xx", breaker.failures, "breaker.failures")
             .with_comment("interval", interval, EXPIRY_COMMENT);
@@ -201,7 +213,11 @@ fn trip_condition(call: &Call) -> Map {
             min_requests,
             "breaker.rate.minimum",
         )
-        .with_comment("interval", seconds(rate.window), "breaker.rate.window")
+        .with_comment(
+            "interval",
+            protobuf_duration(rate.window),
+            "breaker.rate.window",
+        )
 }
 
 /// The comment exported next to an [`expiry_interval`].

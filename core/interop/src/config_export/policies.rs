@@ -9,55 +9,55 @@ use netsplit_model::internal::WholeCall;
 use netsplit_model::scenario::{Call, Failed, Growth, Limit, Retry, Scenario};
 
 /// A call with its policies.
-pub(super) struct Policies {
+pub(super) struct CallPolicies {
     /// Name in the scenario: `shop->db`.
-    pub(super) called: String,
+    pub(super) call_name: String,
     /// Name that every product accepts: `shop-to-db`.
-    pub(super) name: String,
+    pub(super) export_name: String,
     /// The caller's host name.
     pub(super) caller: String,
     /// The callee's host name.
     pub(super) callee: String,
     /// Number of the callee's instances, if known.
-    pub(super) replicas: Option<u64>,
+    pub(super) callee_replicas: Option<u64>,
     /// The policies that have an effect.
     pub(super) call: Call,
     /// The paths of the extension keys that the call sets.
-    pub(super) extensions: Vec<String>,
+    pub(super) extension_paths: Vec<String>,
     /// The extension key `connections.connect_timeout`.
     pub(super) connect_timeout: Option<Span>,
     /// In an imported scenario, the policies that only have an assumed default.
-    pub(super) unknown: Option<Vec<&'static str>>,
+    pub(super) assumed_defaults: Option<Vec<&'static str>>,
 }
 
-impl Policies {
+impl CallPolicies {
     /// False if the policy's default is only assumed, and so must not override the product's.
-    pub(super) fn knows(&self, policy: &str) -> bool {
-        self.unknown
+    pub(super) fn is_known(&self, policy: &str) -> bool {
+        self.assumed_defaults
             .as_ref()
             .is_none_or(|unknown| !unknown.contains(&policy))
     }
 }
 
 /// Calls that have policies, in the order of their names.
-pub(super) fn of(scenario: &Scenario) -> Vec<Policies> {
+pub(super) fn of_scenario(scenario: &Scenario) -> Vec<CallPolicies> {
     let nodes: Vec<_> = scenario.nodes.keys().map(String::as_str).collect();
     let calls = scenario.calls.iter();
     let mut named_calls =
         named_policies(&nodes, calls.map(|(called, call)| (called.as_str(), call)));
     let scenario_json = scenario.write();
     for policies in &mut named_calls {
-        let (_, callee) = policies.called.split_once("->").unwrap_or_default();
-        policies.replicas = scenario_json["nodes"][callee]["replicas"].as_u64();
-        let whole_call = WholeCall::of(scenario, &policies.called);
-        policies.extensions = whole_call.extension_paths();
+        let (_, callee) = policies.call_name.split_once("->").unwrap_or_default();
+        policies.callee_replicas = scenario_json["nodes"][callee]["replicas"].as_u64();
+        let whole_call = WholeCall::of(scenario, &policies.call_name);
+        policies.extension_paths = whole_call.extension_paths();
         policies.connect_timeout = whole_call.keys.connections.connect_timeout;
     }
     named_calls
 }
 
 /// The policies of a single call; empty if the call has none.
-pub(super) fn of_call(call_name: &str, call: &Call) -> Vec<Policies> {
+pub(super) fn of_call(call_name: &str, call: &Call) -> Vec<CallPolicies> {
     let nodes: Vec<_> = call_name.split("->").collect();
     named_policies(&nodes, iter::once((call_name, call)))
 }
@@ -65,22 +65,22 @@ pub(super) fn of_call(call_name: &str, call: &Call) -> Vec<Policies> {
 fn named_policies<'a>(
     nodes: &[&str],
     calls: impl Iterator<Item = (&'a str, &'a Call)>,
-) -> Vec<Policies> {
-    let hosts = hosts(nodes);
+) -> Vec<CallPolicies> {
+    let hosts = assign_host_names(nodes);
     let mut used_names = BTreeSet::new();
     let policies = calls.filter_map(|(called, call)| {
         let (caller, callee) = called.split_once("->")?;
         let (caller, callee) = (hosts.get(caller)?.clone(), hosts.get(callee)?.clone());
         let call = Some(effective_policies(call)).filter(|call| *call != Call::default())?;
-        Some(Policies {
-            called: called.to_owned(),
-            name: unique_name(&format!("{caller}-to-{callee}"), &mut used_names),
+        Some(CallPolicies {
+            call_name: called.to_owned(),
+            export_name: unique_name(&format!("{caller}-to-{callee}"), &mut used_names),
             caller,
             callee,
-            replicas: None,
-            extensions: Vec::new(),
+            callee_replicas: None,
+            extension_paths: Vec::new(),
             connect_timeout: None,
-            unknown: None,
+            assumed_defaults: None,
             call,
         })
     });
@@ -108,7 +108,7 @@ fn effective_policies(call: &Call) -> Call {
 }
 
 /// Assigns each node a unique host name of letters, digits and hyphens, with no hyphen at either end.
-fn hosts<'a>(names: &[&'a str]) -> BTreeMap<&'a str, String> {
+fn assign_host_names<'a>(names: &[&'a str]) -> BTreeMap<&'a str, String> {
     let mut used_names = BTreeSet::new();
     let to_host_name = |name: &str| {
         let host_name = name.replace('_', "-");
@@ -140,7 +140,7 @@ pub(super) fn is_retried(call: &Call) -> bool {
 }
 
 /// True if retries use exponential backoff.
-pub(super) fn backs_off(call: &Call) -> bool {
+pub(super) fn has_exponential_backoff(call: &Call) -> bool {
     is_retried(call) && call.retry.backoff == Growth::Exponential
 }
 
@@ -213,13 +213,19 @@ pub(super) fn per_attempt_timeout(call: &Call) -> (Option<Span>, &'static str) {
 }
 
 /// The retryable HTTP statuses, in ascending order.
-pub(super) fn statuses(call: &Call) -> Vec<u16> {
-    let statuses: BTreeSet<_> = call.retry.on.iter().copied().filter_map(status).collect();
+pub(super) fn retryable_statuses(call: &Call) -> Vec<u16> {
+    let statuses: BTreeSet<_> = call
+        .retry
+        .on
+        .iter()
+        .copied()
+        .filter_map(http_status)
+        .collect();
     statuses.into_iter().collect()
 }
 
 /// The HTTP status of a failure; `None` if there is no response.
-fn status(failure: Failed) -> Option<u16> {
+fn http_status(failure: Failed) -> Option<u16> {
     match failure {
         Failed::BadRequest => Some(400),
         Failed::Unauthorized => Some(401),
@@ -249,18 +255,18 @@ pub(super) struct Bucket {
     /// Maximum number of tokens.
     pub(super) capacity: u32,
     /// Tokens added per refill.
-    pub(super) tokens: u32,
+    pub(super) tokens_per_refill: u32,
     /// Time between refills.
-    pub(super) interval: Span,
+    pub(super) refill_interval: Span,
     /// Calls that may wait for a token.
-    pub(super) queue: u32,
+    pub(super) queue_limit: u32,
 }
 
 /// The shortest interval that products allow, in seconds.
 const MIN_REFILL_SECONDS: f64 = 0.05;
 
 /// The call's limit as a token bucket, if it is a rate or window limit.
-pub(super) fn bucket(call: &Call) -> Option<Bucket> {
+pub(super) fn rate_limit_bucket(call: &Call) -> Option<Bucket> {
     match call.limit.as_ref()? {
         Limit::TokenBucket(limit) => {
             let queue = (limit.wait.as_secs() * limit.rate.0) as u32;
@@ -285,20 +291,20 @@ fn token_bucket(capacity: u32, tokens: u32, seconds: f64, queue: u32) -> Bucket 
     let tokens = tokens.saturating_mul(multiple);
     Bucket {
         capacity: capacity.max(tokens),
-        tokens,
-        interval: interval(multiple),
-        queue,
+        tokens_per_refill: tokens,
+        refill_interval: interval(multiple),
+        queue_limit: queue,
     }
 }
 
 /// True if the rate limiter queues calls.
 pub(super) fn has_rate_limit_queue(call: &Call) -> bool {
-    bucket(call).is_some_and(|bucket| bucket.queue > 0)
+    rate_limit_bucket(call).is_some_and(|bucket| bucket.queue_limit > 0)
 }
 
 /// True for an adaptive limit, which products lack or implement differently.
-pub(super) fn is_adaptive(call: &Call) -> bool {
-    call.limit.is_some() && bucket(call).is_none()
+pub(super) fn has_adaptive_limit(call: &Call) -> bool {
+    call.limit.is_some() && rate_limit_bucket(call).is_none()
 }
 
 /// True for a sliding-window rate limit.
@@ -310,7 +316,7 @@ pub(super) fn has_sliding_window(call: &Call) -> bool {
 }
 
 /// Formats a Protocol Buffers duration, such as `0.25s`.
-pub(super) fn seconds(span: Span) -> String {
+pub(super) fn protobuf_duration(span: Span) -> String {
     let text = format!("{}.{:09}", span.0 / SECOND, span.0 % SECOND);
     let text = text.trim_end_matches('0').trim_end_matches('.');
     format!("{text}s")

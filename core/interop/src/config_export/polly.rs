@@ -6,8 +6,9 @@ use netsplit_base::time::Span;
 use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Jitter, Limit};
 
 use super::policies::{
-    Policies, backs_off, bucket, counts_slow_calls, has_bulkhead_queue, has_multiple_probes,
-    has_sliding_window, honours_retry_after, is_adaptive, is_retried, statuses,
+    CallPolicies, counts_slow_calls, has_adaptive_limit, has_bulkhead_queue,
+    has_exponential_backoff, has_multiple_probes, has_sliding_window, honours_retry_after,
+    is_retried, rate_limit_bucket, retryable_statuses,
 };
 use super::{
     BREAKER_DIFFERENCES, Difference, Export, IN_PROCESS_DIFFERENCES, LIBRARY_DIFFERENCES, Product,
@@ -15,8 +16,8 @@ use super::{
 };
 
 pub(super) const PRODUCT: Product = Product {
-    comment: Some("//"),
-    about: &[
+    comment_prefix: Some("//"),
+    header_lines: &[
         "This code is for Polly 8.7. Install the NuGet packages Polly.Core and Polly.RateLimiting to compile it.",
         "Run a call with await pipelines.GetPipeline<HttpResponseMessage>(\"shop->db\").ExecuteAsync(...), and create a new request for each attempt.",
     ],
@@ -37,11 +38,13 @@ const DIFFERENCES: &[Difference] = &[
         "cancel: abandoned attempts are always cancelled through their cancellation token",
     ),
     (
-        |call| backs_off(call) && call.retry.jitter != Jitter::None,
+        |call| has_exponential_backoff(call) && call.retry.jitter != Jitter::None,
         "retry.jitter: Polly uses its own jitter algorithm, centred on the full backoff delay",
     ),
     (
-        |call| backs_off(call) && call.retry.factor != 1.0 && call.retry.factor != 2.0,
+        |call| {
+            has_exponential_backoff(call) && call.retry.factor != 1.0 && call.retry.factor != 2.0
+        },
         "retry.factor: exported as 2, the only multiplier of Polly's exponential backoff",
     ),
     (
@@ -90,7 +93,10 @@ const DIFFERENCES: &[Difference] = &[
         |call| call.hedge.is_some(),
         "hedge.quantile, hedge.budget: no equivalent; the fixed delay hedge.after is used",
     ),
-    (is_adaptive, "limit: no equivalent for adaptive limits"),
+    (
+        has_adaptive_limit,
+        "limit: no equivalent for adaptive limits",
+    ),
     (
         has_sliding_window,
         "limit: exported as a fixed window instead of a sliding window",
@@ -158,7 +164,7 @@ var pipelines = new ResiliencePipelineRegistry<string>();
 ";
 
 /// C# that reads the delay from a response's `Retry-After` header.
-const RETRY_AFTER: &str =
+const RETRY_AFTER_LAMBDA: &str =
     "args => new ValueTask<TimeSpan?>(args.Outcome.Result?.Headers.RetryAfter?.Delta)";
 
 /// The lines of a C# object initializer. Each property has a comment that names the policy it comes from.
@@ -171,7 +177,7 @@ impl Properties {
     }
 
     /// The builder call that adds a strategy with these properties.
-    fn strategy(&self, name: &str) -> String {
+    fn builder_call(&self, name: &str) -> String {
         let options = format!("new {name}StrategyOptions<HttpResponseMessage>");
         format!("    .Add{name}({options}\n    {{\n{}    }})\n", self.0)
     }
@@ -179,10 +185,17 @@ impl Properties {
 
 /// The Polly strategies, outermost first. Strategies listed after `retry` apply to each attempt.
 const STRATEGIES: [fn(&Call) -> Option<String>; 8] = [
-    fallback, deadline, retry, hedging, limiter, bulkhead, breaker, timeout,
+    fallback_strategy,
+    deadline_strategy,
+    retry_strategy,
+    hedging_strategy,
+    rate_limit_strategy,
+    bulkhead_strategy,
+    breaker_strategy,
+    attempt_timeout_strategy,
 ];
 
-fn write(calls: &[Policies]) -> Export {
+fn write(calls: &[CallPolicies]) -> Export {
     let pipelines: String = calls.iter().filter_map(pipeline).collect();
     let preamble = if pipelines.is_empty() { "" } else { PREAMBLE };
     Export {
@@ -191,7 +204,13 @@ fn write(calls: &[Policies]) -> Export {
     }
 }
 
-fn pipeline(Policies { called, call, .. }: &Policies) -> Option<String> {
+fn pipeline(
+    CallPolicies {
+        call_name: called,
+        call,
+        ..
+    }: &CallPolicies,
+) -> Option<String> {
     let strategies: String = STRATEGIES
         .iter()
         .filter_map(|strategy| strategy(call))
@@ -202,25 +221,25 @@ fn pipeline(Policies { called, call, .. }: &Policies) -> Option<String> {
     (!strategies.is_empty()).then(|| format!("{registration}{strategies});\n"))
 }
 
-fn time(span: Span) -> String {
+fn format_timespan(span: Span) -> String {
     format!("TimeSpan.FromMilliseconds({})", span.as_millis())
 }
 
 /// A timeout strategy. Polly rejects timeouts below 10 ms.
 fn timeout_strategy(span: Option<Span>, comment: &str) -> Option<String> {
-    let time = time(span?.max(MIN_TIMEOUT));
+    let time = format_timespan(span?.max(MIN_TIMEOUT));
     Some(format!("    .AddTimeout({time}) // {comment}\n"))
 }
 
-fn deadline(call: &Call) -> Option<String> {
+fn deadline_strategy(call: &Call) -> Option<String> {
     timeout_strategy(call.deadline, "deadline")
 }
 
-fn timeout(call: &Call) -> Option<String> {
+fn attempt_timeout_strategy(call: &Call) -> Option<String> {
     timeout_strategy(call.timeout, "timeout")
 }
 
-fn fallback(call: &Call) -> Option<String> {
+fn fallback_strategy(call: &Call) -> Option<String> {
     let fallback_action =
         "_ => Outcome.FromResultAsValueTask(new HttpResponseMessage(HttpStatusCode.OK))";
     let options = Properties::default()
@@ -230,10 +249,10 @@ fn fallback(call: &Call) -> Option<String> {
             fallback_action,
             "fallback: replace with your own response",
         );
-    (call.fallback != Fallback::None).then(|| options.strategy("Fallback"))
+    (call.fallback != Fallback::None).then(|| options.builder_call("Fallback"))
 }
 
-fn retry(call: &Call) -> Option<String> {
+fn retry_strategy(call: &Call) -> Option<String> {
     let retries = call.retry.attempts - 1;
     let options = Properties::default()
         .with("ShouldHandle", retry_predicate(call), "retry.on")
@@ -243,12 +262,12 @@ fn retry(call: &Call) -> Option<String> {
             "retry.attempts, excluding the first attempt",
         );
     let options = with_backoff(options, call);
-    is_retried(call).then(|| options.strategy("Retry"))
+    is_retried(call).then(|| options.builder_call("Retry"))
 }
 
 fn with_backoff(options: Properties, call: &Call) -> Properties {
     let retry = &call.retry;
-    let options = if backs_off(call) {
+    let options = if has_exponential_backoff(call) {
         let has_jitter = retry.jitter != Jitter::None;
         let backoff_type = if retry.factor == 1.0 {
             "Constant"
@@ -261,14 +280,14 @@ fn with_backoff(options: Properties, call: &Call) -> Properties {
                 format!("DelayBackoffType.{backoff_type}"),
                 "retry.backoff, retry.factor",
             )
-            .with("Delay", time(retry.base), "retry.base")
-            .with("MaxDelay", time(retry.cap), "retry.cap")
+            .with("Delay", format_timespan(retry.base), "retry.base")
+            .with("MaxDelay", format_timespan(retry.cap), "retry.cap")
             .with("UseJitter", has_jitter, "retry.jitter")
     } else {
         options.with("Delay", "TimeSpan.Zero", "retry.backoff: none")
     };
     if honours_retry_after(call) {
-        options.with("DelayGenerator", RETRY_AFTER, "retry.retry_after")
+        options.with("DelayGenerator", RETRY_AFTER_LAMBDA, "retry.retry_after")
     } else {
         options
     }
@@ -289,7 +308,10 @@ fn retry_predicate(call: &Call) -> String {
         .filter(|(failure, _)| call.retry.on.contains(failure));
     let handle_clause = |(_, name): &(Failed, &str)| format!(".Handle<{name}>()");
     let exception_clauses: String = exceptions.map(handle_clause).collect();
-    let statuses: Vec<_> = statuses(call).iter().map(u16::to_string).collect();
+    let statuses: Vec<_> = retryable_statuses(call)
+        .iter()
+        .map(u16::to_string)
+        .collect();
     let status_clause = match statuses.join(" or ") {
         empty if empty.is_empty() => empty,
         pattern => format!(".HandleResult(answer => (int)answer.StatusCode is {pattern})"),
@@ -297,28 +319,32 @@ fn retry_predicate(call: &Call) -> String {
     format!("new PredicateBuilder<HttpResponseMessage>(){exception_clauses}{status_clause}")
 }
 
-fn hedging(call: &Call) -> Option<String> {
+fn hedging_strategy(call: &Call) -> Option<String> {
     let hedge = call.hedge.as_ref()?;
     let options = Properties::default()
         .with("MaxHedgedAttempts", 1, "hedge")
-        .with("Delay", time(hedge.after), "hedge.after");
-    Some(options.strategy("Hedging"))
+        .with("Delay", format_timespan(hedge.after), "hedge.after");
+    Some(options.builder_call("Hedging"))
 }
 
-fn limiter(call: &Call) -> Option<String> {
-    let bucket = bucket(call)?;
+fn rate_limit_strategy(call: &Call) -> Option<String> {
+    let bucket = rate_limit_bucket(call)?;
     let Properties(options) = Properties::default()
         .with("TokenLimit", bucket.capacity, "limit")
-        .with("TokensPerPeriod", bucket.tokens, "limit")
-        .with("ReplenishmentPeriod", time(bucket.interval), "limit")
-        .with("QueueLimit", bucket.queue, "limit");
+        .with("TokensPerPeriod", bucket.tokens_per_refill, "limit")
+        .with(
+            "ReplenishmentPeriod",
+            format_timespan(bucket.refill_interval),
+            "limit",
+        )
+        .with("QueueLimit", bucket.queue_limit, "limit");
     let limiter = "new TokenBucketRateLimiter(new TokenBucketRateLimiterOptions";
     Some(format!(
         "    .AddRateLimiter({limiter}\n    {{\n{options}    }}))\n"
     ))
 }
 
-fn bulkhead(call: &Call) -> Option<String> {
+fn bulkhead_strategy(call: &Call) -> Option<String> {
     let bulkhead = call.bulkhead.as_ref()?;
     let limiter = format!(
         "    .AddConcurrencyLimiter({}, {})",
@@ -327,13 +353,17 @@ fn bulkhead(call: &Call) -> Option<String> {
     Some(limiter + " // bulkhead.permits, bulkhead.queue\n")
 }
 
-fn breaker(call: &Call) -> Option<String> {
+fn breaker_strategy(call: &Call) -> Option<String> {
     let breaker = call.breaker.as_ref()?;
     // Polly rejects durations below 500 ms, and a minimum throughput of one call.
-    let time = |span: Span| time(span.max(MIN_BREAKER_DURATION));
+    let clamped_timespan = |span: Span| format_timespan(span.max(MIN_BREAKER_DURATION));
     let options = Properties::default()
         .with("ShouldHandle", "failed", "any failure")
-        .with("BreakDuration", time(breaker.open), "breaker.open");
+        .with(
+            "BreakDuration",
+            clamped_timespan(breaker.open),
+            "breaker.open",
+        );
     let options = match &breaker.rate {
         None => options
             .with(
@@ -353,7 +383,11 @@ fn breaker(call: &Call) -> Option<String> {
                 rate.minimum.max(2),
                 "breaker.rate.minimum",
             )
-            .with("SamplingDuration", time(rate.window), "breaker.rate.window"),
+            .with(
+                "SamplingDuration",
+                clamped_timespan(rate.window),
+                "breaker.rate.window",
+            ),
     };
-    Some(options.strategy("CircuitBreaker"))
+    Some(options.builder_call("CircuitBreaker"))
 }

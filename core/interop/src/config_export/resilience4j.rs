@@ -6,21 +6,22 @@ use netsplit_model::scenario::{Balance, Call, Fallback, Jitter, Limit, Retry};
 
 use super::envoy::percent;
 use super::policies::{
-    Policies, backs_off, bucket, counts_slow_calls, has_bulkhead_queue, has_multiple_probes,
-    has_sliding_window, honours_retry_after, is_adaptive, is_retried, per_attempt_timeout,
+    CallPolicies, counts_slow_calls, has_adaptive_limit, has_bulkhead_queue,
+    has_exponential_backoff, has_multiple_probes, has_sliding_window, honours_retry_after,
+    is_retried, per_attempt_timeout, rate_limit_bucket,
 };
 use super::yaml::Map;
 use super::{Difference, Export, IN_PROCESS_DIFFERENCES, LIBRARY_DIFFERENCES, Product};
 
 pub(super) const PRODUCT: Product = Product {
-    comment: Some("#"),
-    about: &[
+    comment_prefix: Some("#"),
+    header_lines: &[
         "This application.yaml is for resilience4j 2.4 with Spring Boot. Omitted settings use the resilience4j defaults.",
         "To apply a policy, name its resilience4j instance in an annotation, such as @Retry(name = \"shop-to-db\").",
     ],
     differences: &[DIFFERENCES, IN_PROCESS_DIFFERENCES, LIBRARY_DIFFERENCES],
     has_extension: |_, _| false,
-    write,
+    write: export_policies,
 };
 
 const DIFFERENCES: &[Difference] = &[
@@ -51,14 +52,17 @@ const DIFFERENCES: &[Difference] = &[
         "retry.active: no equivalent",
     ),
     (
-        |call| backs_off(call) && call.retry.jitter == Jitter::Decorrelated,
+        |call| has_exponential_backoff(call) && call.retry.jitter == Jitter::Decorrelated,
         "retry.jitter: no equivalent for decorrelated jitter; exported as full jitter",
     ),
     (
         |call| call.hedge.is_some(),
         "hedge: no equivalent in configuration; use the resilience4j-hedge module in code",
     ),
-    (is_adaptive, "limit: no equivalent for adaptive limits"),
+    (
+        has_adaptive_limit,
+        "limit: no equivalent for adaptive limits",
+    ),
     (
         has_sliding_window,
         "limit: exported as a fixed window instead of a sliding window",
@@ -79,18 +83,24 @@ const DIFFERENCES: &[Difference] = &[
     ),
     (
         |call| {
-            failure_rate(call).is_some_and(|(window, _)| {
+            rate_window_and_threshold(call).is_some_and(|(window, _)| {
                 window.is_some_and(|window| !window.0.is_multiple_of(SECOND))
             })
         },
         "breaker.rate.window: rounded up to whole seconds",
     ),
     (
-        |call| failure_rate(call).is_some_and(|(_, min_threshold)| min_threshold < 0.01),
+        |call| {
+            rate_window_and_threshold(call).is_some_and(|(_, min_threshold)| min_threshold < 0.01)
+        },
         "breaker.rate.failures, breaker.rate.slow: raised to the minimum threshold of 1 %",
     ),
     (
-        |call| backs_off(call) && call.retry.factor > 1.0 && call.retry.jitter != Jitter::None,
+        |call| {
+            has_exponential_backoff(call)
+                && call.retry.factor > 1.0
+                && call.retry.jitter != Jitter::None
+        },
         "retry.cap: limits the delay after jitter is applied, not before",
     ),
     (
@@ -117,7 +127,7 @@ const DIFFERENCES: &[Difference] = &[
 ];
 
 /// The time window (`None` if the window is count-based) and the lowest threshold of a breaker that trips on a failure rate.
-fn failure_rate(call: &Call) -> Option<(Option<Span>, f64)> {
+fn rate_window_and_threshold(call: &Call) -> Option<(Option<Span>, f64)> {
     let rate = call.breaker.as_ref()?.rate.as_ref()?;
     let min_threshold = rate.failures.0.min(rate.slow.map_or(1.0, |slow| slow.0));
     Some((rate.calls.is_none().then_some(rate.window), min_threshold))
@@ -127,26 +137,27 @@ fn failure_rate(call: &Call) -> Option<(Option<Span>, f64)> {
 type ModuleWriter = fn(&Call) -> Map;
 
 const MODULES: [(&str, ModuleWriter); 5] = [
-    ("circuitbreaker", breaker),
-    ("retry", retry),
-    ("ratelimiter", limiter),
-    ("timelimiter", time_limiter),
-    ("bulkhead", bulkhead),
+    ("circuitbreaker", breaker_settings),
+    ("retry", retry_settings),
+    ("ratelimiter", rate_limiter_settings),
+    ("timelimiter", time_limiter_settings),
+    ("bulkhead", bulkhead_settings),
 ];
 
-fn write(calls: &[Policies]) -> Export {
-    let instances = |module: ModuleWriter| {
-        let add_instance =
-            |map: Map, policies: &Policies| map.with(&policies.name, module(&policies.call));
+fn export_policies(calls: &[CallPolicies]) -> Export {
+    let module_instances = |module: ModuleWriter| {
+        let add_instance = |map: Map, policies: &CallPolicies| {
+            map.with(&policies.export_name, module(&policies.call))
+        };
         Map::default().with("instances", calls.iter().fold(Map::default(), add_instance))
     };
     let modules = MODULES
         .iter()
         .fold(Map::default(), |modules, (name, module)| {
-            modules.with(name, instances(*module))
+            modules.with(name, module_instances(*module))
         });
     Export {
-        text: Map::default().with("resilience4j", modules).text(),
+        text: Map::default().with("resilience4j", modules).yaml_text(),
         notes: Vec::new(),
     }
 }
@@ -160,22 +171,22 @@ fn spring_duration(span: Span) -> String {
 }
 
 /// Formats a duration in whole milliseconds, at least 1 ms.
-fn millis(span: Span) -> String {
+fn format_millis(span: Span) -> String {
     spring_duration(Span::from_millis(span.as_millis().round().max(1.0) as u64))
 }
 
 /// A ratio as a percentage. resilience4j requires at least 1.
-fn threshold(share: Share) -> f64 {
+fn threshold_percent(share: Share) -> f64 {
     percent(share).max(1.0)
 }
 
-fn breaker(call: &Call) -> Map {
+fn breaker_settings(call: &Call) -> Map {
     let Some(breaker) = &call.breaker else {
         return Map::default();
     };
     let rate = breaker.rate.as_ref();
     let slow_ratio = rate.map_or(Share(1.0), |rate| rate.slow.unwrap_or(rate.failures));
-    let slow_percent = breaker.slow.map(|_| threshold(slow_ratio));
+    let slow_percent = breaker.slow.map(|_| threshold_percent(slow_ratio));
     let slow_duration = breaker.slow.map(spring_duration);
     let probes = breaker.successes + breaker.failed_probes - 1;
     let growth = Some(breaker.growth).filter(|growth| *growth > 1.0);
@@ -188,7 +199,7 @@ fn breaker(call: &Call) -> Map {
         )
         .with_comment(
             "waitDurationInOpenState",
-            millis(breaker.open),
+            format_millis(breaker.open),
             "breaker.open",
         )
         .with_comment(
@@ -204,7 +215,7 @@ fn breaker(call: &Call) -> Map {
         .with_comment("exponentialBackoffMultiplier", growth, "breaker.growth")
         .with_comment(
             "exponentialMaxWaitDurationInOpenState",
-            growth.map(|_| millis(breaker.longest)),
+            growth.map(|_| format_millis(breaker.longest)),
             "breaker.longest",
         )
 }
@@ -213,13 +224,17 @@ fn breaker(call: &Call) -> Map {
 fn trip_condition(call: &Call) -> Map {
     let breaker = call.breaker.as_ref();
     let Some(rate) = breaker.and_then(|breaker| breaker.rate.as_ref()) else {
-        return consecutive_failures(breaker.map_or(1, |breaker| breaker.failures));
+        return consecutive_failure_window(breaker.map_or(1, |breaker| breaker.failures));
     };
-    let failure_percent = threshold(rate.failures);
-    let seconds = rate.window.as_secs().ceil() as u32;
+    let failure_percent = threshold_percent(rate.failures);
+    let window_seconds = rate.window.as_secs().ceil() as u32;
     let (window_type, size, comment) = match rate.calls {
         Some(calls) => ("COUNT_BASED", calls, "breaker.rate.calls"),
-        None => ("TIME_BASED", seconds, "breaker.rate.window, in seconds"),
+        None => (
+            "TIME_BASED",
+            window_seconds,
+            "breaker.rate.window, in seconds",
+        ),
     };
     Map::default()
         .with("slidingWindowType", window_type)
@@ -233,7 +248,7 @@ fn trip_condition(call: &Call) -> Map {
 }
 
 /// Expresses consecutive failures as a count-based window of that size in which every call must fail.
-fn consecutive_failures(failures: u32) -> Map {
+fn consecutive_failure_window(failures: u32) -> Map {
     Map::default()
         .with("slidingWindowType", "COUNT_BASED")
         .with_comment("slidingWindowSize", failures, "breaker.failures")
@@ -245,24 +260,24 @@ fn consecutive_failures(failures: u32) -> Map {
         )
 }
 
-fn retry(call: &Call) -> Map {
+fn retry_settings(call: &Call) -> Map {
     if !is_retried(call) {
         return Map::default();
     }
     let attempts = call.retry.attempts;
     let settings = Map::default().with_comment("maxAttempts", attempts, "retry.attempts");
-    if backs_off(call) {
-        settings.and(backoff(&call.retry))
+    if has_exponential_backoff(call) {
+        settings.with_entries(backoff_settings(&call.retry))
     } else {
         settings.with_comment("waitDuration", "0s", "retry.backoff: none")
     }
 }
 
-fn backoff(retry: &Retry) -> Map {
-    let (mean_ratio, spread) = spread(retry.jitter);
-    let first_delay = millis(retry.base.min(retry.cap).scaled(mean_ratio));
+fn backoff_settings(retry: &Retry) -> Map {
+    let (mean_ratio, spread) = jitter_mean_and_spread(retry.jitter);
+    let first_delay = format_millis(retry.base.min(retry.cap).scaled(mean_ratio));
     let factor = Some(retry.factor).filter(|factor| *factor > 1.0);
-    let cap = factor.map(|_| millis(retry.cap));
+    let cap = factor.map(|_| format_millis(retry.cap));
     let spread = Some(spread).filter(|spread| *spread > 0.0);
     Map::default()
         .with_comment(
@@ -286,7 +301,7 @@ fn backoff(retry: &Retry) -> Map {
 }
 
 /// The mean delay as a ratio of the delay without jitter, and the largest deviation as a ratio of that mean.
-fn spread(jitter: Jitter) -> (f64, f64) {
+fn jitter_mean_and_spread(jitter: Jitter) -> (f64, f64) {
     match jitter {
         Jitter::None => (1.0, 0.0),
         // resilience4j requires a randomisation factor below 1.
@@ -297,27 +312,27 @@ fn spread(jitter: Jitter) -> (f64, f64) {
 }
 
 /// resilience4j grants a period's permits at once, so the period is the time to refill a whole burst.
-fn limiter(call: &Call) -> Map {
-    let Some(bucket) = bucket(call) else {
+fn rate_limiter_settings(call: &Call) -> Map {
+    let Some(bucket) = rate_limit_bucket(call) else {
         return Map::default();
     };
-    let seconds_per_token = bucket.interval.as_secs() / f64::from(bucket.tokens);
+    let seconds_per_token = bucket.refill_interval.as_secs() / f64::from(bucket.tokens_per_refill);
     let refill_time = |calls: u32| Span::from_secs(seconds_per_token * f64::from(calls));
     Map::default()
         .with_comment("limitForPeriod", bucket.capacity, "limit")
         .with_comment(
             "limitRefreshPeriod",
-            millis(refill_time(bucket.capacity)),
+            format_millis(refill_time(bucket.capacity)),
             "limit",
         )
         .with_comment(
             "timeoutDuration",
-            spring_duration(refill_time(bucket.queue)),
+            spring_duration(refill_time(bucket.queue_limit)),
             "limit",
         )
 }
 
-fn time_limiter(call: &Call) -> Map {
+fn time_limiter_settings(call: &Call) -> Map {
     let (timeout, comment) = per_attempt_timeout(call);
     let cancel = timeout.map(|_| call.cancel);
     Map::default()
@@ -325,16 +340,20 @@ fn time_limiter(call: &Call) -> Map {
         .with_comment("cancelRunningFuture", cancel, "cancel")
 }
 
-fn bulkhead(call: &Call) -> Map {
+fn bulkhead_settings(call: &Call) -> Map {
     let Some(bulkhead) = &call.bulkhead else {
         return Map::default();
     };
-    let wait = if bulkhead.queue > 0 {
+    let max_wait = if bulkhead.queue > 0 {
         bulkhead.wait
     } else {
         Span::ZERO
     };
     Map::default()
         .with_comment("maxConcurrentCalls", bulkhead.permits, "bulkhead.permits")
-        .with_comment("maxWaitDuration", spring_duration(wait), "bulkhead.wait")
+        .with_comment(
+            "maxWaitDuration",
+            spring_duration(max_wait),
+            "bulkhead.wait",
+        )
 }

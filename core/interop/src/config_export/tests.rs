@@ -11,7 +11,7 @@ use yaml_rust2::{Yaml, YamlLoader};
 use super::{Export, Format, export};
 
 /// Calls that together use every policy.
-fn calls() -> Value {
+fn calls_with_every_policy() -> Value {
     json!({
         "web->shop": {
             "timeout": "250ms", "deadline": "2s", "propagate": true, "cancel": true, "balance": "random",
@@ -44,43 +44,44 @@ fn calls() -> Value {
     })
 }
 
-fn document(calls: &Value) -> Document {
+fn document_with_calls(calls: &Value) -> Document {
     let service = json!({ "kind": "service" });
-    let callees = ["shop", "mail_box", "tips", "ads"].map(|name| json!({ "call": name }));
-    let value = json!({
+    let call_steps = ["shop", "mail_box", "tips", "ads"].map(|name| json!({ "call": name }));
+    let scenario_json = json!({
         "v": 1,
         "nodes": {
             "users": { "kind": "client" },
-            "web": { "kind": "service", "handlers": { "any": callees } },
+            "web": { "kind": "service", "handlers": { "any": call_steps } },
             "shop": service, "mail_box": service, "tips": service, "ads": service
         },
         "calls": calls,
         "workload": { "users": { "loop": "open", "to": "web", "rate": "1/s" } }
     });
-    Document::from_value(value).unwrap()
+    Document::from_value(scenario_json).unwrap()
 }
 
 fn export_calls(calls: &Value, format: Format) -> Export {
-    export(&document(calls), format).unwrap()
+    export(&document_with_calls(calls), format).unwrap()
 }
 
 /// Parses YAML documents into JSON values.
 fn parse_yaml(text: &str) -> Vec<Value> {
     let documents =
         YamlLoader::load_from_str(text).unwrap_or_else(|error| panic!("{error}: {text}"));
-    documents.iter().map(value).collect()
+    documents.iter().map(yaml_to_json).collect()
 }
 
-fn value(yaml: &Yaml) -> Value {
+fn yaml_to_json(yaml: &Yaml) -> Value {
     match yaml {
         Yaml::Real(_) => json!(yaml.as_f64()),
         Yaml::Integer(number) => json!(number),
         Yaml::String(text) => json!(text),
         Yaml::Boolean(flag) => json!(flag),
-        Yaml::Array(items) => items.iter().map(value).collect(),
+        Yaml::Array(items) => items.iter().map(yaml_to_json).collect(),
         Yaml::Hash(entries) => {
-            let convert_entry =
-                |(key, child): (&Yaml, &Yaml)| (key.as_str().unwrap().to_owned(), value(child));
+            let convert_entry = |(key, child): (&Yaml, &Yaml)| {
+                (key.as_str().unwrap().to_owned(), yaml_to_json(child))
+            };
             Value::Object(entries.iter().map(convert_entry).collect())
         }
         Yaml::Null | Yaml::BadValue | Yaml::Alias(_) => Value::Null,
@@ -139,7 +140,7 @@ fn every_lab_exports_with_valid_syntax() {
 
 #[test]
 fn envoy_has_clusters() {
-    let config = &parse_yaml(&export_calls(&calls(), Format::Envoy).text)[0];
+    let config = &parse_yaml(&export_calls(&calls_with_every_policy(), Format::Envoy).text)[0];
     let clusters = &config["static_resources"]["clusters"];
     assert_values(
         find_by_name(clusters, "web-to-shop"),
@@ -179,7 +180,7 @@ fn envoy_has_clusters() {
 
 #[test]
 fn envoy_has_routes() {
-    let config = &parse_yaml(&export_calls(&calls(), Format::Envoy).text)[0];
+    let config = &parse_yaml(&export_calls(&calls_with_every_policy(), Format::Envoy).text)[0];
     let manager_pointer = "/static_resources/listeners/0/filter_chains/0/filters/0/typed_config";
     let hosts = &config.pointer(manager_pointer).unwrap()["route_config"]["virtual_hosts"];
     let bucket_pointer = "/typed_per_filter_config/envoy.filters.http.local_ratelimit/token_bucket";
@@ -228,15 +229,15 @@ fn envoy_has_routes() {
 
 #[test]
 fn istio_has_a_rule_for_each_call_and_a_service_for_each_callee() {
-    let resources = parse_yaml(&export_calls(&calls(), Format::Istio).text);
-    let find = |kind: &str, name: &str| {
+    let resources = parse_yaml(&export_calls(&calls_with_every_policy(), Format::Istio).text);
+    let find_resource = |kind: &str, name: &str| {
         let is_match =
             |resource: &&Value| resource["kind"] == kind && resource["metadata"]["name"] == name;
         resources.iter().find(is_match).unwrap()
     };
     assert_eq!(resources.len(), 8);
     assert_values(
-        find("DestinationRule", "web-to-shop"),
+        find_resource("DestinationRule", "web-to-shop"),
         &[
             ("/apiVersion", json!("networking.istio.io/v1")),
             ("/spec/workloadSelector/matchLabels/app", json!("web")),
@@ -262,7 +263,7 @@ fn istio_has_a_rule_for_each_call_and_a_service_for_each_callee() {
     );
     let retry_on = "connect-failure,refused-stream,reset,retriable-status-codes,429,503";
     assert_values(
-        find("VirtualService", "shop"),
+        find_resource("VirtualService", "shop"),
         &[
             ("/spec/hosts", json!(["shop"])),
             ("/spec/http/0/timeout", json!("2s")),
@@ -272,15 +273,15 @@ fn istio_has_a_rule_for_each_call_and_a_service_for_each_callee() {
             ("/spec/http/1/route/0/destination/host", json!("shop")),
         ],
     );
-    let mail = find("VirtualService", "mail-box");
+    let mail = find_resource("VirtualService", "mail-box");
     assert_values(mail, &[("/spec/http/0/retries/attempts", json!(0))]);
 }
 
 #[test]
 fn grpc_has_a_service_config_for_each_channel() {
-    let output = export_calls(&calls(), Format::Grpc);
+    let output = export_calls(&calls_with_every_policy(), Format::Grpc);
     let channels: Value = serde_json::from_str(&output.text).unwrap();
-    let retries = json!({
+    let retry_policy = json!({
         "maxAttempts": 4, "initialBackoff": "0.05s", "maxBackoff": "0.4s", "backoffMultiplier": 3.0,
         "retryableStatusCodes": ["RESOURCE_EXHAUSTED", "UNAVAILABLE"]
     });
@@ -289,7 +290,7 @@ fn grpc_has_a_service_config_for_each_channel() {
         &[
             ("/web->shop/methodConfig/0/name", json!([{}])),
             ("/web->shop/methodConfig/0/timeout", json!("2s")),
-            ("/web->shop/methodConfig/0/retryPolicy", retries),
+            ("/web->shop/methodConfig/0/retryPolicy", retry_policy),
             ("/web->tips/methodConfig/0/timeout", json!("0.2s")),
             ("/web->ads/methodConfig/0/retryPolicy/maxAttempts", json!(5)),
             (
@@ -312,7 +313,8 @@ fn grpc_has_a_service_config_for_each_channel() {
 
 #[test]
 fn resilience4j_has_an_instance_of_each_module() {
-    let config = &parse_yaml(&export_calls(&calls(), Format::Resilience4j).text)[0]["resilience4j"];
+    let config = &parse_yaml(&export_calls(&calls_with_every_policy(), Format::Resilience4j).text)
+        [0]["resilience4j"];
     assert_values(
         config,
         &[
@@ -383,7 +385,7 @@ fn resilience4j_has_an_instance_of_each_module() {
 
 #[test]
 fn polly_has_a_pipeline_for_each_call() {
-    let text = export_calls(&calls(), Format::Polly).text;
+    let text = export_calls(&calls_with_every_policy(), Format::Polly).text;
     for line in [
         "pipelines.TryAddBuilder<HttpResponseMessage>(\"web->shop\", (builder, _) => builder",
         "    .AddTimeout(TimeSpan.FromMilliseconds(2000)) // deadline",
@@ -425,7 +427,7 @@ fn non_default_paths(call: &Value) -> Vec<String> {
 }
 
 /// All comments and notes of an export.
-fn remarks(output: &Export) -> Vec<String> {
+fn comments_and_notes(output: &Export) -> Vec<String> {
     let comments = output.text.lines().filter_map(|line| {
         let (_, comment) = line.split_once("# ").or_else(|| line.split_once("// "))?;
         Some(comment.to_owned())
@@ -450,10 +452,10 @@ fn is_reported(path: &str, remarks: &[String]) -> bool {
 
 #[test]
 fn no_policy_is_dropped_silently() {
-    for (name, call) in calls().as_object().unwrap() {
+    for (name, call) in calls_with_every_policy().as_object().unwrap() {
         let single_call = Value::Object(Map::from_iter([(name.clone(), call.clone())]));
         for (product, format) in Format::ALL {
-            let remarks = remarks(&export_calls(&single_call, format));
+            let remarks = comments_and_notes(&export_calls(&single_call, format));
             for path in non_default_paths(call) {
                 assert!(
                     is_reported(&path, &remarks),
@@ -468,7 +470,7 @@ fn no_policy_is_dropped_silently() {
 fn exported_names_are_valid_and_unique() {
     let call = json!({ "timeout": "1s" });
     let service = json!({ "kind": "service" });
-    let value = json!({
+    let scenario_json = json!({
         "v": 1,
         "nodes": {
             "users": { "kind": "client" },
@@ -478,7 +480,7 @@ fn exported_names_are_valid_and_unique() {
         "calls": { "web->a_b": call, "web->a-b": call, "web->_": call },
         "workload": { "users": { "loop": "open", "to": "web", "rate": "1/s" } }
     });
-    let output = export(&Document::from_value(value).unwrap(), Format::Envoy).unwrap();
+    let output = export(&Document::from_value(scenario_json).unwrap(), Format::Envoy).unwrap();
     let clusters = &parse_yaml(&output.text)[0]["static_resources"]["clusters"];
     let names: Vec<_> = clusters
         .as_array()
@@ -495,7 +497,7 @@ fn an_export_without_policies_has_a_note() {
         json!({ "web->shop": { "request_size": "5KB", "breaker": { "enabled": false } } });
     for (_, format) in Format::ALL {
         let output = export_calls(&calls_without_policies, format);
-        let notes = remarks(&output);
+        let notes = comments_and_notes(&output);
         assert!(notes.len() == 1 && notes[0].starts_with("This scenario has no policies"));
         assert!(format != Format::Grpc || output.text == "{}\n");
     }
@@ -504,5 +506,5 @@ fn an_export_without_policies_has_a_note() {
 #[test]
 fn an_invalid_scenario_is_refused() {
     let unknown_callee = json!({ "web->nobody": { "timeout": "1s" } });
-    assert!(export(&document(&unknown_callee), Format::Envoy).is_err());
+    assert!(export(&document_with_calls(&unknown_callee), Format::Envoy).is_err());
 }

@@ -49,7 +49,7 @@ impl Map {
     }
 
     /// Appends the entries of `other`.
-    pub(super) fn and(mut self, other: Self) -> Self {
+    pub(super) fn with_entries(mut self, other: Self) -> Self {
         self.0.extend(other.0);
         self
     }
@@ -59,15 +59,15 @@ impl Map {
     }
 
     /// The map as YAML text.
-    pub(super) fn text(&self) -> String {
+    pub(super) fn yaml_text(&self) -> String {
         let lines = self.lines().into_iter();
         lines.map(|line| line + "\n").collect()
     }
 
     /// The map as JSON, which has no comments.
-    pub(super) fn json(&self) -> Value {
+    pub(super) fn json_value(&self) -> Value {
         let entries = self.0.iter();
-        let entries = entries.map(|entry| (entry.key.clone(), entry.value.json()));
+        let entries = entries.map(|entry| (entry.key.clone(), entry.value.json_value()));
         Value::Object(entries.collect())
     }
 
@@ -151,11 +151,11 @@ impl Yaml {
         }
     }
 
-    fn json(&self) -> Value {
+    fn json_value(&self) -> Value {
         match self {
             Self::Plain(value) => value.clone(),
-            Self::List(maps) => maps.iter().map(Map::json).collect(),
-            Self::Map(map) => map.json(),
+            Self::List(maps) => maps.iter().map(Map::json_value).collect(),
+            Self::Map(map) => map.json_value(),
         }
     }
 }

@@ -12,7 +12,7 @@ use netsplit_base::params::{listed, shorten};
 use netsplit_base::time::Span;
 
 use super::fields::Notes;
-use super::message::{NOT_MODELLED, documents};
+use super::message::{NOT_MODELLED, parse_documents};
 use crate::input::Refusal;
 
 /// A line and a column, both counted from 1.
@@ -24,7 +24,7 @@ pub(super) struct Position {
 
 impl Position {
     /// Builds a syntax error at this position.
-    pub(super) fn refuse(self, expected: &str, found: &str) -> Refusal {
+    pub(super) fn syntax_error(self, expected: &str, found: &str) -> Refusal {
         format!("{self}: expected {expected}, found {found}").into()
     }
 }
@@ -61,18 +61,18 @@ impl Directive {
 }
 
 /// Collects the import notes for one file.
-pub(super) struct Report<'a> {
+pub(super) struct NoteCollector<'a> {
     pub(super) notes: &'a Notes,
     /// The default unit of durations, in seconds.
     pub(super) time_unit: f64,
     /// The directives that do not affect calls.
-    pub(super) skipped: RefCell<BTreeSet<String>>,
+    pub(super) skipped_directives: RefCell<BTreeSet<String>>,
 }
 
-impl Report<'_> {
+impl NoteCollector<'_> {
     /// Lists the skipped directives in one note.
-    pub(super) fn finish(self) {
-        let skipped = self.skipped.into_inner();
+    pub(super) fn report_skipped(self) {
+        let skipped = self.skipped_directives.into_inner();
         if !skipped.is_empty() {
             let names = listed(skipped.iter().map(String::as_str));
             self.notes.add("no effect on calls", &names);
@@ -82,54 +82,57 @@ impl Report<'_> {
 
 /// A directive together with its section path. Its methods parse arguments and report problems at that location.
 #[derive(Clone, Copy)]
-pub(super) struct Located<'a> {
+pub(super) struct LocatedDirective<'a> {
     pub(super) directive: &'a Directive,
     /// Path of the section; empty at the top level.
-    pub(super) section: &'a str,
-    pub(super) report: &'a Report<'a>,
+    pub(super) section_path: &'a str,
+    pub(super) report: &'a NoteCollector<'a>,
 }
 
-impl Located<'_> {
-    pub(super) fn note(self, problem: &str) {
-        let path = child_path(self.section, &shorten(&self.directive.name));
+impl LocatedDirective<'_> {
+    pub(super) fn add_note(self, problem: &str) {
+        let path = child_path(self.section_path, &shorten(&self.directive.name));
         let problem = format!("{problem} ({})", self.directive.position);
         self.report.notes.add(&path, &problem);
     }
 
-    pub(super) fn refuse(self, expected: &str, found: &str) {
+    pub(super) fn report_invalid(self, expected: &str, found: &str) {
         let found = shorten(found);
-        self.note(&format!("expected {expected}, found \"{found}\""));
+        self.add_note(&format!("expected {expected}, found \"{found}\""));
     }
 
     /// Reports an argument that the simulation does not model.
-    pub(super) fn not_modelled(self, argument: &str) {
-        self.note(&format!("{} is {NOT_MODELLED}", shorten(argument)));
+    pub(super) fn report_not_modelled(self, argument: &str) {
+        self.add_note(&format!("{} is {NOT_MODELLED}", shorten(argument)));
     }
 
     /// Reports a directive that was not applied.
-    pub(super) fn skip(self, unrelated: &str, not_modelled: &str) {
+    pub(super) fn report_unapplied(self, unrelated: &str, not_modelled: &str) {
         let name = &self.directive.name;
-        if is_among(name, not_modelled) {
-            self.note(NOT_MODELLED);
-        } else if is_among(name, unrelated) {
-            self.report.skipped.borrow_mut().insert(shorten(name));
+        if matches_any_pattern(name, not_modelled) {
+            self.add_note(NOT_MODELLED);
+        } else if matches_any_pattern(name, unrelated) {
+            self.report
+                .skipped_directives
+                .borrow_mut()
+                .insert(shorten(name));
         } else {
-            self.note("not understood");
+            self.add_note("not understood");
         }
     }
 
-    pub(super) fn count(self, text: &str) -> Option<u32> {
+    pub(super) fn read_count(self, text: &str) -> Option<u32> {
         let count = text.parse().ok();
         if count.is_none() {
-            self.refuse("a whole number", text);
+            self.report_invalid("a whole number", text);
         }
         count
     }
 
-    pub(super) fn time(self, text: &str) -> Option<Span> {
+    pub(super) fn read_duration(self, text: &str) -> Option<Span> {
         let time = parse_time(text, self.report.time_unit);
         if time.is_none() {
-            self.refuse("a time such as 500ms or 30s", text);
+            self.report_invalid("a time such as 500ms or 30s", text);
         }
         time
     }
@@ -144,7 +147,7 @@ pub(super) fn child_path(parent: &str, child: &str) -> String {
 }
 
 /// Whether `name` matches any pattern in the space-separated list `names`.
-pub(super) fn is_among(name: &str, names: &str) -> bool {
+pub(super) fn matches_any_pattern(name: &str, names: &str) -> bool {
     let name = name.replace(' ', "+");
     names.split_whitespace().any(|pattern| {
         (pattern.strip_suffix('*')).is_some_and(|prefix| name.starts_with(prefix))
@@ -184,7 +187,7 @@ fn parse_time(text: &str, default_unit: f64) -> Option<Span> {
 /// Extracts the files that `is_match` accepts from Kubernetes `ConfigMap`s. Returns the text unchanged if it contains no such files.
 pub(super) fn unwrap_config_maps(text: &str, is_match: fn(&str) -> bool) -> Cow<'_, str> {
     let text = text.trim_start_matches('\u{feff}');
-    let resources = text.contains("ConfigMap").then(|| documents(text));
+    let resources = text.contains("ConfigMap").then(|| parse_documents(text));
     let resources = resources.and_then(Result::ok).unwrap_or_default();
     let config_maps = resources
         .iter()

@@ -10,21 +10,25 @@ pub(super) use super::notes::Notes;
 
 /// The unread fields of one configuration object. Names are compared ignoring case, hyphens and underscores.
 pub(super) struct Fields<'a> {
-    pub(super) left: Vec<(&'a str, &'a Value)>,
+    pub(super) unread: Vec<(&'a str, &'a Value)>,
     pub(super) path: String,
     pub(super) notes: &'a Notes,
 }
 
 impl<'a> Fields<'a> {
     pub(super) fn new(map: &'a Map<String, Value>, path: String, notes: &'a Notes) -> Self {
-        let left = map
+        let unread = map
             .iter()
             .map(|(key, value)| (key.as_str(), value))
             .collect();
-        Self { left, path, notes }
+        Self {
+            unread,
+            path,
+            notes,
+        }
     }
 
-    pub(super) fn note(&self, key: &str, problem: &str) {
+    pub(super) fn add_note(&self, key: &str, problem: &str) {
         self.notes.add(&self.path_of(key), problem);
     }
 
@@ -34,14 +38,14 @@ impl<'a> Fields<'a> {
 
     pub(super) fn take(&mut self, name: &str) -> Option<&'a Value> {
         let index = self
-            .left
+            .unread
             .iter()
             .position(|(key, _)| is_same_key(key, name))?;
-        Some(self.left.remove(index).1)
+        Some(self.unread.remove(index).1)
     }
 
     /// Takes a field and parses it with `parse`. Reports an invalid value, using `expected` to describe the valid form.
-    pub(super) fn value<T>(
+    pub(super) fn take_parsed<T>(
         &mut self,
         name: &str,
         expected: &str,
@@ -50,41 +54,41 @@ impl<'a> Fields<'a> {
         let value = self.take(name)?;
         let parsed = parse(value);
         if parsed.is_none() {
-            self.refuse(name, value, expected);
+            self.report_invalid(name, value, expected);
         }
         parsed
     }
 
-    pub(super) fn refuse(&self, name: &str, value: &Value, expected: &str) {
+    pub(super) fn report_invalid(&self, name: &str, value: &Value, expected: &str) {
         let found = shorten(&value.to_string());
-        self.note(name, &format!("expected {expected}, found {found}"));
+        self.add_note(name, &format!("expected {expected}, found {found}"));
     }
 
-    pub(super) fn flag(&mut self, name: &str) -> Option<bool> {
-        self.value(name, "true or false", |value| match value.as_str() {
+    pub(super) fn take_bool(&mut self, name: &str) -> Option<bool> {
+        self.take_parsed(name, "true or false", |value| match value.as_str() {
             Some(text) => text.parse().ok(),
             None => value.as_bool(),
         })
     }
 
-    pub(super) fn number(&mut self, name: &str) -> Option<f64> {
-        self.value(name, "a number", number)
+    pub(super) fn take_number(&mut self, name: &str) -> Option<f64> {
+        self.take_parsed(name, "a number", parse_number)
     }
 
     /// A percentage, given as a number or as an object that wraps one.
-    pub(super) fn percent(&mut self, name: &str) -> Option<Share> {
-        self.value(name, "a percentage", |value| {
+    pub(super) fn take_percent(&mut self, name: &str) -> Option<Share> {
+        self.take_parsed(name, "a percentage", |value| {
             let percent = match value.as_object() {
                 // Protocol Buffers omit fields whose value is zero.
                 Some(map) if map.is_empty() => 0.0,
-                _ => number(value.get("value").unwrap_or(value))?,
+                _ => parse_number(value.get("value").unwrap_or(value))?,
             };
             Some(Share(percent / 100.0))
         })
     }
 }
 
-pub(super) fn number(value: &Value) -> Option<f64> {
+pub(super) fn parse_number(value: &Value) -> Option<f64> {
     let parsed = match value.as_str() {
         Some(text) => text.parse().ok(),
         None => value.as_f64(),
@@ -94,11 +98,11 @@ pub(super) fn number(value: &Value) -> Option<f64> {
 
 /// Whether two keys are equal, ignoring case, hyphens and underscores.
 pub(super) fn is_same_key(key: &str, name: &str) -> bool {
-    fn normalize(text: &str) -> impl Iterator<Item = u8> {
+    fn normalize_key(text: &str) -> impl Iterator<Item = u8> {
         let letters = text.bytes().filter(|c| !matches!(c, b'-' | b'_'));
         letters.map(|c| c.to_ascii_lowercase())
     }
-    normalize(key).eq(normalize(name))
+    normalize_key(key).eq(normalize_key(name))
 }
 
 /// A call's policies as scenario JSON.
@@ -142,7 +146,7 @@ written!(u32, f64, bool, &str, Value);
 
 impl CallJson {
     /// Allows a backoff to outlast the deadline. This models products that start a backoff regardless of the time remaining.
-    pub(super) fn wait_for_deadline(&mut self) {
+    pub(super) fn allow_backoff_past_deadline(&mut self) {
         if self.0["deadline"].is_string() && self.0["retry"]["backoff"] == "exponential" {
             self.set("retry.wait_for_deadline", Some(true));
         }
@@ -162,12 +166,12 @@ impl CallJson {
     }
 
     /// Sets the retryable failures, deduplicated and in declaration order.
-    pub(super) fn retry_on(&mut self, words: &[&str]) {
-        self.failures("retry.on", words);
+    pub(super) fn set_retry_on(&mut self, words: &[&str]) {
+        self.set_failures("retry.on", words);
     }
 
     /// Sets a list of failures, deduplicated and in declaration order.
-    pub(super) fn failures(&mut self, path: &str, words: &[&str]) {
+    pub(super) fn set_failures(&mut self, path: &str, words: &[&str]) {
         let known_failures = Failed::WORDS.iter().filter(|word| words.contains(word));
         let list: Value = known_failures.map(|word| Value::from(*word)).collect();
         self.set(path, Some(list));
@@ -175,7 +179,7 @@ impl CallJson {
 }
 
 /// The failures that products report as HTTP status 503 or gRPC status `UNAVAILABLE`.
-pub(super) const UNAVAILABLE: &[&str] = &[
+pub(super) const UNAVAILABLE_FAILURES: &[&str] = &[
     "rejected",
     "not leader",
     "deposed",
@@ -194,7 +198,7 @@ pub(super) fn failures_of_status(status: u64) -> &'static [&'static str] {
         429 => &["too many requests"],
         500 => &["error"],
         502 => &["bad gateway"],
-        503 => UNAVAILABLE,
+        503 => UNAVAILABLE_FAILURES,
         504 => &["gateway timeout"],
         _ => &[],
     }

@@ -10,9 +10,9 @@ use netsplit_formats::internal::ambiguous;
 use serde_json::Value;
 
 use super::ImportOptions;
-use super::fields::{CallJson, Fields, Notes, UNAVAILABLE};
-use super::message::{NOT_MODELLED, documents, get, has_any};
-use super::names::check_count;
+use super::fields::{CallJson, Fields, Notes, UNAVAILABLE_FAILURES};
+use super::message::{NOT_MODELLED, get_field, has_any_key, parse_documents};
+use super::names::check_policy_count;
 use crate::input::Refusal;
 
 /// The keys that only a service config has.
@@ -32,19 +32,21 @@ const STATUS_CODES: &str = "OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEE
     RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED INTERNAL UNAVAILABLE DATA_LOSS UNAUTHENTICATED";
 
 /// Whether the text is a gRPC service config.
-pub(super) fn is_match(text: &str) -> bool {
+pub(super) fn is_grpc_config(text: &str) -> bool {
     let is_grpc = |document: &Value| {
         let mut channels = document.as_object().into_iter().flatten();
-        is_config(document) || channels.any(|(_, channel)| has_any(channel, CONFIG_KEYS))
+        is_service_config(document)
+            || channels.any(|(_, channel)| has_any_key(channel, CONFIG_KEYS))
     };
-    documents(text).is_ok_and(|documents| documents.iter().any(is_grpc))
+    parse_documents(text).is_ok_and(|documents| documents.iter().any(is_grpc))
 }
 
-fn is_config(value: &Value) -> bool {
-    let retry_policy = get(value, "retryPolicy");
-    has_any(value, CONFIG_KEYS)
-        || get(value, "loadBalancingPolicy").is_some_and(Value::is_string)
-        || retry_policy.is_some_and(|policy| has_any(policy, "maxAttempts retryableStatusCodes"))
+fn is_service_config(value: &Value) -> bool {
+    let retry_policy = get_field(value, "retryPolicy");
+    has_any_key(value, CONFIG_KEYS)
+        || get_field(value, "loadBalancingPolicy").is_some_and(Value::is_string)
+        || retry_policy
+            .is_some_and(|policy| has_any_key(policy, "maxAttempts retryableStatusCodes"))
 }
 
 /// Reads the call policies, keyed by channel and method.
@@ -53,23 +55,26 @@ pub(super) fn read(
     options: &ImportOptions,
     notes: &Notes,
 ) -> Result<BTreeMap<String, CallJson>, Refusal> {
-    let documents = documents(text)?;
+    let documents = parse_documents(text)?;
     let mut channels = BTreeMap::<&str, Channel>::new();
-    for (name, config) in documents.iter().flat_map(configs) {
-        if let Some(config) = Fields::of(config, shorten(name), notes) {
-            config.section();
-            channels.entry(name).or_default().add(config)?;
+    for (name, config) in documents.iter().flat_map(channel_configs) {
+        if let Some(config) = Fields::of_object(config, shorten(name), notes) {
+            config.register_section();
+            channels
+                .entry(name)
+                .or_default()
+                .add_service_config(config)?;
         }
     }
     let (mut by_name, mut available_methods) = (BTreeMap::new(), Vec::new());
     for (channel, config) in channels {
-        let mut methods = config.policies();
-        let has_one_method = methods.len() == 1;
+        let mut method_policies = config.policies();
+        let has_one_method = method_policies.len() == 1;
         if let Some(requested_method) = &options.method {
-            available_methods.extend(methods.keys().cloned());
-            methods = select(methods, requested_method, notes);
+            available_methods.extend(method_policies.keys().cloned());
+            method_policies = select_for_method(method_policies, requested_method, notes);
         }
-        for (method, call) in methods {
+        for (method, call) in method_policies {
             let name = match channel {
                 _ if has_one_method => channel.to_owned(),
                 "" => method.clone(),
@@ -81,13 +86,13 @@ pub(super) fn read(
                     "the load balancing policy is pick_first, which is not modelled",
                 );
             }
-            for section in config.sections.get(&method).into_iter().flatten() {
-                notes.add_user(section, &name, &[]);
+            for section in config.section_paths.get(&method).into_iter().flatten() {
+                notes.record_section_use(section, &name, &[]);
             }
-            notes.add_user(&shorten(channel), &name, &[]);
+            notes.record_section_use(&shorten(channel), &name, &[]);
             by_name.insert(name, call);
         }
-        check_count(by_name.len())?;
+        check_policy_count(by_name.len())?;
     }
     if options.method.is_some() {
         notes.retain(|name| by_name.contains_key(name), None);
@@ -103,21 +108,21 @@ pub(super) fn read(
 }
 
 /// The service configs of a document, each with the name of its channel.
-fn configs(document: &Value) -> Vec<(&str, &Value)> {
-    let document = get(document, "serviceConfig").unwrap_or(document);
-    if is_config(document) || has_any(document, METHOD_KEYS) {
+fn channel_configs(document: &Value) -> Vec<(&str, &Value)> {
+    let document = get_field(document, "serviceConfig").unwrap_or(document);
+    if is_service_config(document) || has_any_key(document, METHOD_KEYS) {
         return vec![("", document)];
     }
     let channels = document.as_object().into_iter().flatten();
     channels
-        .filter(|(name, config)| name.contains("->") || is_config(config))
+        .filter(|(name, config)| name.contains("->") || is_service_config(config))
         .map(|(name, config)| (name.as_str(), config))
         .collect()
 }
 
 /// Selects the policies that apply to a method. As in gRPC, a method entry takes precedence over a service entry, and a service entry over the
 /// default.
-fn select(
+fn select_for_method(
     mut methods: BTreeMap<String, CallJson>,
     requested_method: &str,
     notes: &Notes,
@@ -131,7 +136,7 @@ fn select(
     let is_service = |full_name: &str, service: &str| {
         full_name == service || full_name.rsplit('.').next() == Some(service)
     };
-    let rank = |name: &str| match name[1..].rsplit_once('/') {
+    let match_rank = |name: &str| match name[1..].rsplit_once('/') {
         _ if name == exact_path || name == requested_method => Some(0),
         Some((entry_service, "*")) if is_service(entry_service, method_path) => Some(1),
         Some((entry_service, _)) if !service.is_empty() && !is_service(entry_service, service) => {
@@ -142,8 +147,8 @@ fn select(
         Some(_) => None,
         None => Some(3),
     };
-    let best_rank = methods.keys().filter_map(|name| rank(name)).min();
-    methods.retain(|name, _| best_rank.is_some() && rank(name) == best_rank);
+    let best_rank = methods.keys().filter_map(|name| match_rank(name)).min();
+    methods.retain(|name, _| best_rank.is_some() && match_rank(name) == best_rank);
     for name in methods.keys().filter(|_| best_rank > Some(1)) {
         let problem = format!(
             "this method has no methodConfig entry of its own, so the entry for {} applies",
@@ -157,9 +162,9 @@ fn select(
 /// The service config of one channel.
 #[derive(Default)]
 struct Channel {
-    methods: BTreeMap<String, CallJson>,
+    policy_by_method: BTreeMap<String, CallJson>,
     /// Paths of the entries that name each method.
-    sections: BTreeMap<String, Vec<String>>,
+    section_paths: BTreeMap<String, Vec<String>>,
     balance: Option<&'static str>,
     has_balancer: bool,
     /// Whether this is a whole service config rather than a fragment.
@@ -169,59 +174,59 @@ struct Channel {
 }
 
 impl Channel {
-    fn add(&mut self, mut config: Fields<'_>) -> Result<(), Refusal> {
-        self.is_whole |= config.has_any("methodConfig");
+    fn add_service_config(&mut self, mut config: Fields<'_>) -> Result<(), Refusal> {
+        self.is_whole |= config.has_any_key("methodConfig");
         self.read_balancer(&mut config);
-        if let Some(mut throttling) = config.message("retryThrottling") {
-            self.max_tokens = throttling.uint("maxTokens");
-            self.token_ratio = throttling.number("tokenRatio");
-            throttling.finish("", "");
+        if let Some(mut throttling) = config.take_message("retryThrottling") {
+            self.max_tokens = throttling.take_uint("maxTokens");
+            self.token_ratio = throttling.take_number("tokenRatio");
+            throttling.report_unread("", "");
         }
-        for entry in config.messages("methodConfig") {
+        for entry in config.take_messages("methodConfig") {
             self.add_methods(entry)?;
         }
-        if config.has_any(METHOD_KEYS) && !self.is_whole {
+        if config.has_any_key(METHOD_KEYS) && !self.is_whole {
             return self.add_methods(config);
         }
-        config.finish("", "healthCheckConfig");
+        config.report_unread("", "healthCheckConfig");
         Ok(())
     }
 
     /// Reads a `MethodConfig`.
     fn add_methods(&mut self, mut entry: Fields<'_>) -> Result<(), Refusal> {
-        let is_named = entry.has_any("name");
+        let is_named = entry.has_any_key("name");
         let mut names: Vec<_> = entry
-            .messages("name")
+            .take_messages("name")
             .into_iter()
             .map(method_name)
             .collect();
         if !is_named && !self.is_whole {
             names.push(ANY_METHOD.to_owned());
         } else if names.is_empty() {
-            entry.note(
+            entry.add_note(
                 "name",
                 "gRPC skips this entry because it names no method; use [{}] to match every method",
             );
         }
-        let call = method_policy(&mut entry);
+        let call = read_method_policy(&mut entry);
         for name in names {
-            let sections = self.sections.entry(name.clone()).or_default();
-            sections.push(entry.section());
+            let sections = self.section_paths.entry(name.clone()).or_default();
+            sections.push(entry.register_section());
             if *self
-                .methods
+                .policy_by_method
                 .entry(name.clone())
                 .or_insert_with(|| call.clone())
                 != call
             {
                 let name = shorten(&name);
-                entry.note(
+                entry.add_note(
                     "name",
                     &format!("{name} is repeated, which gRPC rejects; the first entry is used"),
                 );
             }
-            check_count(self.methods.len())?;
+            check_policy_count(self.policy_by_method.len())?;
         }
-        entry.finish(
+        entry.report_unread(
             "maxRequestMessageBytes maxResponseMessageBytes",
             "waitForReady",
         );
@@ -230,9 +235,9 @@ impl Channel {
 
     /// Reads the load balancing policy. Clients use the first listed policy that they support.
     fn read_balancer(&mut self, config: &mut Fields<'_>) {
-        let policies = config.values("loadBalancingConfig").iter();
+        let policies = config.take_values("loadBalancingConfig").iter();
         let policies = policies.filter_map(Value::as_object).flatten();
-        let legacy_policy = config.string("loadBalancingPolicy");
+        let legacy_policy = config.take_string("loadBalancingPolicy");
         let policies = policies.map(|(name, settings)| ("loadBalancingConfig", name, settings));
         let legacy_policy = legacy_policy
             .iter()
@@ -244,8 +249,8 @@ impl Channel {
                 "least_request" | "least_request_experimental" => Some("two-choices"),
                 _ => None,
             };
-            if get(settings, "choiceCount").is_some_and(|count| *count != 2) {
-                config.note(
+            if get_field(settings, "choiceCount").is_some_and(|count| *count != 2) {
+                config.add_note(
                     "choiceCount",
                     "not modelled; the simulated load balancer always compares two instances",
                 );
@@ -253,7 +258,7 @@ impl Channel {
             if self.balance.is_some() {
                 return;
             }
-            config.note(key, &format!("{} is {NOT_MODELLED}", shorten(name)));
+            config.add_note(key, &format!("{} is {NOT_MODELLED}", shorten(name)));
             // Every client supports this policy, so the rest of the list is never used.
             if name == "pick_first" {
                 return;
@@ -267,7 +272,7 @@ impl Channel {
 
     /// The policy of each method, with the channel's settings.
     fn policies(&self) -> BTreeMap<String, CallJson> {
-        let mut methods = self.methods.clone();
+        let mut methods = self.policy_by_method.clone();
         if methods.is_empty() {
             methods.insert(ANY_METHOD.to_owned(), CallJson::default());
         }
@@ -289,32 +294,32 @@ impl Channel {
 
 fn method_name(mut name: Fields<'_>) -> String {
     let [service, method] =
-        ["service", "method"].map(|key| name.string(key).filter(|text| !text.is_empty()));
+        ["service", "method"].map(|key| name.take_string(key).filter(|text| !text.is_empty()));
     let path = match (service, method) {
         (Some(service), method) => format!("/{service}/{}", method.as_deref().unwrap_or("*")),
         (None, None) => ANY_METHOD.to_owned(),
         (None, Some(method)) => {
-            name.note("service", "the service name is missing; gRPC rejects an entry that names a method without its service");
+            name.add_note("service", "the service name is missing; gRPC rejects an entry that names a method without its service");
             format!("//{method}")
         }
     };
-    name.finish("", "");
+    name.report_unread("", "");
     path
 }
 
-fn method_policy(entry: &mut Fields<'_>) -> CallJson {
+fn read_method_policy(entry: &mut Fields<'_>) -> CallJson {
     let mut call = CallJson::default();
-    let retry_policy = entry.message("retryPolicy");
+    let retry_policy = entry.take_message("retryPolicy");
     let is_retried = retry_policy.is_some();
     let key = if is_retried { "deadline" } else { "timeout" };
-    let has_timeout = entry.has_any("timeout");
-    call.set(key, entry.duration("timeout"));
+    let has_timeout = entry.has_any_key("timeout");
+    call.set(key, entry.take_duration("timeout"));
     if let Some(policy) = retry_policy {
         read_retries(policy, &mut call);
-        call.wait_for_deadline();
+        call.allow_backoff_past_deadline();
     }
-    match entry.message("hedgingPolicy") {
-        Some(_) if is_retried => entry.note(
+    match entry.take_message("hedgingPolicy") {
+        Some(_) if is_retried => entry.add_note(
             "hedgingPolicy",
             "not imported, because gRPC cannot combine hedging with retryPolicy",
         ),
@@ -331,17 +336,17 @@ fn method_policy(entry: &mut Fields<'_>) -> CallJson {
 fn read_hedging(mut policy: Fields<'_>, call: &mut CallJson) {
     const MIN_DELAY: Span = Span::from_nanos(10_000);
     // Without a delay, gRPC sends all attempts at once.
-    let delay = policy.duration("hedgingDelay").unwrap_or(Span::ZERO);
-    match policy.uint("maxAttempts") {
+    let delay = policy.take_duration("hedgingDelay").unwrap_or(Span::ZERO);
+    match policy.take_uint("maxAttempts") {
         Some(2) => {}
         Some(attempts @ 3..) => {
             let problem = format!(
                 "reduced from {attempts}, because a simulated hedged call sends at most 2 attempts"
             );
-            policy.note("maxAttempts", &problem);
+            policy.add_note("maxAttempts", &problem);
         }
         _ => {
-            return policy.note(
+            return policy.add_note(
                 "maxAttempts",
                 "hedging is not imported, because it needs at least 2 attempts",
             );
@@ -349,7 +354,7 @@ fn read_hedging(mut policy: Fields<'_>, call: &mut CallJson) {
     }
     call.set("hedge.after", Some(delay.max(MIN_DELAY)));
     call.set("hedge.budget", Some(Share(1.0)));
-    policy.finish("", "nonFatalStatusCodes");
+    policy.report_unread("", "nonFatalStatusCodes");
 }
 
 fn read_retries(mut policy: Fields<'_>, call: &mut CallJson) {
@@ -360,18 +365,18 @@ fn read_retries(mut policy: Fields<'_>, call: &mut CallJson) {
         "backoffMultiplier",
         STATUS_CODES_KEY,
     ] {
-        if !policy.has_any(key) {
-            policy.note(key, "missing, although gRPC requires it");
+        if !policy.has_any_key(key) {
+            policy.add_note(key, "missing, although gRPC requires it");
         }
     }
-    let attempts = policy.uint("maxAttempts");
+    let attempts = policy.take_uint("maxAttempts");
     match attempts {
-        None => policy.note(
+        None => policy.add_note(
             "maxAttempts",
             "this required setting is missing; gRPC's maximum of 5 attempts is assumed",
         ),
         Some(attempts) if attempts > MAX_ATTEMPTS => {
-            policy.note(
+            policy.add_note(
                 "maxAttempts",
                 &format!("found {attempts}, which gRPC treats as 5"),
             );
@@ -383,27 +388,27 @@ fn read_retries(mut policy: Fields<'_>, call: &mut CallJson) {
         Some(attempts.unwrap_or(MAX_ATTEMPTS).min(MAX_ATTEMPTS)),
     );
     call.set("retry.backoff", Some("exponential"));
-    call.set("retry.base", policy.duration("initialBackoff"));
-    call.set("retry.cap", policy.duration("maxBackoff"));
-    call.set("retry.factor", policy.number("backoffMultiplier"));
+    call.set("retry.base", policy.take_duration("initialBackoff"));
+    call.set("retry.cap", policy.take_duration("maxBackoff"));
+    call.set("retry.factor", policy.take_number("backoffMultiplier"));
     call.set("retry.jitter", Some("none"));
     call.set("retry.host", Some("any"));
     let mut failures: Vec<&str> = Vec::new();
-    for value in policy.values(STATUS_CODES_KEY) {
-        match status_code(value).map(|code| (code, failures_of(code))) {
-            None => policy.refuse(STATUS_CODES_KEY, value, "a gRPC status code"),
+    for value in policy.take_values(STATUS_CODES_KEY) {
+        match parse_status_code(value).map(|code| (code, failures_of(code))) {
+            None => policy.report_invalid(STATUS_CODES_KEY, value, "a gRPC status code"),
             Some((code, code_failures)) if code_failures.is_empty() => {
-                policy.note(STATUS_CODES_KEY, &format!("{code} is {NOT_MODELLED}"));
+                policy.add_note(STATUS_CODES_KEY, &format!("{code} is {NOT_MODELLED}"));
             }
             Some((_, code_failures)) => failures.extend(code_failures),
         }
     }
-    call.retry_on(&failures);
-    policy.finish("", "perAttemptRecvTimeout");
+    call.set_retry_on(&failures);
+    policy.report_unread("", "perAttemptRecvTimeout");
 }
 
 /// Parses a status code given by number or by case-insensitive name.
-fn status_code(value: &Value) -> Option<&'static str> {
+fn parse_status_code(value: &Value) -> Option<&'static str> {
     let text = value
         .as_str()
         .map_or_else(|| value.to_string(), str::to_owned);
@@ -417,7 +422,7 @@ fn status_code(value: &Value) -> Option<&'static str> {
 /// The failures that a status code stands for.
 fn failures_of(code: &str) -> Vec<&'static str> {
     let failure = match code {
-        "UNAVAILABLE" => return [UNAVAILABLE, &["refused", "bad gateway"]].concat(),
+        "UNAVAILABLE" => return [UNAVAILABLE_FAILURES, &["refused", "bad gateway"]].concat(),
         "INTERNAL" => "error",
         "ABORTED" => "conflict",
         "RESOURCE_EXHAUSTED" => "too many requests",

@@ -6,7 +6,7 @@ use netsplit_model::scenario::Call;
 use serde_json::{Value, json};
 
 use super::proxy::MAX_POOL_SIZE;
-use super::{Import, ImportFormat, names, remove, value_settings};
+use super::{Import, ImportFormat, names, remove_at_path, value_settings};
 use crate::config_export::Format;
 use crate::input::Refusal;
 
@@ -46,11 +46,11 @@ pub fn merge(
     call: &str,
     existing: &WholeCall,
 ) -> Result<Merge, Refusal> {
-    let mut policies = names::for_call(&import.policies, call)?.clone();
+    let mut policies = names::policy_for_call(&import.policies, call)?.clone();
     let mut notes = Vec::new();
     if existing.retry.attempts > 1 && has_call_timeout(format, &policies) {
         policies["deadline"] = policies["timeout"].take();
-        remove(&mut policies, "timeout");
+        remove_at_path(&mut policies, "timeout");
         let product = format.name();
         notes.push(format!("The {product} timeout covers all retry attempts, so it is imported as the call's deadline."));
     }
@@ -93,7 +93,7 @@ fn merge_pool(policies: &mut Value, existing: &WholeCall, is_proxy: bool) -> Opt
     }
     let timeout = policies["connections"].get("connect_timeout").cloned();
     if timeout.is_some() {
-        remove(policies, "connections");
+        remove_at_path(policies, "connections");
     }
     let replaces_bulkhead = is_proxy && existing.bulkhead.is_some();
     let note = has_pool.then(|| size_pool(policies, replaces_bulkhead));
@@ -122,7 +122,7 @@ fn size_pool(policies: &mut Value, replaces_bulkhead: bool) -> Option<&'static s
         );
     }
     if !replaces_bulkhead {
-        remove(policies, "bulkhead");
+        remove_at_path(policies, "bulkhead");
     }
     policies["connections"] = json!({ "size": bulkhead.get("permits")? });
     Some(if replaces_bulkhead {
@@ -181,7 +181,7 @@ fn is_configured(call: &WholeCall, call_json: &Value, path: &str) -> bool {
         return call.retry.attempts > 1;
     }
     let mut without_value = call_json.clone();
-    remove(&mut without_value, path);
+    remove_at_path(&mut without_value, path);
     let reparsed = WholeCall::read(&without_value, &mut Issues::default());
     reparsed.is_none_or(|reparsed| reparsed.write() != *call_json)
 }

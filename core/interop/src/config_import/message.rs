@@ -6,7 +6,7 @@ use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 use serde_json::Value;
 
-use super::fields::{Fields, Notes, is_same_key, number};
+use super::fields::{Fields, Notes, is_same_key, parse_number};
 use crate::input::Refusal;
 use netsplit_formats::internal::yaml;
 
@@ -17,10 +17,10 @@ pub(super) const NOT_MODELLED: &str = "not modelled";
 const MAX_EMBEDDED_FILES: usize = 20;
 
 /// The top-level objects of a text, with lists, Kubernetes `List`s and the files in `ConfigMap`s unpacked.
-pub(super) fn documents(text: &str) -> Result<Vec<Value>, Refusal> {
+pub(super) fn parse_documents(text: &str) -> Result<Vec<Value>, Refusal> {
     let mut objects = Vec::new();
     let text = text.trim_start_matches('\u{feff}');
-    unpack(yaml::read(text)?, &mut objects);
+    unpack_lists(yaml::read(text)?, &mut objects);
     let config_maps = objects
         .iter()
         .filter(|document| document["kind"] == "ConfigMap");
@@ -41,7 +41,7 @@ pub(super) fn documents(text: &str) -> Result<Vec<Value>, Refusal> {
     let mut embedded_objects = Vec::new();
     for (name, file) in files {
         let add_location = |problem| format!("{} in a ConfigMap: {problem}", shorten(name));
-        unpack(
+        unpack_lists(
             yaml::read(file).map_err(add_location)?,
             &mut embedded_objects,
         );
@@ -50,14 +50,14 @@ pub(super) fn documents(text: &str) -> Result<Vec<Value>, Refusal> {
     Ok(objects)
 }
 
-fn unpack(values: Vec<Value>, objects: &mut Vec<Value>) {
+fn unpack_lists(values: Vec<Value>, objects: &mut Vec<Value>) {
     for mut value in values {
         let kind = value["kind"].as_str();
         if kind.is_some_and(|kind| kind.ends_with("List")) {
             value = value["items"].take();
         }
         match value {
-            Value::Array(items) => unpack(items, objects),
+            Value::Array(items) => unpack_lists(items, objects),
             Value::Object(_) => objects.push(value),
             _ => {}
         }
@@ -65,15 +65,17 @@ fn unpack(values: Vec<Value>, objects: &mut Vec<Value>) {
 }
 
 /// Looks up a non-null field, whether its key is in snake case or camel case.
-pub(super) fn get<'a>(value: &'a Value, name: &str) -> Option<&'a Value> {
+pub(super) fn get_field<'a>(value: &'a Value, name: &str) -> Option<&'a Value> {
     let mut entries = value.as_object()?.iter();
     let entry = entries.find(|(key, value)| is_same_key(key, name) && !value.is_null());
     entry.map(|(_, value)| value)
 }
 
 /// Whether an object has one of the keys.
-pub(super) fn has_any(value: &Value, names: &str) -> bool {
-    names.split(' ').any(|name| get(value, name).is_some())
+pub(super) fn has_any_key(value: &Value, names: &str) -> bool {
+    names
+        .split(' ')
+        .any(|name| get_field(value, name).is_some())
 }
 
 pub(super) fn is_listed(key: &str, names: &str) -> bool {
@@ -82,49 +84,49 @@ pub(super) fn is_listed(key: &str, names: &str) -> bool {
 
 impl<'a> Fields<'a> {
     /// The fields of an object. A null field counts as absent.
-    pub(super) fn of(value: &'a Value, path: String, notes: &'a Notes) -> Option<Self> {
+    pub(super) fn of_object(value: &'a Value, path: String, notes: &'a Notes) -> Option<Self> {
         let mut fields = Self::new(value.as_object()?, path, notes);
-        fields.left.retain(|(_, value)| !value.is_null());
+        fields.unread.retain(|(_, value)| !value.is_null());
         Some(fields)
     }
 
     /// Declares that the notes on this message concern only the policies that use it. Returns its path.
-    pub(super) fn section(&self) -> String {
-        self.notes.section(&self.path)
+    pub(super) fn register_section(&self) -> String {
+        self.notes.register_section(&self.path)
     }
 
     pub(super) fn peek(&self, name: &str) -> Option<&'a Value> {
-        let entry = self.left.iter().find(|(key, _)| is_same_key(key, name));
+        let entry = self.unread.iter().find(|(key, _)| is_same_key(key, name));
         entry.map(|(_, value)| *value)
     }
 
-    pub(super) fn has_any(&self, names: &str) -> bool {
-        self.left.iter().any(|(key, _)| is_listed(key, names))
+    pub(super) fn has_any_key(&self, names: &str) -> bool {
+        self.unread.iter().any(|(key, _)| is_listed(key, names))
     }
 
     /// Takes the nested message `name`, and reports it if it is not an object.
-    pub(super) fn message(&mut self, name: &str) -> Option<Self> {
+    pub(super) fn take_message(&mut self, name: &str) -> Option<Self> {
         let value = self.take(name)?;
-        let message = Self::of(value, self.path_of(name), self.notes);
+        let message = Self::of_object(value, self.path_of(name), self.notes);
         if message.is_none() {
-            self.refuse(name, value, "an object");
+            self.report_invalid(name, value, "an object");
         }
         message
     }
 
     /// The messages of a repeated field. A single message counts as a list of one.
-    pub(super) fn messages(&mut self, name: &str) -> Vec<Self> {
+    pub(super) fn take_messages(&mut self, name: &str) -> Vec<Self> {
         let Some(Value::Array(items)) = self.peek(name) else {
-            return self.message(name).into_iter().collect();
+            return self.take_message(name).into_iter().collect();
         };
         self.take(name);
         let read_item = |(index, item): (usize, &'a Value)| {
             let label = item["name"].as_str().filter(|name| !name.contains('.'));
             let label = label.map_or_else(|| index.to_string(), shorten);
             let path = format!("{}[{label}]", self.path_of(name));
-            let message = Self::of(item, path, self.notes);
+            let message = Self::of_object(item, path, self.notes);
             if message.is_none() {
-                self.refuse(name, item, "an object");
+                self.report_invalid(name, item, "an object");
             }
             message
         };
@@ -132,7 +134,7 @@ impl<'a> Fields<'a> {
     }
 
     /// The values of a repeated field. A single value counts as a list of one.
-    pub(super) fn values(&mut self, name: &str) -> &'a [Value] {
+    pub(super) fn take_values(&mut self, name: &str) -> &'a [Value] {
         match self.take(name) {
             Some(Value::Array(items)) => items,
             Some(value) => std::slice::from_ref(value),
@@ -141,8 +143,8 @@ impl<'a> Fields<'a> {
     }
 
     /// Takes a string field, which YAML may have parsed as a number.
-    pub(super) fn string(&mut self, name: &str) -> Option<String> {
-        self.value(name, "a string", |value| match value {
+    pub(super) fn take_string(&mut self, name: &str) -> Option<String> {
+        self.take_parsed(name, "a string", |value| match value {
             Value::String(text) => Some(text.clone()),
             Value::Number(number) => Some(number.to_string()),
             _ => None,
@@ -150,21 +152,21 @@ impl<'a> Fields<'a> {
     }
 
     /// Takes an unsigned integer, given directly or in a wrapper message. Values above `u32::MAX` saturate.
-    pub(super) fn uint(&mut self, name: &str) -> Option<u32> {
-        self.value(name, "a whole number", |value| {
-            let number = number(value.get("value").unwrap_or(value))?;
+    pub(super) fn take_uint(&mut self, name: &str) -> Option<u32> {
+        self.take_parsed(name, "a whole number", |value| {
+            let number = parse_number(value.get("value").unwrap_or(value))?;
             (number.fract() == 0.0).then_some(number as u32)
         })
     }
 
     /// A duration: `0.25s`, `{ seconds: 1, nanos: 500 }`, or Go's `1m30s`.
-    pub(super) fn duration(&mut self, name: &str) -> Option<Span> {
-        self.value(name, "a duration such as 0.25s", |value| match value {
-            Value::String(text) => go_duration(text.trim()),
+    pub(super) fn take_duration(&mut self, name: &str) -> Option<Span> {
+        self.take_parsed(name, "a duration such as 0.25s", |value| match value {
+            Value::String(text) => parse_go_duration(text.trim()),
             Value::Object(parts) => {
                 let seconds = parts.iter().map(|(unit, count)| match unit.as_str() {
-                    "seconds" => number(count),
-                    "nanos" => Some(number(count)? / 1e9),
+                    "seconds" => parse_number(count),
+                    "nanos" => Some(parse_number(count)? / 1e9),
                     _ => None,
                 });
                 seconds.sum::<Option<f64>>().map(span_from_seconds)
@@ -174,14 +176,14 @@ impl<'a> Fields<'a> {
     }
 
     /// Reports the remaining fields, except for the `unrelated` ones, which do not affect call policies.
-    pub(super) fn finish(self, unrelated: &str, not_modelled: &str) {
-        for (key, value) in &self.left {
+    pub(super) fn report_unread(self, unrelated: &str, not_modelled: &str) {
+        for (key, value) in &self.unread {
             if is_listed(key, not_modelled) {
                 if !is_off(value) {
-                    self.note(key, NOT_MODELLED);
+                    self.add_note(key, NOT_MODELLED);
                 }
             } else if *key != "@type" && !is_listed(key, unrelated) {
-                self.note(key, "not understood");
+                self.add_note(key, "not understood");
             }
         }
     }
@@ -201,7 +203,7 @@ fn span_from_seconds(seconds: f64) -> Span {
     Span::nearest(seconds.min(1e8) * 1e9)
 }
 
-fn go_duration(text: &str) -> Option<Span> {
+fn parse_go_duration(text: &str) -> Option<Span> {
     let is_numeric = |c: char| c.is_ascii_digit() || c == '.';
     let (mut rest, mut seconds) = (text, 0.0);
     loop {

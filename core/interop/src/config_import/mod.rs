@@ -117,7 +117,7 @@ fn read_policies(
     };
     by_name.retain(|_, call| *call != CallJson::default());
     if let Some(route) = options.route.as_ref().filter(|_| !by_name.is_empty()) {
-        names::select(&mut by_name, route, &notes)?;
+        names::retain_route(&mut by_name, route, &notes)?;
     }
     let valid_policies = by_name.into_iter().map(|(name, CallJson(value))| {
         let valid_policy = without_invalid(&name, value, &notes);
@@ -136,27 +136,27 @@ fn read_policies(
 /// If the text matches no product, or several; the refusal then offers them as values for the option `as`.
 pub fn detect(text: &str) -> Result<ImportFormat, Refusal> {
     check_size(text)?;
-    let mut matches = ImportFormat::all();
-    matches.retain(|(_, format)| match format {
-        ImportFormat::Exported(Format::Envoy) => envoy::is_match(text),
-        ImportFormat::Exported(Format::Istio) => istio::is_match(text),
-        ImportFormat::Exported(Format::Grpc) => grpc::is_match(text),
-        ImportFormat::Exported(Format::Resilience4j) => resilience4j::is_match(text),
-        ImportFormat::Exported(Format::Polly) => polly::is_match(text),
-        ImportFormat::Nginx => nginx::is_match(text),
-        ImportFormat::Haproxy => haproxy::is_match(text),
+    let mut candidate_formats = ImportFormat::all();
+    candidate_formats.retain(|(_, format)| match format {
+        ImportFormat::Exported(Format::Envoy) => envoy::is_envoy_config(text),
+        ImportFormat::Exported(Format::Istio) => istio::is_istio_config(text),
+        ImportFormat::Exported(Format::Grpc) => grpc::is_grpc_config(text),
+        ImportFormat::Exported(Format::Resilience4j) => resilience4j::is_resilience4j_config(text),
+        ImportFormat::Exported(Format::Polly) => polly::is_polly_config(text),
+        ImportFormat::Nginx => nginx::is_nginx_config(text),
+        ImportFormat::Haproxy => haproxy::is_haproxy_config(text),
     });
     // Prefer the exportable formats, because service mesh manifests often embed a web server's configuration files.
     let is_exportable =
         |(_, format): &(&str, ImportFormat)| matches!(format, ImportFormat::Exported(_));
-    if matches.iter().any(is_exportable) {
-        matches.retain(is_exportable);
+    if candidate_formats.iter().any(is_exportable) {
+        candidate_formats.retain(is_exportable);
     }
-    let found = match matches[..] {
+    let found = match candidate_formats[..] {
         [(_, format)] => return Ok(format),
         [] => {
-            matches = ImportFormat::all();
-            match message::documents(text) {
+            candidate_formats = ImportFormat::all();
+            match message::parse_documents(text) {
                 Ok(_) => format!("no recognisable product in {}", excerpt(text)),
                 Err(refusal) => format!("text that cannot be read ({refusal})"),
             }
@@ -164,8 +164,8 @@ pub fn detect(text: &str) -> Result<ImportFormat, Refusal> {
         _ => "settings of several products".to_owned(),
     };
     let problem = format!("cannot tell which product this configuration is for: found {found}");
-    let values = matches.iter().map(|(name, _)| (*name).to_owned());
-    Err(ambiguous(problem, "as", values.collect()))
+    let format_names = candidate_formats.iter().map(|(name, _)| (*name).to_owned());
+    Err(ambiguous(problem, "as", format_names.collect()))
 }
 
 fn check_size(text: &str) -> Result<(), Refusal> {
@@ -208,20 +208,21 @@ fn without_invalid(name: &str, mut value: Value, notes: &Notes) -> Value {
             return value;
         };
         notes.add(&issue.path, &format!("{}; {consequence}", issue.problem));
-        if !remove(&mut value, &issue.path) {
+        if !remove_at_path(&mut value, &issue.path) {
             return Value::Null;
         }
     }
 }
 
 /// Removes the value at a path, or else its deepest existing ancestor. Returns true if anything was removed.
-fn remove(value: &mut Value, path: &str) -> bool {
+fn remove_at_path(value: &mut Value, path: &str) -> bool {
     let (first_key, rest) = path.split_once('.').unwrap_or((path, ""));
     let Value::Object(map) = value else {
         return false;
     };
     let child = map.get_mut(first_key);
-    let removed_descendant = !rest.is_empty() && child.is_some_and(|child| remove(child, rest));
+    let removed_descendant =
+        !rest.is_empty() && child.is_some_and(|child| remove_at_path(child, rest));
     removed_descendant || map.remove(first_key).is_some()
 }
 
@@ -235,7 +236,7 @@ impl Import {
     /// # Errors
     /// If there are several policies and none matches this call.
     pub fn settings(&self, call: &str) -> Result<Vec<(String, String)>, String> {
-        let policies = names::for_call(&self.policies, call).map_err(|refusal| {
+        let policies = names::policy_for_call(&self.policies, call).map_err(|refusal| {
             let names = refusal.choice.iter().flat_map(|choice| &choice.values);
             let names = listed(names.map(String::as_str));
             format!("cannot tell which policy applies to {call}; the configuration has policies for {names}")
@@ -250,7 +251,7 @@ impl Import {
     /// # Errors
     /// If several different policies could apply. The error lists their names as values for `route` or `method`.
     pub fn settings_for(&self, call: &str) -> Result<Vec<(String, String)>, Refusal> {
-        let policies = names::for_call(&self.policies, call)?.clone();
+        let policies = names::policy_for_call(&self.policies, call)?.clone();
         Ok(value_settings(call, policies))
     }
 }
@@ -265,17 +266,17 @@ fn value_settings(call: &str, mut policies: Value) -> Vec<(String, String)> {
         }
     }
     let mut settings = Vec::new();
-    flatten(&format!("calls.{call}"), &policies, &mut settings);
+    collect_leaf_settings(&format!("calls.{call}"), &policies, &mut settings);
     settings
 }
 
 /// Lists the leaf values below `path`. A `limit` or `rate` object counts as one value, because its fields depend on each other.
-fn flatten(path: &str, value: &Value, settings: &mut Vec<(String, String)>) {
+fn collect_leaf_settings(path: &str, value: &Value, settings: &mut Vec<(String, String)>) {
     let is_indivisible = matches!(path.rsplit('.').next(), Some("limit" | "rate"));
     match value {
         Value::Object(map) if !is_indivisible && !map.is_empty() => {
             for (key, value) in map {
-                flatten(&format!("{path}.{key}"), value, settings);
+                collect_leaf_settings(&format!("{path}.{key}"), value, settings);
             }
         }
         _ => settings.push((path.to_owned(), setting_text(value))),

@@ -16,7 +16,7 @@ use crate::input::Refusal;
 const MAX_POLICIES: usize = 10_000;
 
 /// Returns an error if `count` exceeds [`MAX_POLICIES`].
-pub(super) fn check_count(count: usize) -> Result<(), Refusal> {
+pub(super) fn check_policy_count(count: usize) -> Result<(), Refusal> {
     if count > MAX_POLICIES {
         let problem = format!(
             "the configuration is too large: at most {MAX_POLICIES} routes, clusters or methods are allowed; import a part of the file"
@@ -27,7 +27,7 @@ pub(super) fn check_count(count: usize) -> Result<(), Refusal> {
 }
 
 /// The policy of one route to a callee.
-pub(super) struct Entry {
+pub(super) struct PolicyEntry {
     pub(super) callee: String,
     /// Distinguishes the routes to one callee; empty for the callee's own settings.
     pub(super) label: String,
@@ -39,18 +39,21 @@ pub(super) struct Entry {
 }
 
 /// Gives each distinct policy the shortest name that identifies it.
-pub(super) fn assign(entries: Vec<Entry>, notes: &Notes) -> BTreeMap<String, CallJson> {
-    let mut groups: BTreeMap<String, Vec<Entry>> = BTreeMap::new();
+pub(super) fn assign_names(entries: Vec<PolicyEntry>, notes: &Notes) -> BTreeMap<String, CallJson> {
+    let mut entries_by_callee: BTreeMap<String, Vec<PolicyEntry>> = BTreeMap::new();
     for entry in entries {
-        groups.entry(entry.callee.clone()).or_default().push(entry);
+        entries_by_callee
+            .entry(entry.callee.clone())
+            .or_default()
+            .push(entry);
     }
     let mut by_name = BTreeMap::new();
     let mut name_counts = BTreeMap::<String, usize>::new();
-    for (callee, group) in &groups {
+    for (callee, group) in &entries_by_callee {
         let is_uniform = (group.iter()).all(|entry| entry.policy.call == group[0].policy.call);
         let mut first_by_label = BTreeMap::new();
         let mut ambiguous_labels = BTreeSet::new();
-        for Entry { label, policy, .. } in group {
+        for PolicyEntry { label, policy, .. } in group {
             if *first_by_label.entry(label).or_insert(&policy.call) != &policy.call {
                 ambiguous_labels.insert(label);
             }
@@ -68,7 +71,7 @@ pub(super) fn assign(entries: Vec<Entry>, notes: &Notes) -> BTreeMap<String, Cal
                 *suffix += 1;
                 name = format!("{name}:{suffix}");
             }
-            for default in &entry.policy.defaults {
+            for default in &entry.policy.default_notes {
                 notes.add_default(&name, default);
             }
             let aliases: Vec<_> = entry
@@ -79,8 +82,8 @@ pub(super) fn assign(entries: Vec<Entry>, notes: &Notes) -> BTreeMap<String, Cal
             for alias in &aliases {
                 notes.add_alias(&name, alias);
             }
-            for section in &entry.policy.sections {
-                notes.add_user(section, &name, &aliases);
+            for section in &entry.policy.section_paths {
+                notes.record_section_use(section, &name, &aliases);
             }
             by_name.insert(name, entry.policy.call.clone());
         }
@@ -95,13 +98,13 @@ fn qualified_name(callee: &str, parts: &[&str]) -> String {
 }
 
 /// Keeps only the policy named `route`. If there is none, keeps the policies whose callee, route or virtual host has that name.
-pub(super) fn select(
+pub(super) fn retain_route(
     policies: &mut BTreeMap<String, CallJson>,
     route: &str,
     notes: &Notes,
 ) -> Result<(), Refusal> {
     let is_exact = policies.contains_key(route);
-    let (aliased_names, prefix) = (notes.aliased(route), format!("{route}:"));
+    let (aliased_names, prefix) = (notes.policies_for_alias(route), format!("{route}:"));
     let is_selected = |name: &str| {
         name == route || !is_exact && (aliased_names.contains(name) || name.starts_with(&prefix))
     };
@@ -121,7 +124,7 @@ pub(super) fn select(
 }
 
 /// Finds the policy for a call. Tries the call's name, then the callee's name, then falls back to the only distinct policy.
-pub(super) fn for_call<'a>(
+pub(super) fn policy_for_call<'a>(
     policies: &'a BTreeMap<String, Value>,
     call: &str,
 ) -> Result<&'a Value, Refusal> {
@@ -134,7 +137,7 @@ pub(super) fn for_call<'a>(
             return Ok(policy);
         }
         candidates
-            .extend((policies.iter()).filter(|(name, _)| to_host_name(service(name)) == host));
+            .extend((policies.iter()).filter(|(name, _)| to_host_name(service_name(name)) == host));
         if !candidates.is_empty() {
             break;
         }
@@ -157,7 +160,7 @@ pub(super) fn for_call<'a>(
 }
 
 /// The service in a name such as `desk:/reports`, `desk.prod` or `outbound|80||desk.prod.svc.cluster.local`.
-fn service(name: &str) -> &str {
+fn service_name(name: &str) -> &str {
     let callee = name.split(':').next().unwrap_or(name);
     let host = callee.rsplit('|').next().unwrap_or(callee);
     host.split('.').next().unwrap_or(host)

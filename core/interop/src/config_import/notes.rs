@@ -12,22 +12,22 @@ const MAX_NOTES: usize = 30;
 const MAX_REPEATS: usize = 3;
 
 /// Maximum length of a path in a note, in characters.
-const MAX_PATH: usize = 120;
+const MAX_PATH_LENGTH: usize = 120;
 
 /// Collects an importer's notes.
 #[derive(Default)]
-pub(super) struct Notes(RefCell<Report>);
+pub(super) struct Notes(RefCell<CollectedNotes>);
 
 #[derive(Default)]
-struct Report {
+struct CollectedNotes {
     /// Paths and problems, in reading order.
     problems: Vec<(String, String)>,
     /// The sections of the file that apply to only some policies, keyed by path.
     sections: BTreeMap<String, SectionPolicies>,
     /// Maps each applied product default to the names of the policies that use it.
-    defaults: BTreeMap<&'static str, BTreeSet<String>>,
+    policies_by_default: BTreeMap<&'static str, BTreeSet<String>>,
     /// Maps each alias that `--route` accepts to the names of the policies that it selects.
-    aliases: BTreeMap<String, BTreeSet<String>>,
+    policies_by_alias: BTreeMap<String, BTreeSet<String>>,
 }
 
 /// The policies that a section of the file applies to.
@@ -47,7 +47,7 @@ impl Notes {
     }
 
     /// Declares that the notes below a path concern only the policies that use it. Returns the path.
-    pub(super) fn section(&self, path: &str) -> String {
+    pub(super) fn register_section(&self, path: &str) -> String {
         let sections = &mut self.0.borrow_mut().sections;
         if !path.is_empty() {
             sections.entry(path.to_owned()).or_default();
@@ -63,7 +63,7 @@ impl Notes {
     }
 
     /// Records that the policy `name` uses `section`. `aliases` are the policy's alternative names.
-    pub(super) fn add_user(&self, section: &str, name: &str, aliases: &[&String]) {
+    pub(super) fn record_section_use(&self, section: &str, name: &str, aliases: &[&String]) {
         if let Some(policies) = self.0.borrow_mut().sections.get_mut(section) {
             policies.names.insert(name.to_owned());
             policies.aliases.extend(aliases.iter().copied().cloned());
@@ -72,20 +72,20 @@ impl Notes {
 
     /// Reports that the policy `name` uses a product default.
     pub(super) fn add_default(&self, name: &str, default: &'static str) {
-        let defaults = &mut self.0.borrow_mut().defaults;
+        let defaults = &mut self.0.borrow_mut().policies_by_default;
         defaults.entry(default).or_default().insert(name.to_owned());
     }
 
     /// Lets `alias`, such as the path of a route, select the policy `name`.
     pub(super) fn add_alias(&self, name: &str, alias: &str) {
-        let aliases = &mut self.0.borrow_mut().aliases;
+        let aliases = &mut self.0.borrow_mut().policies_by_alias;
         let names = aliases.entry(alias.to_owned()).or_default();
         names.insert(name.to_owned());
     }
 
     /// The policies that an alias selects.
-    pub(super) fn aliased(&self, alias: &str) -> BTreeSet<String> {
-        let aliases = &self.0.borrow().aliases;
+    pub(super) fn policies_for_alias(&self, alias: &str) -> BTreeSet<String> {
+        let aliases = &self.0.borrow().policies_by_alias;
         aliases.get(alias).cloned().unwrap_or_default()
     }
 
@@ -110,7 +110,7 @@ impl Notes {
             let mut enclosing_paths = [path.as_str()].into_iter().chain(parents);
             enclosing_paths.find_map(|path| is_used_by_path.get(path)) != Some(&false)
         });
-        report.defaults.retain(|_, names| {
+        report.policies_by_default.retain(|_, names| {
             names.retain(|name| is_selected(name));
             !names.is_empty()
         });
@@ -135,7 +135,7 @@ impl Notes {
         }
         let omitted_count = seen.len() - notes.len();
         notes.extend((omitted_count > 0).then(|| format!("and {omitted_count} more")));
-        for (default, names) in report.defaults {
+        for (default, names) in report.policies_by_default {
             notes.push(match listed(names.iter().map(String::as_str)).as_str() {
                 "" => format!("default: {default}"),
                 names => format!("default: {default} ({names})"),
@@ -147,7 +147,7 @@ impl Notes {
 
 /// Truncates a path from the left, so that the key stays visible, and replaces control characters.
 fn display_path(path: &str) -> String {
-    let last_omitted = path.char_indices().rev().nth(MAX_PATH);
+    let last_omitted = path.char_indices().rev().nth(MAX_PATH_LENGTH);
     let truncated_path = match last_omitted {
         Some((index, letter)) => format!("...{}", &path[index + letter.len_utf8()..]),
         None => path.to_owned(),

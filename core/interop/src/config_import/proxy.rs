@@ -4,7 +4,7 @@ use netsplit_base::params::{Share, shorten};
 use netsplit_base::time::Span;
 use serde_json::{Value, json};
 
-use super::fields::{CallJson, Fields, UNAVAILABLE, failures_of_status};
+use super::fields::{CallJson, Fields, UNAVAILABLE_FAILURES, failures_of_status};
 use super::message::NOT_MODELLED;
 
 /// A limit at or above this value is treated as unlimited.
@@ -23,9 +23,9 @@ pub(super) const MAX_POOL_SIZE: u32 = 10_000;
 #[derive(Clone, PartialEq, Default)]
 pub(super) struct Policy {
     pub(super) call: CallJson,
-    pub(super) defaults: Vec<&'static str>,
+    pub(super) default_notes: Vec<&'static str>,
     /// Paths of the sections of the file that the policy comes from.
-    pub(super) sections: Vec<String>,
+    pub(super) section_paths: Vec<String>,
     /// Envoy's connect timeout. It is imported only if it can expire before the attempt does.
     pub(super) connect_timeout: Option<Span>,
     /// The connect timeout to use if none is configured, with its description for the import notes.
@@ -47,27 +47,32 @@ pub(super) struct Retries {
 }
 
 /// The circuit breaker thresholds that limit concurrency.
-pub(super) struct Pool {
+pub(super) struct PoolLimits {
     pub(super) connections: u32,
     pub(super) requests: u32,
-    pub(super) pending: u32,
+    pub(super) pending_requests: u32,
     pub(super) is_http2: bool,
 }
 
 impl Policy {
     /// The configured value, or else the product's default, which is then reported as `description`.
-    pub(super) fn or<T>(&mut self, value: Option<T>, default: T, description: &'static str) -> T {
+    pub(super) fn value_or_noted_default<T>(
+        &mut self,
+        value: Option<T>,
+        default: T,
+        description: &'static str,
+    ) -> T {
         if value.is_none() {
-            self.defaults.push(description);
+            self.default_notes.push(description);
         }
         value.unwrap_or(default)
     }
 
     /// Adds the settings of another policy.
     pub(super) fn merge(&mut self, other: &Self) {
-        merge(&mut self.call.0, &other.call.0);
-        self.defaults.extend(&other.defaults);
-        self.sections.extend_from_slice(&other.sections);
+        merge_json(&mut self.call.0, &other.call.0);
+        self.default_notes.extend(&other.default_notes);
+        self.section_paths.extend_from_slice(&other.section_paths);
         self.connect_timeout = other.connect_timeout.or(self.connect_timeout);
         self.default_connect_timeout = other
             .default_connect_timeout
@@ -77,7 +82,11 @@ impl Policy {
     }
 
     /// The policy of a route. A timeout of zero disables the timeout.
-    pub(super) fn route(timeout: Option<Span>, retries: Option<&Retries>, is_hedged: bool) -> Self {
+    pub(super) fn for_route(
+        timeout: Option<Span>,
+        retries: Option<&Retries>,
+        is_hedged: bool,
+    ) -> Self {
         let mut timeout = timeout;
         let mut route = Self::default();
         let mut timeout_key = "timeout";
@@ -110,7 +119,7 @@ impl Policy {
     }
 
     /// Fills in the settings that depend on both the route and the cluster.
-    pub(super) fn completed(mut self) -> Self {
+    pub(super) fn with_derived_settings(mut self) -> Self {
         let duration_at = |key: &str| self.call.0[key].as_str()?.parse::<Span>().ok();
         let (timeout, deadline) = (duration_at("timeout"), duration_at("deadline"));
         let can_expire = |connect: Span| {
@@ -124,9 +133,10 @@ impl Policy {
             && can_expire(default)
         {
             if self.call.0["retry"]["attempts"].as_u64() > Some(1) {
-                self.connect_timeout = Some(self.or(None, default, description));
+                self.connect_timeout =
+                    Some(self.value_or_noted_default(None, default, description));
             } else {
-                self.defaults.push("the connect timeout is not imported without retries, so a request to an unreachable host fails later than it would");
+                self.default_notes.push("the connect timeout is not imported without retries, so a request to an unreachable host fails later than it would");
             }
         }
         if let Some(connect) = self
@@ -134,8 +144,8 @@ impl Policy {
             .filter(|time| *time > Span::ZERO && can_expire(*time))
         {
             self.set_connect_timeout(connect, true);
-            let streams = self.is_http2.then_some(UNLIMITED);
-            self.call.set("connections.streams", streams);
+            let max_streams = self.is_http2.then_some(UNLIMITED);
+            self.call.set("connections.streams", max_streams);
         }
         self.add_grpc_failures();
         if self.call.0["bulkhead"]["queue"].as_u64() > Some(0) {
@@ -178,9 +188,9 @@ impl Policy {
         {
             return;
         }
-        self.defaults.push(if self.is_http2 {
+        self.default_notes.push(if self.is_http2 {
             failures.extend(&self.grpc_failures);
-            self.call.retry_on(&failures);
+            self.call.set_retry_on(&failures);
             "an HTTP/2 cluster is taken to speak gRPC, so conditions such as unavailable retry the equivalent HTTP status"
         } else {
             "the callee is taken to speak plain HTTP, so gRPC conditions such as unavailable retry nothing; for a gRPC callee, add \"service unavailable\" and its other errors to retry.on"
@@ -193,15 +203,15 @@ impl Policy {
             "RANDOM" => "random",
             "ROUND_ROBIN" => "round-robin",
             "LEAST_REQUEST" | "LEAST_CONN" => "two-choices",
-            _ => return fields.note(key, &format!("{} is {NOT_MODELLED}", shorten(name))),
+            _ => return fields.add_note(key, &format!("{} is {NOT_MODELLED}", shorten(name))),
         };
         self.call.set("balance", Some(balance));
     }
 
     /// Sets exponential backoff with full jitter. The cap defaults to ten times the base.
     pub(super) fn set_backoff(&mut self, base: Option<Span>, cap: Option<Span>) {
-        let description = "the retry backoff starts at 25ms";
-        let base = self.or(base, Span::from_millis(25), description);
+        let default_note = "the retry backoff starts at 25ms";
+        let base = self.value_or_noted_default(base, Span::from_millis(25), default_note);
         self.call.set("retry.backoff", Some("exponential"));
         self.call.set("retry.base", Some(base));
         self.call.set("retry.cap", Some(cap.unwrap_or(base * 10)));
@@ -220,7 +230,7 @@ impl Policy {
         let mut failures: Vec<&str> = Vec::new();
         for status in statuses {
             if failures_of_status(*status).is_empty() {
-                fields.note(key, &format!("status {status} is {NOT_MODELLED}"));
+                fields.add_note(key, &format!("status {status} is {NOT_MODELLED}"));
             }
             failures.extend(failures_of_status(*status));
         }
@@ -232,12 +242,12 @@ impl Policy {
             match failures_of(condition) {
                 Some(matched_failures) => failures.extend(matched_failures),
                 None if *condition == "retriable-headers" => {
-                    fields.note(key, &format!("{condition} is {NOT_MODELLED}"));
+                    fields.add_note(key, &format!("{condition} is {NOT_MODELLED}"));
                 }
-                None => fields.note(key, &format!("{} not understood", shorten(condition))),
+                None => fields.add_note(key, &format!("{} not understood", shorten(condition))),
             }
         }
-        self.call.retry_on(&failures);
+        self.call.set_retry_on(&failures);
         // Only these conditions retry a connection that is reset after the request was sent.
         let covers_reset =
             |condition: &&str| matches!(*condition, "5xx" | "gateway-error" | "reset");
@@ -247,14 +257,14 @@ impl Policy {
     }
 
     /// Sets the bulkhead. Only requests that wait for a connection are queued; the request limit rejects immediately.
-    pub(super) fn set_pool(&mut self, pool: &Pool, fields: &Fields<'_>, pending_key: &str) {
+    pub(super) fn set_pool(&mut self, pool: &PoolLimits, fields: &Fields<'_>, pending_key: &str) {
         let is_queued = !pool.is_http2 && pool.connections <= pool.requests;
         let (permits, queue) = if is_queued {
-            (pool.connections, pool.pending.min(MAX_QUEUE))
+            (pool.connections, pool.pending_requests.min(MAX_QUEUE))
         } else {
             (pool.requests, 0)
         };
-        let pending = pool.pending;
+        let pending = pool.pending_requests;
         if permits < UNLIMITED {
             self.call.set("bulkhead.permits", Some(permits));
             self.call.set("bulkhead.queue", Some(queue));
@@ -263,7 +273,7 @@ impl Policy {
             let problem = format!(
                 "{pending} is not used as a queue length, because requests queue only at the HTTP/1.1 connection limit"
             );
-            fields.note(pending_key, &problem);
+            fields.add_note(pending_key, &problem);
         }
     }
 
@@ -277,13 +287,14 @@ impl Policy {
 
     /// Limits concurrent retries to a percentage of the requests in flight.
     pub(super) fn set_retry_budget(&mut self, share: Option<Share>, minimum: Option<u32>) {
-        let share = self.or(share, Share(0.2), "the retry budget is 20%");
-        let minimum = self.or(
+        let budget_ratio =
+            self.value_or_noted_default(share, Share(0.2), "the retry budget is 20%");
+        let minimum = self.value_or_noted_default(
             minimum,
             3,
             "the retry budget allows at least 3 concurrent retries",
         );
-        self.call.set("retry.active.share", Some(share));
+        self.call.set("retry.active.share", Some(budget_ratio));
         self.call.set("retry.active.minimum", Some(minimum));
     }
 
@@ -302,34 +313,36 @@ impl Policy {
                 .into_iter()
                 .filter(|failure| *failure != "not leader")
                 .collect();
-            self.call.failures("eject.on", &counted_failures);
+            self.call.set_failures("eject.on", &counted_failures);
         } else if gateway_threshold.is_some() {
             let problem = "imported as the outlier detection threshold eject.failures, which also counts errors other than 502, 503 and 504";
-            fields.note(gateway_key, problem);
+            fields.add_note(gateway_key, problem);
         }
-        let failures = gateway_threshold.or(errors);
-        match failures {
-            Some(_) => self.call.set("eject.failures", failures),
+        let failure_threshold = gateway_threshold.or(errors);
+        match failure_threshold {
+            Some(_) => self.call.set("eject.failures", failure_threshold),
             None => self.call.set("eject", Some(Value::Null)),
         }
-        failures.is_some()
+        failure_threshold.is_some()
     }
 
     /// Reads and sets the ejection times, which have the same names in Envoy and Istio.
     pub(super) fn set_ejection_times(&mut self, outliers: &mut Fields<'_>, max: Option<Span>) {
-        let base = outliers.duration("base_ejection_time");
-        let base = self.or(base, Span::from_millis(30_000), "an ejection lasts 30s");
+        let base = outliers.take_duration("base_ejection_time");
+        let base =
+            self.value_or_noted_default(base, Span::from_millis(30_000), "an ejection lasts 30s");
         let max = max.unwrap_or(Span::from_millis(300_000)).max(base);
         self.call.set("eject.lasts", Some(base));
         self.call.set("eject.longest", Some(max));
-        let interval = outliers.duration("interval");
-        let description = "the detection interval is 10s";
-        let interval = self.or(interval, Span::from_millis(10_000), description);
+        let interval = outliers.take_duration("interval");
+        let default_note = "the detection interval is 10s";
+        let interval =
+            self.value_or_noted_default(interval, Span::from_millis(10_000), default_note);
         self.call.set("eject.interval", Some(interval));
     }
 
     /// Sets the panic threshold. A threshold of 1% is imported as unset, which means that the last instance is never ejected.
-    pub(super) fn set_panic(&mut self, threshold: Share) {
+    pub(super) fn set_panic_threshold(&mut self, threshold: Share) {
         if threshold.thousandths() == 10 {
             self.call.set("eject.panic", Some(Value::Null));
         } else {
@@ -338,11 +351,11 @@ impl Policy {
     }
 }
 
-fn merge(target: &mut Value, other: &Value) {
+fn merge_json(target: &mut Value, other: &Value) {
     match (target, other) {
         (Value::Object(target_map), Value::Object(other)) => {
             for (key, value) in other {
-                merge(target_map.entry(key).or_insert(Value::Null), value);
+                merge_json(target_map.entry(key).or_insert(Value::Null), value);
             }
         }
         (slot, _) => slot.clone_from(other),
@@ -350,7 +363,7 @@ fn merge(target: &mut Value, other: &Value) {
 }
 
 /// The items of a comma-separated list.
-pub(super) fn split(list: &str) -> Vec<&str> {
+pub(super) fn split_at_commas(list: &str) -> Vec<&str> {
     let items = list.split(',').map(str::trim);
     items.filter(|item| !item.is_empty()).collect()
 }
@@ -379,7 +392,7 @@ fn failures_of(condition: &str) -> Option<Vec<&'static str>> {
 /// The failures that a gRPC `retry_on` condition covers; `None` for other conditions.
 fn grpc_failures_of(condition: &str) -> Option<&'static [&'static str]> {
     Some(match condition {
-        "unavailable" => UNAVAILABLE,
+        "unavailable" => UNAVAILABLE_FAILURES,
         "internal" => &["error"],
         "resource-exhausted" => &["too many requests"],
         "deadline-exceeded" => &["gateway timeout"],

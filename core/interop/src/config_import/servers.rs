@@ -30,9 +30,9 @@ impl Default for Server {
 }
 
 /// The enabled servers in file order, with the backups last. They correspond to the callee's instances in that order.
-pub(super) struct Servers(Vec<Server>);
+pub(super) struct EnabledServers(Vec<Server>);
 
-impl Servers {
+impl EnabledServers {
     pub(super) fn new(servers: impl Iterator<Item = Server>) -> Self {
         let mut enabled: Vec<_> = servers
             .filter(|server| !server.is_disabled && server.weight > 0)
@@ -45,7 +45,7 @@ impl Servers {
         self.0.len() as u32
     }
 
-    pub(super) fn primaries(&self) -> u32 {
+    pub(super) fn primary_count(&self) -> u32 {
         self.0.iter().filter(|server| !server.is_backup).count() as u32
     }
 
@@ -94,7 +94,7 @@ impl Servers {
             );
             notes.add(path, &problem);
         }
-        let (count, primary_count) = (self.count(), self.primaries());
+        let (count, primary_count) = (self.count(), self.primary_count());
         let has_backups = 0 < primary_count && primary_count < count;
         if has_backups {
             policy.call.set("backups", Some(count - primary_count));

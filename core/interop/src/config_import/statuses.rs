@@ -1,10 +1,10 @@
 //! Maps the Java and .NET names of HTTP statuses to their codes.
 
 /// The error statuses that a simulated callee can return.
-pub(super) const SIMULATED: [u64; 10] = [400, 401, 403, 404, 409, 429, 500, 502, 503, 504];
+pub(super) const SIMULATED_STATUSES: [u64; 10] = [400, 401, 403, 404, 409, 429, 500, 502, 503, 504];
 
 /// The status with this name.
-pub(super) fn named(name: &str) -> Option<u64> {
+pub(super) fn code_for_name(name: &str) -> Option<u64> {
     Some(match name {
         "OK" => 200,
         "Created" => 201,

@@ -4,8 +4,8 @@ pub(super) use netsplit_base::params::counted;
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 
-use super::request::{Request, Unit, ambiguous_unit};
-use super::values::{HOUR, MILLISECOND, Value};
+use super::request::{ImportRequest, ResolvedUnit, ambiguous_unit_error};
+use super::values::{HOUR, MILLISECOND, RawLatency};
 use super::{Measured, Reading};
 use crate::input::Refusal;
 
@@ -19,51 +19,55 @@ const MAX_POINTS: usize = 30;
 const STANDARD_PERCENTILES: [f64; 6] = [0.5, 0.75, 0.9, 0.95, 0.99, 0.999];
 
 /// The warning for reports from closed-loop load generators.
-pub(super) const COORDINATED_OMISSION: &str = "Unless it runs at a fixed rate, this load generator waits for each response before its next request, so it under-reports tail latency (coordinated omission).";
+pub(super) const COORDINATED_OMISSION_WARNING: &str = "Unless it runs at a fixed rate, this load generator waits for each response before its next request, so it under-reports tail latency (coordinated omission).";
 
 /// The latency data that a format reader extracted from a file.
-pub(super) struct Extracted {
+pub(super) struct ExtractedLatencies {
     /// The name of the format, worded to follow "Read" in the summary.
     pub(super) format: String,
     /// The column or series that was read.
     pub(super) selection: Vec<String>,
     /// Text for the summary that says how much data was used and skipped.
-    pub(super) amount: String,
+    pub(super) count_summary: String,
     /// The unit applied to numbers without a unit; `None` if there were no such numbers.
-    pub(super) unit: Option<Unit>,
+    pub(super) unit: Option<ResolvedUnit>,
     pub(super) points: Vec<Point>,
     /// The mean that the file states.
-    pub(super) mean: Option<Span>,
+    pub(super) stated_mean: Option<Span>,
     pub(super) notes: Vec<String>,
 }
 
 /// Formats `series "name"`.
-pub(super) fn quoted(kind: &str, name: &str) -> String {
+pub(super) fn quoted_label(kind: &str, name: &str) -> String {
     format!("{kind} \"{}\"", shorten(name))
 }
 
-impl Extracted {
+impl ExtractedLatencies {
     /// Builds the result from percentiles that the file lists explicitly.
-    pub(super) fn percentiles(format: &str, values: &[(f64, Value)], unit: Unit) -> Self {
+    pub(super) fn of_percentiles(
+        format: &str,
+        values: &[(f64, RawLatency)],
+        unit: ResolvedUnit,
+    ) -> Self {
         let points = values
             .iter()
-            .map(|(probability, value)| (*probability, value.in_unit(unit.span)));
+            .map(|(probability, value)| (*probability, value.span_with_default_unit(unit.span)));
         Self {
             format: format.to_owned(),
             selection: Vec::new(),
-            amount: format!("{} used", counted(values.len() as u64, "percentile")),
+            count_summary: format!("{} used", counted(values.len() as u64, "percentile")),
             unit: values
                 .iter()
-                .any(|(_, value)| value.is_plain())
+                .any(|(_, value)| value.is_unitless())
                 .then_some(unit),
             points: points.collect(),
-            mean: None,
+            stated_mean: None,
             notes: Vec::new(),
         }
     }
 
     /// Widens the minimum and maximum to cover percentiles that the tool rounded beyond them. Each moves by at most 10 % plus 1 ms.
-    pub(super) fn widen_ends(&mut self) {
+    pub(super) fn widen_min_and_max(&mut self) {
         let latencies = self.points.iter().map(|point| point.1);
         let (min, max) = (latencies.clone().min(), latencies.max());
         for (probability, span) in &mut self.points {
@@ -78,11 +82,11 @@ impl Extracted {
         }
     }
 
-    pub(super) fn fit(mut self, request: &Request<'_>) -> Result<Reading, Refusal> {
+    pub(super) fn fit(mut self, request: &ImportRequest<'_>) -> Result<Reading, Refusal> {
         self.points
             .sort_by(|(left, _), (right, _)| left.total_cmp(right));
         self.points.dedup();
-        self.check()?;
+        self.validate_points()?;
         let unit = self.describe_unit(request);
         let mut notes = missing_extreme_notes(&self.points);
         notes.append(&mut self.notes);
@@ -90,15 +94,15 @@ impl Extracted {
         let mut measured = Measured { points, notes };
         measured.distribution().check()?;
         measured.notes.extend(
-            self.mean
-                .and_then(|mean| super::mean::note(&measured.distribution(), mean)),
+            self.stated_mean
+                .and_then(|mean| super::mean::mismatch_note(&measured.distribution(), mean)),
         );
-        self.selection.extend([unit, self.amount]);
+        self.selection.extend([unit, self.count_summary]);
         let summary = format!("Read {}: {}.", self.format, self.selection.join(", "));
         Ok(Reading { measured, summary })
     }
 
-    fn check(&self) -> Result<(), Refusal> {
+    fn validate_points(&self) -> Result<(), Refusal> {
         let (format, count) = (&self.format, self.points.len());
         if count < 2 {
             return Err(
@@ -110,7 +114,10 @@ impl Extracted {
                 (low_probability, low_latency),
                 (high_probability, high_latency),
             ] = [pair[0], pair[1]];
-            let (low_percent, high_percent) = (percent(low_probability), percent(high_probability));
+            let (low_percent, high_percent) = (
+                probability_to_percent(low_probability),
+                probability_to_percent(high_probability),
+            );
             if low_percent == high_percent {
                 return Err(format!(
                     "the {low_percent}% percentile has two different latencies, {low_latency} and {high_latency}"
@@ -128,8 +135,12 @@ impl Extracted {
     }
 
     /// Describes the unit for the summary. Adds a note if the unit was ignored, overridden or looks wrong.
-    fn describe_unit(&mut self, request: &Request<'_>) -> String {
-        let Some(Unit { span, stated }) = self.unit else {
+    fn describe_unit(&mut self, request: &ImportRequest<'_>) -> String {
+        let Some(ResolvedUnit {
+            span,
+            stated_in_file: stated,
+        }) = self.unit
+        else {
             if request.unit.is_some() {
                 let note = "--unit is ignored, because every value has its own unit.";
                 self.notes.push(note.to_owned());
@@ -159,13 +170,13 @@ pub(super) fn check_range(latency: Span, is_unitless: bool, location: &str) -> R
     }
     let problem = format!("{location}expected latencies of at most 1h, found {latency}");
     Err(if is_unitless {
-        ambiguous_unit(problem)
+        ambiguous_unit_error(problem)
     } else {
         problem.into()
     })
 }
 
-fn percent(probability: f64) -> f64 {
+fn probability_to_percent(probability: f64) -> f64 {
     (probability * 1e10).round() / 1e8
 }
 
@@ -181,7 +192,7 @@ fn missing_extreme_notes(points: &[Point]) -> Vec<String> {
     if last.0 < 1.0 {
         notes.push(format!(
             "The highest percentile in the data is {} %, so the tail latency beyond it is extrapolated.",
-            percent(last.0)
+            probability_to_percent(last.0)
         ));
     }
     notes

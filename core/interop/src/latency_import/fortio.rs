@@ -3,20 +3,21 @@
 use serde_json::Value as Json;
 
 use super::percentiles::Series;
-use super::values::{SECOND, Value, probability};
+use super::values::{RawLatency, SECOND, percent_to_probability};
 
 /// The name of the histogram of all requests, in a text report and in a JSON report respectively.
-pub(super) const ALL_REQUESTS: [&str; 2] = ["Aggregated Function Time", "DurationHistogram"];
+pub(super) const MAIN_HISTOGRAM_NAMES: [&str; 2] =
+    ["Aggregated Function Time", "DurationHistogram"];
 
 /// A percentile (0 to 100) and its latency in seconds.
 type Point = (f64, f64);
 
 pub(super) fn is_marker(line: &str) -> bool {
-    line.trim_start().starts_with(ALL_REQUESTS[0])
+    line.trim_start().starts_with(MAIN_HISTOGRAM_NAMES[0])
 }
 
 /// Reads each `NAME : count 9 avg .. min 0.006 max 0.05 ..` line with the buckets and target percentiles below it.
-pub(super) fn text(lines: &[&str]) -> Vec<Series> {
+pub(super) fn parse_text_report(lines: &[&str]) -> Vec<Series> {
     let parse_histogram = |(index, line): (usize, &&str)| {
         let (name, statistics) = line
             .split_once(" : count ")
@@ -33,7 +34,7 @@ pub(super) fn text(lines: &[&str]) -> Vec<Series> {
         let rows = lines[index + 1..]
             .iter()
             .take_while(|row| row.starts_with(['>', '#']));
-        let targets = rows.clone().filter_map(|row| {
+        let target_percentiles = rows.clone().filter_map(|row| {
             let (percent, latency) = row.strip_prefix("# target ")?.split_once("% ")?;
             percent.parse().ok().zip(latency.parse().ok())
         });
@@ -42,13 +43,13 @@ pub(super) fn text(lines: &[&str]) -> Vec<Series> {
             let upper_bound = cells.next()?.trim().parse().ok()?;
             Some((cells.nth(1)?.trim().parse().ok()?, upper_bound))
         });
-        series(
+        build_series(
             name,
             (statistic(" min ")?, statistic(" max ")?),
-            targets.collect(),
+            target_percentiles.collect(),
             buckets.collect(),
         )
-        .map(|series| series.with_mean(statistic(" avg ").and_then(Value::plain)))
+        .map(|series| series.with_mean(statistic(" avg ").and_then(RawLatency::unitless)))
     };
     lines
         .iter()
@@ -58,7 +59,7 @@ pub(super) fn text(lines: &[&str]) -> Vec<Series> {
 }
 
 /// Reads the duration histograms of a JSON report.
-pub(super) fn json(report: &Json) -> Vec<Series> {
+pub(super) fn parse_json_report(report: &Json) -> Vec<Series> {
     let parse_histogram = |name: &&str| {
         let histogram = &report[*name];
         let points = |list_key: &str, percent_key: &str, latency_key: &str| {
@@ -67,16 +68,16 @@ pub(super) fn json(report: &Json) -> Vec<Series> {
                 .collect()
         };
         let range = histogram["Min"].as_f64().zip(histogram["Max"].as_f64())?;
-        series(
+        build_series(
             name,
             range,
             points("Percentiles", "Percentile", "Value"),
             points("Data", "Percent", "End"),
         )
-        .map(|series| series.with_mean(histogram["Avg"].as_f64().and_then(Value::plain)))
+        .map(|series| series.with_mean(histogram["Avg"].as_f64().and_then(RawLatency::unitless)))
     };
     let names = [
-        ALL_REQUESTS[1],
+        MAIN_HISTOGRAM_NAMES[1],
         "ErrorsDurationHistogram",
         "ConnectionStats",
     ];
@@ -85,7 +86,7 @@ pub(super) fn json(report: &Json) -> Vec<Series> {
 
 /// Builds a series from the target percentiles, plus the buckets below the lowest target. Fortio rounds printed values, so they are clamped to
 /// `min..=max`.
-fn series(
+fn build_series(
     name: &str,
     (min, max): (f64, f64),
     targets: Vec<Point>,
@@ -106,7 +107,7 @@ fn series(
     let values = interior_points
         .chain([(0.0, min), (100.0, max)])
         .filter_map(|(percent, latency)| {
-            probability(percent).zip(Value::plain(latency.max(min).min(max)))
+            percent_to_probability(percent).zip(RawLatency::unitless(latency.max(min).min(max)))
         });
     Some(Series::new(name, values.collect(), Some(SECOND)))
 }

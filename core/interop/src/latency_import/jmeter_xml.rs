@@ -6,9 +6,9 @@ use netsplit_base::params::shorten;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 
-use super::fit::Extracted;
-use super::request::Request;
-use super::samples::{Samples, SeriesFilter};
+use super::fit::ExtractedLatencies;
+use super::request::ImportRequest;
+use super::samples::{SampleCollector, SeriesFilter};
 use super::stream::{Input, MAX_BYTES};
 use super::values::{MILLISECOND, Notation};
 use crate::input::Refusal;
@@ -18,14 +18,17 @@ const FORMAT: &str = "JMeter XML results";
 /// Maximum nesting of elements.
 const MAX_DEPTH: usize = 128;
 
-pub(super) fn detect(text: &str) -> bool {
+pub(super) fn is_jmeter_xml(text: &str) -> bool {
     text.trim_start().starts_with('<') && text.contains("<testResults")
 }
 
 /// Reads the elapsed time `t` of each top-level sample. Nested samples, such as redirects, are part of their parent's time.
-pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal> {
+pub(super) fn read(
+    input: Input<'_>,
+    request: &ImportRequest<'_>,
+) -> Result<ExtractedLatencies, Refusal> {
     request.forbid_column(FORMAT)?;
-    let mut samples = Samples::new(request.unit(Some(MILLISECOND)))?;
+    let mut samples = SampleCollector::new(request.resolve_unit(Some(MILLISECOND)))?;
     let mut filter = SeriesFilter::new(request.series);
     let mut reader = Reader::from_reader(input.into_reader().take(0));
     let (mut buffer, mut depth, mut line) = (Vec::new(), 0_usize, 1);
@@ -47,9 +50,9 @@ pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted,
             && filter.accepts(&attribute(element, "lb"))
         {
             let elapsed = attribute(element, "t");
-            match Notation::Unknown.value(&elapsed) {
+            match Notation::Unknown.parse_latency(&elapsed) {
                 Some(value) => samples.add(line, value)?,
-                None => samples.skip(line, || format!("t=\"{}\"", shorten(&elapsed))),
+                None => samples.record_skipped_row(line, || format!("t=\"{}\"", shorten(&elapsed))),
             }
         }
         match event {
@@ -60,7 +63,7 @@ pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted,
         }
         line += buffer.split(|byte| *byte == b'\n').count() as u64 - 1;
     }
-    let series = filter.finish()?;
+    let series = filter.describe_selection()?;
     let mut extracted = samples.finish(FORMAT)?;
     extracted.selection.extend(series);
     Ok(extracted)

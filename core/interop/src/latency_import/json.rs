@@ -8,16 +8,18 @@ use netsplit_formats::internal::ambiguous;
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Map, Value as Json};
 
-use super::fit::{COORDINATED_OMISSION, Extracted, quoted};
+use super::fit::{COORDINATED_OMISSION_WARNING, ExtractedLatencies, quoted_label};
 use super::fortio;
-use super::names::{Name, PLAIN_SUBJECT, names_unit, percentile_groups};
-use super::percentiles::{Series, UNNAMED, select};
-use super::reports::K6_REQUESTS;
-use super::request::{Request, ambiguous_unit, only};
-use super::samples::{Samples, SeriesFilter};
+use super::names::{DEFAULT_SUBJECT, TokenizedName, is_unit_field, percentile_groups};
+use super::percentiles::{DEFAULT_SERIES_NAME, Series, extract_series};
+use super::reports::K6_REQUEST_METRICS;
+use super::request::{ImportRequest, ambiguous_unit_error, exactly_one};
+use super::samples::{SampleCollector, SeriesFilter};
 use super::stream::Input;
 use super::table::{Column, choose_column};
-use super::values::{MILLISECOND, NANOSECOND, Notation, SECOND, Value, probability, unit_cell};
+use super::values::{
+    MILLISECOND, NANOSECOND, Notation, RawLatency, SECOND, parse_unit_cell, percent_to_probability,
+};
 use crate::input::Refusal;
 
 /// The number of leading records that are inspected to choose the latency field.
@@ -27,41 +29,41 @@ const PREVIEW_ROWS: usize = 100;
 const MAX_PATH_LENGTH: usize = 300;
 
 #[derive(Clone, Copy)]
-pub(super) enum Shape {
+pub(super) enum JsonLayout {
     Document,
     Lines,
 }
 
-pub(super) fn detect(input: &Input<'_>) -> Option<Shape> {
-    let text = input.head().trim();
+pub(super) fn detect_layout(input: &Input<'_>) -> Option<JsonLayout> {
+    let text = input.preview_text().trim();
     let mut values = Deserializer::from_str(text).into_iter::<IgnoredAny>();
     match values.next().filter(|_| text.starts_with(['{', '[']))? {
-        Ok(_) if values.byte_offset() == text.len() => Some(Shape::Document),
+        Ok(_) if values.byte_offset() == text.len() => Some(JsonLayout::Document),
         Ok(_) => {
             let is_one_line = !text[..values.byte_offset()].contains('\n');
             let shape = if is_one_line {
-                Shape::Lines
+                JsonLayout::Lines
             } else {
-                Shape::Document
+                JsonLayout::Document
             };
             text.starts_with('{').then_some(shape)
         }
         Err(error) => (error.is_eof() || (text.starts_with('{') && text.contains("\":")))
-            .then_some(Shape::Document),
+            .then_some(JsonLayout::Document),
     }
 }
 
 pub(super) fn read(
-    shape: Shape,
+    shape: JsonLayout,
     input: Input<'_>,
-    request: &Request<'_>,
-) -> Result<Extracted, Refusal> {
-    if matches!(shape, Shape::Lines) {
+    request: &ImportRequest<'_>,
+) -> Result<ExtractedLatencies, Refusal> {
+    if matches!(shape, JsonLayout::Lines) {
         let preview = input
-            .head()
+            .preview_text()
             .lines()
             .filter_map(|line| serde_json::from_str(line).ok());
-        let mut records = Records::new(
+        let mut records = RecordCollector::new(
             &preview.take(PREVIEW_ROWS).collect::<Vec<_>>(),
             None,
             request,
@@ -72,21 +74,23 @@ pub(super) fn read(
         })?;
         return records.finish();
     }
-    let document = serde_json::from_str(input.whole("a JSON document")?);
+    let document = serde_json::from_str(input.whole_text("a JSON document")?);
     let document: Json = document.map_err(|error| format!("invalid JSON: {error}"))?;
     if let Some((format, all_series)) = listed_percentiles(&document) {
         request.forbid_column(format)?;
-        let mut extracted = select(
+        let mut extracted = extract_series(
             format,
             &all_series,
-            |name| name == fortio::ALL_REQUESTS[1],
+            |name| name == fortio::MAIN_HISTOGRAM_NAMES[1],
             request,
         )?;
-        extracted.notes.push(COORDINATED_OMISSION.to_owned());
+        extracted
+            .notes
+            .push(COORDINATED_OMISSION_WARNING.to_owned());
         return Ok(extracted);
     }
     let mut all_series = Vec::new();
-    collect(&document, "", None, &mut all_series);
+    collect_series(&document, "", None, &mut all_series);
     match sole_array(&document).filter(|_| all_series.is_empty()) {
         Some((key, items)) => {
             // Treat each number in an array as a record with one field, named after the array.
@@ -96,35 +100,40 @@ pub(super) fn read(
             };
             let preview: Vec<_> = items.iter().take(PREVIEW_ROWS).map(to_record).collect();
             let document_unit = stated_unit(&document).map(|(_, unit)| unit);
-            let mut records = Records::new(&preview, document_unit, request)?;
+            let mut records = RecordCollector::new(&preview, document_unit, request)?;
             for (number, item) in (1..).zip(items) {
                 records.add(number, &to_record(item))?;
             }
             records.finish()
         }
-        None => summary(&document, all_series, request),
+        None => read_summary(&document, all_series, request),
     }
 }
 
 /// The format and series of a report that lists its percentiles as records.
 fn listed_percentiles(document: &Json) -> Option<(&'static str, Vec<Series>)> {
-    if document[fortio::ALL_REQUESTS[1]].is_object() {
-        return Some(("a Fortio JSON report", fortio::json(document)));
+    if document[fortio::MAIN_HISTOGRAM_NAMES[1]].is_object() {
+        return Some(("a Fortio JSON report", fortio::parse_json_report(document)));
     }
     let extremes = [
-        (0.0, value(&document["fastest"])?),
-        (1.0, value(&document["slowest"])?),
+        (0.0, parse_latency(&document["fastest"])?),
+        (1.0, parse_latency(&document["slowest"])?),
     ];
     // ghz writes null if no request succeeded, and zeros in place of a percentile that it lacks.
     let series = document.get("latencyDistribution")?.as_array().map(|rows| {
-        let point =
-            |row: &Json| probability(row["percentage"].as_f64()?).zip(value(&row["latency"]));
+        let point = |row: &Json| {
+            percent_to_probability(row["percentage"].as_f64()?).zip(parse_latency(&row["latency"]))
+        };
         let values = rows
             .iter()
             .filter_map(point)
             .filter(|(quantile, _)| *quantile > 0.0);
-        Series::new(UNNAMED, values.chain(extremes).collect(), Some(NANOSECOND))
-            .with_mean(value(&document["average"]))
+        Series::new(
+            DEFAULT_SERIES_NAME,
+            values.chain(extremes).collect(),
+            Some(NANOSECOND),
+        )
+        .with_mean(parse_latency(&document["average"]))
     });
     Some(("a ghz JSON report", series.into_iter().collect()))
 }
@@ -134,27 +143,32 @@ fn sole_array(document: &Json) -> Option<(&str, &Vec<Json>)> {
     let fields = document.as_object().into_iter().flatten();
     let arrays = fields.filter_map(|(key, value)| Some((key.as_str(), value.as_array()?)));
     let root = document.as_array().map(|items| ("value", items));
-    root.or_else(|| only(arrays))
+    root.or_else(|| exactly_one(arrays))
 }
 
-fn value(json: &Json) -> Option<Value> {
+fn parse_latency(json: &Json) -> Option<RawLatency> {
     match json {
-        Json::String(text) => Notation::Unknown.value(text.trim()),
-        _ => Value::plain(json.as_f64()?),
+        Json::String(text) => Notation::Unknown.parse_latency(text.trim()),
+        _ => RawLatency::unitless(json.as_f64()?),
     }
 }
 
 /// The field of an object that states a unit of time, and that unit.
 fn stated_unit(json: &Json) -> Option<(&String, Span)> {
     json.as_object()?.iter().find_map(|(key, value)| {
-        let text = value.as_str().filter(|_| names_unit(key))?;
-        Some((key, unit_cell(text).ok()?))
+        let text = value.as_str().filter(|_| is_unit_field(key))?;
+        Some((key, parse_unit_cell(text).ok()?))
     })
 }
 
 /// Collects every object with percentiles as a series, named by its path. `parent_unit` is the unit that an enclosing object states. The JSON parser
 /// limits the recursion depth to 128.
-fn collect(json: &Json, path: &str, parent_unit: Option<Span>, all_series: &mut Vec<Series>) {
+fn collect_series(
+    json: &Json,
+    path: &str,
+    parent_unit: Option<Span>,
+    all_series: &mut Vec<Series>,
+) {
     let child_path = |key: &str| format!("{path}{}{key}", if path.is_empty() { "" } else { "." });
     match json {
         _ if path.len() > MAX_PATH_LENGTH => {}
@@ -164,7 +178,7 @@ fn collect(json: &Json, path: &str, parent_unit: Option<Span>, all_series: &mut 
                 .enumerate()
                 .filter(|(_, item)| item.is_object())
             {
-                collect(
+                collect_series(
                     item,
                     &child_path(item["name"].as_str().unwrap_or(&index.to_string())),
                     parent_unit,
@@ -175,11 +189,11 @@ fn collect(json: &Json, path: &str, parent_unit: Option<Span>, all_series: &mut 
         Json::Object(fields) => {
             let numeric_fields = fields
                 .iter()
-                .filter_map(|(key, json)| Some((Name::new(key), value(json)?)));
+                .filter_map(|(key, json)| Some((TokenizedName::new(key), parse_latency(json)?)));
             let (names, values): (Vec<_>, Vec<_>) = numeric_fields.unzip();
             let unit = stated_unit(json).map(|(_, unit)| unit);
             for (subject, members) in percentile_groups(&names) {
-                let name = if subject == PLAIN_SUBJECT {
+                let name = if subject == DEFAULT_SUBJECT {
                     path.to_owned()
                 } else {
                     child_path(&subject)
@@ -187,7 +201,7 @@ fn collect(json: &Json, path: &str, parent_unit: Option<Span>, all_series: &mut 
                 let unit_from_keys = members.iter().find_map(|(index, _)| names[*index].unit());
                 let unit = unit_from_keys
                     .or(unit)
-                    .or_else(|| Name::new(path).unit())
+                    .or_else(|| TokenizedName::new(path).unit())
                     .or(parent_unit);
                 let mean = names
                     .iter()
@@ -196,23 +210,26 @@ fn collect(json: &Json, path: &str, parent_unit: Option<Span>, all_series: &mut 
                 let values = members
                     .iter()
                     .map(|(index, quantile)| (*quantile, values[*index]));
-                let name = if name.is_empty() { UNNAMED } else { &name };
+                let name = if name.is_empty() {
+                    DEFAULT_SERIES_NAME
+                } else {
+                    &name
+                };
                 let mut series = Series::new(name, values.collect(), unit).with_mean(mean);
-                for (key, json) in fields
-                    .iter()
-                    .filter(|(_, json)| json.is_null() || json.is_string() && value(json).is_none())
-                {
-                    let name = Name::new(key);
+                for (key, json) in fields.iter().filter(|(_, json)| {
+                    json.is_null() || json.is_string() && parse_latency(json).is_none()
+                }) {
+                    let name = TokenizedName::new(key);
                     if name.percentile().is_some()
-                        && name.subject() == names[members[0].0].subject()
+                        && name.measured_quantity() == names[members[0].0].measured_quantity()
                     {
-                        series.add_unread(key, json.as_str().unwrap_or_default());
+                        series.add_unparsed_percentile(key, json.as_str().unwrap_or_default());
                     }
                 }
                 all_series.push(series);
             }
             for (key, json) in fields {
-                collect(json, &child_path(key), unit.or(parent_unit), all_series);
+                collect_series(json, &child_path(key), unit.or(parent_unit), all_series);
             }
         }
         Json::Null | Json::Bool(_) | Json::Number(_) | Json::String(_) => {}
@@ -220,11 +237,11 @@ fn collect(json: &Json, path: &str, parent_unit: Option<Span>, all_series: &mut 
 }
 
 /// Reads the percentiles of a summary. The unit and the default series depend on the tool that wrote the summary.
-fn summary(
+fn read_summary(
     document: &Json,
     mut all_series: Vec<Series>,
-    request: &Request<'_>,
-) -> Result<Extracted, Refusal> {
+    request: &ImportRequest<'_>,
+) -> Result<ExtractedLatencies, Refusal> {
     request.forbid_column("a JSON summary")?;
     let is_k6 = |series: &Series| {
         series.name.contains("_req_duration") || series.name.contains("iteration_duration")
@@ -238,7 +255,12 @@ fn summary(
                     .trim_start_matches("metrics.");
                 series.name = name.trim_end_matches(".values").to_owned();
             }
-            ("a k6 JSON summary", Some(MILLISECOND), &K6_REQUESTS, true)
+            (
+                "a k6 JSON summary",
+                Some(MILLISECOND),
+                &K6_REQUEST_METRICS,
+                true,
+            )
         } else if document["latencies"]["50th"].is_number() {
             (
                 "a vegeta JSON report",
@@ -249,15 +271,15 @@ fn summary(
         } else if document["latencyPercentiles"].is_object() {
             all_series.retain(|series| series.name.contains("Percentiles"));
             let keys = [(0.0, "fastest"), (1.0, "slowest")];
-            let extremes = keys
-                .iter()
-                .filter_map(|(quantile, key)| Some((*quantile, value(&document["summary"][key])?)));
+            let extremes = keys.iter().filter_map(|(quantile, key)| {
+                Some((*quantile, parse_latency(&document["summary"][key])?))
+            });
             if let Some(series) = all_series
                 .iter_mut()
                 .find(|series| series.name == "latencyPercentiles")
             {
-                series.values.extend(extremes);
-                series.mean = value(&document["summary"]["average"]);
+                series.percentiles.extend(extremes);
+                series.mean = parse_latency(&document["summary"]["average"]);
             }
             (
                 "an oha JSON report",
@@ -270,60 +292,64 @@ fn summary(
                 .as_object()
                 .into_iter()
                 .flatten()
-                .find(|(key, _)| names_unit(key));
+                .find(|(key, _)| is_unit_field(key));
             if let Some((_, Json::String(text))) = unit_field
                 && request.unit.is_none()
                 && all_series.iter().all(|series| series.unit.is_none())
             {
-                unit_cell(text).map_err(ambiguous_unit)?;
+                parse_unit_cell(text).map_err(ambiguous_unit_error)?;
             }
-            return other_summary(&all_series, request);
+            return read_unknown_summary(&all_series, request);
         };
     for series in &mut all_series {
         series.unit = series.unit.or(unit);
     }
     let is_default = |name: &str| default_series.contains(&name);
-    let mut extracted = select(format, &all_series, is_default, request)?;
+    let mut extracted = extract_series(format, &all_series, is_default, request)?;
     extracted
         .notes
-        .extend(is_closed_loop.then(|| COORDINATED_OMISSION.to_owned()));
+        .extend(is_closed_loop.then(|| COORDINATED_OMISSION_WARNING.to_owned()));
     Ok(extracted)
 }
 
 /// Reads an unknown tool's summary. Without `--series`, only a series named as a latency or a total is selected.
-fn other_summary(all_series: &[Series], request: &Request<'_>) -> Result<Extracted, Refusal> {
-    let is_default = |name: &str| Name::new(name).is_latency() || Name::new(name).is_total();
+fn read_unknown_summary(
+    all_series: &[Series],
+    request: &ImportRequest<'_>,
+) -> Result<ExtractedLatencies, Refusal> {
+    let is_default =
+        |name: &str| TokenizedName::new(name).is_latency() || TokenizedName::new(name).is_total();
     if let [series] = all_series
         && request.series.is_none()
         && series.unit.is_none()
         && !is_default(&series.name)
-        && ![UNNAMED, "percentiles"].contains(&series.name.as_str())
+        && ![DEFAULT_SERIES_NAME, "percentiles"].contains(&series.name.as_str())
     {
         let problem = "cannot tell which percentiles in the JSON are latencies".to_owned();
         return Err(ambiguous(problem, "series", vec![series.name.clone()]));
     }
-    select("a JSON summary", all_series, is_default, request)
+    extract_series("a JSON summary", all_series, is_default, request)
 }
 
 /// Collects latency samples from one field of JSON records.
-struct Records<'a> {
+struct RecordCollector<'a> {
     format: &'static str,
     /// The field with the latency; `None` for the metric points of k6.
-    field: Option<String>,
+    latency_field: Option<String>,
     /// The field that states the unit of each record.
     unit_field: Option<String>,
     /// Whether a record may omit its unit.
     has_default_unit: bool,
     filter: SeriesFilter<'a>,
-    samples: Samples,
+    samples: SampleCollector,
 }
 
-impl<'a> Records<'a> {
+impl<'a> RecordCollector<'a> {
     /// Chooses the latency field from `preview`. `parent_unit` is the unit stated by the object that contains the records.
     fn new(
         preview: &[Json],
         parent_unit: Option<Span>,
-        request: &Request<'a>,
+        request: &ImportRequest<'a>,
     ) -> Result<Self, Refusal> {
         let first_record = preview.first().unwrap_or(&Json::Null);
         let is_percentile_key = |key: &String| {
@@ -349,7 +375,7 @@ impl<'a> Records<'a> {
                     "k6 JSON output",
                     None,
                     Some(MILLISECOND),
-                    request.series.or(Some(K6_REQUESTS[0])),
+                    request.series.or(Some(K6_REQUEST_METRICS[0])),
                 )
             } else if is_vegeta && request.column.is_none_or(|column| column == "latency") {
                 (
@@ -370,7 +396,7 @@ impl<'a> Records<'a> {
         let has_default_unit = request.unit.or(unit).is_some();
         Ok(Self {
             format,
-            field,
+            latency_field: field,
             unit_field: preview
                 .iter()
                 .find_map(stated_unit)
@@ -379,17 +405,17 @@ impl<'a> Records<'a> {
                     first_record
                         .as_object()?
                         .keys()
-                        .find(|key| !has_default_unit && names_unit(key))
+                        .find(|key| !has_default_unit && is_unit_field(key))
                 })
                 .cloned(),
             has_default_unit,
             filter: SeriesFilter::new(series),
-            samples: Samples::new(request.unit(unit))?,
+            samples: SampleCollector::new(request.resolve_unit(unit))?,
         })
     }
 
     fn add(&mut self, line: u64, record: &Json) -> Result<(), Refusal> {
-        let (series, latency) = match &self.field {
+        let (series, latency) = match &self.latency_field {
             _ if !record.is_object() => (None, record),
             None if record["type"] != "Point" => return Ok(()),
             None => (record["metric"].as_str(), &record["data"]["value"]),
@@ -402,7 +428,7 @@ impl<'a> Records<'a> {
         if series.is_some_and(|series| !self.filter.accepts(series)) {
             return Ok(());
         }
-        if let Some(value) = value(latency).filter(|_| record.is_object()) {
+        if let Some(value) = parse_latency(latency).filter(|_| record.is_object()) {
             let unit_text = self
                 .unit_field
                 .as_ref()
@@ -410,16 +436,18 @@ impl<'a> Records<'a> {
             let unit_text = unit_text.filter(|text| !(text.is_empty() && self.has_default_unit));
             return self.samples.add(line, value.with_unit(line, unit_text)?);
         }
-        self.samples.skip(line, || shorten(&latency.to_string()));
+        self.samples
+            .record_skipped_row(line, || shorten(&latency.to_string()));
         Ok(())
     }
 
-    fn finish(self) -> Result<Extracted, Refusal> {
-        let series = self.filter.finish()?;
+    fn finish(self) -> Result<ExtractedLatencies, Refusal> {
+        let series = self.filter.describe_selection()?;
         let mut extracted = self.samples.finish(self.format)?;
-        extracted
-            .selection
-            .extend(self.field.map(|field| quoted("field", &field)));
+        extracted.selection.extend(
+            self.latency_field
+                .map(|field| quoted_label("field", &field)),
+        );
         extracted.selection.extend(series);
         Ok(extracted)
     }
@@ -428,11 +456,11 @@ impl<'a> Records<'a> {
 /// Chooses the latency field of the preview records, using the same rules as for table columns.
 fn choose_field(
     preview: &[Json],
-    request: &Request<'_>,
+    request: &ImportRequest<'_>,
 ) -> Result<(String, Option<Span>), Refusal> {
-    let mut fields = BTreeMap::<&str, Vec<Value>>::new();
+    let mut fields = BTreeMap::<&str, Vec<RawLatency>>::new();
     for (key, json) in preview.iter().filter_map(Json::as_object).flatten() {
-        fields.entry(key).or_default().extend(value(json));
+        fields.entry(key).or_default().extend(parse_latency(json));
     }
     let columns: Vec<_> = fields
         .into_iter()

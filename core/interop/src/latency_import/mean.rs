@@ -10,7 +10,7 @@ use super::fit::Point;
 const TOLERANCE: f64 = 0.1;
 
 /// Returns a note if the means differ. Where possible, the note suggests a distribution that has the same percentiles and the stated mean.
-pub(super) fn note(fit: &Distribution, stated_mean: Span) -> Option<String> {
+pub(super) fn mismatch_note(fit: &Distribution, stated_mean: Span) -> Option<String> {
     let (Distribution::Quantiles(points), fitted_mean, stated_mean) =
         (fit, fit.mean()?, stated_mean.as_secs())
     else {

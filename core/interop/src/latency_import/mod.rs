@@ -48,8 +48,8 @@ use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 
 use crate::input::Refusal;
-use fit::Extracted;
-use request::Request;
+use fit::ExtractedLatencies;
+use request::ImportRequest;
 use stream::Input;
 use table::Layout;
 
@@ -90,39 +90,45 @@ pub struct Reading {
 /// If the input is unknown, ambiguous, malformed or over a size limit, or if an option does not apply to it.
 pub fn read(input: impl BufRead, options: &LatencyOptions) -> Result<Reading, Refusal> {
     let mut input = input;
-    read_request(&mut input, &Request::new(options))
+    import_latencies(&mut input, &ImportRequest::new(options))
 }
 
-fn read_request(input: &mut dyn BufRead, request: &Request<'_>) -> Result<Reading, Refusal> {
-    request.check()?;
-    extract(Input::open(input)?, request)?.fit(request)
+fn import_latencies(
+    input: &mut dyn BufRead,
+    request: &ImportRequest<'_>,
+) -> Result<Reading, Refusal> {
+    request.validate_unit()?;
+    extract_latencies(Input::open(input)?, request)?.fit(request)
 }
 
 /// Detects the format and runs its reader. The most distinctive formats are tried first.
-fn extract(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal> {
+fn extract_latencies(
+    input: Input<'_>,
+    request: &ImportRequest<'_>,
+) -> Result<ExtractedLatencies, Refusal> {
     // Fortio's output may start with log lines in JSON.
     if let Some(shape) =
-        json::detect(&input).filter(|_| !input.head().lines().any(fortio::is_marker))
+        json::detect_layout(&input).filter(|_| !input.preview_text().lines().any(fortio::is_marker))
     {
         return json::read(shape, input, request);
     }
-    if jmeter_xml::detect(input.head()) {
+    if jmeter_xml::is_jmeter_xml(input.preview_text()) {
         return jmeter_xml::read(input, request);
     }
-    if prometheus::detect(input.head()) {
+    if prometheus::is_prometheus_text(input.preview_text()) {
         return prometheus::read(input, request);
     }
-    if let Some(tool) = reports::detect(input.head()) {
-        return tool.read(input.whole("a text report")?, request);
+    if let Some(tool) = reports::detect_tool(input.preview_text()) {
+        return tool.read(input.whole_text("a text report")?, request);
     }
-    let layout = Layout::detect(input.head(), request);
-    let is_table = layout.as_ref().is_some_and(Layout::is_certain);
-    if !is_table && percentiles::detect(input.head()) {
-        return percentiles::read(input.whole("a list of percentiles")?, request);
+    let layout = Layout::detect(input.preview_text(), request);
+    let is_table = layout.as_ref().is_some_and(Layout::is_clearly_a_table);
+    if !is_table && percentiles::is_percentile_list(input.preview_text()) {
+        return percentiles::read(input.whole_text("a list of percentiles")?, request);
     }
     match layout {
         Some(layout) => table::read(&layout, input, request),
-        None => Err(unknown_format_error(input.head())),
+        None => Err(unknown_format_error(input.preview_text())),
     }
 }
 
@@ -145,8 +151,8 @@ impl Measured {
     /// # Errors
     /// If the text cannot be imported. The message says what was expected and what was found.
     pub fn read(text: &str, unit: Span) -> Result<Self, String> {
-        let request = Request::with_default_unit(unit);
-        let reading = read_request(&mut text.as_bytes(), &request);
+        let request = ImportRequest::with_default_unit(unit);
+        let reading = import_latencies(&mut text.as_bytes(), &request);
         reading
             .map(|reading| reading.measured)
             .map_err(|refusal| refusal.to_string())

@@ -18,18 +18,18 @@ const NON_LATENCY_WORDS: &str = "timestamp ts epoch unix date start started end 
 const FILLER_WORDS: &str =
     "line percentile percentiles pct perc response res resp time times total in";
 
-fn is_among(list: &str, word: &str) -> bool {
+fn contains_word(list: &str, word: &str) -> bool {
     list.split(' ').any(|candidate| candidate == word)
 }
 
 /// A name, split into lower-case words.
-pub(super) struct Name {
+pub(super) struct TokenizedName {
     words: Vec<String>,
     /// Whether the name denotes a rate, such as `Requests/s`.
     is_rate: bool,
 }
 
-impl Name {
+impl TokenizedName {
     /// Splits a name at punctuation and camel case boundaries. `p99.9`, `p99_9`, `p(95)` and `90%` each stay one word.
     pub(super) fn new(text: &str) -> Self {
         let text = text.replace("p(", "p").replace(" %", "%");
@@ -57,69 +57,76 @@ impl Name {
         let is_rate = matches!(divisor, Some("s" | "sec" | "second"))
             && !words
                 .iter()
-                .any(|word| is_among(LATENCY_WORDS, word) || word == "time");
+                .any(|word| contains_word(LATENCY_WORDS, word) || word == "time");
         Self { words, is_rate }
     }
 
     /// Whether the name contains any word of the space-separated `list`.
-    pub(super) fn has(&self, list: &str) -> bool {
-        self.words.iter().any(|word| is_among(list, word))
+    pub(super) fn has_any_word(&self, list: &str) -> bool {
+        self.words.iter().any(|word| contains_word(list, word))
     }
 
     /// The time unit in the name. `us` and `s` count only as the last word, since `us_east` is a region.
     pub(super) fn unit(&self) -> Option<Span> {
         let mut words = self.words.iter().rev().enumerate();
         let unit = words.find_map(|(from_end, word)| {
-            values::unit(word).filter(|_| from_end == 0 || !is_among("us s second ns h с", word))
+            values::parse_unit(word)
+                .filter(|_| from_end == 0 || !contains_word("us s second ns h с", word))
         });
-        unit.filter(|_| !self.is_rate && !self.has("per"))
+        unit.filter(|_| !self.is_rate && !self.has_any_word("per"))
     }
 
     /// The percentile that the name denotes, as a probability.
     pub(super) fn percentile(&self) -> Option<f64> {
-        let from_single_word = self.words.iter().find_map(|word| values::percentile(word));
+        let from_single_word = self
+            .words
+            .iter()
+            .find_map(|word| values::parse_percentile(word));
         from_single_word.or_else(|| {
             let number = self.words.iter().find_map(|word| word.parse().ok())?;
-            values::probability(number).filter(|_| self.has("percentile pct perc"))
+            values::percent_to_probability(number)
+                .filter(|_| self.has_any_word("percentile pct perc"))
         })
     }
 
     /// Whether the name denotes a latency, as `duration` and `Response Time` do.
     pub(super) fn is_latency(&self) -> bool {
-        self.has(LATENCY_WORDS)
-            || (self.has("response resp res request service") && self.has("time times"))
+        self.has_any_word(LATENCY_WORDS)
+            || (self.has_any_word("response resp res request service")
+                && self.has_any_word("time times"))
     }
 
     /// Whether the name denotes something other than latency samples, such as a rate, a count or a percentile.
-    pub(super) fn is_other(&self) -> bool {
-        self.is_rate || self.has(NON_LATENCY_WORDS) || self.percentile().is_some()
+    pub(super) fn is_non_latency(&self) -> bool {
+        self.is_rate || self.has_any_word(NON_LATENCY_WORDS) || self.percentile().is_some()
     }
 
     /// Whether the name denotes a report's row for all requests, such as `Total`.
     pub(super) fn is_total(&self) -> bool {
         let mut words = self.words.iter().filter(|word| *word != "none");
-        let is_total = |word: &String| is_among("aggregated total totals all overall gesamt", word);
+        let is_total =
+            |word: &String| contains_word("aggregated total totals all overall gesamt", word);
         words.next().is_some_and(is_total) && words.next().is_none()
     }
 
     /// Whether the name denotes the mean of the quantity that `percentile` measures, in the same unit.
     pub(super) fn is_mean_of(&self, percentile: &Self) -> bool {
-        let subject = self.subject();
+        let subject = self.measured_quantity();
         let (mean_words, other_words): (Vec<_>, Vec<_>) =
             subject.split(' ').partition(|word| values::is_mean(word));
         !mean_words.is_empty()
-            && other_words.join(" ") == percentile.subject()
+            && other_words.join(" ") == percentile.measured_quantity()
             && self.unit() == percentile.unit()
     }
 
     /// The quantity that a percentile's name refers to: `ttfb` in `ttfb_p99_ms`, and none in `p99 latency`.
-    pub(super) fn subject(&self) -> String {
+    pub(super) fn measured_quantity(&self) -> String {
         let is_subject = |word: &&str| {
-            !is_among(FILLER_WORDS, word)
-                && !is_among(LATENCY_WORDS, word)
-                && values::percentile(word).is_none()
+            !contains_word(FILLER_WORDS, word)
+                && !contains_word(LATENCY_WORDS, word)
+                && values::parse_percentile(word).is_none()
                 && word.parse::<f64>().is_err()
-                && values::unit(word).is_none()
+                && values::parse_unit(word).is_none()
         };
         let words = self.words.iter().map(String::as_str).filter(is_subject);
         words.collect::<Vec<_>>().join(" ")
@@ -127,11 +134,12 @@ impl Name {
 }
 
 /// Whether a column or field states the unit of the latencies beside it, as `unit` and Dropwizard's `duration_units` do.
-pub(super) fn names_unit(title: &str) -> bool {
-    let name = Name::new(title);
-    let is_unit_word =
-        |word: &String| is_among("unit units time base", word) || is_among(LATENCY_WORDS, word);
-    name.has("unit units") && name.words.iter().all(is_unit_word)
+pub(super) fn is_unit_field(title: &str) -> bool {
+    let name = TokenizedName::new(title);
+    let is_unit_word = |word: &String| {
+        contains_word("unit units time base", word) || contains_word(LATENCY_WORDS, word)
+    };
+    name.has_any_word("unit units") && name.words.iter().all(is_unit_word)
 }
 
 /// Returns the bracketed word at the end of a title if it looks like an unrecognised unit. Words for a statistic or a latency do not count.
@@ -146,26 +154,28 @@ pub(super) fn unknown_unit(title: &str) -> Option<&str> {
         .or_else(|| bracketed.strip_prefix("en "))
         .unwrap_or(bracketed);
     let is_word = !word.is_empty() && word.chars().all(char::is_alphabetic);
-    let name = Name::new(word);
-    let is_known = name.has(FILLER_WORDS)
-        || name.has(LATENCY_WORDS)
-        || name.has("avg average mean median max");
-    (is_word && !is_known && Name::new(title).unit().is_none()).then_some(word)
+    let name = TokenizedName::new(word);
+    let is_known = name.has_any_word(FILLER_WORDS)
+        || name.has_any_word(LATENCY_WORDS)
+        || name.has_any_word("avg average mean median max");
+    (is_word && !is_known && TokenizedName::new(title).unit().is_none()).then_some(word)
 }
 
 /// The subject assigned to percentiles whose names mention no specific quantity.
-pub(super) const PLAIN_SUBJECT: &str = "latency";
+pub(super) const DEFAULT_SUBJECT: &str = "latency";
 
 /// A member of a percentile group: the index of its name, and its probability.
-pub(super) type Member = (usize, f64);
+pub(super) type PercentileColumn = (usize, f64);
 
 /// Groups percentile names by subject. Keeps only groups with at least two members, of which at least one is neither the minimum nor the maximum.
-pub(super) fn percentile_groups(names: &[Name]) -> BTreeMap<String, Vec<Member>> {
-    let mut groups: BTreeMap<String, Vec<Member>> = BTreeMap::new();
+pub(super) fn percentile_groups(
+    names: &[TokenizedName],
+) -> BTreeMap<String, Vec<PercentileColumn>> {
+    let mut groups: BTreeMap<String, Vec<PercentileColumn>> = BTreeMap::new();
     for (index, name) in names.iter().enumerate() {
         if let Some(probability) = name.percentile() {
-            let subject = Some(name.subject()).filter(|subject| !subject.is_empty());
-            let subject = subject.unwrap_or_else(|| PLAIN_SUBJECT.to_owned());
+            let subject = Some(name.measured_quantity()).filter(|subject| !subject.is_empty());
+            let subject = subject.unwrap_or_else(|| DEFAULT_SUBJECT.to_owned());
             groups
                 .entry(subject)
                 .or_default()

@@ -6,11 +6,11 @@ use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 use netsplit_formats::internal::ambiguous;
 
-use super::fit::{Extracted, counted, quoted};
-use super::names::Name;
-use super::request::{Request, ambiguous_unit, missing, only};
+use super::fit::{ExtractedLatencies, counted, quoted_label};
+use super::names::TokenizedName;
+use super::request::{ImportRequest, ambiguous_unit_error, exactly_one, not_found_error};
 use super::stream::Input;
-use super::values::{MILLISECOND, SECOND, Value, probability};
+use super::values::{MILLISECOND, RawLatency, SECOND, percent_to_probability};
 use crate::input::Refusal;
 
 /// Maximum number of series of histograms and summaries that match the selection.
@@ -36,7 +36,7 @@ struct Sample<'a> {
 }
 
 /// Splits `a="b",c="d"} rest` into its labels and the rest. Values keep their escapes; quotes are optional.
-fn labels(text: &str) -> Option<(BTreeMap<&str, &str>, &str)> {
+fn parse_labels(text: &str) -> Option<(BTreeMap<&str, &str>, &str)> {
     let (mut labels, mut rest) = (BTreeMap::new(), text);
     loop {
         rest = rest.trim_start_matches([',', ' ']);
@@ -65,7 +65,7 @@ impl<'a> Sample<'a> {
         let (name, rest) = line.split_once('{')?;
         let name = name.trim_end();
         let is_name_char = |c: char| c.is_ascii_alphanumeric() || "_:.".contains(c);
-        let (labels, rest) = labels(rest).filter(|_| name.chars().all(is_name_char))?;
+        let (labels, rest) = parse_labels(rest).filter(|_| name.chars().all(is_name_char))?;
         let value = rest.split_whitespace().next()?.parse().ok()?;
         Some(Self {
             name,
@@ -75,11 +75,11 @@ impl<'a> Sample<'a> {
     }
 
     /// Removes the `le` or `quantile` label, and returns the metric's name, its kind and that label's value.
-    fn take_bound(&mut self) -> Option<(&'a str, Kind, f64)> {
+    fn take_bound(&mut self) -> Option<(&'a str, MetricKind, f64)> {
         let (name, kind, label) = match self.name.strip_suffix("_bucket") {
-            Some(name) => (name, Kind::Histogram, "le"),
-            None if self.labels.contains_key("le") => (self.name, Kind::Histogram, "le"),
-            None => (self.name, Kind::Summary, "quantile"),
+            Some(name) => (name, MetricKind::Histogram, "le"),
+            None if self.labels.contains_key("le") => (self.name, MetricKind::Histogram, "le"),
+            None => (self.name, MetricKind::Summary, "quantile"),
         };
         let bound: f64 = self.labels.remove(label)?.parse().ok()?;
         (bound >= 0.0).then_some((name, kind, bound.abs()))
@@ -87,69 +87,75 @@ impl<'a> Sample<'a> {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Kind {
+enum MetricKind {
     Histogram,
     Summary,
 }
 
 /// Sample values keyed by the bit pattern of their bucket bound or quantile. Non-negative floats sort in the same order as their bits.
-type Bounds = BTreeMap<u64, f64>;
+type ValuesByBound = BTreeMap<u64, f64>;
 
 /// The series of one metric, by their labels.
 #[derive(Default)]
-struct Family {
-    histograms: BTreeMap<String, Bounds>,
-    summaries: BTreeMap<String, Bounds>,
+struct MetricFamily {
+    histograms: BTreeMap<String, ValuesByBound>,
+    summaries: BTreeMap<String, ValuesByBound>,
     /// Whether a series appears more than once, as happens when the input holds several scrapes.
-    repeats: bool,
+    has_duplicate_series: bool,
 }
 
 /// The series that match `--series`: `name`, `name{label="value"}` or `label=value`.
 #[derive(Default)]
 struct Scrape<'a> {
-    name: &'a str,
-    labels: BTreeMap<&'a str, &'a str>,
-    families: BTreeMap<String, Family>,
+    selected_name: &'a str,
+    selected_labels: BTreeMap<&'a str, &'a str>,
+    families: BTreeMap<String, MetricFamily>,
     /// Some series that do not match, to suggest in an error.
-    others: Vec<String>,
-    series: usize,
-    bytes: usize,
+    suggested_series: Vec<String>,
+    series_count: usize,
+    kept_bytes: usize,
 }
 
-pub(super) fn detect(text: &str) -> bool {
+pub(super) fn is_prometheus_text(text: &str) -> bool {
     text.lines().map(str::trim).any(|line| {
         line.starts_with("# TYPE ")
             || Sample::parse(line).is_some_and(|mut sample| sample.take_bound().is_some())
     })
 }
 
-pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal> {
+pub(super) fn read(
+    input: Input<'_>,
+    request: &ImportRequest<'_>,
+) -> Result<ExtractedLatencies, Refusal> {
     request.forbid_column("Prometheus metrics")?;
     let mut scrape = Scrape::new(request.series.unwrap_or_default())?;
     input.for_each_line(|line_number, line| {
-        let result = scrape.add(line);
+        let result = scrape.add_line(line);
         result.map_err(|problem| format!("line {line_number}: {problem}").into())
     })?;
     let (name, family) = scrape.choose_family(request)?;
     let (format, (values, mut amount)) = if family.histograms.is_empty() {
-        ("a Prometheus summary", summary(name, &family.summaries)?)
+        (
+            "a Prometheus summary",
+            summary_quantiles(name, &family.summaries)?,
+        )
     } else {
         (
             "a Prometheus histogram",
-            histogram(name, &family.histograms)?,
+            histogram_quantiles(name, &family.histograms)?,
         )
     };
     let (mut metric_unit, mut notes) = (stated_unit(name), Vec::new());
     if metric_unit.is_none() && request.unit.is_none() {
         if values
             .iter()
-            .any(|(_, value)| value.in_unit(SECOND) > SECOND * 60)
+            .any(|(_, value)| value.span_with_default_unit(SECOND) > SECOND * 60)
         {
             let name = shorten(name);
             let problem = format!(
                 "the metric name {name} has no unit, and its values are too high to be seconds"
             );
-            return Err(ambiguous_unit(problem));
+            return Err(ambiguous_unit_error(problem));
         }
         notes.push(
             "The metric name has no unit, so seconds are assumed; use --unit to set another unit."
@@ -157,22 +163,25 @@ pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted,
         );
         metric_unit = Some(SECOND);
     }
-    if family.repeats {
+    if family.has_duplicate_series {
         amount += " (the last of several scrapes)";
     }
-    let mut extracted = Extracted::percentiles(format, &values, request.unit(metric_unit));
-    extracted.selection.push(quoted("metric", name));
-    let filter = request.series.filter(|_| !scrape.labels.is_empty());
+    let mut extracted =
+        ExtractedLatencies::of_percentiles(format, &values, request.resolve_unit(metric_unit));
+    extracted.selection.push(quoted_label("metric", name));
+    let filter = request
+        .series
+        .filter(|_| !scrape.selected_labels.is_empty());
     extracted
         .selection
-        .extend(filter.map(|filter| quoted("series", filter)));
-    (extracted.amount, extracted.notes) = (amount, notes);
+        .extend(filter.map(|filter| quoted_label("series", filter)));
+    (extracted.count_summary, extracted.notes) = (amount, notes);
     Ok(extracted)
 }
 
 fn stated_unit(name: &str) -> Option<Span> {
     let is_envoy_timer = name.starts_with("envoy_") && name.ends_with("_time");
-    Name::new(name)
+    TokenizedName::new(name)
         .unit()
         .or(is_envoy_timer.then_some(MILLISECOND))
 }
@@ -184,19 +193,19 @@ impl<'a> Scrape<'a> {
             None if selector.contains('=') => ("", selector),
             None => (selector, ""),
         };
-        let (labels, _) = labels(rest).ok_or_else(|| {
+        let (labels, _) = parse_labels(rest).ok_or_else(|| {
             let found = shorten(selector);
             format!("--series: expected a Prometheus selector such as name{{label=\"value\"}}, found \"{found}\"")
         })?;
         let name = name.trim().trim_end_matches("_bucket");
         Ok(Self {
-            name,
-            labels,
+            selected_name: name,
+            selected_labels: labels,
             ..Self::default()
         })
     }
 
-    fn add(&mut self, line: &str) -> Result<(), String> {
+    fn add_line(&mut self, line: &str) -> Result<(), String> {
         if line.starts_with('#') {
             return Ok(());
         }
@@ -217,36 +226,36 @@ impl<'a> Scrape<'a> {
             .map(|(key, value)| format!("{key}=\"{value}\""));
         let labels = format!("{{{}}}", pairs.collect::<Vec<_>>().join(","));
         let labels_match = self
-            .labels
+            .selected_labels
             .iter()
             .all(|(key, value)| sample.labels.get(key) == Some(value));
-        if !labels_match || !(self.name.is_empty() || self.name == name) {
+        if !labels_match || !(self.selected_name.is_empty() || self.selected_name == name) {
             let suggestion = format!("{name}{}", if labels_match { "" } else { &labels });
-            if self.others.len() < 100
+            if self.suggested_series.len() < 100
                 && suggestion.len() < 1000
-                && !self.others.contains(&suggestion)
+                && !self.suggested_series.contains(&suggestion)
             {
-                self.others.push(suggestion);
+                self.suggested_series.push(suggestion);
             }
             return Ok(());
         }
         let family = self.families.entry(name.to_owned()).or_default();
         let by_labels = match kind {
-            Kind::Histogram => &mut family.histograms,
-            Kind::Summary => &mut family.summaries,
+            MetricKind::Histogram => &mut family.histograms,
+            MetricKind::Summary => &mut family.summaries,
         };
         let bounds = by_labels.entry(labels).or_default();
-        self.series += usize::from(bounds.is_empty());
+        self.series_count += usize::from(bounds.is_empty());
         match bounds.insert(bound.to_bits(), sample.value) {
-            Some(_) => family.repeats = true,
-            None => self.bytes += line.len(),
+            Some(_) => family.has_duplicate_series = true,
+            None => self.kept_bytes += line.len(),
         }
         if bounds.len() > MAX_BUCKETS {
             return Err(format!(
                 "a series has more than {MAX_BUCKETS} histogram buckets"
             ));
         }
-        if self.series > MAX_SERIES || self.bytes > MAX_KEPT_BYTES {
+        if self.series_count > MAX_SERIES || self.kept_bytes > MAX_KEPT_BYTES {
             return Err(format!(
                 "the histograms and summaries exceed the limit of {MAX_SERIES} series or {MAX_KEPT_BYTES} bytes; select fewer with --series"
             ));
@@ -255,10 +264,12 @@ impl<'a> Scrape<'a> {
     }
 
     /// Chooses the requested metric, or else the only latency metric with observations. Runtime metrics are never the default.
-    fn choose_family(&self, request: &Request<'_>) -> Result<(&str, &Family), Refusal> {
-        let has_data = |family: &Family| {
+    fn choose_family(&self, request: &ImportRequest<'_>) -> Result<(&str, &MetricFamily), Refusal> {
+        let has_data = |family: &MetricFamily| {
             let series = family.histograms.values().chain(family.summaries.values());
-            series.flat_map(Bounds::values).any(|value| *value > 0.0)
+            series
+                .flat_map(ValuesByBound::values)
+                .any(|value| *value > 0.0)
         };
         let families = self.families.iter().filter(|(_, family)| has_data(family));
         let families: Vec<_> = families
@@ -266,7 +277,9 @@ impl<'a> Scrape<'a> {
             .collect();
         if families.is_empty() {
             return Err(match request.series.filter(|_| self.families.is_empty()) {
-                Some(selector) => missing("series", selector, self.others.clone()),
+                Some(selector) => {
+                    not_found_error("series", selector, self.suggested_series.clone())
+                }
                 None => "the input has no Prometheus histogram or summary with any observations"
                     .to_owned()
                     .into(),
@@ -276,21 +289,25 @@ impl<'a> Scrape<'a> {
             let is_runtime = RUNTIME_PREFIXES
                 .iter()
                 .any(|prefix| name.starts_with(prefix));
-            let is_time = stated_unit(name).is_some() || Name::new(name).is_latency();
-            let is_only_candidate = families.len() == 1 && !Name::new(name).is_other();
-            !self.name.is_empty() || (!is_runtime && (is_time || is_only_candidate))
+            let is_time = stated_unit(name).is_some() || TokenizedName::new(name).is_latency();
+            let is_only_candidate =
+                families.len() == 1 && !TokenizedName::new(name).is_non_latency();
+            !self.selected_name.is_empty() || (!is_runtime && (is_time || is_only_candidate))
         };
-        let latencies: Vec<_> = families
+        let latency_families: Vec<_> = families
             .iter()
             .copied()
             .filter(|(name, _)| is_latency(name))
             .collect();
-        only(latencies.iter().copied()).ok_or_else(|| {
-            let problem = format!("expected one latency metric, found {}", latencies.len());
-            let candidates = if latencies.is_empty() {
+        exactly_one(latency_families.iter().copied()).ok_or_else(|| {
+            let problem = format!(
+                "expected one latency metric, found {}",
+                latency_families.len()
+            );
+            let candidates = if latency_families.is_empty() {
                 &families
             } else {
-                &latencies
+                &latency_families
             };
             let names = candidates.iter().map(|(name, _)| (*name).to_owned());
             ambiguous(problem, "series", names.collect())
@@ -299,7 +316,7 @@ impl<'a> Scrape<'a> {
 }
 
 /// Percentiles, with a description of how much data they are based on.
-type Quantiles = (Vec<(f64, Value)>, String);
+type Quantiles = (Vec<(f64, RawLatency)>, String);
 
 fn ambiguous_series_error<'a>(
     problem: String,
@@ -311,11 +328,14 @@ fn ambiguous_series_error<'a>(
 }
 
 /// The quantiles of the only series with observations. Quantiles of several series cannot be combined.
-fn summary(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantiles, Refusal> {
+fn summary_quantiles(
+    name: &str,
+    by_labels: &BTreeMap<String, ValuesByBound>,
+) -> Result<Quantiles, Refusal> {
     let observed_series = by_labels
         .iter()
         .filter(|(_, bounds)| bounds.values().any(|value| *value > 0.0));
-    let Some((_, bounds)) = only(observed_series.clone()) else {
+    let Some((_, bounds)) = exactly_one(observed_series.clone()) else {
         let count = observed_series.clone().count();
         let problem = format!(
             "the Prometheus summary has {count} series, and quantiles of different series cannot be combined"
@@ -327,20 +347,23 @@ fn summary(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantiles
         ));
     };
     let point = |(bound, value): (&u64, &f64)| {
-        probability(f64::from_bits(*bound) * 100.0).zip(Value::plain(*value))
+        percent_to_probability(f64::from_bits(*bound) * 100.0).zip(RawLatency::unitless(*value))
     };
     let values: Vec<_> = bounds.iter().filter_map(point).collect();
     let (used_count, skipped_count) = (values.len(), bounds.len() - values.len());
-    let amount = format!(
+    let count_summary = format!(
         "{} used, {skipped_count} skipped",
         counted(used_count as u64, "quantile")
     );
-    Ok((values, amount))
+    Ok((values, count_summary))
 }
 
 /// Adds up the series, bucket by bucket.
-fn histogram(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantiles, Refusal> {
-    let mut sums = Bounds::new();
+fn histogram_quantiles(
+    name: &str,
+    by_labels: &BTreeMap<String, ValuesByBound>,
+) -> Result<Quantiles, Refusal> {
+    let mut bucket_totals = ValuesByBound::new();
     for (labels, bounds) in by_labels {
         let series_name = || shorten(&format!("{name}{labels}"));
         if !bounds.contains_key(&f64::INFINITY.to_bits()) {
@@ -351,7 +374,9 @@ fn histogram(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantil
             .into());
         }
         if !bounds.values().is_sorted()
-            || !bounds.values().all(|count| Value::plain(*count).is_some())
+            || !bounds
+                .values()
+                .all(|count| RawLatency::unitless(*count).is_some())
         {
             return Err(format!(
                 "the bucket counts of the histogram {} are invalid or decreasing; Prometheus bucket counts must be cumulative",
@@ -359,7 +384,7 @@ fn histogram(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantil
             )
             .into());
         }
-        if !sums.is_empty() && !sums.keys().eq(bounds.keys()) {
+        if !bucket_totals.is_empty() && !bucket_totals.keys().eq(bounds.keys()) {
             let problem = "the series of this histogram cannot be combined, because their bucket boundaries differ";
             return Err(ambiguous_series_error(
                 problem.to_owned(),
@@ -368,21 +393,21 @@ fn histogram(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantil
             ));
         }
         for (bound, count) in bounds {
-            *sums.entry(*bound).or_default() += count;
+            *bucket_totals.entry(*bound).or_default() += count;
         }
     }
-    let total = sums.pop_last().map_or(0.0, |(_, total)| total);
-    let amount = format!(
+    let total = bucket_totals.pop_last().map_or(0.0, |(_, total)| total);
+    let count_summary = format!(
         "{} series added up, {} with {total} observations",
         by_labels.len(),
-        counted(sums.len() as u64 + 1, "bucket")
+        counted(bucket_totals.len() as u64 + 1, "bucket")
     );
-    Ok((cumulative_points(&sums, total), amount))
+    Ok((cumulative_points(&bucket_totals, total), count_summary))
 }
 
 /// Converts cumulative bucket counts into distribution points. Empty buckets get no probability, so the next non-empty bucket starts at their upper
 /// bound.
-fn cumulative_points(counts: &Bounds, total: f64) -> Vec<(f64, Value)> {
+fn cumulative_points(counts: &ValuesByBound, total: f64) -> Vec<(f64, RawLatency)> {
     let mut points: Vec<(f64, f64)> = Vec::new();
     let (mut previous_steps, mut lower_bound) = (0.0, 0.0);
     for (bound, count) in counts {
@@ -411,6 +436,6 @@ fn cumulative_points(counts: &Bounds, total: f64) -> Vec<(f64, Value)> {
     }
     let points = points.into_iter();
     points
-        .map(|(steps, limit)| (steps / PROBABILITY_STEPS, Value::Plain(limit)))
+        .map(|(steps, limit)| (steps / PROBABILITY_STEPS, RawLatency::Plain(limit)))
         .collect()
 }

@@ -11,7 +11,7 @@ use super::values::MILLISECOND;
 use crate::input::Refusal;
 
 /// The options of one import.
-pub(super) struct Request<'a> {
+pub(super) struct ImportRequest<'a> {
     pub(super) column: Option<&'a str>,
     pub(super) series: Option<&'a str>,
     pub(super) unit: Option<Span>,
@@ -20,13 +20,13 @@ pub(super) struct Request<'a> {
 
 /// The unit applied to numbers without a unit suffix, and where that unit came from.
 #[derive(Clone, Copy)]
-pub(super) struct Unit {
+pub(super) struct ResolvedUnit {
     pub(super) span: Span,
     /// The unit that the file or its format states.
-    pub(super) stated: Option<Span>,
+    pub(super) stated_in_file: Option<Span>,
 }
 
-impl<'a> Request<'a> {
+impl<'a> ImportRequest<'a> {
     pub(super) fn new(options: &'a LatencyOptions) -> Self {
         Self {
             column: options.column.as_deref(),
@@ -45,7 +45,7 @@ impl<'a> Request<'a> {
         }
     }
 
-    pub(super) fn check(&self) -> Result<(), String> {
+    pub(super) fn validate_unit(&self) -> Result<(), String> {
         if self.unit == Some(Span::ZERO) {
             return Err("--unit must be greater than zero".to_owned());
         }
@@ -53,19 +53,22 @@ impl<'a> Request<'a> {
     }
 
     /// Chooses the unit for numbers without a suffix: `--unit` if given, then the unit stated in the file, then the default.
-    pub(super) fn unit(&self, stated: Option<Span>) -> Unit {
+    pub(super) fn resolve_unit(&self, stated: Option<Span>) -> ResolvedUnit {
         let span = self.unit.or(stated).unwrap_or(self.default_unit);
-        Unit { span, stated }
+        ResolvedUnit {
+            span,
+            stated_in_file: stated,
+        }
     }
 
     /// Refuses `--column` for a format without columns.
     pub(super) fn forbid_column(&self, format: &str) -> Result<(), String> {
-        forbid("column", self.column, format)
+        forbid_option("column", self.column, format)
     }
 
     /// Refuses `--series` for a format without series.
     pub(super) fn forbid_series(&self, format: &str) -> Result<(), String> {
-        forbid("series", self.series, format)
+        forbid_option("series", self.series, format)
     }
 
     /// Returns the index of the requested series. Without `--series`, picks the only series, or the only one that `is_default` accepts.
@@ -76,13 +79,13 @@ impl<'a> Request<'a> {
     ) -> Result<usize, Refusal> {
         let unique_names = number_duplicates(names);
         let chosen_index = match self.series {
-            Some(requested_name) => position(&unique_names, requested_name),
+            Some(requested_name) => find_by_name_or_number(&unique_names, requested_name),
             None if names.len() == 1 => Some(0),
-            None => only((0..names.len()).filter(|index| is_default(names[*index]))),
+            None => exactly_one((0..names.len()).filter(|index| is_default(names[*index]))),
         };
         chosen_index.ok_or_else(|| {
             if let Some(requested_name) = self.series {
-                return missing("series", requested_name, unique_names);
+                return not_found_error("series", requested_name, unique_names);
             }
             let problem = format!("expected one series of latencies, found {}", names.len());
             ambiguous(problem, "series", unique_names)
@@ -90,7 +93,7 @@ impl<'a> Request<'a> {
     }
 }
 
-fn forbid(option: &str, value: Option<&str>, format: &str) -> Result<(), String> {
+fn forbid_option(option: &str, value: Option<&str>, format: &str) -> Result<(), String> {
     value.map_or(Ok(()), |value| {
         let value = shorten(value);
         Err(format!(
@@ -118,24 +121,24 @@ pub(super) fn number_duplicates(names: &[&str]) -> Vec<String> {
 }
 
 /// Finds `query` in `names`. Tries an exact match, then a case-insensitive match, then a 1-based position.
-pub(super) fn position(names: &[String], query: &str) -> Option<usize> {
+pub(super) fn find_by_name_or_number(names: &[String], query: &str) -> Option<usize> {
     let exact_match = names.iter().position(|name| name == query);
     let caseless_matches =
         (0..names.len()).filter(|index| names[*index].eq_ignore_ascii_case(query));
     let index = query.parse::<usize>().ok().and_then(|n| n.checked_sub(1));
     exact_match
-        .or_else(|| only(caseless_matches))
+        .or_else(|| exactly_one(caseless_matches))
         .or(index.filter(|index| *index < names.len()))
 }
 
 /// The item, if there is exactly one.
-pub(super) fn only<T>(items: impl IntoIterator<Item = T>) -> Option<T> {
+pub(super) fn exactly_one<T>(items: impl IntoIterator<Item = T>) -> Option<T> {
     let mut items = items.into_iter();
     items.next().filter(|_| items.next().is_none())
 }
 
 /// The error for an option value, such as a series name, that does not occur in the file.
-pub(super) fn missing(
+pub(super) fn not_found_error(
     option: &'static str,
     requested_value: &str,
     available_values: Vec<String>,
@@ -148,7 +151,7 @@ pub(super) fn missing(
 }
 
 /// The error for numbers whose unit is unclear. It suggests values for `--unit`.
-pub(super) fn ambiguous_unit(problem: String) -> Refusal {
+pub(super) fn ambiguous_unit_error(problem: String) -> Refusal {
     let units = ["1s", "1ms", "1us", "1ns"].map(str::to_owned);
     ambiguous(problem, "unit", units.to_vec())
 }

@@ -6,9 +6,9 @@ use hdrhistogram::Histogram;
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 
-use super::fit::{Extracted, Point, check_range, counted, quoted};
-use super::request::{Unit, missing};
-use super::values::{HOUR, Value};
+use super::fit::{ExtractedLatencies, Point, check_range, counted, quoted_label};
+use super::request::{ResolvedUnit, not_found_error};
+use super::values::{HOUR, RawLatency};
 use crate::input::Refusal;
 
 /// Percentiles are exact for up to this many samples. With more samples they have four significant digits.
@@ -18,59 +18,59 @@ const MAX_EXACT_SAMPLES: usize = 100_000;
 const MAX_NAMES: usize = 100;
 
 /// The percentiles that summarise the samples, in basis points (10,000 is 100 %).
-const PERCENTILES: [u64; 12] = [
+const PERCENTILE_BASIS_POINTS: [u64; 12] = [
     0, 1000, 2500, 5000, 7500, 9000, 9500, 9900, 9950, 9990, 9999, 10_000,
 ];
 
 /// Collects latencies, and counts the rows without one.
-pub(super) struct Samples {
-    unit: Unit,
+pub(super) struct SampleCollector {
+    unit: ResolvedUnit,
     has_plain: bool,
-    exact: Vec<Span>,
+    exact_samples: Vec<Span>,
     histogram: Histogram<u64>,
     range: (Span, Span),
-    skipped: u64,
+    skipped_rows: u64,
     /// Line and description of the first row that was skipped.
     first_skipped: Option<(u64, String)>,
 }
 
-impl Samples {
-    pub(super) fn new(unit: Unit) -> Result<Self, Refusal> {
+impl SampleCollector {
+    pub(super) fn new(unit: ResolvedUnit) -> Result<Self, Refusal> {
         let histogram = Histogram::new_with_max(HOUR.0, 4).map_err(|error| error.to_string())?;
         Ok(Self {
             unit,
             has_plain: false,
-            exact: Vec::new(),
+            exact_samples: Vec::new(),
             histogram,
             range: (HOUR, Span::ZERO),
-            skipped: 0,
+            skipped_rows: 0,
             first_skipped: None,
         })
     }
 
-    pub(super) fn add(&mut self, line: u64, value: Value) -> Result<(), Refusal> {
-        let span = value.in_unit(self.unit.span);
+    pub(super) fn add(&mut self, line: u64, value: RawLatency) -> Result<(), Refusal> {
+        let span = value.span_with_default_unit(self.unit.span);
         if span > HOUR {
-            return check_range(span, value.is_plain(), &format!("line {line}: "));
+            return check_range(span, value.is_unitless(), &format!("line {line}: "));
         }
-        self.has_plain |= value.is_plain();
+        self.has_plain |= value.is_unitless();
         self.range = (self.range.0.min(span), self.range.1.max(span));
         self.histogram.saturating_record(span.0);
-        if self.exact.len() < MAX_EXACT_SAMPLES {
-            self.exact.push(span);
+        if self.exact_samples.len() < MAX_EXACT_SAMPLES {
+            self.exact_samples.push(span);
         }
         Ok(())
     }
 
     /// Counts a row without a latency.
-    pub(super) fn skip(&mut self, line: u64, describe_row: impl FnOnce() -> String) {
-        self.skipped += 1;
+    pub(super) fn record_skipped_row(&mut self, line: u64, describe_row: impl FnOnce() -> String) {
+        self.skipped_rows += 1;
         self.first_skipped
             .get_or_insert_with(|| (line, describe_row()));
     }
 
-    pub(super) fn finish(mut self, format: &str) -> Result<Extracted, Refusal> {
-        let (used_rows, skipped_rows) = (self.histogram.len(), self.skipped);
+    pub(super) fn finish(mut self, format: &str) -> Result<ExtractedLatencies, Refusal> {
+        let (used_rows, skipped_rows) = (self.histogram.len(), self.skipped_rows);
         let first_skip = self.first_skipped.take();
         let skip_hint = first_skip.map(|(line, found)| format!(" (first on line {line}: {found})"));
         let skip_hint = skip_hint.unwrap_or_default();
@@ -81,42 +81,44 @@ impl Samples {
             )
             .into());
         }
-        self.exact.sort_unstable();
+        self.exact_samples.sort_unstable();
         // Report a tail percentile only if at least five samples lie above it.
         let has_enough_samples =
             |rank: &u64| *rank <= 5000 || *rank == 10_000 || (10_000 - rank) * used_rows >= 50_000;
         let is_distinct = |rank: &u64| rank.is_multiple_of(5000) || used_rows >= 6;
-        let percentiles = PERCENTILES
+        let percentiles = PERCENTILE_BASIS_POINTS
             .into_iter()
             .filter(has_enough_samples)
             .filter(is_distinct);
-        Ok(Extracted {
+        Ok(ExtractedLatencies {
             format: format.to_owned(),
             selection: Vec::new(),
-            amount: format!(
+            count_summary: format!(
                 "{} used, {skipped_rows} skipped{skip_hint}",
                 counted(used_rows, "row")
             ),
             unit: self.has_plain.then_some(self.unit),
-            points: percentiles.map(|rank| self.point(rank)).collect(),
-            mean: None,
+            points: percentiles
+                .map(|rank| self.percentile_point(rank))
+                .collect(),
+            stated_mean: None,
             notes: Vec::new(),
         })
     }
 
-    fn point(&self, basis_points: u64) -> Point {
+    fn percentile_point(&self, basis_points: u64) -> Point {
         let (count, (min, max)) = (self.histogram.len(), self.range);
         let rank = basis_points * (count - 1) / 10_000;
         let span = match basis_points {
             0 => min,
             10_000 => max,
-            _ if count <= MAX_EXACT_SAMPLES as u64 => self.exact[rank as usize],
+            _ if count <= MAX_EXACT_SAMPLES as u64 => self.exact_samples[rank as usize],
             _ => {
                 let quantile = (rank as f64 + 0.5) / count as f64;
                 let nanos = self.histogram.value_at_quantile(quantile);
                 let nanos = self.histogram.median_equivalent(nanos).max(1);
-                let step = 10_u64.pow(nanos.ilog10().saturating_sub(3));
-                Span((nanos + step / 2) / step * step).clamp(min, max)
+                let rounding_step = 10_u64.pow(nanos.ilog10().saturating_sub(3));
+                Span((nanos + rounding_step / 2) / rounding_step * rounding_step).clamp(min, max)
             }
         };
         (basis_points as f64 / 10_000.0, span)
@@ -125,38 +127,45 @@ impl Samples {
 
 /// Selects the rows of the requested series, or all rows if no series was requested.
 pub(super) struct SeriesFilter<'a> {
-    wanted: Option<&'a str>,
+    requested_series: Option<&'a str>,
     has_matched: bool,
-    names: BTreeSet<String>,
+    seen_names: BTreeSet<String>,
 }
 
 impl<'a> SeriesFilter<'a> {
     pub(super) fn new(wanted: Option<&'a str>) -> Self {
         Self {
-            wanted,
+            requested_series: wanted,
             has_matched: false,
-            names: BTreeSet::new(),
+            seen_names: BTreeSet::new(),
         }
     }
 
     pub(super) fn accepts(&mut self, name: &str) -> bool {
-        if self.names.len() < MAX_NAMES && name.len() <= 1000 && !self.names.contains(name) {
-            self.names.insert(name.to_owned());
+        if self.seen_names.len() < MAX_NAMES
+            && name.len() <= 1000
+            && !self.seen_names.contains(name)
+        {
+            self.seen_names.insert(name.to_owned());
         }
-        let is_match = self.wanted.is_none_or(|wanted| wanted == name);
+        let is_match = self.requested_series.is_none_or(|wanted| wanted == name);
         self.has_matched |= is_match;
         is_match
     }
 
     /// Describes the selection, unless there was nothing to select.
-    pub(super) fn finish(self) -> Result<Option<String>, Refusal> {
-        match self.wanted {
-            Some(wanted) if self.has_matched => Ok(Some(quoted("series", wanted))),
-            Some(wanted) => Err(missing("series", wanted, self.names.into_iter().collect())),
+    pub(super) fn describe_selection(self) -> Result<Option<String>, Refusal> {
+        match self.requested_series {
+            Some(wanted) if self.has_matched => Ok(Some(quoted_label("series", wanted))),
+            Some(wanted) => Err(not_found_error(
+                "series",
+                wanted,
+                self.seen_names.into_iter().collect(),
+            )),
             None => Ok(self
-                .names
+                .seen_names
                 .first()
-                .filter(|_| self.names.len() > 1)
+                .filter(|_| self.seen_names.len() > 1)
                 .map(|name| {
                     let name = shorten(name);
                     format!("all series together (--series selects one, such as \"{name}\")")

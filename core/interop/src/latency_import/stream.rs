@@ -10,9 +10,9 @@ pub(super) const MAX_BYTES: usize = 2_000_000;
 /// An input whose start has been read ahead.
 pub(super) struct Input<'a> {
     /// The complete lines among the first [`MAX_BYTES`], without terminal colours.
-    head: String,
+    preview_text: String,
     /// The bytes that were read ahead.
-    prefix: Vec<u8>,
+    read_ahead_bytes: Vec<u8>,
     is_complete: bool,
     rest: &'a mut dyn BufRead,
 }
@@ -39,21 +39,21 @@ impl<'a> Input<'a> {
             format!("expected UTF-8 text, found invalid bytes at offset {offset}")
         })?;
         Ok(Self {
-            head: without_colours(head),
-            prefix,
+            preview_text: strip_ansi_escapes(head),
+            read_ahead_bytes: prefix,
             is_complete,
             rest,
         })
     }
 
-    pub(super) fn head(&self) -> &str {
-        &self.head
+    pub(super) fn preview_text(&self) -> &str {
+        &self.preview_text
     }
 
     /// The whole text, for a format that is not streamed.
-    pub(super) fn whole(&self, format: &str) -> Result<&str, Refusal> {
+    pub(super) fn whole_text(&self, format: &str) -> Result<&str, Refusal> {
         if self.is_complete {
-            return Ok(&self.head);
+            return Ok(&self.preview_text);
         }
         Err(
             format!("the input is too large: at most {MAX_BYTES} bytes are allowed for {format}")
@@ -63,7 +63,7 @@ impl<'a> Input<'a> {
 
     /// A reader for the whole input, including the bytes that were read ahead.
     pub(super) fn into_reader(self) -> impl BufRead + 'a {
-        Cursor::new(self.prefix).chain(self.rest)
+        Cursor::new(self.read_ahead_bytes).chain(self.rest)
     }
 
     /// Calls `visit` with the number and trimmed text of each non-blank line.
@@ -97,7 +97,7 @@ pub(super) fn read_error(error: &io::Error) -> Refusal {
 }
 
 /// Removes ANSI escape sequences, which remain in reports captured from a terminal.
-fn without_colours(text: &str) -> String {
+fn strip_ansi_escapes(text: &str) -> String {
     let mut pieces = text.split("\u{1b}[");
     let leading_text = pieces.next();
     let rest = pieces.filter_map(|piece| piece.split_once(|c: char| c.is_ascii_alphabetic()));

@@ -6,7 +6,7 @@ use std::io::{self, BufReader, Read};
 use super::*;
 
 /// Parses options written as `column=a unit=1s series=b`.
-fn options(text: &str) -> LatencyOptions {
+fn parse_options(text: &str) -> LatencyOptions {
     let mut options = LatencyOptions::default();
     for (key, value) in text.split(' ').filter_map(|option| option.split_once('=')) {
         match key {
@@ -18,20 +18,21 @@ fn options(text: &str) -> LatencyOptions {
     options
 }
 
-fn reading(text: &str, flags: &str) -> Reading {
-    read(text.as_bytes(), &options(flags)).unwrap_or_else(|refusal| panic!("{text}: {refusal}"))
+fn import_ok(text: &str, flags: &str) -> Reading {
+    read(text.as_bytes(), &parse_options(flags))
+        .unwrap_or_else(|refusal| panic!("{text}: {refusal}"))
 }
 
 /// Imports the text and formats its points as `percent=latency`.
-fn points(text: &str, flags: &str) -> String {
-    let points = reading(text, flags).measured.points.into_iter();
+fn imported_points(text: &str, flags: &str) -> String {
+    let points = import_ok(text, flags).measured.points.into_iter();
     let points =
         points.map(|(probability, span)| format!("{}={span}", (probability * 1e6).round() / 1e4));
     points.collect::<Vec<_>>().join(" ")
 }
 
-fn refusal(text: &str, flags: &str) -> Refusal {
-    read(text.as_bytes(), &options(flags)).expect_err(text)
+fn import_error(text: &str, flags: &str) -> Refusal {
+    read(text.as_bytes(), &parse_options(flags)).expect_err(text)
 }
 
 #[test]
@@ -53,7 +54,11 @@ fn tables_of_samples_are_read_in_any_dialect() {
         r#"{"latencies_s": [0.02, 1.5, 0.0125]}"#,
         "{\"id\":1,\"tookMs\":20}\n{\"id\":2,\"tookMs\":1500}\n{\"id\":3,\"tookMs\":12.5}\n",
     ] {
-        assert_eq!(points(text, ""), "0=12.5ms 50=20ms 100=1.5s", "{text}");
+        assert_eq!(
+            imported_points(text, ""),
+            "0=12.5ms 50=20ms 100=1.5s",
+            "{text}"
+        );
     }
 }
 
@@ -79,7 +84,11 @@ fn results_of_load_generators_are_read_in_their_own_unit() {
            {"type":"Point","metric":"http_req_duration","data":{"value":10}}
            {"type":"Point","metric":"http_req_duration","data":{"value":20}}"#,
     ] {
-        assert_eq!(points(text, ""), "0=10ms 50=20ms 100=30ms", "{text}");
+        assert_eq!(
+            imported_points(text, ""),
+            "0=10ms 50=20ms 100=30ms",
+            "{text}"
+        );
     }
 }
 
@@ -105,7 +114,11 @@ fn summaries_yield_percentiles_minimum_and_maximum() {
         r#"{"latencies":{"mean":1,"50th":20000000,"99th":180000000,"max":65000000000,"min":2000000}}"#,
         r#"{"summary":{"fastest":0.002,"slowest":65},"latencyPercentiles":{"p50":0.02,"p99":0.18},"rps":{"percentiles":{"p50":1,"p99":2}}}"#,
     ] {
-        assert_eq!(points(text, ""), "0=2ms 50=20ms 99=180ms 100=65s", "{text}");
+        assert_eq!(
+            imported_points(text, ""),
+            "0=2ms 50=20ms 99=180ms 100=65s",
+            "{text}"
+        );
     }
 }
 
@@ -113,14 +126,20 @@ fn summaries_yield_percentiles_minimum_and_maximum() {
 fn wrk_gives_its_maximum_and_wrk2_its_corrected_latencies() {
     let wrk = "Thread Stats Avg Stdev Max +/- Stdev\n Latency 1ms 2ms 1.50m 75.00%\n";
     let with_distribution = format!("{wrk}Latency Distribution\n 50% 250.00us\n 99% 1.20s\n");
-    assert_eq!(points(&with_distribution, ""), "50=250us 99=1.2s 100=90s");
-    assert!(refusal(wrk, "").problem.contains("--latency"));
+    assert_eq!(
+        imported_points(&with_distribution, ""),
+        "50=250us 99=1.2s 100=90s"
+    );
+    assert!(import_error(wrk, "").problem.contains("--latency"));
     let wrk2 =
         "Latency Distribution (HdrHistogram - Recorded Latency)\n50.000% 8.00ms\n100.000% 9.00ms
         Value Percentile TotalCount\n3.000 0.000000 1\n8.003 0.500000 5
         Latency Distribution (HdrHistogram - Uncorrected Latency)\n50.000% 1.00ms\n100.000% 2.00ms";
-    assert_eq!(points(wrk2, ""), "0=3ms 50=8ms 100=9ms");
-    assert_eq!(points(wrk2, "series=uncorrected"), "50=1ms 100=2ms");
+    assert_eq!(imported_points(wrk2, ""), "0=3ms 50=8ms 100=9ms");
+    assert_eq!(
+        imported_points(wrk2, "series=uncorrected"),
+        "50=1ms 100=2ms"
+    );
 }
 
 const SCRAPE: &str = r#"# TYPE rpc_milliseconds histogram
@@ -140,12 +159,22 @@ rpc_milliseconds_bucket{le="+Inf",role="b"} 30
 
 #[test]
 fn histogram_series_are_added_up_and_empty_buckets_stay_empty() {
-    assert_eq!(points(SCRAPE, ""), "0=5ms 25=10ms 25.0001=20ms 100=40ms");
-    assert_eq!(points(SCRAPE, "series=role=b"), "0=20ms 100=40ms");
-    assert_eq!(points(&SCRAPE.repeat(2), ""), points(SCRAPE, ""));
+    assert_eq!(
+        imported_points(SCRAPE, ""),
+        "0=5ms 25=10ms 25.0001=20ms 100=40ms"
+    );
+    assert_eq!(imported_points(SCRAPE, "series=role=b"), "0=20ms 100=40ms");
+    assert_eq!(
+        imported_points(&SCRAPE.repeat(2), ""),
+        imported_points(SCRAPE, "")
+    );
     let without_inf_bucket =
         SCRAPE.replace("rpc_milliseconds_bucket{le=\"+Inf\",role=\"b\"} 30\n", "");
-    assert!(refusal(&without_inf_bucket, "").problem.contains("+Inf"));
+    assert!(
+        import_error(&without_inf_bucket, "")
+            .problem
+            .contains("+Inf")
+    );
 }
 
 #[test]
@@ -174,31 +203,43 @@ fn an_ambiguity_error_suggests_an_option_that_resolves_it() {
         ),
         (summaries, "series", "t_seconds{a=\"2\"}", "50=3s 100=4s"),
     ] {
-        let choice = refusal(text, "").choice.expect(text);
+        let choice = import_error(text, "").choice.expect(text);
         assert_eq!(choice.option, option, "{text}");
         assert!(
             choice.values.iter().any(|suggestion| suggestion == value),
             "{choice:?}"
         );
-        assert_eq!(points(text, &format!("{option}={value}")), expected);
+        assert_eq!(
+            imported_points(text, &format!("{option}={value}")),
+            expected
+        );
     }
 }
 
 #[test]
 fn options_are_honoured_refused_or_reported() {
-    assert_eq!(points(JMETER, "column=Latency"), "0=1ms 50=2ms 100=3ms");
-    assert_eq!(points(JMETER, "series=c"), "0=10ms 50=10ms 100=20ms");
-    assert_eq!(points(JMETER, "unit=1us"), "0=10us 50=20us 100=30us");
     assert_eq!(
-        refusal(JMETER, "series=d").choice.unwrap().values,
+        imported_points(JMETER, "column=Latency"),
+        "0=1ms 50=2ms 100=3ms"
+    );
+    assert_eq!(
+        imported_points(JMETER, "series=c"),
+        "0=10ms 50=10ms 100=20ms"
+    );
+    assert_eq!(
+        imported_points(JMETER, "unit=1us"),
+        "0=10us 50=20us 100=30us"
+    );
+    assert_eq!(
+        import_error(JMETER, "series=d").choice.unwrap().values,
         ["a, b", "c"]
     );
     assert!(
-        refusal("p50=1ms p99=2ms", "column=a")
+        import_error("p50=1ms p99=2ms", "column=a")
             .problem
             .contains("--column does not apply")
     );
-    let notes = reading("1ms\n2ms", "unit=1s").measured.notes;
+    let notes = import_ok("1ms\n2ms", "unit=1s").measured.notes;
     assert!(notes[0].contains("--unit is ignored"), "{notes:?}");
     let one_second = Span::from_millis(1000);
     let maximum = |text| {
@@ -215,7 +256,7 @@ fn options_are_honoured_refused_or_reported() {
 #[test]
 fn the_summary_says_what_was_read_and_skipped() {
     assert_eq!(
-        reading("id,rtt_us\n1,5\n\n2,-1\n3,7\n4,8,9\n5,6\n", "").summary,
+        import_ok("id,rtt_us\n1,5\n\n2,-1\n3,7\n4,8,9\n5,6\n", "").summary,
         "Read a CSV table: column \"rtt_us\", unit 1us, 3 rows used, 2 skipped (first on line 4: \"-1\")."
     );
 }
@@ -239,7 +280,7 @@ fn unknown_and_malformed_files_are_refused() {
         ("{\"metrics\": {", "invalid JSON"),
         ("x_bucket{le=\"oops\"} 5", "at least two percentiles"),
     ] {
-        let problem = refusal(text, "").problem;
+        let problem = import_error(text, "").problem;
         assert!(problem.contains(cause), "{text}: {problem}");
     }
 }
@@ -254,7 +295,7 @@ fn endless_input_is_refused_at_the_size_limit() {
         ("[1,\n", b'\n'),
     ] {
         let input = BufReader::new(start.as_bytes().chain(io::repeat(filler)));
-        let problem = read(input, &options("")).unwrap_err().problem;
+        let problem = read(input, &parse_options("")).unwrap_err().problem;
         assert!(
             problem.contains("at most 2000000 bytes"),
             "{start}: {problem}"
@@ -271,7 +312,7 @@ fn streamed_samples_keep_four_digits() {
     }
     assert!(text.len() > stream::MAX_BYTES);
     let expected = "0=0s 10=12ms 25=30ms 50=60ms 75=90ms 90=108ms 95=114ms 99=118.8ms 99.5=119.4ms 99.9=119.9ms 99.99=120ms 100=120ms";
-    assert_eq!(points(&text, ""), expected);
+    assert_eq!(imported_points(&text, ""), expected);
 }
 
 #[test]
@@ -285,7 +326,7 @@ fn downsampling_keeps_standard_percentiles_and_latency_jumps() {
         )
         .unwrap();
     }
-    let points = points(&text, "");
+    let points = imported_points(&text, "");
     for point in [" 36=36ms", " 37=537ms", " 50=550ms", " 99=599ms"] {
         assert!(points.contains(point), "{points}");
     }
@@ -301,7 +342,11 @@ fn header_units_are_translated_or_refused() {
         "Durata [secondi]",
         "Время (с)",
     ] {
-        assert_eq!(points(&table(title), ""), points_in_seconds, "{title}");
+        assert_eq!(
+            imported_points(&table(title), ""),
+            points_in_seconds,
+            "{title}"
+        );
     }
     for title in [
         "Durée (millisecondes)",
@@ -309,20 +354,23 @@ fn header_units_are_translated_or_refused() {
         "Latency (total)",
     ] {
         assert_eq!(
-            points(&table(title), ""),
+            imported_points(&table(title), ""),
             "0=1.25ms 50=2.5ms 100=4ms",
             "{title}"
         );
     }
     let unknown_unit_table = table("Duration (ticks)");
-    assert_eq!(points(&unknown_unit_table, "unit=1s"), points_in_seconds);
+    assert_eq!(
+        imported_points(&unknown_unit_table, "unit=1s"),
+        points_in_seconds
+    );
     let percentiles = "p50 (ticks),p99 (ticks)\n1,2\n";
     for (text, flags) in [
         (unknown_unit_table.as_str(), ""),
         (percentiles, "column=ticks"),
     ] {
         assert_eq!(
-            refusal(text, flags).choice.unwrap().option,
+            import_error(text, flags).choice.unwrap().option,
             "unit",
             "{text}"
         );
@@ -339,7 +387,7 @@ fn fortio_reports_use_the_all_requests_histogram_in_seconds() {
         "Percentiles": [{"Percentile": 50, "Value": 0.014}, {"Percentile": 99.9, "Value": 0.06}]}, "Sizes": {"Min": 75, "Max": 75}}"#;
     for report in [text, json] {
         assert_eq!(
-            points(report, ""),
+            imported_points(report, ""),
             "0=50us 20=7ms 50=14ms 99.9=60ms 100=60ms"
         );
     }
@@ -353,11 +401,11 @@ fn ghz_reports_give_percentiles_and_not_samples() {
         r#"{{"fastest": 2e6, "slowest": 15e8, "latencyDistribution": {rows}, "details": []}}"#
     );
     for report in [text, &json] {
-        assert_eq!(points(report, ""), "0=2ms 50=7ms 99=30ms 100=1.5s");
-        assert!(reading(report, "").summary.contains("ghz"));
+        assert_eq!(imported_points(report, ""), "0=2ms 50=7ms 99=30ms 100=1.5s");
+        assert!(import_ok(report, "").summary.contains("ghz"));
     }
     assert!(
-        refusal(rows, "unit=1ns")
+        import_error(rows, "unit=1ns")
             .problem
             .contains("one per percentile")
     );
@@ -365,7 +413,7 @@ fn ghz_reports_give_percentiles_and_not_samples() {
 
 #[test]
 fn the_note_gives_the_assumed_minimum() {
-    assert!(reading("p50=30ms p99=90ms", "").measured.notes[0].contains("assumed to be 15ms"));
+    assert!(import_ok("p50=30ms p99=90ms", "").measured.notes[0].contains("assumed to be 15ms"));
 }
 
 #[test]
@@ -377,11 +425,11 @@ fn titles_and_cells_may_contain_spaces() {
         "Name  p50 Latency  p99 Latency  KB/sec  Ops/sec  Hits\nGets  0.7  6  70.9  80  90",
         "┌──────┬────────┬──────┐\n│ Name │ p50    │ p99  │\n├──────┼────────┼──────┤\n│ Gets │ 700 us │ 6 ms │\n└──────┴────────┴──────┘",
     ] {
-        assert_eq!(points(text, ""), "50=700us 99=6ms", "{text}");
+        assert_eq!(imported_points(text, ""), "50=700us 99=6ms", "{text}");
     }
     let samples =
         "request id   latency   body size\n1            5 us      300\n2            7 us      400";
-    assert_eq!(points(samples, ""), "0=5us 50=5us 100=7us");
+    assert_eq!(imported_points(samples, ""), "0=5us 50=5us 100=7us");
 }
 
 #[test]
@@ -413,10 +461,10 @@ fn cells_that_do_not_line_up_are_never_read_silently() {
             "must not decrease",
         ),
     ] {
-        let problem = refusal(text, "").problem;
+        let problem = import_error(text, "").problem;
         assert!(problem.contains(cause), "{text}: {problem}");
     }
-    let notes = reading("id,latency,error\n1,20\n2,30,timeout", "")
+    let notes = import_ok("id,latency,error\n1,20\n2,30,timeout", "")
         .measured
         .notes;
     assert!(
@@ -433,13 +481,17 @@ fn a_field_or_column_may_state_the_unit() {
         "t,p50,p99,rate_unit,duration_unit\n1,0.02,0.3,calls/second,seconds",
         "percentile,value,unit\n50,20,ms\n99,0.3,s",
     ] {
-        assert_eq!(points(text, ""), "50=20ms 99=300ms", "{text}");
+        assert_eq!(imported_points(text, ""), "50=20ms 99=300ms", "{text}");
     }
     for text in [
         r#"[{"latency": 0.02, "unit": "s"}, {"latency": 300, "unit": "ms"}]"#,
         r#"{"unit": "s", "latencies": [0.02, 0.3]}"#,
     ] {
-        assert_eq!(points(text, ""), "0=20ms 50=20ms 100=300ms", "{text}");
+        assert_eq!(
+            imported_points(text, ""),
+            "0=20ms 50=20ms 100=300ms",
+            "{text}"
+        );
     }
 }
 
@@ -448,8 +500,11 @@ fn memtier_gives_its_totals_and_not_its_throughput() {
     let text = "4 Threads\nALL STATS\n=====\nType  Ops/sec  Hits/sec  Avg. Latency  p50 Latency p99.999 Latency  KB/sec\n-----\n\
         Gets 1819.00 0.00 0.81000 0.70300 6.11100 70.91\nWaits 0.00 --- --- --- --- ---\nTotals 2001.11 0.00 0.82 0.71100 6.20000 84.94\n\
         Request Latency Distribution\nType <= msec Percent\nGET 0.031 0.00\nGET 0.703 50.00\nGET 6.111 99.00\nGET 9.0 100.00";
-    assert_eq!(points(text, ""), "50=711us 99.999=6.2ms");
-    assert_eq!(points(text, "series=Gets"), "50=703us 99.999=6.111ms");
+    assert_eq!(imported_points(text, ""), "50=711us 99.999=6.2ms");
+    assert_eq!(
+        imported_points(text, "series=Gets"),
+        "50=703us 99.999=6.111ms"
+    );
 }
 
 #[test]
@@ -459,13 +514,16 @@ fn redis_benchmark_gives_a_series_for_each_command() {
         100.000% <= 5.815 milliseconds (cumulative count 18)\n\nCumulative distribution of latencies:\n0.000% <= 0.103 milliseconds\n";
     let summary = "Summary:\n  latency summary (msec):\n  avg  min  p50  p99  max\n  0.360  0.104  0.327  0.919  5.815\n";
     let text = format!("====== SET ======\n{list}{summary}====== GET ======\n{summary}");
-    assert_eq!(refusal(&text, "").choice.unwrap().values, ["SET", "GET"]);
     assert_eq!(
-        points(&text, "series=SET"),
+        import_error(&text, "").choice.unwrap().values,
+        ["SET", "GET"]
+    );
+    assert_eq!(
+        imported_points(&text, "series=SET"),
         "0=111us 50=327us 99=919us 100=5.815ms"
     );
     assert_eq!(
-        points(&text, "series=GET"),
+        imported_points(&text, "series=GET"),
         "0=104us 50=327us 99=919us 100=5.815ms"
     );
 }
@@ -474,7 +532,10 @@ fn redis_benchmark_gives_a_series_for_each_command() {
 fn autocannon_gives_its_latency_row() {
     let text = "10 connections\n│ Stat │ 2.5% │ 50% │ 99% │ Avg │ Max │\n├──┼──┤\n│ Latency │ 3 ms │ 14 ms │ 55 ms │ 16.2 ms │ 71 ms │\n\
         │ Stat │ 1% │ 2.5% │ 50% │ Avg │ Min │\n│ Req/Sec │ 5 │ 5 │ 2,999 │ 2,857.63 │ 5 │";
-    assert_eq!(points(text, ""), "2.5=3ms 50=14ms 99=55ms 100=71ms");
+    assert_eq!(
+        imported_points(text, ""),
+        "2.5=3ms 50=14ms 99=55ms 100=71ms"
+    );
 }
 
 #[test]
@@ -489,7 +550,11 @@ fn every_unit_applies_to_its_value() {
         "min 1.5 s\np50 1 min 5 s\nmax 2 min",
         "1.5s\n1m 5s\n2m\n",
     ] {
-        assert_eq!(points(text, ""), "0=1.5s 50=65s 100=120s", "{text}");
+        assert_eq!(
+            imported_points(text, ""),
+            "0=1.5s 50=65s 100=120s",
+            "{text}"
+        );
     }
 }
 
@@ -503,10 +568,10 @@ fn no_cell_or_unit_is_dropped_silently() {
         ("P50,P90,P99\n20ms,80ms,>1s\n", "for P99, found \">1s\""),
         (r#"{"p50":20,"p90":80,"p99":"timeout"}"#, "for p99"),
     ] {
-        let problem = refusal(text, "").to_string();
+        let problem = import_error(text, "").to_string();
         assert!(problem.contains(message), "{problem}");
     }
-    let notes = reading("P50,P90,P99\n20ms,80ms,N/A\n", "").measured.notes;
+    let notes = import_ok("P50,P90,P99\n20ms,80ms,N/A\n", "").measured.notes;
     assert!(notes.concat().contains("P99 has no value"));
 }
 
@@ -520,14 +585,14 @@ fn a_mismatched_mean_gets_a_note_with_an_adjusted_distribution() {
         r#"{"min":1,"mean":10,"p50":3,"max":101}"#,
         "Latencies [min, mean, 50, max] 1ms, 10ms, 3ms, 101ms",
     ] {
-        let note = reading(text, "").measured.notes.pop().expect(text);
+        let note = import_ok(text, "").measured.notes.pop().expect(text);
         assert!(note.contains("gives 27.0 ms"), "{note}");
         let adjusted: Distribution = note.split_once(", use ").unwrap().1.parse().unwrap();
         assert!((adjusted.mean().unwrap() - 0.01).abs() < 1e-4);
         assert_eq!(adjusted.quantile(0.5), Span::from_millis(3));
     }
     assert!(
-        reading("avg=26ms min=1ms med=3ms max=101ms", "")
+        import_ok("avg=26ms min=1ms med=3ms max=101ms", "")
             .measured
             .notes
             .is_empty()

@@ -3,7 +3,7 @@
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 
-use super::names::Name;
+use super::names::TokenizedName;
 
 pub(super) const NANOSECOND: Span = Span::from_nanos(1);
 const MICROSECOND: Span = Span::from_nanos(1000);
@@ -17,15 +17,15 @@ const GROUP_SEPARATORS: [char; 6] = [' ', '\u{a0}', '\u{202f}', '\u{2009}', '\''
 
 /// A latency as written in the input, with or without a unit.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) enum Value {
+pub(super) enum RawLatency {
     /// A number without a unit.
     Plain(f64),
     /// A number with a unit.
     Time(Span),
 }
 
-impl Value {
-    pub(super) fn in_unit(self, unit: Span) -> Span {
+impl RawLatency {
+    pub(super) fn span_with_default_unit(self, unit: Span) -> Span {
         match self {
             Self::Plain(number) => unit.scaled(number),
             Self::Time(span) => span,
@@ -34,27 +34,28 @@ impl Value {
 
     /// Applies `unit_text`, the content of a row's unit column or field, to a value that has no unit of its own.
     pub(super) fn with_unit(self, line: u64, unit_text: Option<&str>) -> Result<Self, String> {
-        match unit_text.filter(|_| self.is_plain()) {
+        match unit_text.filter(|_| self.is_unitless()) {
             Some(text) => {
-                let unit = unit_cell(text).map_err(|problem| format!("line {line}: {problem}"))?;
-                Ok(Self::Time(self.in_unit(unit)))
+                let unit =
+                    parse_unit_cell(text).map_err(|problem| format!("line {line}: {problem}"))?;
+                Ok(Self::Time(self.span_with_default_unit(unit)))
             }
             None => Ok(self),
         }
     }
 
-    pub(super) fn is_plain(self) -> bool {
+    pub(super) fn is_unitless(self) -> bool {
         matches!(self, Self::Plain(_))
     }
 
     /// Wraps a unitless number. Returns `None` if it is negative or not finite.
-    pub(super) fn plain(number: f64) -> Option<Self> {
+    pub(super) fn unitless(number: f64) -> Option<Self> {
         (number.is_finite() && number >= 0.0).then_some(Self::Plain(number))
     }
 }
 
 /// Parses any common lower-case name of a time unit.
-pub(super) fn unit(word: &str) -> Option<Span> {
+pub(super) fn parse_unit(word: &str) -> Option<Span> {
     match word {
         "ns" | "nsec" | "nanos" | "nanosecond" | "nanoseconds" => Some(NANOSECOND),
         "us" | "µs" | "μs" | "usec" | "usecs" | "µsec" | "micros" | "microsecond"
@@ -122,21 +123,21 @@ fn translated_unit(word: &str) -> Option<Span> {
 }
 
 /// Parses a unit that follows a number. In this position, `m` and `min` always mean minutes.
-pub(super) fn suffix(word: &str) -> Option<Span> {
+pub(super) fn parse_unit_suffix(word: &str) -> Option<Span> {
     match word {
         "m" | "min" | "minute" => Some(MINUTE),
         "hr" | "hrs" | "hour" => Some(HOUR),
-        _ => unit(&word.to_lowercase()),
+        _ => parse_unit(&word.to_lowercase()),
     }
 }
 
 /// Parses a cell or field that contains only a unit.
-pub(super) fn unit_cell(text: &str) -> Result<Span, String> {
+pub(super) fn parse_unit_cell(text: &str) -> Result<Span, String> {
     let word = text
         .trim_matches(|letter: char| !letter.is_alphanumeric())
         .to_lowercase();
-    suffix(&word)
-        .or_else(|| Name::new(text).unit())
+    parse_unit_suffix(&word)
+        .or_else(|| TokenizedName::new(text).unit())
         .ok_or_else(|| {
             format!(
                 "expected a unit of time such as ms, s or min, found \"{}\"",
@@ -172,10 +173,10 @@ impl Notation {
         // `integer_digits` is the length of the longest number that has no separator.
         let (mut has_decimal_point, mut has_decimal_comma, mut integer_digits) = (false, false, 0);
         let (mut ambiguous_point, mut ambiguous_comma) = (None, None);
-        for cell in cells.filter(|cell| Self::DecimalPoint.value(cell).is_some()) {
+        for cell in cells.filter(|cell| Self::DecimalPoint.parse_latency(cell).is_some()) {
             let digits = cell.trim_end_matches(|c: char| !c.is_ascii_digit());
 
-            match separator(digits) {
+            match infer_decimal_separator(digits) {
                 Separator::None => integer_digits = integer_digits.max(digits.len()),
                 Separator::Decimal('.') => has_decimal_point = true,
                 Separator::Decimal(_) => has_decimal_comma = true,
@@ -199,7 +200,7 @@ impl Notation {
     }
 
     /// Reads a number that is not negative.
-    pub(super) fn number(self, text: &str) -> Option<f64> {
+    pub(super) fn parse_number(self, text: &str) -> Option<f64> {
         let text = text.strip_prefix('+').unwrap_or(text);
         if !text.starts_with(|c: char| c.is_ascii_digit() || c == '.') {
             return None;
@@ -208,7 +209,7 @@ impl Notation {
         if can_parse_directly && let Ok(number) = text.parse::<f64>() {
             return number.is_finite().then_some(number);
         }
-        let decimal_mark = match (separator(text), self) {
+        let decimal_mark = match (infer_decimal_separator(text), self) {
             (Separator::Either(','), Self::Unknown) => return None,
             (Separator::Decimal(mark), _) => mark,
             (_, Self::DecimalComma) => ',',
@@ -226,29 +227,29 @@ impl Notation {
     }
 
     /// Reads `12`, `12.5 ms`, Go's `1m5s`, or .NET's `00:00:01.250`.
-    pub(super) fn value(self, text: &str) -> Option<Value> {
-        if let Some(number) = self.number(text) {
-            return Some(Value::Plain(number));
+    pub(super) fn parse_latency(self, text: &str) -> Option<RawLatency> {
+        if let Some(number) = self.parse_number(text) {
+            return Some(RawLatency::Plain(number));
         }
         let (mut rest, mut total, mut previous_unit) = (text, None, None::<Span>);
         while !rest.is_empty() {
             let Some(unit_start) = rest.find(char::is_alphabetic) else {
-                return parse_clock_duration(text).map(Value::Time);
+                return parse_clock_duration(text).map(RawLatency::Time);
             };
             let (number, tail) = rest.split_at(unit_start);
             let unit_end = tail.find(|c: char| !c.is_alphabetic());
             let (name, tail) = tail.split_at(unit_end.unwrap_or(tail.len()));
-            let unit = suffix(name)?;
+            let unit = parse_unit_suffix(name)?;
             // Only hours and minutes are followed by a smaller unit: `1s 20ms` is two values.
             if previous_unit.is_some_and(|previous| previous < MINUTE || previous <= unit) {
                 return None;
             }
             previous_unit = Some(unit);
-            let span = unit.scaled(self.number(number.trim())?);
+            let span = unit.scaled(self.parse_number(number.trim())?);
             total = Some(total.unwrap_or(Span::ZERO) + span);
             rest = tail;
         }
-        total.map(Value::Time)
+        total.map(RawLatency::Time)
     }
 }
 
@@ -256,7 +257,7 @@ impl Notation {
 fn parse_clock_duration(text: &str) -> Option<Span> {
     let rest = text.strip_prefix("00:").or(text.strip_prefix("0:"))?;
     let (minutes, seconds) = rest.split_once(':').filter(|_| rest.contains('.'))?;
-    let seconds = SECOND.scaled(Notation::DecimalPoint.number(seconds)?);
+    let seconds = SECOND.scaled(Notation::DecimalPoint.parse_number(seconds)?);
     Some(MINUTE * minutes.parse().ok()? + seconds)
 }
 
@@ -268,7 +269,7 @@ enum Separator {
     Either(char),
 }
 
-fn separator(number: &str) -> Separator {
+fn infer_decimal_separator(number: &str) -> Separator {
     let Some(index) = number.rfind(['.', ',']) else {
         return Separator::None;
     };
@@ -289,13 +290,13 @@ fn separator(number: &str) -> Separator {
 }
 
 /// A percentage as a probability, without the rounding error of a plain division.
-pub(super) fn probability(percent: f64) -> Option<f64> {
+pub(super) fn percent_to_probability(percent: f64) -> Option<f64> {
     let is_valid = (0.0..=100.0).contains(&percent);
     is_valid.then(|| (percent * 1e6).round() / 1e8)
 }
 
 /// The probability that `p50`, `P99.9`, `p999`, `p(95)`, `99.9%`, `50th`, `min`, `median` or `max` stands for.
-pub(super) fn percentile(word: &str) -> Option<f64> {
+pub(super) fn parse_percentile(word: &str) -> Option<f64> {
     let word = word.to_ascii_lowercase();
     let digits = match word.as_str() {
         "min" | "minimum" | "fastest" => return Some(0.0),
@@ -316,9 +317,9 @@ pub(super) fn percentile(word: &str) -> Option<f64> {
                 .ok()
                 .filter(|_| word.starts_with(['p', 't']))
         }
-        _ => Notation::DecimalPoint.number(&digits.replace([',', '_'], ".")),
+        _ => Notation::DecimalPoint.parse_number(&digits.replace([',', '_'], ".")),
     };
-    probability(percent?)
+    percent_to_probability(percent?)
 }
 
 /// Whether a probability is neither the minimum nor the maximum.

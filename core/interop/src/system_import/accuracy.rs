@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::{Importer, Model};
 
-fn model(files: &[&str]) -> Model {
+fn import_model(files: &[&str]) -> Model {
     let mut importer = Importer::default();
     for file in files {
         let path = crate::shared_data::path(&format!("systems/{file}.gz"));
@@ -42,7 +42,7 @@ fn shared_data_models_match_their_recordings() {
     let hotel_files = [25, 50, 75, 100, 150].map(|load| format!("hotel/load{load}.jaeger.json"));
     let other_files = ["bookinfo/traces.jaeger.json", "hotrod/traces.jaeger.json"];
     for file in hotel_files.iter().map(String::as_str).chain(other_files) {
-        let mut entries = model(&[file]).report.entries;
+        let mut entries = import_model(&[file]).report.entries;
         entries.retain(|entry| entry.traces >= 500);
         assert!(!entries.is_empty(), "{file}");
         for entry in entries {
@@ -64,7 +64,7 @@ fn shared_data_two_loads_predict_a_third_better_than_no_change() {
     ];
     for (second_load, rate, observed_p50, baseline_p50) in cases {
         let second_file = format!("hotel/load{second_load}.jaeger.json");
-        let mut document = model(&["hotel/load25.jaeger.json", &second_file]).document;
+        let mut document = import_model(&["hotel/load25.jaeger.json", &second_file]).document;
         let rate = json!(format!("{rate}/s"));
         document.set("workload.users.rate", rate).unwrap();
         let predicted_p50 = median_latency(document, 80, 0.0);
@@ -92,7 +92,7 @@ fn with_delay(healthy_model: &Document, service: &str) -> Document {
 #[test]
 #[ignore = "needs the shared data"]
 fn shared_data_an_injected_delay_gives_the_published_medians() {
-    let healthy_model = model(&["train-ticket/healthy.otlp.jsonl"]).document;
+    let healthy_model = import_model(&["train-ticket/healthy.otlp.jsonl"]).document;
     let mut pooled_model = healthy_model.clone();
     let links = healthy_model.value()["network"]["links"]
         .as_object()

@@ -4,35 +4,35 @@ use netsplit_base::params::{Field, Issues};
 use netsplit_model::scenario::{Document, Provenance};
 use serde_json::{Value, json};
 
-use super::slug::Slugs;
+use super::slug::SlugAllocator;
 
 #[derive(Clone, Debug)]
-pub(super) struct Draft {
+pub(super) struct ScenarioDraft {
     pub(super) scenario: Value,
 }
 
-impl Default for Draft {
+impl Default for ScenarioDraft {
     fn default() -> Self {
         let scenario = json!({ "v": 1, "title": "Imported system", "nodes": {}, "workload": {}, "provenance": {} });
         Self { scenario }
     }
 }
 
-impl Draft {
+impl ScenarioDraft {
     /// Sets the value at a dotted path, creating any missing parent objects.
     pub(super) fn set(&mut self, path: &str, value: Value, provenance: Provenance) {
-        *self.entry(path) = value;
-        self.mark(path, provenance);
+        *self.value_at_mut(path) = value;
+        self.record_provenance(path, provenance);
     }
 
-    fn entry(&mut self, path: &str) -> &mut Value {
+    fn value_at_mut(&mut self, path: &str) -> &mut Value {
         (path.split('.')).fold(&mut self.scenario, |object, key| &mut object[key])
     }
 
     /// Appends to a list at the top level.
     pub(super) fn push(&mut self, list: &str, value: Value, provenance: Provenance) {
         let mut values = self.scenario[list].as_array().cloned().unwrap_or_default();
-        self.mark(&format!("{list}.{}", values.len()), provenance);
+        self.record_provenance(&format!("{list}.{}", values.len()), provenance);
         values.push(value);
         self.scenario[list] = values.into();
     }
@@ -40,7 +40,7 @@ impl Draft {
     /// Removes the value at a dotted path, and its provenance.
     pub(super) fn remove(&mut self, path: &str) {
         let (parent, key) = path.rsplit_once('.').unwrap_or(("", path));
-        if let Some(Value::Object(object)) = self.scenario.pointer_mut(&pointer(parent)) {
+        if let Some(Value::Object(object)) = self.scenario.pointer_mut(&json_pointer(parent)) {
             object.remove(key);
         }
         if let Value::Object(marks) = &mut self.scenario["provenance"] {
@@ -50,10 +50,10 @@ impl Draft {
 
     /// Copies the value at a dotted path, if there is one, and its provenance.
     pub(super) fn copy(&mut self, from: &str, to: &str) {
-        let Some(value) = self.scenario.pointer(&pointer(from)).cloned() else {
+        let Some(value) = self.scenario.pointer(&json_pointer(from)).cloned() else {
             return;
         };
-        *self.entry(to) = value;
+        *self.value_at_mut(to) = value;
         if let Value::Object(marks) = &mut self.scenario["provenance"] {
             let copy_mark = |(marked_path, mark): (&String, &Value)| {
                 Some((
@@ -76,7 +76,7 @@ impl Draft {
     }
 
     /// Records the provenance of `path`, unless the path already inherits the same provenance from an ancestor.
-    pub(super) fn mark(&mut self, path: &str, provenance: Provenance) {
+    pub(super) fn record_provenance(&mut self, path: &str, provenance: Provenance) {
         let (marks, mark) = (&mut self.scenario["provenance"], provenance.write());
         let mut ancestors = path.rmatch_indices('.').map(|(end, _)| &path[..end]);
         let is_inherited = ancestors.find_map(|ancestor| marks.get(ancestor)) == Some(&mark);
@@ -86,7 +86,7 @@ impl Draft {
     }
 
     /// Adds a zero-cost, zero-latency service to subscribe to topics whose consumers are unknown. Returns its name.
-    pub(super) fn placeholder_consumer(&mut self) -> &'static str {
+    pub(super) fn add_placeholder_consumer(&mut self) -> &'static str {
         // This name cannot collide with an imported node, because generated names never contain an underscore.
         let name = "untraced_consumers";
         let node =
@@ -96,10 +96,10 @@ impl Draft {
     }
 
     /// Returns a node name based on `preferred_name` that is not yet in use.
-    pub(super) fn free_name(&self, preferred_name: &str) -> String {
+    pub(super) fn unused_node_name(&self, preferred_name: &str) -> String {
         let nodes = self.scenario["nodes"].as_object().into_iter().flatten();
         let used_names: Vec<_> = nodes.map(|(name, _)| name.as_str()).collect();
-        Slugs::reserving(&used_names).unique(preferred_name)
+        SlugAllocator::with_reserved(&used_names).allocate(preferred_name)
     }
 
     pub(super) fn document(&self) -> Result<Document, Issues> {
@@ -108,7 +108,7 @@ impl Draft {
 }
 
 /// The JSON pointer of a dotted path.
-fn pointer(path: &str) -> String {
+fn json_pointer(path: &str) -> String {
     let keys = path.split_terminator('.');
     keys.flat_map(|key| ["/", key]).collect()
 }

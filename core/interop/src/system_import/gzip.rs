@@ -13,32 +13,32 @@ const MAX_RATIO: u64 = 200;
 /// The decompressed size in bytes up to which the compression ratio is not checked.
 const UNCHECKED_BYTES: u64 = 8_000_000;
 
-pub(super) struct Gzip<R> {
+pub(super) struct BoundedGzipReader<R> {
     /// `Take` counts the compressed bytes.
     decoder: MultiGzDecoder<Take<R>>,
-    expanded: u64,
+    decompressed_bytes: u64,
 }
 
-impl<R: BufRead> Gzip<R> {
+impl<R: BufRead> BoundedGzipReader<R> {
     pub(super) fn new(input: R) -> Self {
         Self {
             decoder: MultiGzDecoder::new(input.take(u64::MAX)),
-            expanded: 0,
+            decompressed_bytes: 0,
         }
     }
 }
 
-impl<R: BufRead> Read for Gzip<R> {
+impl<R: BufRead> Read for BoundedGzipReader<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let compressed_bytes = u64::MAX - self.decoder.get_ref().limit();
-        if self.expanded > UNCHECKED_BYTES.max(MAX_RATIO * compressed_bytes) {
+        if self.decompressed_bytes > UNCHECKED_BYTES.max(MAX_RATIO * compressed_bytes) {
             return Err(io::Error::other(format!(
                 "expected a compression ratio of at most {MAX_RATIO}, found {}, as in a gzip bomb; decompress the file first if it is genuine",
-                self.expanded.div_ceil(compressed_bytes.max(1))
+                self.decompressed_bytes.div_ceil(compressed_bytes.max(1))
             )));
         }
         let length = self.decoder.read(buffer)?;
-        self.expanded += length as u64;
+        self.decompressed_bytes += length as u64;
         Ok(length)
     }
 }

@@ -43,10 +43,10 @@ use crate::input::Decoder;
 use fit::capacity::Capacity;
 use fit::graph::Graph;
 use fit::load::Load;
-use fit::scenario::Fit;
-use manifests::{Manifests, Top};
+use fit::scenario::TraceFit;
+use manifests::{Manifests, TopSamples};
 pub use report::{EntryFit, FileRead, FitReport, QuantileFit, WorkloadRead};
-use traces::{Forest, Spans, Visits};
+use traces::{SpanForest, Spans, Visits};
 
 /// A scenario generated from a real system's traces and Kubernetes manifests, with a report on its accuracy.
 #[derive(Clone, Debug)]
@@ -63,21 +63,21 @@ pub struct Model {
 pub struct Importer {
     spans: Spans,
     manifests: Manifests,
-    top: Top,
+    top_samples: TopSamples,
     files: Vec<FileRead>,
-    sampling: Option<f64>,
+    sampling_probability: Option<f64>,
     /// The unrelated files that were skipped.
-    skipped: Vec<Issue>,
+    skipped_files: Vec<Issue>,
 }
 
 /// Why a file was not read.
-enum Refusal {
+enum FileError {
     /// The file is well-formed, but has neither traces nor manifests.
     Unrelated(&'static str),
     Invalid(String),
 }
 
-impl From<String> for Refusal {
+impl From<String> for FileError {
     fn from(problem: String) -> Self {
         Self::Invalid(problem)
     }
@@ -95,7 +95,7 @@ impl Importer {
             );
             return Err(Issue::whole(problem).into());
         }
-        self.sampling = Some(probability);
+        self.sampling_probability = Some(probability);
         Ok(())
     }
 
@@ -104,9 +104,9 @@ impl Importer {
     /// # Errors
     /// If it is damaged, too large, or in no known format. The path of the issue is `name`.
     pub fn add(&mut self, name: &str, input: impl Read) -> Result<(), Issues> {
-        let previous_count = self.skipped.len();
+        let previous_count = self.skipped_files.len();
         self.add_or_skip(name, input)?;
-        let skip_issue = self.skipped.drain(previous_count..).next();
+        let skip_issue = self.skipped_files.drain(previous_count..).next();
         skip_issue.map_or(Ok(()), |issue| Err(issue.into()))
     }
 
@@ -121,7 +121,7 @@ impl Importer {
             .fill_buf()
             .is_ok_and(|start| start.starts_with(&gzip::MAGIC));
         let input: Box<dyn Read> = if is_gzip {
-            Box::new(gzip::Gzip::new(input))
+            Box::new(gzip::BoundedGzipReader::new(input))
         } else {
             Box::new(input)
         };
@@ -129,36 +129,38 @@ impl Importer {
             path: name.to_owned(),
             problem,
         };
-        match self.read(name, Decoder::new(input)) {
+        match self.read_file(name, Decoder::new(input)) {
             Ok(contents) => self.files.push(FileRead {
                 name: name.to_owned(),
                 contents,
             }),
-            Err(Refusal::Unrelated(problem)) => self.skipped.push(issue(problem.to_owned())),
-            Err(Refusal::Invalid(problem)) => return Err(issue(problem).into()),
+            Err(FileError::Unrelated(problem)) => {
+                self.skipped_files.push(issue(problem.to_owned()))
+            }
+            Err(FileError::Invalid(problem)) => return Err(issue(problem).into()),
         }
         Ok(())
     }
 
     /// Reads one decoded file, and returns a description of its contents.
-    fn read(&mut self, name: &str, mut input: impl Read) -> Result<String, Refusal> {
-        let prefix = manifests::peek(&mut input)?;
+    fn read_file(&mut self, name: &str, mut input: impl Read) -> Result<String, FileError> {
+        let prefix = manifests::read_prefix(&mut input)?;
         let input = prefix.as_slice().chain(input);
-        if Top::is_match(&prefix) {
-            let contents = self.top.add(input)?;
-            return Ok(contents);
+        if TopSamples::is_top_output(&prefix) {
+            let contents_summary = self.top_samples.add_file(input)?;
+            return Ok(contents_summary);
         }
         if manifests::is_manifest(&prefix) {
-            return self.manifests.add(name, input);
+            return self.manifests.add_file(name, input);
         }
         let previous_count = self.spans.all.len();
-        self.spans.file = self.files.len() as u32;
+        self.spans.current_file_index = self.files.len() as u32;
         if let Err(problem) = traces::read(input, &mut self.spans) {
             self.spans.all.truncate(previous_count);
             return Err(problem.into());
         }
         if self.spans.all.len() == previous_count {
-            return Err(Refusal::Unrelated(
+            return Err(FileError::Unrelated(
                 "expected traces as OTLP, Jaeger or Zipkin v2 JSON, or a Kubernetes or Compose manifest; found no span",
             ));
         }
@@ -171,7 +173,7 @@ impl Importer {
     /// # Errors
     /// If no trace is complete, a trace is not a tree, or the system exceeds the limits of a scenario.
     pub fn finish(mut self) -> Result<Model, Issues> {
-        let skipped_files = std::mem::take(&mut self.skipped);
+        let skipped_files = std::mem::take(&mut self.skipped_files);
         if let Some(issue) = skipped_files.first().filter(|_| self.files.is_empty()) {
             return Err(issue.clone().into());
         }
@@ -183,7 +185,7 @@ impl Importer {
             )
         };
         model.report.notes.extend(skipped_files.iter().map(note));
-        recorded::add_guesses(&mut model.document)?;
+        recorded::record_assumed_values(&mut model.document)?;
         if model.report.has_failed() {
             model.document.set("recorded.fit", "failed".into())?;
         }
@@ -191,8 +193,9 @@ impl Importer {
     }
 
     fn build(self) -> Result<Model, Issues> {
-        let mut system = self.manifests.system().map_err(Issue::whole)?;
-        if !self.top.is_empty() && (self.spans.all.is_empty() || self.manifests.is_empty()) {
+        let mut system = self.manifests.build_system().map_err(Issue::whole)?;
+        if !self.top_samples.is_empty() && (self.spans.all.is_empty() || self.manifests.is_empty())
+        {
             let problem = "expected traces and manifests with the `kubectl top` output, found at most one of them; a capacity needs the request rates and the CPU limits";
             return Err(Issue::whole(problem).into());
         }
@@ -200,47 +203,47 @@ impl Importer {
             return system.into_model(self.files);
         }
         let span_count = self.spans.all.len() as u64;
-        let mut forest = Forest::new(self.spans).map_err(Issue::whole)?;
+        let mut forest = SpanForest::new(self.spans).map_err(Issue::whole)?;
         let mut visits = Visits::new(&forest);
         if visits.0.is_empty() {
-            let orphans = counted(forest.orphans, "span");
+            let orphans = counted(forest.orphan_count, "span");
             let problem = format!(
                 "expected a trace with a root span, found only {orphans} with a missing parent or no duration"
             );
             return Err(Issue::whole(problem).into());
         }
-        let sampling = self.sampling.unwrap_or(1.0);
+        let sampling = self.sampling_probability.unwrap_or(1.0);
         let capacity = Capacity::fit(&mut visits, sampling);
         let graph = Graph::new(&mut visits, &mut forest.names, &capacity, sampling);
         let load = Load::new(&visits, &graph, sampling, capacity.lowest_rate);
-        let fit = Fit {
+        let fit = TraceFit {
             visits: &visits,
             graph: &graph,
             load: &load,
             capacity: &capacity,
         };
-        let mut draft = fit.draft();
-        let notes = notes::of(&forest, fit, &draft, self.sampling);
-        let covered_traces = forest.traces_of(fit.covered());
+        let mut draft = fit.build_draft();
+        let notes = notes::for_trace_fit(&forest, fit, &draft, self.sampling_probability);
+        let covered_traces = forest.count_traces(fit.fitted_visits());
         draft.scenario["story"] = notes::story(covered_traces, fit);
         if !self.manifests.is_empty() {
-            system.extend(&mut draft, fit, &forest.names, &self.top);
+            system.apply_to_traced_draft(&mut draft, fit, &forest.names, &self.top_samples);
         }
         recorded::add_load(&mut draft, fit)?;
         let document = draft.document()?;
         let mut report = FitReport {
             files: self.files,
-            traces: forest.traces,
+            traces: forest.trace_count,
             covered_traces,
             spans: span_count,
             services: forest.services(),
-            edges: forest.edges(),
-            leaf_calls: forest.leaf_calls(),
-            entries: fit::check::entries(fit, &document)?,
+            edges: forest.service_call_counts(),
+            leaf_calls: forest.leaf_call_counts(),
+            entries: fit::check::entry_point_fits(fit, &document)?,
             notes,
             ..FitReport::default()
         };
-        system.report(&mut report);
+        system.add_to_report(&mut report);
         Ok(Model { document, report })
     }
 }

@@ -6,12 +6,12 @@ use netsplit_base::params::{counted, listed};
 use netsplit_base::unit::Unit;
 use serde_json::{Value, json};
 
-use super::draft::Draft;
+use super::draft::ScenarioDraft;
 use super::fit::graph::{Endpoint, Node};
 use super::fit::queueing::Resource;
-use super::fit::scenario::Fit;
-use super::fit::shape::MAX_COUNT;
-use super::traces::{Forest, Role, Vocabulary};
+use super::fit::scenario::TraceFit;
+use super::fit::shape::MAX_ITERATIONS;
+use super::traces::{Role, SpanForest, Vocabulary};
 
 const CAPACITY_NOTE: &str = "Capacity cannot be estimated from traces recorded at a single request rate. Thread counts are assumed, not measured, so a pass well above the recorded load is inconclusive unless each service has a measured CPU usage (`kubectl top pods`) and a CPU limit. To estimate thread counts, add traces recorded at a different load.";
 
@@ -22,14 +22,14 @@ const CACHES_NOTE: &str = "While a cache is down, an endpoint is assumed to take
 const REDACTION_NOTE: &str = "Span names may contain user data, so uncommon words are redacted as `hidden` in the scenario and in this report, unless they appear in a route template (`http.route`) or service name.";
 
 /// Notes on the capacity that the traces reveal.
-fn capacity(fit: Fit<'_>) -> Vec<String> {
+fn capacity_notes(fit: TraceFit<'_>) -> Vec<String> {
     let Some(lowest_rate) = fit.capacity.lowest_rate else {
         return vec![CAPACITY_NOTE.to_owned()];
     };
     let format_rate = |rate: f64| Unit::PerSecond.print(rate);
     let higher_rates = fit
         .capacity
-        .higher
+        .higher_levels
         .iter()
         .map(|level| format_rate(level.rate));
     let higher_rates = higher_rates.collect::<Vec<_>>().join(" and ");
@@ -38,7 +38,7 @@ fn capacity(fit: Fit<'_>) -> Vec<String> {
         format_rate(lowest_rate)
     )];
     let describe_limit = |node: &Node| {
-        let resource = match node.limit?.resource {
+        let resource = match node.capacity_limit?.resource {
             Resource::Threads(threads) => counted(threads, "thread"),
             Resource::Cpu(share) => format!("1 core for {:.0}% of its self time", 100.0 * share),
         };
@@ -51,7 +51,11 @@ fn capacity(fit: Fit<'_>) -> Vec<String> {
             limits.join(", ")
         ));
     }
-    let unlimited_nodes = fit.graph.nodes.iter().filter(|node| node.limit.is_none());
+    let unlimited_nodes = fit
+        .graph
+        .nodes
+        .iter()
+        .filter(|node| node.capacity_limit.is_none());
     let unlimited_names = listed(unlimited_nodes.map(|node| node.label.as_str()));
     if !unlimited_names.is_empty() {
         notes.push(format!(
@@ -61,23 +65,23 @@ fn capacity(fit: Fit<'_>) -> Vec<String> {
     notes
 }
 
-pub(super) fn story(traces: u64, fit: Fit<'_>) -> Value {
+pub(super) fn story(traces: u64, fit: TraceFit<'_>) -> Value {
     let claim = format!(
         "This model was fitted to {}. Drag the sliders or inject a fault to see when the system fails.",
         counted(traces, "trace")
     );
-    let mut caveats = capacity(fit);
+    let mut caveats = capacity_notes(fit);
     caveats.push(POLICIES_NOTE.to_owned());
     json!({ "claim": claim, "not_modelled": caveats })
 }
 
-pub(super) fn of(
-    forest: &Forest,
-    fit: Fit<'_>,
-    draft: &Draft,
+pub(super) fn for_trace_fit(
+    forest: &SpanForest,
+    fit: TraceFit<'_>,
+    draft: &ScenarioDraft,
     sampling: Option<f64>,
 ) -> Vec<String> {
-    let mut notes = capacity(fit);
+    let mut notes = capacity_notes(fit);
     notes.push(POLICIES_NOTE.to_owned());
     let mut note_if = |condition: bool, note: String| notes.extend(condition.then_some(note));
     note_if(
@@ -104,9 +108,9 @@ pub(super) fn of(
             "The top server span is assumed to be the entry point in {assumed_roots} without a root span. Its caller, such as a browser, proxy or load generator, propagated the trace context but exported no span."
         ),
     );
-    let unnamed_spans = counted(forest.unnamed, "span");
+    let unnamed_spans = counted(forest.unnamed_span_count, "span");
     note_if(
-        forest.unnamed > 0,
+        forest.unnamed_span_count > 0,
         format!(
             "Found {unnamed_spans} without a service name, which the model assigns to the service `unknown`. Set `service.name` in the tracer; export Zipkin traces as v2, not v1."
         ),
@@ -115,15 +119,15 @@ pub(super) fn of(
         "After an idle period of {}, calls take longer to reach their callee. This may be connection set-up, which is not simulated, so the model may underestimate the effect of network delays. If you know the idle timeout, set `connections.idle` on the calls.",
         Unit::Seconds.print(idle as f64 / 1e9)
     )));
-    notes.extend(failure_handling(fit));
+    notes.extend(failure_handling_notes(fit));
     notes.extend(redaction_note(fit));
     notes.extend(omission_notes(forest, fit, draft));
     notes
 }
 
 /// The inferred timeouts, retries and optional dependencies.
-fn failure_handling(fit: Fit<'_>) -> Vec<String> {
-    let (graph, failures) = (fit.graph, &fit.graph.failures);
+fn failure_handling_notes(fit: TraceFit<'_>) -> Vec<String> {
+    let (graph, failures) = (fit.graph, &fit.graph.failure_handling);
     let link_label = |&(from, to): &(usize, usize)| {
         format!("{} -> {}", graph.nodes[from].label, graph.nodes[to].label)
     };
@@ -138,10 +142,10 @@ fn failure_handling(fit: Fit<'_>) -> Vec<String> {
         Some(format!(
             "{} ({qualifier}{} attempts)",
             link_label(pair),
-            retry.attempts
+            retry.max_attempts
         ))
     });
-    let optional_calls = failures.optional.iter();
+    let optional_calls = failures.optional_dependencies.iter();
     let optional_calls =
         optional_calls.map(|(endpoint, to)| link_label(&(graph.endpoints[*endpoint].node, *to)));
     let lists: [(_, BTreeSet<_>); 4] = [
@@ -153,7 +157,11 @@ fn failure_handling(fit: Fit<'_>) -> Vec<String> {
         ),
         (
             "Some failures of these calls are simulated as successes of the same duration, because no timeout, retry or fallback reproduces their effect; the caller keeps its recorded error rate",
-            failures.absorbed.iter().map(link_label).collect(),
+            failures
+                .absorbed_failure_links
+                .iter()
+                .map(link_label)
+                .collect(),
         ),
     ];
     let lists = lists.into_iter().filter(|(_, links)| !links.is_empty());
@@ -166,7 +174,7 @@ fn failure_handling(fit: Fit<'_>) -> Vec<String> {
 }
 
 /// The note that explains redacted names.
-fn redaction_note(fit: Fit<'_>) -> Option<String> {
+fn redaction_note(fit: TraceFit<'_>) -> Option<String> {
     let is_redacted = |endpoint: &Endpoint| {
         let has_handlers = fit.graph.nodes[endpoint.node].role != Role::Cache;
         has_handlers && endpoint.id.contains(Vocabulary::HIDDEN)
@@ -175,48 +183,48 @@ fn redaction_note(fit: Fit<'_>) -> Option<String> {
     has_redactions.then(|| REDACTION_NOTE.to_owned())
 }
 
-fn omission_notes(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {
+fn omission_notes(forest: &SpanForest, fit: TraceFit<'_>, draft: &ScenarioDraft) -> Vec<String> {
     let mut notes = Vec::new();
     let mut note_if = |condition: bool, note: String| notes.extend(condition.then_some(note));
     let (orphans, duplicate_spans) = (
-        counted(forest.orphans, "span"),
-        counted(forest.duplicates, "span"),
+        counted(forest.orphan_count, "span"),
+        counted(forest.duplicate_count, "span"),
     );
     note_if(
-        forest.orphans > 0,
+        forest.orphan_count > 0,
         format!(
             "Skipped {orphans} with a missing parent span, and all descendant spans. If a call is missing from a trace, its duration counts as the caller's self time (time outside child spans)."
         ),
     );
     note_if(
-        forest.duplicates > 0,
+        forest.duplicate_count > 0,
         format!("Merged {duplicate_spans} that appeared more than once in the trace files."),
     );
-    let pauses = counted(fit.load.pauses, "pause");
+    let pauses = counted(fit.load.pause_count, "pause");
     note_if(
-        fit.load.pauses > 0,
+        fit.load.pause_count > 0,
         format!("The request rate excludes {pauses} of over a minute without traces."),
     );
-    let omitted_entries = counted(fit.load.omitted, "rare entry point");
+    let omitted_entries = counted(fit.load.omitted_entry_count, "rare entry point");
     note_if(
-        fit.load.omitted > 0,
+        fit.load.omitted_entry_count > 0,
         format!(
             "Omitted {omitted_entries}; the model keeps only the {} most frequent entry points.",
-            fit.load.entries.len()
+            fit.load.entry_points.len()
         ),
     );
     note_if(
         fit.visits
             .0
             .iter()
-            .any(|visit| visit.callees.len() > MAX_COUNT),
+            .any(|visit| visit.callees.len() > MAX_ITERATIONS),
         format!(
-            "An imported loop is limited to {MAX_COUNT} calls. If a loop has more calls than the limit, the duration of the extra calls counts as the caller's self time."
+            "An imported loop is limited to {MAX_ITERATIONS} calls. If a loop has more calls than the limit, the duration of the extra calls counts as the caller's self time."
         ),
     );
-    let skipped_traces = counted(fit.capacity.omitted, "trace");
+    let skipped_traces = counted(fit.capacity.omitted_trace_count, "trace");
     note_if(
-        fit.capacity.omitted > 0,
+        fit.capacity.omitted_trace_count > 0,
         format!(
             "Skipped {skipped_traces} from recordings that are too short to measure a request rate."
         ),

@@ -4,13 +4,13 @@ use netsplit_base::params::Issues;
 use netsplit_model::scenario::Document;
 use serde_json::{Map, json};
 
-use super::draft::Draft;
-use super::fit::scenario::Fit;
+use super::draft::ScenarioDraft;
+use super::fit::scenario::TraceFit;
 
 /// Adds the highest recorded rate, and the replica counts that are known.
-pub(super) fn add_load(draft: &mut Draft, fit: Fit<'_>) -> Result<(), Issues> {
+pub(super) fn add_load(draft: &mut ScenarioDraft, fit: TraceFit<'_>) -> Result<(), Issues> {
     let document = draft.document()?;
-    let rate = (fit.load.rate() * fit.capacity.peak()).clamp(0.001, 1e9);
+    let rate = (fit.load.total_rate() * fit.capacity.peak_load_factor()).clamp(0.001, 1e9);
     let recorded = &mut draft.scenario["recorded"];
     recorded["rate"] = json!(format!("{}/s", (rate * 1000.0).ceil() / 1000.0));
     for (name, node) in document.value()["nodes"].as_object().into_iter().flatten() {
@@ -22,7 +22,7 @@ pub(super) fn add_load(draft: &mut Draft, fit: Fit<'_>) -> Result<(), Issues> {
 }
 
 /// Records the assumed counts and SLOs, so that a value that the user later edits is no longer treated as assumed.
-pub(super) fn add_guesses(document: &mut Document) -> Result<(), Issues> {
+pub(super) fn record_assumed_values(document: &mut Document) -> Result<(), Issues> {
     let mut counts = Map::new();
     for name in document.scenario()?.nodes.keys() {
         for key in ["concurrency", "replicas", "cpu.cores"] {

@@ -7,10 +7,10 @@ const MAX_LENGTH: usize = 35;
 
 /// The slugs that are already in use.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Slugs(BTreeSet<String>);
+pub(super) struct SlugAllocator(BTreeSet<String>);
 
-impl Slugs {
-    pub(super) fn reserving(reserved_slugs: &[&str]) -> Self {
+impl SlugAllocator {
+    pub(super) fn with_reserved(reserved_slugs: &[&str]) -> Self {
         Self(
             reserved_slugs
                 .iter()
@@ -20,7 +20,7 @@ impl Slugs {
     }
 
     /// Returns a unique slug for `name`, appending a number if needed.
-    pub(super) fn unique(&mut self, name: &str) -> String {
+    pub(super) fn allocate(&mut self, name: &str) -> String {
         let base_slug = slug(name);
         let (mut slug, mut number) = (base_slug.clone(), 1);
         while !self.0.insert(slug.clone()) {
@@ -54,11 +54,14 @@ mod tests {
 
     #[test]
     fn slugs_are_short_and_unique() {
-        let mut slugs = Slugs::default();
-        assert_eq!(slugs.unique("yelp_main/API proxy"), "yelp-main-api-proxy");
-        assert_eq!(slugs.unique("yelp.main.api.proxy"), "yelp-main-api-proxy-2");
-        assert_eq!(slugs.unique("/*"), "unnamed");
+        let mut slugs = SlugAllocator::default();
+        assert_eq!(slugs.allocate("yelp_main/API proxy"), "yelp-main-api-proxy");
+        assert_eq!(
+            slugs.allocate("yelp.main.api.proxy"),
+            "yelp-main-api-proxy-2"
+        );
+        assert_eq!(slugs.allocate("/*"), "unnamed");
         let path = "productpage.default.svc.cluster.local:9080/productpage";
-        assert_eq!(slugs.unique(path), "svc-cluster-local-9080-productpage");
+        assert_eq!(slugs.allocate(path), "svc-cluster-local-9080-productpage");
     }
 }

@@ -13,11 +13,11 @@ use serde_json::{Value, json};
 use super::{Importer, Model};
 
 /// A Zipkin span: id, parent (0 for none), service, kind, start and duration in milliseconds.
-type Row = (u32, u32, &'static str, &'static str, u64, u64);
+type SpanRow = (u32, u32, &'static str, &'static str, u64, u64);
 
 /// Builds a Zipkin recording with one trace per second. `rows` returns the spans of each trace.
-fn recording(trace_count: u64, rows: impl Fn(u64) -> Vec<Row>) -> Vec<Value> {
-    let span = |trace: u64, (id, parent, service, kind, start, duration): Row| {
+fn recording(trace_count: u64, rows: impl Fn(u64) -> Vec<SpanRow>) -> Vec<Value> {
+    let span = |trace: u64, (id, parent, service, kind, start, duration): SpanRow| {
         json!({
             "traceId": format!("{:x}", trace + 1), "id": id.to_string(), "parentId": parent.to_string(),
             "name": "get", "kind": kind, "localEndpoint": { "serviceName": service },
@@ -29,7 +29,7 @@ fn recording(trace_count: u64, rows: impl Fn(u64) -> Vec<Row>) -> Vec<Value> {
 }
 
 /// A recording whose spans have tags.
-fn tagged_recording(trace_count: u64, rows: impl Fn(u64) -> Vec<(Row, Value)>) -> Vec<Value> {
+fn tagged_recording(trace_count: u64, rows: impl Fn(u64) -> Vec<(SpanRow, Value)>) -> Vec<Value> {
     let mut spans = recording(trace_count, |trace| {
         rows(trace).iter().map(|row| row.0).collect()
     });
@@ -55,23 +55,23 @@ fn import(input: impl Read) -> Result<Model, String> {
     model.map_err(|issues| issues.to_string())
 }
 
-fn model(spans: &[Value]) -> Model {
+fn import_spans(spans: &[Value]) -> Model {
     import(json!(spans).to_string().as_bytes()).unwrap()
 }
 
-fn steps<'a>(model: &'a Model, node: &str) -> &'a Value {
+fn first_handler_steps<'a>(model: &'a Model, node: &str) -> &'a Value {
     let handlers = model.document.value()["nodes"][node]["handlers"].as_object();
     handlers.unwrap().values().next().unwrap()
 }
 
-fn median(model: &Model) -> f64 {
+fn simulated_median(model: &Model) -> f64 {
     model.report.entries[0].quantiles[0].simulated.unwrap()
 }
 
 #[test]
 fn clock_skew_changes_neither_self_time_nor_network_time() {
     for server_start in [0, 12, 700] {
-        let model = model(&recording(40, |_| {
+        let model = import_spans(&recording(40, |_| {
             vec![
                 (1, 0, "a", "SERVER", 5, 30),
                 (2, 1, "a", "CLIENT", 10, 14),
@@ -80,17 +80,17 @@ fn clock_skew_changes_neither_self_time_nor_network_time() {
         }));
         let scenario = model.document.value();
         // The self time is 30 - 14 ms, and the network latency is (14 - 10) / 2 ms each way.
-        assert_eq!(steps(&model, "a")[0]["work"], "16ms");
+        assert_eq!(first_handler_steps(&model, "a")[0]["work"], "16ms");
         assert_eq!(scenario["network"]["links"]["a->b"]["latency"], "2ms");
         assert_eq!(scenario["workload"]["users"]["rate"], "1/s");
         assert_eq!(scenario["provenance"]["nodes.a.concurrency"], "assumed");
-        assert_eq!(median(&model), 0.03);
+        assert_eq!(simulated_median(&model), 0.03);
     }
 }
 
 #[test]
 fn parallel_repeated_and_asynchronous_calls_keep_the_critical_path() {
-    let model = model(&recording(5, |_| {
+    let model = import_spans(&recording(5, |_| {
         let mut rows = vec![
             (1, 0, "a", "SERVER", 0, 55),
             (2, 1, "b", "SERVER", 0, 20),
@@ -110,7 +110,7 @@ fn parallel_repeated_and_asynchronous_calls_keep_the_critical_path() {
         rows
     }));
     // The 55 ms consist of 5 ms of self time, 20 ms for the longer parallel call, and three rounds of 10 ms.
-    let steps = steps(&model, "a");
+    let steps = first_handler_steps(&model, "a");
     assert_eq!(steps[0]["work"], "5ms");
     assert_eq!(steps[1]["parallel"].as_array().unwrap().len(), 2);
     let round = &steps[2]["do"][0];
@@ -119,22 +119,22 @@ fn parallel_repeated_and_asynchronous_calls_keep_the_critical_path() {
         [3, 2, 2]
     );
     assert_eq!(steps[3]["async"][0][0]["call"], "e");
-    assert_eq!(median(&model), 0.055);
+    assert_eq!(simulated_median(&model), 0.055);
 }
 
 #[test]
 fn an_optional_call_is_a_weighted_branch() {
-    let model = model(&recording(40, |trace| {
+    let model = import_spans(&recording(40, |trace| {
         let rows = [(1, 0, "a", "SERVER", 0, 30), (2, 1, "b", "SERVER", 0, 20)];
         rows[..if trace % 4 == 0 { 2 } else { 1 }].to_vec()
     }));
-    let branches = &steps(&model, "a")[0]["branch"];
+    let branches = &first_handler_steps(&model, "a")[0]["branch"];
     assert_eq!([&branches[0]["weight"], &branches[1]["weight"]], [30, 10]);
 }
 
 #[test]
 fn step_times_stay_correlated_within_a_request() {
-    let model = model(&recording(500, |trace| {
+    let model = import_spans(&recording(500, |trace| {
         let time = 1 + trace % 100;
         let calls = ["b", "c", "d"].into_iter().zip(0..);
         let calls = calls
@@ -149,7 +149,7 @@ fn step_times_stay_correlated_within_a_request() {
 
 #[test]
 fn recursive_calls_terminate() {
-    let model = model(&recording(4, |trace| {
+    let model = import_spans(&recording(4, |trace| {
         let [first, second] = if trace % 2 == 0 {
             ["a", "b"]
         } else {
@@ -161,7 +161,7 @@ fn recursive_calls_terminate() {
             (3, 2, first, "SERVER", 0, 10),
         ]
     }));
-    assert_eq!(median(&model), 0.03);
+    assert_eq!(simulated_median(&model), 0.03);
 }
 
 #[test]
@@ -170,9 +170,9 @@ fn a_failure_that_its_caller_survived_is_tolerated() {
         vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "b", "SERVER", 0, 20)]
     });
     spans[1]["tags"] = json!({ "error": "" });
-    let model = model(&spans);
-    assert_eq!(steps(&model, "b")[1]["fail"]["500"], "10%");
-    assert_eq!(steps(&model, "a")[1]["try"][0]["call"], "b");
+    let model = import_spans(&spans);
+    assert_eq!(first_handler_steps(&model, "b")[1]["fail"]["500"], "10%");
+    assert_eq!(first_handler_steps(&model, "a")[1]["try"][0]["call"], "b");
 }
 
 #[test]
@@ -182,9 +182,9 @@ fn calls_to_peers_without_spans_take_their_recorded_time() {
     });
     for (system, kind) in [("redis", "cache"), ("mysql", "database")] {
         spans[1]["tags"] = json!({ "db.system": system });
-        let model = model(&spans);
+        let model = import_spans(&spans);
         assert_eq!(model.document.value()["nodes"][system]["kind"], kind);
-        assert_eq!(median(&model), 0.03);
+        assert_eq!(simulated_median(&model), 0.03);
     }
 }
 
@@ -234,7 +234,7 @@ fn two_loads_reveal_the_threads_of_the_service_that_queues() {
         assert_eq!(scenario["nodes"]["b"]["concurrency"], 3);
         assert_eq!(scenario["provenance"]["nodes.a.concurrency"], "assumed");
         assert_eq!(scenario["provenance"].get("nodes.b.concurrency"), None);
-        assert_eq!(steps(&model, "a")[0]["work"], "5ms");
+        assert_eq!(first_handler_steps(&model, "a")[0]["work"], "5ms");
         let rates: Vec<_> = model
             .report
             .entries
@@ -264,7 +264,7 @@ fn only_identity_tags_reach_the_scenario_and_the_report() {
     spans[0]["tags"] = json!({ "http.url": "https://secret", "authorization": "secret" });
     spans[1]["name"] = json!("SELECT secret FROM users");
     spans[1]["tags"] = json!({ "db.system": "postgresql", "db.statement": "SELECT secret" });
-    let model = model(&spans);
+    let model = import_spans(&spans);
     assert_eq!(
         model.document.value()["nodes"]["postgresql"]["kind"],
         "database"
@@ -340,7 +340,7 @@ fn a_gzip_bomb_of_valid_spans_is_refused_before_its_end() {
 fn slower_calls_after_an_idle_time_are_reported_but_get_no_pool() {
     // The recording repeats three traces a second apart and a pause of 8 s. A round trip takes 10 ms.
     let idle_note_and_p95 = |handshake: u64| {
-        let model = model(&recording(150, |trace| {
+        let model = import_spans(&recording(150, |trace| {
             let (start, extra_delay) =
                 (trace / 3 * 7000, if trace % 3 == 0 { handshake } else { 0 });
             vec![
@@ -378,7 +378,7 @@ fn raw_paths_and_peer_names_lose_their_user_data() {
         trace[1]["name"] = json!("GET /users/secret/avatar");
         trace[1]["tags"] = json!({ "peer.service": "https://ann:secret@images?key=secret" });
     }
-    let model = model(&spans);
+    let model = import_spans(&spans);
     assert_eq!(model.report.entries[0].name, "a GET /shelf/{id}/books");
     assert!(!(model.document.text() + &json!(model.report).to_string()).contains("secret"));
 }
@@ -401,7 +401,7 @@ fn a_frequent_user_name_reaches_neither_the_scenario_nor_the_report() {
         for span in &mut spans {
             (span["name"], span["tags"]) = (json!(name), tags.clone());
         }
-        let model = model(&spans);
+        let model = import_spans(&spans);
         let text = (model.document.text() + &json!(model.report).to_string()).to_lowercase();
         assert!(!text.contains("annika"), "{text}");
     }
@@ -414,7 +414,7 @@ fn hidden_names_stay_distinct_and_route_templates_stay_readable() {
         span["name"] = json!(name);
     }
     spans[2]["tags"] = json!({ "http.route": "/zither" });
-    let report = model(&spans).report;
+    let report = import_spans(&spans).report;
     let types: Vec<_> = report
         .entries
         .iter()
@@ -442,7 +442,7 @@ fn a_gradual_slowdown_does_not_shorten_the_idle_timeout() {
         (trace[0]["timestamp"], trace[0]["duration"]) = (json!(now), json!(duration));
         now += duration;
     }
-    let model = model(&spans);
+    let model = import_spans(&spans);
     assert!(model.report.notes.concat().contains("idle period of 3.81"));
 }
 
@@ -453,7 +453,7 @@ fn the_metadata_of_an_envelope_is_ignored_but_a_span_is_checked() {
         let file = json!({ "data": spans, "result": "ok", "traces": 2, "tags": ["prod"], "duration": "5m" });
         import(file.to_string().as_bytes())
     };
-    assert_eq!(median(&import_envelope(&spans).unwrap()), 0.03);
+    assert_eq!(simulated_median(&import_envelope(&spans).unwrap()), 0.03);
     spans[1]["duration"] = json!("5m");
     assert!(
         import_envelope(&spans)
@@ -473,7 +473,7 @@ fn one_database_is_one_node_however_its_tags_are_written() {
         { "key": "db.system", "value": { "stringValue": "mysql", "stringValueIndex": null } },
         { "key": "server.address", "value": { "stringValue": "db:3306" } },
     ]);
-    let model = model(&spans);
+    let model = import_spans(&spans);
     let scenario = model.document.value();
     assert_eq!(model.report.leaf_calls["a -> mysql"], 3);
     assert_eq!(scenario["nodes"]["mysql"]["kind"], "database");
@@ -482,7 +482,7 @@ fn one_database_is_one_node_however_its_tags_are_written() {
 
 #[test]
 fn spans_without_a_service_are_reported() {
-    let model = model(&recording(2, |_| vec![(1, 0, "", "SERVER", 0, 30)]));
+    let model = import_spans(&recording(2, |_| vec![(1, 0, "", "SERVER", 0, 30)]));
     assert!(
         model
             .report
@@ -505,11 +505,11 @@ fn a_call_whose_server_span_is_lost_goes_to_the_same_service() {
         trace[1]["tags"] = json!({ "server.address": "backend", "server.port": 80 });
     }
     spans.pop();
-    let model = model(&spans);
+    let model = import_spans(&spans);
     let nodes = model.document.value()["nodes"].as_object().unwrap();
     assert_eq!(nodes.keys().collect::<Vec<_>>(), ["a", "b", "users"]);
     assert_eq!(model.report.leaf_calls["a -> backend:80"], 1);
-    assert_eq!(median(&model), 0.03);
+    assert_eq!(simulated_median(&model), 0.03);
 }
 
 #[test]
@@ -535,7 +535,7 @@ fn a_consumer_that_links_to_its_producer_subscribes_to_the_topic() {
     unlinked_trace["spans"][0]["traceID"] = json!("d");
     unlinked_trace["spans"][0]["references"][0]["traceID"] = json!("e");
     traces.extend([otlp, jaeger, unlinked_trace]);
-    let model = model(&traces);
+    let model = import_spans(&traces);
     let topic = &model.document.value()["nodes"]["kafka"]["topics"]["orders"];
     assert_eq!(topic["to"], json!(["b", "c"]));
     assert_eq!(model.report.entries.len(), 1);
@@ -552,15 +552,15 @@ fn a_top_server_span_is_the_entry_point_behind_an_untraced_caller() {
             (2, parent, "b", "SERVER", 0, 20),
         ]
     });
-    let rootless_model = model(&spans);
+    let rootless_model = import_spans(&spans);
     assert_eq!(rootless_model.report.entries.len(), 1);
     assert_eq!(rootless_model.report.entries[0].traces, 3);
-    assert_eq!(median(&rootless_model), 0.03);
+    assert_eq!(simulated_median(&rootless_model), 0.03);
     let notes = rootless_model.report.notes.concat();
     assert!(notes.contains("entry point in 3 traces") && notes.contains("Skipped 2 spans"));
 
     spans[0]["parentId"] = json!("0");
-    let report = model(&spans).report;
+    let report = import_spans(&spans).report;
     assert_eq!((report.entries[0].traces, report.covered_traces), (3, 3));
     assert!(report.notes.concat().contains("Skipped 2 spans"));
 }
@@ -588,9 +588,13 @@ fn a_database_span_is_one_call_whatever_its_kind() {
         for span in &mut spans[1..] {
             span["tags"] = json!({ tag: "mysql" });
         }
-        let model = model(&spans);
+        let model = import_spans(&spans);
         assert_eq!(model.report.leaf_calls["a -> mysql"], 1, "{kinds:?}");
         assert_eq!(model.document.value()["nodes"]["mysql"]["kind"], "database");
-        assert_eq!(steps(&model, "a")[0]["work"], "10ms", "{kinds:?}");
+        assert_eq!(
+            first_handler_steps(&model, "a")[0]["work"],
+            "10ms",
+            "{kinds:?}"
+        );
     }
 }

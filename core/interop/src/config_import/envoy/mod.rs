@@ -14,8 +14,8 @@ use serde_json::Value;
 
 use super::ImportOptions;
 use super::fields::{CallJson, Fields, Notes};
-use super::message::{NOT_MODELLED, documents, get, has_any};
-use super::names::{Entry, assign, check_count};
+use super::message::{NOT_MODELLED, get_field, has_any_key, parse_documents};
+use super::names::{PolicyEntry, assign_names, check_policy_count};
 use super::proxy::Policy;
 use crate::input::Refusal;
 use cluster::Cluster;
@@ -39,29 +39,29 @@ const POLICY_FILTERS: &str = "ratelimit rate_limit adaptive_concurrency admissio
     bandwidth_limit connection_limit redis_proxy thrift_proxy";
 
 /// Whether the text is Envoy configuration.
-pub(super) fn is_match(text: &str) -> bool {
+pub(super) fn is_envoy_config(text: &str) -> bool {
     // An `EnvoyFilter` counts as Istio configuration if the text also has a `VirtualService` or `DestinationRule`.
     let is_filter = |document: &Value| document["kind"] == "EnvoyFilter";
-    documents(text).is_ok_and(|documents| {
-        documents.iter().any(is_envoy)
-            || documents.iter().any(is_filter) && !super::istio::is_match(text)
+    parse_documents(text).is_ok_and(|documents| {
+        documents.iter().any(is_envoy_document)
+            || documents.iter().any(is_filter) && !super::istio::is_istio_config(text)
     })
 }
 
-fn is_envoy(value: &Value) -> bool {
+fn is_envoy_document(value: &Value) -> bool {
     let list_keys = ["resources", "configs", "listeners", "clusters", "routes"];
     let mut items = (list_keys.iter())
         .filter_map(|key| value[key].as_array())
         .flatten();
-    let retry_policy = get(value, "retry_policy");
-    has_any(value, MARKER_KEYS)
+    let retry_policy = get_field(value, "retry_policy");
+    has_any_key(value, MARKER_KEYS)
         || (value["@type"].as_str()).is_some_and(|url| url.contains("/envoy."))
         || value["route"].is_object()
         || value["outlier_detection"].is_object()
-        || has_any(value, "name") && has_any(value, "outlier_detection")
+        || has_any_key(value, "name") && has_any_key(value, "outlier_detection")
         || retry_policy
-            .is_some_and(|policy| has_any(policy, "retry_on num_retries per_try_timeout"))
-        || items.any(is_envoy)
+            .is_some_and(|policy| has_any_key(policy, "retry_on num_retries per_try_timeout"))
+        || items.any(is_envoy_document)
 }
 
 /// Reads the call policies, keyed by cluster and route.
@@ -71,13 +71,13 @@ pub(super) fn read(
     notes: &Notes,
 ) -> Result<BTreeMap<String, CallJson>, Refusal> {
     let mut config = Config::default();
-    for document in &documents(text)? {
-        if let Some(fields) = Fields::of(document, String::new(), notes) {
-            config.add(fields);
+    for document in &parse_documents(text)? {
+        if let Some(fields) = Fields::of_object(document, String::new(), notes) {
+            config.add_message(fields);
         }
     }
-    check_count(config.routes.len() + config.clusters.len())?;
-    Ok(assign(config.entries(notes), notes))
+    check_policy_count(config.routes.len() + config.clusters.len())?;
+    Ok(assign_names(config.policy_entries(notes), notes))
 }
 
 #[derive(Default)]
@@ -90,37 +90,37 @@ struct Config {
 
 impl Config {
     /// Adds a Protocol Buffers message, inferring its type from its fields.
-    fn add(&mut self, mut fields: Fields<'_>) {
-        for cluster in fields.messages("clusters") {
+    fn add_message(&mut self, mut fields: Fields<'_>) {
+        for cluster in fields.take_messages("clusters") {
             self.add_cluster(cluster, None);
         }
         let type_url = fields.peek("type_url").or_else(|| fields.peek("@type"));
         let type_url = type_url.and_then(Value::as_str).unwrap_or_default();
-        let is_filter = type_url.contains(".filter") && !fields.has_any("value");
+        let is_filter = type_url.contains(".filter") && !fields.has_any_key("value");
         let is_object = |key| fields.peek(key).is_some_and(Value::is_object);
         let is_cluster_dump = is_object("cluster");
-        if fields.has_any("route_config http_filters rds") {
+        if fields.has_any_key("route_config http_filters rds") {
             self.add_connection_manager(fields);
-        } else if fields.has_any("virtual_hosts") {
+        } else if fields.has_any_key("virtual_hosts") {
             route::read_configuration(fields, &InheritedSettings::default(), &mut self.routes);
-        } else if fields.has_any("routes") {
+        } else if fields.has_any_key("routes") {
             route::read_virtual_host(fields, &InheritedSettings::default(), &mut self.routes);
-        } else if is_object("route") || fields.has_any("typed_per_filter_config") {
+        } else if is_object("route") || fields.has_any_key("typed_per_filter_config") {
             route::read_route(fields, &InheritedSettings::default(), &mut self.routes);
-        } else if fields.has_any("token_bucket") {
-            let limit = rate_limit::read(fields);
+        } else if fields.has_any_key("token_bucket") {
+            let limit = rate_limit::read_rate_limit(fields);
             self.detached_limits.insert(String::new(), limit);
-        } else if is_filter || fields.has_any("stat_prefix domain") {
+        } else if is_filter || fields.has_any_key("stat_prefix domain") {
             // Other filters also have timeout and cluster fields, which must not be read as an HTTP route.
             if is_policy_filter(type_url) {
-                fields.note("@type", "this filter is not modelled");
+                fields.add_note("@type", "this filter is not modelled");
             } else {
-                unmodelled::report(&fields);
+                unmodelled::report_recursively(&fields);
             }
-        } else if fields.has_any(route::FRAGMENT_KEYS) && !is_cluster_dump {
-            let cluster = route::read_fragment(&mut fields, &mut self.routes);
-            if fields.has_any(cluster::KEYS) {
-                self.add_cluster(fields, cluster);
+        } else if fields.has_any_key(route::FRAGMENT_KEYS) && !is_cluster_dump {
+            let cluster_name = route::read_fragment(&mut fields, &mut self.routes);
+            if fields.has_any_key(cluster::POLICY_KEYS) {
+                self.add_cluster(fields, cluster_name);
             } else {
                 route::finish_action(fields);
             }
@@ -133,11 +133,11 @@ impl Config {
 
     fn add_children(&mut self, mut fields: Fields<'_>) {
         if fields.peek("cluster").is_some_and(Value::is_object) {
-            for cluster in fields.messages("cluster") {
+            for cluster in fields.take_messages("cluster") {
                 self.add_cluster(cluster, None);
             }
         }
-        for filter in fields.messages("filters") {
+        for filter in fields.take_messages("filters") {
             if !report_filter(&filter) {
                 self.add_children(filter);
             }
@@ -152,17 +152,17 @@ impl Config {
         unmodelled::report_top_level(&fields);
         for key in CONTAINER_KEYS.split(' ') {
             if (fields.peek(key)).is_some_and(|value| value.is_object() || value.is_array()) {
-                for child in fields.messages(key) {
-                    self.add(child);
+                for child in fields.take_messages(key) {
+                    self.add_message(child);
                 }
             }
         }
     }
 
     fn add_cluster(&mut self, mut fields: Fields<'_>, name: Option<String>) {
-        let name = fields.string("name").or(name).unwrap_or_default();
+        let name = fields.take_string("name").or(name).unwrap_or_default();
         let (path, notes) = (fields.path_of("name"), fields.notes);
-        let cluster = cluster::read(fields, !name.is_empty());
+        let cluster = cluster::read_cluster(fields, !name.is_empty());
         match self.clusters.get(&name) {
             Some(existing) if existing.differs_from(&cluster) => {
                 let name = shorten(&name);
@@ -176,11 +176,11 @@ impl Config {
 
     fn add_connection_manager(&mut self, mut manager: Fields<'_>) {
         let mut inherited = InheritedSettings::default();
-        for filter in manager.messages("http_filters") {
-            if rate_limit::is_filter(&filter) {
-                inherited.limit = rate_limit::read_filter(filter);
+        for filter in manager.take_messages("http_filters") {
+            if rate_limit::is_rate_limit_filter(&filter) {
+                inherited.rate_limit = rate_limit::read_filter(filter);
             } else if !report_filter(&filter) {
-                unmodelled::report(&filter);
+                unmodelled::report_recursively(&filter);
             }
         }
         unmodelled::report_top_level(&manager);
@@ -188,40 +188,41 @@ impl Config {
             &manager,
             "common_http_protocol_options http2_protocol_options http3_protocol_options",
         );
-        if let Some(routes) = manager.message("route_config") {
-            inherited.sections.push(manager.section());
+        if let Some(routes) = manager.take_message("route_config") {
+            inherited.section_paths.push(manager.register_section());
             route::read_configuration(routes, &inherited, &mut self.routes);
-        } else if let Some(limit) = inherited.limit {
-            let rds = manager.message("rds");
-            let name = rds.and_then(|mut rds| rds.string("route_config_name"));
+        } else if let Some(limit) = inherited.rate_limit {
+            let rds = manager.take_message("rds");
+            let name = rds.and_then(|mut rds| rds.take_string("route_config_name"));
             let name = shorten(&name.unwrap_or_default());
             self.detached_limits.insert(name, limit);
         }
     }
 
     /// Joins routes and clusters.
-    fn entries(self, notes: &Notes) -> Vec<Entry> {
+    fn policy_entries(self, notes: &Notes) -> Vec<PolicyEntry> {
         let mut entries = Vec::new();
         let mut routed_clusters = BTreeSet::new();
         let mut routes_per_limit = BTreeMap::<&str, usize>::new();
         for route in &self.routes {
             let mut policy = route.policy.clone();
             if let Some(cluster) = self.clusters.get(&route.cluster) {
-                policy.merge(&cluster.policy(route.is_high_priority, route.is_retried));
+                policy
+                    .merge(&cluster.policy_for_priority(route.is_high_priority, route.is_retried));
                 routed_clusters.insert((&route.cluster, route.is_high_priority));
             }
-            let detached_limit = self.detached_limits.get(&route.configuration);
-            if let Some(limit) = route.limit.as_ref().or(detached_limit) {
+            let detached_limit = self.detached_limits.get(&route.route_config_name);
+            if let Some(limit) = route.rate_limit.as_ref().or(detached_limit) {
                 policy.call.set("limit", limit.policy.clone());
-                *routes_per_limit.entry(&limit.path).or_default() +=
+                *routes_per_limit.entry(&limit.bucket_path).or_default() +=
                     usize::from(limit.policy.is_some());
             }
-            entries.push(Entry {
+            entries.push(PolicyEntry {
                 callee: route.cluster.clone(),
                 label: route.name.clone().unwrap_or_else(|| route.path.clone()),
                 scope: route.virtual_host.clone(),
                 aliases: vec![route.path.clone()],
-                policy: policy.completed(),
+                policy: policy.with_derived_settings(),
             });
         }
         for (name, cluster) in &self.clusters {
@@ -231,13 +232,15 @@ impl Config {
                 let is_routed = routed_clusters.contains(&(name, is_high))
                     || !is_high && routed_clusters.contains(&(name, true));
                 if needs_entry && !is_routed {
-                    let policy = cluster.policy(is_high, true).completed();
+                    let policy = cluster
+                        .policy_for_priority(is_high, true)
+                        .with_derived_settings();
                     entries.push(unrouted_entry(name, label, policy));
                 }
             }
         }
         for limit in self.detached_limits.values() {
-            if limit.policy.is_none() || routes_per_limit.contains_key(limit.path.as_str()) {
+            if limit.policy.is_none() || routes_per_limit.contains_key(limit.bucket_path.as_str()) {
                 continue;
             }
             if entries.is_empty() {
@@ -248,7 +251,7 @@ impl Config {
                     only_entry.policy.call.set("limit", limit.policy.clone());
                 }
                 _ => notes.add(
-                    &limit.path,
+                    &limit.bucket_path,
                     "this rate limit is not imported, because the routes that it applies to are not in the file",
                 ),
             }
@@ -266,8 +269,8 @@ impl Config {
     }
 }
 
-fn unrouted_entry(cluster: &str, label: &str, policy: Policy) -> Entry {
-    Entry {
+fn unrouted_entry(cluster: &str, label: &str, policy: Policy) -> PolicyEntry {
+    PolicyEntry {
         callee: cluster.to_owned(),
         label: label.to_owned(),
         scope: String::new(),
@@ -286,7 +289,7 @@ fn report_filter(filter: &Fields<'_>) -> bool {
     let name = filter.peek("name").and_then(Value::as_str);
     let name = name.filter(|name| is_policy_filter(name));
     if let Some(name) = name {
-        filter.note("name", &format!("{} is {NOT_MODELLED}", shorten(name)));
+        filter.add_note("name", &format!("{} is {NOT_MODELLED}", shorten(name)));
     }
     name.is_some()
 }

@@ -11,12 +11,14 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
 
-use super::directive::{Directive, Located, Report, is_among, unwrap_config_maps};
+use super::directive::{
+    Directive, LocatedDirective, NoteCollector, matches_any_pattern, unwrap_config_maps,
+};
 use super::fields::{CallJson, Notes};
-use super::names::{Entry, assign, check_count};
+use super::names::{PolicyEntry, assign_names, check_policy_count};
 use crate::input::Refusal;
-use proxy::Proxy;
-use server::Options;
+use proxy::ProxySettings;
+use server::ServerOptions;
 
 /// Sections that hold proxy settings.
 const PROXY_SECTIONS: &str = "defaults frontend backend listen";
@@ -39,7 +41,7 @@ const UNRELATED_DIRECTIVES: &str = "option+* no+* timeout+* http-request+* http-
     clitimeout clitcpka-* srvtcpka-* load-server-state-from-file server-state-* dynamic-cookie-key *-persist";
 
 /// Whether the text is HAProxy configuration, even if it has syntax errors.
-pub(super) fn is_match(text: &str) -> bool {
+pub(super) fn is_haproxy_config(text: &str) -> bool {
     text.lines().any(|line| {
         let line = line.split('#').next().unwrap_or_default();
         let words: Vec<_> = line.split_whitespace().take(4).collect();
@@ -58,16 +60,16 @@ pub(super) fn is_match(text: &str) -> bool {
 
 /// Reads the call policies, keyed by backend.
 pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJson>, Refusal> {
-    let directives = syntax::parse(&unwrap_config_maps(text, is_match))?;
-    let report = Report {
+    let directives = syntax::parse(&unwrap_config_maps(text, is_haproxy_config))?;
+    let report = NoteCollector {
         notes,
         time_unit: 1e-3,
-        skipped: RefCell::default(),
+        skipped_directives: RefCell::default(),
     };
     let is_header = |directive: &Directive| {
         directive.name == "global"
-            || is_among(&directive.name, PROXY_SECTIONS)
-            || is_among(&directive.name, OTHER_SECTIONS)
+            || matches_any_pattern(&directive.name, PROXY_SECTIONS)
+            || matches_any_pattern(&directive.name, OTHER_SECTIONS)
     };
     let mut file = ConfigFile::default();
     for section in directives.chunk_by(|_, next| !is_header(next)) {
@@ -76,52 +78,57 @@ pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJso
             _ => (None, section),
         };
         file.add_section(header, body, &report);
-        check_count(file.backends.len())?;
+        check_policy_count(file.backends.len())?;
     }
-    let entries = file.entries(notes);
-    report.finish();
-    Ok(assign(entries, notes))
+    let entries = file.policy_entries(notes);
+    report.report_skipped();
+    Ok(assign_names(entries, notes))
 }
 
 #[derive(Default)]
 struct ConfigFile {
     /// The latest `defaults` section.
-    defaults: Option<Proxy>,
-    named_defaults: BTreeMap<String, Proxy>,
+    defaults: Option<ProxySettings>,
+    named_defaults: BTreeMap<String, ProxySettings>,
     /// The global `maxconn`.
     max_connections: Option<u32>,
     backends: Vec<Section>,
     /// Maps each backend to the names and connection limits of the frontends that use it.
-    frontends: BTreeMap<String, Vec<(String, Option<u32>)>>,
+    frontends_by_backend: BTreeMap<String, Vec<(String, Option<u32>)>>,
 }
 
 #[derive(Default)]
 struct Section {
     name: String,
     path: String,
-    proxy: Proxy,
+    proxy: ProxySettings,
     /// Each server's options, with the number of servers that have them.
-    servers: Vec<(Options, usize)>,
+    servers: Vec<(ServerOptions, usize)>,
     /// The backends that this section sends requests to.
-    targets: Vec<String>,
+    target_backends: Vec<String>,
     /// Whether any directive was applied.
     is_configured: bool,
 }
 
 impl ConfigFile {
     /// Reads a section. Lines before the first header are read as a backend without a name.
-    fn add_section(&mut self, header: Option<&Directive>, body: &[Directive], report: &Report<'_>) {
+    fn add_section(
+        &mut self,
+        header: Option<&Directive>,
+        body: &[Directive],
+        report: &NoteCollector<'_>,
+    ) {
         let kind = header.map_or("", |header| header.name.as_str());
         if kind == "global" {
             return self.read_global(body, report);
         }
-        let statement = header.map(|directive| Located {
+        let statement = header.map(|directive| LocatedDirective {
             directive,
-            section: "",
+            section_path: "",
             report,
         });
-        if let Some(statement) = statement.filter(|_| !is_among(kind, PROXY_SECTIONS)) {
-            return statement.skip(OTHER_SECTIONS, "");
+        if let Some(statement) = statement.filter(|_| !matches_any_pattern(kind, PROXY_SECTIONS)) {
+            return statement.report_unapplied(OTHER_SECTIONS, "");
         }
         let mut section = statement
             .map(|statement| self.open_section(statement))
@@ -130,18 +137,21 @@ impl ConfigFile {
         section.proxy.is_http |= header.is_none();
         for directive in body {
             let path = section.path.clone();
-            section.apply(Located {
+            section.apply_directive(LocatedDirective {
                 directive,
-                section: &path,
+                section_path: &path,
                 report,
             });
         }
         if kind == "listen" {
-            section.targets.push(section.name.clone());
+            section.target_backends.push(section.name.clone());
         }
-        for target in section.targets.drain(..) {
+        for target in section.target_backends.drain(..) {
             let frontend = (section.name.clone(), section.proxy.max_connections);
-            self.frontends.entry(target).or_default().push(frontend);
+            self.frontends_by_backend
+                .entry(target)
+                .or_default()
+                .push(frontend);
         }
         if kind == "defaults" {
             self.defaults = Some(section.proxy.clone());
@@ -155,7 +165,7 @@ impl ConfigFile {
     }
 
     /// Starts a section with the settings that it inherits.
-    fn open_section(&self, statement: Located<'_>) -> Section {
+    fn open_section(&self, statement: LocatedDirective<'_>) -> Section {
         let header = statement.directive;
         let from_index = header.args.iter().position(|word| word == "from");
         let parent = from_index.map(|index| header.arg(index + 1));
@@ -164,7 +174,7 @@ impl ConfigFile {
             None => self.defaults.as_ref().filter(|_| header.name != "defaults"),
         };
         if let Some(parent) = parent.filter(|_| parent_settings.is_none()) {
-            statement.refuse("the name of an earlier defaults section", parent);
+            statement.report_invalid("the name of an earlier defaults section", parent);
         }
         let name = shorten(if from_index == Some(0) {
             ""
@@ -183,22 +193,24 @@ impl ConfigFile {
         }
     }
 
-    fn read_global(&mut self, body: &[Directive], report: &Report<'_>) {
+    fn read_global(&mut self, body: &[Directive], report: &NoteCollector<'_>) {
         for directive in body {
-            let statement = Located {
+            let statement = LocatedDirective {
                 directive,
-                section: "global",
+                section_path: "global",
                 report,
             };
             if directive.name == "maxconn" {
-                self.max_connections = statement.count(directive.arg(0)).filter(|max| *max > 0);
+                self.max_connections = statement
+                    .read_count(directive.arg(0))
+                    .filter(|max| *max > 0);
             } else {
-                statement.skip("*", NOT_MODELLED);
+                statement.report_unapplied("*", NOT_MODELLED);
             }
         }
     }
 
-    fn entries(mut self, notes: &Notes) -> Vec<Entry> {
+    fn policy_entries(mut self, notes: &Notes) -> Vec<PolicyEntry> {
         if let Some(proxy) = self.defaults.take().filter(|_| self.backends.is_empty()) {
             self.backends.push(Section {
                 path: "defaults".to_owned(),
@@ -207,10 +219,10 @@ impl ConfigFile {
             });
         }
         let to_entry = |backend: &Section| {
-            let frontends = self.frontends.get(&backend.name);
+            let frontends = self.frontends_by_backend.get(&backend.name);
             let frontends = frontends.map_or(&[][..], Vec::as_slice);
-            let limits: BTreeMap<_, _> = frontends.iter().cloned().collect();
-            let limits = limits.into_values();
+            let frontend_limits: BTreeMap<_, _> = frontends.iter().cloned().collect();
+            let limits = frontend_limits.into_values();
             let total_limit = limits.reduce(|sum, limit| Some(sum?.saturating_add(limit?)));
             let max_clients = total_limit
                 .flatten()
@@ -221,9 +233,12 @@ impl ConfigFile {
             let servers =
                 servers.flat_map(|(options, count)| std::iter::repeat_n(*options, *count));
             let servers: Vec<_> = servers.take(MAX_SERVERS).collect();
-            let mut policy = (backend.proxy).policy(&servers, max_clients, &backend.path, notes);
-            policy.sections.push(notes.section(&backend.path));
-            Entry {
+            let mut policy =
+                (backend.proxy).backend_policy(&servers, max_clients, &backend.path, notes);
+            policy
+                .section_paths
+                .push(notes.register_section(&backend.path));
+            PolicyEntry {
                 callee: backend.name.clone(),
                 label: String::new(),
                 scope: String::new(),
@@ -236,25 +251,25 @@ impl ConfigFile {
 }
 
 impl Section {
-    fn apply(&mut self, statement: Located<'_>) {
+    fn apply_directive(&mut self, statement: LocatedDirective<'_>) {
         let (directive, defaults) = (statement.directive, self.proxy.default_server);
         match directive.name.as_str() {
             "server" if directive.args.len() < 2 => {
-                statement.refuse("a name and an address", directive.arg(0));
+                statement.report_invalid("a name and an address", directive.arg(0));
             }
-            "server" => self.servers.push((defaults.with(statement, 2), 1)),
+            "server" => self.servers.push((defaults.with_overrides(statement, 2), 1)),
             "server-template" => {
                 let range = directive.arg(1);
                 let (first, last) = range.split_once('-').unwrap_or(("1", range));
-                if let Some((first, last)) = statement.count(first).zip(statement.count(last)) {
-                    let count = last.saturating_sub(first).saturating_add(1);
-                    self.servers.push((defaults.with(statement, 3), count as usize));
+                if let Some((first, last)) = statement.read_count(first).zip(statement.read_count(last)) {
+                    let server_count = last.saturating_sub(first).saturating_add(1);
+                    self.servers.push((defaults.with_overrides(statement, 3), server_count as usize));
                 }
             }
-            "default_backend" | "use_backend" => self.targets.push(shorten(directive.arg(0))),
-            ".if" => statement.note("the condition is not evaluated; only the first branch of this .if block is imported"),
-            _ if self.proxy.apply(statement) => self.is_configured = true,
-            _ => statement.skip(UNRELATED_DIRECTIVES, NOT_MODELLED),
+            "default_backend" | "use_backend" => self.target_backends.push(shorten(directive.arg(0))),
+            ".if" => statement.add_note("the condition is not evaluated; only the first branch of this .if block is imported"),
+            _ if self.proxy.apply_directive(statement) => self.is_configured = true,
+            _ => statement.report_unapplied(UNRELATED_DIRECTIVES, NOT_MODELLED),
         }
     }
 }

@@ -3,12 +3,12 @@
 use netsplit_base::time::Span;
 use serde_json::Value;
 
-use super::server::Options;
+use super::server::ServerOptions;
 use super::syntax;
-use crate::config_import::directive::{Located, is_among};
+use crate::config_import::directive::{LocatedDirective, matches_any_pattern};
 use crate::config_import::fields::{Notes, failures_of_status};
 use crate::config_import::proxy::{MAX_QUEUE, MAX_WAIT, Policy, UNLIMITED};
-use crate::config_import::servers::Servers;
+use crate::config_import::servers::EnabledServers;
 
 /// The longest delay before a retry on the same server.
 const MAX_RETRY_DELAY: Span = Span::from_millis(1000);
@@ -20,14 +20,14 @@ const RESPONSE_CHECKS: &str =
 /// The settings that a section inherits from `defaults`.
 #[derive(Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
-pub(super) struct Proxy {
+pub(super) struct ProxySettings {
     timeouts: Timeouts,
     retries: Option<u32>,
     retry_on: Option<Vec<&'static str>>,
     /// True if `retry-on` covers a connection that closes before the response.
     retries_resets: bool,
     /// The interval of `option redispatch`; zero disables it.
-    redispatch: i32,
+    redispatch_interval: i32,
     balance: Option<&'static str>,
     hashing: Hashing,
     pub(super) is_http: bool,
@@ -35,14 +35,14 @@ pub(super) struct Proxy {
     uses_all_backups: bool,
     /// The limit on client connections.
     pub(super) max_connections: Option<u32>,
-    pub(super) default_server: Options,
+    pub(super) default_server: ServerOptions,
 }
 
 #[derive(Clone, Copy, Default)]
 struct Hashing {
     is_consistent: bool,
     /// The `hash-balance-factor`, in percent; zero disables bounded loads.
-    factor: u32,
+    balance_factor_percent: u32,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -55,46 +55,52 @@ struct Timeouts {
     check: Option<Span>,
 }
 
-impl Proxy {
+impl ProxySettings {
     /// Applies a proxy directive, such as `timeout server` or `retries`. Returns false if the directive is not recognised.
-    pub(super) fn apply(&mut self, statement: Located<'_>) -> bool {
+    pub(super) fn apply_directive(&mut self, statement: LocatedDirective<'_>) -> bool {
         let (name, value) = (
             statement.directive.name.as_str(),
             statement.directive.arg(0),
         );
         // A timeout of zero is infinite, like a missing one.
-        let parse_timeout = || syntax::time(statement, value).filter(|time| *time > Span::ZERO);
+        let parse_timeout =
+            || syntax::read_duration(statement, value).filter(|time| *time > Span::ZERO);
         match name {
             "timeout server" | "srvtimeout" => {
                 self.timeouts.server = parse_timeout();
-                self.timeouts.is_server_unknown = syntax::time(statement, value).is_none();
+                self.timeouts.is_server_unknown = syntax::read_duration(statement, value).is_none();
             }
             "timeout queue" => self.timeouts.queue = parse_timeout(),
             "timeout check" => self.timeouts.check = parse_timeout(),
             "timeout connect" | "contimeout" => self.timeouts.connect = parse_timeout(),
-            "retries" => self.retries = statement.count(value).or(self.retries),
+            "retries" => self.retries = statement.read_count(value).or(self.retries),
             "retry-on" => self.set_retry_on(statement),
-            "option redispatch" | "redispatch" if value.is_empty() => self.redispatch = -1,
+            "option redispatch" | "redispatch" if value.is_empty() => self.redispatch_interval = -1,
             "option redispatch" => match value.parse() {
-                Ok(interval) => self.redispatch = interval,
-                Err(_) => statement.refuse("an interval such as 1 or -1", value),
+                Ok(interval) => self.redispatch_interval = interval,
+                Err(_) => statement.report_invalid("an interval such as 1 or -1", value),
             },
-            "no option redispatch" => self.redispatch = 0,
+            "no option redispatch" => self.redispatch_interval = 0,
             "option allbackups" => self.uses_all_backups = true,
             "no option allbackups" => self.uses_all_backups = false,
-            "balance" => self.balance = balance(statement),
+            "balance" => self.balance = read_balance(statement),
             "hash-type" => self.hashing.is_consistent = value == "consistent",
-            "hash-balance-factor" => match statement.count(value) {
-                Some(1..=100) => statement.refuse("0 or a percentage above 100", value),
-                factor => self.hashing.factor = factor.unwrap_or(self.hashing.factor),
+            "hash-balance-factor" => match statement.read_count(value) {
+                Some(1..=100) => statement.report_invalid("0 or a percentage above 100", value),
+                factor => {
+                    self.hashing.balance_factor_percent =
+                        factor.unwrap_or(self.hashing.balance_factor_percent)
+                }
             },
             "mode" => self.is_http = value == "http",
-            "maxconn" => self.max_connections = statement.count(value).filter(|max| *max > 0),
-            "default-server" => self.default_server = self.default_server.with(statement, 0),
+            "maxconn" => self.max_connections = statement.read_count(value).filter(|max| *max > 0),
+            "default-server" => {
+                self.default_server = self.default_server.with_overrides(statement, 0)
+            }
             "option tcp-check" => self.checks_response = false,
             "tcp-check expect" => self.checks_response = true,
             _ if (name.strip_prefix("option "))
-                .is_some_and(|option| is_among(option, RESPONSE_CHECKS)) =>
+                .is_some_and(|option| matches_any_pattern(option, RESPONSE_CHECKS)) =>
             {
                 self.checks_response = true;
             }
@@ -103,48 +109,49 @@ impl Proxy {
         true
     }
 
-    fn set_retry_on(&mut self, statement: Located<'_>) {
+    fn set_retry_on(&mut self, statement: LocatedDirective<'_>) {
         let has_condition = |names| {
             statement
                 .directive
                 .args
                 .iter()
-                .any(|word| is_among(word, names))
+                .any(|word| matches_any_pattern(word, names))
         };
-        self.retry_on = Some(retry_on(statement));
+        self.retry_on = Some(read_retry_on(statement));
         self.retries_resets = has_condition("empty-response all-retryable-errors");
         if self.retries_resets && !has_condition("conn-failure all-retryable-errors") {
-            statement.note("the simulation also retries connection failures, although conn-failure is not listed");
+            statement.add_note("the simulation also retries connection failures, although conn-failure is not listed");
         }
     }
 
     /// The policy of the calls to a backend's servers. `max_clients` is the connection limit of its frontends.
-    pub(super) fn policy(
+    pub(super) fn backend_policy(
         &self,
-        server_options: &[Options],
+        server_options: &[ServerOptions],
         max_clients: Option<u32>,
         section: &str,
         notes: &Notes,
     ) -> Policy {
         let mut policy = Policy::default();
-        let servers = Servers::new(server_options.iter().map(|options| options.server));
-        let description = "balance is roundrobin, the default before HAProxy 3.3";
-        let balance = policy.or(self.balance, "round-robin", description);
+        let servers = EnabledServers::new(server_options.iter().map(|options| options.server));
+        let default_note = "balance is roundrobin, the default before HAProxy 3.3";
+        let balance = policy.value_or_noted_default(self.balance, "round-robin", default_note);
         servers.set_balance(balance, &mut policy, section, notes);
         self.set_balance_factor(&mut policy, section, notes);
-        if servers.count() > servers.primaries() + 1 && !self.uses_all_backups {
+        if servers.count() > servers.primary_count() + 1 && !self.uses_all_backups {
             let problem = "without option allbackups, HAProxy uses one backup at a time; the simulation uses all";
             notes.add(section, problem);
         }
         if !self.timeouts.is_server_unknown {
             let timeout = self.timeouts.server.map(|time| time.to_string().into());
-            let timeout = policy.or(timeout, Value::Null, "timeout server is infinite");
+            let timeout =
+                policy.value_or_noted_default(timeout, Value::Null, "timeout server is infinite");
             policy.call.set("timeout", Some(timeout));
         }
         self.set_retries(&servers, &mut policy, section, notes);
         self.set_health_check(server_options, &mut policy, section, notes);
-        let queue = self.queue_length(server_options, section, notes);
-        self.set_bulkhead(&servers, max_clients, queue, &mut policy);
+        let queue_length = self.queue_length(server_options, section, notes);
+        self.set_bulkhead(&servers, max_clients, queue_length, &mut policy);
         self.set_connect_timeout(&mut policy, section, notes);
         policy
     }
@@ -183,7 +190,7 @@ impl Proxy {
     }
 
     /// `maxqueue` bounds only a server's own queue, where hashed requests wait. The backend's queue is unbounded.
-    fn queue_length(&self, server_options: &[Options], section: &str, notes: &Notes) -> u32 {
+    fn queue_length(&self, server_options: &[ServerOptions], section: &str, notes: &Notes) -> u32 {
         let Some(lowest_limit) = server_options
             .iter()
             .map(|options| options.max_queue)
@@ -210,7 +217,7 @@ impl Proxy {
 
     fn set_bulkhead(
         &self,
-        servers: &Servers,
+        servers: &EnabledServers,
         max_clients: Option<u32>,
         queue: u32,
         policy: &mut Policy,
@@ -241,11 +248,11 @@ impl Proxy {
     }
 
     fn set_balance_factor(&self, policy: &mut Policy, section: &str, notes: &Notes) {
-        if self.hashing.factor == 0 {
+        if self.hashing.balance_factor_percent == 0 {
             return;
         }
         if self.hashing.is_consistent && self.is_hashed() {
-            let factor = f64::from(self.hashing.factor) / 100.0;
+            let factor = f64::from(self.hashing.balance_factor_percent) / 100.0;
             policy.call.set("balance_factor", Some(factor));
         } else {
             let problem = "hash-balance-factor is imported only with a hashing algorithm and hash-type consistent";
@@ -253,14 +260,20 @@ impl Proxy {
         }
     }
 
-    fn set_retries(&self, servers: &Servers, policy: &mut Policy, section: &str, notes: &Notes) {
-        let retries = policy.or(self.retries, 3, "retries is 3");
+    fn set_retries(
+        &self,
+        servers: &EnabledServers,
+        policy: &mut Policy,
+        section: &str,
+        notes: &Notes,
+    ) {
+        let retries = policy.value_or_noted_default(self.retries, 3, "retries is 3");
         let mut configured_failures = self.retry_on.clone();
         if let Some(failures) = configured_failures.as_mut().filter(|_| !self.is_http) {
             notes.add(section, "without `mode http` this section is in TCP mode, where retry-on can retry only connection failures");
             failures.retain(|failure| *failure == "refused");
         }
-        let failures = policy.or(
+        let failures = policy.value_or_noted_default(
             configured_failures,
             vec!["refused"],
             "only connection failures are retried",
@@ -271,7 +284,7 @@ impl Proxy {
         let (host, interval) = self.retry_host(servers, retries, policy);
         let call = &mut policy.call;
         call.set("retry.attempts", Some(retries.saturating_add(1)));
-        call.retry_on(&failures);
+        call.set_retry_on(&failures);
         call.set("retry.host", Some(host));
         call.set("retry.idempotent_only", Some(false));
         call.set("retry.retry_after", Some(false));
@@ -290,30 +303,33 @@ impl Proxy {
         call.set("retry.factor", Some(1.0));
         call.set("retry.jitter", Some("none"));
         if failures.len() > 1 {
-            call.failures("retry.backoff_on", &["refused"]);
+            call.set_failures("retry.backoff_on", &["refused"]);
         }
     }
 
     /// The values of `retry.host` and `retry.redispatch`. HAProxy redispatches every retry, unless the request hashes to a server.
     fn retry_host(
         &self,
-        servers: &Servers,
+        servers: &EnabledServers,
         retries: u32,
         policy: &mut Policy,
     ) -> (&'static str, Option<u32>) {
-        if self.redispatch == 0 {
-            let description = "without option redispatch, retries go to the same server";
-            return (policy.or(None, "same", description), None);
+        if self.redispatch_interval == 0 {
+            let default_note = "without option redispatch, retries go to the same server";
+            return (
+                policy.value_or_noted_default(None, "same", default_note),
+                None,
+            );
         }
         // Map-based hashing picks the same server again while that server is up.
-        if servers.primaries() == 1 || self.is_hashed() && !self.hashing.is_consistent {
+        if servers.primary_count() == 1 || self.is_hashed() && !self.hashing.is_consistent {
             return ("any", None);
         }
         // A negative interval counts back from the last retry.
         let interval_from_end = retries
             .saturating_add(1)
-            .saturating_add_signed(self.redispatch);
-        let interval = u32::try_from(self.redispatch)
+            .saturating_add_signed(self.redispatch_interval);
+        let interval = u32::try_from(self.redispatch_interval)
             .unwrap_or(interval_from_end)
             .min(100);
         (
@@ -324,7 +340,7 @@ impl Proxy {
 
     fn set_health_check(
         &self,
-        server_options: &[Options],
+        server_options: &[ServerOptions],
         policy: &mut Policy,
         section: &str,
         notes: &Notes,
@@ -341,9 +357,10 @@ impl Proxy {
             let problem = "the servers' health checks differ; the first server's health check is used for all servers";
             notes.add(section, problem);
         }
-        let interval = policy.or(check.interval, Span::from_millis(2000), "inter is 2s");
-        let rise = policy.or(check.rise, 2, "rise is 2");
-        let fall = policy.or(check.fall, 3, "fall is 3");
+        let interval =
+            policy.value_or_noted_default(check.interval, Span::from_millis(2000), "inter is 2s");
+        let rise = policy.value_or_noted_default(check.rise, 2, "rise is 2");
+        let fall = policy.value_or_noted_default(check.fall, 3, "fall is 3");
         let (kind, timeout) = match (self.checks_response, self.timeouts) {
             (true, Timeouts { check, .. }) => ("http", check),
             (false, Timeouts { check, connect, .. }) => {
@@ -363,7 +380,7 @@ impl Proxy {
     }
 }
 
-fn balance(statement: Located<'_>) -> Option<&'static str> {
+fn read_balance(statement: LocatedDirective<'_>) -> Option<&'static str> {
     let algorithm = statement.directive.arg(0);
     match algorithm.split('(').next().unwrap_or_default() {
         "" | "roundrobin" | "static-rr" => Some("round-robin"),
@@ -371,28 +388,28 @@ fn balance(statement: Located<'_>) -> Option<&'static str> {
         "random" if algorithm == "random(1)" => Some("random"),
         "random" => {
             if !matches!(algorithm, "random" | "random(2)") {
-                statement.note(
+                statement.add_note(
                     "not modelled; the simulated load balancer always compares two instances",
                 );
             }
             Some("two-choices")
         }
         "source" | "uri" | "url_param" | "hdr" | "hash" | "rdp-cookie" => {
-            statement.note("imported as consistent hashing of the request's key");
+            statement.add_note("imported as consistent hashing of the request's key");
             Some("consistent-hash")
         }
         "first" | "sticky" | "log-hash" => {
-            statement.not_modelled(algorithm);
+            statement.report_not_modelled(algorithm);
             None
         }
         _ => {
-            statement.refuse("an algorithm such as roundrobin or leastconn", algorithm);
+            statement.report_invalid("an algorithm such as roundrobin or leastconn", algorithm);
             None
         }
     }
 }
 
-fn retry_on(statement: Located<'_>) -> Vec<&'static str> {
+fn read_retry_on(statement: LocatedDirective<'_>) -> Vec<&'static str> {
     let mut failures = Vec::new();
     for word in &statement.directive.args {
         match (word.as_str(), word.parse()) {
@@ -409,10 +426,12 @@ fn retry_on(statement: Located<'_>) -> Vec<&'static str> {
             // Simulated responses are always well formed, and there is no early data.
             ("none" | "junk-response" | "0rtt-rejected", _) => {}
             (_, Ok(status)) if failures_of_status(status).is_empty() => {
-                statement.not_modelled(word);
+                statement.report_not_modelled(word);
             }
             (_, Ok(status)) => failures.extend(failures_of_status(status)),
-            (_, Err(_)) => statement.refuse("a condition such as conn-failure or 503", word),
+            (_, Err(_)) => {
+                statement.report_invalid("a condition such as conn-failure or 503", word)
+            }
         }
     }
     failures.sort_unstable();

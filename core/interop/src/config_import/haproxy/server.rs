@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Span;
 
-use crate::config_import::directive::{Located, is_among};
+use crate::config_import::directive::{LocatedDirective, matches_any_pattern};
 use crate::config_import::servers::Server;
 
 /// Options without a value that do not affect calls.
@@ -19,16 +19,16 @@ const NOT_MODELLED: &str = "fastinter downinter slowstart minconn observe error-
     pool-* max-reuse redir init-state hash-key";
 
 #[derive(Clone, Copy, Default)]
-pub(super) struct Options {
+pub(super) struct ServerOptions {
     pub(super) server: Server,
-    pub(super) check: Check,
+    pub(super) check: HealthCheck,
     /// The server's `maxqueue`; zero means unlimited.
     pub(super) max_queue: u32,
 }
 
 /// The health check of a server.
 #[derive(Clone, Copy, PartialEq, Default)]
-pub(super) struct Check {
+pub(super) struct HealthCheck {
     pub(super) is_enabled: bool,
     pub(super) interval: Option<Span>,
     pub(super) rise: Option<u32>,
@@ -36,9 +36,13 @@ pub(super) struct Check {
     pub(super) shuts_down_sessions: bool,
 }
 
-impl Options {
+impl ServerOptions {
     /// Returns these options, overridden by the directive's arguments starting at index `first_arg`.
-    pub(super) fn with(mut self, statement: Located<'_>, first_arg: usize) -> Self {
+    pub(super) fn with_overrides(
+        mut self,
+        statement: LocatedDirective<'_>,
+        first_arg: usize,
+    ) -> Self {
         let mut words = statement
             .directive
             .args
@@ -51,26 +55,28 @@ impl Options {
                 "check" | "no-check" => self.check.is_enabled = key == "check",
                 "backup" | "no-backup" => self.server.is_backup = key == "backup",
                 "disabled" | "enabled" => self.server.is_disabled = key == "disabled",
-                "inter" => self.check.interval = super::syntax::time(statement, next_value()),
-                "rise" => self.check.rise = statement.count(next_value()),
-                "fall" => self.check.fall = statement.count(next_value()),
+                "inter" => {
+                    self.check.interval = super::syntax::read_duration(statement, next_value())
+                }
+                "rise" => self.check.rise = statement.read_count(next_value()),
+                "fall" => self.check.fall = statement.read_count(next_value()),
                 "on-marked-down" => match next_value() {
                     "shutdown-sessions" => self.check.shuts_down_sessions = true,
-                    other => statement.refuse("shutdown-sessions", other),
+                    other => statement.report_invalid("shutdown-sessions", other),
                 },
-                "weight" => self.server.weight = statement.count(next_value()).unwrap_or(1),
+                "weight" => self.server.weight = statement.read_count(next_value()).unwrap_or(1),
                 "maxconn" => {
-                    self.server.max_connections = statement.count(next_value()).unwrap_or(0);
+                    self.server.max_connections = statement.read_count(next_value()).unwrap_or(0);
                 }
-                "maxqueue" => self.max_queue = statement.count(next_value()).unwrap_or(0),
-                "agent-check" | "strict-maxconn" => statement.not_modelled(key),
-                _ if is_among(key, UNRELATED_FLAGS) => {}
-                _ if is_among(key, UNRELATED_OPTIONS) => _ = next_value(),
-                _ if is_among(key, NOT_MODELLED) => {
+                "maxqueue" => self.max_queue = statement.read_count(next_value()).unwrap_or(0),
+                "agent-check" | "strict-maxconn" => statement.report_not_modelled(key),
+                _ if matches_any_pattern(key, UNRELATED_FLAGS) => {}
+                _ if matches_any_pattern(key, UNRELATED_OPTIONS) => _ = next_value(),
+                _ if matches_any_pattern(key, NOT_MODELLED) => {
                     next_value();
-                    statement.not_modelled(key);
+                    statement.report_not_modelled(key);
                 }
-                _ => statement.refuse("a server option", key),
+                _ => statement.report_invalid("a server option", key),
             }
         }
         self

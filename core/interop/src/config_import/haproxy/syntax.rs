@@ -3,11 +3,11 @@
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 
-use crate::config_import::directive::{Directive, Located, Position};
+use crate::config_import::directive::{Directive, LocatedDirective, Position};
 use crate::input::Refusal;
 
 /// Keywords whose first argument is part of the directive's name.
-const PREFIXES: [&str; 8] = [
+const PREFIX_KEYWORDS: [&str; 8] = [
     "no",
     "option",
     "timeout",
@@ -24,12 +24,12 @@ pub(super) fn parse(text: &str) -> Result<Vec<Directive>, Refusal> {
     // `skip_depth` is the nesting depth of the conditional block whose later branches are being skipped.
     let (mut open_blocks, mut skip_depth) = (Vec::new(), None);
     for (index, line) in text.lines().enumerate() {
-        let Some(directive) = directive(line, index + 1)? else {
+        let Some(directive) = parse_directive(line, index + 1)? else {
             continue;
         };
         match directive.name.as_str() {
             ".elif" | ".else" | ".endif" if open_blocks.is_empty() => {
-                return Err(directive.position.refuse("a preceding .if", "none"));
+                return Err(directive.position.syntax_error("a preceding .if", "none"));
             }
             ".elif" | ".else" => skip_depth = skip_depth.or(Some(open_blocks.len())),
             ".endif" => {
@@ -43,17 +43,17 @@ pub(super) fn parse(text: &str) -> Result<Vec<Directive>, Refusal> {
         }
     }
     match open_blocks.pop() {
-        Some(position) => Err(position.refuse("a matching .endif", "the end of the file")),
+        Some(position) => Err(position.syntax_error("a matching .endif", "the end of the file")),
         None => Ok(directives),
     }
 }
 
-fn directive(text: &str, line: usize) -> Result<Option<Directive>, Refusal> {
-    let mut words = words(text, line)?.into_iter();
+fn parse_directive(text: &str, line: usize) -> Result<Option<Directive>, Refusal> {
+    let mut words = split_words(text, line)?.into_iter();
     let Some(mut name) = words.next() else {
         return Ok(None);
     };
-    while (name.rsplit(' ').next()).is_some_and(|last_word| PREFIXES.contains(&last_word))
+    while (name.rsplit(' ').next()).is_some_and(|last_word| PREFIX_KEYWORDS.contains(&last_word))
         && let Some(next_word) = words.next()
     {
         name.push(' ');
@@ -65,20 +65,20 @@ fn directive(text: &str, line: usize) -> Result<Option<Directive>, Refusal> {
     Ok(Some(directive))
 }
 
-fn words(text: &str, line: usize) -> Result<Vec<String>, Refusal> {
+fn split_words(text: &str, line: usize) -> Result<Vec<String>, Refusal> {
     let (mut words, mut word) = (Vec::new(), None::<String>);
     // The open quote and its column.
-    let mut quote = None;
+    let mut open_quote = None;
     let mut chars = text.chars().zip(1..);
     while let Some((character, column)) = chars.next() {
-        match (character, quote) {
+        match (character, open_quote) {
             ('#', None) => break,
             (_, None) if character.is_whitespace() => words.extend(word.take()),
             ('"' | '\'', None) => {
-                quote = Some((character, column));
+                open_quote = Some((character, column));
                 word.get_or_insert_default();
             }
-            (_, Some((opening_quote, _))) if character == opening_quote => quote = None,
+            (_, Some((opening_quote, _))) if character == opening_quote => open_quote = None,
             ('\\', None | Some(('"', _))) => {
                 let escaped = chars.next().map(|(escaped, _)| escaped);
                 word.get_or_insert_default().extend(escaped);
@@ -86,8 +86,10 @@ fn words(text: &str, line: usize) -> Result<Vec<String>, Refusal> {
             _ => word.get_or_insert_default().push(character),
         }
     }
-    if let Some((_, column)) = quote {
-        return Err(Position { line, column }.refuse("a closing quote", "the end of the line"));
+    if let Some((_, column)) = open_quote {
+        return Err(
+            Position { line, column }.syntax_error("a closing quote", "the end of the line")
+        );
     }
     words.extend(word);
     Ok(words.into_iter().map(expand_default).collect())
@@ -104,7 +106,7 @@ fn expand_default(word: String) -> String {
 }
 
 /// Parses a duration. HAProxy 2.6 ignores any text after the unit, so `15min` is 15 minutes and `1m30s` is one minute.
-pub(super) fn time(statement: Located<'_>, text: &str) -> Option<Span> {
+pub(super) fn read_duration(statement: LocatedDirective<'_>, text: &str) -> Option<Span> {
     let suffix = text.trim_start_matches(|c: char| c.is_ascii_digit());
     let mut units = ["us", "ms", "s", "m", "h", "d"].into_iter();
     let ignored_suffix = units
@@ -113,9 +115,9 @@ pub(super) fn time(statement: Located<'_>, text: &str) -> Option<Span> {
     let parsed_part = &text[..text.len() - ignored_suffix.map_or(0, str::len)];
     if parsed_part != text {
         let (text, parsed_part) = (shorten(text), shorten(parsed_part));
-        statement.note(&format!(
+        statement.add_note(&format!(
             "{text} is read as {parsed_part}, because HAProxy 2.6 ignores the characters after the unit"
         ));
     }
-    statement.time(parsed_part)
+    statement.read_duration(parsed_part)
 }

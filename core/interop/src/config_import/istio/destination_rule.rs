@@ -5,21 +5,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use netsplit_base::params::{Share, shorten};
 
 use super::host::Host;
-use super::{Resource, caller};
+use super::{ResourceId, workload_name};
 use crate::config_import::fields::{Fields, Notes};
-use crate::config_import::message::get;
-use crate::config_import::proxy::{Policy, Pool};
+use crate::config_import::message::get_field;
+use crate::config_import::proxy::{Policy, PoolLimits};
 
 /// Keys that identify a standalone rule or traffic policy.
-pub(super) const KEYS: &str = "trafficPolicy subsets loadBalancer connectionPool outlierDetection retryBudget portLevelSettings";
+pub(super) const MARKER_KEYS: &str = "trafficPolicy subsets loadBalancer connectionPool outlierDetection retryBudget portLevelSettings";
 
-pub(super) struct Rule {
-    pub(super) resource: Resource,
+pub(super) struct DestinationRule {
+    pub(super) resource: ResourceId,
     pub(super) host: Host,
     pub(super) caller: Option<String>,
     path: String,
     /// Path of the whole rule.
-    section: String,
+    section_path: String,
     policy: Option<TrafficPolicy>,
     /// The subsets that have their own traffic policy.
     subsets: BTreeMap<String, TrafficPolicy>,
@@ -28,22 +28,22 @@ pub(super) struct Rule {
 #[derive(Default)]
 struct TrafficPolicy {
     path: String,
-    sections: Sections,
-    ports: BTreeMap<u32, Sections>,
+    sections: PolicySections,
+    ports: BTreeMap<u32, PolicySections>,
 }
 
 /// The load balancer, connection pool, outlier detection and retry budget. A subset replaces each as a whole.
-type Sections = [Option<Policy>; 4];
+type PolicySections = [Option<Policy>; 4];
 
-impl Rule {
+impl DestinationRule {
     /// Adds a later rule for the same host. Istio merges their subsets and uses the first traffic policy.
-    pub(super) fn absorb(&mut self, later_rule: Self, notes: &Notes) {
-        notes.merge_section(&later_rule.section, &self.section);
+    pub(super) fn merge_later_rule(&mut self, later_rule: Self, notes: &Notes) {
+        notes.merge_section(&later_rule.section_path, &self.section_path);
         if self.policy.is_none() {
             self.policy = later_rule.policy;
         } else if later_rule.policy.is_some() {
             let name = &self.resource.name;
-            notes.merge_section(&later_rule.path, &self.section);
+            notes.merge_section(&later_rule.path, &self.section_path);
             notes.add(
                 &later_rule.path,
                 &format!("this traffic policy is not imported, because the earlier rule \"{name}\" has the same host"),
@@ -59,27 +59,34 @@ impl Rule {
         self.policy.is_none() && !self.subsets.is_empty()
     }
 
-    pub(super) fn subsets(&self) -> impl Iterator<Item = &str> {
+    pub(super) fn subset_names(&self) -> impl Iterator<Item = &str> {
         self.subsets.keys().map(String::as_str)
     }
 
     /// The policy of a subset on a port. If the port is unknown, each port with its own settings adds a labelled variant.
-    pub(super) fn variants(&self, subset: &str, port: Option<u32>) -> Vec<(String, Policy)> {
-        let levels: Vec<_> = (self.subsets.get(subset).into_iter())
+    pub(super) fn policies_by_port(
+        &self,
+        subset: &str,
+        port: Option<u32>,
+    ) -> Vec<(String, Policy)> {
+        let policy_levels: Vec<_> = (self.subsets.get(subset).into_iter())
             .chain(&self.policy)
             .collect();
-        let mut variants = vec![(String::new(), self.effective_policy(&levels, port))];
+        let mut port_policies = vec![(String::new(), self.effective_policy(&policy_levels, port))];
         if port.is_none() {
-            let ports: BTreeSet<_> = levels.iter().flat_map(|level| level.ports.keys()).collect();
-            let variant = |port: &u32| {
+            let ports: BTreeSet<_> = policy_levels
+                .iter()
+                .flat_map(|level| level.ports.keys())
+                .collect();
+            let port_policy = |port: &u32| {
                 (
                     format!("port-{port}"),
-                    self.effective_policy(&levels, Some(*port)),
+                    self.effective_policy(&policy_levels, Some(*port)),
                 )
             };
-            variants.extend(ports.into_iter().map(variant));
+            port_policies.extend(ports.into_iter().map(port_policy));
         }
-        variants
+        port_policies
     }
 
     /// Builds the effective policy by taking each section from the most specific level (subset, then host) that has it. Port-level settings inherit
@@ -105,9 +112,9 @@ impl Rule {
         } else {
             Policy::default()
         };
-        policy.sections.push(self.section.clone());
+        policy.section_paths.push(self.section_path.clone());
         policy
-            .sections
+            .section_paths
             .extend(levels.iter().map(|level| level.path.clone()));
         for section in chosen_sections.into_iter().flatten() {
             policy.merge(section);
@@ -117,88 +124,92 @@ impl Rule {
 }
 
 /// Reads the `spec` of a `DestinationRule`, or a standalone traffic policy.
-pub(super) fn read(mut spec: Fields<'_>, resource: &Resource) -> Rule {
-    let host = spec.string("host");
+pub(super) fn read_rule(mut spec: Fields<'_>, resource: &ResourceId) -> DestinationRule {
+    let host = spec.take_string("host");
     let selector = spec.take("workloadSelector");
-    let mut rule = Rule {
+    let mut rule = DestinationRule {
         resource: resource.clone(),
         host: host.map_or_else(Host::default, |host| {
             Host::parse(&host, resource.namespace.as_deref())
         }),
-        caller: selector.and_then(|selector| caller(get(selector, "matchLabels")?)),
+        caller: selector.and_then(|selector| workload_name(get_field(selector, "matchLabels")?)),
         path: spec.path_of("trafficPolicy"),
-        section: spec.section(),
-        policy: spec.message("trafficPolicy").map(traffic_policy),
+        section_path: spec.register_section(),
+        policy: spec.take_message("trafficPolicy").map(read_traffic_policy),
         subsets: BTreeMap::new(),
     };
-    for mut subset in spec.messages("subsets") {
-        let name = shorten(&subset.string("name").unwrap_or_default());
-        if let Some(policy) = subset.message("trafficPolicy") {
-            rule.subsets.insert(name, traffic_policy(policy));
+    for mut subset in spec.take_messages("subsets") {
+        let name = shorten(&subset.take_string("name").unwrap_or_default());
+        if let Some(policy) = subset.take_message("trafficPolicy") {
+            rule.subsets.insert(name, read_traffic_policy(policy));
         }
-        subset.finish("labels", "");
+        subset.report_unread("labels", "");
     }
     spec.take("exportTo");
-    if resource.name.is_empty() && rule.policy.is_none() && spec.has_any(KEYS) {
-        rule.policy = Some(traffic_policy(spec));
+    if resource.name.is_empty() && rule.policy.is_none() && spec.has_any_key(MARKER_KEYS) {
+        rule.policy = Some(read_traffic_policy(spec));
     } else {
-        spec.finish("", "");
+        spec.report_unread("", "");
     }
     rule
 }
 
-fn traffic_policy(mut fields: Fields<'_>) -> TrafficPolicy {
+fn read_traffic_policy(mut fields: Fields<'_>) -> TrafficPolicy {
     let mut ports = BTreeMap::new();
-    for mut settings in fields.messages("portLevelSettings") {
-        let port = settings.message("port");
-        match port.and_then(|mut port| port.uint("number")) {
-            Some(port) => drop(ports.insert(port, sections(settings))),
-            None => settings.note(
+    for mut settings in fields.take_messages("portLevelSettings") {
+        let port = settings.take_message("port");
+        match port.and_then(|mut port| port.take_uint("number")) {
+            Some(port) => drop(ports.insert(port, read_sections(settings))),
+            None => settings.add_note(
                 "port",
                 "these port-level settings are not imported, because they have no port number",
             ),
         }
     }
     TrafficPolicy {
-        path: fields.section(),
-        sections: sections(fields),
+        path: fields.register_section(),
+        sections: read_sections(fields),
         ports,
     }
 }
 
-fn sections(mut fields: Fields<'_>) -> Sections {
+fn read_sections(mut fields: Fields<'_>) -> PolicySections {
     let mut read_section = |key, read: fn(Fields<'_>) -> Policy| {
-        let message = fields.message(key)?;
-        let path = message.section();
+        let message = fields.take_message(key)?;
+        let path = message.register_section();
         let mut policy = read(message);
-        policy.sections.push(path);
+        policy.section_paths.push(path);
         Some(policy)
     };
     let sections = [
-        read_section("loadBalancer", load_balancer),
-        read_section("connectionPool", connection_pool),
-        read_section("outlierDetection", outlier_detection),
-        read_section("retryBudget", retry_budget),
+        read_section("loadBalancer", read_load_balancer),
+        read_section("connectionPool", read_connection_pool),
+        read_section("outlierDetection", read_outlier_detection),
+        read_section("retryBudget", read_retry_budget),
     ];
-    fields.finish("tls tunnel proxyProtocol", "");
+    fields.report_unread("tls tunnel proxyProtocol", "");
     sections
 }
 
 fn default_balance() -> Policy {
     let mut policy = Policy::default();
-    let balance = policy.or(None, "two-choices", "the load balancer is LEAST_REQUEST");
+    let balance =
+        policy.value_or_noted_default(None, "two-choices", "the load balancer is LEAST_REQUEST");
     policy.call.set("balance", Some(balance));
     policy
 }
 
-fn load_balancer(mut fields: Fields<'_>) -> Policy {
+fn read_load_balancer(mut fields: Fields<'_>) -> Policy {
     let mut policy = Policy::default();
-    match fields.string("simple").filter(|name| name != "UNSPECIFIED") {
+    match fields
+        .take_string("simple")
+        .filter(|name| name != "UNSPECIFIED")
+    {
         Some(name) => policy.set_balance(&fields, "simple", &name),
-        None if fields.has_any("consistentHash") => {}
+        None if fields.has_any_key("consistentHash") => {}
         None => policy = default_balance(),
     }
-    fields.finish(
+    fields.report_unread(
         "",
         "consistentHash localityLbSetting zoneAwareLbSetting warmup warmupDurationSecs",
     );
@@ -206,63 +217,66 @@ fn load_balancer(mut fields: Fields<'_>) -> Policy {
 }
 
 /// Reads a number for which zero means "not set".
-fn positive_uint(fields: &mut Fields<'_>, key: &str) -> Option<u32> {
-    fields.uint(key).filter(|number| *number > 0)
+fn take_positive_uint(fields: &mut Fields<'_>, key: &str) -> Option<u32> {
+    fields.take_uint(key).filter(|number| *number > 0)
 }
 
-fn connection_pool(mut fields: Fields<'_>) -> Policy {
+fn read_connection_pool(mut fields: Fields<'_>) -> Policy {
     let mut policy = Policy::default();
     let (mut connections, mut requests, mut pending, mut is_http2) = (None, None, None, false);
-    if let Some(mut tcp) = fields.message("tcp") {
-        connections = positive_uint(&mut tcp, "maxConnections");
-        policy.connect_timeout = tcp.duration("connectTimeout");
-        tcp.finish("tcpKeepalive idleTimeout maxConnectionDuration", "");
+    if let Some(mut tcp) = fields.take_message("tcp") {
+        connections = take_positive_uint(&mut tcp, "maxConnections");
+        policy.connect_timeout = tcp.take_duration("connectTimeout");
+        tcp.report_unread("tcpKeepalive idleTimeout maxConnectionDuration", "");
     }
-    if let Some(mut http) = fields.message("http") {
-        requests = positive_uint(&mut http, "http2MaxRequests");
-        pending = positive_uint(&mut http, "http1MaxPendingRequests");
+    if let Some(mut http) = fields.take_message("http") {
+        requests = take_positive_uint(&mut http, "http2MaxRequests");
+        pending = take_positive_uint(&mut http, "http1MaxPendingRequests");
         is_http2 = http
-            .string("h2UpgradePolicy")
+            .take_string("h2UpgradePolicy")
             .is_some_and(|mode| mode == "UPGRADE");
-        if let Some(max) = positive_uint(&mut http, "maxRetries") {
+        if let Some(max) = take_positive_uint(&mut http, "maxRetries") {
             policy.set_max_retries(max);
         }
-        http.finish(
+        http.report_unread(
             "idleTimeout useClientProtocol http2KeepAlive",
             "maxRequestsPerConnection maxConcurrentStreams",
         );
     }
-    let pool = Pool {
+    let pool = PoolLimits {
         connections: connections.unwrap_or(u32::MAX),
         requests: requests.unwrap_or(u32::MAX),
-        pending: pending.unwrap_or(u32::MAX),
+        pending_requests: pending.unwrap_or(u32::MAX),
         is_http2,
     };
     if is_http2 && connections.is_some() {
-        fields.note(
+        fields.add_note(
             "tcp.maxConnections",
             "does not limit concurrent requests over HTTP/2",
         );
     } else if requests.is_some_and(|requests| pool.connections < requests) {
         let problem = "this limit is never reached, because tcp.maxConnections is lower and HTTP/1.1 is assumed";
-        fields.note("http.http2MaxRequests", problem);
+        fields.add_note("http.http2MaxRequests", problem);
     }
     policy.set_pool(&pool, &fields, "http.http1MaxPendingRequests");
     if pending.is_none() && policy.call.0["bulkhead"]["queue"].as_u64() > Some(0) {
-        policy.defaults.push("http1MaxPendingRequests is unlimited");
+        policy
+            .default_notes
+            .push("http1MaxPendingRequests is unlimited");
     }
-    fields.finish("", "");
+    fields.report_unread("", "");
     policy
 }
 
-fn outlier_detection(mut fields: Fields<'_>) -> Policy {
+fn read_outlier_detection(mut fields: Fields<'_>) -> Policy {
     const GATEWAY_KEY: &str = "consecutiveGatewayErrors";
     let mut policy = Policy::default();
-    let error_threshold = fields.uint("consecutive5xxErrors");
-    let error_threshold = policy.or(error_threshold, 5, "5 consecutive errors eject a host");
-    let gateway_threshold = positive_uint(&mut fields, GATEWAY_KEY);
+    let error_threshold = fields.take_uint("consecutive5xxErrors");
+    let error_threshold =
+        policy.value_or_noted_default(error_threshold, 5, "5 consecutive errors eject a host");
+    let gateway_threshold = take_positive_uint(&mut fields, GATEWAY_KEY);
     if fields.take("consecutiveErrors").is_some() {
-        fields.note(
+        fields.add_note(
             "consecutiveErrors",
             "deprecated, and ignored by current Istio; use consecutive5xxErrors",
         );
@@ -273,29 +287,37 @@ fn outlier_detection(mut fields: Fields<'_>) -> Policy {
         (GATEWAY_KEY, gateway_threshold),
     ) {
         policy.set_ejection_times(&mut fields, None);
-        let description = "maxEjectionPercent is 10, so Istio ejects no host of a service with fewer than 10 hosts";
-        let percent = policy.or(
-            positive_uint(&mut fields, "maxEjectionPercent"),
+        let default_note = "maxEjectionPercent is 10, so Istio ejects no host of a service with fewer than 10 hosts";
+        let max_ejection_percent = policy.value_or_noted_default(
+            take_positive_uint(&mut fields, "maxEjectionPercent"),
             10,
-            description,
+            default_note,
         );
-        policy
-            .call
-            .set("eject.most", Some(Share(f64::from(percent) / 100.0)));
+        policy.call.set(
+            "eject.most",
+            Some(Share(f64::from(max_ejection_percent) / 100.0)),
+        );
         policy.call.set("eject.always_one", Some(false));
-        policy.set_panic(fields.percent("minHealthPercent").unwrap_or(Share(0.0)));
+        policy.set_panic_threshold(
+            fields
+                .take_percent("minHealthPercent")
+                .unwrap_or(Share(0.0)),
+        );
     }
-    fields.finish(
+    fields.report_unread(
         "interval baseEjectionTime maxEjectionPercent minHealthPercent",
         "splitExternalLocalOriginErrors consecutiveLocalOriginFailures outlierDetectionHttpErrorCodes",
     );
     policy
 }
 
-fn retry_budget(mut fields: Fields<'_>) -> Policy {
+fn read_retry_budget(mut fields: Fields<'_>) -> Policy {
     let mut policy = Policy::default();
-    let share = fields.percent("percent");
-    policy.set_retry_budget(share, positive_uint(&mut fields, "minRetryConcurrency"));
-    fields.finish("", "budgetInterval");
+    let budget_ratio = fields.take_percent("percent");
+    policy.set_retry_budget(
+        budget_ratio,
+        take_positive_uint(&mut fields, "minRetryConcurrency"),
+    );
+    fields.report_unread("", "budgetInterval");
     policy
 }

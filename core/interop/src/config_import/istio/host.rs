@@ -47,9 +47,9 @@ impl Host {
 }
 
 /// Maps each service name to the namespaces that the file mentions it in.
-pub(super) struct Hosts(BTreeMap<String, BTreeSet<String>>);
+pub(super) struct ServiceNamespaces(BTreeMap<String, BTreeSet<String>>);
 
-impl Hosts {
+impl ServiceNamespaces {
     pub(super) fn new<'a>(hosts: impl Iterator<Item = &'a Host>) -> Self {
         let mut by_service = BTreeMap::<_, BTreeSet<_>>::new();
         for host in hosts {
@@ -60,7 +60,7 @@ impl Hosts {
     }
 
     /// Fills in a missing namespace: the service's only namespace in the file, or `default` if it has several.
-    pub(super) fn resolve(&self, host: &Host) -> Host {
+    pub(super) fn resolve_namespace(&self, host: &Host) -> Host {
         let mut host = host.clone();
         if let (None, Some(namespaces)) = (&host.namespace, self.0.get(&host.name)) {
             host.namespace = match namespaces.len() {
@@ -72,7 +72,7 @@ impl Hosts {
     }
 
     /// The host's name, qualified with its namespace if the service appears in several namespaces.
-    pub(super) fn name(&self, host: &Host) -> String {
+    pub(super) fn unambiguous_name(&self, host: &Host) -> String {
         let is_ambiguous = self
             .0
             .get(&host.name)

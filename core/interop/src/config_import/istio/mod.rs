@@ -14,41 +14,44 @@ use serde_json::Value;
 
 use super::ImportOptions;
 use super::fields::{CallJson, Fields, Notes};
-use super::message::{NOT_MODELLED, documents, has_any};
-use super::names::{Entry, assign, check_count};
+use super::message::{NOT_MODELLED, has_any_key, parse_documents};
+use super::names::{PolicyEntry, assign_names, check_policy_count};
 use super::proxy::Policy;
 use crate::input::Refusal;
-use destination_rule::Rule;
-use host::{Host, Hosts};
+use destination_rule::DestinationRule;
+use host::{Host, ServiceNamespaces};
 use virtual_service::Route;
 
 /// Whether the text is Istio configuration.
-pub(super) fn is_match(text: &str) -> bool {
-    documents(text).is_ok_and(|documents| documents.iter().any(is_istio))
+pub(super) fn is_istio_config(text: &str) -> bool {
+    parse_documents(text).is_ok_and(|documents| documents.iter().any(is_istio_document))
 }
 
-fn is_istio(document: &Value) -> bool {
+fn is_istio_document(document: &Value) -> bool {
     if document["kind"].is_string() {
-        return matches!(kind(document), "VirtualService" | "DestinationRule");
+        return matches!(
+            resource_kind(document),
+            "VirtualService" | "DestinationRule"
+        );
     }
     let spec = document.get("spec").unwrap_or(document);
     let is_route = |route: &Value| route["route"].is_array() || route["retries"].is_object();
-    has_any(spec, "trafficPolicy connectionPool portLevelSettings")
+    has_any_key(spec, "trafficPolicy connectionPool portLevelSettings")
         || spec["host"].is_string() && spec["subsets"].is_array()
         || spec["loadBalancer"]["simple"].is_string()
-        || spec["outlierDetection"].is_object() && !has_any(spec, "name")
+        || spec["outlierDetection"].is_object() && !has_any_key(spec, "name")
         || is_route(spec)
         || (spec["http"].as_array()).is_some_and(|routes| routes.iter().any(is_route))
 }
 
 /// True for a resource of Istio's networking API that may hold call policies, such as one with a misspelt kind.
 fn is_networking(document: &Value) -> bool {
-    let group = document["apiVersion"].as_str().unwrap_or_default();
+    let api_version = document["apiVersion"].as_str().unwrap_or_default();
     let has_no_policies = matches!(
-        kind(document),
+        resource_kind(document),
         "Gateway" | "ServiceEntry" | "Sidecar" | "WorkloadEntry" | "WorkloadGroup" | "ProxyConfig"
     );
-    group.starts_with("networking.istio.io") && !has_no_policies
+    api_version.starts_with("networking.istio.io") && !has_no_policies
 }
 
 fn unknown_kind_note(kind: &str) -> String {
@@ -57,10 +60,10 @@ fn unknown_kind_note(kind: &str) -> String {
 }
 
 /// The resource's `kind`, or `foreign` for a `VirtualService` that belongs to another service mesh.
-fn kind(document: &Value) -> &str {
+fn resource_kind(document: &Value) -> &str {
     let kind = document["kind"].as_str().unwrap_or_default();
-    let group = document["apiVersion"].as_str().unwrap_or("istio.io");
-    if kind == "VirtualService" && !group.contains("istio.io") {
+    let api_version = document["apiVersion"].as_str().unwrap_or("istio.io");
+    if kind == "VirtualService" && !api_version.contains("istio.io") {
         return "foreign";
     }
     kind
@@ -73,13 +76,13 @@ pub(super) fn read(
     notes: &Notes,
 ) -> Result<BTreeMap<String, CallJson>, Refusal> {
     let (mut routes, mut rules) = (Vec::new(), Vec::new());
-    for document in &documents(text)? {
+    for document in &parse_documents(text)? {
         let metadata = |key: &str| document["metadata"][key].as_str().map(shorten);
-        let resource = Resource {
+        let resource = ResourceId {
             name: metadata("name").unwrap_or_default(),
             namespace: metadata("namespace"),
         };
-        let kind = kind(document);
+        let kind = resource_kind(document);
         let path = match kind {
             "" => String::new(),
             _ => format!("{}[{}]", shorten(kind), resource.name),
@@ -90,37 +93,40 @@ pub(super) fn read(
             None if kind.is_empty() => (document, path),
             None => continue,
         };
-        let Some(mut spec) = Fields::of(spec, path, notes) else {
+        let Some(mut spec) = Fields::of_object(spec, path, notes) else {
             continue;
         };
         match kind {
-            "VirtualService" => virtual_service::read(spec, &resource, &mut routes),
-            "DestinationRule" => rules.push(destination_rule::read(spec, &resource)),
+            "VirtualService" => virtual_service::read_routes(spec, &resource, &mut routes),
+            "DestinationRule" => rules.push(destination_rule::read_rule(spec, &resource)),
             "EnvoyFilter" | "HTTPRoute" | "GRPCRoute" => notes.add(&spec.path, NOT_MODELLED),
-            "" if spec.has_any(destination_rule::KEYS) => {
+            "" if spec.has_any_key(destination_rule::MARKER_KEYS) => {
                 virtual_service::read_fragment(&mut spec, &resource, &mut routes);
-                rules.push(destination_rule::read(spec, &resource));
+                rules.push(destination_rule::read_rule(spec, &resource));
             }
-            "" if spec.has_any("http timeout retries route") => {
-                virtual_service::read(spec, &resource, &mut routes);
+            "" if spec.has_any_key("http timeout retries route") => {
+                virtual_service::read_routes(spec, &resource, &mut routes);
             }
             _ if is_networking(document) => notes.add(&spec.path, &unknown_kind_note(kind)),
             _ => {}
         }
     }
-    check_count(routes.len() + rules.len())?;
-    Ok(assign(Mesh::new(routes, rules, notes).entries()?, notes))
+    check_policy_count(routes.len() + rules.len())?;
+    Ok(assign_names(
+        Mesh::new(routes, rules, notes).policy_entries()?,
+        notes,
+    ))
 }
 
 /// The identity of a Kubernetes resource.
 #[derive(Clone)]
-struct Resource {
+struct ResourceId {
     name: String,
     namespace: Option<String>,
 }
 
 /// The workload that a label selector stands for: its `app` label, or else all its values.
-fn caller(labels: &Value) -> Option<String> {
+fn workload_name(labels: &Value) -> Option<String> {
     let app = labels["app"].as_str();
     let values = labels.as_object()?.values().filter_map(Value::as_str);
     let name = app.map_or_else(|| values.collect::<Vec<_>>().join("-"), str::to_owned);
@@ -131,25 +137,26 @@ fn caller(labels: &Value) -> Option<String> {
 type RuleKey = (Host, Option<String>);
 
 struct Mesh {
-    hosts: Hosts,
+    hosts: ServiceNamespaces,
     routes: Vec<Route>,
     /// Rules by the namespace of their resource.
-    rules: BTreeMap<RuleKey, BTreeMap<Option<String>, Rule>>,
+    rules: BTreeMap<RuleKey, BTreeMap<Option<String>, DestinationRule>>,
 }
 
 impl Mesh {
-    fn new(mut routes: Vec<Route>, rule_list: Vec<Rule>, notes: &Notes) -> Self {
+    fn new(mut routes: Vec<Route>, rule_list: Vec<DestinationRule>, notes: &Notes) -> Self {
         let route_hosts = routes.iter().map(|route| &route.host);
-        let hosts = Hosts::new(route_hosts.chain(rule_list.iter().map(|rule| &rule.host)));
+        let hosts =
+            ServiceNamespaces::new(route_hosts.chain(rule_list.iter().map(|rule| &rule.host)));
         for route in &mut routes {
-            route.host = hosts.resolve(&route.host);
+            route.host = hosts.resolve_namespace(&route.host);
         }
-        let mut rules = BTreeMap::<RuleKey, BTreeMap<_, Rule>>::new();
+        let mut rules = BTreeMap::<RuleKey, BTreeMap<_, DestinationRule>>::new();
         for rule in rule_list {
-            let key = (hosts.resolve(&rule.host), rule.caller.clone());
+            let key = (hosts.resolve_namespace(&rule.host), rule.caller.clone());
             let namespaces = rules.entry(key).or_default();
             match namespaces.get_mut(&rule.resource.namespace) {
-                Some(earlier_rule) => earlier_rule.absorb(rule, notes),
+                Some(earlier_rule) => earlier_rule.merge_later_rule(rule, notes),
                 None => drop(namespaces.insert(rule.resource.namespace.clone(), rule)),
             }
         }
@@ -161,7 +168,11 @@ impl Mesh {
     }
 
     /// The most specific rule for a route and a caller.
-    fn rule(&self, route: &Route, caller: Option<&String>) -> Option<(&RuleKey, &Rule)> {
+    fn most_specific_rule(
+        &self,
+        route: &Route,
+        caller: Option<&String>,
+    ) -> Option<(&RuleKey, &DestinationRule)> {
         let hosts = route.host.with_wildcards();
         let keys = hosts
             .into_iter()
@@ -175,8 +186,8 @@ impl Mesh {
         Some((key, rule))
     }
 
-    fn callee(&self, host: &Host, caller: Option<&String>) -> String {
-        let host = self.hosts.name(host);
+    fn callee_name(&self, host: &Host, caller: Option<&String>) -> String {
+        let host = self.hosts.unambiguous_name(host);
         caller.map_or_else(|| host.clone(), |caller| format!("{caller}-to-{host}"))
     }
 
@@ -194,7 +205,7 @@ impl Mesh {
     }
 
     /// Joins routes and rules.
-    fn entries(&self) -> Result<Vec<Entry>, Refusal> {
+    fn policy_entries(&self) -> Result<Vec<PolicyEntry>, Refusal> {
         let shared_route_callers = self.callers_of_shared_routes();
         let mut entries = Vec::new();
         let mut routed_subsets = BTreeMap::<_, BTreeSet<&str>>::new();
@@ -207,26 +218,26 @@ impl Mesh {
                 .flatten()
                 .map(|caller| Some(*caller));
             for caller in other_callers.chain([route.caller.as_ref()]) {
-                let mut variants = vec![(String::new(), Policy::default())];
-                if let Some((key, rule)) = self.rule(route, caller) {
+                let mut port_policies = vec![(String::new(), Policy::default())];
+                if let Some((key, rule)) = self.most_specific_rule(route, caller) {
                     let subsets = routed_subsets
                         .entry((key, &rule.resource.namespace))
                         .or_default();
                     subsets.insert(&route.subset);
-                    variants = rule.variants(&route.subset, route.port);
+                    port_policies = rule.policies_by_port(&route.subset, route.port);
                 }
-                for (port, rule_policy) in variants {
+                for (port, rule_policy) in port_policies {
                     let mut policy = route.policy.clone();
                     policy.merge(&rule_policy);
-                    entries.push(Entry {
-                        callee: self.callee(&route.host, caller),
-                        label: label(&[route.label(), &route.subset, &port]),
+                    entries.push(PolicyEntry {
+                        callee: self.callee_name(&route.host, caller),
+                        label: join_label(&[route.label(), &route.subset, &port]),
                         scope: route.resource.name.clone(),
                         aliases: route.aliases(),
-                        policy: completed(policy),
+                        policy: with_mesh_defaults(policy),
                     });
                 }
-                check_count(entries.len())?;
+                check_policy_count(entries.len())?;
             }
         }
         for (key, rules) in &self.rules {
@@ -237,18 +248,18 @@ impl Mesh {
                     |subset: &&str| used_subsets.is_none_or(|subsets| !subsets.contains(subset));
                 for subset in whole_host
                     .into_iter()
-                    .chain(rule.subsets().filter(is_unrouted))
+                    .chain(rule.subset_names().filter(is_unrouted))
                 {
-                    for (port, policy) in rule.variants(subset, None) {
-                        entries.push(Entry {
-                            callee: self.callee(&key.0, key.1.as_ref()),
-                            label: label(&[subset, &port]),
+                    for (port, policy) in rule.policies_by_port(subset, None) {
+                        entries.push(PolicyEntry {
+                            callee: self.callee_name(&key.0, key.1.as_ref()),
+                            label: join_label(&[subset, &port]),
                             scope: namespace.clone().unwrap_or_default(),
                             aliases: vec![rule.resource.name.clone()],
-                            policy: completed(policy),
+                            policy: with_mesh_defaults(policy),
                         });
                     }
-                    check_count(entries.len())?;
+                    check_policy_count(entries.len())?;
                 }
             }
         }
@@ -256,7 +267,7 @@ impl Mesh {
     }
 }
 
-fn label(parts: &[&str]) -> String {
+fn join_label(parts: &[&str]) -> String {
     let parts: Vec<_> = parts
         .iter()
         .copied()
@@ -266,8 +277,8 @@ fn label(parts: &[&str]) -> String {
 }
 
 /// Completes a policy with the mesh's default connect timeout.
-fn completed(mut policy: Policy) -> Policy {
+fn with_mesh_defaults(mut policy: Policy) -> Policy {
     policy.default_connect_timeout =
         Some((Span::from_millis(10_000), "the connect timeout is 10s"));
-    policy.completed()
+    policy.with_derived_settings()
 }

@@ -12,7 +12,7 @@ use crate::input::Refusal;
 const MAX_DEPTH: usize = 48;
 
 /// Maximum size of the text that all includes expand to, in bytes.
-const MAX_BYTES: usize = 8_000_000;
+const MAX_EXPANDED_BYTES: usize = 8_000_000;
 
 /// Limits the work of matching `include` directives against file paths, measured in bytes compared.
 const MAX_COMPARED_BYTES: usize = 200_000_000;
@@ -20,26 +20,26 @@ const MAX_COMPARED_BYTES: usize = 200_000_000;
 /// Maximum length of a path with wildcards.
 const MAX_PATTERN_LENGTH: usize = 255;
 
-struct File<'a> {
+struct DumpedFile<'a> {
     path: &'a str,
-    bytes: usize,
+    byte_count: usize,
     directives: Vec<Directive>,
     is_included: bool,
 }
 
 #[derive(Default)]
 struct Dump<'a> {
-    files: Vec<File<'a>>,
+    files: Vec<DumpedFile<'a>>,
     /// The directory of the main file, against which relative paths are resolved.
-    prefix: &'a str,
-    expanded: usize,
-    compared: usize,
+    base_directory: &'a str,
+    expanded_bytes: usize,
+    compared_bytes: usize,
 }
 
 /// Parses the text into directives. In a dump, each `include` is replaced by the directives of the included files.
 pub(super) fn parse(text: &str, notes: &Notes) -> Result<Vec<Directive>, Refusal> {
     let mut dump = Dump {
-        files: split(text)?,
+        files: split_into_files(text)?,
         ..Dump::default()
     };
     let mut directives = Vec::new();
@@ -49,20 +49,20 @@ pub(super) fn parse(text: &str, notes: &Notes) -> Result<Vec<Directive>, Refusal
             continue;
         }
         if directives.is_empty() {
-            dump.prefix = file.path.trim_end_matches(|c| c != '/');
+            dump.base_directory = file.path.trim_end_matches(|c| c != '/');
         } else {
             notes.add(
                 &shorten(file.path),
                 "no include names this file, so it is read at the top level",
             );
         }
-        directives.extend(dump.expand(file.directives.clone(), 0)?);
+        directives.extend(dump.expand_includes(file.directives.clone(), 0)?);
     }
     Ok(directives)
 }
 
 /// Splits a dump into files. The first entry holds any text before the first file header.
-fn split(text: &str) -> Result<Vec<File<'_>>, Refusal> {
+fn split_into_files(text: &str) -> Result<Vec<DumpedFile<'_>>, Refusal> {
     let mut parts = vec![("", 1, String::new())];
     for (line, line_number) in text.lines().zip(1..) {
         let header = line.trim().strip_prefix("# configuration file ");
@@ -87,9 +87,9 @@ fn split(text: &str) -> Result<Vec<File<'_>>, Refusal> {
             Err(_) if is_dump && line == 1 && !body.contains('{') => Vec::new(),
             parsed => parsed?,
         };
-        Ok(File {
+        Ok(DumpedFile {
             path,
-            bytes: body.len(),
+            byte_count: body.len(),
             directives,
             is_included: false,
         })
@@ -98,38 +98,44 @@ fn split(text: &str) -> Result<Vec<File<'_>>, Refusal> {
 }
 
 impl Dump<'_> {
-    fn expand(&mut self, block: Vec<Directive>, depth: usize) -> Result<Vec<Directive>, Refusal> {
+    fn expand_includes(
+        &mut self,
+        block: Vec<Directive>,
+        depth: usize,
+    ) -> Result<Vec<Directive>, Refusal> {
         let mut expanded = Vec::new();
         for mut directive in block {
             let position = directive.position;
             if depth > MAX_DEPTH {
                 let expected = format!("at most {MAX_DEPTH} nested blocks and includes");
                 return Err(
-                    position.refuse(&expected, "more; check whether a file includes itself")
+                    position.syntax_error(&expected, "more; check whether a file includes itself")
                 );
             }
-            if self.expanded > MAX_BYTES || self.compared > MAX_COMPARED_BYTES {
-                return Err(position.refuse(
+            if self.expanded_bytes > MAX_EXPANDED_BYTES || self.compared_bytes > MAX_COMPARED_BYTES
+            {
+                return Err(position.syntax_error(
                     "a smaller configuration",
                     "too many includes; import a part of the file",
                 ));
             }
-            let Some(files) = self.included_by(&directive) else {
-                directive.block = self.expand(directive.block, depth + 1)?;
+            let Some(files) = self.included_file_indices(&directive) else {
+                directive.block = self.expand_includes(directive.block, depth + 1)?;
                 expanded.push(directive);
                 continue;
             };
             for index in files {
                 self.files[index].is_included = true;
-                self.expanded += self.files[index].bytes;
-                expanded.extend(self.expand(self.files[index].directives.clone(), depth + 1)?);
+                self.expanded_bytes += self.files[index].byte_count;
+                expanded
+                    .extend(self.expand_includes(self.files[index].directives.clone(), depth + 1)?);
             }
         }
         Ok(expanded)
     }
 
     /// The indices of the files that an `include` names, or `None` if the input lacks them. A wildcard may yield an empty list.
-    fn included_by(&mut self, directive: &Directive) -> Option<Vec<usize>> {
+    fn included_file_indices(&mut self, directive: &Directive) -> Option<Vec<usize>> {
         if directive.name != "include" || self.files.len() == 1 {
             return None;
         }
@@ -138,16 +144,16 @@ impl Dump<'_> {
             if name.starts_with('/') {
                 ""
             } else {
-                self.prefix
+                self.base_directory
             },
             name,
         ]
         .concat();
-        self.compared += self.files.len() + path.len();
+        self.compared_bytes += self.files.len() + path.len();
         if !name.contains(['*', '?', '[']) {
             return Some(vec![self.files.iter().position(|file| file.path == path)?]);
         }
-        self.compared += self.files.iter().map(|file| file.path.len()).sum::<usize>();
+        self.compared_bytes += self.files.iter().map(|file| file.path.len()).sum::<usize>();
         let pattern = Pattern::new(&path)
             .ok()
             .filter(|_| path.len() <= MAX_PATTERN_LENGTH)?;

@@ -7,7 +7,7 @@ use netsplit_base::time::Span;
 use serde_json::{Value, json};
 
 use super::variables::Maps;
-use crate::config_import::directive::{Located, is_among};
+use crate::config_import::directive::{LocatedDirective, matches_any_pattern};
 
 /// Variables that have the same value for every request to a server.
 const CONSTANT_KEYS: &str = "$server_name $server_port $server_addr $host $hostname $http_host";
@@ -36,23 +36,23 @@ pub(super) struct RequestLimit {
     pub(super) policy: Value,
 }
 
-fn parameter<'a>(statement: Located<'a>, key: &str) -> Option<&'a str> {
+fn parameter_value<'a>(statement: LocatedDirective<'a>, key: &str) -> Option<&'a str> {
     let mut arguments = statement.directive.args.iter();
     arguments.find_map(|argument| argument.strip_prefix(key)?.strip_prefix('='))
 }
 
 /// Reads a `limit_req_zone` or a `limit_conn_zone`.
-pub(super) fn read_zone(statement: Located<'_>, maps: &Maps, zones: &mut Zones) {
-    let zone = parameter(statement, "zone").unwrap_or_default();
+pub(super) fn read_zone(statement: LocatedDirective<'_>, maps: &Maps, zones: &mut Zones) {
+    let zone = parameter_value(statement, "zone").unwrap_or_default();
     let (name, _) = zone.split_once(':').unwrap_or((zone, ""));
-    let rate_text = parameter(statement, "rate").unwrap_or_default();
+    let rate_text = parameter_value(statement, "rate").unwrap_or_default();
     let (count, seconds) = match rate_text.strip_suffix("r/m") {
         Some(count) => (count, 60.0),
         None => (rate_text.strip_suffix("r/s").unwrap_or(rate_text), 1.0),
     };
     let count = count.parse::<u32>().ok().filter(|count| *count > 0);
     if count.is_none() && statement.directive.name == "limit_req_zone" {
-        statement.refuse("a rate such as 10r/s", rate_text);
+        statement.report_invalid("a rate such as 10r/s", rate_text);
     }
     let key = statement.directive.arg(0);
     let value = maps.default_value(key);
@@ -75,25 +75,25 @@ fn identifies_client(key: &str) -> bool {
         rest.split(|c: char| !c.is_ascii_alphanumeric() && c != '_')
             .next()
     });
-    names.any(|name| is_among(name, CLIENT_KEYS))
+    names.any(|name| matches_any_pattern(name, CLIENT_KEYS))
 }
 
 /// Adds notes that explain how the zone's key is imported. Returns false if ordinary requests are exempt from the limit.
-fn report_key(statement: Located<'_>, zone: &Zone) -> bool {
+fn report_key(statement: LocatedDirective<'_>, zone: &Zone) -> bool {
     let key = &zone.key;
     match zone.default_value.as_deref() {
         Some("") if !zone.is_per_user => {
-            statement.note(&format!("not imported; {key} is empty unless a request matches a pattern of its map or geo block, and nginx does not limit an empty key"));
+            statement.add_note(&format!("not imported; {key} is empty unless a request matches a pattern of its map or geo block, and nginx does not limit an empty key"));
             return false;
         }
-        Some(_) => statement.note(&format!("the simulation limits every request, although a map or geo block may exempt some from {key} or group them differently")),
+        Some(_) => statement.add_note(&format!("the simulation limits every request, although a map or geo block may exempt some from {key} or group them differently")),
         None => {}
     }
     let value = zone.default_value.as_ref().unwrap_or(key);
     if zone.is_per_user {
-        statement.note(&format!("nginx limits each value of {key} separately, so the limit is imported per user; the workload's `users` sets the number of clients"));
-    } else if value.contains('$') && !is_among(value, CONSTANT_KEYS) {
-        statement.note(&format!(
+        statement.add_note(&format!("nginx limits each value of {key} separately, so the limit is imported per user; the workload's `users` sets the number of clients"));
+    } else if value.contains('$') && !matches_any_pattern(value, CONSTANT_KEYS) {
+        statement.add_note(&format!(
             "nginx limits each value of {key} separately; the simulation counts all requests together"
         ));
     }
@@ -101,12 +101,18 @@ fn report_key(statement: Located<'_>, zone: &Zone) -> bool {
 }
 
 /// Reads a `limit_req`. The first `delay` excess requests pass at once, and the rest of the `burst` waits.
-pub(super) fn read_requests(statement: Located<'_>, zones: &Zones) -> Option<RequestLimit> {
-    let name = parameter(statement, "zone").unwrap_or_default();
-    let Some((zone, rate)) = zones.get(name).and_then(|zone| Some((zone, zone.rate?))) else {
-        statement.refuse(
+pub(super) fn read_request_limit(
+    statement: LocatedDirective<'_>,
+    zones: &Zones,
+) -> Option<RequestLimit> {
+    let zone_name = parameter_value(statement, "zone").unwrap_or_default();
+    let Some((zone, rate)) = zones
+        .get(zone_name)
+        .and_then(|zone| Some((zone, zone.rate?)))
+    else {
+        statement.report_invalid(
             "a zone with a rate, from a limit_req_zone in this file",
-            name,
+            zone_name,
         );
         return None;
     };
@@ -115,10 +121,10 @@ pub(super) fn read_requests(statement: Located<'_>, zones: &Zones) -> Option<Req
     for argument in &statement.directive.args {
         match argument.split_once('=').unwrap_or((argument, "")) {
             ("zone", _) => {}
-            ("burst", value) => burst = statement.count(value)?,
-            ("delay", value) => delay = statement.count(value)?,
+            ("burst", value) => burst = statement.read_count(value)?,
+            ("delay", value) => delay = statement.read_count(value)?,
             ("nodelay", _) => delay = u32::MAX,
-            _ => statement.refuse("zone, burst, delay or nodelay", argument),
+            _ => statement.report_invalid("zone, burst, delay or nodelay", argument),
         }
     }
     let delay = delay.min(burst);
@@ -141,16 +147,16 @@ pub(super) fn read_requests(statement: Located<'_>, zones: &Zones) -> Option<Req
 }
 
 /// Reads a `limit_conn`.
-pub(super) fn read_connections(statement: Located<'_>, zones: &Zones) -> Option<u32> {
-    let name = statement.directive.arg(0);
-    let Some(zone) = zones.get(name) else {
-        statement.refuse("a zone from a limit_conn_zone in this file", name);
+pub(super) fn read_connection_limit(statement: LocatedDirective<'_>, zones: &Zones) -> Option<u32> {
+    let zone_name = statement.directive.arg(0);
+    let Some(zone) = zones.get(zone_name) else {
+        statement.report_invalid("a zone from a limit_conn_zone in this file", zone_name);
         return None;
     };
     if zone.is_per_user {
-        statement.note("not modelled; nginx limits the connections of each client separately, and a bulkhead would limit all clients together");
+        statement.add_note("not modelled; nginx limits the connections of each client separately, and a bulkhead would limit all clients together");
         return None;
     }
     report_key(statement, zone).then_some(())?;
-    statement.count(statement.directive.arg(1))
+    statement.read_count(statement.directive.arg(1))
 }

@@ -18,12 +18,14 @@ use std::iter::successors;
 
 use netsplit_base::params::shorten;
 
-use super::directive::{Directive, Located, Report, child_path, is_among, unwrap_config_maps};
+use super::directive::{
+    Directive, LocatedDirective, NoteCollector, child_path, matches_any_pattern, unwrap_config_maps,
+};
 use super::fields::{CallJson, Notes};
-use super::names::{Entry, assign, check_count};
+use super::names::{PolicyEntry, assign_names, check_policy_count};
 use crate::input::Refusal;
 use limits::Zones;
-use settings::{Settings, module_of};
+use settings::{BlockSettings, split_module_prefix};
 use upstream::Upstream;
 use variables::{Maps, Variables};
 
@@ -49,44 +51,44 @@ const UNRELATED_DIRECTIVES: &str = "proxy_* grpc_* fastcgi_* uwsgi_* scgi_* memc
     *_redirect merge_slashes aio* directio output_buffers postpone_output valid_referers match status* api gunzip if_modified_since";
 
 /// Whether the text is nginx configuration, even if it has syntax errors.
-pub(super) fn is_match(text: &str) -> bool {
+pub(super) fn is_nginx_config(text: &str) -> bool {
     let lines = text.lines().filter_map(|line| line.split('#').next());
     let mut statements = lines.flat_map(|line| line.split_inclusive([';', '{', '}']));
     statements.any(|statement| {
         let mut words = statement.split_whitespace();
-        words
-            .next()
-            .is_some_and(|name| is_among(name, MARKER_DIRECTIVES) && !name.ends_with(':'))
-            && words.next().is_some_and(|value| value != "=")
+        words.next().is_some_and(|name| {
+            matches_any_pattern(name, MARKER_DIRECTIVES) && !name.ends_with(':')
+        }) && words.next().is_some_and(|value| value != "=")
     })
 }
 
 /// Reads the call policies, keyed by upstream and location.
 pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJson>, Refusal> {
-    let directives = dump::parse(&unwrap_config_maps(text, is_match), notes)?;
-    let report = Report {
+    let directives = dump::parse(&unwrap_config_maps(text, is_nginx_config), notes)?;
+    let report = NoteCollector {
         notes,
         time_unit: 1.0,
-        skipped: RefCell::default(),
+        skipped_directives: RefCell::default(),
     };
-    let workers = directives
+    let workers_directive = directives
         .iter()
         .find(|directive| directive.name == "worker_processes");
-    let mut file = File {
-        workers: workers.map_or(Some(1), |directive| directive.arg(0).parse().ok()),
-        ..File::default()
+    let mut file = ConfigFile {
+        worker_processes: workers_directive
+            .map_or(Some(1), |directive| directive.arg(0).parse().ok()),
+        ..ConfigFile::default()
     };
-    let mut settings = Settings::default();
+    let mut settings = BlockSettings::default();
     settings.is_stream = directives.iter().any(is_stream_server);
-    file.maps.read(&directives);
-    file.collect(&directives, settings.is_stream, &report);
-    check_count(file.upstreams.len())?;
+    file.maps.add_maps(&directives);
+    file.read_upstreams_and_zones(&directives, settings.is_stream, &report);
+    check_policy_count(file.upstreams.len())?;
     let mut context = BlockContext::default();
-    context.variables.read(&directives);
+    context.variables.add_assignments(&directives);
     file.read_block(&directives, settings, &context, &report)?;
     let entries = file.finish();
-    report.finish();
-    Ok(assign(entries, notes))
+    report.report_skipped();
+    Ok(assign_names(entries, notes))
 }
 
 /// Whether this is a TCP proxy's `server` block. Only such a block directly contains a `proxy_pass` without a scheme.
@@ -97,7 +99,7 @@ fn is_stream_server(server: &Directive) -> bool {
 }
 
 /// The named location that the block's `try_files` falls back to.
-fn fallback(block: &[Directive]) -> Option<&str> {
+fn fallback_location(block: &[Directive]) -> Option<&str> {
     let try_files = block
         .iter()
         .find(|directive| directive.name == "try_files")?;
@@ -109,7 +111,7 @@ fn fallback(block: &[Directive]) -> Option<&str> {
 fn sort_by_fallback(named_locations: &mut [&Directive]) {
     let fallbacks: BTreeMap<_, _> = named_locations
         .iter()
-        .filter_map(|location| Some((location.arg(0), fallback(&location.block)?)))
+        .filter_map(|location| Some((location.arg(0), fallback_location(&location.block)?)))
         .collect();
     named_locations.sort_by_cached_key(|location| {
         let chain = successors(fallbacks.get(location.arg(0)), |name| fallbacks.get(*name));
@@ -118,24 +120,24 @@ fn sort_by_fallback(named_locations: &mut [&Directive]) {
 }
 
 #[derive(Default)]
-struct File {
+struct ConfigFile {
     /// The upstreams, keyed by `(is_stream, name)`.
     upstreams: BTreeMap<(bool, String), Upstream>,
-    used: BTreeSet<(bool, String)>,
+    used_upstreams: BTreeSet<(bool, String)>,
     zones: Zones,
     maps: Maps,
     /// `worker_processes`; `None` for `auto`.
-    workers: Option<u32>,
-    entries: Vec<Entry>,
+    worker_processes: Option<u32>,
+    entries: Vec<PolicyEntry>,
     /// The host and port, or the socket, of each entry.
     addresses: Vec<String>,
     /// Maps each named location of the current server to the locations whose `try_files` falls back to it, with their settings.
-    referrers: BTreeMap<String, Vec<(String, Settings)>>,
+    fallback_referrers: BTreeMap<String, Vec<(String, BlockSettings)>>,
     has_variable_upstream: bool,
     /// The settings of the `http` and `stream` blocks that contain the upstreams, in that order.
-    outer: [Settings; 2],
+    top_level_settings: [BlockSettings; 2],
     /// The settings of the last block that had any. Used for a fragment without `proxy_pass`.
-    fragment: Option<Settings>,
+    last_block_settings: Option<BlockSettings>,
 }
 
 /// The position of a block in the file's structure.
@@ -148,7 +150,7 @@ struct BlockContext {
 }
 
 impl BlockContext {
-    fn entering(&self, block: &Directive) -> Self {
+    fn for_nested_block(&self, block: &Directive) -> Self {
         let mut child = self.clone();
         let mut name = block.name.clone();
         if name == "server" {
@@ -161,37 +163,42 @@ impl BlockContext {
             child.location = shorten(block.args.last().map_or("", String::as_str));
             name = format!("location[{}]", child.location);
         }
-        child.variables.read(&block.block);
+        child.variables.add_assignments(&block.block);
         child.path = child_path(&self.path, &name);
         child
     }
 }
 
-impl File {
+impl ConfigFile {
     /// Reads the upstreams and zones.
-    fn collect(&mut self, block: &[Directive], is_stream: bool, report: &Report<'_>) {
+    fn read_upstreams_and_zones(
+        &mut self,
+        block: &[Directive],
+        is_stream: bool,
+        report: &NoteCollector<'_>,
+    ) {
         for directive in block {
-            let statement = Located {
+            let statement = LocatedDirective {
                 directive,
-                section: "",
+                section_path: "",
                 report,
             };
             match directive.name.as_str() {
-                "http" => self.collect(&directive.block, false, report),
-                "stream" => self.collect(&directive.block, true, report),
+                "http" => self.read_upstreams_and_zones(&directive.block, false, report),
+                "stream" => self.read_upstreams_and_zones(&directive.block, true, report),
                 "limit_req_zone" | "limit_conn_zone" => {
                     limits::read_zone(statement, &self.maps, &mut self.zones);
                 }
                 "upstream" => {
                     let name = shorten(directive.arg(0));
-                    let upstream = upstream::read(
+                    let upstream = upstream::read_upstream(
                         &directive.block,
                         &format!("upstream[{name}]"),
-                        self.workers,
+                        self.worker_processes,
                         report,
                     );
                     if self.upstreams.insert((is_stream, name), upstream).is_some() {
-                        statement.note("this upstream name is repeated, which nginx rejects; the last definition is used");
+                        statement.add_note("this upstream name is repeated, which nginx rejects; the last definition is used");
                     }
                 }
                 _ => {}
@@ -203,45 +210,45 @@ impl File {
     fn read_block(
         &mut self,
         block: &[Directive],
-        mut settings: Settings,
+        mut settings: BlockSettings,
         context: &BlockContext,
-        report: &Report<'_>,
+        report: &NoteCollector<'_>,
     ) -> Result<(), Refusal> {
         let (mut pass_directives, mut is_configured) = (Vec::new(), false);
         for directive in block {
-            let statement = Located {
+            let statement = LocatedDirective {
                 directive,
-                section: &context.path,
+                section_path: &context.path,
                 report,
             };
             let name = directive.name.as_str();
-            if let Some((module, "pass")) = module_of(name) {
+            if let Some((module, "pass")) = split_module_prefix(name) {
                 pass_directives.push((module, statement));
-            } else if settings.apply(statement, &self.zones) {
+            } else if settings.apply_directive(statement, &self.zones) {
                 is_configured = true;
             } else if name == "include" && !directive.arg(0).ends_with("mime.types") {
                 let file = shorten(directive.arg(0));
-                statement.note(&format!(
+                statement.add_note(&format!(
                     "the included file {file} is not read; to include it, import the output of `nginx -T`"
                 ));
-            } else if !is_among(name, NESTED_BLOCKS)
-                && !is_among(name, "upstream include limit_req_zone limit_conn_zone")
+            } else if !matches_any_pattern(name, NESTED_BLOCKS)
+                && !matches_any_pattern(name, "upstream include limit_req_zone limit_conn_zone")
             {
-                statement.skip(UNRELATED_DIRECTIVES, NOT_MODELLED);
+                statement.report_unapplied(UNRELATED_DIRECTIVES, NOT_MODELLED);
             }
         }
         if is_configured {
-            self.fragment = Some(settings.clone());
+            self.last_block_settings = Some(settings.clone());
         }
         if block.iter().any(|directive| directive.name == "upstream") {
-            self.outer[usize::from(settings.is_stream)] = settings.clone();
+            self.top_level_settings[usize::from(settings.is_stream)] = settings.clone();
         }
         if pass_directives.is_empty() {
             self.add_referrer(block, &settings, context, report);
         }
         for (module, statement) in pass_directives {
-            self.add_pass(statement, module, &settings, context);
-            check_count(self.entries.len())?;
+            self.add_pass_directive(statement, module, &settings, context);
+            check_policy_count(self.entries.len())?;
         }
         self.read_nested(block, &settings, context, report)
     }
@@ -250,22 +257,23 @@ impl File {
     fn read_nested(
         &mut self,
         block: &[Directive],
-        settings: &Settings,
+        settings: &BlockSettings,
         context: &BlockContext,
-        report: &Report<'_>,
+        report: &NoteCollector<'_>,
     ) -> Result<(), Refusal> {
         let blocks = block
             .iter()
-            .filter(|directive| is_among(&directive.name, NESTED_BLOCKS));
+            .filter(|directive| matches_any_pattern(&directive.name, NESTED_BLOCKS));
         let (mut named_locations, other_blocks): (Vec<_>, Vec<_>) =
             blocks.partition(|directive| directive.arg(0).starts_with('@'));
         sort_by_fallback(&mut named_locations);
         for nested in other_blocks.into_iter().chain(named_locations) {
-            let context = context.entering(nested);
-            let mut nested_settings = settings.entering(report.notes.section(&context.path));
+            let context = context.for_nested_block(nested);
+            let mut nested_settings =
+                settings.for_nested_block(report.notes.register_section(&context.path));
             nested_settings.is_stream |= nested.name == "stream";
             if nested.name == "server" {
-                self.referrers.clear();
+                self.fallback_referrers.clear();
             }
             self.read_block(&nested.block, nested_settings, &context, report)?;
         }
@@ -276,16 +284,16 @@ impl File {
     fn add_referrer(
         &mut self,
         block: &[Directive],
-        settings: &Settings,
+        settings: &BlockSettings,
         context: &BlockContext,
-        report: &Report<'_>,
+        report: &NoteCollector<'_>,
     ) {
-        if let Some(target) = fallback(block) {
-            let routes = self.routes(settings, context);
+        if let Some(target) = fallback_location(block) {
+            let routes = self.routes_to_block(settings, context);
             // Move the referrers to the target instead of copying them, so that a cycle of named locations cannot multiply them.
-            self.referrers.remove(&context.location);
+            self.fallback_referrers.remove(&context.location);
             return self
-                .referrers
+                .fallback_referrers
                 .entry(shorten(target))
                 .or_default()
                 .extend(routes);
@@ -293,47 +301,53 @@ impl File {
         let find_any = |names| {
             block
                 .iter()
-                .find(|directive| is_among(&directive.name, names))
+                .find(|directive| matches_any_pattern(&directive.name, names))
         };
         if let Some(directive) = find_any("limit_req limit_conn")
             && !context.location.is_empty()
             && find_any("try_files rewrite error_page index").is_some()
         {
             // The note has no section, because any other location may be the target.
-            let statement = Located {
+            let statement = LocatedDirective {
                 directive,
-                section: "",
+                section_path: "",
                 report,
             };
-            statement.note(&format!("not applied to the requests that location {} redirects internally; only try_files to a named location is followed", context.location));
+            statement.add_note(&format!("not applied to the requests that location {} redirects internally; only try_files to a named location is followed", context.location));
         }
     }
 
     /// The locations through which requests reach a block, each with the combined settings for that route.
-    fn routes(&self, settings: &Settings, context: &BlockContext) -> Vec<(String, Settings)> {
-        let route_via =
-            |(label, referrer): &(String, Settings)| (label.clone(), settings.after(referrer));
-        match self.referrers.get(&context.location) {
+    fn routes_to_block(
+        &self,
+        settings: &BlockSettings,
+        context: &BlockContext,
+    ) -> Vec<(String, BlockSettings)> {
+        let route_via = |(label, referrer): &(String, BlockSettings)| {
+            (label.clone(), settings.redirected_from(referrer))
+        };
+        match self.fallback_referrers.get(&context.location) {
             Some(referrers) => referrers.iter().map(route_via).collect(),
             None => vec![(context.location.clone(), settings.clone())],
         }
     }
 
-    fn add_pass(
+    fn add_pass_directive(
         &mut self,
-        statement: Located<'_>,
+        statement: LocatedDirective<'_>,
         module: usize,
-        settings: &Settings,
+        settings: &BlockSettings,
         context: &BlockContext,
     ) {
         let url = context.variables.substitute(statement.directive.arg(0));
         if let Some(extra) = statement.directive.args.get(1) {
-            statement.refuse("\";\" after the address", extra);
+            statement.report_invalid("\";\" after the address", extra);
         }
         let address = url.split_once("://").map_or(url.as_str(), |(_, rest)| rest);
         let host = match address.split(['/', ':', '$']).next() {
             Some("") | None => {
-                statement.note("the variable has no constant value, so the upstream is unknown");
+                statement
+                    .add_note("the variable has no constant value, so the upstream is unknown");
                 self.has_variable_upstream = true;
                 "variable"
             }
@@ -345,21 +359,21 @@ impl File {
         };
         let address = shorten(&address[..end.unwrap_or(address.len())]);
         let key = (settings.is_stream, shorten(host));
-        for (label, settings) in self.routes(settings, context) {
+        for (label, settings) in self.routes_to_block(settings, context) {
             self.addresses.push(address.clone());
-            self.entries.push(Entry {
+            self.entries.push(PolicyEntry {
                 callee: key.1.clone(),
                 label,
                 scope: context.server.clone(),
                 aliases: vec![context.location.clone()],
-                policy: settings.policy(module, self.upstreams.get(&key)),
+                policy: settings.module_policy(module, self.upstreams.get(&key)),
             });
         }
-        self.used.insert(key);
+        self.used_upstreams.insert(key);
     }
 
     /// Renames callees that share a host name, using their full addresses to distinguish them.
-    fn separate_ports(&mut self) {
+    fn disambiguate_callees(&mut self) {
         let mut by_host = BTreeMap::<_, BTreeSet<_>>::new();
         for (entry, address) in self.entries.iter().zip(&self.addresses) {
             by_host
@@ -375,32 +389,32 @@ impl File {
     }
 
     /// Returns the policies of all locations, followed by the policies of the upstreams that no location uses.
-    fn finish(mut self) -> Vec<Entry> {
-        self.separate_ports();
-        let unrouted_entry = |callee: &str, policy| Entry {
+    fn finish(mut self) -> Vec<PolicyEntry> {
+        self.disambiguate_callees();
+        let unrouted_entry = |callee: &str, policy| PolicyEntry {
             callee: callee.to_owned(),
             label: String::new(),
             scope: String::new(),
             aliases: Vec::new(),
             policy,
         };
-        let fragment = self.fragment.filter(|_| self.entries.is_empty());
+        let fragment_settings = self.last_block_settings.filter(|_| self.entries.is_empty());
         for (key, upstream) in &self.upstreams {
-            if !self.used.contains(key) {
-                let outer_settings = &self.outer[usize::from(key.0)];
-                let mut policy = fragment
+            if !self.used_upstreams.contains(key) {
+                let outer_settings = &self.top_level_settings[usize::from(key.0)];
+                let mut policy = fragment_settings
                     .as_ref()
                     .unwrap_or(outer_settings)
-                    .policy(0, Some(upstream));
+                    .module_policy(0, Some(upstream));
                 if self.has_variable_upstream {
-                    policy.defaults.push("no location's settings are applied, although a variable may select this upstream");
+                    policy.default_notes.push("no location's settings are applied, although a variable may select this upstream");
                 }
                 self.entries.push(unrouted_entry(&key.1, policy));
             }
         }
-        if let Some(settings) = fragment.filter(|_| self.entries.is_empty()) {
+        if let Some(settings) = fragment_settings.filter(|_| self.entries.is_empty()) {
             self.entries
-                .push(unrouted_entry("", settings.policy(0, None)));
+                .push(unrouted_entry("", settings.module_policy(0, None)));
         }
         self.entries
     }

@@ -19,7 +19,7 @@ pub(super) fn parse(text: &str, line: usize) -> Result<Vec<Directive>, Refusal> 
         chars: text.chars().peekable(),
         position: Position { line, column: 1 },
     };
-    parser.block(None, 0)
+    parser.parse_block(None, 0)
 }
 
 struct Parser<'a> {
@@ -55,7 +55,7 @@ impl Parser<'_> {
     }
 
     /// Parses directives up to the end of the block that starts at `block_start`, or up to the end of the file.
-    fn block(
+    fn parse_block(
         &mut self,
         block_start: Option<Position>,
         depth: usize,
@@ -70,24 +70,28 @@ impl Parser<'_> {
                     return Ok(directives);
                 }
                 (Some(found @ ('{' | '}' | ';')), _) => {
-                    return Err(self.position.refuse("a directive", &format!("\"{found}\"")));
+                    return Err(self
+                        .position
+                        .syntax_error("a directive", &format!("\"{found}\"")));
                 }
-                (Some(_), _) => directives.push(self.directive(depth)?),
+                (Some(_), _) => directives.push(self.parse_directive(depth)?),
             }
         }
     }
 
-    fn directive(&mut self, depth: usize) -> Result<Directive, Refusal> {
+    fn parse_directive(&mut self, depth: usize) -> Result<Directive, Refusal> {
         let position = self.position;
-        let mut directive = Directive::new(self.word()?, position);
+        let mut directive = Directive::new(self.read_word()?, position);
         let terminator = loop {
             match self.peek_token() {
                 Some(end @ (';' | '{')) => break end,
                 found @ (None | Some('}')) => {
                     let expected = format!("\";\" after {}", shorten(&directive.name));
-                    return Err(position.refuse(&expected, found.map_or(END_OF_FILE, |_| "\"}\"")));
+                    return Err(
+                        position.syntax_error(&expected, found.map_or(END_OF_FILE, |_| "\"}\""))
+                    );
                 }
-                Some(_) => directive.args.push(self.word()?),
+                Some(_) => directive.args.push(self.read_word()?),
             }
         };
         self.advance();
@@ -95,19 +99,21 @@ impl Parser<'_> {
             self.skip_lua()
                 .ok_or_else(|| unclosed_block_error(position))?;
         } else if terminator == '{' && depth == MAX_DEPTH {
-            return Err(position.refuse(&format!("at most {MAX_DEPTH} nested blocks"), "more"));
+            return Err(
+                position.syntax_error(&format!("at most {MAX_DEPTH} nested blocks"), "more")
+            );
         } else if terminator == '{' {
-            directive.block = self.block(Some(position), depth + 1)?;
+            directive.block = self.parse_block(Some(position), depth + 1)?;
         }
         Ok(directive)
     }
 
-    fn word(&mut self) -> Result<String, Refusal> {
+    fn read_word(&mut self) -> Result<String, Refusal> {
         let start = self.position;
         if let Some(quote @ ('"' | '\'')) = self.chars.peek().copied() {
             self.advance();
             let word = self.read_quoted(quote);
-            return word.ok_or_else(|| start.refuse("a closing quote", END_OF_FILE));
+            return word.ok_or_else(|| start.syntax_error("a closing quote", END_OF_FILE));
         }
         let mut word = String::new();
         while let Some(&next) = self.chars.peek() {
@@ -155,5 +161,5 @@ impl Parser<'_> {
 }
 
 fn unclosed_block_error(block_start: Position) -> Refusal {
-    block_start.refuse("\"}\" to close this block", END_OF_FILE)
+    block_start.syntax_error("\"}\" to close this block", END_OF_FILE)
 }

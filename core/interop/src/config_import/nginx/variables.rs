@@ -17,7 +17,7 @@ pub(super) struct Variables(Rc<Vec<(String, Option<String>)>>);
 
 impl Variables {
     /// Adds the assignments of a block.
-    pub(super) fn read(&mut self, block: &[Directive]) {
+    pub(super) fn add_assignments(&mut self, block: &[Directive]) {
         for directive in block {
             self.assign(directive, false);
             if directive.name == "if" {
@@ -79,18 +79,18 @@ struct Map {
     /// The values by pattern, including `default`.
     values: BTreeMap<String, String>,
     /// All distinct values that contain a variable, joined with spaces and truncated.
-    variables: String,
+    values_with_variables: String,
 }
 
 impl Maps {
     /// Adds the maps of a block and of its `http` and `stream` blocks.
-    pub(super) fn read(&mut self, block: &[Directive]) {
+    pub(super) fn add_maps(&mut self, block: &[Directive]) {
         for directive in block {
             let (source, name) = match (directive.name.as_str(), &directive.args[..]) {
                 ("map", [source, name]) => (truncated(source), name),
                 ("geo", [.., name]) => ("$remote_addr".to_owned(), name),
                 ("http" | "stream", _) => {
-                    self.read(&directive.block);
+                    self.add_maps(&directive.block);
                     continue;
                 }
                 _ => continue,
@@ -115,7 +115,7 @@ impl Maps {
             let map = self.0.get(name)?;
             *lookups_left = lookups_left.checked_sub(1)?;
             if uses_all_values {
-                return Some(self.expand(&map.variables, true, lookups_left));
+                return Some(self.expand(&map.values_with_variables, true, lookups_left));
             }
             let source = self.expand(&map.source, false, lookups_left);
             let value = map.values.get(&source).or(map.values.get("default"));
@@ -148,7 +148,7 @@ impl Map {
         let variables: BTreeSet<_> = variables.map(String::as_str).collect();
         Self {
             source,
-            variables: truncated(&Vec::from_iter(variables).join(" ")),
+            values_with_variables: truncated(&Vec::from_iter(variables).join(" ")),
             values,
         }
     }

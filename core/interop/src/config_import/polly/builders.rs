@@ -4,14 +4,14 @@ use std::rc::Rc;
 
 use super::interpreter::Interpreter;
 use super::predicate::Clause;
-use super::syntax::Step;
+use super::syntax::ChainStep;
 use super::value::{Arguments, Object, Value};
 
 /// Maximum number of strategies in a pipeline, and of clauses in a predicate.
 const MAX_PARTS: usize = 32;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Kind {
+pub(super) enum StrategyKind {
     Retry,
     Timeout,
     CircuitBreaker,
@@ -24,9 +24,9 @@ pub(super) enum Kind {
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Strategy {
-    pub(super) kind: Kind,
+    pub(super) kind: StrategyKind,
     /// An index into the interpreter's objects.
-    pub(super) options: usize,
+    pub(super) options_index: usize,
 }
 
 #[derive(Clone, Default, Debug)]
@@ -41,7 +41,7 @@ pub(super) struct Pipeline<'a> {
     /// Whether this pipeline is nested in another pipeline.
     pub(super) is_nested: bool,
     /// The number of enclosing conditions with an unknown value at the point where this pipeline was created.
-    pub(super) conditions: usize,
+    pub(super) unknown_condition_depth: usize,
     /// Whether this pipeline belongs to an HTTP client, so that `ConfigureHttpClientDefaults` applies to it.
     is_client: bool,
     /// Whether the first strategy is `HttpClient.Timeout`.
@@ -54,12 +54,12 @@ pub(super) const UNKNOWN_ARGUMENT_NOTE: &str =
     "not imported; the argument's value cannot be determined from this file";
 
 impl<'a> Interpreter<'a> {
-    pub(super) fn pipeline(&mut self, name: &'a str, is_http: bool) -> usize {
-        let conditions = self.conditions + self.early_returns;
+    pub(super) fn create_pipeline(&mut self, name: &'a str, is_http: bool) -> usize {
+        let unknown_condition_depth = self.unknown_condition_depth + self.early_returns;
         self.pipelines.push(Pipeline {
             name,
             is_http,
-            conditions,
+            unknown_condition_depth,
             ..Pipeline::default()
         });
         self.pipelines.len() - 1
@@ -74,7 +74,7 @@ impl<'a> Interpreter<'a> {
         }
     }
 
-    pub(super) fn object(
+    pub(super) fn create_object(
         &mut self,
         class: &'a str,
         fields: impl IntoIterator<Item = (&'a str, Value<'a>)>,
@@ -90,7 +90,7 @@ impl<'a> Interpreter<'a> {
         self.objects.len() - 1
     }
 
-    pub(super) fn problem(&mut self, pipeline: usize, method: &'a str, problem: &'static str) {
+    pub(super) fn add_problem(&mut self, pipeline: usize, method: &'a str, problem: &'static str) {
         let problems = &mut self.pipelines[pipeline].problems;
         if problems.len() < MAX_PARTS {
             problems.push((method, problem));
@@ -99,10 +99,11 @@ impl<'a> Interpreter<'a> {
 
     /// Whether the current code is guarded by an unknown condition that did not guard the pipeline's creation.
     fn is_conditional(&self, pipeline: usize) -> bool {
-        self.conditions + self.early_returns > self.pipelines[pipeline].conditions
+        self.unknown_condition_depth + self.early_returns
+            > self.pipelines[pipeline].unknown_condition_depth
     }
 
-    pub(super) fn add(&mut self, pipeline: usize, method: &'a str, strategy: Strategy) {
+    pub(super) fn add_strategy(&mut self, pipeline: usize, method: &'a str, strategy: Strategy) {
         let problem = if self.is_conditional(pipeline) {
             "not imported; it depends on a condition that cannot be evaluated"
         } else if self.pipelines[pipeline].strategies.len() >= MAX_PARTS {
@@ -110,15 +111,15 @@ impl<'a> Interpreter<'a> {
         } else {
             return self.pipelines[pipeline].strategies.push(strategy);
         };
-        self.problem(pipeline, method, problem);
+        self.add_problem(pipeline, method, problem);
     }
 
     /// The pipeline that all calls of `ConfigureHttpClientDefaults` extend.
     fn defaults_pipeline(&mut self) -> usize {
         let pipeline = self
             .client_defaults
-            .unwrap_or_else(|| self.pipeline("defaults", true));
-        self.pipelines[pipeline].conditions = 0;
+            .unwrap_or_else(|| self.create_pipeline("defaults", true));
+        self.pipelines[pipeline].unknown_condition_depth = 0;
         self.client_defaults = Some(pipeline);
         pipeline
     }
@@ -151,54 +152,61 @@ impl<'a> Interpreter<'a> {
     }
 
     /// Appends the strategies of another pipeline or policy.
-    pub(super) fn nest(&mut self, pipeline: usize, method: &'a str, inner: &Value<'a>) {
+    pub(super) fn append_pipeline(&mut self, pipeline: usize, method: &'a str, inner: &Value<'a>) {
         let Value::Pipeline(inner) = *inner else {
-            return self.problem(pipeline, method, UNKNOWN_ARGUMENT_NOTE);
+            return self.add_problem(pipeline, method, UNKNOWN_ARGUMENT_NOTE);
         };
         self.pipelines[inner].is_nested = inner != pipeline;
         let inner = self.pipelines[inner].clone();
-        self.spend(inner.strategies.len() + inner.problems.len());
+        self.try_consume_steps(inner.strategies.len() + inner.problems.len());
         self.pipelines[pipeline].is_http |= inner.is_http;
         for strategy in inner.strategies {
-            self.add(pipeline, method, strategy);
+            self.add_strategy(pipeline, method, strategy);
         }
         for (method, problem) in inner.problems {
-            self.problem(pipeline, method, problem);
+            self.add_problem(pipeline, method, problem);
         }
     }
 
     /// Creates a pipeline for each options object. This supports files that define options but do not add them to a pipeline.
-    pub(super) fn adopt_options(&mut self) {
+    pub(super) fn create_pipelines_for_options(&mut self) {
         for options in 0..self.objects.len() {
             let class = self.objects[options].class;
             let kind = match class
                 .trim_start_matches("Http")
                 .strip_suffix("StrategyOptions")
             {
-                Some("Retry") => Kind::Retry,
-                Some("Timeout") => Kind::Timeout,
-                Some("CircuitBreaker") => Kind::CircuitBreaker,
-                Some("Hedging") => Kind::Hedging,
+                Some("Retry") => StrategyKind::Retry,
+                Some("Timeout") => StrategyKind::Timeout,
+                Some("CircuitBreaker") => StrategyKind::CircuitBreaker,
+                Some("Hedging") => StrategyKind::Hedging,
                 _ => continue,
             };
-            let pipeline = self.pipeline(class, false);
-            self.add(pipeline, class, Strategy { kind, options });
+            let pipeline = self.create_pipeline(class, false);
+            self.add_strategy(
+                pipeline,
+                class,
+                Strategy {
+                    kind,
+                    options_index: options,
+                },
+            );
         }
     }
 
     /// Evaluates `new`.
-    pub(super) fn create(
+    pub(super) fn evaluate_new(
         &mut self,
-        class: &'a Step<'a>,
+        class: &'a ChainStep<'a>,
         arguments: &Arguments<'a>,
         initialisers: Arguments<'a>,
     ) -> Value<'a> {
-        let is_http = class.generic == "HttpResponseMessage";
+        let is_http = class.type_argument == "HttpResponseMessage";
         match class.name {
             "[]" => Value::List(initialisers.values().cloned().collect()),
             "ResiliencePipelineBuilder" => {
                 let name = initialisers.get(usize::MAX, "Name");
-                Value::Pipeline(self.pipeline(name.as_ref().map_or("", text), is_http))
+                Value::Pipeline(self.create_pipeline(name.as_ref().map_or("", key_text), is_http))
             }
             "PredicateBuilder" => Value::Predicate(Rc::new([])),
             "ValueTask"
@@ -223,7 +231,7 @@ impl<'a> Interpreter<'a> {
                     .0
                     .into_iter()
                     .filter_map(|(name, value)| Some((name?, value)));
-                let object = self.object(name, fields);
+                let object = self.create_object(name, fields);
                 self.objects[object].is_http = is_http;
                 Value::Object(object)
             }
@@ -231,36 +239,37 @@ impl<'a> Interpreter<'a> {
     }
 
     /// Evaluates a call to a Polly method. Returns `None` if the method is not part of Polly.
-    pub(super) fn polly_method(
+    pub(super) fn call_polly_method(
         &mut self,
         receiver: &Value<'a>,
-        step: &'a Step<'a>,
+        step: &'a ChainStep<'a>,
         arguments: &Arguments<'a>,
         scope: usize,
     ) -> Option<Value<'a>> {
         let name = step.name;
-        if let Some(predicate) = predicate(receiver, step, arguments) {
+        if let Some(predicate) = build_predicate(receiver, step, arguments) {
             return Some(predicate);
         }
         let pipeline = match name {
             "AddResiliencePipeline" | "TryAddBuilder" | "GetOrAddPipeline" => {
-                let pipeline = self.pipeline(
-                    text(&arguments.first()),
-                    step.generic == "HttpResponseMessage",
+                let pipeline = self.create_pipeline(
+                    key_text(&arguments.first()),
+                    step.type_argument == "HttpResponseMessage",
                 );
-                self.configure(pipeline, name, arguments);
+                self.run_builder_callback(pipeline, name, arguments);
                 return Some(Value::Unknown);
             }
             "AddHttpClient" | "AddRefitClient" | "AddGrpcClient" => {
-                let key = Some(arguments.first()).filter(|_| step.generic.is_empty());
-                let pipeline = self.pipeline(key.as_ref().map_or(step.generic, text), true);
+                let key = Some(arguments.first()).filter(|_| step.type_argument.is_empty());
+                let pipeline =
+                    self.create_pipeline(key.as_ref().map_or(step.type_argument, key_text), true);
                 self.pipelines[pipeline].is_client = true;
                 self.configure_client(pipeline, arguments);
                 pipeline
             }
             "ConfigureHttpClientDefaults" => {
                 let pipeline = self.defaults_pipeline();
-                self.configure(pipeline, name, arguments);
+                self.run_builder_callback(pipeline, name, arguments);
                 return Some(Value::Unknown);
             }
             "RemoveAllResilienceHandlers" => match *receiver {
@@ -280,7 +289,7 @@ impl<'a> Interpreter<'a> {
                 };
                 match self.pipelines[pipeline].strategies.last().copied() {
                     Some(handler) if name == "Configure" => {
-                        self.configure_handler(pipeline, name, handler.options, arguments);
+                        self.configure_handler(pipeline, name, handler.options_index, arguments);
                     }
                     _ => self.configure_client(pipeline, arguments),
                 }
@@ -288,10 +297,10 @@ impl<'a> Interpreter<'a> {
             }
             _ if is_builder_method(name) => {
                 let pipeline = self.receiver_pipeline(receiver, scope);
-                self.builder_method(pipeline, name, arguments);
+                self.call_builder_method(pipeline, name, arguments);
                 pipeline
             }
-            _ => return self.legacy_method(receiver, step, arguments),
+            _ => return self.call_legacy_method(receiver, step, arguments),
         };
         Some(Value::Pipeline(pipeline))
     }
@@ -302,82 +311,101 @@ impl<'a> Interpreter<'a> {
         if let Value::Pipeline(pipeline) = receiver {
             return *pipeline;
         }
-        let pipeline = self.pipeline("", false);
+        let pipeline = self.create_pipeline("", false);
         if let Value::Name(name) = receiver {
-            self.bind(name, pipeline, scope);
+            self.bind_to_pipeline(name, pipeline, scope);
         }
         pipeline
     }
 
-    fn builder_method(&mut self, pipeline: usize, name: &'a str, arguments: &Arguments<'a>) {
+    fn call_builder_method(&mut self, pipeline: usize, name: &'a str, arguments: &Arguments<'a>) {
         let first_argument = arguments.first();
         self.pipelines[pipeline].is_http |= name.contains("Handler") || name.contains("Http");
         let kind = match name {
             "AddResilienceHandler" => {
-                self.name_pipeline(&Value::Pipeline(pipeline), text(&first_argument));
-                return self.configure(pipeline, name, arguments);
+                self.name_pipeline(&Value::Pipeline(pipeline), key_text(&first_argument));
+                return self.run_builder_callback(pipeline, name, arguments);
             }
             "AddPipeline" | "AddPolicyHandler" | "AddTransientHttpErrorPolicy" => {
                 let argument = Some(transient_http_error()).filter(|_| name.contains("Transient"));
                 let is_callback = matches!(first_argument, Value::Closure(..));
                 let nested_policy = if is_callback {
-                    self.apply(&first_argument, argument)
+                    self.invoke_callback(&first_argument, argument)
                 } else {
                     first_argument
                 };
-                return self.nest(pipeline, name, &nested_policy);
+                return self.append_pipeline(pipeline, name, &nested_policy);
             }
             "AddStandardResilienceHandler" | "AddStandardHedgingHandler" => {
                 let is_hedging = name.contains("Hedging");
                 let kind = if is_hedging {
-                    Kind::StandardHedgingHandler
+                    StrategyKind::StandardHedgingHandler
                 } else {
-                    Kind::StandardHandler
+                    StrategyKind::StandardHandler
                 };
-                let options = self.standard_options(kind);
-                self.add(pipeline, name, Strategy { kind, options });
+                let options = self.create_standard_options(kind);
+                self.add_strategy(
+                    pipeline,
+                    name,
+                    Strategy {
+                        kind,
+                        options_index: options,
+                    },
+                );
                 return self.configure_handler(pipeline, name, options, arguments);
             }
-            "AddRetry" => Kind::Retry,
-            "AddTimeout" => Kind::Timeout,
-            "AddCircuitBreaker" => Kind::CircuitBreaker,
-            "AddHedging" => Kind::Hedging,
-            "AddFallback" => Kind::Fallback,
-            _ => Kind::RateLimiter,
+            "AddRetry" => StrategyKind::Retry,
+            "AddTimeout" => StrategyKind::Timeout,
+            "AddCircuitBreaker" => StrategyKind::CircuitBreaker,
+            "AddHedging" => StrategyKind::Hedging,
+            "AddFallback" => StrategyKind::Fallback,
+            _ => StrategyKind::RateLimiter,
         };
         let options = match (name, first_argument) {
             (_, Value::Object(options)) => options,
-            ("AddTimeout", timeout) => self.object("", [("Timeout", timeout)]),
+            ("AddTimeout", timeout) => self.create_object("", [("Timeout", timeout)]),
             ("AddConcurrencyLimiter", _) => {
-                self.positional("", &["permitLimit", "queueLimit"], arguments)
+                self.options_from_arguments("", &["permitLimit", "queueLimit"], arguments)
             }
-            _ => return self.problem(pipeline, name, UNKNOWN_ARGUMENT_NOTE),
+            _ => return self.add_problem(pipeline, name, UNKNOWN_ARGUMENT_NOTE),
         };
-        self.add(pipeline, name, Strategy { kind, options });
+        self.add_strategy(
+            pipeline,
+            name,
+            Strategy {
+                kind,
+                options_index: options,
+            },
+        );
     }
 
     /// Creates an options object with one field for each of the `parameters` that was given an argument.
-    pub(super) fn positional(
+    pub(super) fn options_from_arguments(
         &mut self,
         class: &'a str,
         parameters: &[&'a str],
         arguments: &Arguments<'a>,
     ) -> usize {
         let fields = parameters.iter().enumerate();
-        self.object(
+        self.create_object(
             class,
             fields.filter_map(|(index, name)| Some((*name, arguments.get(index, name)?))),
         )
     }
 
     /// Runs the callback that receives a pipeline's builder.
-    fn configure(&mut self, pipeline: usize, method: &'a str, arguments: &Arguments<'a>) {
+    fn run_builder_callback(
+        &mut self,
+        pipeline: usize,
+        method: &'a str,
+        arguments: &Arguments<'a>,
+    ) {
         match arguments
             .values()
             .find(|value| matches!(value, Value::Closure(..)))
         {
-            Some(callback) => drop(self.apply(callback, [Value::Pipeline(pipeline)])),
-            None => self.problem(pipeline, method, UNKNOWN_ARGUMENT_NOTE),
+            Some(callback) => drop(self.invoke_callback(callback, [Value::Pipeline(pipeline)])),
+            None => self.add_problem(pipeline, method, UNKNOWN_ARGUMENT_NOTE),
         }
     }
 
@@ -389,27 +417,27 @@ impl<'a> Interpreter<'a> {
         arguments: &Arguments<'a>,
     ) {
         match arguments.values().next() {
-            Some(callback @ Value::Closure(..)) => drop(self.apply(callback, [Value::Object(options)])),
-            Some(_) => self.problem(pipeline, method, "the defaults are used, because the options are in another file; import appsettings.json"),
+            Some(callback @ Value::Closure(..)) => drop(self.invoke_callback(callback, [Value::Object(options)])),
+            Some(_) => self.add_problem(pipeline, method, "the defaults are used, because the options are in another file; import appsettings.json"),
             None => {}
         }
     }
 
     /// `HttpClient.Timeout` applies outside all handlers.
     fn configure_client(&mut self, pipeline: usize, arguments: &Arguments<'a>) {
-        let client = self.object("", []);
+        let client = self.create_object("", []);
         for callback in arguments.values() {
-            self.apply(callback, [Value::Object(client), Value::Object(client)]);
+            self.invoke_callback(callback, [Value::Object(client), Value::Object(client)]);
         }
         if let Some(timeout) = self.objects[client].get("Timeout").cloned() {
-            let options = self.object("", [("Timeout", timeout)]);
+            let options = self.create_object("", [("Timeout", timeout)]);
             let previous_count = self.pipelines[pipeline].strategies.len();
-            self.add(
+            self.add_strategy(
                 pipeline,
                 "Timeout",
                 Strategy {
-                    kind: Kind::Timeout,
-                    options,
+                    kind: StrategyKind::Timeout,
+                    options_index: options,
                 },
             );
             let target = &mut self.pipelines[pipeline];
@@ -425,7 +453,7 @@ impl<'a> Interpreter<'a> {
     }
 
     /// Evaluates a call to a method that is neither part of Polly nor declared in the file. Such a method may modify the options objects passed to it.
-    pub(super) fn unknown_method(
+    pub(super) fn call_unknown_method(
         &mut self,
         receiver: Value<'a>,
         name: &'a str,
@@ -435,11 +463,11 @@ impl<'a> Interpreter<'a> {
             if let Value::Object(object) = value {
                 self.objects[*object].set(name, Value::Unknown);
             }
-            self.explore(value);
+            self.run_unknown_callback(value);
         }
         // A call such as `registry.Add(key, policy)` gives the policy its name.
         if let [(_, key), (_, policy)] = &arguments.0[..] {
-            self.name_pipeline(policy, text(key));
+            self.name_pipeline(policy, key_text(key));
         }
         match receiver {
             Value::Pipeline(_) if name.starts_with("Execute") => Value::Unknown,
@@ -456,7 +484,7 @@ impl<'a> Interpreter<'a> {
                     || name.starts_with("Add")
                         && !harmless_name_parts.iter().any(|part| name.contains(part))
                 {
-                    self.problem(pipeline, name, "not understood");
+                    self.add_problem(pipeline, name, "not understood");
                 }
                 receiver
             }
@@ -473,7 +501,7 @@ pub(super) fn is_builder_method(name: &str) -> bool {
         .is_some_and(|name| METHODS.split(' ').any(|method| method == name))
 }
 
-fn text<'a>(key: &Value<'a>) -> &'a str {
+fn key_text<'a>(key: &Value<'a>) -> &'a str {
     match key {
         Value::Text(text) | Value::Name(text) => text,
         _ => "",
@@ -488,9 +516,9 @@ fn transient_http_error<'a>() -> Value<'a> {
 }
 
 /// The result of a method that starts or extends a predicate.
-fn predicate<'a>(
+fn build_predicate<'a>(
     receiver: &Value<'a>,
-    step: &Step<'a>,
+    step: &ChainStep<'a>,
     arguments: &Arguments<'a>,
 ) -> Option<Value<'a>> {
     let mut clauses = match receiver {
@@ -501,7 +529,7 @@ fn predicate<'a>(
     let condition = arguments.values().next().cloned();
     match step.name {
         "Handle" | "Or" | "HandleInner" | "OrInner" => {
-            clauses.push(Clause::Exception(step.generic, condition));
+            clauses.push(Clause::Exception(step.type_argument, condition));
         }
         "HandleResult" | "OrResult" => clauses.push(Clause::Result(arguments.first())),
         "HandleTransientHttpError" | "OrTransientHttpError" => {

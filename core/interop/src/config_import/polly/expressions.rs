@@ -1,6 +1,6 @@
 //! Parses C# expressions and patterns by precedence climbing.
 
-use super::syntax::{self, Arguments, Expression, MAX_DEPTH, Pattern, Statement, Step};
+use super::syntax::{self, Arguments, ChainStep, Expression, MAX_DEPTH, Pattern, Statement};
 use super::tokens::Token::{self, Group, Name, Number, Symbol, Text};
 
 /// Binary operators, from lowest to highest precedence.
@@ -25,12 +25,12 @@ pub(super) fn parse<'a>(tokens: &[Token<'a>], depth: usize) -> Expression<'a> {
         rest: tokens,
         depth,
     };
-    let expression = parser.binary(0).filter(|_| parser.rest.is_empty());
+    let expression = parser.parse_binary(0).filter(|_| parser.rest.is_empty());
     expression.unwrap_or(Expression::Unknown)
 }
 
 /// Parses leading type arguments, if any. Returns the first type's name and the remaining tokens.
-pub(super) fn type_arguments<'t, 'a>(
+pub(super) fn parse_type_arguments<'t, 'a>(
     tokens: &'t [Token<'a>],
 ) -> Option<(&'a str, &'t [Token<'a>])> {
     const MAX_TOKENS: usize = 40;
@@ -51,14 +51,14 @@ pub(super) fn type_arguments<'t, 'a>(
 }
 
 /// Splits a list at its commas, except those between type arguments.
-pub(super) fn items<'t, 'a>(tokens: &'t [Token<'a>]) -> Vec<&'t [Token<'a>]> {
+pub(super) fn split_at_commas<'t, 'a>(tokens: &'t [Token<'a>]) -> Vec<&'t [Token<'a>]> {
     let (mut items, mut start, mut index) = (Vec::new(), 0, 0);
     while index < tokens.len() {
         if tokens[index] == Symbol(",") {
             items.push(&tokens[start..index]);
             start = index + 1;
         }
-        index = type_arguments(&tokens[index..])
+        index = parse_type_arguments(&tokens[index..])
             .map_or(index + 1, |(_, rest)| tokens.len() - rest.len());
     }
     items.extend(Some(&tokens[start..]).filter(|last| !last.is_empty()));
@@ -77,7 +77,7 @@ impl<'t, 'a> Parser<'t, 'a> {
         is_next
     }
 
-    fn group(&mut self, bracket: char) -> Option<&'t [Token<'a>]> {
+    fn eat_group(&mut self, bracket: char) -> Option<&'t [Token<'a>]> {
         match self.rest {
             [Group(opening, inner), rest @ ..] if *opening == bracket => {
                 self.rest = rest;
@@ -92,9 +92,9 @@ impl<'t, 'a> Parser<'t, 'a> {
         (self.depth <= MAX_DEPTH).then_some(())
     }
 
-    fn binary(&mut self, min_level: usize) -> Option<Expression<'a>> {
+    fn parse_binary(&mut self, min_level: usize) -> Option<Expression<'a>> {
         let depth = self.depth;
-        let mut left = self.unary()?;
+        let mut left = self.parse_unary()?;
         while let [Symbol(operator) | Name(operator), rest @ ..] = self.rest
             && let Some(level) = PRECEDENCE_LEVELS
                 .iter()
@@ -104,19 +104,19 @@ impl<'t, 'a> Parser<'t, 'a> {
             self.rest = rest;
             self.descend()?;
             left = match *operator {
-                "is" => Expression::Is(Box::new(left), self.pattern()?),
+                "is" => Expression::Is(Box::new(left), self.parse_pattern()?),
                 // Parse the right-hand side separately, so that the assignment is kept even if its value cannot be parsed.
                 _ if level == 0 => {
                     let value = parse(std::mem::take(&mut self.rest), self.depth);
                     Expression::Binary(operator, Box::new(left), Box::new(value))
                 }
                 "?" => {
-                    let then_branch = self.binary(0)?;
+                    let then_branch = self.parse_binary(0)?;
                     self.eat(":").then_some(())?;
-                    Expression::Conditional(Box::new([left, then_branch, self.binary(0)?]))
+                    Expression::Conditional(Box::new([left, then_branch, self.parse_binary(0)?]))
                 }
                 _ => {
-                    let right = self.binary(level + 1)?;
+                    let right = self.parse_binary(level + 1)?;
                     Expression::Binary(operator, Box::new(left), Box::new(right))
                 }
             };
@@ -125,7 +125,7 @@ impl<'t, 'a> Parser<'t, 'a> {
         Some(left)
     }
 
-    fn unary(&mut self) -> Option<Expression<'a>> {
+    fn parse_unary(&mut self) -> Option<Expression<'a>> {
         self.descend()?;
         while self.eat("await") || self.eat("async") || self.eat("static") {}
         let (operator, rest) = match self.rest {
@@ -134,42 +134,46 @@ impl<'t, 'a> Parser<'t, 'a> {
                 [.., Name(name)] | [.., Name(name), Symbol("?")] => (name, rest),
                 _ => ("", rest),
             },
-            [Name(_), Symbol("=>"), rest @ ..] => return Some(self.lambda(&self.rest[..1], rest)),
-            [Group('(', list), Symbol("=>"), rest @ ..] => return Some(self.lambda(list, rest)),
-            _ => return self.postfix(),
+            [Name(_), Symbol("=>"), rest @ ..] => {
+                return Some(self.parse_lambda(&self.rest[..1], rest));
+            }
+            [Group('(', list), Symbol("=>"), rest @ ..] => {
+                return Some(self.parse_lambda(list, rest));
+            }
+            _ => return self.parse_postfix(),
         };
         self.rest = rest;
-        Some(Expression::Unary(operator, Box::new(self.unary()?)))
+        Some(Expression::Unary(operator, Box::new(self.parse_unary()?)))
     }
 
     /// Parses a lambda. An unparsable body becomes an unknown value, so the enclosing expression still parses.
-    fn lambda(&mut self, parameters: &[Token<'a>], rest: &[Token<'a>]) -> Expression<'a> {
+    fn parse_lambda(&mut self, parameters: &[Token<'a>], rest: &[Token<'a>]) -> Expression<'a> {
         let body = match rest {
-            [Group('{', block)] => syntax::statements(block, self.depth),
+            [Group('{', block)] => syntax::parse_statements(block, self.depth),
             _ => vec![Statement::Return(parse(rest, self.depth))],
         };
         self.rest = &[];
-        Expression::Lambda(syntax::function("", parameters, body, self.depth))
+        Expression::Lambda(syntax::build_function("", parameters, body, self.depth))
     }
 
-    fn postfix(&mut self) -> Option<Expression<'a>> {
+    fn parse_postfix(&mut self) -> Option<Expression<'a>> {
         let mut steps = Vec::new();
         let head = match self.rest {
             [Name(name), ..] if *name != "new" => {
-                steps.push(self.step()?);
+                steps.push(self.parse_chain_step()?);
                 None
             }
             // A fragment may start in the middle of a chain.
             [Symbol("."), ..] => Some(Box::new(Expression::Unknown)),
-            _ => Some(Box::new(self.primary()?)),
+            _ => Some(Box::new(self.parse_primary()?)),
         };
         loop {
             if self.eat(".") || self.eat("?.") || self.eat("::") {
-                steps.push(self.step()?);
-            } else if self.group('[').is_some() {
-                steps.push(Step {
+                steps.push(self.parse_chain_step()?);
+            } else if self.eat_group('[').is_some() {
+                steps.push(ChainStep {
                     name: "[]",
-                    ..Step::default()
+                    ..ChainStep::default()
                 });
             } else if !self.eat("!") {
                 break;
@@ -182,110 +186,117 @@ impl<'t, 'a> Parser<'t, 'a> {
         if !self.eat("switch") {
             return Some(operand);
         }
-        let arms = items(self.group('{')?).into_iter().map(|rest| {
-            Parser {
-                rest,
-                depth: self.depth,
-            }
-            .arm()
-        });
+        let arms = split_at_commas(self.eat_group('{')?)
+            .into_iter()
+            .map(|rest| {
+                Parser {
+                    rest,
+                    depth: self.depth,
+                }
+                .parse_switch_arm()
+            });
         Some(Expression::Switch(
             Box::new(operand),
             arms.collect::<Option<_>>()?,
         ))
     }
 
-    fn arm(mut self) -> Option<(Pattern<'a>, Option<Expression<'a>>, Expression<'a>)> {
+    fn parse_switch_arm(mut self) -> Option<(Pattern<'a>, Option<Expression<'a>>, Expression<'a>)> {
         let arrow_index = self.rest.iter().position(|token| *token == Symbol("=>"))?;
         let result = parse(&self.rest[arrow_index + 1..], self.depth);
         self.rest = &self.rest[..arrow_index];
-        let pattern = self.pattern()?;
+        let pattern = self.parse_pattern()?;
         let guard = self.eat("when").then(|| parse(self.rest, self.depth));
         (guard.is_some() || self.rest.is_empty()).then_some((pattern, guard, result))
     }
 
-    fn primary(&mut self) -> Option<Expression<'a>> {
+    fn parse_primary(&mut self) -> Option<Expression<'a>> {
         let (token, rest) = self.rest.split_first()?;
         self.rest = rest;
-        let collection = Step {
+        let collection = ChainStep {
             name: "[]",
-            ..Step::default()
+            ..ChainStep::default()
         };
         Some(match token {
             Number(number, is_integral) => Expression::Number(*number, *is_integral),
             Text(text) => Expression::Text(text),
             Group('(', inner) => parse(inner, self.depth),
-            Group(_, inner) => Expression::New(collection, self.arguments(inner, "=")),
+            Group(_, inner) => Expression::New(collection, self.parse_arguments(inner, "=")),
             Name(_) => {
-                let mut class = self.step().unwrap_or_default();
+                let mut class = self.parse_chain_step().unwrap_or_default();
                 while class.arguments.is_none() && self.eat(".") {
-                    class = self.step()?;
+                    class = self.parse_chain_step()?;
                 }
-                if let Some(inner) = self.group('(') {
-                    class.arguments = Some(self.arguments(inner, ":"));
+                if let Some(inner) = self.eat_group('(') {
+                    class.arguments = Some(self.parse_arguments(inner, ":"));
                 }
-                if self.group('[').is_some() || matches!(class.name, "List" | "HashSet") {
+                if self.eat_group('[').is_some() || matches!(class.name, "List" | "HashSet") {
                     class = collection;
                 }
-                let initialisers = self.group('{').unwrap_or_default();
-                Expression::New(class, self.arguments(initialisers, "="))
+                let initialisers = self.eat_group('{').unwrap_or_default();
+                Expression::New(class, self.parse_arguments(initialisers, "="))
             }
             Symbol(_) => return None,
         })
     }
 
-    fn step(&mut self) -> Option<Step<'a>> {
+    fn parse_chain_step(&mut self) -> Option<ChainStep<'a>> {
         let [Name(name), rest @ ..] = self.rest else {
             return None;
         };
-        let generic;
-        (generic, self.rest) = type_arguments(rest).unwrap_or(("", rest));
-        let arguments = self.group('(').map(|inner| self.arguments(inner, ":"));
-        Some(Step {
+        let type_argument;
+        (type_argument, self.rest) = parse_type_arguments(rest).unwrap_or(("", rest));
+        let arguments = self
+            .eat_group('(')
+            .map(|inner| self.parse_arguments(inner, ":"));
+        Some(ChainStep {
             name,
-            generic,
+            type_argument,
             arguments,
         })
     }
 
-    fn arguments(&self, tokens: &[Token<'a>], separator: &str) -> Arguments<'a> {
+    fn parse_arguments(&self, tokens: &[Token<'a>], separator: &str) -> Arguments<'a> {
         let parse_argument = |item: &[Token<'a>]| match item {
             [Name(name), Symbol(symbol), value @ ..] if *symbol == separator => {
                 (Some(*name), parse(value, self.depth))
             }
             _ => (None, parse(item, self.depth)),
         };
-        items(tokens).into_iter().map(parse_argument).collect()
+        split_at_commas(tokens)
+            .into_iter()
+            .map(parse_argument)
+            .collect()
     }
 
-    fn pattern(&mut self) -> Option<Pattern<'a>> {
+    fn parse_pattern(&mut self) -> Option<Pattern<'a>> {
         self.descend()?;
         let mut alternatives = Vec::new();
         while alternatives.is_empty() || self.eat("or") {
-            let mut conjuncts = vec![self.simple_pattern()?];
+            let mut conjuncts = vec![self.parse_simple_pattern()?];
             while self.eat("and") {
-                conjuncts.push(self.simple_pattern()?);
+                conjuncts.push(self.parse_simple_pattern()?);
             }
             alternatives.push(Pattern::All(conjuncts));
         }
         Some(Pattern::Any(alternatives))
     }
 
-    fn whole_pattern(&self, rest: &[Token<'a>]) -> Option<Pattern<'a>> {
+    fn parse_whole_pattern(&self, rest: &[Token<'a>]) -> Option<Pattern<'a>> {
         let mut parser = Parser {
             rest,
             depth: self.depth,
         };
-        parser.pattern().filter(|_| parser.rest.is_empty())
+        parser.parse_pattern().filter(|_| parser.rest.is_empty())
     }
 
-    fn simple_pattern(&mut self) -> Option<Pattern<'a>> {
+    fn parse_simple_pattern(&mut self) -> Option<Pattern<'a>> {
         if self.eat("not") {
             self.descend()?;
-            return Some(Pattern::Not(Box::new(self.simple_pattern()?)));
+            return Some(Pattern::Not(Box::new(self.parse_simple_pattern()?)));
         }
-        if let Some(inner) = self.group('(') {
-            return self.whole_pattern(inner);
+        if let Some(inner) = self.eat_group('(') {
+            return self.parse_whole_pattern(inner);
         }
         let mut conjuncts = Vec::new();
         if !self.eat("_") && !self.eat("var") && !matches!(self.rest, [Group('{', _), ..]) {
@@ -294,15 +305,15 @@ impl<'t, 'a> Parser<'t, 'a> {
                 .find(|operator| self.eat(operator));
             conjuncts.push(Pattern::Compare(
                 operator.unwrap_or("=="),
-                Box::new(self.binary(CONSTANT_PRECEDENCE)?),
+                Box::new(self.parse_binary(CONSTANT_PRECEDENCE)?),
             ));
         }
-        if let Some(members) = self.group('{') {
+        if let Some(members) = self.eat_group('{') {
             conjuncts.push(Pattern::Member(
                 Vec::new(),
                 Box::new(Pattern::All(Vec::new())),
             ));
-            for member in items(members) {
+            for member in split_at_commas(members) {
                 let colon_index = member.iter().position(|token| *token == Symbol(":"))?;
                 let path = member[..colon_index]
                     .iter()
@@ -310,7 +321,7 @@ impl<'t, 'a> Parser<'t, 'a> {
                         Name(name) => Some(*name),
                         _ => None,
                     });
-                let pattern = self.whole_pattern(&member[colon_index + 1..])?;
+                let pattern = self.parse_whole_pattern(&member[colon_index + 1..])?;
                 conjuncts.push(Pattern::Member(path.collect(), Box::new(pattern)));
             }
         }

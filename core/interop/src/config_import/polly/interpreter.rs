@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::builders::Pipeline;
-use super::syntax::{self, Expression, Function, Pattern, Statement, Step};
-use super::value::{Arguments, Object, Value, all, any, not};
+use super::syntax::{self, ChainStep, Expression, Function, Pattern, Statement};
+use super::value::{Arguments, Object, Value, three_valued_and, three_valued_not, three_valued_or};
 
 /// Maximum number of evaluation steps for one file.
 const MAX_STEPS: usize = 2_000_000;
@@ -16,11 +16,11 @@ struct Scope<'a> {
     variables: BTreeMap<&'a str, Value<'a>>,
     parent: Option<usize>,
     /// The number of enclosing conditions with an unknown value when the scope was created.
-    conditions: usize,
+    unknown_condition_depth: usize,
 }
 
 /// How a block ended.
-enum Flow<'a> {
+enum BlockExit<'a> {
     Next,
     Return(Value<'a>),
     /// The block may have returned, depending on an unknown condition.
@@ -34,7 +34,7 @@ pub(super) struct Interpreter<'a> {
     pub(super) objects: Vec<Object<'a>>,
     pub(super) pipelines: Vec<Pipeline<'a>>,
     /// The number of conditions with an unknown value that enclose the code being evaluated.
-    pub(super) conditions: usize,
+    pub(super) unknown_condition_depth: usize,
     /// The number of running blocks that may already have returned, depending on an unknown condition.
     pub(super) early_returns: usize,
     /// The pipeline of `ConfigureHttpClientDefaults`.
@@ -44,9 +44,9 @@ pub(super) struct Interpreter<'a> {
     scopes: Vec<Scope<'a>>,
     /// All methods, each with the scope of its class.
     methods: Vec<(&'a Function<'a>, usize)>,
-    extensions: BTreeMap<&'a str, Value<'a>>,
-    called: BTreeSet<*const Function<'a>>,
-    steps: usize,
+    extension_methods: BTreeMap<&'a str, Value<'a>>,
+    called_functions: BTreeSet<*const Function<'a>>,
+    step_count: usize,
     depth: usize,
 }
 
@@ -57,8 +57,8 @@ impl<'a> Interpreter<'a> {
         program: &'a [Statement<'a>],
         mention_counts: &BTreeMap<&str, usize>,
     ) {
-        let scope = self.scope(None);
-        self.block(program, scope);
+        let scope = self.create_scope(None);
+        self.execute_block(program, scope);
         let mut methods = self.methods.clone();
         methods.sort_by_key(|(method, _)| {
             mention_counts
@@ -66,20 +66,20 @@ impl<'a> Interpreter<'a> {
                 .is_some_and(|count| *count > 1)
         });
         for (method, scope) in methods {
-            if !self.called.contains(&std::ptr::from_ref(method)) {
+            if !self.called_functions.contains(&std::ptr::from_ref(method)) {
                 self.invoke(method, scope, None);
             }
         }
     }
 
     /// Adds `steps` to the step count. Returns false once the count exceeds [`MAX_STEPS`].
-    pub(super) fn spend(&mut self, steps: usize) -> bool {
-        self.steps = self.steps.saturating_add(steps);
-        self.steps <= MAX_STEPS
+    pub(super) fn try_consume_steps(&mut self, steps: usize) -> bool {
+        self.step_count = self.step_count.saturating_add(steps);
+        self.step_count <= MAX_STEPS
     }
 
-    pub(super) fn check_limit(&self) -> Result<(), String> {
-        if self.steps <= MAX_STEPS {
+    pub(super) fn check_step_limit(&self) -> Result<(), String> {
+        if self.step_count <= MAX_STEPS {
             return Ok(());
         }
         Err(format!(
@@ -87,17 +87,17 @@ impl<'a> Interpreter<'a> {
         ))
     }
 
-    fn scope(&mut self, parent: Option<usize>) -> usize {
+    fn create_scope(&mut self, parent: Option<usize>) -> usize {
         self.scopes.push(Scope {
             parent,
-            conditions: self.conditions,
+            unknown_condition_depth: self.unknown_condition_depth,
             ..Scope::default()
         });
         self.scopes.len() - 1
     }
 
     /// The innermost scope that declares a name.
-    fn owner(&self, name: &str, scope: usize) -> Option<usize> {
+    fn declaring_scope(&self, name: &str, scope: usize) -> Option<usize> {
         let mut chain = std::iter::successors(Some(scope), |scope| self.scopes[*scope].parent);
         chain.find(|scope| self.scopes[*scope].variables.contains_key(name))
     }
@@ -112,27 +112,29 @@ impl<'a> Interpreter<'a> {
         self.scopes[scope].variables.insert(name, value);
     }
 
-    fn block(&mut self, statements: &'a [Statement<'a>], scope: usize) -> Flow<'a> {
-        if !self.spend(statements.len()) || self.depth >= MAX_DEPTH {
-            return Flow::Uncertain;
+    fn execute_block(&mut self, statements: &'a [Statement<'a>], scope: usize) -> BlockExit<'a> {
+        if !self.try_consume_steps(statements.len()) || self.depth >= MAX_DEPTH {
+            return BlockExit::Uncertain;
         }
         self.depth += 1;
-        self.hoist(statements, scope);
-        let (mut flow, early_returns) = (Flow::Next, self.early_returns);
+        self.hoist_declarations(statements, scope);
+        let (mut flow, early_returns) = (BlockExit::Next, self.early_returns);
         for statement in statements {
-            match (self.statement(statement, scope), &flow) {
-                (Flow::Next, _) => {}
-                (Flow::Return(value), Flow::Next) => {
-                    flow = Flow::Return(value);
+            match (self.execute_statement(statement, scope), &flow) {
+                (BlockExit::Next, _) => {}
+                (BlockExit::Return(value), BlockExit::Next) => {
+                    flow = BlockExit::Return(value);
                     break;
                 }
-                (Flow::MayThrow, Flow::Next | Flow::MayThrow) => flow = Flow::MayThrow,
-                (Flow::Return(_), Flow::MayThrow) => {
-                    flow = Flow::Return(Value::Unknown);
+                (BlockExit::MayThrow, BlockExit::Next | BlockExit::MayThrow) => {
+                    flow = BlockExit::MayThrow
+                }
+                (BlockExit::Return(_), BlockExit::MayThrow) => {
+                    flow = BlockExit::Return(Value::Unknown);
                     break;
                 }
                 _ => {
-                    flow = Flow::Uncertain;
+                    flow = BlockExit::Uncertain;
                     self.early_returns = early_returns + 1;
                 }
             }
@@ -143,7 +145,7 @@ impl<'a> Interpreter<'a> {
     }
 
     /// Declares the methods and classes of a block, which are visible before their declaration.
-    fn hoist(&mut self, statements: &'a [Statement<'a>], scope: usize) {
+    fn hoist_declarations(&mut self, statements: &'a [Statement<'a>], scope: usize) {
         for statement in statements {
             if let Statement::Function(method) = statement {
                 // Overloads are not resolved.
@@ -154,7 +156,7 @@ impl<'a> Interpreter<'a> {
                     Value::Closure(method, scope)
                 };
                 if method.is_extension {
-                    self.extensions.insert(method.name, value.clone());
+                    self.extension_methods.insert(method.name, value.clone());
                 }
                 self.declare(method.name, value, scope);
                 self.methods.push((method, scope));
@@ -162,49 +164,53 @@ impl<'a> Interpreter<'a> {
         }
         for statement in statements {
             if let Statement::Class(name, members) = statement {
-                let class_scope = self.scope(Some(scope));
+                let class_scope = self.create_scope(Some(scope));
                 self.declare(name, Value::Class(class_scope), scope);
-                self.block(members, class_scope);
+                self.execute_block(members, class_scope);
             }
         }
     }
 
-    fn statement(&mut self, statement: &'a Statement<'a>, scope: usize) -> Flow<'a> {
+    fn execute_statement(&mut self, statement: &'a Statement<'a>, scope: usize) -> BlockExit<'a> {
         match statement {
             Statement::Declare(name, value) => {
                 let value = self.evaluate(value, scope);
                 self.declare(name, value, scope);
             }
             Statement::Evaluate(expression) => drop(self.evaluate(expression, scope)),
-            Statement::Return(value) => return Flow::Return(self.evaluate(value, scope)),
-            Statement::Throw => return Flow::MayThrow,
+            Statement::Return(value) => return BlockExit::Return(self.evaluate(value, scope)),
+            Statement::Throw => return BlockExit::MayThrow,
             Statement::Function(_) | Statement::Class(..) => {}
             Statement::Block(body) => {
-                let scope = self.scope(Some(scope));
-                return self.block(body, scope);
+                let scope = self.create_scope(Some(scope));
+                return self.execute_block(body, scope);
             }
             Statement::If(condition, then_branch, else_branch) => {
-                if let Some(is_true) = self.evaluate(condition, scope).truth() {
-                    return self.block(if is_true { then_branch } else { else_branch }, scope);
+                if let Some(is_true) = self.evaluate(condition, scope).boolean() {
+                    return self
+                        .execute_block(if is_true { then_branch } else { else_branch }, scope);
                 }
-                self.conditions += 1;
-                let flows = [
-                    self.block(then_branch, scope),
-                    self.block(else_branch, scope),
+                self.unknown_condition_depth += 1;
+                let branch_exits = [
+                    self.execute_block(then_branch, scope),
+                    self.execute_block(else_branch, scope),
                 ];
-                self.conditions -= 1;
-                return match flows {
-                    [Flow::Next, Flow::Next] => Flow::Next,
-                    [Flow::Next | Flow::MayThrow, Flow::Next | Flow::MayThrow] => Flow::MayThrow,
-                    _ => Flow::Uncertain,
+                self.unknown_condition_depth -= 1;
+                return match branch_exits {
+                    [BlockExit::Next, BlockExit::Next] => BlockExit::Next,
+                    [
+                        BlockExit::Next | BlockExit::MayThrow,
+                        BlockExit::Next | BlockExit::MayThrow,
+                    ] => BlockExit::MayThrow,
+                    _ => BlockExit::Uncertain,
                 };
             }
         }
-        Flow::Next
+        BlockExit::Next
     }
 
     /// Calls `callback`. Returns an unknown value if it is not a closure.
-    pub(super) fn apply(
+    pub(super) fn invoke_callback(
         &mut self,
         callback: &Value<'a>,
         arguments: impl IntoIterator<Item = Value<'a>>,
@@ -225,13 +231,13 @@ impl<'a> Interpreter<'a> {
         arguments: Option<&Arguments<'a>>,
     ) -> Value<'a> {
         let argument_count = arguments.map_or(0, |arguments| arguments.0.len());
-        if !self.spend(function.parameters.len().saturating_mul(argument_count + 1))
+        if !self.try_consume_steps(function.parameters.len().saturating_mul(argument_count + 1))
             || self.depth >= MAX_DEPTH
         {
             return Value::Unknown;
         }
-        self.called.insert(std::ptr::from_ref(function));
-        let scope = self.scope(Some(scope));
+        self.called_functions.insert(std::ptr::from_ref(function));
+        let scope = self.create_scope(Some(scope));
         for (index, (name, default)) in function.parameters.iter().enumerate() {
             let value = arguments.and_then(|arguments| {
                 arguments
@@ -243,7 +249,7 @@ impl<'a> Interpreter<'a> {
                 .variables
                 .insert(name, value.unwrap_or(Value::Name(name)));
         }
-        let Flow::Return(value) = self.block(&function.body, scope) else {
+        let BlockExit::Return(value) = self.execute_block(&function.body, scope) else {
             return Value::Unknown;
         };
         self.name_pipeline(&value, function.name);
@@ -251,57 +257,59 @@ impl<'a> Interpreter<'a> {
     }
 
     fn evaluate(&mut self, expression: &'a Expression<'a>, scope: usize) -> Value<'a> {
-        if !self.spend(1) || self.depth >= MAX_DEPTH {
+        if !self.try_consume_steps(1) || self.depth >= MAX_DEPTH {
             return Value::Unknown;
         }
         self.depth += 1;
         let value = match expression {
             Expression::Number(number, is_integral) => Value::Number(*number, *is_integral),
             Expression::Text(text) => Value::Text(text),
-            Expression::Chain(head, steps) => self.chain(head.as_deref(), steps, scope),
+            Expression::Chain(head, steps) => self.evaluate_chain(head.as_deref(), steps, scope),
             Expression::New(class, initialisers) => {
-                let arguments = self.arguments(class.arguments.as_ref(), scope);
-                let initialisers = self.arguments(Some(initialisers), scope);
-                self.create(class, &arguments, initialisers)
+                let arguments = self.evaluate_arguments(class.arguments.as_ref(), scope);
+                let initialisers = self.evaluate_arguments(Some(initialisers), scope);
+                self.evaluate_new(class, &arguments, initialisers)
             }
             Expression::Lambda(function) => Value::Closure(function, scope),
             Expression::Unary("++" | "--", target)
             | Expression::Binary("+=" | "-=" | "*=" | "/=", target, _) => {
                 self.assign(target, Value::Unknown, scope)
             }
-            Expression::Unary(operator, operand) => self.evaluate(operand, scope).unary(operator),
+            Expression::Unary(operator, operand) => {
+                self.evaluate(operand, scope).apply_unary(operator)
+            }
             Expression::Binary("=", target, value) => {
                 let value = self.evaluate(value, scope);
                 self.assign(target, value, scope)
             }
             Expression::Binary(operator, left, right) => {
                 let left = self.evaluate(left, scope);
-                left.binary(operator, &self.evaluate(right, scope))
+                left.apply_binary(operator, &self.evaluate(right, scope))
             }
             Expression::Conditional(parts) => {
                 let [condition, then_branch, else_branch] = &**parts;
-                if let Some(is_true) = self.evaluate(condition, scope).truth() {
+                if let Some(is_true) = self.evaluate(condition, scope).boolean() {
                     self.evaluate(if is_true { then_branch } else { else_branch }, scope)
                 } else {
-                    self.conditions += 1;
+                    self.unknown_condition_depth += 1;
                     self.evaluate(then_branch, scope);
                     self.evaluate(else_branch, scope);
-                    self.conditions -= 1;
+                    self.unknown_condition_depth -= 1;
                     Value::Unknown
                 }
             }
             Expression::Is(subject, pattern) => {
                 let subject = self.evaluate(subject, scope);
-                self.matches(&subject, pattern, scope).into()
+                self.matches_pattern(&subject, pattern, scope).into()
             }
-            Expression::Switch(subject, arms) => self.switch(subject, arms, scope),
+            Expression::Switch(subject, arms) => self.evaluate_switch(subject, arms, scope),
             Expression::Unknown => Value::Unknown,
         };
         self.depth -= 1;
         value
     }
 
-    fn switch(
+    fn evaluate_switch(
         &mut self,
         subject: &'a Expression<'a>,
         arms: &'a [(Pattern<'a>, Option<Expression<'a>>, Expression<'a>)],
@@ -309,11 +317,11 @@ impl<'a> Interpreter<'a> {
     ) -> Value<'a> {
         let subject = self.evaluate(subject, scope);
         for (pattern, guard, result) in arms {
-            let is_match = self.matches(&subject, pattern, scope);
+            let is_match = self.matches_pattern(&subject, pattern, scope);
             let guard = guard
                 .as_ref()
-                .map(|guard| self.evaluate(guard, scope).truth());
-            match all([is_match, guard.unwrap_or(Some(true))]) {
+                .map(|guard| self.evaluate(guard, scope).boolean());
+            match three_valued_and([is_match, guard.unwrap_or(Some(true))]) {
                 Some(true) => return self.evaluate(result, scope),
                 Some(false) => {}
                 None => break,
@@ -322,32 +330,36 @@ impl<'a> Interpreter<'a> {
         Value::Unknown
     }
 
-    fn matches(
+    fn matches_pattern(
         &mut self,
         subject: &Value<'a>,
         pattern: &'a Pattern<'a>,
         scope: usize,
     ) -> Option<bool> {
-        self.spend(1).then_some(())?;
+        self.try_consume_steps(1).then_some(())?;
         self.depth += 1;
         let result = match pattern {
             Pattern::Compare(operator, operand) => {
                 subject.compare(operator, &self.evaluate(operand, scope))
             }
-            Pattern::Not(inner) => not(self.matches(subject, inner, scope)),
-            Pattern::Any(inner) => any(inner
-                .iter()
-                .map(|pattern| self.matches(subject, pattern, scope))),
-            Pattern::All(inner) => all(inner
-                .iter()
-                .map(|pattern| self.matches(subject, pattern, scope))),
-            Pattern::Member(path, _) if path.is_empty() => not(subject.is_null()),
+            Pattern::Not(inner) => three_valued_not(self.matches_pattern(subject, inner, scope)),
+            Pattern::Any(inner) => three_valued_or(
+                inner
+                    .iter()
+                    .map(|pattern| self.matches_pattern(subject, pattern, scope)),
+            ),
+            Pattern::All(inner) => three_valued_and(
+                inner
+                    .iter()
+                    .map(|pattern| self.matches_pattern(subject, pattern, scope)),
+            ),
+            Pattern::Member(path, _) if path.is_empty() => three_valued_not(subject.is_null()),
             Pattern::Member(path, inner) => {
-                self.spend(path.len());
+                self.try_consume_steps(path.len());
                 let member = path
                     .iter()
                     .fold(subject.clone(), |value, name| value.member(name));
-                self.matches(&member, inner, scope)
+                self.matches_pattern(&member, inner, scope)
             }
             Pattern::Bind(name) => {
                 self.declare(name, subject.clone(), scope);
@@ -366,9 +378,10 @@ impl<'a> Interpreter<'a> {
         let Some((last_step, path)) = steps.split_last() else {
             return value;
         };
-        if matches!(path, [] | [Step { name: "this", .. }]) {
-            let owner = self.owner(last_step.name, scope).unwrap_or(scope);
-            let is_unconditional = self.conditions <= self.scopes[owner].conditions;
+        if matches!(path, [] | [ChainStep { name: "this", .. }]) {
+            let declaring_scope = self.declaring_scope(last_step.name, scope).unwrap_or(scope);
+            let is_unconditional = self.unknown_condition_depth
+                <= self.scopes[declaring_scope].unknown_condition_depth;
             self.name_pipeline(&value, last_step.name);
             self.declare(
                 last_step.name,
@@ -377,10 +390,10 @@ impl<'a> Interpreter<'a> {
                 } else {
                     Value::Unknown
                 },
-                owner,
+                declaring_scope,
             );
-        } else if let Value::Object(object) = self.chain(None, path, scope) {
-            let is_unconditional = self.conditions == 0;
+        } else if let Value::Object(object) = self.evaluate_chain(None, path, scope) {
+            let is_unconditional = self.unknown_condition_depth == 0;
             self.objects[object].set(
                 last_step.name,
                 if is_unconditional {
@@ -395,7 +408,7 @@ impl<'a> Interpreter<'a> {
         value
     }
 
-    fn arguments(
+    fn evaluate_arguments(
         &mut self,
         list: Option<&'a syntax::Arguments<'a>>,
         scope: usize,
@@ -407,22 +420,22 @@ impl<'a> Interpreter<'a> {
         Arguments(evaluated.collect())
     }
 
-    fn chain(
+    fn evaluate_chain(
         &mut self,
         head: Option<&'a Expression<'a>>,
-        steps: &'a [Step<'a>],
+        steps: &'a [ChainStep<'a>],
         scope: usize,
     ) -> Value<'a> {
         let mut receiver = head.map(|head| self.evaluate(head, scope));
         for step in steps {
-            if !self.spend(1) {
+            if !self.try_consume_steps(1) {
                 return Value::Unknown;
             }
             if receiver.is_none() && step.name == "this" {
                 continue;
             }
             let member = match &receiver {
-                None => self.variable(step.name, scope),
+                None => self.look_up_variable(step.name, scope),
                 Some(Value::Class(class)) => self.scopes[*class]
                     .variables
                     .get(step.name)
@@ -437,8 +450,8 @@ impl<'a> Interpreter<'a> {
             receiver = Some(match &step.arguments {
                 None => member,
                 Some(list) => {
-                    let arguments = self.arguments(Some(list), scope);
-                    self.call(
+                    let arguments = self.evaluate_arguments(Some(list), scope);
+                    self.evaluate_call(
                         receiver.unwrap_or(Value::Unknown),
                         &member,
                         step,
@@ -451,8 +464,8 @@ impl<'a> Interpreter<'a> {
         receiver.unwrap_or(Value::Unknown)
     }
 
-    fn variable(&self, name: &'a str, scope: usize) -> Value<'a> {
-        match (name, self.owner(name, scope)) {
+    fn look_up_variable(&self, name: &'a str, scope: usize) -> Value<'a> {
+        match (name, self.declaring_scope(name, scope)) {
             ("true" | "false", _) => Value::Bool(name == "true"),
             ("null", _) => Value::Null,
             (_, Some(owner)) => self.scopes[owner].variables[name].clone(),
@@ -460,11 +473,11 @@ impl<'a> Interpreter<'a> {
         }
     }
 
-    fn call(
+    fn evaluate_call(
         &mut self,
         receiver: Value<'a>,
         member: &Value<'a>,
-        step: &'a Step<'a>,
+        step: &'a ChainStep<'a>,
         mut arguments: Arguments<'a>,
         scope: usize,
     ) -> Value<'a> {
@@ -473,34 +486,35 @@ impl<'a> Interpreter<'a> {
             return self.invoke(function, *scope, Some(&arguments));
         }
         if let Value::List(items) = &receiver {
-            self.spend(items.len());
+            self.try_consume_steps(items.len());
         }
-        let builtin_result = receiver.method(step.name, &arguments);
+        let builtin_result = receiver.call_method(step.name, &arguments);
         if let Some(value) =
-            builtin_result.or_else(|| self.polly_method(&receiver, step, &arguments, scope))
+            builtin_result.or_else(|| self.call_polly_method(&receiver, step, &arguments, scope))
         {
             return value;
         }
-        if let Some(&Value::Closure(function, scope)) = self.extensions.get(step.name) {
+        if let Some(&Value::Closure(function, scope)) = self.extension_methods.get(step.name) {
             arguments.0.insert(0, (None, receiver));
             return self.invoke(function, scope, Some(&arguments));
         }
-        self.unknown_method(receiver, step.name, &arguments)
+        self.call_unknown_method(receiver, step.name, &arguments)
     }
 
     /// Runs a callback that is passed to an unknown method, because the callback may build pipelines.
-    pub(super) fn explore(&mut self, callback: &Value<'a>) {
+    pub(super) fn run_unknown_callback(&mut self, callback: &Value<'a>) {
         if let Value::Closure(function, scope) = callback {
             self.invoke(function, *scope, None);
         }
     }
 
     /// Binds a variable whose value was unknown to a pipeline, so that later uses extend the same pipeline.
-    pub(super) fn bind(&mut self, name: &'a str, pipeline: usize, scope: usize) {
-        let owner = self.owner(name, scope);
+    pub(super) fn bind_to_pipeline(&mut self, name: &'a str, pipeline: usize, scope: usize) {
+        let owner = self.declaring_scope(name, scope);
         // Treat the builder as created where its variable was declared, so that a first use inside an `if` counts as conditional.
-        self.pipelines[pipeline].conditions =
-            owner.map_or(0, |owner| self.scopes[owner].conditions) + self.early_returns;
+        self.pipelines[pipeline].unknown_condition_depth = owner
+            .map_or(0, |owner| self.scopes[owner].unknown_condition_depth)
+            + self.early_returns;
         self.declare(name, Value::Pipeline(pipeline), owner.unwrap_or(scope));
     }
 }

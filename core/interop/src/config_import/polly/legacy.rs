@@ -1,30 +1,32 @@
 //! The policies of Polly 7 and `Polly.Contrib.WaitAndRetry`, expressed as version 8 options.
 
-use super::builders::{Kind, Strategy};
+use super::builders::{Strategy, StrategyKind};
 use super::interpreter::Interpreter;
 use super::predicate::Clause;
-use super::syntax::Step;
+use super::syntax::ChainStep;
 use super::value::{Arguments, Value};
 
 impl<'a> Interpreter<'a> {
     /// Evaluates a call to a Polly 7 method. Returns `None` for any other method.
-    pub(super) fn legacy_method(
+    pub(super) fn call_legacy_method(
         &mut self,
         receiver: &Value<'a>,
-        step: &'a Step<'a>,
+        step: &'a ChainStep<'a>,
         arguments: &Arguments<'a>,
     ) -> Option<Value<'a>> {
         let name = step.name.strip_suffix("Async").unwrap_or(step.name);
-        let mut is_http = step.generic == "HttpResponseMessage";
+        let mut is_http = step.type_argument == "HttpResponseMessage";
         let (kind, options) = match (receiver, name) {
             (Value::Name("Backoff"), _) => {
-                return self.contrib_backoff(name, arguments).map(Value::Object);
+                return self
+                    .create_contrib_backoff(name, arguments)
+                    .map(Value::Object);
             }
             (Value::Name("Policy") | Value::Pipeline(_), "Wrap" | "NoOp") => {
-                let pipeline = self.pipeline("", is_http);
+                let pipeline = self.create_pipeline("", is_http);
                 let outer = Some(receiver).filter(|outer| matches!(outer, Value::Pipeline(_)));
                 for inner in outer.into_iter().chain(arguments.values()) {
-                    self.nest(pipeline, step.name, inner);
+                    self.append_pipeline(pipeline, step.name, inner);
                 }
                 return Some(Value::Pipeline(pipeline));
             }
@@ -33,7 +35,10 @@ impl<'a> Interpreter<'a> {
                     .get(0, "timeout")
                     .or_else(|| arguments.get(0, "seconds"))?;
                 let timeout = timeout.number().map_or(timeout, Value::Time);
-                (Kind::Timeout, self.object("", [("Timeout", timeout)]))
+                (
+                    StrategyKind::Timeout,
+                    self.create_object("", [("Timeout", timeout)]),
+                )
             }
             (Value::Name("Policy"), "Bulkhead") => {
                 let permits = arguments
@@ -44,8 +49,8 @@ impl<'a> Interpreter<'a> {
                     .filter(is_not_callback)
                     .map(|value| ("QueueLimit", value));
                 (
-                    Kind::RateLimiter,
-                    self.object("", permits.into_iter().chain(queue)),
+                    StrategyKind::RateLimiter,
+                    self.create_object("", permits.into_iter().chain(queue)),
                 )
             }
             (Value::Name("Policy"), "RateLimit") => {
@@ -55,7 +60,7 @@ impl<'a> Interpreter<'a> {
                     ("ReplenishmentPeriod", arguments.get(1, "perTimeSpan")?),
                     ("TokenLimit", burst.unwrap_or(Value::integer(1))),
                 ];
-                (Kind::RateLimiter, self.object("", fields))
+                (StrategyKind::RateLimiter, self.create_object("", fields))
             }
             _ => {
                 let (kind, options) = self.reactive_policy(receiver, step.name, arguments)?;
@@ -68,8 +73,15 @@ impl<'a> Interpreter<'a> {
                 (kind, options)
             }
         };
-        let pipeline = self.pipeline("", is_http);
-        self.add(pipeline, step.name, Strategy { kind, options });
+        let pipeline = self.create_pipeline("", is_http);
+        self.add_strategy(
+            pipeline,
+            step.name,
+            Strategy {
+                kind,
+                options_index: options,
+            },
+        );
         Some(Value::Pipeline(pipeline))
     }
 
@@ -80,7 +92,7 @@ impl<'a> Interpreter<'a> {
         receiver: &Value<'a>,
         method: &str,
         arguments: &Arguments<'a>,
-    ) -> Option<(Kind, usize)> {
+    ) -> Option<(StrategyKind, usize)> {
         let name = method.strip_suffix("Async").unwrap_or(method);
         if !matches!(receiver, Value::Predicate(_)) && matches!(name, "Retry" | "Fallback") {
             return None;
@@ -90,18 +102,18 @@ impl<'a> Interpreter<'a> {
         let no_delay = ("Delay", Value::Time(0.0));
         let (kind, fields) = match name {
             "Retry" => {
-                let count = arguments.get(0, "retryCount").filter(is_not_callback);
+                let retry_count = arguments.get(0, "retryCount").filter(is_not_callback);
                 (
-                    Kind::Retry,
+                    StrategyKind::Retry,
                     vec![
-                        ("MaxRetryAttempts", count.unwrap_or(Value::integer(1))),
+                        ("MaxRetryAttempts", retry_count.unwrap_or(Value::integer(1))),
                         no_delay,
                     ],
                 )
             }
-            "RetryForever" => (Kind::Retry, vec![unlimited_retries, no_delay]),
+            "RetryForever" => (StrategyKind::Retry, vec![unlimited_retries, no_delay]),
             "WaitAndRetryForever" => (
-                Kind::Retry,
+                StrategyKind::Retry,
                 vec![
                     unlimited_retries,
                     (
@@ -110,13 +122,13 @@ impl<'a> Interpreter<'a> {
                     ),
                 ],
             ),
-            "WaitAndRetry" => (Kind::Retry, self.wait_and_retry(arguments)),
+            "WaitAndRetry" => (StrategyKind::Retry, self.wait_and_retry_options(arguments)),
             "CircuitBreaker" => {
                 let failures = arguments.get(0, "exceptionsAllowedBeforeBreaking");
                 let failures =
                     failures.unwrap_or_else(|| argument(0, "handledEventsAllowedBeforeBreaking"));
                 (
-                    Kind::CircuitBreaker,
+                    StrategyKind::CircuitBreaker,
                     vec![
                         ("handledEventsAllowedBeforeBreaking", failures),
                         ("BreakDuration", argument(1, "durationOfBreak")),
@@ -130,16 +142,16 @@ impl<'a> Interpreter<'a> {
                     ("MinimumThroughput", argument(2, "minimumThroughput")),
                     ("BreakDuration", argument(3, "durationOfBreak")),
                 ];
-                (Kind::CircuitBreaker, fields)
+                (StrategyKind::CircuitBreaker, fields)
             }
-            "Fallback" => (Kind::Fallback, Vec::new()),
+            "Fallback" => (StrategyKind::Fallback, Vec::new()),
             _ => return None,
         };
-        Some((kind, self.object("", fields)))
+        Some((kind, self.create_object("", fields)))
     }
 
     /// The options of `WaitAndRetry`, which takes a backoff, a list of delays, or a count and a callback.
-    fn wait_and_retry(&self, arguments: &Arguments<'a>) -> Vec<(&'a str, Value<'a>)> {
+    fn wait_and_retry_options(&self, arguments: &Arguments<'a>) -> Vec<(&'a str, Value<'a>)> {
         let argument = |index, name| arguments.get(index, name).unwrap_or(Value::Unknown);
         match arguments.get(0, "sleepDurations") {
             Some(Value::Object(backoff)) if self.objects[backoff].class == "Backoff" => self
@@ -163,7 +175,7 @@ impl<'a> Interpreter<'a> {
         }
     }
 
-    fn contrib_backoff(&mut self, name: &str, arguments: &Arguments<'a>) -> Option<usize> {
+    fn create_contrib_backoff(&mut self, name: &str, arguments: &Arguments<'a>) -> Option<usize> {
         let (backoff_type, delay_parameter) = match name {
             "ConstantBackoff" => ("Constant", "delay"),
             "LinearBackoff" => ("Linear", "initialDelay"),
@@ -184,7 +196,7 @@ impl<'a> Interpreter<'a> {
         fields.extend(
             extra_arguments.map(|(name, value)| (name.unwrap_or("third argument"), value.clone())),
         );
-        Some(self.object("Backoff", fields))
+        Some(self.create_object("Backoff", fields))
     }
 }
 

@@ -32,9 +32,10 @@ use options::Problems;
 const MAX_PIPELINES: usize = 200;
 
 /// Whether the text is C# that uses Polly, or JSON with its options.
-pub(super) fn is_match(text: &str) -> bool {
+pub(super) fn is_polly_config(text: &str) -> bool {
     if is_json(text) {
-        return yaml::read(text).is_ok_and(|documents| !sections(&documents).is_empty());
+        return yaml::read(text)
+            .is_ok_and(|documents| !find_option_sections(&documents).is_empty());
     }
     let Ok(tokens) = tokens::tokenize(text) else {
         return text.contains("using Polly") || text.contains("ResiliencePipelineBuilder");
@@ -71,10 +72,10 @@ fn skip_comments(mut text: &str) -> &str {
     }
 }
 
-fn sections(documents: &[serde_json::Value]) -> Vec<standard::Section<'_>> {
+fn find_option_sections(documents: &[serde_json::Value]) -> Vec<standard::Section<'_>> {
     let mut sections = Vec::new();
     for document in documents {
-        standard::sections("", document, &mut sections);
+        standard::collect_sections("", document, &mut sections);
     }
     sections
 }
@@ -88,12 +89,17 @@ pub(super) fn read(
     let route = options.route.as_deref();
     if is_json(text) {
         let documents = yaml::read(text)?;
-        let sections = sections(&documents);
+        let sections = find_option_sections(&documents);
         let mut interpreter = Interpreter::default();
         for section in &sections {
             interpreter.bind_section(section);
         }
-        return Ok(convert(interpreter, route, Problems::new(), notes)?);
+        return Ok(convert_pipelines(
+            interpreter,
+            route,
+            Problems::new(),
+            notes,
+        )?);
     }
     let tokens = tokens::tokenize(text)?;
     if text
@@ -109,15 +115,15 @@ pub(super) fn read(
     tokens::visit_names(&tokens, &mut |name| {
         *mention_counts.entry(name).or_insert(0) += 1;
     });
-    let program = syntax::statements(&tokens, 0);
+    let program = syntax::parse_statements(&tokens, 0);
     let mut interpreter = Interpreter::default();
     interpreter.run(&program, &mention_counts);
     if interpreter.pipelines.is_empty() {
-        interpreter.adopt_options();
+        interpreter.create_pipelines_for_options();
     }
     interpreter.apply_client_defaults();
     let problems = skipped_calls(text, &tokens, &interpreter);
-    Ok(convert(interpreter, route, problems, notes)?)
+    Ok(convert_pipelines(interpreter, route, problems, notes)?)
 }
 
 /// The first few calls that add a strategy but did not run, such as those in unsupported syntax.
@@ -157,13 +163,13 @@ fn adds_strategy(name: &str) -> bool {
 }
 
 /// Converts the top-level pipelines into call policies. If `route` is given, reports only the problems of matching pipelines.
-fn convert(
+fn convert_pipelines(
     mut interpreter: Interpreter<'_>,
     route: Option<&str>,
     mut problems: Problems,
     notes: &Notes,
 ) -> Result<BTreeMap<String, CallJson>, String> {
-    interpreter.check_limit()?;
+    interpreter.check_step_limit()?;
     let mut pipelines = interpreter.pipelines.clone();
     pipelines.retain(|pipeline| {
         (!pipeline.is_nested || route == Some(pipeline.name))
@@ -187,7 +193,8 @@ fn convert(
             .chain(numbered_names)
             .find(|name| !by_name.contains_key(name));
         let (name, mut pipeline_problems) = (name.unwrap_or_default(), Problems::new());
-        let call = strategies::policies(&mut interpreter, &name, pipeline, &mut pipeline_problems);
+        let call =
+            strategies::convert_pipeline(&mut interpreter, &name, pipeline, &mut pipeline_problems);
         problems.extend(
             pipeline_problems
                 .into_iter()
@@ -195,7 +202,7 @@ fn convert(
         );
         by_name.insert(name, call);
     }
-    interpreter.check_limit()?;
+    interpreter.check_step_limit()?;
     let is_route_defined = route.is_some_and(|route| by_name.contains_key(route));
     by_name.retain(|_, call: &mut CallJson| {
         call.0

@@ -6,25 +6,25 @@ use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 
 use super::interpreter::Interpreter;
-use super::predicate::{self, Context, HandledFailures};
+use super::predicate::{self, HandledFailures, PipelineContext};
 use super::value::Value;
 
 /// A list of `(path, problem)` pairs.
 pub(super) type Problems = Vec<(String, String)>;
 
-pub(super) struct Options<'i, 'a> {
+pub(super) struct OptionsReader<'i, 'a> {
     pub(super) interpreter: &'i mut Interpreter<'a>,
     /// Whether the options class belongs to `Microsoft.Extensions.Http.Resilience`, which has its own defaults.
     pub(super) has_http_defaults: bool,
     pub(super) path: String,
-    pub(super) context: Context,
+    pub(super) context: PipelineContext,
     pub(super) problems: &'i mut Problems,
     /// The options that have not been read yet.
-    pub(super) fields: BTreeMap<String, (&'a str, Value<'a>)>,
+    pub(super) unread_fields: BTreeMap<String, (&'a str, Value<'a>)>,
 }
 
-impl<'a> Options<'_, 'a> {
-    pub(super) fn note(&mut self, name: &str, problem: &str) {
+impl<'a> OptionsReader<'_, 'a> {
+    pub(super) fn add_note(&mut self, name: &str, problem: &str) {
         self.problems.push((
             format!("{}.{}", self.path, shorten(name)),
             problem.to_owned(),
@@ -32,12 +32,12 @@ impl<'a> Options<'_, 'a> {
     }
 
     pub(super) fn has(&self, name: &str) -> bool {
-        self.fields.contains_key(&name.to_lowercase())
+        self.unread_fields.contains_key(&name.to_lowercase())
     }
 
     pub(super) fn take(&mut self, name: &str) -> Option<Value<'a>> {
         let value = self
-            .fields
+            .unread_fields
             .remove(&name.to_lowercase())
             .map(|(_, value)| value);
         value.filter(|value| !matches!(value, Value::Null))
@@ -62,7 +62,7 @@ impl<'a> Options<'_, 'a> {
                 Value::Time(seconds) => format!("{} s", shorten(&seconds.to_string())),
                 _ => "an expression that cannot be evaluated".to_owned(),
             };
-            self.note(
+            self.add_note(
                 name,
                 &format!("not imported; expected {expected}, found {found}"),
             );
@@ -70,51 +70,51 @@ impl<'a> Options<'_, 'a> {
         converted
     }
 
-    pub(super) fn count(&mut self, name: &str, default: Option<u32>) -> Option<u32> {
+    pub(super) fn read_count(&mut self, name: &str, default: Option<u32>) -> Option<u32> {
         let is_count = |number: &f64| (0.0..4e9).contains(number) && number.fract() == 0.0;
         self.read(name, default, "a whole number", |value| {
             Some(value.number().filter(is_count)? as u32)
         })
     }
 
-    pub(super) fn flag(&mut self, name: &str, default: bool) -> Option<bool> {
-        self.read(name, Some(default), "true or false", Value::truth)
+    pub(super) fn read_bool(&mut self, name: &str, default: bool) -> Option<bool> {
+        self.read(name, Some(default), "true or false", Value::boolean)
     }
 
     /// Reads a `TimeSpan` option. `default` is in seconds.
-    pub(super) fn time(&mut self, name: &str, default: Option<f64>) -> Option<Span> {
+    pub(super) fn read_duration(&mut self, name: &str, default: Option<f64>) -> Option<Span> {
         self.read(
             name,
             default.map(Span::from_secs),
             "a TimeSpan such as 00:00:05",
-            span,
+            value_to_span,
         )
     }
 
     /// The failures that `ShouldHandle` selects.
-    pub(super) fn handled(&mut self) -> HandledFailures {
+    pub(super) fn read_handled_failures(&mut self) -> HandledFailures {
         let predicate = self.take("ShouldHandle");
-        predicate::handled(self.context, |outcome| match &predicate {
+        predicate::find_handled_failures(self.context, |outcome| match &predicate {
             Some(predicate) => self.interpreter.handles(predicate, outcome),
             None if self.has_http_defaults => Some(outcome.is_transient()),
-            None => Some(outcome.exception.is_some()),
+            None => Some(outcome.exception_classes.is_some()),
         })
     }
 
     /// Reports the options that were not read. Names and event callbacks do not affect calls.
-    pub(super) fn finish(mut self) {
-        for (name, _) in std::mem::take(&mut self.fields).into_values() {
+    pub(super) fn report_unread(mut self) {
+        for (name, _) in std::mem::take(&mut self.unread_fields).into_values() {
             let is_event = name
                 .strip_prefix("On")
                 .is_some_and(|rest| rest.starts_with(char::is_uppercase));
             if !is_event && !matches!(name, "Name" | "StateProvider") {
-                self.note(name, "not understood");
+                self.add_note(name, "not understood");
             }
         }
     }
 }
 
-pub(super) fn span(value: &Value<'_>) -> Option<Span> {
+pub(super) fn value_to_span(value: &Value<'_>) -> Option<Span> {
     let seconds = value.seconds().filter(|seconds| *seconds >= 0.0)?;
     Some(Span::from_secs(seconds.min(1e9)))
 }

@@ -1,21 +1,22 @@
 //! Finds the failures that a predicate handles, by evaluating it for each failure that the simulation can produce.
 
 use super::interpreter::Interpreter;
-use super::value::{Value, all, any};
+use super::value::{Value, three_valued_and, three_valued_or};
 use crate::config_import::fields::failures_of_status;
 use crate::config_import::statuses;
 
 const CONNECTION_EXCEPTIONS: &[&str] = &["HttpRequestException", "SocketException"];
-const POLLY_TIMEOUT: &[&str] = &["TimeoutRejectedException", "ExecutionRejectedException"];
+const POLLY_TIMEOUT_EXCEPTIONS: &[&str] =
+    &["TimeoutRejectedException", "ExecutionRejectedException"];
 /// Without a timeout strategy, any layer may raise the timeout.
-const ANY_TIMEOUT: &[&str] = &[
+const ALL_TIMEOUT_EXCEPTIONS: &[&str] = &[
     "TimeoutRejectedException",
     "ExecutionRejectedException",
     "TimeoutException",
     "TaskCanceledException",
 ];
-const BREAKER_OPEN: &[&str] = &["BrokenCircuitException", "ExecutionRejectedException"];
-const BULKHEAD_FULL: &[&str] = &[
+const BREAKER_OPEN_EXCEPTIONS: &[&str] = &["BrokenCircuitException", "ExecutionRejectedException"];
+const BULKHEAD_FULL_EXCEPTIONS: &[&str] = &[
     "RateLimiterRejectedException",
     "BulkheadRejectedException",
     "ExecutionRejectedException",
@@ -42,7 +43,7 @@ pub(super) enum Clause<'a> {
 /// The result of a failed attempt.
 #[derive(Clone, Copy, Default, Debug)]
 pub(super) struct Outcome {
-    pub(super) exception: Option<&'static [&'static str]>,
+    pub(super) exception_classes: Option<&'static [&'static str]>,
     pub(super) status: Option<u64>,
     /// The attempt number, counted from 0.
     pub(super) attempt: u32,
@@ -53,7 +54,7 @@ impl Outcome {
     pub(super) fn is_transient(self) -> bool {
         let is_transient_class =
             |class: &&str| matches!(*class, "HttpRequestException" | "TimeoutRejectedException");
-        self.exception
+        self.exception_classes
             .is_some_and(|classes| classes.iter().any(is_transient_class))
             || self.status.is_some_and(is_transient)
     }
@@ -67,9 +68,9 @@ fn is_transient(status: u64) -> bool {
 pub(super) fn is_instance(classes: &[&str], class: &str) -> Option<bool> {
     let known_classes = [
         CONNECTION_EXCEPTIONS,
-        ANY_TIMEOUT,
-        BREAKER_OPEN,
-        BULKHEAD_FULL,
+        ALL_TIMEOUT_EXCEPTIONS,
+        BREAKER_OPEN_EXCEPTIONS,
+        BULKHEAD_FULL_EXCEPTIONS,
         UNRELATED_EXCEPTIONS,
     ];
     let is_known = class == "Exception" || known_classes.iter().any(|list| list.contains(&class));
@@ -78,7 +79,7 @@ pub(super) fn is_instance(classes: &[&str], class: &str) -> Option<bool> {
 
 /// The properties of a pipeline that decide how failures appear in it.
 #[derive(Clone, Copy)]
-pub(super) struct Context {
+pub(super) struct PipelineContext {
     /// Whether the pipeline returns `HttpResponseMessage`, so that error responses are results. If false, transient errors are exceptions.
     pub(super) is_http: bool,
     pub(super) has_timeout: bool,
@@ -92,24 +93,24 @@ pub(super) struct HandledFailures {
 }
 
 /// Evaluates a predicate for every failure.
-pub(super) fn handled(
-    context: Context,
+pub(super) fn find_handled_failures(
+    context: PipelineContext,
     mut predicate: impl FnMut(Outcome) -> Option<bool>,
 ) -> HandledFailures {
     let timeout_classes = if context.has_timeout {
-        POLLY_TIMEOUT
+        POLLY_TIMEOUT_EXCEPTIONS
     } else {
-        ANY_TIMEOUT
+        ALL_TIMEOUT_EXCEPTIONS
     };
     let exception_cases: [(&'static [&'static str], _); 4] = [
         (&["refused"], CONNECTION_EXCEPTIONS),
         (&["timeout"], timeout_classes),
-        (&["breaker open"], BREAKER_OPEN),
-        (&["bulkhead full"], BULKHEAD_FULL),
+        (&["breaker open"], BREAKER_OPEN_EXCEPTIONS),
+        (&["bulkhead full"], BULKHEAD_FULL_EXCEPTIONS),
     ];
     let exception_cases =
         exception_cases.map(|(failures, classes)| (failures, Some(classes), None));
-    let response_cases = statuses::SIMULATED.map(|status| {
+    let response_cases = statuses::SIMULATED_STATUSES.map(|status| {
         let classes: &'static [&'static str] = &[];
         let exception = (!context.is_http && is_transient(status)).then_some(classes);
         (failures_of_status(status), exception, Some(status))
@@ -120,7 +121,7 @@ pub(super) fn handled(
     };
     for (failures, exception, status) in exception_cases.into_iter().chain(response_cases) {
         match predicate(Outcome {
-            exception,
+            exception_classes: exception,
             status,
             attempt: 0,
         }) {
@@ -136,22 +137,25 @@ impl<'a> Interpreter<'a> {
     /// Whether the value of `ShouldHandle` handles an outcome.
     pub(super) fn handles(&mut self, predicate: &Value<'a>, outcome: Outcome) -> Option<bool> {
         let Value::Predicate(clauses) = predicate else {
-            return self.apply(predicate, [Value::Outcome(outcome)]).truth();
+            return self
+                .invoke_callback(predicate, [Value::Outcome(outcome)])
+                .boolean();
         };
-        any(clauses
-            .iter()
-            .map(|clause| match (clause, outcome.exception, outcome.status) {
+        three_valued_or(clauses.iter().map(|clause| {
+            match (clause, outcome.exception_classes, outcome.status) {
                 (Clause::Exception(class, condition), Some(classes), _) => {
                     let condition = condition.as_ref().map(|condition| {
-                        self.apply(condition, [Value::Exception(classes)]).truth()
+                        self.invoke_callback(condition, [Value::Exception(classes)])
+                            .boolean()
                     });
-                    all([is_instance(classes, class), condition.unwrap_or(Some(true))])
+                    three_valued_and([is_instance(classes, class), condition.unwrap_or(Some(true))])
                 }
-                (Clause::Result(condition), _, Some(status)) => {
-                    self.apply(condition, [Value::Response(status)]).truth()
-                }
+                (Clause::Result(condition), _, Some(status)) => self
+                    .invoke_callback(condition, [Value::Response(status)])
+                    .boolean(),
                 (Clause::ServerError, _, Some(status)) => Some(status >= 500),
                 _ => Some(false),
-            }))
+            }
+        }))
     }
 }

@@ -3,74 +3,79 @@
 use netsplit_base::params::shorten;
 use serde_json::{Map, Value as Json};
 
-use super::builders::{Kind, Strategy};
+use super::builders::{Strategy, StrategyKind};
 use super::interpreter::Interpreter;
 use super::value::Value;
 
 /// The properties of a handler's options, each with the strategy that it configures. The outermost strategy comes first.
-type Layout = &'static [(&'static str, Kind)];
+type HandlerLayout = &'static [(&'static str, StrategyKind)];
 
-const STANDARD_LAYOUT: Layout = &[
-    ("RateLimiter", Kind::RateLimiter),
-    ("TotalRequestTimeout", Kind::Timeout),
-    ("Retry", Kind::Retry),
-    ("CircuitBreaker", Kind::CircuitBreaker),
-    ("AttemptTimeout", Kind::Timeout),
+const STANDARD_LAYOUT: HandlerLayout = &[
+    ("RateLimiter", StrategyKind::RateLimiter),
+    ("TotalRequestTimeout", StrategyKind::Timeout),
+    ("Retry", StrategyKind::Retry),
+    ("CircuitBreaker", StrategyKind::CircuitBreaker),
+    ("AttemptTimeout", StrategyKind::Timeout),
 ];
-const HEDGING_LAYOUT: Layout = &[
-    ("TotalRequestTimeout", Kind::Timeout),
-    ("Hedging", Kind::Hedging),
-    ("Endpoint", Kind::StandardHandler),
+const HEDGING_LAYOUT: HandlerLayout = &[
+    ("TotalRequestTimeout", StrategyKind::Timeout),
+    ("Hedging", StrategyKind::Hedging),
+    ("Endpoint", StrategyKind::StandardHandler),
 ];
-const ENDPOINT_LAYOUT: Layout = &[
-    ("RateLimiter", Kind::RateLimiter),
-    ("CircuitBreaker", Kind::CircuitBreaker),
-    ("Timeout", Kind::Timeout),
+const ENDPOINT_LAYOUT: HandlerLayout = &[
+    ("RateLimiter", StrategyKind::RateLimiter),
+    ("CircuitBreaker", StrategyKind::CircuitBreaker),
+    ("Timeout", StrategyKind::Timeout),
 ];
 
 /// The class of all options that have the HTTP defaults.
 const HTTP_OPTIONS_CLASS: &str = "HttpStrategyOptions";
 
-fn layout(kind: Kind, property: &str) -> Layout {
+fn handler_layout(kind: StrategyKind, property: &str) -> HandlerLayout {
     match kind {
-        Kind::StandardHandler if property == "Endpoint" => ENDPOINT_LAYOUT,
-        Kind::StandardHandler => STANDARD_LAYOUT,
-        Kind::StandardHedgingHandler => HEDGING_LAYOUT,
+        StrategyKind::StandardHandler if property == "Endpoint" => ENDPOINT_LAYOUT,
+        StrategyKind::StandardHandler => STANDARD_LAYOUT,
+        StrategyKind::StandardHedgingHandler => HEDGING_LAYOUT,
         _ => &[],
     }
 }
 
 impl<'a> Interpreter<'a> {
     /// The default options of a handler.
-    pub(super) fn standard_options(&mut self, kind: Kind) -> usize {
-        self.defaults(kind, "")
+    pub(super) fn create_standard_options(&mut self, kind: StrategyKind) -> usize {
+        self.create_default_options(kind, "")
     }
 
-    fn defaults(&mut self, kind: Kind, property: &str) -> usize {
-        let properties = layout(kind, property).iter();
+    fn create_default_options(&mut self, kind: StrategyKind, property: &str) -> usize {
+        let properties = handler_layout(kind, property).iter();
         let mut fields: Vec<_> = properties
-            .map(|(name, kind)| (*name, Value::Object(self.defaults(*kind, name))))
+            .map(|(name, kind)| {
+                (
+                    *name,
+                    Value::Object(self.create_default_options(*kind, name)),
+                )
+            })
             .collect();
         match property {
             "AttemptTimeout" | "Timeout" => fields.push(("Timeout", Value::Time(10.0))),
             "RateLimiter" => fields.push((
                 "DefaultRateLimiterOptions",
-                Value::Object(self.object("", [])),
+                Value::Object(self.create_object("", [])),
             )),
             _ => {}
         }
-        self.object(HTTP_OPTIONS_CLASS, fields)
+        self.create_object(HTTP_OPTIONS_CLASS, fields)
     }
 
     /// Expands a handler into its strategies, each with its property name. Options that configure no strategy are added to `unknown_options`.
-    pub(super) fn expand(
+    pub(super) fn expand_handler(
         &self,
         strategy: Strategy,
         property: &str,
         strategies: &mut Vec<(String, Strategy)>,
         unknown_options: &mut Vec<&'a str>,
     ) {
-        let layout = layout(strategy.kind, property);
+        let layout = handler_layout(strategy.kind, property);
         if layout.is_empty() {
             let name = if property.is_empty() {
                 format!("{:?}", strategy.kind)
@@ -79,12 +84,15 @@ impl<'a> Interpreter<'a> {
             };
             return strategies.push((name, strategy));
         }
-        let object = &self.objects[strategy.options];
+        let object = &self.objects[strategy.options_index];
         for &(name, kind) in layout {
             match object.get(name) {
                 Some(&Value::Object(options)) => {
-                    self.expand(
-                        Strategy { kind, options },
+                    self.expand_handler(
+                        Strategy {
+                            kind,
+                            options_index: options,
+                        },
                         name,
                         strategies,
                         unknown_options,
@@ -103,15 +111,15 @@ impl<'a> Interpreter<'a> {
 
     /// Adds a pipeline for a section of `appsettings.json`.
     pub(super) fn bind_section(&mut self, section: &'a Section<'a>) {
-        let options = self.standard_options(section.kind);
+        let options = self.create_standard_options(section.kind);
         self.bind_options(options, section.options);
-        let pipeline = self.pipeline(&section.name, true);
-        self.add(
+        let pipeline = self.create_pipeline(&section.name, true);
+        self.add_strategy(
             pipeline,
             "",
             Strategy {
                 kind: section.kind,
-                options,
+                options_index: options,
             },
         );
     }
@@ -122,7 +130,7 @@ impl<'a> Interpreter<'a> {
                 Json::Object(inner) => {
                     let target = match self.objects[object].get(name) {
                         Some(&Value::Object(existing)) => existing,
-                        _ => self.object("", []),
+                        _ => self.create_object("", []),
                     };
                     self.bind_options(target, inner);
                     Value::Object(target)
@@ -144,12 +152,12 @@ impl<'a> Interpreter<'a> {
 pub(super) struct Section<'a> {
     /// The configuration path, such as `Clients:Billing`.
     name: String,
-    kind: Kind,
+    kind: StrategyKind,
     options: &'a Map<String, Json>,
 }
 
 /// Finds the sections whose property names match the options of a handler or a retry strategy.
-pub(super) fn sections<'a>(path: &str, json: &'a Json, output: &mut Vec<Section<'a>>) {
+pub(super) fn collect_sections<'a>(path: &str, json: &'a Json, output: &mut Vec<Section<'a>>) {
     let Json::Object(options) = json else { return };
     let has_property = |parent: &str, names: &[&str]| {
         let section = if parent.is_empty() {
@@ -175,13 +183,13 @@ pub(super) fn sections<'a>(path: &str, json: &'a Json, output: &mut Vec<Section<
         )
         || has_property("RateLimiter", &["DefaultRateLimiterOptions"]);
     let kind = if has_property("Hedging", &["MaxHedgedAttempts", "Delay"]) {
-        Kind::StandardHedgingHandler
+        StrategyKind::StandardHedgingHandler
     } else if is_standard {
-        Kind::StandardHandler
+        StrategyKind::StandardHandler
     } else if has_property("", &["MaxRetryAttempts"])
         && has_property("", &["BackoffType", "Delay", "UseJitter"])
     {
-        Kind::Retry
+        StrategyKind::Retry
     } else {
         let separator = if path.is_empty() { "" } else { ":" };
         for (name, child) in options {
@@ -190,7 +198,7 @@ pub(super) fn sections<'a>(path: &str, json: &'a Json, output: &mut Vec<Section<
             } else {
                 path.to_owned()
             };
-            sections(&format!("{path}{separator}{name}"), child, output);
+            collect_sections(&format!("{path}{separator}{name}"), child, output);
         }
         return;
     };

@@ -3,17 +3,17 @@
 use netsplit_base::params::{Rate, Share, shorten};
 use netsplit_base::time::Span;
 
-use super::builders::{Kind, Pipeline};
+use super::builders::{Pipeline, StrategyKind};
 use super::interpreter::Interpreter;
-use super::options::{Options, Problems};
-use super::predicate::Context;
-use super::retry::retry;
+use super::options::{OptionsReader, Problems};
+use super::predicate::PipelineContext;
+use super::retry::convert_retry;
 use super::value::Value;
-use crate::config_import::backoff::UNLIMITED;
+use crate::config_import::backoff::MAX_DELAY;
 use crate::config_import::fields::CallJson;
 
 /// The policies of a pipeline.
-pub(super) fn policies<'a>(
+pub(super) fn convert_pipeline<'a>(
     interpreter: &mut Interpreter<'a>,
     name: &str,
     pipeline: &Pipeline<'a>,
@@ -21,9 +21,9 @@ pub(super) fn policies<'a>(
 ) -> CallJson {
     let (mut strategies, mut extra_keys) = (Vec::new(), Vec::new());
     for strategy in &pipeline.strategies {
-        let field_count = interpreter.objects[strategy.options].fields.len();
-        if interpreter.spend(field_count * 10) {
-            interpreter.expand(*strategy, "", &mut strategies, &mut extra_keys);
+        let field_count = interpreter.objects[strategy.options_index].fields.len();
+        if interpreter.try_consume_steps(field_count * 10) {
+            interpreter.expand_handler(*strategy, "", &mut strategies, &mut extra_keys);
         }
     }
     let key_problems = extra_keys.into_iter().map(|part| (part, "not understood"));
@@ -36,8 +36,8 @@ pub(super) fn policies<'a>(
         .collect();
     let (mut call, mut timeouts) = (CallJson::default(), Vec::new());
     for (index, (label, strategy)) in strategies.iter().enumerate() {
-        let field_count = interpreter.objects[strategy.options].fields.len();
-        if !interpreter.spend(field_count * 10 + 100) {
+        let field_count = interpreter.objects[strategy.options_index].fields.len();
+        if !interpreter.try_consume_steps(field_count * 10 + 100) {
             break;
         }
         let (path, kind, inner_kinds) = (
@@ -45,7 +45,9 @@ pub(super) fn policies<'a>(
             strategy.kind,
             &kinds[index + 1..],
         );
-        if !matches!(kind, Kind::Timeout | Kind::RateLimiter) && kinds[..index].contains(&kind) {
+        if !matches!(kind, StrategyKind::Timeout | StrategyKind::RateLimiter)
+            && kinds[..index].contains(&kind)
+        {
             problems.push((
                 path,
                 "not imported; only the first strategy of this kind in a pipeline is used"
@@ -54,84 +56,89 @@ pub(super) fn policies<'a>(
             continue;
         }
         let encloses_retries = label == "TotalRequestTimeout"
-            || inner_kinds.contains(&Kind::Retry)
-            || inner_kinds.contains(&Kind::Hedging);
+            || inner_kinds.contains(&StrategyKind::Retry)
+            || inner_kinds.contains(&StrategyKind::Hedging);
         if let Some(problem) = ordering_problem(kind, inner_kinds) {
             problems.push((path.clone(), problem.to_owned()));
         }
-        let object = &interpreter.objects[strategy.options];
+        let object = &interpreter.objects[strategy.options_index];
         let has_http_defaults = object.class.starts_with("Http");
         let is_http = pipeline.is_http || object.is_http || has_http_defaults;
-        let context = Context {
+        let context = PipelineContext {
             is_http,
-            has_timeout: inner_kinds.contains(&Kind::Timeout),
+            has_timeout: inner_kinds.contains(&StrategyKind::Timeout),
         };
         let fields = object.fields.clone();
-        let mut options = Options {
+        let mut options = OptionsReader {
             interpreter,
             has_http_defaults,
             path,
             context,
             problems,
-            fields,
+            unread_fields: fields,
         };
-        timeouts
-            .extend(convert(kind, &mut options, &mut call).map(|time| (encloses_retries, time)));
-        options.finish();
+        timeouts.extend(
+            convert_strategy(kind, &mut options, &mut call).map(|time| (encloses_retries, time)),
+        );
+        options.report_unread();
     }
     set_timeouts(timeouts, &kinds, &mut call);
-    call.wait_for_deadline();
+    call.allow_backoff_past_deadline();
     call
 }
 
 /// Sets the policy of a strategy. A timeout is returned instead, because its policy depends on the other strategies.
-fn convert(kind: Kind, options: &mut Options<'_, '_>, call: &mut CallJson) -> Option<Span> {
+fn convert_strategy(
+    kind: StrategyKind,
+    options: &mut OptionsReader<'_, '_>,
+    call: &mut CallJson,
+) -> Option<Span> {
     match kind {
-        Kind::Timeout => return timeout(options),
-        Kind::Retry => retry(options, call),
-        Kind::CircuitBreaker => breaker(options, call),
-        Kind::Hedging => hedging(options, call),
-        Kind::RateLimiter => limiter(options, call),
-        Kind::Fallback => {
+        StrategyKind::Timeout => return read_timeout(options),
+        StrategyKind::Retry => convert_retry(options, call),
+        StrategyKind::CircuitBreaker => convert_breaker(options, call),
+        StrategyKind::Hedging => convert_hedging(options, call),
+        StrategyKind::RateLimiter => convert_limiter(options, call),
+        StrategyKind::Fallback => {
             check_predicate(options, "fallback");
             options.take("FallbackAction");
             call.set("fallback", Some("static"));
         }
-        Kind::StandardHandler | Kind::StandardHedgingHandler => {}
+        StrategyKind::StandardHandler | StrategyKind::StandardHedgingHandler => {}
     }
     None
 }
 
 /// Sets the call's deadline and timeout. Each entry of `timeouts` is `(encloses_retries, duration)`.
-fn set_timeouts(mut timeouts: Vec<(bool, Span)>, kinds: &[Kind], call: &mut CallJson) {
+fn set_timeouts(mut timeouts: Vec<(bool, Span)>, kinds: &[StrategyKind], call: &mut CallJson) {
     // A timeout that encloses the retries is a deadline. Without retries, the outermost of several timeouts is the deadline.
-    if timeouts.len() > 1 && !kinds.contains(&Kind::Retry) {
+    if timeouts.len() > 1 && !kinds.contains(&StrategyKind::Retry) {
         timeouts[0].0 = true;
     }
     for (policy, is_deadline) in [("deadline", true), ("timeout", false)] {
-        let times = timeouts
+        let matching_timeouts = timeouts
             .iter()
             .filter(|(encloses_retries, _)| *encloses_retries == is_deadline);
-        call.set(policy, times.map(|(_, time)| *time).min());
+        call.set(policy, matching_timeouts.map(|(_, time)| *time).min());
     }
 }
 
 /// Reports a strategy whose position differs from the simulation's fixed policy order.
-fn ordering_problem(kind: Kind, inner_kinds: &[Kind]) -> Option<&'static str> {
+fn ordering_problem(kind: StrategyKind, inner_kinds: &[StrategyKind]) -> Option<&'static str> {
     match kind {
-        Kind::CircuitBreaker if inner_kinds.contains(&Kind::Retry) => Some(
+        StrategyKind::CircuitBreaker if inner_kinds.contains(&StrategyKind::Retry) => Some(
             "this circuit breaker wraps the retry strategy and counts whole calls, but the simulated breaker counts each attempt",
         ),
-        Kind::Retry if inner_kinds.contains(&Kind::Fallback) => Some(
+        StrategyKind::Retry if inner_kinds.contains(&StrategyKind::Fallback) => Some(
             "this retry strategy wraps the fallback, but the simulation uses the fallback only after the last attempt fails",
         ),
         _ => None,
     }
 }
 
-fn timeout(options: &mut Options<'_, '_>) -> Option<Span> {
+fn read_timeout(options: &mut OptionsReader<'_, '_>) -> Option<Span> {
     if options.take("TimeoutGenerator").is_some() {
-        options.note(
+        options.add_note(
             "TimeoutGenerator",
             "not imported; a dynamic timeout cannot be simulated",
         );
@@ -139,13 +146,13 @@ fn timeout(options: &mut Options<'_, '_>) -> Option<Span> {
     }
     // An infinite timeout disables the strategy.
     options
-        .time("Timeout", Some(30.0))
+        .read_duration("Timeout", Some(30.0))
         .filter(|time| time.as_secs() < 1e9)
 }
 
 /// Reports a predicate that does not handle all common failures. In the simulation, only the retry policy can filter failures.
-fn check_predicate(options: &mut Options<'_, '_>, policy: &str) {
-    let handled = options.handled();
+fn check_predicate(options: &mut OptionsReader<'_, '_>, policy: &str) {
+    let handled = options.read_handled_failures();
     let common_failures = ["refused", "error", "service unavailable"].into_iter();
     let common_failures = common_failures.chain(options.context.has_timeout.then_some("timeout"));
     let unhandled: Vec<_> = common_failures
@@ -158,37 +165,40 @@ fn check_predicate(options: &mut Options<'_, '_>, policy: &str) {
     } else {
         format!("does not handle {}", unhandled.join(", "))
     };
-    options.note(
+    options.add_note(
         "ShouldHandle",
         &format!("{problem}; the simulated {policy} ignores this predicate and handles every kind of failure"),
     );
 }
 
-fn breaker(options: &mut Options<'_, '_>, call: &mut CallJson) {
+fn convert_breaker(options: &mut OptionsReader<'_, '_>, call: &mut CallJson) {
     const FAILURE_COUNT_OPTION: &str = "handledEventsAllowedBeforeBreaking";
     check_predicate(options, "breaker");
-    call.set("breaker.open", options.time("BreakDuration", Some(5.0)));
+    call.set(
+        "breaker.open",
+        options.read_duration("BreakDuration", Some(5.0)),
+    );
     if options.has(FAILURE_COUNT_OPTION) {
         return call.set(
             "breaker.failures",
-            options.count(FAILURE_COUNT_OPTION, None),
+            options.read_count(FAILURE_COUNT_OPTION, None),
         );
     }
     let ratio = options.read("FailureRatio", Some(0.1), "a number", Value::number);
     call.set("breaker.rate.failures", ratio.map(Share));
     call.set(
         "breaker.rate.minimum",
-        options.count("MinimumThroughput", Some(100)),
+        options.read_count("MinimumThroughput", Some(100)),
     );
     call.set(
         "breaker.rate.window",
-        options.time("SamplingDuration", Some(30.0)),
+        options.read_duration("SamplingDuration", Some(30.0)),
     );
 }
 
-fn hedging(options: &mut Options<'_, '_>, call: &mut CallJson) {
-    if options.count("MaxHedgedAttempts", Some(1)) > Some(1) {
-        options.note(
+fn convert_hedging(options: &mut OptionsReader<'_, '_>, call: &mut CallJson) {
+    if options.read_count("MaxHedgedAttempts", Some(1)) > Some(1) {
+        options.add_note(
             "MaxHedgedAttempts",
             "the simulation sends at most one hedged attempt",
         );
@@ -197,8 +207,8 @@ fn hedging(options: &mut Options<'_, '_>, call: &mut CallJson) {
     let Some(seconds) = options.read("Delay", Some(2.0), expected, Value::seconds) else {
         return;
     };
-    if !(0.0..=UNLIMITED.as_secs()).contains(&seconds) {
-        return options.note(
+    if !(0.0..=MAX_DELAY.as_secs()).contains(&seconds) {
+        return options.add_note(
             "Delay",
             "not imported; a negative or infinite delay hedges only after a failure, which cannot be simulated",
         );
@@ -210,21 +220,21 @@ fn hedging(options: &mut Options<'_, '_>, call: &mut CallJson) {
 }
 
 /// Converts a `System.Threading.RateLimiting` limiter, whose type is inferred from its option names.
-fn limiter(options: &mut Options<'_, '_>, call: &mut CallJson) {
+fn convert_limiter(options: &mut OptionsReader<'_, '_>, call: &mut CallJson) {
     match options.take("DefaultRateLimiterOptions") {
         Some(Value::Object(inner)) => {
             let field_count = options.interpreter.objects[inner].fields.len();
-            if options.interpreter.spend(field_count * 10) {
+            if options.interpreter.try_consume_steps(field_count * 10) {
                 options
-                    .fields
+                    .unread_fields
                     .extend(options.interpreter.objects[inner].fields.clone());
             }
         }
-        Some(_) => return options.note("DefaultRateLimiterOptions", "cannot be evaluated"),
+        Some(_) => return options.add_note("DefaultRateLimiterOptions", "cannot be evaluated"),
         None => {}
     }
     if options.take("RateLimiter").is_some() {
-        return options.note(
+        return options.add_note(
             "RateLimiter",
             "not imported; a custom limiter cannot be evaluated",
         );
@@ -237,37 +247,43 @@ fn limiter(options: &mut Options<'_, '_>, call: &mut CallJson) {
         .get(if is_rate_limiter { "limit" } else { "bulkhead" })
         .is_some()
     {
-        options.fields.clear();
-        return options.note(
+        options.unread_fields.clear();
+        return options.add_note(
             "PermitLimit",
             "not imported; only the first limiter of this kind in a pipeline is used",
         );
     }
-    let queue = options.count("QueueLimit", Some(0));
+    let queue_limit = options.read_count("QueueLimit", Some(0));
     if is_rate_limiter {
-        rate_limit(options, queue.unwrap_or(0), call);
-    } else if let Some(permits) = options.count("PermitLimit", Some(1000)) {
+        convert_rate_limit(options, queue_limit.unwrap_or(0), call);
+    } else if let Some(permits) = options.read_count("PermitLimit", Some(1000)) {
         call.set("bulkhead.permits", Some(permits));
-        call.set("bulkhead.queue", queue.map(|queue| queue.min(1_000_000)));
-        call.set("bulkhead.wait", (queue > Some(0)).then_some(UNLIMITED));
+        call.set(
+            "bulkhead.queue",
+            queue_limit.map(|queue| queue.min(1_000_000)),
+        );
+        call.set(
+            "bulkhead.wait",
+            (queue_limit > Some(0)).then_some(MAX_DELAY),
+        );
     }
 }
 
-fn rate_limit(options: &mut Options<'_, '_>, queue: u32, call: &mut CallJson) {
+fn convert_rate_limit(options: &mut OptionsReader<'_, '_>, queue: u32, call: &mut CallJson) {
     let is_window = options.has("Window");
     let is_sliding = options.take("SegmentsPerWindow").is_some();
     let (tokens, period, burst) = if is_window {
-        let limit = options.count("PermitLimit", None);
-        (limit, options.time("Window", None), limit)
+        let limit = options.read_count("PermitLimit", None);
+        (limit, options.read_duration("Window", None), limit)
     } else {
         (
-            options.count("TokensPerPeriod", Some(1)),
-            options.time("ReplenishmentPeriod", None),
-            options.count("TokenLimit", None),
+            options.read_count("TokensPerPeriod", Some(1)),
+            options.read_duration("ReplenishmentPeriod", None),
+            options.read_count("TokenLimit", None),
         )
     };
     let (Some(tokens @ 1..), Some(period @ Span(1..))) = (tokens, period) else {
-        return options.note(
+        return options.add_note(
             "PermitLimit",
             "not imported; expected a positive limit and period",
         );
@@ -292,7 +308,7 @@ fn rate_limit(options: &mut Options<'_, '_>, queue: u32, call: &mut CallJson) {
         call.set(
             "limit.wait",
             Some(Span::from_secs(
-                (f64::from(queue) / rate.0).min(UNLIMITED.as_secs()),
+                (f64::from(queue) / rate.0).min(MAX_DELAY.as_secs()),
             )),
         );
     }

@@ -1,6 +1,6 @@
 //! The subset of C# that builds pipelines, and a parser for its statements and declarations.
 
-use super::expressions::{self, type_arguments};
+use super::expressions::{self, parse_type_arguments};
 use super::tokens::Token::{self, Group, Name, Symbol};
 
 #[derive(Debug)]
@@ -37,9 +37,9 @@ pub(super) enum Expression<'a> {
     Number(f64, bool),
     Text(&'a str),
     /// An optional first operand, followed by names and calls: `a.b(c).d`.
-    Chain(Option<Box<Self>>, Vec<Step<'a>>),
+    Chain(Option<Box<Self>>, Vec<ChainStep<'a>>),
     /// The class, the constructor arguments and the initialisers. A collection has the class `[]`.
-    New(Step<'a>, Arguments<'a>),
+    New(ChainStep<'a>, Arguments<'a>),
     Lambda(Function<'a>),
     /// A prefix operator, or a cast with the name of its type.
     Unary(&'a str, Box<Self>),
@@ -54,10 +54,10 @@ pub(super) enum Expression<'a> {
 
 /// A member access or a call.
 #[derive(Default, Debug)]
-pub(super) struct Step<'a> {
+pub(super) struct ChainStep<'a> {
     pub(super) name: &'a str,
     /// The first type argument, without its namespace.
-    pub(super) generic: &'a str,
+    pub(super) type_argument: &'a str,
     pub(super) arguments: Option<Arguments<'a>>,
 }
 
@@ -78,18 +78,18 @@ pub(super) enum Pattern<'a> {
 pub(super) const MAX_DEPTH: usize = 120;
 
 /// The statements of a file, class or block.
-pub(super) fn statements<'a>(mut tokens: &[Token<'a>], depth: usize) -> Vec<Statement<'a>> {
+pub(super) fn parse_statements<'a>(mut tokens: &[Token<'a>], depth: usize) -> Vec<Statement<'a>> {
     let mut statements = Vec::new();
     while !tokens.is_empty() {
-        statements.extend(statement(&mut tokens, depth));
+        statements.extend(parse_statement(&mut tokens, depth));
     }
     statements
 }
 
 /// Parses one statement. Always consumes at least one token, unless the input is empty.
-fn statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a>> {
+fn parse_statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a>> {
     let parse_body = |tokens: &mut &[Token<'a>]| -> Vec<Statement<'a>> {
-        statement(tokens, depth + 1).into_iter().collect()
+        parse_statement(tokens, depth + 1).into_iter().collect()
     };
     match *tokens {
         [] => None,
@@ -107,7 +107,7 @@ fn statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a
         }
         [Group('{', inner), rest @ ..] => {
             *tokens = rest;
-            Some(Statement::Block(statements(inner, depth + 1)))
+            Some(Statement::Block(parse_statements(inner, depth + 1)))
         }
         [Name("if"), Group('(', condition), rest @ ..] => {
             *tokens = rest;
@@ -148,7 +148,7 @@ fn statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a
             }
             Some(Statement::Return(expressions::parse(value, depth)))
         }
-        _ => declaration(tokens, depth),
+        _ => parse_declaration(tokens, depth),
     }
 }
 
@@ -163,7 +163,7 @@ fn take_until<'t, 'a>(tokens: &mut &'t [Token<'a>], symbol: &str) -> &'t [Token<
 }
 
 /// Parses a declaration or an expression statement. The first `=`, `=>`, `;` or block determines which it is.
-fn declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a>> {
+fn parse_declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a>> {
     let input = *tokens;
     let end = input
         .iter()
@@ -183,19 +183,23 @@ fn declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<
             *tokens = rest;
             let value = expressions::parse(take_until(tokens, ";"), depth);
             let is_number = matches!(value, Expression::Number(..));
-            let mutable = is_number && accessors.contains(&Name("set"));
+            let is_mutable = is_number && accessors.contains(&Name("set"));
             Some(Statement::Declare(
                 name,
-                if mutable { Expression::Unknown } else { value },
+                if is_mutable {
+                    Expression::Unknown
+                } else {
+                    value
+                },
             ))
         }
         (_, [Group('{', inner), rest @ ..]) if !is_creation => {
             *tokens = rest;
-            let body = statements(inner, depth + 1);
-            Some(match (class, signature(header)) {
+            let body = parse_statements(inner, depth + 1);
+            Some(match (class, parse_signature(header)) {
                 (Some(name), _) => Statement::Class(name, body),
                 (None, Some((name, parameters))) => {
-                    Statement::Function(function(name, parameters, body, depth))
+                    Statement::Function(build_function(name, parameters, body, depth))
                 }
                 (None, None) => Statement::Block(body),
             })
@@ -213,8 +217,10 @@ fn declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<
                 take_until(tokens, ";"),
                 depth,
             ))];
-            let (name, parameters) = signature(header)?;
-            Some(Statement::Function(function(name, parameters, body, depth)))
+            let (name, parameters) = parse_signature(header)?;
+            Some(Statement::Function(build_function(
+                name, parameters, body, depth,
+            )))
         }
         ([.., Name(_) | Symbol(">" | "?"), Name(name)], [Symbol(";"), rest @ ..])
             if !matches!(header, [Name("using" | "namespace" | "await"), ..]) =>
@@ -230,13 +236,13 @@ fn declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<
 }
 
 /// The name and the parameter list in a method header.
-fn signature<'t, 'a>(header: &'t [Token<'a>]) -> Option<(&'a str, &'t [Token<'a>])> {
+fn parse_signature<'t, 'a>(header: &'t [Token<'a>]) -> Option<(&'a str, &'t [Token<'a>])> {
     (0..header.len()).find_map(|index| {
         let Name(name) = header[index] else {
             return None;
         };
         let rest = &header[index + 1..];
-        match type_arguments(rest).map_or(rest, |(_, rest)| rest) {
+        match parse_type_arguments(rest).map_or(rest, |(_, rest)| rest) {
             [Group('(', parameters), ..] => Some((name, parameters.as_slice())),
             _ => None,
         }
@@ -244,7 +250,7 @@ fn signature<'t, 'a>(header: &'t [Token<'a>]) -> Option<(&'a str, &'t [Token<'a>
 }
 
 /// A function with the given parameter list.
-pub(super) fn function<'a>(
+pub(super) fn build_function<'a>(
     name: &'a str,
     parameter_tokens: &[Token<'a>],
     body: Vec<Statement<'a>>,
@@ -260,7 +266,7 @@ pub(super) fn function<'a>(
             (!tokens.is_empty()).then(|| expressions::parse(tokens, depth)),
         )
     };
-    let parameters = expressions::items(parameter_tokens)
+    let parameters = expressions::split_at_commas(parameter_tokens)
         .into_iter()
         .map(parse_parameter)
         .collect();

@@ -40,7 +40,7 @@ public class Startup {
 }"#;
 
 #[test]
-fn version_7_policies_join_their_client() {
+fn polly_7_policies_are_attached_to_their_http_client() {
     let (call, notes) = import_single(CLIENT_SOURCE);
     let expected = json!({
         "/deadline": "90s", "/timeout": "4s", "/breaker": { "failures": 5, "open": "20s" },

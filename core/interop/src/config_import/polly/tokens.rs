@@ -63,7 +63,7 @@ pub(super) fn tokenize(source: &str) -> Result<Vec<Token<'_>>, String> {
             ));
         } else {
             let token;
-            (token, length) = word(rest, first_char);
+            (token, length) = scan_token(rest, first_char);
             tokens.push(token);
         }
         rest = rest[length..].trim_start();
@@ -75,7 +75,7 @@ pub(super) fn tokenize(source: &str) -> Result<Vec<Token<'_>>, String> {
 }
 
 /// The name, number or operator at the start of the text, and its length.
-fn word(text: &str, first_char: char) -> (Token<'_>, usize) {
+fn scan_token(text: &str, first_char: char) -> (Token<'_>, usize) {
     let is_word_char = |c: char| c.is_alphanumeric() || c == '_';
     let word_end = |start: usize| {
         text[start..]

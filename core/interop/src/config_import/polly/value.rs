@@ -97,7 +97,7 @@ impl From<Option<bool>> for Value<'_> {
 }
 
 /// Three-valued "or": true if any operand is true, even if others are unknown.
-pub(super) fn any(operands: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
+pub(super) fn three_valued_or(operands: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
     let mut result = Some(false);
     for operand in operands {
         match operand {
@@ -110,11 +110,11 @@ pub(super) fn any(operands: impl IntoIterator<Item = Option<bool>>) -> Option<bo
 }
 
 /// Three-valued "and".
-pub(super) fn all(operands: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
-    not(any(operands.into_iter().map(not)))
+pub(super) fn three_valued_and(operands: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
+    three_valued_not(three_valued_or(operands.into_iter().map(three_valued_not)))
 }
 
-pub(super) fn not(operand: Option<bool>) -> Option<bool> {
+pub(super) fn three_valued_not(operand: Option<bool>) -> Option<bool> {
     operand.map(|truth| !truth)
 }
 
@@ -123,7 +123,7 @@ impl<'a> Value<'a> {
         Self::Number(number as f64, true)
     }
 
-    pub(super) fn truth(&self) -> Option<bool> {
+    pub(super) fn boolean(&self) -> Option<bool> {
         match self {
             Self::Bool(truth) => Some(*truth),
             Self::Text(text) => text.to_lowercase().parse().ok(),
@@ -182,16 +182,16 @@ impl<'a> Value<'a> {
             }
             (Self::Name("int" | "Int32"), "MaxValue") => Self::Number(i32::MAX.into(), true),
             (Self::Name("HttpStatusCode"), _) => {
-                statuses::named(name).map_or(Self::Unknown, Self::integer)
+                statuses::code_for_name(name).map_or(Self::Unknown, Self::integer)
             }
             (Self::Name("DelayBackoffType"), _) => Self::Text(name),
             (Self::Name(_), _) => Self::Name(name),
             (Self::Null, _) | (Self::Outcome(_), "Outcome") | (Self::Number(..), "Value") => {
                 self.clone()
             }
-            (Self::Outcome(outcome), "Exception") => {
-                outcome.exception.map_or(Self::Null, Self::Exception)
-            }
+            (Self::Outcome(outcome), "Exception") => outcome
+                .exception_classes
+                .map_or(Self::Null, Self::Exception),
             (Self::Outcome(outcome), "Result") => outcome.status.map_or(Self::Null, Self::Response),
             (Self::Outcome(outcome), "AttemptNumber") => Self::integer(outcome.attempt.into()),
             (Self::Response(status), "StatusCode") => Self::integer(*status),
@@ -206,7 +206,7 @@ impl<'a> Value<'a> {
     }
 
     /// Evaluates a .NET method. Returns `None` if the method is not supported.
-    pub(super) fn method(&self, name: &str, arguments: &Arguments<'a>) -> Option<Self> {
+    pub(super) fn call_method(&self, name: &str, arguments: &Arguments<'a>) -> Option<Self> {
         let first_arg = arguments.first();
         let second_arg = arguments.values().nth(1).cloned();
         Some(match (self, name) {
@@ -227,7 +227,9 @@ impl<'a> Value<'a> {
                 };
                 seconds.map_or(Self::Unknown, Self::Time)
             }
-            (Self::Name("Math"), "Pow" | "Min" | "Max") => first_arg.binary(name, &second_arg?),
+            (Self::Name("Math"), "Pow" | "Min" | "Max") => {
+                first_arg.apply_binary(name, &second_arg?)
+            }
             (Self::Name("PredicateResult"), "True" | "False") => Self::Bool(name == "True"),
             (Self::Name("ValueTask" | "Task"), "FromResult") => first_arg,
             (Self::Name("HttpClientResiliencePredicates"), "IsTransient") => match first_arg {
@@ -235,7 +237,7 @@ impl<'a> Value<'a> {
                 _ => Self::Unknown,
             },
             (Self::List(items), "Contains") => {
-                any(items.iter().map(|item| item.compare("==", &first_arg))).into()
+                three_valued_or(items.iter().map(|item| item.compare("==", &first_arg))).into()
             }
             (Self::List(_), "ToArray" | "ToList") => self.clone(),
             _ => return None,
@@ -272,16 +274,16 @@ impl<'a> Value<'a> {
         })
     }
 
-    pub(super) fn binary(&self, operator: &str, other: &Self) -> Self {
+    pub(super) fn apply_binary(&self, operator: &str, other: &Self) -> Self {
         match (self, operator, other) {
             (_, "==" | "!=" | "<" | "<=" | ">" | ">=", _) => self.compare(operator, other).into(),
-            (_, "||" | "|", _) => any([self.truth(), other.truth()]).into(),
-            (_, "&&" | "&", _) => all([self.truth(), other.truth()]).into(),
+            (_, "||" | "|", _) => three_valued_or([self.boolean(), other.boolean()]).into(),
+            (_, "&&" | "&", _) => three_valued_and([self.boolean(), other.boolean()]).into(),
             (Self::Null, "??", _) => other.clone(),
             (_, "??", _) if self.is_null() == Some(false) => self.clone(),
             (Self::Number(left, is_left_integral), _, Self::Number(right, is_right_integral)) => {
                 let is_integral = *is_left_integral && *is_right_integral && operator != "Pow";
-                let result = arithmetic(*left, operator, *right);
+                let result = apply_arithmetic(*left, operator, *right);
                 let to_value = |number: f64| {
                     Self::Number(
                         if is_integral { number.trunc() } else { number },
@@ -293,16 +295,16 @@ impl<'a> Value<'a> {
             (Self::Time(left), "+" | "-", Self::Time(right))
             | (Self::Time(left), "*" | "/", Self::Number(right, _))
             | (Self::Number(left, _), "*", Self::Time(right)) => {
-                arithmetic(*left, operator, *right).map_or(Self::Unknown, Self::Time)
+                apply_arithmetic(*left, operator, *right).map_or(Self::Unknown, Self::Time)
             }
             _ => Self::Unknown,
         }
     }
 
     /// Applies a prefix operator or a cast.
-    pub(super) fn unary(self, operator: &str) -> Self {
+    pub(super) fn apply_unary(self, operator: &str) -> Self {
         match (operator, self) {
-            ("!", value) => not(value.truth()).into(),
+            ("!", value) => three_valued_not(value.boolean()).into(),
             ("-", Self::Number(number, is_integral)) => Self::Number(-number, is_integral),
             ("int" | "long", Self::Number(number, _)) => Self::Number(number.trunc(), true),
             ("double" | "float", Self::Number(number, _)) => Self::Number(number, false),
@@ -312,7 +314,7 @@ impl<'a> Value<'a> {
     }
 }
 
-fn arithmetic(left: f64, operator: &str, right: f64) -> Option<f64> {
+fn apply_arithmetic(left: f64, operator: &str, right: f64) -> Option<f64> {
     Some(match operator {
         "+" => left + right,
         "-" => left - right,

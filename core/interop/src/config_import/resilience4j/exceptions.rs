@@ -3,25 +3,25 @@
 use netsplit_base::params::shorten;
 use netsplit_model::scenario::Failed;
 
-use super::settings::Settings;
+use super::settings::InstanceSettings;
 use crate::config_import::fields::{CallJson, failures_of_status};
 use crate::config_import::statuses;
 
 /// Sets `retry.on`. By default resilience4j retries every exception.
-pub(super) fn retry_on(settings: &Settings<'_>, call: &mut CallJson) {
+pub(super) fn set_retry_on(settings: &InstanceSettings<'_>, call: &mut CallJson) {
     let retried_failures = listed_failures(settings, "retryExceptions");
     let ignored_failures = listed_failures(settings, "ignoreExceptions").unwrap_or_default();
     let mut retried_failures = retried_failures.unwrap_or_else(|| Failed::WORDS.to_vec());
     if retried_failures.is_empty() {
         let problem =
             "none of these exception classes matches a simulated failure, so retry.on is not set";
-        return settings.note("retryExceptions", problem);
+        return settings.add_note("retryExceptions", problem);
     }
     retried_failures.retain(|failure| !ignored_failures.contains(failure));
-    call.retry_on(&retried_failures);
+    call.set_retry_on(&retried_failures);
 }
 
-fn listed_failures(settings: &Settings<'_>, key: &str) -> Option<Vec<&'static str>> {
+fn listed_failures(settings: &InstanceSettings<'_>, key: &str) -> Option<Vec<&'static str>> {
     let list = settings.parse(key, "class names", |text| Some(text.to_owned()))?;
     let (mut known_failures, mut unknown_classes) = (Vec::new(), Vec::new());
     for class in list
@@ -30,14 +30,14 @@ fn listed_failures(settings: &Settings<'_>, key: &str) -> Option<Vec<&'static st
         .filter(|class| !class.is_empty())
     {
         let name = class.rsplit(['.', '$']).next().unwrap_or(class);
-        match failures(name) {
+        match failures_of_exception(name) {
             Some(failures) => known_failures.extend(failures),
             None => unknown_classes.push(name),
         }
     }
     if !unknown_classes.is_empty() {
         let class_names = shorten(&unknown_classes.join(", "));
-        settings.note(
+        settings.add_note(
             key,
             &format!("cannot tell which simulated failures correspond to the exception {class_names}; check the imported retry.on list"),
         );
@@ -45,7 +45,7 @@ fn listed_failures(settings: &Settings<'_>, key: &str) -> Option<Vec<&'static st
     Some(known_failures)
 }
 
-fn failures(class: &str) -> Option<Vec<&'static str>> {
+fn failures_of_exception(class: &str) -> Option<Vec<&'static str>> {
     let status_failures = |range: std::ops::Range<u64>| -> Vec<&'static str> {
         range.flat_map(failures_of_status).copied().collect()
     };
@@ -73,6 +73,6 @@ fn failures(class: &str) -> Option<Vec<&'static str>> {
             [transport_failures, status_failures(400..600)].concat()
         }
         // Nested classes such as `HttpServerErrorException$BadGateway` are named after an HTTP status.
-        _ => failures_of_status(statuses::named(class)?).to_vec(),
+        _ => failures_of_status(statuses::code_for_name(class)?).to_vec(),
     })
 }

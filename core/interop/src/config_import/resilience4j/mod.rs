@@ -16,8 +16,8 @@ use super::ImportOptions;
 use super::fields::{CallJson, Notes};
 use crate::input::Refusal;
 use modules::{MODULES, Module};
-use settings::{Section, Settings};
-use spring::{Document, Environment, relaxed};
+use settings::{InstanceSettings, Section};
+use spring::{Document, Environment, normalize_name};
 
 /// Maximum number of instances in a file.
 const MAX_INSTANCES: usize = 1000;
@@ -30,13 +30,13 @@ const HOUSEKEEPING_KEYS: &str = "registerHealthIndicator allowHealthIndicatorToF
 
 /// The sections of one module, by name.
 #[derive(Default)]
-struct Sections<'a> {
+struct ModuleSections<'a> {
     instances: BTreeMap<&'a str, Section<'a>>,
     configs: BTreeMap<&'a str, Section<'a>>,
 }
 
 /// Whether the text has a `resilience4j` key.
-pub(super) fn is_match(text: &str) -> bool {
+pub(super) fn is_resilience4j_config(text: &str) -> bool {
     text.lines().any(|line| {
         let key = line
             .trim_start_matches([' ', '\t', '{', '"', '\''])
@@ -52,10 +52,10 @@ pub(super) fn read(
     options: &ImportOptions,
     notes: &Notes,
 ) -> Result<BTreeMap<String, CallJson>, Refusal> {
-    let documents = spring::documents(text)?;
-    let documents = profiles::active(&documents, options.profile.as_deref(), notes)?;
-    let environment = Environment::of(&documents);
-    let by_module = sections(&documents, notes)?;
+    let documents = spring::parse_documents(text)?;
+    let documents = profiles::active_documents(&documents, options.profile.as_deref(), notes)?;
+    let environment = Environment::of_documents(&documents);
+    let by_module = sections_by_module(&documents, notes)?;
     let instances: BTreeSet<_> = by_module
         .iter()
         .flat_map(|module| module.instances.keys().copied())
@@ -84,10 +84,10 @@ pub(super) fn read(
             .filter(|(name, _)| route.is_none_or(|route| route == **name))
         {
             let path = format!("resilience4j.{}.{group_key}.{name}", module.name);
-            let bases = sections.bases(name, section, &environment)?;
-            let inherited = bases.iter().map(|base| &sections.configs[base]);
+            let base_configs = sections.base_configs(name, section, &environment)?;
+            let inherited = base_configs.iter().map(|base| &sections.configs[base]);
             let chain = std::iter::once(section).chain(inherited).collect();
-            let settings = Settings {
+            let settings = InstanceSettings {
                 path,
                 sections: chain,
                 environment: &environment,
@@ -95,7 +95,7 @@ pub(super) fn read(
             };
             housekeeping_names.extend(check_keys(module, section, notes));
             (module.read)(&settings, by_name.entry((*name).to_owned()).or_default());
-            used_configs.extend(bases);
+            used_configs.extend(base_configs);
         }
         for (name, config) in &sections.configs {
             if used_configs.contains(name) {
@@ -117,19 +117,26 @@ pub(super) fn read(
 }
 
 /// Groups the properties into sections, for each entry of [`MODULES`]. Later properties override earlier ones.
-fn sections<'a>(documents: &[&'a Document], notes: &Notes) -> Result<[Sections<'a>; 6], String> {
-    let mut by_module: [Sections<'a>; 6] = Default::default();
+fn sections_by_module<'a>(
+    documents: &[&'a Document],
+    notes: &Notes,
+) -> Result<[ModuleSections<'a>; 6], String> {
+    let mut by_module: [ModuleSections<'a>; 6] = Default::default();
     let module_index = |name: &str| {
         MODULES
             .iter()
-            .position(|module| module.name == relaxed(name))
+            .position(|module| module.name == normalize_name(name))
     };
-    let is_root = |name: &str| relaxed(name) == "resilience4j";
-    let is_group_key =
-        |name: &str| matches!(relaxed(name).as_str(), "instances" | "backends" | "configs");
+    let is_root = |name: &str| normalize_name(name) == "resilience4j";
+    let is_group_key = |name: &str| {
+        matches!(
+            normalize_name(name).as_str(),
+            "instances" | "backends" | "configs"
+        )
+    };
     let mut misplaced_property = None;
     for (name, value) in documents.iter().copied().flatten() {
-        let elements = spring::elements(name);
+        let elements = spring::split_property_name(name);
         let has_root_prefix = elements.first().is_some_and(|first| is_root(first));
         // A fragment may omit the `resilience4j` prefix and start with the module name.
         let parsed = match elements[usize::from(has_root_prefix)..] {
@@ -139,15 +146,18 @@ fn sections<'a>(documents: &[&'a Document], notes: &Notes) -> Result<[Sections<'
             _ => None,
         };
         if let Some((module, group, instance, key)) = parsed {
-            let Sections { instances, configs } = &mut by_module[module];
-            let sections = if relaxed(group) == "configs" {
+            let ModuleSections { instances, configs } = &mut by_module[module];
+            let sections = if normalize_name(group) == "configs" {
                 configs
             } else {
                 instances
             };
             let section = sections.entry(instance).or_default();
             if !key.is_empty() || !value.is_empty() {
-                section.insert(relaxed(&key.join(".")), (name.as_str(), value.as_str()));
+                section.insert(
+                    normalize_name(&key.join(".")),
+                    (name.as_str(), value.as_str()),
+                );
             }
         } else if has_root_prefix && !value.is_empty() {
             notes.add(name, "not understood");
@@ -175,9 +185,9 @@ fn sections<'a>(documents: &[&'a Document], notes: &Notes) -> Result<[Sections<'
     }
 }
 
-impl<'a> Sections<'a> {
+impl<'a> ModuleSections<'a> {
     /// The configs that a section inherits from, nearest first: its `baseConfig`, or else `default`.
-    fn bases(
+    fn base_configs(
         &self,
         name: &str,
         section: &Section<'a>,
@@ -189,7 +199,7 @@ impl<'a> Sections<'a> {
                 .get("baseconfig")
                 .filter(|(_, value)| !value.is_empty());
             let base_name = match reference {
-                Some((_, value)) => environment.resolve(value).unwrap_or_default(),
+                Some((_, value)) => environment.resolve_placeholders(value).unwrap_or_default(),
                 None => "default".to_owned(),
             };
             match (self.configs.get_key_value(base_name.as_str()), reference) {

@@ -4,9 +4,9 @@ use netsplit_base::params::{Rate, Share};
 use netsplit_base::time::Span;
 
 use super::exceptions;
-use super::settings::Settings;
-use super::spring::relaxed;
-use crate::config_import::backoff::{Backoff, UNLIMITED};
+use super::settings::InstanceSettings;
+use super::spring::normalize_name;
+use crate::config_import::backoff::{Backoff, MAX_DELAY};
 use crate::config_import::fields::CallJson;
 
 /// A module, such as `resilience4j.retry`.
@@ -15,7 +15,7 @@ pub(super) struct Module {
     pub(super) name: &'static str,
     /// The keys that `read` applies or reports, separated by spaces.
     pub(super) keys: &'static str,
-    pub(super) read: fn(&Settings<'_>, &mut CallJson),
+    pub(super) read: fn(&InstanceSettings<'_>, &mut CallJson),
 }
 
 pub(super) const MODULES: [Module; 6] = [
@@ -26,59 +26,59 @@ pub(super) const MODULES: [Module; 6] = [
                ringBufferSizeInClosedState ringBufferSizeInHalfOpenState enableExponentialBackoff exponentialBackoffMultiplier \
                exponentialMaxWaitDurationInOpenState recordExceptions ignoreExceptions recordFailurePredicate \
                recordResultPredicate ignoreExceptionPredicate maxWaitDurationInHalfOpenState",
-        read: breaker,
+        read: read_breaker,
     },
     Module {
         name: "retry",
         keys: "maxAttempts maxRetryAttempts waitDuration enableExponentialBackoff exponentialBackoffMultiplier \
                exponentialMaxWaitDuration enableRandomizedWait randomizedWaitFactor retryExceptions ignoreExceptions \
                retryExceptionPredicate resultPredicate intervalBiFunction",
-        read: retry,
+        read: read_retry,
     },
     Module {
         name: "ratelimiter",
         keys: "limitForPeriod limitRefreshPeriod timeoutDuration",
-        read: rate_limiter,
+        read: read_rate_limiter,
     },
     Module {
         name: "timelimiter",
         keys: "timeoutDuration cancelRunningFuture",
-        read: time_limiter,
+        read: read_time_limiter,
     },
     Module {
         name: "bulkhead",
         keys: "maxConcurrentCalls maxWaitDuration",
-        read: bulkhead,
+        read: read_bulkhead,
     },
     Module {
         name: "threadpoolbulkhead",
         keys: "maxThreadPoolSize coreThreadPoolSize queueCapacity",
-        read: thread_pool,
+        read: read_thread_pool,
     },
 ];
 
 const SECOND: Span = Span::from_millis(1000);
 const MULTIPLIER_KEY: &str = "exponentialBackoffMultiplier";
 
-fn breaker(settings: &Settings<'_>, call: &mut CallJson) {
+fn read_breaker(settings: &InstanceSettings<'_>, call: &mut CallJson) {
     let threshold = settings
-        .percent("failureRateThreshold")
+        .read_percent("failureRateThreshold")
         .unwrap_or(Share(0.5));
-    breaker_window(settings, threshold, call);
-    let open_duration = settings.duration("waitDurationInOpenState");
+    read_breaker_window(settings, threshold, call);
+    let open_duration = settings.read_duration("waitDurationInOpenState");
     call.set("breaker.open", Some(open_duration.unwrap_or(SECOND * 60)));
-    if settings.flag("enableExponentialBackoff") == Some(true) {
+    if settings.read_bool("enableExponentialBackoff") == Some(true) {
         call.set(
             "breaker.growth",
-            settings.number(MULTIPLIER_KEY).or(Some(1.5)),
+            settings.read_number(MULTIPLIER_KEY).or(Some(1.5)),
         );
         call.set(
             "breaker.longest",
-            settings.duration("exponentialMaxWaitDurationInOpenState"),
+            settings.read_duration("exponentialMaxWaitDurationInOpenState"),
         );
     }
-    let probes = settings.count("permittedNumberOfCallsInHalfOpenState");
-    let probes = probes.or_else(|| settings.count("ringBufferSizeInHalfOpenState"));
+    let probes = settings.read_count("permittedNumberOfCallsInHalfOpenState");
+    let probes = probes.or_else(|| settings.read_count("ringBufferSizeInHalfOpenState"));
     let probes = probes.unwrap_or(10).max(1);
     // Subtracting 1e-9 absorbs floating-point error, so that 28 % of 25 probes is 7 and not 8.
     let failed_probes = ((f64::from(probes) * threshold.0 - 1e-9).ceil() as u32).clamp(1, probes);
@@ -92,36 +92,36 @@ fn breaker(settings: &Settings<'_>, call: &mut CallJson) {
         "recordResultPredicate",
         "ignoreExceptionPredicate",
     ];
-    settings.reject(
+    settings.report_if_set(
         &filter_keys,
         "not imported; the simulated breaker cannot filter failures by exception or predicate",
     );
     let half_open_key = "maxWaitDurationInHalfOpenState";
-    if settings.duration(half_open_key) > Some(Span::ZERO) {
-        settings.note(
+    if settings.read_duration(half_open_key) > Some(Span::ZERO) {
+        settings.add_note(
             half_open_key,
             "not imported; the simulated breaker stays half-open until its probe calls complete",
         );
     }
 }
 
-fn breaker_window(settings: &Settings<'_>, threshold: Share, call: &mut CallJson) {
-    let ring_buffer_size = settings.count("ringBufferSizeInClosedState");
+fn read_breaker_window(settings: &InstanceSettings<'_>, threshold: Share, call: &mut CallJson) {
+    let ring_buffer_size = settings.read_count("ringBufferSizeInClosedState");
     let size = settings
-        .count("slidingWindowSize")
+        .read_count("slidingWindowSize")
         .or(ring_buffer_size)
         .unwrap_or(100);
     let min_calls = settings
-        .count("minimumNumberOfCalls")
+        .read_count("minimumNumberOfCalls")
         .or(ring_buffer_size)
         .unwrap_or(100);
     let is_time_based = settings.parse("slidingWindowType", "COUNT_BASED or TIME_BASED", |text| {
-        let text = relaxed(text);
+        let text = normalize_name(text);
         (text == "timebased" || text == "countbased").then_some(text == "timebased")
     });
     let is_time_based = is_time_based == Some(true);
-    let slow_duration = settings.duration("slowCallDurationThreshold");
-    let slow_rate = settings.percent("slowCallRateThreshold");
+    let slow_duration = settings.read_duration("slowCallDurationThreshold");
+    let slow_rate = settings.read_percent("slowCallRateThreshold");
     if slow_duration.is_some() || slow_rate.is_some() {
         call.set("breaker.slow", slow_duration.or(Some(SECOND * 60)));
         call.set("breaker.rate.slow", slow_rate.or(Some(Share(1.0))));
@@ -139,87 +139,92 @@ fn breaker_window(settings: &Settings<'_>, threshold: Share, call: &mut CallJson
     }
 }
 
-fn retry(settings: &Settings<'_>, call: &mut CallJson) {
+fn read_retry(settings: &InstanceSettings<'_>, call: &mut CallJson) {
     let attempts = settings
-        .count("maxAttempts")
-        .or_else(|| settings.count("maxRetryAttempts"));
+        .read_count("maxAttempts")
+        .or_else(|| settings.read_count("maxRetryAttempts"));
     call.set("retry.attempts", attempts.or(Some(3)));
     call.set("retry.retry_after", Some(false));
-    exceptions::retry_on(settings, call);
+    exceptions::set_retry_on(settings, call);
     let class_keys = [
         "retryExceptionPredicate",
         "resultPredicate",
         "intervalBiFunction",
     ];
-    settings.reject(
+    settings.report_if_set(
         &class_keys,
         "not imported; a Java class cannot be evaluated",
     );
-    backoff(settings).apply(call);
+    read_backoff(settings).apply(call);
 }
 
 /// Reads the retry backoff. The Spring Boot starter ignores some settings unless related settings are also present.
-fn backoff(settings: &Settings<'_>) -> Backoff {
+fn read_backoff(settings: &InstanceSettings<'_>) -> Backoff {
     const CAP_KEY: &str = "exponentialMaxWaitDuration";
-    const SPREAD_KEY: &str = "randomizedWaitFactor";
+    const JITTER_KEY: &str = "randomizedWaitFactor";
     let flag_keys = ["enableExponentialBackoff", "enableRandomizedWait"];
-    let [is_exponential, is_random] = flag_keys.map(|key| settings.flag(key) == Some(true));
+    let [is_exponential, is_random] = flag_keys.map(|key| settings.read_bool(key) == Some(true));
     let mut backoff = Backoff {
-        first: SECOND.scaled(0.5),
+        mean_first_delay: SECOND.scaled(0.5),
         factor: 1.0,
         cap: None,
-        spread: 0.0,
+        jitter_ratio: 0.0,
     };
-    let Some(first_delay) = settings.duration("waitDuration") else {
+    let Some(first_delay) = settings.read_duration("waitDuration") else {
         if is_exponential || is_random {
-            settings.reject(&flag_keys, "has no effect without waitDuration");
+            settings.report_if_set(&flag_keys, "has no effect without waitDuration");
         }
         return backoff;
     };
-    backoff.first = first_delay;
-    let (factor, mut spread) = (settings.number(MULTIPLIER_KEY), settings.number(SPREAD_KEY));
+    backoff.mean_first_delay = first_delay;
+    let (factor, mut spread) = (
+        settings.read_number(MULTIPLIER_KEY),
+        settings.read_number(JITTER_KEY),
+    );
     if !is_exponential {
-        settings.reject(
+        settings.report_if_set(
             &[MULTIPLIER_KEY, CAP_KEY],
             "has no effect without enableExponentialBackoff",
         );
     } else if factor.is_none() {
-        settings.reject(
-            &[CAP_KEY, SPREAD_KEY],
+        settings.report_if_set(
+            &[CAP_KEY, JITTER_KEY],
             "has no effect without exponentialBackoffMultiplier",
         );
         (backoff.factor, spread) = (1.5, None);
     } else if is_random && spread.is_none() {
-        settings.reject(&[CAP_KEY], "has no effect without randomizedWaitFactor");
+        settings.report_if_set(&[CAP_KEY], "has no effect without randomizedWaitFactor");
     } else {
-        backoff.cap = settings.duration(CAP_KEY);
+        backoff.cap = settings.read_duration(CAP_KEY);
     }
     backoff.factor = factor.filter(|_| is_exponential).unwrap_or(backoff.factor);
     if is_random {
-        backoff.spread = spread.unwrap_or(0.5);
+        backoff.jitter_ratio = spread.unwrap_or(0.5);
     } else {
-        settings.reject(&[SPREAD_KEY], "has no effect without enableRandomizedWait");
+        settings.report_if_set(&[JITTER_KEY], "has no effect without enableRandomizedWait");
     }
-    let (jitter, _, simulated_spread) = backoff.jitter();
-    if (simulated_spread - backoff.spread).abs() > 0.02 {
+    let (jitter, _, simulated_spread) = backoff.closest_jitter();
+    if (simulated_spread - backoff.jitter_ratio).abs() > 0.02 {
         let (configured_percent, simulated_percent) =
-            (backoff.spread * 100.0, simulated_spread * 100.0);
+            (backoff.jitter_ratio * 100.0, simulated_spread * 100.0);
         let problem = format!(
             "±{configured_percent:.0}% is approximated by {jitter} jitter, ±{simulated_percent:.0}% around the same mean"
         );
-        settings.note(SPREAD_KEY, &problem);
+        settings.add_note(JITTER_KEY, &problem);
     }
     backoff
 }
 
-fn rate_limiter(settings: &Settings<'_>, call: &mut CallJson) {
-    let limit = settings.count("limitForPeriod").unwrap_or(50);
-    let period = settings.duration("limitRefreshPeriod");
+fn read_rate_limiter(settings: &InstanceSettings<'_>, call: &mut CallJson) {
+    let limit = settings.read_count("limitForPeriod").unwrap_or(50);
+    let period = settings.read_duration("limitRefreshPeriod");
     let Some(period) = period.filter(|period| *period > Span::ZERO) else {
         let problem = "not set, and the resilience4j default of 500 ns is effectively no limit";
-        return settings.note("limitRefreshPeriod", problem);
+        return settings.add_note("limitRefreshPeriod", problem);
     };
-    let wait = settings.duration("timeoutDuration").unwrap_or(SECOND * 5);
+    let wait = settings
+        .read_duration("timeoutDuration")
+        .unwrap_or(SECOND * 5);
     if wait == Span::ZERO {
         call.set("limit.by", Some("fixed-window"));
         call.set("limit.limit", Some(limit));
@@ -234,48 +239,48 @@ fn rate_limiter(settings: &Settings<'_>, call: &mut CallJson) {
     }
 }
 
-fn time_limiter(settings: &Settings<'_>, call: &mut CallJson) {
+fn read_time_limiter(settings: &InstanceSettings<'_>, call: &mut CallJson) {
     call.set(
         "timeout",
-        settings.duration("timeoutDuration").or(Some(SECOND)),
+        settings.read_duration("timeoutDuration").or(Some(SECOND)),
     );
     call.set(
         "cancel",
-        settings.flag("cancelRunningFuture").or(Some(true)),
+        settings.read_bool("cancelRunningFuture").or(Some(true)),
     );
 }
 
-fn bulkhead(settings: &Settings<'_>, call: &mut CallJson) {
+fn read_bulkhead(settings: &InstanceSettings<'_>, call: &mut CallJson) {
     /// The longest queue that a scenario allows; resilience4j has no limit.
     const MAX_QUEUE_LENGTH: u32 = 1_000_000;
     let wait = settings
-        .duration("maxWaitDuration")
+        .read_duration("maxWaitDuration")
         .filter(|wait| *wait > Span::ZERO);
     call.set(
         "bulkhead.permits",
-        settings.count("maxConcurrentCalls").or(Some(25)),
+        settings.read_count("maxConcurrentCalls").or(Some(25)),
     );
     call.set("bulkhead.queue", Some(wait.map_or(0, |_| MAX_QUEUE_LENGTH)));
     call.set("bulkhead.wait", wait);
 }
 
-fn thread_pool(settings: &Settings<'_>, call: &mut CallJson) {
+fn read_thread_pool(settings: &InstanceSettings<'_>, call: &mut CallJson) {
     const MAX_THREADS_KEY: &str = "maxThreadPoolSize";
     if call.0.get("bulkhead").is_some() {
         let problem = "not imported; the semaphore bulkhead of the same name is used";
         return settings.notes.add(&settings.path, problem);
     }
-    let Some(threads) = settings.count(MAX_THREADS_KEY) else {
-        return settings.note(
+    let Some(threads) = settings.read_count(MAX_THREADS_KEY) else {
+        return settings.add_note(
             MAX_THREADS_KEY,
             "not set, and the default depends on the machine; no bulkhead is imported",
         );
     };
     if settings
-        .count("coreThreadPoolSize")
+        .read_count("coreThreadPoolSize")
         .is_some_and(|core| core < threads)
     {
-        settings.note(
+        settings.add_note(
             "coreThreadPoolSize",
             "not imported; the simulation uses all maxThreadPoolSize threads before it queues calls",
         );
@@ -283,7 +288,7 @@ fn thread_pool(settings: &Settings<'_>, call: &mut CallJson) {
     call.set("bulkhead.permits", Some(threads));
     call.set(
         "bulkhead.queue",
-        settings.count("queueCapacity").or(Some(100)),
+        settings.read_count("queueCapacity").or(Some(100)),
     );
-    call.set("bulkhead.wait", Some(UNLIMITED));
+    call.set("bulkhead.wait", Some(MAX_DELAY));
 }

@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use netsplit_base::params::shorten;
 use netsplit_formats::internal::ambiguous;
 
-use super::spring::{Document, Environment, relaxed};
+use super::spring::{Document, Environment, normalize_name};
 use crate::config_import::fields::Notes;
 use crate::input::Refusal;
 
 const ON_PROFILE_KEY: &str = "spring.config.activate.on-profile";
 
 /// Returns the documents of the active profiles, in file order. If `chosen_profiles` is `None`, uses the file's `spring.profiles.active`.
-pub(super) fn active<'a>(
+pub(super) fn active_documents<'a>(
     documents: &'a [Document],
     chosen_profiles: Option<&str>,
     notes: &Notes,
@@ -20,11 +20,11 @@ pub(super) fn active<'a>(
     let unconditional = documents
         .iter()
         .filter(|document| profile_expression(document).is_none());
-    let base_environment = Environment::of(&unconditional.collect::<Vec<_>>());
+    let base_environment = Environment::of_documents(&unconditional.collect::<Vec<_>>());
     let defined_profiles: BTreeSet<_> = documents
         .iter()
         .filter_map(profile_expression)
-        .flat_map(names)
+        .flat_map(profile_names)
         .collect();
     let choices = || defined_profiles.iter().copied().map(shorten).collect();
     let is_known = |name: &str| {
@@ -34,7 +34,7 @@ pub(super) fn active<'a>(
     };
     if let Some(name) = chosen_profiles
         .into_iter()
-        .flat_map(names)
+        .flat_map(profile_names)
         .find(|name| !is_known(name))
     {
         let problem = format!("the file has no Spring profile \"{}\"", shorten(name));
@@ -44,8 +44,11 @@ pub(super) fn active<'a>(
             ambiguous(problem, "profile", choices())
         });
     }
-    let lists = profile_lists(&base_environment, chosen_profiles);
-    let profiles = lists.iter().flat_map(|list| names(list)).collect();
+    let active_profile_lists = profile_lists(&base_environment, chosen_profiles);
+    let profiles = active_profile_lists
+        .iter()
+        .flat_map(|list| profile_names(list))
+        .collect();
 
     let (mut selected, mut skipped) = (Vec::new(), Vec::new());
     for document in documents {
@@ -81,13 +84,13 @@ pub(super) fn active<'a>(
 
 /// The active profiles as comma-separated lists: the selected profiles, their group members and `spring.profiles.include`.
 fn profile_lists(environment: &Environment<'_>, chosen_profiles: Option<&str>) -> Vec<String> {
-    let setting = |name: &str| environment.resolve(environment.get(name)?);
+    let setting = |name: &str| environment.resolve_placeholders(environment.get(name)?);
     let list = chosen_profiles
         .map(str::to_owned)
         .or_else(|| setting("spring.profiles.active"))
         .or_else(|| setting("spring.profiles.default"))
         .unwrap_or_else(|| "default".to_owned());
-    let groups = names(&list).filter_map(|name| setting(&group_key(name)));
+    let groups = profile_names(&list).filter_map(|name| setting(&group_key(name)));
     let mut lists: Vec<_> = groups.chain(setting("spring.profiles.include")).collect();
     lists.push(list);
     lists
@@ -100,7 +103,7 @@ fn group_key(profile: &str) -> String {
 fn has_policies(document: &Document) -> bool {
     document
         .iter()
-        .any(|(name, _)| relaxed(name).starts_with("resilience4j"))
+        .any(|(name, _)| normalize_name(name).starts_with("resilience4j"))
 }
 
 /// The profile expression of a document. Before Spring Boot 2.4 its key was `spring.profiles`.
@@ -108,13 +111,13 @@ fn profile_expression(document: &Document) -> Option<&str> {
     let keys = ["spring.config.activate.onprofile", "spring.profiles"];
     let property = document
         .iter()
-        .find(|(name, _)| keys.contains(&relaxed(name).as_str()));
+        .find(|(name, _)| keys.contains(&normalize_name(name).as_str()));
     property
         .map(|(_, value)| value.as_str())
         .filter(|value| !value.is_empty())
 }
 
-fn names(expression: &str) -> impl Iterator<Item = &str> {
+fn profile_names(expression: &str) -> impl Iterator<Item = &str> {
     let names = expression
         .split([',', '|', '&', '!', '(', ')'])
         .map(str::trim);

@@ -5,29 +5,29 @@ use std::collections::BTreeMap;
 use netsplit_base::params::{Share, shorten};
 use netsplit_base::time::Span;
 
-use super::spring::{self, Environment, relaxed};
+use super::spring::{self, Environment, normalize_name};
 use crate::config_import::fields::Notes;
 
 /// The properties of one instance or shared config. Maps each key in relaxed-binding form to its original name and value.
 pub(super) type Section<'a> = BTreeMap<String, (&'a str, &'a str)>;
 
 /// An instance's own section, followed by the configs that it inherits from.
-pub(super) struct Settings<'a> {
+pub(super) struct InstanceSettings<'a> {
     pub(super) path: String,
     pub(super) sections: Vec<&'a Section<'a>>,
     pub(super) environment: &'a Environment<'a>,
     pub(super) notes: &'a Notes,
 }
 
-impl Settings<'_> {
+impl InstanceSettings<'_> {
     fn property(&self, key: &str) -> Option<(&str, &str)> {
-        let key = relaxed(key);
+        let key = normalize_name(key);
         let property = self.sections.iter().find_map(|section| section.get(&key));
         property.copied().filter(|(_, value)| !value.is_empty())
     }
 
     /// Reports a problem at the property that sets the key.
-    pub(super) fn note(&self, key: &str, problem: &str) {
+    pub(super) fn add_note(&self, key: &str, problem: &str) {
         match self.property(key) {
             Some((name, _)) => self.notes.add(name, problem),
             None => self.notes.add(&format!("{}.{key}", self.path), problem),
@@ -35,9 +35,9 @@ impl Settings<'_> {
     }
 
     /// Reports `problem` for each of `keys` that is set.
-    pub(super) fn reject(&self, keys: &[&str], problem: &str) {
+    pub(super) fn report_if_set(&self, keys: &[&str], problem: &str) {
         for key in keys.iter().filter(|key| self.property(key).is_some()) {
-            self.note(key, problem);
+            self.add_note(key, problem);
         }
     }
 
@@ -50,11 +50,11 @@ impl Settings<'_> {
         let (_, raw_value) = self.property(key)?;
         let value = self
             .environment
-            .resolve(raw_value)
+            .resolve_placeholders(raw_value)
             .and_then(|text| parse(text.trim()));
         if value.is_none() {
             let found = shorten(raw_value);
-            self.note(
+            self.add_note(
                 key,
                 &format!("expected {expected}, found \"{found}\"; the default is used"),
             );
@@ -62,28 +62,34 @@ impl Settings<'_> {
         value
     }
 
-    pub(super) fn count(&self, key: &str) -> Option<u32> {
+    pub(super) fn read_count(&self, key: &str) -> Option<u32> {
         self.parse(key, "a whole number", |text| text.parse().ok())
     }
 
-    pub(super) fn number(&self, key: &str) -> Option<f64> {
+    pub(super) fn read_number(&self, key: &str) -> Option<f64> {
         let is_valid = |number: &f64| (0.0..1e9).contains(number);
         self.parse(key, "a number", |text| text.parse().ok().filter(is_valid))
     }
 
-    pub(super) fn percent(&self, key: &str) -> Option<Share> {
-        self.number(key).map(|percent| Share(percent / 100.0))
+    pub(super) fn read_percent(&self, key: &str) -> Option<Share> {
+        self.read_number(key).map(|percent| Share(percent / 100.0))
     }
 
-    pub(super) fn duration(&self, key: &str) -> Option<Span> {
-        self.parse(key, "a duration such as 500ms or PT2S", spring::duration)
+    pub(super) fn read_duration(&self, key: &str) -> Option<Span> {
+        self.parse(
+            key,
+            "a duration such as 500ms or PT2S",
+            spring::parse_duration,
+        )
     }
 
-    pub(super) fn flag(&self, key: &str) -> Option<bool> {
-        self.parse(key, "true or false", |text| match relaxed(text).as_str() {
-            "true" | "on" | "yes" | "1" => Some(true),
-            "false" | "off" | "no" | "0" => Some(false),
-            _ => None,
+    pub(super) fn read_bool(&self, key: &str) -> Option<bool> {
+        self.parse(key, "true or false", |text| {
+            match normalize_name(text).as_str() {
+                "true" | "on" | "yes" | "1" => Some(true),
+                "false" | "off" | "no" | "0" => Some(false),
+                _ => None,
+            }
         })
     }
 }

@@ -19,9 +19,9 @@ const MAX_PLACEHOLDERS: u32 = 16;
 pub(super) type Document = Vec<(String, String)>;
 
 /// The documents of a YAML or `.properties` file.
-pub(super) fn documents(text: &str) -> Result<Vec<Document>, String> {
+pub(super) fn parse_documents(text: &str) -> Result<Vec<Document>, String> {
     if text.lines().any(is_assignment) {
-        return properties(text);
+        return parse_properties(text);
     }
     let to_document = |value: &Value| -> Result<Document, String> {
         let mut document = Document::new();
@@ -73,7 +73,7 @@ fn flatten(name: &str, value: &Value, document: &mut Document) -> Result<(), Str
     Ok(())
 }
 
-fn properties(text: &str) -> Result<Vec<Document>, String> {
+fn parse_properties(text: &str) -> Result<Vec<Document>, String> {
     let (mut documents, mut document) = (Vec::new(), Document::new());
     let mut list_indices: BTreeMap<String, usize> = BTreeMap::new();
     let mut lines = text.lines().map(str::trim);
@@ -122,12 +122,12 @@ fn properties(text: &str) -> Result<Vec<Document>, String> {
 }
 
 /// Normalises a name or enum constant as Spring's relaxed binding does: lower case, without hyphens or underscores.
-pub(super) fn relaxed(name: &str) -> String {
+pub(super) fn normalize_name(name: &str) -> String {
     name.replace(['-', '_'], "").to_lowercase()
 }
 
 /// Splits a property name at its dots, except for dots inside brackets, as in `instances[a.b]`.
-pub(super) fn elements(mut name: &str) -> Vec<&str> {
+pub(super) fn split_property_name(mut name: &str) -> Vec<&str> {
     let mut elements = Vec::new();
     while !name.is_empty() {
         let (element, rest) = match name.strip_prefix('[') {
@@ -145,23 +145,23 @@ pub(super) struct Environment<'a>(BTreeMap<String, &'a str>);
 
 impl<'a> Environment<'a> {
     /// Later documents override earlier ones.
-    pub(super) fn of(documents: &[&'a Document]) -> Self {
+    pub(super) fn of_documents(documents: &[&'a Document]) -> Self {
         let properties = documents.iter().copied().flatten();
         Self(
             properties
-                .map(|(name, value)| (relaxed(name), value.as_str()))
+                .map(|(name, value)| (normalize_name(name), value.as_str()))
                 .collect(),
         )
     }
 
     pub(super) fn get(&self, name: &str) -> Option<&'a str> {
-        self.0.get(&relaxed(name)).copied()
+        self.0.get(&normalize_name(name)).copied()
     }
 
     /// The value with each `${name}` and `${name:default}` replaced, or `None` if the file does not determine it.
-    pub(super) fn resolve(&self, value: &str) -> Option<String> {
-        let mut budget = MAX_PLACEHOLDERS;
-        self.expand(value, &mut budget)
+    pub(super) fn resolve_placeholders(&self, value: &str) -> Option<String> {
+        let mut placeholders_left = MAX_PLACEHOLDERS;
+        self.expand(value, &mut placeholders_left)
     }
 
     fn expand(&self, value: &str, budget: &mut u32) -> Option<String> {
@@ -190,21 +190,21 @@ impl<'a> Environment<'a> {
 }
 
 /// A duration: milliseconds, a number with a unit (`2m`), or ISO 8601 (`PT1M30S`).
-pub(super) fn duration(text: &str) -> Option<Span> {
+pub(super) fn parse_duration(text: &str) -> Option<Span> {
     let text = text.to_ascii_lowercase();
     let Some(iso) = text.strip_prefix('p') else {
-        return seconds(&text).map(Span::from_secs);
+        return parse_seconds(&text).map(Span::from_secs);
     };
     let (days, time) = iso.split_once('t').unwrap_or((iso, ""));
     let is_valid = (days.is_empty() || days.ends_with('d')) && iso.ends_with(['d', 'h', 'm', 's']);
     let parts = days
         .split_inclusive('d')
         .chain(time.split_inclusive(['h', 'm', 's']));
-    let total: Option<f64> = parts.map(seconds).sum();
+    let total: Option<f64> = parts.map(parse_seconds).sum();
     total.filter(|_| is_valid).map(Span::from_secs)
 }
 
-fn seconds(text: &str) -> Option<f64> {
+fn parse_seconds(text: &str) -> Option<f64> {
     let (number, unit) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
     let unit_seconds = match unit {
         "ns" => 1e-9,

@@ -2,11 +2,11 @@
 
 use serde_json::json;
 
-use super::spring::duration;
+use super::spring::parse_duration;
 use crate::config_export::Format;
 use crate::config_import::{Import, ImportOptions, import_with};
 
-fn read(text: &str, profile: Option<&str>) -> Result<Import, String> {
+fn import_with_profile(text: &str, profile: Option<&str>) -> Result<Import, String> {
     let options = ImportOptions {
         format: Some(Format::Resilience4j.into()),
         profile: profile.map(str::to_owned),
@@ -30,7 +30,7 @@ resilience4j.circuitbreaker:
     cart: { base-config: strict, slowCallDurationThreshold: 2s }
     plain:
 ";
-    let import = read(text, None).unwrap();
+    let import = import_with_profile(text, None).unwrap();
     let rate = json!({ "failures": "28%", "slow": "100%", "minimum": 30, "calls": 30 });
     let cart = json!({ "rate": rate, "slow": "2s", "open": "9s", "probes": 25, "successes": 19, "failed_probes": 7 });
     assert_eq!(import.policies["cart"]["breaker"], cart);
@@ -58,7 +58,7 @@ resilience4j.retry.instances.mail.wait-duration: 5ms
         (Some("eu,test"), 6, "5ms"),
         (Some("default"), 6, "200ms"),
     ] {
-        let import = read(text, profile).unwrap();
+        let import = import_with_profile(text, profile).unwrap();
         let retry = &import.policies["mail"]["retry"];
         assert_eq!(
             (&retry["attempts"], &retry["base"]),
@@ -66,7 +66,11 @@ resilience4j.retry.instances.mail.wait-duration: 5ms
         );
         assert_eq!(has_note(&import, "test is not active"), profile.is_none());
     }
-    assert!(read(text, Some("us")).unwrap_err().contains("--profile"));
+    assert!(
+        import_with_profile(text, Some("us"))
+            .unwrap_err()
+            .contains("--profile")
+    );
 }
 
 #[test]
@@ -81,7 +85,7 @@ resilience4j.retry.instances[a.b].retryExceptions[1]=feign.FeignException$BadGat
 resilience4j.retry.instances[a.b].retryExceptions[2]=com.shop.Oops
 resilience4j.timelimiter.instances[a.b].timeoutDuration=${LIMIT}
 ";
-    let import = read(text, None).unwrap();
+    let import = import_with_profile(text, None).unwrap();
     let retry = &import.policies["a.b"]["retry"];
     assert_eq!(
         (&retry["attempts"], &retry["base"]),
@@ -93,7 +97,7 @@ resilience4j.timelimiter.instances[a.b].timeoutDuration=${LIMIT}
 }
 
 #[test]
-fn durations_have_every_spring_form() {
+fn every_spring_duration_format_is_parsed() {
     for (text, seconds) in [
         ("750", 0.75),
         ("2m", 120.0),
@@ -101,10 +105,10 @@ fn durations_have_every_spring_form() {
         ("PT1M30S", 90.0),
         ("P1DT1H", 90_000.0),
     ] {
-        assert_eq!(duration(text).unwrap().as_secs(), seconds, "{text}");
+        assert_eq!(parse_duration(text).unwrap().as_secs(), seconds, "{text}");
     }
     for text in ["", "PT", "P1M", "PT5", "-1s", "5 weeks", "é"] {
-        assert_eq!(duration(text), None, "{text}");
+        assert_eq!(parse_duration(text), None, "{text}");
     }
 }
 
@@ -116,7 +120,7 @@ resilience4j:
   ratelimiter.instances.a: { limitForPeriod: 10, limitRefreshPeriod: 2s }
   retry.instances.a: { enableExponentialBackoff: true }
 ";
-    let import = read(text, None).unwrap();
+    let import = import_with_profile(text, None).unwrap();
     let call = &import.policies["a"];
     assert_eq!(
         (&call["timeout"], &call["cancel"]),
@@ -146,10 +150,10 @@ fn broken_files_are_refused_with_the_cause() {
             "top level",
         ),
     ] {
-        let refusal = read(text, None).unwrap_err();
+        let refusal = import_with_profile(text, None).unwrap_err();
         assert!(refusal.contains(cause), "{refusal}");
     }
-    let cyclic_import = read(
+    let cyclic_import = import_with_profile(
         "a=${a}${a}\nresilience4j.retry.instances.x.maxAttempts=${a}",
         None,
     );

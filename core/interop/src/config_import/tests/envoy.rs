@@ -2,9 +2,9 @@
 
 use serde_json::json;
 
-use super::{assert_note, import_with, names, read, route};
+use super::{assert_note, detect_and_import, import_with, policy_names, route_options};
 
-const FILE: &str = "
+const ENVOY_CONFIG: &str = "
 admin: { address: { pipe: { path: /admin } } }
 static_resources:
   listeners:
@@ -32,8 +32,8 @@ static_resources:
 
 #[test]
 fn routes_inherit_from_their_virtual_host_and_join_their_cluster() {
-    let imported = read(FILE);
-    assert_eq!(names(&imported), ["mail", "shop:/", "shop:/pay"]);
+    let imported = detect_and_import(ENVOY_CONFIG);
+    assert_eq!(policy_names(&imported), ["mail", "shop:/", "shop:/pay"]);
     let (root, pay) = (
         &imported.policies["shop:/"],
         &imported.policies["shop:/pay"],
@@ -69,7 +69,7 @@ fn routes_inherit_from_their_virtual_host_and_join_their_cluster() {
 
 #[test]
 fn ambiguous_routes_are_listed_and_can_be_selected() {
-    let choice = read(FILE)
+    let choice = detect_and_import(ENVOY_CONFIG)
         .settings_for("web->shop")
         .unwrap_err()
         .choice
@@ -77,12 +77,12 @@ fn ambiguous_routes_are_listed_and_can_be_selected() {
     assert_eq!(choice.option, "route");
     assert_eq!(choice.values, ["shop:/", "shop:/pay"]);
     for route_name in ["shop:/pay", "/pay"] {
-        let imported = import_with(FILE, &route(route_name)).unwrap();
-        assert_eq!(names(&imported), ["shop:/pay"]);
+        let imported = import_with(ENVOY_CONFIG, &route_options(route_name)).unwrap();
+        assert_eq!(policy_names(&imported), ["shop:/pay"]);
         assert!(imported.settings_for("web->shop").is_ok());
     }
     assert!(
-        import_with(FILE, &route("/nope"))
+        import_with(ENVOY_CONFIG, &route_options("/nope"))
             .unwrap_err()
             .choice
             .is_some()
@@ -109,12 +109,15 @@ fn config_dumps_join_dynamic_resources() {
         "timeout": "1.5s", "balance": "round-robin", "bulkhead": { "permits": 70, "queue": 0 },
         "limit": { "by": "token-bucket", "rate": "5/s", "burst": 30 }
     });
-    assert_eq!(read(&dump.to_string()).policies["shop"], expected);
+    assert_eq!(
+        detect_and_import(&dump.to_string()).policies["shop"],
+        expected
+    );
 }
 
 #[test]
 fn settings_without_effect_are_reported() {
-    let imported = read(
+    let imported = detect_and_import(
         "retry_policy: { retry_on: connect-failure, retriable_status_codes: [503] }
 outlier_detection: { consecutive_gateway_failure: 2 }",
     );
@@ -127,7 +130,7 @@ outlier_detection: { consecutive_gateway_failure: 2 }",
 #[test]
 fn grpc_conditions_apply_only_to_an_http2_cluster() {
     let count_retried_failures = |cluster: &str| {
-        let imported = read(&format!(
+        let imported = detect_and_import(&format!(
             "routes: [{{ route: {{ cluster: a, retry_policy: {{ retry_on: 'internal,resource-exhausted,cancelled,reset' }} }} }}]\n\
             ---\nclusters: [{{ name: a, {cluster} }}]"
         ));
@@ -147,7 +150,7 @@ fn a_connect_timeout_is_imported_if_it_can_expire() {
         let text = format!(
             "routes: [{{ route: {{ cluster: a }} }}]\n---\nclusters: [{{ name: a, connect_timeout: {timeout} }}]"
         );
-        read(&text).policies["a"]["connections"].clone()
+        detect_and_import(&text).policies["a"]["connections"].clone()
     };
     assert_eq!(import_pool("0.25s")["connect_timeout"], "250ms");
     assert!(import_pool("15s").is_null());

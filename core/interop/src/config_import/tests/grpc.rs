@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::{ImportOptions, assert_note, import_with, names, read};
+use super::{ImportOptions, assert_note, detect_and_import, import_with, policy_names};
 
 const CONFIG: &str = r#"{ "loadBalancingPolicy": "ROUND_ROBIN", "methodConfig": [
     { "name": [{}], "timeout": "30s" },
@@ -14,8 +14,8 @@ const CONFIG: &str = r#"{ "loadBalancingPolicy": "ROUND_ROBIN", "methodConfig": 
 
 #[test]
 fn each_method_has_its_own_policy() {
-    let imported = read(CONFIG);
-    assert_eq!(names(&imported), ["/*", "/a.Shop/*", "/a.Shop/List"]);
+    let imported = detect_and_import(CONFIG);
+    assert_eq!(policy_names(&imported), ["/*", "/a.Shop/*", "/a.Shop/List"]);
     let reconnect = json!({ "base": "1s", "cap": "120s", "factor": 1.6, "jitter": "20%" });
     let hedged_policy = json!({ "balance": "round-robin", "reconnect": reconnect, "hedge": { "after": "40ms", "budget": "100%" } });
     assert_eq!(imported.policies["/a.Shop/*"], hedged_policy);
@@ -49,7 +49,7 @@ fn a_method_falls_back_to_its_service_and_then_to_the_default() {
             ..ImportOptions::default()
         };
         assert_eq!(
-            names(&import_with(CONFIG, &options).unwrap()),
+            policy_names(&import_with(CONFIG, &options).unwrap()),
             [expected_name],
             "{requested_method}"
         );

@@ -2,9 +2,11 @@
 
 use serde_json::json;
 
-use super::{ImportOptions, assert_note, import_with, names, read, route};
+use super::{
+    ImportOptions, assert_note, detect_and_import, import_with, policy_names, route_options,
+};
 
-const FILE: &str = r#"# A shop behind HAProxy.
+const HAPROXY_CONFIG: &str = r#"# A shop behind HAProxy.
 global
     log stdout format raw local0
 defaults base
@@ -41,8 +43,8 @@ backend mail from base
 
 #[test]
 fn a_backend_inherits_from_the_latest_defaults() {
-    let imported = read(FILE);
-    assert_eq!(names(&imported), ["cart", "mail"]);
+    let imported = detect_and_import(HAPROXY_CONFIG);
+    assert_eq!(policy_names(&imported), ["cart", "mail"]);
     let call = &imported.policies["cart"];
     assert_eq!([&call["timeout"], &call["retry"]["host"]], ["4s", "other"]);
     assert_eq!([&call["retry"]["attempts"], &call["backups"]], [3, 1]);
@@ -56,7 +58,7 @@ fn a_backend_inherits_from_the_latest_defaults() {
 
 #[test]
 fn without_redispatch_a_retry_waits_and_goes_to_the_same_server() {
-    let imported = import_with(FILE, &route("mail")).unwrap();
+    let imported = import_with(HAPROXY_CONFIG, &route_options("mail")).unwrap();
     let call = &imported.policies["mail"];
     let retry = &call["retry"];
     assert_eq!(
@@ -70,24 +72,25 @@ fn without_redispatch_a_retry_waits_and_goes_to_the_same_server() {
 
 #[test]
 fn consistent_hashing_has_bounded_loads() {
-    let file = |hash_type: &str| {
+    let config_with_hash_type = |hash_type: &str| {
         format!(
             "defaults\n hash-balance-factor 125\nbackend b\n balance uri\n hash-type {hash_type}\n server a a:1\n server c c:1\n"
         )
     };
     assert_eq!(
-        read(&file("consistent")).policies["b"]["balance_factor"],
+        detect_and_import(&config_with_hash_type("consistent")).policies["b"]["balance_factor"],
         1.25
     );
-    let imported = read(&file("map-based"));
+    let imported = detect_and_import(&config_with_hash_type("map-based"));
     assert!(imported.policies["b"].get("balance_factor").is_none());
     assert_note(&imported, "hash-balance-factor is imported only");
 }
 
 #[test]
 fn an_unnamed_defaults_section_resets_earlier_defaults() {
-    let imported =
-        read("defaults\n retries 7\ndefaults\n timeout server 1m\nlisten l\n server a a:1\n");
+    let imported = detect_and_import(
+        "defaults\n retries 7\ndefaults\n timeout server 1m\nlisten l\n server a a:1\n",
+    );
     assert_eq!(imported.policies["l"]["retry"]["attempts"], 4);
 }
 

@@ -3,11 +3,11 @@
 use netsplit_base::time::Span;
 use serde_json::json;
 
-use super::{assert_note, names, read};
+use super::{assert_note, detect_and_import, policy_names};
 
 #[test]
 fn routes_join_the_subset_in_their_namespace() {
-    let imported = read(
+    let imported = detect_and_import(
         "
 kind: VirtualService
 metadata: { name: shop, namespace: eu }
@@ -44,7 +44,7 @@ spec:
         "shop.us",
         "shop.us:port-81",
     ];
-    assert_eq!(names(&imported), expected);
+    assert_eq!(policy_names(&imported), expected);
     let [canary, default_route, us_policy, port_policy] =
         expected.map(|name| &imported.policies[name]);
     assert_eq!(
@@ -70,7 +70,7 @@ spec:
 
 #[test]
 fn a_rule_for_one_caller_uses_the_shared_route() {
-    let imported = read(
+    let imported = detect_and_import(
         "
 http: [{ retries: { attempts: 1, retryOn: '429' }, route: [{ destination: { host: shop } }] }]
 ---
@@ -79,7 +79,7 @@ workloadSelector: { matchLabels: { app: web } }
 trafficPolicy: { loadBalancer: { simple: RANDOM } }
 ",
     );
-    assert_eq!(names(&imported), ["shop", "web-to-shop"]);
+    assert_eq!(policy_names(&imported), ["shop", "web-to-shop"]);
     let call = &imported.policies["web-to-shop"];
     assert_eq!(call["retry"]["on"], json!(["too many requests"]));
     assert_eq!(call["balance"], "random");
@@ -88,7 +88,7 @@ trafficPolicy: { loadBalancer: { simple: RANDOM } }
 
 #[test]
 fn defaults_do_not_hide_the_policies_of_subsets() {
-    let imported = read(
+    let imported = detect_and_import(
         "
 host: shop
 subsets:
@@ -96,13 +96,13 @@ subsets:
 - { name: b, trafficPolicy: { loadBalancer: { simple: ROUND_ROBIN } } }
 ",
     );
-    assert_eq!(names(&imported), ["shop:a", "shop:b"]);
+    assert_eq!(policy_names(&imported), ["shop:a", "shop:b"]);
     assert!(imported.settings_for("web->shop").is_err());
 }
 
 #[test]
 fn a_misspelt_kind_is_reported() {
-    let imported = read(
+    let imported = detect_and_import(
         "
 apiVersion: networking.istio.io/v1
 kind: VIRTUALSERVICE

@@ -2,16 +2,22 @@
 
 use serde_json::{Value, json};
 
-use super::{call_of, change, detect, read, scenario};
+use super::{change, detect, detect_and_import, document_with_call, first_call};
 
 /// Checks the call after a merge, and returns the notes.
 #[track_caller]
 fn assert_merged(text: &str, before: &Value, after: &Value) -> Vec<String> {
-    let mut document = scenario(before);
-    let (format, existing) = (detect(text).unwrap(), call_of(&document));
-    let merge = read(text).merge(format, "web->shop", &existing).unwrap();
+    let mut document = document_with_call(before);
+    let (format, existing) = (detect(text).unwrap(), first_call(&document));
+    let merge = detect_and_import(text)
+        .merge(format, "web->shop", &existing)
+        .unwrap();
     change(&mut document, &merge.settings).unwrap();
-    assert_eq!(call_of(&document), call_of(&scenario(after)), "{text}");
+    assert_eq!(
+        first_call(&document),
+        first_call(&document_with_call(after)),
+        "{text}"
+    );
     merge.notes
 }
 
@@ -55,9 +61,13 @@ fn a_concurrency_limit_sets_the_size_of_a_connection_pool() {
 fn an_existing_pool_or_channel_takes_only_the_connect_timeout() {
     let text = "name: shop\nconnect_timeout: 2s\ncircuit_breakers: { thresholds: [{ max_connections: 7 }] }";
     let merge_twice = |before: Value| {
-        let mut document = scenario(&before);
+        let mut document = document_with_call(&before);
         for _ in 0..2 {
-            let merge = read(text).merge(detect(text).unwrap(), "web->shop", &call_of(&document));
+            let merge = detect_and_import(text).merge(
+                detect(text).unwrap(),
+                "web->shop",
+                &first_call(&document),
+            );
             change(&mut document, &merge.unwrap().settings).unwrap();
         }
         document.get("calls.web->shop").unwrap().clone()

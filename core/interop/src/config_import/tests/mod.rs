@@ -16,18 +16,18 @@ use super::{Import, ImportOptions, detect, import, import_with};
 use crate::config_export::{Format, export, export_call};
 
 /// Imports the text, detecting its format automatically.
-fn read(text: &str) -> Import {
+fn detect_and_import(text: &str) -> Import {
     import_with(text, &ImportOptions::default()).unwrap()
 }
 
-fn route(name: &str) -> ImportOptions {
+fn route_options(name: &str) -> ImportOptions {
     ImportOptions {
         route: Some(name.to_owned()),
         ..ImportOptions::default()
     }
 }
 
-fn names(import: &Import) -> Vec<&str> {
+fn policy_names(import: &Import) -> Vec<&str> {
     import.policies.keys().map(String::as_str).collect()
 }
 
@@ -37,7 +37,7 @@ fn assert_note(import: &Import, substring: &str) {
     assert!(is_reported, "{substring}: {:#?}", import.notes);
 }
 
-fn scenario(call: &Value) -> Document {
+fn document_with_call(call: &Value) -> Document {
     let value = json!({
         "v": 1,
         "nodes": {
@@ -50,22 +50,22 @@ fn scenario(call: &Value) -> Document {
     Document::from_value(value).unwrap()
 }
 
-fn call_of(document: &Document) -> Call {
+fn first_call(document: &Document) -> Call {
     let scenario = document.scenario().unwrap();
     scenario.calls.values().next().unwrap().clone()
 }
 
 /// The call after merging an import into it.
-fn merged(call: &Value, import: &Import) -> Call {
-    let mut document = scenario(call);
+fn merged_call(call: &Value, import: &Import) -> Call {
+    let mut document = document_with_call(call);
     change(&mut document, &import.settings_for("web->shop").unwrap()).unwrap();
-    call_of(&document)
+    first_call(&document)
 }
 
 /// Round-trips only the settings that have the same meaning in every product.
 #[test]
 fn export_and_import_round_trip() {
-    let original = call_of(&scenario(&json!({
+    let original = first_call(&document_with_call(&json!({
         "timeout": "250ms", "balance": "round-robin", "bulkhead": { "permits": 20, "queue": 0 },
         "retry": {
             "attempts": 3, "backoff": "exponential", "base": "50ms", "cap": "500ms", "jitter": "full",
@@ -79,7 +79,7 @@ fn export_and_import_round_trip() {
         let settings = reimported.settings("web->shop").unwrap();
         let mut paths = settings.iter().map(|(path, _)| path);
         assert!(paths.any(|path| path == "calls.web->shop.retry"), "{name}");
-        let imported = merged(&json!({}), &reimported);
+        let imported = merged_call(&json!({}), &reimported);
         assert_eq!(imported.retry.attempts, 3, "{name}");
         assert_eq!(imported.retry.base, original.retry.base, "{name}");
         if format != Format::Grpc {
@@ -109,11 +109,11 @@ fn exports_import_without_notes() {
     let labs = presets::all()
         .iter()
         .map(netsplit_model::presets::Preset::document);
-    for document in labs.chain(calls.iter().map(scenario)) {
+    for document in labs.chain(calls.iter().map(document_with_call)) {
         for format in [Format::Envoy, Format::Istio, Format::Grpc] {
             let text = export(&document, format).unwrap().text;
             if text != "{}\n" && !text.starts_with("# This scenario has no policies") {
-                let mut reimported = read(&text);
+                let mut reimported = detect_and_import(&text);
                 // A route without a time limit uses the product's default connect timeout, which adds a note.
                 reimported
                     .notes
@@ -130,7 +130,8 @@ fn exports_import_without_notes() {
 
 #[test]
 fn exports_eject_one_of_three_hosts() {
-    let document = scenario(&json!({ "eject": { "lasts": "20s" }, "retry": { "attempts": 2 } }));
+    let document =
+        document_with_call(&json!({ "eject": { "lasts": "20s" }, "retry": { "attempts": 2 } }));
     let envoy = export(&document, Format::Envoy).unwrap().text;
     for line in [
         "always_eject_one_host: true",
@@ -140,13 +141,13 @@ fn exports_eject_one_of_three_hosts() {
     ] {
         assert!(envoy.contains(line), "{line}: {envoy}");
     }
-    let istio = read(&export(&document, Format::Istio).unwrap().text);
+    let istio = detect_and_import(&export(&document, Format::Istio).unwrap().text);
     assert_eq!(istio.policies["web-to-shop"]["eject"]["most"], "34%");
 }
 
 #[test]
 fn retry_hosts_ejection_rules_and_health_checks_round_trip() {
-    let original = call_of(&scenario(&json!({
+    let original = first_call(&document_with_call(&json!({
         "retry": { "attempts": 2, "host": "any" },
         "health_check": { "check": "http", "check_timeout": "1s", "rise": 1, "panic": "40%" },
         "eject": {
@@ -156,7 +157,7 @@ fn retry_hosts_ejection_rules_and_health_checks_round_trip() {
     })));
     for format in [Format::Envoy, Format::Istio] {
         let exported = export_call("web->shop", &original, format).text;
-        let imported = merged(&json!({}), &read(&exported));
+        let imported = merged_call(&json!({}), &detect_and_import(&exported));
         assert_eq!(
             (&imported.eject, imported.retry.host),
             (&original.eject, original.retry.host)
@@ -169,7 +170,9 @@ fn retry_hosts_ejection_rules_and_health_checks_round_trip() {
 #[test]
 fn grpc_exports_warn_of_grpcio() {
     let has_warning = |call: Value, substring: &str| {
-        let notes = export(&scenario(&call), Format::Grpc).unwrap().notes;
+        let notes = export(&document_with_call(&call), Format::Grpc)
+            .unwrap()
+            .notes;
         notes.iter().any(|note| note.contains(substring))
     };
     assert!(has_warning(json!({ "timeout": "1s" }), "fails every call"));
@@ -187,7 +190,7 @@ fn grpc_exports_warn_of_grpcio() {
 fn merging_keeps_the_values_that_the_file_does_not_set() {
     let before = json!({ "timeout": "2s", "retry": { "attempts": 4 }, "eject": {} });
     let rule = "connectionPool: { http: { maxRetries: 7 } }\noutlierDetection: { consecutive5xxErrors: 0 }";
-    let after = merged(&before, &read(rule));
+    let after = merged_call(&before, &detect_and_import(rule));
     assert_eq!(after.retry.attempts, 4);
     assert_eq!(after.retry.active.map(|active| active.minimum), Some(7));
     assert!(after.timeout.is_some() && after.eject.is_none());
@@ -236,8 +239,8 @@ fn options_of_other_products_are_refused() {
 }
 
 #[test]
-fn values_that_a_call_cannot_have_are_left_out_and_reported() {
-    let imported = read("retry_policy: { retry_on: 5xx, num_retries: 4000000000 }");
+fn invalid_values_are_omitted_and_reported() {
+    let imported = detect_and_import("retry_policy: { retry_on: 5xx, num_retries: 4000000000 }");
     assert!(imported.policies[""]["retry"].get("attempts").is_none());
     assert_note(&imported, "retry.attempts: expected");
     let imported = import("a->b: { timeout: 1s }\nc->d: { timeout: 2s }", Format::Grpc);

@@ -2,9 +2,11 @@
 
 use serde_json::json;
 
-use super::{ImportOptions, assert_note, import_with, names, read, route};
+use super::{
+    ImportOptions, assert_note, detect_and_import, import_with, policy_names, route_options,
+};
 
-const FILE: &str = r#"# A shop behind nginx.
+const NGINX_CONFIG: &str = r#"# A shop behind nginx.
 events { worker_connections 512; }
 http {
     log_format short '$status "$request" # ;';
@@ -37,8 +39,8 @@ http {
 
 #[test]
 fn a_location_inherits_settings_regardless_of_order() {
-    let imported = read(FILE);
-    assert_eq!(names(&imported), ["cart:/", "cart:^/pay/[0-9]{4}"]);
+    let imported = detect_and_import(NGINX_CONFIG);
+    assert_eq!(policy_names(&imported), ["cart:/", "cart:^/pay/[0-9]{4}"]);
     let call = &imported.policies["cart:/"];
     assert_eq!(call["timeout"], "90s");
     let limit = json!({ "by": "token-bucket", "rate": "2/s", "burst": 3, "wait": "2s" });
@@ -64,7 +66,7 @@ fn a_location_inherits_settings_regardless_of_order() {
 
 #[test]
 fn retry_conditions_decide_which_failures_count() {
-    let imported = import_with(FILE, &route("^/pay/[0-9]{4}")).unwrap();
+    let imported = import_with(NGINX_CONFIG, &route_options("^/pay/[0-9]{4}")).unwrap();
     let call = imported.policies.values().next().unwrap();
     let lists_failure = |policy: &str, failure: &str| {
         call[policy]["on"]
@@ -84,7 +86,7 @@ fn retry_conditions_decide_which_failures_count() {
 
 #[test]
 fn a_single_server_is_neither_retried_nor_ejected() {
-    let call = &read("upstream one { server a max_fails=2; }").policies["one"];
+    let call = &detect_and_import("upstream one { server a max_fails=2; }").policies["one"];
     assert_eq!(call["retry"], json!({ "attempts": 1 }));
     assert_eq!(call.get("eject"), Some(&json!(null)));
 }
@@ -112,7 +114,7 @@ fn errors_have_a_line_and_a_column() {
         let refusal = import_with(text, &ImportOptions::default()).unwrap_err();
         assert!(refusal.problem.starts_with(problem), "{refusal}");
     }
-    let imported = read("proxy_pass http://u;\n  proxy_read_timeout soon; proxi 1;");
+    let imported = detect_and_import("proxy_pass http://u;\n  proxy_read_timeout soon; proxi 1;");
     assert_note(&imported, "found \"soon\" (line 2, column 3)");
     assert_note(&imported, "proxi: not understood (line 2, column 28)");
 }
@@ -146,7 +148,7 @@ fn a_limit_key_is_followed_through_map_and_geo() {
         ("map $key $key { default $key$key; }", shared),
         ("map $http_user_agent $key { default ''; ~bot bots; }", None),
     ] {
-        let imported = read(&format!(
+        let imported = detect_and_import(&format!(
             "http {{ limit_req_zone $key zone=z:1m rate=5r/s; {maps} {geo} limit_req zone=z; proxy_pass http://a; }}"
         ));
         let limit = imported.policies["a"].get("limit");
@@ -187,7 +189,7 @@ fn reuse_needs_a_protocol_that_keeps_the_connection_open() {
             "upstream a {{ server b; keepalive 8; }} server {{ {server} location / {{ {location}_pass a; }} }}"
         );
         assert_eq!(
-            read(&text).policies["a"]["connections"]["reuse"] == false,
+            detect_and_import(&text).policies["a"]["connections"]["reuse"] == false,
             closes_connections,
             "{text}"
         );

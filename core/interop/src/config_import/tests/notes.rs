@@ -1,6 +1,6 @@
 //! Tests which settings the import notes report, with and without a selected route or method.
 
-use super::{ImportOptions, assert_note, import_with, read, route};
+use super::{ImportOptions, assert_note, detect_and_import, import_with, route_options};
 
 const ENVOY: &str = "
 request_timeout: 3s
@@ -39,7 +39,7 @@ fn assert_notes(
 
 #[test]
 fn envoy_timeouts_and_limits_outside_routes_are_reported() {
-    let imported = read(ENVOY);
+    let imported = detect_and_import(ENVOY);
     for key in [
         "request_timeout",
         "stream_idle_timeout",
@@ -60,7 +60,7 @@ fn an_envoy_route_has_only_its_own_notes() {
     let expected_notes = ["request_timeout", "route.idle_timeout", "clusters[a]"];
     assert_notes(
         ENVOY,
-        &route("/a"),
+        &route_options("/a"),
         &expected_notes,
         &["hash_policy", "clusters[c]"],
     );
@@ -76,8 +76,13 @@ http:
 kind: DestinationRule
 spec: { host: b, trafficPolicy: { loadBalancer: { warmupDurationSecs: 5s } } }
 ";
-    assert_notes(text, &route("a"), &["fault"], &["mirror", "warmup"]);
-    assert_notes(text, &route("b"), &["mirror", "warmup"], &["http[0]"]);
+    assert_notes(text, &route_options("a"), &["fault"], &["mirror", "warmup"]);
+    assert_notes(
+        text,
+        &route_options("b"),
+        &["mirror", "warmup"],
+        &["http[0]"],
+    );
 }
 
 #[test]

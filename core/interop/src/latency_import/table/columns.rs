@@ -4,34 +4,36 @@ use netsplit_base::params::shorten;
 use netsplit_formats::internal::ambiguous;
 
 use crate::input::Refusal;
-use crate::latency_import::names::{Name, unknown_unit};
+use crate::latency_import::names::{TokenizedName, unknown_unit};
 use crate::latency_import::request::{
-    Request, ambiguous_unit, missing, number_duplicates, only, position,
+    ImportRequest, ambiguous_unit_error, exactly_one, find_by_name_or_number, not_found_error,
+    number_duplicates,
 };
-use crate::latency_import::values::{MILLISECOND, Value};
+use crate::latency_import::values::{MILLISECOND, RawLatency};
 
 /// A column of a table, or a field of JSON records.
 pub(in crate::latency_import) struct Column {
     pub(in crate::latency_import) title: String,
-    pub(in crate::latency_import) name: Name,
+    pub(in crate::latency_import) name: TokenizedName,
     /// The column's values in the preview rows.
-    pub(super) values: Vec<Value>,
+    pub(super) preview_values: Vec<RawLatency>,
 }
 
 impl Column {
-    pub(in crate::latency_import) fn new(title: &str, values: Vec<Value>) -> Self {
+    pub(in crate::latency_import) fn new(title: &str, values: Vec<RawLatency>) -> Self {
         Self {
             title: title.to_owned(),
-            name: Name::new(title),
-            values,
+            name: TokenizedName::new(title),
+            preview_values: values,
         }
     }
 
     /// Rejects unitless numbers under a title with an unknown unit, such as `Duration (ticks)`, unless `--unit` is given.
-    pub(super) fn check_unit(&self, request: &Request<'_>) -> Result<(), Refusal> {
-        let needs_unit = request.unit.is_none() && self.values.iter().any(|value| value.is_plain());
+    pub(super) fn check_unit(&self, request: &ImportRequest<'_>) -> Result<(), Refusal> {
+        let needs_unit =
+            request.unit.is_none() && self.preview_values.iter().any(|value| value.is_unitless());
         match unknown_unit(&self.title) {
-            Some(word) if needs_unit => Err(ambiguous_unit(format!(
+            Some(word) if needs_unit => Err(ambiguous_unit_error(format!(
                 "expected a unit of time in the header \"{}\", found \"{}\"",
                 shorten(&self.title),
                 shorten(word)
@@ -41,18 +43,19 @@ impl Column {
     }
 
     /// Whether the column may hold durations even though its name does not say latency. Sorted values are treated as timestamps.
-    fn is_time(&self) -> bool {
-        let has_units = self.values.iter().all(|value| !value.is_plain());
-        let is_timestamp = self.values.len() > 3
+    fn may_hold_durations(&self) -> bool {
+        let has_units = self.preview_values.iter().all(|value| !value.is_unitless());
+        let is_timestamp = self.preview_values.len() > 3
             && self
-                .values
-                .is_sorted_by_key(|value| value.in_unit(MILLISECOND));
-        (has_units || self.name.unit().is_some() || self.name.has("time delay")) && !is_timestamp
+                .preview_values
+                .is_sorted_by_key(|value| value.span_with_default_unit(MILLISECOND));
+        (has_units || self.name.unit().is_some() || self.name.has_any_word("time delay"))
+            && !is_timestamp
     }
 }
 
 /// Titles by which the columns can be requested.
-pub(super) fn titles(columns: &[Column]) -> Vec<String> {
+pub(super) fn selectable_titles(columns: &[Column]) -> Vec<String> {
     let titles: Vec<_> = columns.iter().map(|column| column.title.as_str()).collect();
     let titles = (1..).zip(number_duplicates(&titles));
     let title_or_position = |(position, title): (usize, String)| {
@@ -68,7 +71,7 @@ pub(super) fn titles(columns: &[Column]) -> Vec<String> {
 /// Returns the index of the requested column. Without `--column`, picks the only latency column, or else the only column.
 pub(in crate::latency_import) fn choose_column(
     columns: &[Column],
-    request: &Request<'_>,
+    request: &ImportRequest<'_>,
 ) -> Result<usize, Refusal> {
     choose_among(columns, |_| true, request)
 }
@@ -77,32 +80,33 @@ pub(in crate::latency_import) fn choose_column(
 pub(super) fn choose_among(
     columns: &[Column],
     is_allowed: impl Fn(usize) -> bool,
-    request: &Request<'_>,
+    request: &ImportRequest<'_>,
 ) -> Result<usize, Refusal> {
-    let titles = titles(columns);
+    let titles = selectable_titles(columns);
     let titles_at =
         |indices: &[usize]| indices.iter().map(|index| titles[*index].clone()).collect();
-    let numeric_columns =
-        (0..columns.len()).filter(|index| is_allowed(*index) && !columns[*index].values.is_empty());
+    let numeric_columns = (0..columns.len())
+        .filter(|index| is_allowed(*index) && !columns[*index].preview_values.is_empty());
     let numeric_columns: Vec<_> = numeric_columns.collect();
     if let Some(requested_column) = request.column {
-        return position(&titles, requested_column)
-            .ok_or_else(|| missing("column", requested_column, titles_at(&numeric_columns)));
+        return find_by_name_or_number(&titles, requested_column).ok_or_else(|| {
+            not_found_error("column", requested_column, titles_at(&numeric_columns))
+        });
     }
-    let has_one_candidate = only(&numeric_columns).is_some();
+    let has_one_candidate = exactly_one(&numeric_columns).is_some();
     let heuristics: [&dyn Fn(&Column) -> bool; 3] = [
         &|column| column.name.is_latency(),
-        &Column::is_time,
+        &Column::may_hold_durations,
         &|column| {
             has_one_candidate
                 && (columns.len() == 1
-                    || column.name.has("value")
+                    || column.name.has_any_word("value")
                     || !column.title.contains(char::is_alphabetic))
         },
     ];
     for heuristic in heuristics {
         let is_match =
-            |index: &usize| heuristic(&columns[*index]) && !columns[*index].name.is_other();
+            |index: &usize| heuristic(&columns[*index]) && !columns[*index].name.is_non_latency();
         match numeric_columns
             .iter()
             .copied()

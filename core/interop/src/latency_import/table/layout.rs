@@ -3,10 +3,12 @@
 use std::collections::BTreeMap;
 
 use super::columns::Column;
-use super::rows::{BOX, GAP, Rows, SINGLE_COLUMN, is_aligned};
-use crate::latency_import::names::{Name, names_unit};
-use crate::latency_import::request::Request;
-use crate::latency_import::values::{Notation, Value, unit, unit_cell};
+use super::rows::{
+    BOX_DRAWING_DELIMITER, MULTI_SPACE_DELIMITER, RowReader, SINGLE_COLUMN, is_space_delimiter,
+};
+use crate::latency_import::names::{TokenizedName, is_unit_field};
+use crate::latency_import::request::ImportRequest;
+use crate::latency_import::values::{Notation, RawLatency, parse_unit, parse_unit_cell};
 
 /// Number of rows from which the layout and the number format are inferred.
 const PREVIEW_ROWS: usize = 1000;
@@ -29,25 +31,25 @@ pub(in crate::latency_import) struct Layout {
     /// The columns, titled by their position if there is no header.
     pub(super) columns: Vec<Column>,
     /// The first rows below the header.
-    pub(super) preview: Vec<Vec<String>>,
+    pub(super) preview_rows: Vec<Vec<String>>,
     /// The column that states the unit of each row.
     pub(super) unit_column: Option<usize>,
     has_known_header: bool,
     has_requested_unit: bool,
 }
 
-fn value(cell: &str) -> Option<Value> {
-    Notation::DecimalPoint.value(cell)
+fn parse_cell(cell: &str) -> Option<RawLatency> {
+    Notation::DecimalPoint.parse_latency(cell)
 }
 
 fn has_number(cells: &[String]) -> bool {
     cells
         .iter()
-        .any(|cell| value(cell.trim_start_matches('-')).is_some())
+        .any(|cell| parse_cell(cell.trim_start_matches('-')).is_some())
 }
 
-fn preview(text: &str, delimiter: u8) -> Vec<Row> {
-    let (mut reader, mut rows) = (Rows::new(text.as_bytes(), delimiter), Vec::new());
+fn read_preview_rows(text: &str, delimiter: u8) -> Vec<Row> {
+    let (mut reader, mut rows) = (RowReader::new(text.as_bytes(), delimiter), Vec::new());
     while rows.len() < PREVIEW_ROWS
         && let Ok(Some((line, cells))) = reader.next_row()
     {
@@ -58,23 +60,31 @@ fn preview(text: &str, delimiter: u8) -> Vec<Row> {
 
 /// Among the rows that contain a number, finds the most common cell count. Returns that width and the number of rows that have it.
 fn most_common_width(rows: &[Row]) -> Option<(usize, usize)> {
-    let mut counts = BTreeMap::new();
+    let mut rows_by_width = BTreeMap::new();
     for (_, cells) in rows.iter().filter(|(_, cells)| has_number(cells)) {
-        *counts.entry(cells.len()).or_insert(0) += 1;
+        *rows_by_width.entry(cells.len()).or_insert(0) += 1;
     }
-    counts.into_iter().max_by_key(|(_, count)| *count)
+    rows_by_width.into_iter().max_by_key(|(_, count)| *count)
 }
 
 /// Detects the delimiter that yields the most numeric rows of equal width. If the scores are close, the less common delimiter wins.
-fn delimiter(text: &str) -> Option<u8> {
+fn detect_delimiter(text: &str) -> Option<u8> {
     let score = |delimiter: u8| {
-        let (width, count) = most_common_width(&preview(text, delimiter))?;
+        let (width, count) = most_common_width(&read_preview_rows(text, delimiter))?;
         (width > 1 || delimiter == SINGLE_COLUMN).then_some((delimiter, count))
     };
-    let scores: Vec<_> = [BOX, b'\t', b';', b'|', SINGLE_COLUMN, b',', b' ']
-        .into_iter()
-        .filter_map(score)
-        .collect();
+    let scores: Vec<_> = [
+        BOX_DRAWING_DELIMITER,
+        b'\t',
+        b';',
+        b'|',
+        SINGLE_COLUMN,
+        b',',
+        b' ',
+    ]
+    .into_iter()
+    .filter_map(score)
+    .collect();
     let best_score = scores.iter().map(|(_, count)| *count).max()?;
     // Accept more than half of the best score: a wrong delimiter can score higher by splitting digits off rows that have no value.
     let (candidate, _) = scores
@@ -89,28 +99,28 @@ fn delimiter(text: &str) -> Option<u8> {
 
 /// Whether rows such as `1,31` are two columns rather than numbers with decimal commas. They are if every numeric row and any header contain a comma.
 fn has_two_columns(text: &str) -> bool {
-    let rows = preview(text, b',');
+    let rows = read_preview_rows(text, b',');
     let data_start = rows.iter().position(|(_, cells)| has_number(cells));
     let (titles, data) = rows.split_at(data_start.unwrap_or(0));
-    let is_split = |(_, cells): &Row| cells.len() > 1 && unit(&cells[1]).is_none();
+    let is_split = |(_, cells): &Row| cells.len() > 1 && parse_unit(&cells[1]).is_none();
     let mut numeric_rows = data
         .iter()
         .map(|(_, cells)| cells)
         .filter(|cells| has_number(cells));
     let has_units = titles
         .iter()
-        .any(|(_, cells)| cells.len() > 1 && names_unit(&cells[1]));
+        .any(|(_, cells)| cells.len() > 1 && is_unit_field(&cells[1]));
     has_units || numeric_rows.all(|cells| cells.len() > 1) && titles.last().is_none_or(is_split)
 }
 
 /// Whether a row names a latency, a percentile or the requested column.
-fn is_known_header(cells: &[String], request: &Request<'_>) -> bool {
+fn is_known_header(cells: &[String], request: &ImportRequest<'_>) -> bool {
     cells.iter().any(|cell| {
-        let name = Name::new(cell);
+        let name = TokenizedName::new(cell);
         name.is_latency()
             || name.unit().is_some()
             || name.percentile().is_some()
-            || name.has("percentile quantile")
+            || name.has_any_word("percentile quantile")
             || request.column == Some(cell)
     })
 }
@@ -124,17 +134,19 @@ fn unit_word(cell: &str) -> &str {
 }
 
 fn is_unit_row(cells: &[String]) -> bool {
-    let is_unit = |cell: &String| unit(unit_word(cell)).is_some();
+    let is_unit = |cell: &String| parse_unit(unit_word(cell)).is_some();
     cells.iter().any(is_unit)
         && cells
             .iter()
-            .all(|cell| is_unit(cell) || Name::new(cell).percentile().is_none())
+            .all(|cell| is_unit(cell) || TokenizedName::new(cell).percentile().is_none())
         && !has_number(cells)
-        && cells.iter().all(|cell| !Name::new(cell).is_latency())
+        && cells
+            .iter()
+            .all(|cell| !TokenizedName::new(cell).is_latency())
 }
 
 /// Finds the index of the header: the row above the data with no numbers and the most non-empty cells. Title rows may contain numbers, such as a year.
-fn header(rows: &[Row], width: usize, request: &Request<'_>) -> Option<usize> {
+fn find_header_index(rows: &[Row], width: usize, request: &ImportRequest<'_>) -> Option<usize> {
     let (mut best_candidate, mut data_rows) = (None::<((usize, bool), usize)>, 0);
     for (index, (_, cells)) in rows.iter().enumerate().take(MAX_TITLE_ROWS) {
         let filled_cells = cells.iter().filter(|cell| !cell.is_empty()).count();
@@ -160,8 +172,11 @@ fn header(rows: &[Row], width: usize, request: &Request<'_>) -> Option<usize> {
 
 impl Layout {
     /// The layout, if the text has rows with numbers.
-    pub(in crate::latency_import) fn detect(text: &str, request: &Request<'_>) -> Option<Self> {
-        let delimiter = delimiter(text)?;
+    pub(in crate::latency_import) fn detect(
+        text: &str,
+        request: &ImportRequest<'_>,
+    ) -> Option<Self> {
+        let delimiter = detect_delimiter(text)?;
         let layout = Self::with_delimiter(text, delimiter, request);
         if delimiter != b' ' {
             return layout;
@@ -170,24 +185,25 @@ impl Layout {
         let is_better = |by_gaps: &Self| {
             let differs = |by_spaces: &Self| {
                 by_spaces.columns.len() != by_gaps.columns.len()
-                    || by_spaces.fitting_rows() < by_gaps.fitting_rows()
+                    || by_spaces.full_width_row_count() < by_gaps.full_width_row_count()
             };
             let is_table =
                 by_gaps.has_known_header && by_gaps.columns.len() > 1 && by_gaps.fits_header();
             is_table && layout.as_ref().is_none_or(differs)
         };
-        Self::with_delimiter(text, GAP, request)
+        Self::with_delimiter(text, MULTI_SPACE_DELIMITER, request)
             .filter(is_better)
             .or(layout)
     }
 
-    fn with_delimiter(text: &str, delimiter: u8, request: &Request<'_>) -> Option<Self> {
-        let mut rows = preview(text, delimiter);
+    fn with_delimiter(text: &str, delimiter: u8, request: &ImportRequest<'_>) -> Option<Self> {
+        let mut rows = read_preview_rows(text, delimiter);
         let (width, count) = most_common_width(&rows)?;
-        let header = header(&rows, width, request);
-        let has_known_header = header.is_some_and(|index| is_known_header(&rows[index].1, request));
-        let mut data = rows.split_off(header.map_or(0, |index| index + 1));
-        let is_numeric = |(_, cells): &Row| cells.iter().all(|cell| value(cell).is_some());
+        let header_index = find_header_index(&rows, width, request);
+        let has_known_header =
+            header_index.is_some_and(|index| is_known_header(&rows[index].1, request));
+        let mut data = rows.split_off(header_index.map_or(0, |index| index + 1));
+        let is_numeric = |(_, cells): &Row| cells.iter().all(|cell| parse_cell(cell).is_some());
         let is_prose = delimiter == b' ' && !has_known_header && !data.iter().all(is_numeric);
         if is_prose || (count * 2 < data.len() && !has_known_header) {
             return None;
@@ -200,8 +216,8 @@ impl Layout {
         };
         let (mut header_line, mut titles) = rows.pop().unwrap_or_else(numbered_header);
         // Merge a row of units into the header. In a table with a unit column, such a row is instead a sample without a value.
-        if header.is_some()
-            && !titles.iter().any(|title| names_unit(title))
+        if header_index.is_some()
+            && !titles.iter().any(|title| is_unit_field(title))
             && data.first().is_some_and(|(_, cells)| is_unit_row(cells))
         {
             let (line, units) = data.remove(0);
@@ -224,7 +240,9 @@ impl Layout {
         }
         let preview: Vec<_> = data.into_iter().map(|(_, cells)| cells).collect();
         let column = |(index, title): (usize, &String)| {
-            let values = preview.iter().filter_map(|cells| value(cells.get(index)?));
+            let values = preview
+                .iter()
+                .filter_map(|cells| parse_cell(cells.get(index)?));
             Column::new(title, values.collect())
         };
         let columns = titles
@@ -238,7 +256,7 @@ impl Layout {
             delimiter,
             header_line,
             columns,
-            preview,
+            preview_rows: preview,
             unit_column,
             has_known_header,
             has_requested_unit: request.unit.is_some(),
@@ -246,43 +264,45 @@ impl Layout {
     }
 
     /// Whether this is a table even if its cells could be read as free text.
-    pub(in crate::latency_import) fn is_certain(&self) -> bool {
-        let is_delimited = self.delimiter != SINGLE_COLUMN && !is_aligned(self.delimiter);
+    pub(in crate::latency_import) fn is_clearly_a_table(&self) -> bool {
+        let is_delimited = self.delimiter != SINGLE_COLUMN && !is_space_delimiter(self.delimiter);
         self.has_known_header && self.fits_header() && is_delimited
     }
 
     /// Whether the first row has as many cells as the header.
     fn fits_header(&self) -> bool {
-        let first_row = self.preview.first();
+        let first_row = self.preview_rows.first();
         first_row.is_some_and(|cells| cells.len() == self.columns.len())
     }
 
     /// The number of preview rows that have as many cells as the header.
-    fn fitting_rows(&self) -> usize {
+    fn full_width_row_count(&self) -> usize {
         let has_header_width = |cells: &&Vec<String>| cells.len() == self.columns.len();
-        self.preview.iter().filter(has_header_width).count()
+        self.preview_rows.iter().filter(has_header_width).count()
     }
 
     /// Whether a row ends before the last column with a title.
-    pub(super) fn is_short(&self, cells: &[&str]) -> bool {
+    pub(super) fn is_row_too_short(&self, cells: &[&str]) -> bool {
         let mut missing_columns = self.columns.iter().skip(cells.len());
         missing_columns.any(|column| !column.title.is_empty())
     }
 
     /// Whether a row has a value after the last column.
-    pub(super) fn is_long(&self, cells: &[&str]) -> bool {
+    pub(super) fn is_row_too_long(&self, cells: &[&str]) -> bool {
         let mut extra_cells = cells.iter().skip(self.columns.len());
         extra_cells.any(|cell| !cell.is_empty())
     }
 
     /// The latency in a cell, in the unit that its row states, if any.
-    pub(super) fn latency(
+    pub(super) fn parse_latency_cell(
         &self,
         notation: Notation,
         (line, cells): (u64, &[&str]),
         column: usize,
-    ) -> Result<Option<Value>, String> {
-        let value = cells.get(column).and_then(|cell| notation.value(cell));
+    ) -> Result<Option<RawLatency>, String> {
+        let value = cells
+            .get(column)
+            .and_then(|cell| notation.parse_latency(cell));
         let unit_text = self
             .unit_column
             .map(|index| cells.get(index).copied().unwrap_or_default());
@@ -294,14 +314,14 @@ impl Layout {
     }
 
     /// The column's cells in the preview rows.
-    pub(super) fn cells(&self, column: usize) -> impl Iterator<Item = &str> + Clone {
-        self.preview
+    pub(super) fn preview_cells(&self, column: usize) -> impl Iterator<Item = &str> + Clone {
+        self.preview_rows
             .iter()
             .filter_map(move |cells| cells.get(column).map(String::as_str))
     }
 
     /// The index of the column with this title, ignoring case.
-    pub(super) fn find(&self, title: &str) -> Option<usize> {
+    pub(super) fn find_column(&self, title: &str) -> Option<usize> {
         self.columns
             .iter()
             .position(|column| column.title.eq_ignore_ascii_case(title))
@@ -321,8 +341,12 @@ fn with_units_joined(words: Vec<String>) -> Vec<String> {
 }
 
 /// Finds the column that states each row's unit. If `--unit` is given, ignores a column that contains no time unit.
-fn unit_column(titles: &[String], rows: &[Vec<String>], request: &Request<'_>) -> Option<usize> {
-    let index = titles.iter().position(|title| names_unit(title))?;
+fn unit_column(
+    titles: &[String],
+    rows: &[Vec<String>],
+    request: &ImportRequest<'_>,
+) -> Option<usize> {
+    let index = titles.iter().position(|title| is_unit_field(title))?;
     let mut cells = rows.iter().filter_map(|cells| cells.get(index));
-    (request.unit.is_none() || cells.any(|cell| unit_cell(cell).is_ok())).then_some(index)
+    (request.unit.is_none() || cells.any(|cell| parse_unit_cell(cell).is_ok())).then_some(index)
 }

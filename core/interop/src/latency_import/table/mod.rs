@@ -9,15 +9,15 @@ mod tools;
 use netsplit_base::params::shorten;
 use netsplit_formats::internal::ambiguous;
 
-use super::fit::{Extracted, quoted};
-use super::request::{Request, missing, position};
-use super::samples::{Samples, SeriesFilter};
+use super::fit::{ExtractedLatencies, quoted_label};
+use super::request::{ImportRequest, find_by_name_or_number, not_found_error};
+use super::samples::{SampleCollector, SeriesFilter};
 use super::stream::Input;
 use super::values::Notation;
 use crate::input::Refusal;
 pub(super) use columns::{Column, choose_column};
 pub(super) use layout::Layout;
-use rows::{Rows, SINGLE_COLUMN, is_aligned};
+use rows::{RowReader, SINGLE_COLUMN, is_space_delimiter};
 use tools::Schema;
 
 /// Titles of a column that names the series of a row.
@@ -61,30 +61,30 @@ const FOOTER_LABELS: [&str; 12] = [
 pub(super) fn read(
     layout: &Layout,
     input: Input<'_>,
-    request: &Request<'_>,
-) -> Result<Extracted, Refusal> {
-    if let Some(schema) = tools::detect(layout) {
+    request: &ImportRequest<'_>,
+) -> Result<ExtractedLatencies, Refusal> {
+    if let Some(schema) = tools::detect_schema(layout) {
         return read_samples(layout, Some(&schema), input, request);
     }
-    if let Some(members) = percentiles::columns(layout, request)? {
+    if let Some(members) = percentiles::choose_columns(layout, request)? {
         return percentiles::read_columns(layout, &members, input, request);
     }
     if let Some(label) = percentiles::label_column(layout) {
         return percentiles::read_rows(layout, label, &input, request);
     }
-    if layout.header_line == 0 && layout.preview.len() == 1 && layout.columns.len() > 1 {
-        return read_line(layout, input, request);
+    if layout.header_line == 0 && layout.preview_rows.len() == 1 && layout.columns.len() > 1 {
+        return read_single_line_samples(layout, input, request);
     }
     read_samples(layout, None, input, request)
 }
 
 /// Visits the rows below the header, each with its line number.
-fn data_rows(
+fn for_each_data_row(
     layout: &Layout,
     input: Input<'_>,
     mut visit: impl FnMut(u64, &[&str]) -> Result<(), Refusal>,
 ) -> Result<(), Refusal> {
-    let mut rows = Rows::new(input.into_reader(), layout.delimiter);
+    let mut rows = RowReader::new(input.into_reader(), layout.delimiter);
     while let Some((line, cells)) = rows.next_row()? {
         if line > layout.header_line {
             visit(line, &cells)?;
@@ -94,7 +94,10 @@ fn data_rows(
 }
 
 /// Infers the number format of `cells`. If the cells are ambiguous, a semicolon delimiter implies decimal commas.
-fn notation<'a>(layout: &Layout, cells: impl Iterator<Item = &'a str>) -> Result<Notation, String> {
+fn infer_notation<'a>(
+    layout: &Layout,
+    cells: impl Iterator<Item = &'a str>,
+) -> Result<Notation, String> {
     Notation::infer(cells).or_else(|cell| {
         if layout.delimiter == b';' && cell.contains(',') {
             return Ok(Notation::DecimalComma);
@@ -107,23 +110,28 @@ fn notation<'a>(layout: &Layout, cells: impl Iterator<Item = &'a str>) -> Result
 }
 
 fn series_column(layout: &Layout) -> Option<usize> {
-    SERIES_TITLES.iter().find_map(|title| layout.find(title))
+    SERIES_TITLES
+        .iter()
+        .find_map(|title| layout.find_column(title))
 }
 
 /// Reads samples that are all on one line.
-fn read_line(
+fn read_single_line_samples(
     layout: &Layout,
     input: Input<'_>,
-    request: &Request<'_>,
-) -> Result<Extracted, Refusal> {
+    request: &ImportRequest<'_>,
+) -> Result<ExtractedLatencies, Refusal> {
     const FORMAT: &str = "a list of samples";
     request.forbid_column(FORMAT)?;
     request.forbid_series(FORMAT)?;
-    let notation = notation(layout, layout.preview.iter().flatten().map(String::as_str))?;
-    let mut samples = Samples::new(request.unit(None))?;
-    data_rows(layout, input, |line, cells| {
+    let notation = infer_notation(
+        layout,
+        layout.preview_rows.iter().flatten().map(String::as_str),
+    )?;
+    let mut samples = SampleCollector::new(request.resolve_unit(None))?;
+    for_each_data_row(layout, input, |line, cells| {
         for cell in cells.iter().filter(|cell| !cell.is_empty()) {
-            let value = notation.value(cell).ok_or_else(|| {
+            let value = notation.parse_latency(cell).ok_or_else(|| {
                 format!(
                     "line {line}: expected a latency such as 20 or 20ms, found \"{}\"",
                     shorten(cell)
@@ -137,15 +145,15 @@ fn read_line(
 }
 
 /// The column that selects rows and the value to select, from `--series value` or `--series column=value`.
-fn selector<'a>(
+fn series_selector<'a>(
     layout: &Layout,
     schema: Option<&Schema>,
-    request: &Request<'a>,
+    request: &ImportRequest<'a>,
 ) -> Result<(Option<usize>, Option<&'a str>), Refusal> {
-    let titles = columns::titles(&layout.columns);
+    let titles = columns::selectable_titles(&layout.columns);
     let column_and_value = request.series.and_then(|series| series.split_once('='));
     if let Some((title, value)) = column_and_value
-        && let Some(column) = position(&titles, title)
+        && let Some(column) = find_by_name_or_number(&titles, title)
     {
         return Ok((Some(column), Some(value)));
     }
@@ -153,18 +161,24 @@ fn selector<'a>(
     if let (None, Some(requested_series)) = (column, request.series) {
         let examples = titles
             .iter()
-            .zip(layout.preview.first().into_iter().flatten());
+            .zip(layout.preview_rows.first().into_iter().flatten());
         let examples = examples.map(|(title, cell)| format!("{title}={cell}"));
-        return Err(missing("series", requested_series, examples.collect()));
+        return Err(not_found_error(
+            "series",
+            requested_series,
+            examples.collect(),
+        ));
     }
     Ok((
         column,
-        request.series.or(schema.and_then(|schema| schema.series)),
+        request
+            .series
+            .or(schema.and_then(|schema| schema.default_series)),
     ))
 }
 
 /// Chooses the latency column of a table that matches no known tool's schema.
-fn generic_column(layout: &Layout, request: &Request<'_>) -> Result<usize, Refusal> {
+fn generic_column(layout: &Layout, request: &ImportRequest<'_>) -> Result<usize, Refusal> {
     let column = choose_column(&layout.columns, request).map_err(|mut refusal| {
         if layout.header_line == 0 && layout.delimiter == b',' && layout.columns.len() == 2 {
             refusal.problem +=
@@ -172,7 +186,7 @@ fn generic_column(layout: &Layout, request: &Request<'_>) -> Result<usize, Refus
         }
         refusal
     })?;
-    let is_count = |title: &&str| layout.find(title).is_some() && layout.columns.len() <= 3;
+    let is_count = |title: &&str| layout.find_column(title).is_some() && layout.columns.len() <= 3;
     if let Some(title) = COUNT_TITLES.into_iter().find(is_count)
         && request.column.is_none()
     {
@@ -193,14 +207,14 @@ fn read_samples(
     layout: &Layout,
     schema: Option<&Schema>,
     input: Input<'_>,
-    request: &Request<'_>,
-) -> Result<Extracted, Refusal> {
+    request: &ImportRequest<'_>,
+) -> Result<ExtractedLatencies, Refusal> {
     let column = match schema.filter(|_| request.column.is_none()) {
-        Some(schema) if schema.column < layout.columns.len() => schema.column,
+        Some(schema) if schema.latency_column < layout.columns.len() => schema.latency_column,
         _ => generic_column(layout, request)?,
     };
-    let (series_column, series) = selector(layout, schema, request)?;
-    let notation = notation(layout, layout.cells(column))?;
+    let (series_column, series) = series_selector(layout, schema, request)?;
+    let notation = infer_notation(layout, layout.preview_cells(column))?;
     let stated_unit = layout.columns[column]
         .name
         .unit()
@@ -209,36 +223,40 @@ fn read_samples(
     if layout.unit_column.is_none() {
         layout.columns[column].check_unit(request)?;
     }
-    let mut samples = Samples::new(request.unit(stated_unit))?;
+    let mut samples = SampleCollector::new(request.resolve_unit(stated_unit))?;
     let mut filter = SeriesFilter::new(series);
-    data_rows(layout, input, |line, cells| {
+    for_each_data_row(layout, input, |line, cells| {
         let cell = |index: usize| cells.get(index).copied().unwrap_or_default();
-        let is_short = column > 0 && layout.is_short(cells);
+        let is_short = column > 0 && layout.is_row_too_short(cells);
         let is_truncated = cells.len() <= column + 1 && schema.is_some();
-        if is_short && (is_truncated || is_aligned(layout.delimiter)) || layout.is_long(cells) {
-            samples.skip(line, || format!("{} cells instead of {width}", cells.len()));
+        if is_short && (is_truncated || is_space_delimiter(layout.delimiter))
+            || layout.is_row_too_long(cells)
+        {
+            samples
+                .record_skipped_row(line, || format!("{} cells instead of {width}", cells.len()));
         } else if layout.unit_column != Some(0)
             && FOOTER_LABELS
                 .iter()
                 .any(|footer| cell(0).trim_end_matches(':').eq_ignore_ascii_case(footer))
         {
-            samples.skip(line, || format!("a summary row, \"{}\"", cell(0)));
+            samples.record_skipped_row(line, || format!("a summary row, \"{}\"", cell(0)));
         } else if series_column.is_none_or(|index| filter.accepts(cell(index))) {
-            if let Some(value) = layout.latency(notation, (line, cells), column)? {
+            if let Some(value) = layout.parse_latency_cell(notation, (line, cells), column)? {
                 first_short_line = first_short_line.or(is_short.then_some(line));
                 samples.add(line, value)?;
             } else {
-                samples.skip(line, || format!("\"{}\"", shorten(cell(column))));
+                samples.record_skipped_row(line, || format!("\"{}\"", shorten(cell(column))));
             }
         }
         Ok(())
     })?;
-    let series = filter.finish()?;
-    let mut extracted = samples.finish(schema.map_or(format(layout), |schema| schema.format))?;
+    let series = filter.describe_selection()?;
+    let mut extracted =
+        samples.finish(schema.map_or(format_name(layout), |schema| schema.format))?;
     if layout.header_line > 0 || width > 1 {
         extracted
             .selection
-            .push(quoted("column", &layout.columns[column].title));
+            .push(quoted_label("column", &layout.columns[column].title));
     }
     extracted.selection.extend(series);
     let comma_description = describe_commas(layout, column, notation);
@@ -258,13 +276,14 @@ fn describe_commas(layout: &Layout, column: usize, notation: Notation) -> Option
     }
     let has_thousands_separator = |cell: &str| {
         cell.contains(',')
-            && notation.value(cell).is_some()
-            && Notation::Unknown.value(cell).is_none()
+            && notation.parse_latency(cell).is_some()
+            && Notation::Unknown.parse_latency(cell).is_none()
     };
-    (layout.cells(column).any(has_thousands_separator)).then_some("commas as thousands separators")
+    (layout.preview_cells(column).any(has_thousands_separator))
+        .then_some("commas as thousands separators")
 }
 
-fn format(layout: &Layout) -> &'static str {
+fn format_name(layout: &Layout) -> &'static str {
     match layout.delimiter {
         SINGLE_COLUMN => "a list of samples",
         b'\t' => "a TSV table",

@@ -11,14 +11,14 @@ use crate::latency_import::stream::{MAX_BYTES, line_too_long_error};
 pub(super) const SINGLE_COLUMN: u8 = 0x1f;
 
 /// A pseudo-delimiter for two or more spaces, which separate aligned cells that may contain single spaces.
-pub(super) const GAP: u8 = 0x1e;
+pub(super) const MULTI_SPACE_DELIMITER: u8 = 0x1e;
 
 /// A pseudo-delimiter for the vertical box-drawing characters.
-pub(super) const BOX: u8 = 0x1d;
+pub(super) const BOX_DRAWING_DELIMITER: u8 = 0x1d;
 
 /// Whether spaces separate the cells. A missing cell then shifts all later cells of its row.
-pub(super) fn is_aligned(delimiter: u8) -> bool {
-    delimiter == b' ' || delimiter == GAP
+pub(super) fn is_space_delimiter(delimiter: u8) -> bool {
+    delimiter == b' ' || delimiter == MULTI_SPACE_DELIMITER
 }
 
 fn is_border_char(letter: char) -> bool {
@@ -26,13 +26,13 @@ fn is_border_char(letter: char) -> bool {
 }
 
 /// Reads rows of bounded size.
-pub(super) struct Rows<R> {
+pub(super) struct RowReader<R> {
     reader: csv::Reader<Take<Chain<R, &'static [u8]>>>,
     record: StringRecord,
     delimiter: u8,
 }
 
-impl<R: Read> Rows<R> {
+impl<R: Read> RowReader<R> {
     pub(super) fn new(input: R, delimiter: u8) -> Self {
         // Append a newline, so that every row (including the last) ends on the line before the reader's position.
         let input = input.chain(&b"\n"[..]).take(0);
@@ -76,14 +76,14 @@ impl<R: Read> Rows<R> {
         }
         let line = self.record.as_slice();
         let mut cells: Vec<_> = match self.delimiter {
-            GAP => line.split("  ").collect(),
-            BOX => line.split(['│', '┃', '║']).collect(),
+            MULTI_SPACE_DELIMITER => line.split("  ").collect(),
+            BOX_DRAWING_DELIMITER => line.split(['│', '┃', '║']).collect(),
             _ => self.record.iter().collect(),
         };
         for cell in &mut cells {
             *cell = cell.trim().trim_matches(['"', '*', '`']);
         }
-        if is_aligned(self.delimiter) {
+        if is_space_delimiter(self.delimiter) {
             cells.retain(|cell| !cell.is_empty());
         }
         Ok(Some((self.reader.position().line() - 1, cells)))

@@ -3,33 +3,36 @@
 use netsplit_base::time::Span;
 
 use super::layout::Layout;
-use crate::latency_import::reports::K6_REQUESTS;
+use crate::latency_import::reports::K6_REQUEST_METRICS;
 use crate::latency_import::values::{MILLISECOND, NANOSECOND, SECOND};
 
 /// Describes which column and unit a tool uses for latencies.
 pub(super) struct Schema {
     pub(super) format: &'static str,
-    pub(super) column: usize,
+    pub(super) latency_column: usize,
     pub(super) unit: Span,
     /// The column that names the series of a row.
     pub(super) series_column: Option<usize>,
     /// The default series. `None` reads all series.
-    pub(super) series: Option<&'static str>,
+    pub(super) default_series: Option<&'static str>,
 }
 
 /// The schema of the tool that wrote a table.
-pub(super) fn detect(layout: &Layout) -> Option<Schema> {
+pub(super) fn detect_schema(layout: &Layout) -> Option<Schema> {
     let schema = |format, column, unit, series_column| Schema {
         format,
-        column,
+        latency_column: column,
         unit,
         series_column,
-        series: None,
+        default_series: None,
     };
-    let find_column =
-        |title: &str, required_title: &str| layout.find(required_title).and(layout.find(title));
+    let find_column = |title: &str, required_title: &str| {
+        layout
+            .find_column(required_title)
+            .and(layout.find_column(title))
+    };
     if layout.header_line == 0 {
-        let first_row = layout.preview.first()?;
+        let first_row = layout.preview_rows.first()?;
         let has_digits = |column: usize, count: usize| {
             first_row
                 .get(column)
@@ -55,10 +58,10 @@ pub(super) fn detect(layout: &Layout) -> Option<Schema> {
             "k6 CSV output",
             column,
             MILLISECOND,
-            layout.find("metric_name"),
+            layout.find_column("metric_name"),
         );
         return Some(Schema {
-            series: Some(K6_REQUESTS[0]),
+            default_series: Some(K6_REQUEST_METRICS[0]),
             ..k6
         });
     }
@@ -83,6 +86,6 @@ pub(super) fn detect(layout: &Layout) -> Option<Schema> {
         ),
     ];
     known_tools.into_iter().find_map(|(column, format, unit)| {
-        Some(schema(format, column?, unit, layout.find("label")))
+        Some(schema(format, column?, unit, layout.find_column("label")))
     })
 }

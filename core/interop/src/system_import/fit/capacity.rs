@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use super::graph::group;
-use super::levels::{self, Level};
+use super::graph::group_visits;
+use super::levels::{self, LoadLevel};
 use super::queueing::{Demand, Resource};
-use super::replicas::instances;
+use super::replicas::peak_instance_count;
 use super::statistics::SortedSamples;
 use crate::system_import::traces::{Name, Role, Visit, VisitId, Visits};
 
@@ -32,17 +32,18 @@ type NodeKey = ((Name, Name), Role);
 
 /// The fitted capacity limit of a node.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Limit {
+pub(crate) struct CapacityLimit {
     pub(crate) resource: Resource,
     /// The fractions of time that are service time rather than queueing: first inside the server span, then before it. The simulation adds the
     /// queueing back.
-    kept: [f64; 2],
+    service_time_fractions: [f64; 2],
 }
 
-impl Limit {
+impl CapacityLimit {
     /// The service time of a visit, from its time inside and before the server span.
     pub(super) fn service_time(self, time_in_span: u64, time_before_span: u64) -> u64 {
-        (time_in_span as f64 * self.kept[0] + time_before_span as f64 * self.kept[1]) as u64
+        (time_in_span as f64 * self.service_time_fractions[0]
+            + time_before_span as f64 * self.service_time_fractions[1]) as u64
     }
 }
 
@@ -52,48 +53,48 @@ pub(crate) struct Capacity {
     /// Requests per second of the lowest level.
     pub(crate) lowest_rate: Option<f64>,
     /// The load levels above the lowest, in ascending order of rate.
-    pub(crate) higher: Vec<Level>,
+    pub(crate) higher_levels: Vec<LoadLevel>,
     /// The number of traces in recordings that are too short to form a load level.
-    pub(crate) omitted: usize,
-    limits: BTreeMap<NodeKey, Limit>,
+    pub(crate) omitted_trace_count: usize,
+    limits: BTreeMap<NodeKey, CapacityLimit>,
 }
 
 impl Capacity {
     /// Fits the capacity limits, and reduces `visits` to those of the lowest load level.
     pub(crate) fn fit(visits: &mut Visits, sampling: f64) -> Self {
-        let (mut higher, omitted) = levels::of(visits, sampling);
+        let (mut higher, omitted) = levels::split_by_load(visits, sampling);
         if higher.is_empty() {
             return Self::default();
         }
         let lowest_level = higher.remove(0);
-        let higher_samples: Vec<_> = higher.iter().map(samples).collect();
-        let fit_node = |(key, baseline): (NodeKey, Sample)| {
+        let higher_samples: Vec<_> = higher.iter().map(statistics_by_node).collect();
+        let fit_node = |(key, baseline): (NodeKey, NodeStatistics)| {
             let node_samples: Vec<_> = higher_samples
                 .iter()
                 .filter_map(|level| level.get(&key))
                 .collect();
-            Some((key, limit(&baseline, &node_samples, key.1)?))
+            Some((key, fit_limit(&baseline, &node_samples, key.1)?))
         };
-        let limits = samples(&lowest_level)
+        let limits = statistics_by_node(&lowest_level)
             .into_iter()
             .filter_map(fit_node)
             .collect();
         *visits = lowest_level.visits;
         Self {
             lowest_rate: Some(lowest_level.rate),
-            higher,
-            omitted,
+            higher_levels: higher,
+            omitted_trace_count: omitted,
             limits,
         }
     }
 
-    pub(super) fn limit(&self, node: NodeKey) -> Option<Limit> {
+    pub(super) fn limit(&self, node: NodeKey) -> Option<CapacityLimit> {
         self.limits.get(&node).copied()
     }
 
     /// The highest recorded rate, as a multiple of the lowest.
-    pub(crate) fn peak(&self) -> f64 {
-        let rates = self.higher.last().zip(self.lowest_rate);
+    pub(crate) fn peak_load_factor(&self) -> f64 {
+        let rates = self.higher_levels.last().zip(self.lowest_rate);
         rates.map_or(1.0, |(highest, lowest)| highest.rate / lowest)
     }
 }
@@ -124,53 +125,59 @@ impl Moments {
 }
 
 /// Statistics of one node's visits at one load level. Times are in seconds.
-struct Sample {
+struct NodeStatistics {
     /// Visits per second.
     rate: f64,
     replicas: f64,
     /// The local time of each operation.
-    operations: BTreeMap<Name, Moments>,
+    local_time_by_operation: BTreeMap<Name, Moments>,
     quantiles: SortedSamples,
-    local: Moments,
-    observed: Moments,
+    local_time: Moments,
+    caller_observed_time: Moments,
     /// The mean time by which the caller's span exceeds the server span.
-    excess: f64,
+    mean_caller_overhead: f64,
     /// The lower quartile of the per-visit excess, which is treated as network latency.
-    network: f64,
+    network_time: f64,
 }
 
-fn samples(level: &Level) -> BTreeMap<NodeKey, Sample> {
+fn statistics_by_node(level: &LoadLevel) -> BTreeMap<NodeKey, NodeStatistics> {
     let visits = &level.visits;
     let rate_per_trace = level.rate / visits.roots().count() as f64;
-    let sample = |ids: &[VisitId]| {
+    let node_statistics = |ids: &[VisitId]| {
         let node_visits = || ids.iter().map(|id| &visits[*id]);
-        let times: Vec<_> = node_visits()
+        let local_times: Vec<_> = node_visits()
             .map(|visit| local_time(visit, visits))
             .collect();
         let operation_moments = |(name, indices): (Name, Vec<usize>)| {
-            (name, Moments::of(indices.iter().map(|index| times[*index])))
+            (
+                name,
+                Moments::of(indices.iter().map(|index| local_times[*index])),
+            )
         };
-        let operations = group(node_visits().map(|visit| visit.operation).enumerate());
-        Sample {
+        let operations = group_visits(node_visits().map(|visit| visit.operation).enumerate());
+        NodeStatistics {
             rate: rate_per_trace * ids.len() as f64,
-            replicas: instances(ids, visits).max(1) as f64,
-            operations: operations.into_iter().map(operation_moments).collect(),
-            local: Moments::of(times.iter().copied()),
-            quantiles: SortedSamples::of(times),
-            observed: Moments::of(node_visits().map(|visit| visit.observed.max(visit.duration))),
-            excess: Moments::of(node_visits().map(Visit::excess)).mean,
-            network: SortedSamples::of(node_visits().map(Visit::excess)).quantile(0.25) as f64
+            replicas: peak_instance_count(ids, visits).max(1) as f64,
+            local_time_by_operation: operations.into_iter().map(operation_moments).collect(),
+            local_time: Moments::of(local_times.iter().copied()),
+            quantiles: SortedSamples::of(local_times),
+            caller_observed_time: Moments::of(
+                node_visits().map(|visit| visit.caller_duration.max(visit.duration)),
+            ),
+            mean_caller_overhead: Moments::of(node_visits().map(Visit::caller_overhead)).mean,
+            network_time: SortedSamples::of(node_visits().map(Visit::caller_overhead))
+                .quantile(0.25) as f64
                 / 1e9,
         }
     };
-    let nodes = group(
+    let visits_by_node = group_visits(
         visits
             .iter()
             .map(|(id, visit)| (id, (visit.node, visit.role))),
     );
-    (nodes.into_iter())
+    (visits_by_node.into_iter())
         .filter(|((_, role), ids)| *role != Role::Broker && ids.len() >= MIN_VISITS)
-        .map(|(key, ids)| (key, sample(&ids)))
+        .map(|(key, ids)| (key, node_statistics(&ids)))
         .collect()
 }
 
@@ -178,56 +185,65 @@ fn local_time(visit: &Visit, visits: &Visits) -> u64 {
     let (mut awaited_time, mut covered_until) = (0_u64, 0);
     let callees = visits.0[visit.callees.clone()].iter();
     for callee in callees.filter(|callee| !callee.is_async) {
-        let end = callee.start.saturating_add(callee.observed);
+        let end = callee.start.saturating_add(callee.caller_duration);
         awaited_time =
             awaited_time.saturating_add(end.saturating_sub(callee.start.max(covered_until)));
         covered_until = covered_until.max(end);
     }
-    visit.duration.saturating_sub(awaited_time) + visit.excess()
+    visit.duration.saturating_sub(awaited_time) + visit.caller_overhead()
 }
 
 /// Computes a node's demand at one load level. Each operation is compared with its own baseline, so the request mix may differ between levels.
-fn demand(sample: &Sample, baseline: &Sample) -> Demand {
+fn estimate_demand(sample: &NodeStatistics, baseline: &NodeStatistics) -> Demand {
     let (mut growth, mut variance) = (0.0, 0.0);
-    for (name, current) in &sample.operations {
-        if let Some(reference) = baseline.operations.get(name) {
-            let share = current.count / sample.local.count;
+    for (name, current) in &sample.local_time_by_operation {
+        if let Some(reference) = baseline.local_time_by_operation.get(name) {
+            let share = current.count / sample.local_time.count;
             growth += share * (current.mean - reference.mean);
             variance += share
                 * share
                 * (current.variance / current.count + reference.variance / reference.count);
         }
     }
-    let base_total = (baseline.observed.mean - baseline.network).max(1e-9);
+    let base_total = (baseline.caller_observed_time.mean - baseline.network_time).max(1e-9);
     Demand {
-        rate: sample.rate / sample.replicas,
+        rate_per_replica: sample.rate / sample.replicas,
         replicas: sample.replicas,
-        total: (sample.observed.mean - baseline.network).max(1e-9),
-        variability: baseline.observed.variance / (base_total * base_total),
-        self_time: (sample.local.mean - baseline.network).max(1e-9),
-        growth,
-        noise: f64::sqrt(variance),
+        total_time: (sample.caller_observed_time.mean - baseline.network_time).max(1e-9),
+        variability: baseline.caller_observed_time.variance / (base_total * base_total),
+        self_time: (sample.local_time.mean - baseline.network_time).max(1e-9),
+        self_time_growth: growth,
+        growth_standard_error: f64::sqrt(variance),
     }
 }
 
 /// Fits a node's capacity limit. Returns `None` if the recordings show no limit.
-fn limit(baseline: &Sample, higher_samples: &[&Sample], role: Role) -> Option<Limit> {
-    let lowest_demand = demand(baseline, baseline);
+fn fit_limit(
+    baseline: &NodeStatistics,
+    higher_samples: &[&NodeStatistics],
+    role: Role,
+) -> Option<CapacityLimit> {
+    let lowest_demand = estimate_demand(baseline, baseline);
     let higher_demands: Vec<_> = higher_samples
         .iter()
-        .map(|sample| demand(sample, baseline))
+        .map(|sample| estimate_demand(sample, baseline))
         .collect();
     let levels = higher_demands.iter().zip(higher_samples);
-    let (peak_demand, peak_sample) =
-        levels.max_by(|(left, _), (right, _)| left.rate.total_cmp(&right.rate))?;
+    let (peak_demand, peak_sample) = levels
+        .max_by(|(left, _), (right, _)| left.rate_per_replica.total_cmp(&right.rate_per_replica))?;
     // A heavy tail makes the mean noisy, and can hide growth that the median shows.
-    let is_significant = peak_demand.growth > MIN_Z_SCORE * peak_demand.noise
-        || peak_sample.quantiles.interval(0.5)[0] > baseline.quantiles.interval(0.5)[1];
+    let is_significant = peak_demand.self_time_growth
+        > MIN_Z_SCORE * peak_demand.growth_standard_error
+        || peak_sample.quantiles.confidence_interval(0.5)[0]
+            > baseline.quantiles.confidence_interval(0.5)[1];
     let best_fit = |candidates: Vec<Resource>, holding_time: f64| {
-        let is_visible = is_significant && peak_demand.growth > MIN_GROWTH * holding_time;
-        is_visible.then(|| Resource::best(candidates, &lowest_demand, &higher_demands))?
+        let is_visible = is_significant && peak_demand.self_time_growth > MIN_GROWTH * holding_time;
+        is_visible.then(|| Resource::best_fit(candidates, &lowest_demand, &higher_demands))?
     };
-    let threads = best_fit(Resource::thread_counts(peak_demand), lowest_demand.total);
+    let threads = best_fit(
+        Resource::thread_candidates(peak_demand),
+        lowest_demand.total_time,
+    );
     let no_wait_probability =
         threads.map_or(1.0, |threads| 1.0 - threads.wait_probability(peak_demand));
     let expected_fast_time = baseline
@@ -237,17 +253,17 @@ fn limit(baseline: &Sample, higher_samples: &[&Sample], role: Role) -> Option<Li
     let is_gradual = peak_sample.quantiles.quantile(FAST_QUANTILE) as f64
         > GRADUAL_SLOWDOWN * expected_fast_time;
     let resource = if is_gradual && role == Role::Service {
-        best_fit(Resource::cpu_shares(), lowest_demand.self_time)?
+        best_fit(Resource::cpu_candidates(), lowest_demand.self_time)?
     } else {
         threads?
     };
     // Subtract the queueing time from the time before the server span first, and any remainder from the time inside it.
-    let wait = resource.included_wait(&lowest_demand);
-    let time_before_span = (baseline.excess - baseline.network).max(0.0);
+    let wait = resource.baseline_queue_time(&lowest_demand);
+    let time_before_span = (baseline.mean_caller_overhead - baseline.network_time).max(0.0);
     let service_fraction = |time: f64, wait: f64| (1.0 - wait / time.max(1e-9)).clamp(0.0, 1.0);
-    Some(Limit {
+    Some(CapacityLimit {
         resource,
-        kept: [
+        service_time_fractions: [
             service_fraction(
                 lowest_demand.self_time - time_before_span,
                 wait - time_before_span,

@@ -9,10 +9,10 @@ use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 use serde_json::json;
 
-use super::graph::group;
-use super::load::Entry;
+use super::graph::group_visits;
+use super::load::EntryPoint;
 use super::replicas;
-use super::scenario::{Fit, MAX_REPLICAS};
+use super::scenario::{MAX_REPLICAS, TraceFit};
 use super::statistics::SortedSamples;
 use crate::system_import::report::{EntryFit, QuantileFit};
 use crate::system_import::traces::{Visit, Visits, Vocabulary};
@@ -24,7 +24,10 @@ const VISIT_BUDGET: f64 = 200_000.0;
 const CURVE_POINTS: u32 = 50;
 
 /// The fit of each entry point at the scenario's rate, and then at each higher load level.
-pub(crate) fn entries(fit: Fit<'_>, document: &Document) -> Result<Vec<EntryFit>, Issues> {
+pub(crate) fn entry_point_fits(
+    fit: TraceFit<'_>,
+    document: &Document,
+) -> Result<Vec<EntryFit>, Issues> {
     let mut entries = compare_at_level(fit, document, fit.visits, 1.0)?;
     let Some(lowest_rate) = fit.capacity.lowest_rate else {
         return Ok(entries);
@@ -35,11 +38,12 @@ pub(crate) fn entries(fit: Fit<'_>, document: &Document) -> Result<Vec<EntryFit>
         }
     };
     label_with_rate(&mut entries, lowest_rate);
-    for level in &fit.capacity.higher {
-        let factor = level.rate / lowest_rate;
-        let mut scaled_document = with_scaled_rates(document, factor)?;
+    for level in &fit.capacity.higher_levels {
+        let load_factor = level.rate / lowest_rate;
+        let mut scaled_document = with_scaled_rates(document, load_factor)?;
         set_replicas(&mut scaled_document, fit, &level.visits)?;
-        let mut level_entries = compare_at_level(fit, &scaled_document, &level.visits, factor)?;
+        let mut level_entries =
+            compare_at_level(fit, &scaled_document, &level.visits, load_factor)?;
         label_with_rate(&mut level_entries, level.rate);
         entries.extend(level_entries);
     }
@@ -60,8 +64,8 @@ fn with_scaled_rates(document: &Document, factor: f64) -> Result<Document, Issue
 }
 
 /// Sets each service's replica count to the count observed in `visits`, unless the manifests determine it.
-fn set_replicas(document: &mut Document, fit: Fit<'_>, visits: &Visits) -> Result<(), Issues> {
-    let mut nodes = group(
+fn set_replicas(document: &mut Document, fit: TraceFit<'_>, visits: &Visits) -> Result<(), Issues> {
+    let mut visits_by_node = group_visits(
         visits
             .iter()
             .map(|(id, visit)| (id, (visit.node, visit.role))),
@@ -71,11 +75,16 @@ fn set_replicas(document: &mut Document, fit: Fit<'_>, visits: &Visits) -> Resul
             &fit.graph.nodes[endpoint.node],
             &fit.visits[endpoint.visits[0]],
         );
-        let node_visits = nodes.remove(&(visit.node, visit.role)).unwrap_or_default();
-        let count = replicas::instances(&node_visits, visits).min(MAX_REPLICAS);
+        let node_visits = visits_by_node
+            .remove(&(visit.node, visit.role))
+            .unwrap_or_default();
+        let replica_count = replicas::peak_instance_count(&node_visits, visits).min(MAX_REPLICAS);
         let settings = &document.value()["nodes"][&node.id];
-        if count > 0 && settings["replicas"] == node.instances && settings["autoscale"].is_null() {
-            document.set(&format!("nodes.{}.replicas", node.id), json!(count))?;
+        if replica_count > 0
+            && settings["replicas"] == node.instance_count
+            && settings["autoscale"].is_null()
+        {
+            document.set(&format!("nodes.{}.replicas", node.id), json!(replica_count))?;
         }
     }
     Ok(())
@@ -83,7 +92,7 @@ fn set_replicas(document: &mut Document, fit: Fit<'_>, visits: &Visits) -> Resul
 
 /// Compares a simulation of the scenario with the `visits` recorded at one load level. That level's rate is `factor` times the lowest rate.
 fn compare_at_level(
-    fit: Fit<'_>,
+    fit: TraceFit<'_>,
     document: &Document,
     visits: &Visits,
     factor: f64,
@@ -91,10 +100,11 @@ fn compare_at_level(
     // Simulating 50 requests per trace makes the simulation's sampling error negligible compared with that of the traces.
     let max_requests = (50 * visits.roots().count()).clamp(1000, 10_000) as f64;
     let requests = (VISIT_BUDGET / fit.visits_per_request()).clamp(20.0, max_requests);
-    let mut latencies_by_type = simulate(document, requests / (factor * fit.load.rate()))?;
+    let mut latencies_by_type =
+        simulate_latencies(document, requests / (factor * fit.load.total_rate()))?;
     let operation = |root: &Visit| (root.node, root.operation);
-    let roots = group(visits.roots().map(|(id, root)| (id, operation(root))));
-    let entry = |entry: &Entry| {
+    let roots = group_visits(visits.roots().map(|(id, root)| (id, operation(root))));
+    let entry = |entry: &EntryPoint| {
         let endpoint = &fit.graph.endpoints[entry.endpoint];
         let operations: BTreeSet<_> = (entry.roots.iter())
             .map(|root| operation(&fit.visits[*root]))
@@ -112,7 +122,7 @@ fn compare_at_level(
         let quantile = |probability| QuantileFit {
             probability,
             observed: seconds(observed.quantile(probability)),
-            interval: observed.interval(probability).map(seconds),
+            interval: observed.confidence_interval(probability).map(seconds),
             simulated: simulated
                 .as_ref()
                 .map(|latencies| seconds(latencies.quantile(probability))),
@@ -136,12 +146,15 @@ fn compare_at_level(
                 .collect(),
         }
     };
-    let entries = fit.load.entries.iter().map(entry);
+    let entries = fit.load.entry_points.iter().map(entry);
     Ok(entries.filter(|entry| entry.traces > 0).collect())
 }
 
 /// Simulates about `seconds` of measured time, and returns the latencies of each request type.
-fn simulate(document: &Document, seconds: f64) -> Result<BTreeMap<String, Vec<u64>>, Issues> {
+fn simulate_latencies(
+    document: &Document,
+    seconds: f64,
+) -> Result<BTreeMap<String, Vec<u64>>, Issues> {
     let (scenario, mut document) = (document.scenario()?, document.clone());
     let duration = (seconds.min(70_000.0) + scenario.cool_down.as_secs()).ceil();
     document.set("duration", json!(format!("{duration}s")))?;

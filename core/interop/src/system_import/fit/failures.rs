@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::graph::{EndpointId, Graph, NodeId, group};
-use super::retries::{self, Repeats, Retry};
-use super::statistics::{SortedSamples, rounded};
+use super::graph::{EndpointId, Graph, NodeId, group_visits};
+use super::retries::{self, RetriedAttempts, Retry};
+use super::statistics::{SortedSamples, rounded_span};
 use super::variants::inherits_error;
 use crate::system_import::traces::{Role, Visit, VisitId, Visits};
 
@@ -26,20 +26,20 @@ pub(crate) struct Policy {
 }
 
 #[derive(Default, Debug)]
-pub(crate) struct Failures {
+pub(crate) struct FailureHandling {
     /// The call policies by caller and callee.
     pub(crate) policies: BTreeMap<(NodeId, NodeId), Policy>,
     /// Optional dependencies, as pairs of an endpoint and a node whose failure the endpoint tolerates.
-    pub(crate) optional: BTreeSet<(EndpointId, NodeId)>,
+    pub(crate) optional_dependencies: BTreeSet<(EndpointId, NodeId)>,
     /// The callers and callees of absorbed failures.
-    pub(crate) absorbed: BTreeSet<(NodeId, NodeId)>,
+    pub(crate) absorbed_failure_links: BTreeSet<(NodeId, NodeId)>,
     /// The failed attempts whose retries are reproduced by a fitted retry policy.
-    pub(super) repeats: Repeats,
+    pub(super) retried_attempts: RetriedAttempts,
     /// The visits within calls that timed out.
-    pub(super) stalled: BTreeSet<VisitId>,
+    pub(super) timed_out_visits: BTreeSet<VisitId>,
 }
 
-impl Failures {
+impl FailureHandling {
     /// Infers the failure handling, and rewrites the failed visits into the form that the model reproduces.
     pub(super) fn fit(visits: &mut Visits, graph: &Graph) -> Self {
         let awaited_calls = visits.iter().filter_map(|(id, visit)| {
@@ -47,15 +47,15 @@ impl Failures {
             let is_awaited = !visit.is_async && visits[caller].role != Role::Broker;
             is_awaited.then(|| (id, (graph.node_of(caller), graph.node_of(id))))
         });
-        let mut links = group(awaited_calls);
-        links.retain(|_, calls| calls.iter().any(|id| visits[*id].is_error));
+        let mut calls_by_link = group_visits(awaited_calls);
+        calls_by_link.retain(|_, calls| calls.iter().any(|id| visits[*id].is_error));
         let (mut failures, mut rewrites) = (Self::default(), BTreeMap::new());
-        for (link, calls) in links {
+        for (link, calls) in calls_by_link {
             failures.fit_link(link, &calls, visits, graph, &mut rewrites);
         }
         // Rewrite callees before callers, so that absorbing a call also absorbs the failures that caused it.
         for (id, rewrite) in rewrites.into_iter().rev() {
-            failures.rewrite(id, rewrite, visits, graph);
+            failures.apply_rewrite(id, rewrite, visits, graph);
         }
         failures
     }
@@ -70,16 +70,17 @@ impl Failures {
     ) {
         let caller_of = |id: VisitId| visits[id].caller.unwrap_or(id);
         let caller_endpoint = |id: VisitId| graph.endpoint_of[caller_of(id)];
-        let mut repeats = Repeats::new();
-        let timeout = timeout(calls, visits);
-        for (endpoint, endpoint_calls) in group(calls.iter().map(|id| (*id, caller_endpoint(*id))))
+        let mut repeats = RetriedAttempts::new();
+        let timeout = infer_timeout(calls, visits);
+        for (endpoint, endpoint_calls) in
+            group_visits(calls.iter().map(|id| (*id, caller_endpoint(*id))))
         {
             let requests: Vec<_> = endpoint_calls
                 .chunk_by(|a, b| caller_of(*a) == caller_of(*b))
                 .collect();
-            repeats.extend(retries::find(&requests, visits));
+            repeats.extend(retries::find_retries(&requests, visits));
             if is_optional(&requests, timeout, visits) {
-                self.optional.insert((endpoint, link.1));
+                self.optional_dependencies.insert((endpoint, link.1));
             }
         }
         let retry = Retry::fit(&repeats, calls, visits);
@@ -87,11 +88,13 @@ impl Failures {
         for id in calls.iter().copied().filter(|id| visits[*id].is_error) {
             let is_explained = visits[caller_of(id)].is_error
                 || retry.is_some() && repeats.contains_key(&id)
-                || self.optional.contains(&(caller_endpoint(id), link.1))
+                || self
+                    .optional_dependencies
+                    .contains(&(caller_endpoint(id), link.1))
                     && visits[id].role != Role::Cache;
             let rewrite = match timeout {
                 _ if !is_explained || !is_reproduced => {
-                    self.absorbed.insert(link);
+                    self.absorbed_failure_links.insert(link);
                     Rewrite::Absorb
                 }
                 Some(timeout) if hit_timeout(id, timeout, visits) => Rewrite::TimeOut(timeout),
@@ -100,19 +103,19 @@ impl Failures {
             rewrites.insert(id, rewrite);
         }
         let exceeds_timeout =
-            |id: &&VisitId| timeout.is_some_and(|max| visits[**id].observed > max);
+            |id: &&VisitId| timeout.is_some_and(|max| visits[**id].caller_duration > max);
         for id in calls.iter().filter(exceeds_timeout) {
             rewrites.entry(*id).or_insert(Rewrite::Absorb);
         }
         if is_reproduced {
-            self.repeats.append(&mut repeats);
+            self.retried_attempts.append(&mut repeats);
         }
         if timeout.is_some() || retry.is_some() {
             self.policies.insert(link, Policy { timeout, retry });
         }
     }
 
-    fn rewrite(&mut self, id: VisitId, rewrite: Rewrite, visits: &mut Visits, graph: &Graph) {
+    fn apply_rewrite(&mut self, id: VisitId, rewrite: Rewrite, visits: &mut Visits, graph: &Graph) {
         match rewrite {
             Rewrite::TimeOut(timeout) => {
                 let (is_error, is_duration_known) =
@@ -123,9 +126,9 @@ impl Failures {
                     // The trace only shows that the callee needed longer than the timeout.
                     visit.duration = 2 * timeout;
                 }
-                self.stalled.extend(visits.subtree(id));
+                self.timed_out_visits.extend(visits.subtree(id));
             }
-            Rewrite::Fail => shorten(id, visits[id].observed, visits),
+            Rewrite::Fail => scale_down_visit(id, visits[id].caller_duration, visits),
             Rewrite::Absorb => {
                 let mut pending_visits = vec![id];
                 while let Some(id) = pending_visits.pop() {
@@ -135,12 +138,12 @@ impl Failures {
                         .get(&link.into())
                         .and_then(|policy| policy.timeout);
                     let max_duration = timeout.map_or(u64::MAX, |timeout| timeout - timeout / 10);
-                    if visits[id].observed > max_duration {
-                        self.stalled.extend(visits.subtree(id));
+                    if visits[id].caller_duration > max_duration {
+                        self.timed_out_visits.extend(visits.subtree(id));
                     }
-                    shorten(id, visits[id].observed.min(max_duration), visits);
+                    scale_down_visit(id, visits[id].caller_duration.min(max_duration), visits);
                     (visits.0[id].is_error, visits.0[id].timed_out) = (false, false);
-                    self.repeats.remove(&id);
+                    self.retried_attempts.remove(&id);
                     pending_visits
                         .extend(visits[id].callees.clone().filter(|id| visits[*id].failed()));
                 }
@@ -150,7 +153,7 @@ impl Failures {
 }
 
 /// Scales a visit and its calls down so that the visit lasts at most `max_duration` nanoseconds.
-fn shorten(id: VisitId, max_duration: u64, visits: &mut Visits) {
+fn scale_down_visit(id: VisitId, max_duration: u64, visits: &mut Visits) {
     if visits[id].duration <= max_duration {
         return;
     }
@@ -160,7 +163,8 @@ fn shorten(id: VisitId, max_duration: u64, visits: &mut Visits) {
         let visit = &mut visits.0[subtree_id];
         visit.duration = scale(visit.duration);
         if subtree_id != id {
-            (visit.start, visit.observed) = (scale(visit.start), scale(visit.observed));
+            (visit.start, visit.caller_duration) =
+                (scale(visit.start), scale(visit.caller_duration));
         }
     }
 }
@@ -177,31 +181,31 @@ enum Rewrite {
 }
 
 fn hit_timeout(id: VisitId, timeout: u64, visits: &Visits) -> bool {
-    visits[id].is_unanswered && visits[id].observed >= timeout / 3 * 2
+    visits[id].is_unanswered && visits[id].caller_duration >= timeout / 3 * 2
 }
 
 /// Infers a timeout from slow calls that ended without a response. A busy caller ends its spans late, so the estimate is the lower quartile of their
 /// durations, and a few successful calls may exceed it.
-fn timeout(calls: &[VisitId], visits: &Visits) -> Option<u64> {
+fn infer_timeout(calls: &[VisitId], visits: &Visits) -> Option<u64> {
     let attempts = || calls.iter().map(|id| &visits[*id]);
     let successes = || {
         attempts()
             .filter(|call| !call.is_error)
-            .map(|call| call.observed)
+            .map(|call| call.caller_duration)
     };
     let success_times = SortedSamples::of(successes());
     let (median, p95) = (success_times.quantile(0.5), success_times.quantile(0.95));
     let min_timeout = median.max(p95 / 3 * 2).max(MIN_TIMEOUT);
     let slow_unanswered =
-        || attempts().filter(|call| call.is_unanswered && call.observed > min_timeout);
-    let times = SortedSamples::of(slow_unanswered().map(|call| call.observed));
+        || attempts().filter(|call| call.is_unanswered && call.caller_duration > min_timeout);
+    let times = SortedSamples::of(slow_unanswered().map(|call| call.caller_duration));
     let (lower_quartile, unanswered_count) = (times.quantile(0.25), slow_unanswered().count());
     let timeout = lower_quartile.max(p95);
     let is_cluster = times.quantile(0.6) - times.quantile(0.1) <= lower_quartile / 4;
     let has_evidence = slow_unanswered().any(Visit::was_abandoned)
         || unanswered_count >= MIN_TIMEOUTS && median > 0 && lower_quartile / 2 > median;
     let is_rarely_exceeded = successes().filter(|time| *time > timeout).count() < unanswered_count;
-    (is_cluster && has_evidence && is_rarely_exceeded).then(|| rounded(timeout).0)
+    (is_cluster && has_evidence && is_rarely_exceeded).then(|| rounded_span(timeout).0)
 }
 
 /// Whether a dependency is optional: of the requests whose calls to it all failed, most still succeeded. `requests` lists each request's calls to that

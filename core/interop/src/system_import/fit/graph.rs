@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::luck::Distribution;
 
-use super::capacity::{Capacity, Limit};
-use super::failures::Failures;
-use super::statistics::{SortedSamples, rounded};
+use super::capacity::{Capacity, CapacityLimit};
+use super::failures::FailureHandling;
+use super::statistics::{SortedSamples, rounded_span};
 use super::{keep_alive, replicas};
-use crate::system_import::slug::Slugs;
-use crate::system_import::traces::{Name, Names, Role, Visit, VisitId, Visits, Vocabulary};
+use crate::system_import::slug::SlugAllocator;
+use crate::system_import::traces::{Name, NameInterner, Role, Visit, VisitId, Visits, Vocabulary};
 
 /// Maximum number of operations of a node; rarer ones are merged.
 const MAX_OPERATIONS: usize = 24;
@@ -37,9 +37,9 @@ pub(crate) struct Node {
     pub(crate) address: String,
     pub(crate) role: Role,
     /// The number of instances that ran at the same time; 0 if the spans do not identify instances.
-    pub(crate) instances: usize,
+    pub(crate) instance_count: usize,
     /// The fitted capacity limit; `None` if the traces show no limit.
-    pub(crate) limit: Option<Limit>,
+    pub(crate) capacity_limit: Option<CapacityLimit>,
 }
 
 #[derive(Debug)]
@@ -59,10 +59,10 @@ pub(crate) struct Graph {
     /// The endpoint of each visit.
     pub(crate) endpoint_of: Vec<EndpointId>,
     /// One-way latency in nanoseconds, by caller and callee.
-    pub(crate) links: BTreeMap<(NodeId, NodeId), u64>,
+    pub(crate) link_latencies: BTreeMap<(NodeId, NodeId), u64>,
     /// The idle time after which calls are slower, in nanoseconds.
     pub(crate) idle_timeout: Option<u64>,
-    pub(crate) failures: Failures,
+    pub(crate) failure_handling: FailureHandling,
 }
 
 /// The identity of an endpoint.
@@ -73,20 +73,20 @@ struct EndpointKey {
     /// The broker, if the endpoint consumes events. `operation` is then the topic.
     broker: Option<NodeId>,
     /// The entry point, if the endpoint's latency differs for requests from that entry point.
-    entry: Option<(NodeId, Name)>,
+    entry_point: Option<(NodeId, Name)>,
     /// The call depth, if the endpoint is part of a recursive call cycle.
-    depth: Option<u32>,
+    recursion_depth: Option<u32>,
 }
 
 impl Graph {
-    /// Builds the graph and rewrites failed visits (see [`Failures`]). `sampling` is the sampling probability of traces that do not state one.
+    /// Builds the graph and rewrites failed visits (see [`FailureHandling`]). `sampling` is the sampling probability of traces that do not state one.
     pub(crate) fn new(
         visits: &mut Visits,
-        names: &mut Names,
+        names: &mut NameInterner,
         capacity: &Capacity,
         sampling: f64,
     ) -> Self {
-        let (nodes, node_of) = nodes(visits, names, capacity);
+        let (nodes, node_of) = build_nodes(visits, names, capacity);
         let key = |(id, visit): (VisitId, &Visit)| {
             let broker = visit
                 .caller
@@ -95,15 +95,15 @@ impl Graph {
                 node: node_of[id],
                 operation: visits[broker.unwrap_or(id)].operation,
                 broker: broker.map(|broker| node_of[broker]),
-                entry: None,
-                depth: None,
+                entry_point: None,
+                recursion_depth: None,
             }
         };
         let mut keys: Vec<_> = visits.iter().map(key).collect();
-        merge_rare(&mut keys, visits, names);
+        merge_rare_operations(&mut keys, visits, names);
         split_by_entry(&mut keys, visits);
         split_recursion(&mut keys, visits);
-        let endpoints = endpoints(&keys, visits, names, &nodes);
+        let endpoints = build_endpoints(&keys, visits, names, &nodes);
         let mut endpoint_of = vec![0; keys.len()];
         for (id, endpoint) in endpoints.iter().enumerate() {
             for visit in &endpoint.visits {
@@ -111,31 +111,31 @@ impl Graph {
             }
         }
         // Sampled traces cannot show how long a connection was idle, because calls are missing.
-        let is_unsampled =
-            (visits.roots()).all(|(_, root)| root.sampling.map_or(sampling, f64::from) >= 1.0);
+        let is_unsampled = (visits.roots())
+            .all(|(_, root)| root.sampling_probability.map_or(sampling, f64::from) >= 1.0);
         let idle_timeout = is_unsampled.then(|| keep_alive::idle_timeout(visits, &node_of));
         let mut graph = Self {
-            links: links(visits, &node_of),
+            link_latencies: estimate_link_latencies(visits, &node_of),
             idle_timeout: idle_timeout.flatten(),
-            failures: Failures::default(),
+            failure_handling: FailureHandling::default(),
             nodes,
             endpoints,
             endpoint_of,
         };
-        graph.failures = Failures::fit(visits, &graph);
+        graph.failure_handling = FailureHandling::fit(visits, &graph);
         graph
     }
 
     /// Fits a distribution to the `times` of some visits. Stalled visits form a separate mode, so that the model has no more timeouts than the traces.
-    pub(super) fn distribution(
+    pub(super) fn fit_distribution(
         &self,
         times: &SortedSamples,
         mut visits: impl Iterator<Item = VisitId>,
     ) -> Distribution {
-        if visits.any(|id| self.failures.stalled.contains(&id)) {
+        if visits.any(|id| self.failure_handling.timed_out_visits.contains(&id)) {
             return times.bimodal_distribution();
         }
-        times.distribution()
+        times.fit_distribution()
     }
 
     pub(crate) fn node_of(&self, visit: VisitId) -> NodeId {
@@ -144,33 +144,33 @@ impl Graph {
 
     /// The time that the model's network adds to a call from a node.
     pub(super) fn network_time(&self, caller: NodeId, id: VisitId) -> u64 {
-        2 * self.links[&(caller, self.node_of(id))]
+        2 * self.link_latencies[&(caller, self.node_of(id))]
     }
 
     /// The queueing time before a visit's server span, if its node has a capacity limit. Otherwise returns 0, and that time counts as the caller's
     /// self time.
-    pub(super) fn waiting_before(&self, id: VisitId, visits: &Visits) -> u64 {
+    pub(super) fn queue_time_before_span(&self, id: VisitId, visits: &Visits) -> u64 {
         let node = self.node_of(id);
         let caller = visits[id]
             .caller
-            .filter(|_| self.nodes[node].limit.is_some());
+            .filter(|_| self.nodes[node].capacity_limit.is_some());
         caller.map_or(0, |caller| {
             let network = self.network_time(self.node_of(caller), id);
-            visits[id].excess().saturating_sub(network)
+            visits[id].caller_overhead().saturating_sub(network)
         })
     }
 
     /// A visit's self time, without the queueing that the model adds.
     pub(super) fn service_time(&self, id: VisitId, self_time: u64, visits: &Visits) -> u64 {
-        let limit = self.nodes[self.node_of(id)].limit;
+        let limit = self.nodes[self.node_of(id)].capacity_limit;
         limit.map_or(self_time, |limit| {
-            limit.service_time(self_time, self.waiting_before(id, visits))
+            limit.service_time(self_time, self.queue_time_before_span(id, visits))
         })
     }
 }
 
 /// Groups visits by a key.
-pub(super) fn group<K: Ord>(
+pub(super) fn group_visits<K: Ord>(
     keyed: impl IntoIterator<Item = (VisitId, K)>,
 ) -> BTreeMap<K, Vec<VisitId>> {
     let mut groups: BTreeMap<K, Vec<_>> = BTreeMap::new();
@@ -180,14 +180,18 @@ pub(super) fn group<K: Ord>(
     groups
 }
 
-fn nodes(visits: &Visits, names: &Names, capacity: &Capacity) -> (Vec<Node>, Vec<NodeId>) {
-    let groups = group(
+fn build_nodes(
+    visits: &Visits,
+    names: &NameInterner,
+    capacity: &Capacity,
+) -> (Vec<Node>, Vec<NodeId>) {
+    let groups = group_visits(
         visits
             .iter()
             .map(|(id, visit)| (id, (visit.node, visit.role))),
     );
     let (mut nodes, mut node_of) = (Vec::new(), vec![0; visits.0.len()]);
-    let mut slugs = Slugs::default();
+    let mut slugs = SlugAllocator::default();
     for (((name, address), role), node_visits) in &groups {
         let mut same_name_groups = groups.range(((*name, Name::default()), Role::Service)..);
         let is_ambiguous = same_name_groups
@@ -203,24 +207,24 @@ fn nodes(visits: &Visits, names: &Names, capacity: &Capacity) -> (Vec<Node>, Vec
             node_of[*visit] = nodes.len();
         }
         nodes.push(Node {
-            id: slugs.unique(&label),
+            id: slugs.allocate(&label),
             label,
             address: names[*address].to_owned(),
             role: *role,
-            instances: replicas::instances(node_visits, visits),
-            limit: capacity.limit(((*name, *address), *role)),
+            instance_count: replicas::peak_instance_count(node_visits, visits),
+            capacity_limit: capacity.limit(((*name, *address), *role)),
         });
     }
     (nodes, node_of)
 }
 
 /// Merges paths that differ in an id, such as a user name, and then the rarest operations of each node.
-fn merge_rare(keys: &mut [EndpointKey], visits: &Visits, names: &mut Names) {
+fn merge_rare_operations(keys: &mut [EndpointKey], visits: &Visits, names: &mut NameInterner) {
     let is_mergeable = |(id, key): &(VisitId, EndpointKey)| {
         key.broker.is_none() && visits[*id].role != Role::Broker
     };
     let groups =
-        |keys: &[EndpointKey]| group(keys.iter().copied().enumerate().filter(is_mergeable));
+        |keys: &[EndpointKey]| group_visits(keys.iter().copied().enumerate().filter(is_mergeable));
     let mut siblings: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (key, ids) in groups(keys).into_iter().filter(|(_, ids)| ids.len() < 3) {
         let segments: Vec<_> = names[key.operation].split('/').collect();
@@ -264,7 +268,7 @@ fn split_by_entry(keys: &mut [EndpointKey], visits: &Visits) {
     };
     let indexed_keys = keys.iter().copied().enumerate();
     for endpoint_visits in
-        group(indexed_keys.filter(|(id, key)| may_split(&visits[*id], *key))).into_values()
+        group_visits(indexed_keys.filter(|(id, key)| may_split(&visits[*id], *key))).into_values()
     {
         let overall_median = median(&endpoint_visits) as f64;
         let with_entry_point = |id: &VisitId| {
@@ -276,13 +280,13 @@ fn split_by_entry(keys: &mut [EndpointKey], visits: &Visits) {
                 ),
             )
         };
-        for (entry, entry_visits) in group(endpoint_visits.iter().map(with_entry_point)) {
+        for (entry, entry_visits) in group_visits(endpoint_visits.iter().map(with_entry_point)) {
             if entry_visits.len() >= MIN_SPLIT_VISITS
                 && (median(&entry_visits) as f64 - overall_median).abs()
                     > MIN_SPLIT_DIFFERENCE * overall_median
             {
                 for visit in entry_visits {
-                    keys[visit].entry = Some(entry);
+                    keys[visit].entry_point = Some(entry);
                 }
             }
         }
@@ -306,29 +310,29 @@ fn split_recursion(keys: &mut [EndpointKey], visits: &Visits) {
     };
     for (key, visit) in keys.iter_mut().zip(&visits.0) {
         if may_split(visit, *key) && cyclic_keys.contains(key) {
-            key.depth = Some(visit.depth);
+            key.recursion_depth = Some(visit.depth);
         }
     }
 }
 
-fn endpoints(
+fn build_endpoints(
     keys: &[EndpointKey],
     visits: &Visits,
-    names: &Names,
+    names: &NameInterner,
     nodes: &[Node],
 ) -> Vec<Endpoint> {
     let labels = nodes.iter().map(|node| node.label.as_str());
-    let vocabulary = Vocabulary::new(names.identities().chain(labels));
+    let vocabulary = Vocabulary::new(names.trusted_names().chain(labels));
     let redacted_name = |key: &EndpointKey| vocabulary.handler_name(&names[key.operation]);
-    let groups = group(keys.iter().copied().enumerate());
+    let groups = group_visits(keys.iter().copied().enumerate());
     // Request types and topics share one namespace, and every service handles them by name.
-    let mut global_slugs = Slugs::reserving(&["read", "write", "any"]);
+    let mut global_slugs = SlugAllocator::with_reserved(&["read", "write", "any"]);
     let mut global_ids = BTreeMap::new();
     for (key, endpoint_visits) in &groups {
         let is_global =
             |id: &VisitId| visits[*id].caller.is_none() || visits[*id].role == Role::Broker;
         if endpoint_visits.iter().any(is_global) {
-            global_ids.insert(*key, global_slugs.unique(&redacted_name(key)));
+            global_ids.insert(*key, global_slugs.allocate(&redacted_name(key)));
         }
     }
     let mut slugs_by_node = BTreeMap::new();
@@ -343,7 +347,7 @@ fn endpoints(
             let slugs = slugs_by_node
                 .entry(key.node)
                 .or_insert_with(|| global_slugs.clone());
-            slugs.unique(&redacted_name(&key))
+            slugs.allocate(&redacted_name(&key))
         });
         Endpoint {
             node: key.node,
@@ -357,16 +361,16 @@ fn endpoints(
 
 /// Estimates each link's one-way latency as half the time by which the caller's span exceeds the callee's. Uses the lower quartile, because higher
 /// values include queueing.
-fn links(visits: &Visits, node_of: &[NodeId]) -> BTreeMap<(NodeId, NodeId), u64> {
+fn estimate_link_latencies(visits: &Visits, node_of: &[NodeId]) -> BTreeMap<(NodeId, NodeId), u64> {
     let link = |(id, visit): (VisitId, &Visit)| Some((id, (node_of[visit.caller?], node_of[id])));
     let latency = |(link, calls): (_, Vec<VisitId>)| {
-        let excess = |id: &VisitId| visits[*id].excess() / 2;
+        let excess = |id: &VisitId| visits[*id].caller_overhead() / 2;
         (
             link,
-            rounded(SortedSamples::of(calls.iter().map(excess)).quantile(0.25)).0,
+            rounded_span(SortedSamples::of(calls.iter().map(excess)).quantile(0.25)).0,
         )
     };
-    group(visits.iter().filter_map(link))
+    group_visits(visits.iter().filter_map(link))
         .into_iter()
         .map(latency)
         .collect()

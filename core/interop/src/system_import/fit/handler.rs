@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use super::cache_aside::{self, Miss};
+use super::cache_aside::{self, CacheMissPath};
 use super::graph::{EndpointId, Graph, NodeId};
 use super::queueing::Resource;
-use super::scenario::operation;
-use super::shape::Part;
-use super::statistics::rounded;
+use super::scenario::operation_for_method;
+use super::shape::ShapeStep;
+use super::statistics::rounded_span;
 use super::variants::{self, Variant};
 use crate::system_import::traces::{Role, VisitId, Visits};
 
@@ -25,15 +25,15 @@ pub(super) struct Handlers<'a> {
 }
 
 /// The properties of an endpoint that decide how its calls are written.
-struct Caller {
+struct CallerContext {
     /// The nodes whose failures the endpoint tolerates.
-    optional: BTreeSet<NodeId>,
+    optional_callees: BTreeSet<NodeId>,
     /// True if only read requests reach the endpoint. A write runs the `load` of a `cached` step even on a hit, and ignores a failed cache.
     only_reads: bool,
 }
 
 /// Formats a ratio as a percentage with up to four decimals.
-pub(super) fn percent(share: f64) -> String {
+pub(super) fn format_percent(share: f64) -> String {
     format!("{}%", (share * 1e6).round() / 1e4)
 }
 
@@ -41,7 +41,7 @@ impl<'a> Handlers<'a> {
     pub(super) fn new(visits: &'a Visits, graph: &'a Graph) -> Self {
         let endpoints = graph.endpoints.iter();
         let variants: Vec<_> = endpoints
-            .map(|endpoint| variants::of(endpoint, visits, graph))
+            .map(|endpoint| variants::for_endpoint(endpoint, visits, graph))
             .collect();
         Self {
             correlations: variants::correlations(&variants, visits, graph),
@@ -54,20 +54,24 @@ impl<'a> Handlers<'a> {
     /// The endpoints that an endpoint's handler calls.
     pub(super) fn callees(&self, endpoint: EndpointId) -> BTreeSet<EndpointId> {
         let shapes = self.variants[endpoint].iter().map(|variant| &variant.shape);
-        shapes.flatten().flat_map(Part::callees).collect()
+        shapes.flatten().flat_map(ShapeStep::callees).collect()
     }
 
     pub(super) fn steps(&self, endpoint: EndpointId) -> Vec<Value> {
-        let caller = self.caller(endpoint);
+        let caller = self.caller_context(endpoint);
         let steps = |variant: &Variant| {
-            let mut steps = vec![self.self_time(endpoint, variant)];
-            for (part, miss) in variant.shape.iter().zip(self.misses(endpoint, variant)) {
+            let mut steps = vec![self.self_time_step(endpoint, variant)];
+            for (part, miss) in variant
+                .shape
+                .iter()
+                .zip(self.cache_miss_paths(endpoint, variant))
+            {
                 steps.push(match miss {
-                    Some(miss) => self.lookup(&miss, &caller),
-                    None => self.part(part, &caller),
+                    Some(miss) => self.cache_lookup_step(&miss, &caller),
+                    None => self.step_json(part, &caller),
                 });
             }
-            steps.extend(self.failures(variant));
+            steps.extend(self.failure_step(variant));
             steps
         };
         match &self.variants[endpoint][..] {
@@ -81,9 +85,9 @@ impl<'a> Handlers<'a> {
 
     /// Builds the step for an endpoint's self time. If only a fraction of that time needs the CPU, the same fraction of requests uses the CPU.
     /// Splitting each request into two steps would narrow the distribution.
-    fn self_time(&self, endpoint: EndpointId, variant: &Variant) -> Value {
+    fn self_time_step(&self, endpoint: EndpointId, variant: &Variant) -> Value {
         let node = &self.graph.nodes[self.graph.endpoints[endpoint].node];
-        match node.limit.map(|limit| limit.resource) {
+        match node.capacity_limit.map(|limit| limit.resource) {
             Some(Resource::Cpu(share)) if share < 1.0 => {
                 let branch = |(step, share): (&str, f64)| json!({ "weight": (100.0 * share).round() as u32, "do": [self.duration_step(step, variant)] });
                 let branches = [("work", share), ("wait", 1.0 - share)].map(branch);
@@ -96,7 +100,7 @@ impl<'a> Handlers<'a> {
     fn duration_step(&self, kind: &str, variant: &Variant) -> Value {
         let ids = variant.visits.iter().map(|(id, _)| *id);
         let mut step =
-            json!({ kind: self.graph.distribution(&variant.self_times, ids).to_string() });
+            json!({ kind: self.graph.fit_distribution(&variant.self_times, ids).to_string() });
         let entries =
             (variant.visits.iter()).map(|(id, _)| self.graph.endpoint_of[self.visits[*id].root]);
         let correlation_sum: f64 = entries
@@ -104,41 +108,43 @@ impl<'a> Handlers<'a> {
             .sum();
         let correlation = (correlation_sum / variant.visits.len() as f64 * 100.0).round() / 100.0;
         if correlation >= MIN_CORRELATION && variant.visits.len() > 1 {
-            step["correlation"] = percent(correlation).into();
+            step["correlation"] = format_percent(correlation).into();
         }
         step
     }
 
-    fn failures(&self, variant: &Variant) -> Option<Value> {
+    fn failure_step(&self, variant: &Variant) -> Option<Value> {
         let own_failures = (variant.visits.iter()).filter(|(id, _)| {
             self.visits[*id].is_error && !variants::inherits_error(*id, self.visits)
         });
         let error_rate = own_failures.count() as f64 / variant.visits.len() as f64;
-        (error_rate > 0.0).then(|| json!({ "fail": { "500": percent(error_rate) } }))
+        (error_rate > 0.0).then(|| json!({ "fail": { "500": format_percent(error_rate) } }))
     }
 
     /// Returns the cache miss path of each step of a variant, or `None` for steps that are not cache hits.
-    fn misses(&self, endpoint: EndpointId, hit: &Variant) -> Vec<Option<Miss>> {
-        let miss = |index| cache_aside::miss(hit, index, &self.variants[endpoint], self.graph);
+    fn cache_miss_paths(&self, endpoint: EndpointId, hit: &Variant) -> Vec<Option<CacheMissPath>> {
+        let miss =
+            |index| cache_aside::find_miss_path(hit, index, &self.variants[endpoint], self.graph);
         (0..hit.shape.len()).map(miss).collect()
     }
 
-    fn caller(&self, endpoint: EndpointId) -> Caller {
+    fn caller_context(&self, endpoint: EndpointId) -> CallerContext {
         let (visits, graph) = (self.visits, self.graph);
-        let optional = (graph.failures.optional).range((endpoint, 0)..(endpoint + 1, 0));
+        let optional =
+            (graph.failure_handling.optional_dependencies).range((endpoint, 0)..(endpoint + 1, 0));
         let variants = self.variants[endpoint].iter();
         let misses = variants
-            .flat_map(|variant| self.misses(endpoint, variant))
+            .flat_map(|variant| self.cache_miss_paths(endpoint, variant))
             .flatten();
         let is_write = |id: VisitId| match visits[id].caller {
             Some(_) => visits[id].role == Role::Broker,
-            None => operation(&graph.endpoints[graph.endpoint_of[id]].label) == "write",
+            None => operation_for_method(&graph.endpoints[graph.endpoint_of[id]].label) == "write",
         };
         let call_chain = |id: &VisitId| std::iter::successors(Some(*id), |id| visits[*id].caller);
         let mut upstream_visits = graph.endpoints[endpoint].visits.iter().flat_map(call_chain);
         let has_cache = graph.nodes.iter().any(|node| node.role == Role::Cache);
-        Caller {
-            optional: optional
+        CallerContext {
+            optional_callees: optional
                 .map(|pair| pair.1)
                 .chain(misses.map(|miss| miss.cache))
                 .collect(),
@@ -147,51 +153,57 @@ impl<'a> Handlers<'a> {
     }
 
     /// Builds a cache lookup with its miss path. The cache is warm, so the lookup hits unless the cache fails. Recorded misses are separate variants.
-    fn lookup(&self, miss: &Miss, caller: &Caller) -> Value {
+    fn cache_lookup_step(&self, miss: &CacheMissPath, caller: &CallerContext) -> Value {
         let cache = &self.graph.nodes[miss.cache].id;
-        let mut load = self.parts(&miss.load, caller);
-        load.push(json!({ "work": rounded(miss.work).to_string() }));
+        let mut load = self.steps_json(&miss.load_steps, caller);
+        load.push(json!({ "work": rounded_span(miss.extra_self_nanos).to_string() }));
         if caller.only_reads {
             return json!({ "cached": cache, "load": load });
         }
         json!({ "try": [{ "call": cache }], "else": load, "degraded": false })
     }
 
-    fn parts(&self, parts: &[Part], caller: &Caller) -> Vec<Value> {
-        parts.iter().map(|part| self.part(part, caller)).collect()
+    fn steps_json(&self, parts: &[ShapeStep], caller: &CallerContext) -> Vec<Value> {
+        parts
+            .iter()
+            .map(|part| self.step_json(part, caller))
+            .collect()
     }
 
-    fn part(&self, part: &Part, caller: &Caller) -> Value {
+    fn step_json(&self, part: &ShapeStep, caller: &CallerContext) -> Value {
         match part {
-            Part::Call(callee)
+            ShapeStep::Call(callee)
                 if caller
-                    .optional
+                    .optional_callees
                     .contains(&self.graph.endpoints[*callee].node) =>
             {
-                json!({ "try": [self.call(*callee, caller)], "degraded": false })
+                json!({ "try": [self.call_step(*callee, caller)], "degraded": false })
             }
-            Part::Call(callee) => self.call(*callee, caller),
-            Part::Repeat {
+            ShapeStep::Call(callee) => self.call_step(*callee, caller),
+            ShapeStep::Repeat {
                 count,
                 concurrency,
                 body,
             } => {
-                let mut step = json!({ "repeat": count, "do": self.parts(body, caller) });
+                let mut step = json!({ "repeat": count, "do": self.steps_json(body, caller) });
                 if *concurrency > 1 {
                     step["concurrency"] = json!(concurrency);
                 }
                 step
             }
-            Part::Parallel(lanes) => {
-                let lanes: Vec<_> = lanes.iter().map(|lane| self.parts(lane, caller)).collect();
+            ShapeStep::Parallel(lanes) => {
+                let lanes: Vec<_> = lanes
+                    .iter()
+                    .map(|lane| self.steps_json(lane, caller))
+                    .collect();
                 json!({ "parallel": lanes })
             }
-            Part::Async(parts) => {
+            ShapeStep::Async(parts) => {
                 let optional = BTreeSet::new();
-                let steps = self.parts(
+                let steps = self.steps_json(
                     parts,
-                    &Caller {
-                        optional,
+                    &CallerContext {
+                        optional_callees: optional,
                         ..*caller
                     },
                 );
@@ -200,7 +212,7 @@ impl<'a> Handlers<'a> {
         }
     }
 
-    fn call(&self, callee: EndpointId, caller: &Caller) -> Value {
+    fn call_step(&self, callee: EndpointId, caller: &CallerContext) -> Value {
         let endpoint = &self.graph.endpoints[callee];
         let node = &self.graph.nodes[endpoint.node];
         match node.role {

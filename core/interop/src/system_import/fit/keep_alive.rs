@@ -8,8 +8,8 @@
 //!
 //! Such a step can have other causes, and a wrong timeout makes predictions worse, so the result is reported but not simulated.
 
-use super::graph::{NodeId, group};
-use super::statistics::{SortedSamples, rounded};
+use super::graph::{NodeId, group_visits};
+use super::statistics::{SortedSamples, rounded_span};
 use crate::system_import::traces::{Role, VisitId, Visits};
 
 /// The shortest idle timeout that is tried, in nanoseconds.
@@ -24,9 +24,9 @@ const MIN_Z_SCORE: f64 = 4.0;
 /// A call between two instances.
 struct Call {
     /// The time since the previous call between the same instances ended.
-    idle: u64,
+    idle_nanos: u64,
     /// The rank of this call's excess (client span minus server span) within its instance pair, from -0.5 to 0.5.
-    score: f64,
+    overhead_rank: f64,
     /// The logarithm of the call's excess, so that slow links do not outweigh fast ones.
     log_excess: f64,
 }
@@ -35,34 +35,38 @@ struct Call {
 pub(super) fn idle_timeout(visits: &Visits, node_of: &[NodeId]) -> Option<u64> {
     let pairs = visits.iter().filter_map(|(id, visit)| {
         let caller = visit.caller?;
-        let is_request = visit.role == Role::Service && !visit.is_async && visit.excess() > 0;
+        let is_request =
+            visit.role == Role::Service && !visit.is_async && visit.caller_overhead() > 0;
         let instances = (visits[caller].instance, visit.instance);
         is_request.then_some((id, ((node_of[caller], node_of[id]), instances)))
     });
-    let pairs = group(pairs);
-    let pairs: Vec<_> = pairs.into_values().map(|ids| calls(ids, visits)).collect();
+    let pairs = group_visits(pairs);
+    let pairs: Vec<_> = pairs
+        .into_values()
+        .map(|ids| calls_with_idle_times(ids, visits))
+        .collect();
     let timeouts = std::iter::successors(Some(MIN_TIMEOUT), |time| Some(time + time / 4));
     let is_significant = |time: &u64| z_score(&pairs, *time) > MIN_Z_SCORE;
     let timeouts = timeouts.take(CANDIDATE_COUNT).filter(is_significant);
-    let errors = timeouts.map(|time| (time, step_error(&pairs, time)));
+    let errors = timeouts.map(|time| (time, step_function_error(&pairs, time)));
     // If several timeouts fit equally well, choose the longest.
     let (timeout, _) = errors.max_by(|(_, left), (_, right)| right.total_cmp(left))?;
-    Some(rounded(timeout).0)
+    Some(rounded_span(timeout).0)
 }
 
 /// The calls between two instances, except for the first, whose idle time is unknown. They are sorted by excess.
-fn calls(mut ids: Vec<VisitId>, visits: &Visits) -> Vec<Call> {
+fn calls_with_idle_times(mut ids: Vec<VisitId>, visits: &Visits) -> Vec<Call> {
     ids.sort_by_key(|id| visits[*id].start);
-    let end = |id: VisitId| visits[id].start.saturating_add(visits[id].observed);
+    let end = |id: VisitId| visits[id].start.saturating_add(visits[id].caller_duration);
     let mut last_end = end(ids[0]);
-    let excess = SortedSamples::of(ids[1..].iter().map(|id| visits[*id].excess()));
+    let excess = SortedSamples::of(ids[1..].iter().map(|id| visits[*id].caller_overhead()));
     let call = |id: &VisitId| {
         let idle = visits[*id].start.saturating_sub(last_end);
         last_end = last_end.max(end(*id));
         Call {
-            idle,
-            score: excess.rank(visits[*id].excess()) - 0.5,
-            log_excess: libm::log(visits[*id].excess() as f64),
+            idle_nanos: idle,
+            overhead_rank: excess.percentile_rank(visits[*id].caller_overhead()) - 0.5,
+            log_excess: libm::log(visits[*id].caller_overhead() as f64),
         }
     };
     let mut calls: Vec<_> = ids[1..].iter().map(call).collect();
@@ -72,11 +76,11 @@ fn calls(mut ids: Vec<VisitId>, visits: &Visits) -> Vec<Call> {
 
 /// The error of a step function at `timeout`. Splits each instance pair's calls by idle time, and sums their absolute deviations from the median of
 /// their side.
-fn step_error(pairs: &[Vec<Call>], timeout: u64) -> f64 {
+fn step_function_error(pairs: &[Vec<Call>], timeout: u64) -> f64 {
     let deviations = |calls: &[Call], is_after_timeout: bool| -> f64 {
         let side_calls = calls
             .iter()
-            .filter(|call| (call.idle > timeout) == is_after_timeout);
+            .filter(|call| (call.idle_nanos > timeout) == is_after_timeout);
         let excesses = side_calls.map(|call| call.log_excess);
         let median = excesses.clone().nth(excesses.clone().count() / 2);
         excesses
@@ -91,9 +95,9 @@ fn step_error(pairs: &[Vec<Call>], timeout: u64) -> f64 {
 fn z_score(pairs: &[Vec<Call>], timeout: u64) -> f64 {
     let (mut rank_sum, mut variance) = (0.0, 0.0);
     for calls in pairs.iter().filter(|calls| !calls.is_empty()) {
-        let calls_after_idle = calls.iter().filter(|call| call.idle > timeout);
+        let calls_after_idle = calls.iter().filter(|call| call.idle_nanos > timeout);
         let (count, total) = (calls_after_idle.clone().count() as f64, calls.len() as f64);
-        rank_sum += calls_after_idle.map(|call| call.score).sum::<f64>();
+        rank_sum += calls_after_idle.map(|call| call.overhead_rank).sum::<f64>();
         variance += count * (total - count) * (total + 1.0) / (12.0 * total * total);
     }
     rank_sum / f64::sqrt(variance).max(1e-9)

@@ -1,6 +1,6 @@
 //! Request rates of entry points, corrected for sampling.
 
-use super::graph::{EndpointId, Graph, group};
+use super::graph::{EndpointId, Graph, group_visits};
 use super::statistics::SortedSamples;
 use crate::system_import::traces::{VisitId, Visits};
 
@@ -15,7 +15,7 @@ const MAX_ENTRIES: usize = 100;
 
 /// An endpoint that receives requests from outside.
 #[derive(Debug)]
-pub(crate) struct Entry {
+pub(crate) struct EntryPoint {
     pub(crate) endpoint: EndpointId,
     pub(crate) roots: Vec<VisitId>,
     /// Requests per second.
@@ -25,11 +25,11 @@ pub(crate) struct Entry {
 #[derive(Debug)]
 pub(crate) struct Load {
     /// The entry points, most frequent first.
-    pub(crate) entries: Vec<Entry>,
+    pub(crate) entry_points: Vec<EntryPoint>,
     /// The number of entry points that were left out.
-    pub(crate) omitted: usize,
+    pub(crate) omitted_entry_count: usize,
     /// The number of pauses between recordings, which do not count towards the rates.
-    pub(crate) pauses: usize,
+    pub(crate) pause_count: usize,
     /// False if the traces do not span any time.
     pub(crate) is_measured: bool,
     /// True if some trace states its sampling probability.
@@ -37,7 +37,7 @@ pub(crate) struct Load {
 }
 
 /// The times between successive traces, without the pauses between recordings.
-pub(super) fn gaps(mut starts: Vec<u64>) -> Vec<u64> {
+pub(super) fn interarrival_times(mut starts: Vec<u64>) -> Vec<u64> {
     starts.sort_unstable();
     let mut gaps: Vec<_> = starts.windows(2).map(|pair| pair[1] - pair[0]).collect();
     let median_gap = SortedSamples::of(gaps.iter().copied()).quantile(0.5);
@@ -55,7 +55,7 @@ impl Load {
         total_rate: Option<f64>,
     ) -> Self {
         let starts: Vec<_> = visits.roots().map(|(_, root)| root.start).collect();
-        let (trace_count, gaps) = (starts.len(), gaps(starts));
+        let (trace_count, gaps) = (starts.len(), interarrival_times(starts));
         let seconds = gaps.iter().sum::<u64>() as f64 / 1e9;
         let is_measured = seconds > 0.0;
         let trace_rate = if is_measured {
@@ -64,15 +64,19 @@ impl Load {
             ASSUMED_RATE
         };
         let entry = |(endpoint, roots): (EndpointId, Vec<VisitId>)| {
-            let weight = |root: &VisitId| 1.0 / visits[*root].sampling.map_or(sampling, f64::from);
+            let weight = |root: &VisitId| {
+                1.0 / visits[*root]
+                    .sampling_probability
+                    .map_or(sampling, f64::from)
+            };
             let requests: f64 = roots.iter().map(weight).sum();
-            Entry {
+            EntryPoint {
                 endpoint,
                 roots,
                 rate: trace_rate * requests / trace_count as f64,
             }
         };
-        let entries = group(visits.roots().map(|(id, _)| (id, graph.endpoint_of[id])));
+        let entries = group_visits(visits.roots().map(|(id, _)| (id, graph.endpoint_of[id])));
         let mut entries: Vec<_> = entries.into_iter().map(entry).collect();
         let estimated_total: f64 = entries.iter().map(|entry| entry.rate).sum();
         for entry in &mut entries {
@@ -82,16 +86,18 @@ impl Load {
         let omitted = entries.len().saturating_sub(MAX_ENTRIES);
         entries.truncate(MAX_ENTRIES);
         Self {
-            entries,
-            omitted,
-            pauses: trace_count - 1 - gaps.len(),
+            entry_points: entries,
+            omitted_entry_count: omitted,
+            pause_count: trace_count - 1 - gaps.len(),
             is_measured,
-            knows_sampling: visits.roots().any(|(_, root)| root.sampling.is_some()),
+            knows_sampling: visits
+                .roots()
+                .any(|(_, root)| root.sampling_probability.is_some()),
         }
     }
 
     /// Requests per second at all entry points.
-    pub(crate) fn rate(&self) -> f64 {
-        self.entries.iter().map(|entry| entry.rate).sum()
+    pub(crate) fn total_rate(&self) -> f64 {
+        self.entry_points.iter().map(|entry| entry.rate).sum()
     }
 }

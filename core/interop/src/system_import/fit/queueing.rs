@@ -19,47 +19,48 @@ pub(crate) enum Resource {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Demand {
     /// Requests per second and replica.
-    pub(super) rate: f64,
+    pub(super) rate_per_replica: f64,
     pub(super) replicas: f64,
     /// The time at the node, including its downstream calls.
-    pub(super) total: f64,
+    pub(super) total_time: f64,
     /// The squared coefficient of variation of `total`, at the lowest load.
     pub(super) variability: f64,
     /// The time at the node, excluding its downstream calls.
     pub(super) self_time: f64,
     /// The increase in `self_time` over the lowest load.
-    pub(super) growth: f64,
+    pub(super) self_time_growth: f64,
     /// The standard error of `growth`.
-    pub(super) noise: f64,
+    pub(super) growth_standard_error: f64,
 }
 
 impl Resource {
     /// Every thread count that could cause a visible wait at the highest load.
-    pub(super) fn thread_counts(peak_demand: &Demand) -> Vec<Self> {
-        let busy_threads = (peak_demand.rate * peak_demand.total).min(MAX_BUSY_THREADS);
+    pub(super) fn thread_candidates(peak_demand: &Demand) -> Vec<Self> {
+        let busy_threads =
+            (peak_demand.rate_per_replica * peak_demand.total_time).min(MAX_BUSY_THREADS);
         let max_threads = (busy_threads + 4.0 * busy_threads.sqrt()) as u32 + 1;
         (1..=max_threads).map(Self::Threads).collect()
     }
 
-    pub(super) fn cpu_shares() -> Vec<Self> {
+    pub(super) fn cpu_candidates() -> Vec<Self> {
         let share = |step| Self::Cpu(f64::from(step) / f64::from(CPU_SHARE_STEPS));
         (1..=CPU_SHARE_STEPS).map(share).collect()
     }
 
     /// Predicts the mean queueing time, given that the demand's times already include `observed_wait` of queueing. The result is infinite beyond
     /// saturation.
-    fn wait(self, demand: &Demand, observed_wait: f64) -> f64 {
+    fn predicted_wait(self, demand: &Demand, observed_wait: f64) -> f64 {
         match self {
             Self::Threads(threads) => {
-                let service_time = (demand.total - observed_wait).max(1e-9);
+                let service_time = (demand.total_time - observed_wait).max(1e-9);
                 // Round-robin balancing makes the arrivals at a replica more regular.
                 let variability = [1.0 / demand.replicas, demand.variability];
-                queue_wait(threads, demand.rate, service_time, variability)
+                queue_wait(threads, demand.rate_per_replica, service_time, variability)
             }
             Self::Cpu(share) => {
                 // Processor sharing stretches work by 1 / (1 - utilisation).
                 let work = share * (demand.self_time - observed_wait).max(0.0);
-                let utilisation = demand.rate * work;
+                let utilisation = demand.rate_per_replica * work;
                 work * utilisation / (1.0 - utilisation).max(0.0)
             }
         }
@@ -70,18 +71,18 @@ impl Resource {
         match self {
             Self::Threads(threads) => erlang_c(
                 threads,
-                demand.rate * (demand.total - demand.growth).max(0.0),
+                demand.rate_per_replica * (demand.total_time - demand.self_time_growth).max(0.0),
             ),
             Self::Cpu(_) => 0.0,
         }
     }
 
     /// Finds, by bisection, how much of the self time at the lowest load is queueing.
-    pub(super) fn included_wait(self, baseline: &Demand) -> f64 {
+    pub(super) fn baseline_queue_time(self, baseline: &Demand) -> f64 {
         let (mut low, mut high) = (0.0, baseline.self_time);
         for _ in 0..20 {
             let middle = f64::midpoint(low, high);
-            if self.wait(baseline, middle) > middle {
+            if self.predicted_wait(baseline, middle) > middle {
                 low = middle;
             } else {
                 high = middle;
@@ -91,19 +92,20 @@ impl Resource {
     }
 
     /// The candidate with the least squared error. Logarithms are compared, because a wait's error grows with the wait.
-    pub(super) fn best(
+    pub(super) fn best_fit(
         candidates: Vec<Self>,
         baseline: &Demand,
         higher_loads: &[Demand],
     ) -> Option<Self> {
         let error = |resource: Option<Self>| -> f64 {
-            let baseline_wait = resource.map_or(0.0, |resource| resource.included_wait(baseline));
+            let baseline_wait =
+                resource.map_or(0.0, |resource| resource.baseline_queue_time(baseline));
             let squared_error = |demand: &Demand| {
                 let wait = resource.map_or(0.0, |resource| {
-                    resource.wait(demand, baseline_wait + demand.growth)
+                    resource.predicted_wait(demand, baseline_wait + demand.self_time_growth)
                 });
-                let [predicted, observed] = [wait - baseline_wait, demand.growth]
-                    .map(|growth| libm::log(growth.max(0.0) + demand.noise + 1e-9));
+                let [predicted, observed] = [wait - baseline_wait, demand.self_time_growth]
+                    .map(|growth| libm::log(growth.max(0.0) + demand.growth_standard_error + 1e-9));
                 (predicted - observed) * (predicted - observed)
             };
             higher_loads.iter().map(squared_error).sum()
@@ -120,9 +122,9 @@ impl Resource {
 fn erlang_c(threads: u32, offered_load: f64) -> f64 {
     let erlang_b =
         |loss: f64, thread: u32| offered_load * loss / (f64::from(thread) + offered_load * loss);
-    let loss = (1..=threads).fold(1.0, erlang_b);
+    let blocking_probability = (1..=threads).fold(1.0, erlang_b);
     let utilisation = (offered_load / f64::from(threads)).min(1.0);
-    loss / (1.0 - utilisation * (1.0 - loss))
+    blocking_probability / (1.0 - utilisation * (1.0 - blocking_probability))
 }
 
 /// The mean wait of a G/G/c queue: Erlang C with the Allen-Cunneen approximation and the Krämer and Langenbach-Belz correction. `arrival_scv` and
@@ -163,16 +165,16 @@ mod tests {
     fn a_cpu_share_is_recovered_from_two_loads() {
         // 10 ms of work and 10 ms of sleep. The work takes 12.5 ms at 20/s, and 25 ms at 60/s.
         let demand = |rate, self_time| Demand {
-            rate,
+            rate_per_replica: rate,
             replicas: 1.0,
-            total: self_time,
+            total_time: self_time,
             variability: 1.0,
             self_time,
-            growth: self_time - 0.0225,
-            noise: 1e-4,
+            self_time_growth: self_time - 0.0225,
+            growth_standard_error: 1e-4,
         };
         let (lowest, higher) = (demand(20.0, 0.0225), [demand(60.0, 0.035)]);
-        let best = Resource::best(Resource::cpu_shares(), &lowest, &higher);
+        let best = Resource::best_fit(Resource::cpu_candidates(), &lowest, &higher);
         assert_eq!(best, Some(Resource::Cpu(0.5)));
     }
 }

@@ -1,6 +1,6 @@
 //! Counts the instances of a service that ran at the same time. Pods that replace each other are not replicas.
 
-use super::graph::group;
+use super::graph::group_visits;
 use super::statistics::SortedSamples;
 use crate::system_import::traces::{VisitId, Visits};
 
@@ -8,16 +8,17 @@ use crate::system_import::traces::{VisitId, Visits};
 const MIN_VISITS: usize = 10;
 
 /// The highest number of concurrent replicas of a node in any one file; 0 if the spans do not identify instances.
-pub(super) fn instances(ids: &[VisitId], visits: &Visits) -> usize {
+pub(super) fn peak_instance_count(ids: &[VisitId], visits: &Visits) -> usize {
     let visits_with_instance = ids.iter().filter(|id| !visits[**id].instance.is_empty());
-    let files = group(visits_with_instance.map(|id| (*id, visits[visits[*id].root].file)));
+    let files =
+        group_visits(visits_with_instance.map(|id| (*id, visits[visits[*id].root].file_index)));
     let counts = files.values().map(|ids| concurrent_instances(ids, visits));
     counts.max().unwrap_or_default()
 }
 
 /// The median, over all visits, of the number of running instances. Using the median ignores the extra pods during a rollout.
 fn concurrent_instances(ids: &[VisitId], visits: &Visits) -> usize {
-    let instances = group(ids.iter().map(|id| (*id, visits[*id].instance)));
+    let instances = group_visits(ids.iter().map(|id| (*id, visits[*id].instance)));
     let start_time = |id: &VisitId| visits[visits[*id].root].start;
     if ids.len() < MIN_VISITS * instances.len() {
         return instances.len();

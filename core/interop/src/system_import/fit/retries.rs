@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::statistics::{SortedSamples, rounded};
+use super::statistics::{SortedSamples, rounded_span};
 use crate::system_import::traces::{VisitId, Visits};
 
 /// Maximum number of attempts that a scenario allows.
@@ -17,22 +17,22 @@ const MIN_BACKOFF: u64 = 2_000_000;
 const LOOKAHEAD: usize = 32;
 
 /// Maps each failed attempt to the attempt that retried it.
-pub(super) type Repeats = BTreeMap<VisitId, VisitId>;
+pub(super) type RetriedAttempts = BTreeMap<VisitId, VisitId>;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Retry {
     /// The highest number of attempts observed for one call.
-    pub(crate) attempts: usize,
+    pub(crate) max_attempts: usize,
     /// True if a caller gave up after `attempts` attempts. Otherwise the real limit may be higher.
     pub(crate) is_limit: bool,
     /// True if attempts that fail independently explain the number of failed calls.
     pub(super) is_independent: bool,
     /// The median delays before the first two retries, in nanoseconds.
-    delays: [u64; 2],
+    median_delay_nanos: [u64; 2],
 }
 
 /// Finds the retries of one endpoint. `requests` lists each request's calls to one node, in order.
-pub(super) fn find(requests: &[&[VisitId]], visits: &Visits) -> Repeats {
+pub(super) fn find_retries(requests: &[&[VisitId]], visits: &Visits) -> RetriedAttempts {
     let mut previous_attempts = BTreeMap::new();
     // `(requests, calls)` totals: first for requests without a retry, then for requests with one.
     let mut counts = [(0.0, 0.0); 2];
@@ -41,8 +41,7 @@ pub(super) fn find(requests: &[&[VisitId]], visits: &Visits) -> Repeats {
         for (index, id) in calls.iter().enumerate() {
             let mut later_calls = calls[index + 1..].iter().take(LOOKAHEAD);
             let is_retry = |next: &&VisitId| {
-                visits[*id].is_repeated_by(&visits[**next])
-                    && !previous_attempts.contains_key(*next)
+                visits[*id].is_retried_by(&visits[**next]) && !previous_attempts.contains_key(*next)
             };
             if let Some(next) = later_calls.find(is_retry) {
                 previous_attempts.insert(*next, *id);
@@ -66,12 +65,18 @@ pub(super) fn find(requests: &[&[VisitId]], visits: &Visits) -> Repeats {
 
 impl Retry {
     /// Fits a retry policy to `attempts`, which lists all attempts between two nodes in order. Returns `None` if there were no retries.
-    pub(super) fn fit(repeats: &Repeats, attempts: &[VisitId], visits: &Visits) -> Option<Self> {
+    pub(super) fn fit(
+        repeats: &RetriedAttempts,
+        attempts: &[VisitId],
+        visits: &Visits,
+    ) -> Option<Self> {
         let (mut attempt_numbers, mut delays) = (BTreeMap::new(), [Vec::new(), Vec::new()]);
         for (id, next) in repeats {
             let attempt_number: usize = attempt_numbers.get(id).copied().unwrap_or(1);
             attempt_numbers.insert(*next, attempt_number + 1);
-            let end = visits[*id].start.saturating_add(visits[*id].observed);
+            let end = visits[*id]
+                .start
+                .saturating_add(visits[*id].caller_duration);
             if let Some(delays) = delays.get_mut(attempt_number - 1) {
                 delays.push(visits[*next].start.saturating_sub(end));
             }
@@ -89,24 +94,24 @@ impl Retry {
             count => (count as f64, 1.0 + 2.0 * expected_failures.sqrt()),
         };
         Some(Self {
-            attempts: max_attempts.min(MAX_ATTEMPTS),
+            max_attempts: max_attempts.min(MAX_ATTEMPTS),
             is_limit: (attempt_numbers.iter())
                 .any(|(id, number)| *number == max_attempts && visits[*id].is_error),
             is_independent: (failed_calls - expected_failures).abs() <= tolerance,
-            delays: delays.map(|delays| SortedSamples::of(delays).quantile(0.5)),
+            median_delay_nanos: delays.map(|delays| SortedSamples::of(delays).quantile(0.5)),
         })
     }
 
     /// The `retry` of a call policy.
     pub(super) fn settings(self) -> Value {
-        let [first_delay, second_delay] = self.delays;
+        let [first_delay, second_delay] = self.median_delay_nanos;
         if first_delay < MIN_BACKOFF {
-            return json!({ "attempts": self.attempts });
+            return json!({ "attempts": self.max_attempts });
         }
         let factor =
             ((10.0 * second_delay as f64 / first_delay as f64).round() / 10.0).clamp(1.0, 100.0);
-        let cap = rounded(first_delay.max(second_delay).max(10_000_000_000)).to_string();
-        let base = rounded(first_delay).to_string();
-        json!({ "attempts": self.attempts, "backoff": "exponential", "base": base, "factor": factor, "cap": cap })
+        let cap = rounded_span(first_delay.max(second_delay).max(10_000_000_000)).to_string();
+        let base = rounded_span(first_delay).to_string();
+        json!({ "attempts": self.max_attempts, "backoff": "exponential", "base": base, "factor": factor, "cap": cap })
     }
 }

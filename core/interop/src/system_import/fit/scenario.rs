@@ -6,11 +6,11 @@ use serde_json::{Map, Value, json};
 
 use super::capacity::Capacity;
 use super::graph::{EndpointId, Graph, Node, NodeId};
-use super::handler::{Handlers, percent};
+use super::handler::{Handlers, format_percent};
 use super::load::Load;
 use super::queueing::Resource;
-use super::statistics::{SortedSamples, rounded};
-use crate::system_import::draft::Draft;
+use super::statistics::{SortedSamples, rounded_span};
+use crate::system_import::draft::ScenarioDraft;
 use crate::system_import::traces::{Role, Visit, Visits};
 use netsplit_model::scenario::Provenance::{Assumed, Measured};
 
@@ -32,18 +32,18 @@ const WRITE_METHODS: [&str; 4] = ["POST", "PUT", "PATCH", "DELETE"];
 
 /// The visits, and what was estimated from them.
 #[derive(Clone, Copy)]
-pub(crate) struct Fit<'a> {
+pub(crate) struct TraceFit<'a> {
     pub(crate) visits: &'a Visits,
     pub(crate) graph: &'a Graph,
     pub(crate) load: &'a Load,
     pub(crate) capacity: &'a Capacity,
 }
 
-impl<'a> Fit<'a> {
-    pub(crate) fn draft(self) -> Draft {
+impl<'a> TraceFit<'a> {
+    pub(crate) fn build_draft(self) -> ScenarioDraft {
         let handlers = Handlers::new(self.visits, self.graph);
-        let (mut draft, mut by_node) = (Draft::default(), BTreeMap::<_, Vec<_>>::new());
-        let calls = self.calls(&handlers);
+        let (mut draft, mut by_node) = (ScenarioDraft::default(), BTreeMap::<_, Vec<_>>::new());
+        let calls = self.reachable_call_graph(&handlers);
         for endpoint in calls.keys() {
             by_node
                 .entry(self.graph.endpoints[*endpoint].node)
@@ -51,32 +51,32 @@ impl<'a> Fit<'a> {
                 .push(*endpoint);
         }
         for (node, endpoints) in &by_node {
-            self.node(&mut draft, &self.graph.nodes[*node], endpoints, &handlers);
+            self.add_node(&mut draft, &self.graph.nodes[*node], endpoints, &handlers);
         }
         let node_of = |endpoint: &EndpointId| self.graph.endpoints[*endpoint].node;
         for (caller, callees) in &calls {
             for callee in callees {
-                self.link(&mut draft, (node_of(caller), node_of(callee)));
+                self.add_link(&mut draft, (node_of(caller), node_of(callee)));
             }
         }
-        self.workload(&mut draft);
+        self.add_workloads(&mut draft);
         self.set_duration_and_slos(&mut draft);
         draft
     }
 
-    fn link(self, draft: &mut Draft, link: (NodeId, NodeId)) {
+    fn add_link(self, draft: &mut ScenarioDraft, link: (NodeId, NodeId)) {
         let [from, to] = [link.0, link.1].map(|node| &self.graph.nodes[node].id);
-        let latency = rounded(self.graph.links[&link]).to_string();
+        let latency = rounded_span(self.graph.link_latencies[&link]).to_string();
         let path = format!("network.links.{from}->{to}.latency");
         draft.set(&path, json!(latency), Measured);
-        let Some(policy) = self.graph.failures.policies.get(&link) else {
+        let Some(policy) = self.graph.failure_handling.policies.get(&link) else {
             return;
         };
         let path = |key: &str| format!("calls.{from}->{to}.{key}");
         if let Some(timeout) = policy.timeout {
             draft.set(
                 &path("timeout"),
-                json!(rounded(timeout).to_string()),
+                json!(rounded_span(timeout).to_string()),
                 Measured,
             );
         }
@@ -87,10 +87,13 @@ impl<'a> Fit<'a> {
     }
 
     /// Maps each endpoint that is reachable from an entry point to the endpoints that it calls.
-    fn calls(self, handlers: &Handlers<'_>) -> BTreeMap<EndpointId, BTreeSet<EndpointId>> {
+    fn reachable_call_graph(
+        self,
+        handlers: &Handlers<'_>,
+    ) -> BTreeMap<EndpointId, BTreeSet<EndpointId>> {
         let mut pending_endpoints: Vec<_> = self
             .load
-            .entries
+            .entry_points
             .iter()
             .map(|entry| entry.endpoint)
             .collect();
@@ -122,36 +125,37 @@ impl<'a> Fit<'a> {
         });
         let durations = SortedSamples::of(durations);
         self.graph
-            .distribution(&durations, ids.copied())
+            .fit_distribution(&durations, ids.copied())
             .to_string()
     }
 
     /// The assumed thread count: ten times the mean number of requests in service (Little's law), so that the model does not add queueing of its own.
-    fn threads(self, endpoints: &[EndpointId]) -> u32 {
+    fn assumed_thread_count(self, endpoints: &[EndpointId]) -> u32 {
         let busy_seconds: f64 = self
             .visits_of(endpoints)
             .map(|visit| visit.duration as f64 / 1e9)
             .sum();
         let trace_count: usize = self
             .load
-            .entries
+            .entry_points
             .iter()
             .map(|entry| entry.roots.len())
             .sum();
-        let in_service =
-            busy_seconds / trace_count as f64 * self.load.rate() * self.capacity.peak();
+        let in_service = busy_seconds / trace_count as f64
+            * self.load.total_rate()
+            * self.capacity.peak_load_factor();
         ((in_service / 10.0).ceil() * 100.0).clamp(MIN_THREADS, 100_000.0) as u32
     }
 
-    fn limits(self, draft: &mut Draft, node: &Node, endpoints: &[EndpointId]) {
+    fn set_capacity_limits(self, draft: &mut ScenarioDraft, node: &Node, endpoints: &[EndpointId]) {
         let path = |key: &str| format!("nodes.{}.{key}", node.id);
-        let resource = node.limit.map(|limit| limit.resource);
+        let resource = node.capacity_limit.map(|limit| limit.resource);
         if let Some(Resource::Threads(threads)) = resource {
             return draft.set(&path("concurrency"), json!(threads), Measured);
         }
         draft.set(
             &path("concurrency"),
-            json!(self.threads(endpoints)),
+            json!(self.assumed_thread_count(endpoints)),
             Assumed,
         );
         if resource.is_some() {
@@ -159,9 +163,9 @@ impl<'a> Fit<'a> {
         }
     }
 
-    fn node(
+    fn add_node(
         self,
-        draft: &mut Draft,
+        draft: &mut ScenarioDraft,
         node: &Node,
         endpoints: &[EndpointId],
         handlers: &Handlers<'_>,
@@ -170,7 +174,7 @@ impl<'a> Fit<'a> {
             let to_entry = |id: &EndpointId| (self.graph.endpoints[*id].id.clone(), value(*id));
             endpoints.iter().map(to_entry).collect()
         };
-        let mut value = match node.role {
+        let mut node_json = match node.role {
             Role::Service | Role::Telemetry => {
                 json!({ "kind": "service", "handlers": by_endpoint(&|id| handlers.steps(id).into()) })
             }
@@ -184,7 +188,7 @@ impl<'a> Fit<'a> {
             Role::Broker => {
                 let has_untraced_consumers =
                     endpoints.iter().any(|id| handlers.callees(*id).is_empty());
-                let placeholder = has_untraced_consumers.then(|| draft.placeholder_consumer());
+                let placeholder = has_untraced_consumers.then(|| draft.add_placeholder_consumer());
                 let topic = |id| {
                     let consumers = handlers.callees(id).into_iter();
                     let node = |consumer: EndpointId| self.graph.endpoints[consumer].node;
@@ -198,20 +202,20 @@ impl<'a> Fit<'a> {
             }
         };
         if node.label != node.id {
-            value["label"] = json!(node.label);
+            node_json["label"] = json!(node.label);
         }
         let path = format!("nodes.{}", node.id);
-        draft.set(&path, value, Measured);
-        self.limits(draft, node, endpoints);
+        draft.set(&path, node_json, Measured);
+        self.set_capacity_limits(draft, node, endpoints);
         if node.role == Role::Service {
-            let provenance = if node.instances > 1
-                || node.instances == 1 && self.requests_to(endpoints) >= MIN_REQUESTS
+            let provenance = if node.instance_count > 1
+                || node.instance_count == 1 && self.requests_to(endpoints) >= MIN_REQUESTS
             {
                 Measured
             } else {
                 Assumed
             };
-            let replicas = node.instances.clamp(1, MAX_REPLICAS);
+            let replicas = node.instance_count.clamp(1, MAX_REPLICAS);
             return draft.set(&format!("{path}.replicas"), json!(replicas), provenance);
         }
         let error_count = self
@@ -219,9 +223,10 @@ impl<'a> Fit<'a> {
             .filter(|visit| visit.is_error)
             .count();
         if error_count > 0 {
-            let share = percent(error_count as f64 / self.visits_of(endpoints).count() as f64);
+            let error_percent =
+                format_percent(error_count as f64 / self.visits_of(endpoints).count() as f64);
             let error_fault =
-                json!({ "fault": "errors", "at": "0s", "target": node.id, "share": share });
+                json!({ "fault": "errors", "at": "0s", "target": node.id, "share": error_percent });
             draft.push("faults", error_fault, Measured);
         }
     }
@@ -233,9 +238,9 @@ impl<'a> Fit<'a> {
     }
 
     /// Adds a client and a workload for each service that has entry points.
-    fn workload(self, draft: &mut Draft) {
+    fn add_workloads(self, draft: &mut ScenarioDraft) {
         let mut by_node: BTreeMap<NodeId, Vec<_>> = BTreeMap::new();
-        for entry in &self.load.entries {
+        for entry in &self.load.entry_points {
             by_node
                 .entry(self.graph.endpoints[entry.endpoint].node)
                 .or_default()
@@ -249,27 +254,29 @@ impl<'a> Fit<'a> {
         let has_one_client = by_node.len() == 1;
         for (node, entries) in by_node {
             let target = &self.graph.nodes[node].id;
-            let client = draft.free_name(&if has_one_client {
+            let client = draft.unused_node_name(&if has_one_client {
                 "users".to_owned()
             } else {
                 format!("{target}-users")
             });
             let rate: f64 = entries.iter().map(|entry| entry.rate).sum();
-            let mut types = Vec::new();
+            let mut request_types = Vec::new();
             for entry in entries {
                 let endpoint = &self.graph.endpoints[entry.endpoint];
                 let share = round_significant(100.0 * entry.rate / rate);
-                let request = json!({ "share": share, "does": operation(&endpoint.label) });
+                let request =
+                    json!({ "share": share, "does": operation_for_method(&endpoint.label) });
                 draft.set(&format!("requests.{}", endpoint.id), request, Measured);
                 if !has_method(&endpoint.label, &READ_METHODS)
                     && !has_method(&endpoint.label, &WRITE_METHODS)
                 {
-                    draft.mark(&format!("requests.{}.does", endpoint.id), Assumed);
+                    draft.record_provenance(&format!("requests.{}.does", endpoint.id), Assumed);
                 }
-                types.push(&endpoint.id);
+                request_types.push(&endpoint.id);
             }
             let rate = format!("{}/s", round_significant(rate.clamp(0.001, 1e6)));
-            let workload = json!({ "loop": "open", "to": target, "mix": { "requests": types } });
+            let workload =
+                json!({ "loop": "open", "to": target, "mix": { "requests": request_types } });
             draft.set(
                 &format!("nodes.{client}"),
                 json!({ "kind": "client" }),
@@ -286,14 +293,14 @@ impl<'a> Fit<'a> {
     }
 
     /// Sets the run's duration, and SLOs that the recorded system meets with some margin.
-    fn set_duration_and_slos(self, draft: &mut Draft) {
+    fn set_duration_and_slos(self, draft: &mut ScenarioDraft) {
         let latencies = SortedSamples::of(self.visits.roots().map(|(_, root)| root.duration));
         let min_requests = (5.0 * VISIT_BUDGET / self.visits_per_request()).clamp(20.0, 500.0);
         let requests = (VISIT_BUDGET / self.visits_per_request()).clamp(min_requests, 3000.0);
         let cool_down = (2.0 * latencies.quantile(0.99) as f64 / 1e9)
             .ceil()
             .clamp(1.0, 7200.0);
-        let duration = (requests / self.load.rate())
+        let duration = (requests / self.load.total_rate())
             .ceil()
             .clamp(4.0 * cool_down, 70_000.0)
             + cool_down;
@@ -305,17 +312,17 @@ impl<'a> Fit<'a> {
     }
 
     /// The visits of the traces that the model was fitted to.
-    pub(crate) fn covered(self) -> impl Iterator<Item = &'a Visit> {
+    pub(crate) fn fitted_visits(self) -> impl Iterator<Item = &'a Visit> {
         let entries: BTreeSet<_> = self
             .load
-            .entries
+            .entry_points
             .iter()
             .map(|entry| entry.endpoint)
             .collect();
         let is_kept = move |visit: &&Visit| entries.contains(&self.graph.endpoint_of[visit.root]);
         let higher_load_visits = self
             .capacity
-            .higher
+            .higher_levels
             .iter()
             .flat_map(|level| &level.visits.0);
         self.visits
@@ -331,7 +338,7 @@ impl<'a> Fit<'a> {
 }
 
 /// The operation of a request type, by its HTTP method.
-pub(super) fn operation(label: &str) -> &'static str {
+pub(super) fn operation_for_method(label: &str) -> &'static str {
     if has_method(label, &WRITE_METHODS) {
         "write"
     } else {

@@ -34,23 +34,23 @@ impl SortedSamples {
     }
 
     /// The 95 % confidence interval of a quantile, from the order statistics.
-    pub(crate) fn interval(&self, probability: f64) -> [u64; 2] {
+    pub(crate) fn confidence_interval(&self, probability: f64) -> [u64; 2] {
         let standard_error = (probability * (1.0 - probability) / self.0.len() as f64).sqrt();
         [-1.96, 1.96].map(|z_score| self.quantile(probability + z_score * standard_error))
     }
 
     /// The fraction of samples below a value, with ties counted half.
-    pub(crate) fn rank(&self, value: u64) -> f64 {
+    pub(crate) fn percentile_rank(&self, value: u64) -> f64 {
         let count_below = self.0.partition_point(|sample| *sample < value);
         let count_at_most = self.0.partition_point(|sample| *sample <= value);
         (count_below + count_at_most) as f64 / (2 * self.0.len()) as f64
     }
 
     /// Fits a distribution with as few points as are needed to describe the samples.
-    pub(crate) fn distribution(&self) -> Distribution {
-        let point = |probability: f64| (probability, self.interpolated(probability));
+    pub(crate) fn fit_distribution(&self) -> Distribution {
+        let point = |probability: f64| (probability, self.interpolated_quantile(probability));
         let mut points = vec![point(0.0)];
-        let (mut skipped_points, median) = (Vec::new(), self.interpolated(0.5));
+        let (mut skipped_points, median) = (Vec::new(), self.interpolated_quantile(0.5));
         for pair in PROBABILITIES[1..].windows(2) {
             let (from, to) = (points[points.len() - 1], point(pair[1]));
             skipped_points.push(point(pair[0]));
@@ -65,7 +65,7 @@ impl SortedSamples {
         }
         points.push(point(1.0));
         let points: Vec<_> = (points.into_iter())
-            .map(|(probability, value)| (probability, rounded(value as u64)))
+            .map(|(probability, value)| (probability, rounded_span(value as u64)))
             .collect();
         if points.iter().all(|point| point.1 == points[0].1) {
             return Distribution::Constant(points[0].1);
@@ -73,26 +73,30 @@ impl SortedSamples {
         Distribution::Quantiles(points)
     }
 
-    /// Like [`Self::distribution`], but splits the samples at their widest relative gap and never generates values inside that gap.
+    /// Like [`Self::fit_distribution`], but splits the samples at their widest relative gap and never generates values inside that gap.
     pub(crate) fn bimodal_distribution(&self) -> Distribution {
         let offset = self.quantile(0.5) as f64 + 1.0;
         let ratio =
             |index: &usize| (self.0[*index] as f64 + offset) / (self.0[index - 1] as f64 + offset);
-        let gap = (1..self.0.len()).max_by(|left, right| ratio(left).total_cmp(&ratio(right)));
-        let Some(gap) = gap.filter(|gap| ratio(gap) > 1.5) else {
-            return self.distribution();
+        let widest_gap_index =
+            (1..self.0.len()).max_by(|left, right| ratio(left).total_cmp(&ratio(right)));
+        let Some(gap) = widest_gap_index.filter(|gap| ratio(gap) > 1.5) else {
+            return self.fit_distribution();
         };
         // Probabilities are in millionths, and must increase.
-        let split = (1e6 * gap as f64 / self.0.len() as f64)
+        let split_millionths = (1e6 * gap as f64 / self.0.len() as f64)
             .round()
             .clamp(100.0, 999_900.0);
         let (fast, slow) = self.0.split_at(gap);
         let mut points = Vec::new();
-        for (samples, from, to) in [(fast, 0.0, split), (slow, split + 1.0, 1e6)] {
-            let mode_points = match Self(samples.to_vec()).distribution() {
+        for (samples, from, to) in [
+            (fast, 0.0, split_millionths),
+            (slow, split_millionths + 1.0, 1e6),
+        ] {
+            let mode_points = match Self(samples.to_vec()).fit_distribution() {
                 Distribution::Quantiles(quantiles) => quantiles,
                 _ => [0.0, 1.0]
-                    .map(|probability| (probability, rounded(samples[0])))
+                    .map(|probability| (probability, rounded_span(samples[0])))
                     .to_vec(),
             };
             let rescale = |(fraction, time): (f64, Span)| {
@@ -108,7 +112,7 @@ impl SortedSamples {
     }
 
     /// The linearly interpolated quantile. Each sample sits at the midpoint of its probability interval, which preserves the mean.
-    fn interpolated(&self, probability: f64) -> f64 {
+    fn interpolated_quantile(&self, probability: f64) -> f64 {
         let last_index = self.0.len() - 1;
         let index = (probability * self.0.len() as f64 - 0.5).clamp(0.0, last_index as f64);
         let [low, high] = [index.floor(), index.ceil()].map(|index| self.0[index as usize] as f64);
@@ -117,7 +121,7 @@ impl SortedSamples {
 }
 
 /// Rounds a time to three significant digits and whole microseconds.
-pub(crate) fn rounded(nanos: u64) -> Span {
+pub(crate) fn rounded_span(nanos: u64) -> Span {
     let nanos = nanos.min(HOUR);
     let unit = 10_u64.pow(nanos.max(1).ilog10().saturating_sub(2).max(3));
     Span((nanos + unit / 2) / unit * unit)
@@ -131,13 +135,16 @@ mod tests {
     fn evenly_spread_samples_need_two_points() {
         let samples = SortedSamples::of((0..=1000).map(|step| 10_000_000 + step * 10_000));
         let expected = "quantiles(0%: 10ms, 100%: 20ms)";
-        assert_eq!(samples.distribution().to_string(), expected);
+        assert_eq!(samples.fit_distribution().to_string(), expected);
         assert_eq!(samples.quantile(0.5), 15_000_000);
     }
 
     #[test]
     fn the_median_of_100_samples_lies_between_ranks_41_and_60() {
         // 50 +- 1.96 * sqrt(100 / 4) = 40.2 and 59.8.
-        assert_eq!(SortedSamples::of(1..=100).interval(0.5), [41, 60]);
+        assert_eq!(
+            SortedSamples::of(1..=100).confidence_interval(0.5),
+            [41, 60]
+        );
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::graph::{Endpoint, EndpointId, Graph};
-use super::shape::{self, Part};
+use super::shape::{self, ShapeStep};
 use super::statistics::SortedSamples;
 use crate::system_import::traces::{Role, VisitId, Visits};
 
@@ -22,14 +22,14 @@ const MIN_CORRELATION_TRACES: usize = 30;
 /// Visits of an endpoint that make the same calls.
 #[derive(Debug)]
 pub(super) struct Variant {
-    pub(super) shape: Vec<Part>,
+    pub(super) shape: Vec<ShapeStep>,
     /// Each visit with its self time.
     pub(super) visits: Vec<(VisitId, u64)>,
     pub(super) self_times: SortedSamples,
 }
 
 impl Variant {
-    fn new(shape: Vec<Part>, visits: Vec<(VisitId, u64)>) -> Self {
+    fn new(shape: Vec<ShapeStep>, visits: Vec<(VisitId, u64)>) -> Self {
         let self_times = SortedSamples::of(visits.iter().map(|visit| visit.1));
         Self {
             shape,
@@ -46,7 +46,7 @@ pub(super) fn inherits_error(id: VisitId, visits: &Visits) -> bool {
 }
 
 /// The variants of an endpoint, the most frequent first.
-pub(super) fn of(endpoint: &Endpoint, visits: &Visits, graph: &Graph) -> Vec<Variant> {
+pub(super) fn for_endpoint(endpoint: &Endpoint, visits: &Visits, graph: &Graph) -> Vec<Variant> {
     // The simulation already aborts a request when a call fails, so visits aborted by a failed call must not form their own variant.
     let mut complete_visits = endpoint.visits.clone();
     complete_visits.retain(|id| !inherits_error(*id, visits));
@@ -57,13 +57,13 @@ pub(super) fn of(endpoint: &Endpoint, visits: &Visits, graph: &Graph) -> Vec<Var
     };
     let mut by_shape: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for id in visits_to_fit {
-        let (shape, self_time) = shape::of(*id, visits, graph);
+        let (shape, self_time) = shape::shape_and_self_time(*id, visits, graph);
         by_shape.entry(shape).or_default().push((*id, self_time));
     }
     let mut shapes: Vec<_> = by_shape.into_iter().collect();
     shapes.sort_by_key(|(_, members)| usize::MAX - members.len());
     let mut step_count = 0;
-    let fits_budget = |(shape, _): &&(Vec<Part>, _)| {
+    let fits_budget = |(shape, _): &&(Vec<ShapeStep>, _)| {
         step_count += shape::size(shape);
         step_count <= MAX_STEPS
     };
@@ -77,14 +77,14 @@ pub(super) fn of(endpoint: &Endpoint, visits: &Visits, graph: &Graph) -> Vec<Var
         .into_iter()
         .map(|(shape, members)| Variant::new(shape, members));
     frequent_variants
-        .chain(strata(&rare_shapes, visits))
+        .chain(stratify_rare_shapes(&rare_shapes, visits))
         .collect()
 }
 
 /// A shape, and its visits with their self times.
-type Group = (Vec<Part>, Vec<(VisitId, u64)>);
+type ShapeGroup = (Vec<ShapeStep>, Vec<(VisitId, u64)>);
 
-fn strata(rare_shapes: &[Group], visits: &Visits) -> Vec<Variant> {
+fn stratify_rare_shapes(rare_shapes: &[ShapeGroup], visits: &Visits) -> Vec<Variant> {
     let members = (rare_shapes.iter())
         .flat_map(|(shape, members)| members.iter().map(move |visit| (shape, *visit)));
     let mut members: Vec<_> = members.collect();
@@ -95,7 +95,7 @@ fn strata(rare_shapes: &[Group], visits: &Visits) -> Vec<Variant> {
         .max();
     let stratum_count =
         (MAX_STEPS / max_shape_size.unwrap_or_default().max(1)).clamp(1, MAX_STRATA);
-    let stratum = |members: &[(&Vec<Part>, (VisitId, u64))]| {
+    let stratum = |members: &[(&Vec<ShapeStep>, (VisitId, u64))]| {
         let shape = members[members.len() / 2].0.clone();
         Variant::new(shape, members.iter().map(|member| member.1).collect())
     };
@@ -106,16 +106,16 @@ fn strata(rare_shapes: &[Group], visits: &Visits) -> Vec<Variant> {
 /// Running `[sum, sum of squares]` totals over the steps of one request. `spreads` sums each step's spread (p90 minus p10), and `scores` sums the
 /// spread times the step's standardised rank.
 #[derive(Clone, Copy, Default)]
-struct Sums {
+struct CorrelationSums {
     spreads: [f64; 2],
-    scores: [f64; 2],
+    weighted_scores: [f64; 2],
 }
 
-impl Sums {
+impl CorrelationSums {
     fn add(&mut self, spread: f64, score: f64) {
         for (sum, value) in [
             (&mut self.spreads, spread),
-            (&mut self.scores, spread * score),
+            (&mut self.weighted_scores, spread * score),
         ] {
             *sum = [sum[0] + value, sum[1] + value * value];
         }
@@ -133,28 +133,35 @@ pub(super) fn correlations(
     visits: &Visits,
     graph: &Graph,
 ) -> BTreeMap<EndpointId, f64> {
-    let mut requests: BTreeMap<VisitId, Sums> = BTreeMap::new();
+    let mut sums_by_request: BTreeMap<VisitId, CorrelationSums> = BTreeMap::new();
     for variant in variants.iter().flatten() {
         let spread = (variant.self_times.quantile(0.9) - variant.self_times.quantile(0.1)) as f64;
         for (id, self_time) in &variant.visits {
             let visit = &visits[*id];
             if visit.role == Role::Service && (!visit.is_async || visit.caller.is_none()) {
-                let score = (variant.self_times.rank(*self_time) - 0.5) * 12.0_f64.sqrt();
-                requests.entry(visit.root).or_default().add(spread, score);
+                let score =
+                    (variant.self_times.percentile_rank(*self_time) - 0.5) * 12.0_f64.sqrt();
+                sums_by_request
+                    .entry(visit.root)
+                    .or_default()
+                    .add(spread, score);
             }
         }
     }
-    let mut entries: BTreeMap<_, (usize, f64, f64)> = BTreeMap::new();
-    for (root, sums) in requests {
-        let entry = entries.entry(graph.endpoint_of[root]).or_default();
+    let mut totals_by_entry_point: BTreeMap<_, (usize, f64, f64)> = BTreeMap::new();
+    for (root, sums) in sums_by_request {
+        let entry = totals_by_entry_point
+            .entry(graph.endpoint_of[root])
+            .or_default();
         *entry = (
             entry.0 + 1,
-            entry.1 + pairwise_product_sum(sums.scores),
+            entry.1 + pairwise_product_sum(sums.weighted_scores),
             entry.2 + pairwise_product_sum(sums.spreads),
         );
     }
-    entries.retain(|_, (count, _, weight)| *count >= MIN_CORRELATION_TRACES && *weight > 0.0);
+    totals_by_entry_point
+        .retain(|_, (count, _, weight)| *count >= MIN_CORRELATION_TRACES && *weight > 0.0);
     let correlation =
         |(entry, (_, sum, weight)): (_, (_, f64, f64))| (entry, (sum / weight).clamp(0.0, 1.0));
-    entries.into_iter().map(correlation).collect()
+    totals_by_entry_point.into_iter().map(correlation).collect()
 }

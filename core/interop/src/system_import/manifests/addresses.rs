@@ -1,6 +1,6 @@
 //! Finds host names in environment variables and arguments, and resolves them to Services.
 
-use super::system::{System, Workload};
+use super::system::{DeclaredSystem, Workload};
 
 /// Words in the names of variables and options that hold an address.
 const ADDRESS_KEYS: &str = "host hosts hostname addr address addresses url urls uri endpoint endpoints server servers \
@@ -11,7 +11,7 @@ const NON_ADDRESS_KEYS: &str = "user username password pass passwd pwd secret to
     engine profile profiles active namespace exporter topic queue group id mode env client connection provider";
 
 /// Variables that tell a tracer the name of its service.
-const TRACER_KEYS: [&str; 5] = [
+const SERVICE_NAME_VARIABLES: [&str; 5] = [
     "OTEL_SERVICE_NAME",
     "JAEGER_SERVICE_NAME",
     "DD_SERVICE",
@@ -30,9 +30,9 @@ pub(super) struct Address {
 
 impl Workload {
     /// Searches the value of the environment variable `key` for addresses. An empty `key` means that `value` holds command-line arguments.
-    pub(super) fn search(&mut self, key: &str, value: &str) {
-        self.note_launch(key, value);
-        if TRACER_KEYS.contains(&key) {
+    pub(super) fn collect_addresses(&mut self, key: &str, value: &str) {
+        self.record_launch_words(key, value);
+        if SERVICE_NAME_VARIABLES.contains(&key) {
             return self.traced_as.push(value.to_owned());
         }
         if key == "OTEL_RESOURCE_ATTRIBUTES" {
@@ -55,7 +55,7 @@ impl Workload {
             );
             let allows_bare_name =
                 has_address_key || is_simple_variable && !ends_with_any(key, NON_ADDRESS_KEYS);
-            if let Some(mut address) = parse(token, has_address_key, allows_bare_name) {
+            if let Some(mut address) = parse_address(token, has_address_key, allows_bare_name) {
                 // A token before an `@` may be a piece of a password.
                 let is_outside_password = token.contains('@') || !value.contains('@');
                 address.is_certain &= is_outside_password && !ends_with_any(key, NON_ADDRESS_KEYS);
@@ -73,7 +73,7 @@ fn ends_with_any(key: &str, words: &str) -> bool {
 }
 
 /// Parses `scheme://user:password@name.namespace.svc.cluster.local:port/path`, of which only the name is required.
-fn parse(token: &str, has_address_key: bool, allows_bare_name: bool) -> Option<Address> {
+fn parse_address(token: &str, has_address_key: bool, allows_bare_name: bool) -> Option<Address> {
     let (scheme, rest) = token.split_once("://").unwrap_or(("", token));
     let rest = if scheme == "dns" {
         rest.trim_start_matches('/')
@@ -109,7 +109,7 @@ fn parse(token: &str, has_address_key: bool, allows_bare_name: bool) -> Option<A
     })
 }
 
-impl System {
+impl DeclaredSystem {
     /// Turns the addresses of all workloads into edges.
     pub(super) fn resolve_addresses(&mut self) {
         for (id, workload) in self.workloads.iter().enumerate() {
@@ -122,7 +122,9 @@ impl System {
                     let can_check_namespace = service.id.namespace.is_some() || address.is_certain;
                     let namespace_matches = match namespace {
                         Some(namespace) if !can_check_namespace => namespace == "default",
-                        _ => service.id.is_in(namespace.or(caller_namespace)),
+                        _ => service
+                            .id
+                            .may_be_in_namespace(namespace.or(caller_namespace)),
                     };
                     let is_pod = namespace == Some(service.id.name.as_str())
                         && address
@@ -134,20 +136,20 @@ impl System {
                 });
                 match target {
                     Some(service) if self.services[service].workloads.contains(&id) => {}
-                    Some(service) => _ = self.edges.insert((id, service)),
+                    Some(service) => _ = self.service_references.insert((id, service)),
                     None if address.is_certain => {
-                        self.unanswered.insert((id, address.name.clone()));
+                        self.unresolved_hosts.insert((id, address.name.clone()));
                     }
                     None => {}
                 }
             }
         }
-        for (id, host) in &self.unanswered {
-            let workload = self.label(*id);
+        for (id, host) in &self.unresolved_hosts {
+            let workload_label = self.workload_label(*id);
             let sentence = format!(
-                "{workload} refers to the host {host}, but no Service in these files has that name"
+                "{workload_label} refers to the host {host}, but no Service in these files has that name"
             );
-            self.notes.mistake(&sentence);
+            self.notes.add_mistake(&sentence);
         }
     }
 }

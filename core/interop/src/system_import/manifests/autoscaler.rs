@@ -4,28 +4,31 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::kubernetes::identity;
+use super::kubernetes::resource_name;
 use super::lag;
-use super::pod::cores;
-use super::system::{Notes, System, Workload, items, printable, whole_number};
+use super::pod::parse_cores;
+use super::system::{DeclaredSystem, Notes, Workload, list_items, printable, whole_number};
 
-pub(super) fn read(autoscalers: &[Value], system: &mut System) {
+pub(super) fn apply_autoscalers(autoscalers: &[Value], system: &mut DeclaredSystem) {
     let mut by_target = BTreeMap::<_, Vec<_>>::new();
     for autoscaler in autoscalers {
-        let (id, target) = (identity(autoscaler), &autoscaler["spec"]["scaleTargetRef"]);
+        let (id, target) = (
+            resource_name(autoscaler),
+            &autoscaler["spec"]["scaleTargetRef"],
+        );
         let field = |key: &str| printable(target[key].as_str().unwrap_or_default());
         let (kind, name) = (field("kind"), field("name"));
         let is_target = |workload: &Workload| {
             workload.id.name == name
                 && workload.kind == kind
-                && workload.id.is_in(id.namespace.as_deref())
+                && workload.id.may_be_in_namespace(id.namespace.as_deref())
         };
         match system.workloads.iter().position(is_target) {
             Some(workload) => by_target
                 .entry(workload)
                 .or_default()
                 .push((id.name, &autoscaler["spec"])),
-            None => system.notes.mistake(&format!(
+            None => system.notes.add_mistake(&format!(
                 "autoscaler {} targets {kind} {name}, which does not exist in these files",
                 id.name
             )),
@@ -34,14 +37,14 @@ pub(super) fn read(autoscalers: &[Value], system: &mut System) {
     for (workload, target_autoscalers) in by_target {
         let workload = &mut system.workloads[workload];
         if let [(name, spec)] = &target_autoscalers[..] {
-            apply(name, spec, workload, &mut system.notes);
+            apply_autoscaler(name, spec, workload, &mut system.notes);
             continue;
         }
         let names: Vec<_> = target_autoscalers
             .iter()
             .map(|(name, _)| name.as_str())
             .collect();
-        system.notes.mistake(&format!(
+        system.notes.add_mistake(&format!(
             "the autoscalers {} share the target {}; they conflict, so none is simulated",
             names.join(" and "),
             workload.id.name
@@ -49,48 +52,48 @@ pub(super) fn read(autoscalers: &[Value], system: &mut System) {
     }
 }
 
-fn apply(name: &str, spec: &Value, workload: &mut Workload, notes: &mut Notes) {
+fn apply_autoscaler(name: &str, spec: &Value, workload: &mut Workload, notes: &mut Notes) {
     let min = whole_number(&spec["minReplicas"]).unwrap_or(1).max(1);
     let Some(max) = whole_number(&spec["maxReplicas"]).filter(|max| *max >= min) else {
-        return notes.mistake(&format!(
+        return notes.add_mistake(&format!(
             "autoscaler {name} needs a maxReplicas of at least {min}, so it is not imported"
         ));
     };
-    let Some((key, target)) = target(name, spec, workload, notes) else {
+    let Some((key, target)) = read_scaling_target(name, spec, workload, notes) else {
         // An autoscaler enforces its bounds even without a metric.
         if workload.replicas != Some(0) {
-            workload.enforced = Some(workload.count().clamp(min, max));
+            workload.enforced_replicas = Some(workload.initial_replicas().clamp(min, max));
         }
         return;
     };
     let mut autoscale = json!({ "min": min, "max": max, key: target });
     if spec["behavior"].is_object() {
-        let [up, down] =
-            ["scaleUp", "scaleDown"].map(|key| limits(&spec["behavior"][key], name, notes));
+        let [up, down] = ["scaleUp", "scaleDown"]
+            .map(|key| read_scaling_limits(&spec["behavior"][key], name, notes));
         autoscale["behavior"] = json!({ "up": up, "down": down });
     }
     workload.settings.insert("autoscale", autoscale);
 }
 
 /// Returns the autoscaler's target as a key and value of `autoscale`. If several metrics have the same kind, the lowest target wins.
-fn target(
+fn read_scaling_target(
     name: &str,
     spec: &Value,
     workload: &mut Workload,
     notes: &mut Notes,
 ) -> Option<(&'static str, Value)> {
-    let metrics = items(&spec["metrics"]);
+    let metrics = list_items(&spec["metrics"]);
     let resources = metrics.iter().map(|metric| {
         metric
             .get("containerResource")
             .unwrap_or(&metric["resource"])
     });
     let mut cpu_metrics: Vec<_> = resources.filter(|metric| metric["name"] == "cpu").collect();
-    let lag_targets: Vec<_> = metrics.iter().filter_map(lag::target).collect();
+    let lag_targets: Vec<_> = metrics.iter().filter_map(lag::target_per_replica).collect();
     if metrics.is_empty() {
         cpu_metrics.push(&Value::Null);
     } else if cpu_metrics.len().max(lag_targets.len()) < metrics.len() {
-        notes.list("Only CPU metrics, or else consumer lag, are simulated, so the other metrics of these autoscalers are ignored", name);
+        notes.add_to_list("Only CPU metrics, or else consumer lag, are simulated, so the other metrics of these autoscalers are ignored", name);
     }
     let percents = cpu_metrics
         .into_iter()
@@ -109,8 +112,8 @@ fn cpu_target(
     workload: &mut Workload,
     notes: &mut Notes,
 ) -> Option<f64> {
-    let (requests, target) = (&workload.requests, &workload.id.name);
-    let mut measured_request = requests.total;
+    let (requests, target) = (&workload.cpu_requests, &workload.id.name);
+    let mut measured_request = requests.pod_total;
     if let Some(container) = metric["container"].as_str() {
         let Some((_, request)) = requests
             .containers
@@ -118,19 +121,19 @@ fn cpu_target(
             .find(|(candidate, _)| candidate == container)
         else {
             let container = printable(container);
-            notes.mistake(&format!(
+            notes.add_mistake(&format!(
                 "autoscaler {name} cannot scale, because {target} has no container {container}"
             ));
             return None;
         };
         if container != requests.main {
-            notes.list("Sidecars are not simulated, so the metrics that name a sidecar are ignored in these autoscalers", name);
+            notes.add_to_list("Sidecars are not simulated, so the metrics that name a sidecar are ignored in these autoscalers", name);
             return None;
         }
         measured_request = *request;
     }
-    let absolute_target =
-        cores(&metric["target"]["averageValue"]).or_else(|| cores(&metric["targetAverageValue"]));
+    let absolute_target = parse_cores(&metric["target"]["averageValue"])
+        .or_else(|| parse_cores(&metric["targetAverageValue"]));
     let utilization_fields = [
         &metric["target"]["averageUtilization"],
         &metric["targetAverageUtilization"],
@@ -146,7 +149,7 @@ fn cpu_target(
         .filter(|request| *request > 0.0)
         .map(|request| request * percent / 100.0);
     let Some(usage) = absolute_target.or(relative_target) else {
-        notes.mistake(&format!(
+        notes.add_mistake(&format!(
             "autoscaler {name} cannot scale, because a container of {target} has no CPU request"
         ));
         return None;
@@ -158,13 +161,13 @@ fn cpu_target(
         .or_insert_with(|| json!({ "request": usage }));
     let request = cpu["request"].as_f64().or(cpu["limit"].as_f64())?;
     if absolute_target.is_none() && measured_request > Some(request) {
-        notes.list("Kubernetes measures utilisation against the CPU requests of all containers. Sidecars are assumed to be idle, so the target is converted to a higher percentage of the main container's request for these autoscalers", name);
+        notes.add_to_list("Kubernetes measures utilisation against the CPU requests of all containers. Sidecars are assumed to be idle, so the target is converted to a higher percentage of the main container's request for these autoscalers", name);
     }
     Some((100.0 * usage / request).round())
 }
 
 /// Converts the `scaleUp` or `scaleDown` rules of an autoscaler.
-fn limits(rules: &Value, name: &str, notes: &mut Notes) -> Value {
+fn read_scaling_limits(rules: &Value, name: &str, notes: &mut Notes) -> Value {
     let mut limits = json!({});
     if let Some(window) = whole_number(&rules["stabilizationWindowSeconds"]) {
         limits["window"] = json!(format!("{window}s"));
@@ -172,10 +175,10 @@ fn limits(rules: &Value, name: &str, notes: &mut Notes) -> Value {
     if let Some(select) = rules["selectPolicy"].as_str() {
         limits["select"] = json!(select.to_ascii_lowercase());
     }
-    if let Some(tolerance) = cores(&rules["tolerance"]) {
+    if let Some(tolerance) = parse_cores(&rules["tolerance"]) {
         limits["tolerance"] = json!(format!("{}%", (tolerance * 1e4).round() / 100.0));
     }
-    for policy in items(&rules["policies"]) {
+    for policy in list_items(&rules["policies"]) {
         let count = whole_number(&policy["value"]).unwrap_or(0);
         let period = json!(format!(
             "{}s",
@@ -192,7 +195,7 @@ fn limits(rules: &Value, name: &str, notes: &mut Notes) -> Value {
                 .is_some_and(|existing| *existing != period)
         {
             let introduction = "An autoscaler's `scaleUp` and `scaleDown` each support one Pods and one Percent policy with the same `periodSeconds`, so other policies are ignored for";
-            notes.list(introduction, name);
+            notes.add_to_list(introduction, name);
         } else {
             limits[field] = value;
             limits["period"] = period;

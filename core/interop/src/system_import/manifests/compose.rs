@@ -3,8 +3,8 @@
 use serde_json::{Map, Value, json};
 
 use super::system::{
-    Identity, MEMORY_LIMITS, Notes, Service, System, Workload, items, pairs, printable, text,
-    whole_number,
+    DeclaredSystem, MEMORY_LIMITS_NOTE, NamespacedName, Notes, Service, Workload, list_items,
+    printable, scalar_entries, scalar_text, whole_number,
 };
 use super::{images, pod};
 
@@ -12,7 +12,7 @@ use super::{images, pod};
 const MAX_EXTENDS: usize = 32;
 
 /// The services of a document, if it is a Compose file. The first version of the format has them at the top level.
-pub(super) fn services(document: &Value) -> Option<Value> {
+pub(super) fn extract_services(document: &Value) -> Option<Value> {
     let mut services = document
         .get("services")
         .unwrap_or(document)
@@ -54,7 +54,7 @@ pub(super) fn merge(base: &mut Value, overrides: Value) {
 }
 
 /// Removes the entries that `mask` marks with `true`. These are the entries that a later definition tags with `!override` or `!reset`.
-pub(super) fn clear(base: &mut Value, mask: &Value) {
+pub(super) fn remove_masked(base: &mut Value, mask: &Value) {
     let (Some(base), Some(mask)) = (base.as_object_mut(), mask.as_object()) else {
         return;
     };
@@ -62,7 +62,7 @@ pub(super) fn clear(base: &mut Value, mask: &Value) {
         if child_mask.is_boolean() {
             base.remove(key);
         } else if let Some(value) = base.get_mut(key) {
-            clear(value, child_mask);
+            remove_masked(value, child_mask);
         }
     }
 }
@@ -91,7 +91,7 @@ fn resolve_extends(
             chain.push(next);
             continue;
         };
-        notes.mistake(&format!(
+        notes.add_mistake(&format!(
             "{} extends {problem}: {}",
             printable(name),
             printable(next)
@@ -100,39 +100,39 @@ fn resolve_extends(
     }
     let mut service = Value::Null;
     for name in chain.into_iter().rev() {
-        clear(&mut service, &override_mask[name]);
+        remove_masked(&mut service, &override_mask[name]);
         merge(&mut service, services[name].clone());
     }
     service
 }
 
-pub(super) fn read(services: &Value, override_mask: &Value, system: &mut System) {
+pub(super) fn add_services(services: &Value, override_mask: &Value, system: &mut DeclaredSystem) {
     for (name, _) in services.as_object().into_iter().flatten() {
         let mut service = resolve_extends(name, services, override_mask, &mut system.notes);
-        interpolate(&mut service, &mut system.notes);
-        let workload = workload(&printable(name), &service, &mut system.notes);
+        interpolate_variables(&mut service, &mut system.notes);
+        let workload = read_workload(&printable(name), &service, &mut system.notes);
         let networks = service["networks"].as_object().into_iter().flatten();
-        let aliases = networks.flat_map(|(_, network)| items(&network["aliases"]));
+        let aliases = networks.flat_map(|(_, network)| list_items(&network["aliases"]));
         let aliases = aliases.chain([&service["container_name"], &service["hostname"]]);
         system.services.push(Service {
             id: workload.id.clone(),
-            aliases: aliases.filter_map(text).collect(),
+            aliases: aliases.filter_map(scalar_text).collect(),
             workloads: vec![system.workloads.len()],
-            is_exposed: !items(&service["ports"]).is_empty(),
+            is_exposed: !list_items(&service["ports"]).is_empty(),
         });
         system.workloads.push(workload);
     }
 }
 
-fn workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
+fn read_workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
     let deploy = &service["deploy"];
     let mut workload = Workload {
-        id: Identity {
+        id: NamespacedName {
             name: name.to_owned(),
             namespace: None,
         },
         kind: "Compose service".to_owned(),
-        role: images::role(service["image"].as_str().unwrap_or_default(), name),
+        role: images::infer_role(service["image"].as_str().unwrap_or_default(), name),
         replicas: whole_number(&deploy["replicas"]).or_else(|| whole_number(&service["scale"])),
         ..Workload::default()
     };
@@ -148,34 +148,34 @@ fn workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
         &mut workload,
         notes,
     );
-    for (key, value) in pairs(&service["environment"]) {
-        workload.search(&key, &value);
+    for (key, value) in scalar_entries(&service["environment"]) {
+        workload.collect_addresses(&key, &value);
     }
     for key in ["entrypoint", "command"] {
-        let words = items(&service[key]).iter().chain([&service[key]]);
+        let words = list_items(&service[key]).iter().chain([&service[key]]);
         words
-            .filter_map(text)
-            .for_each(|word| workload.note_launch("", &word));
+            .filter_map(scalar_text)
+            .for_each(|word| workload.record_launch_words("", &word));
     }
     let check = &service["healthcheck"];
     if check.is_object() && check["disable"] != true && check["test"][0] != "NONE" {
         let [period, timeout] =
-            ["interval", "timeout"].map(|key| duration(&check[key], 30, name, notes));
+            ["interval", "timeout"].map(|key| convert_duration(&check[key], 30, name, notes));
         let failures = whole_number(&check["retries"])
             .filter(|count| *count > 0)
             .unwrap_or(3);
         let probe = json!({ "period": period, "timeout": timeout, "failures": failures });
         workload.settings.insert("readiness", probe);
-        notes.list("The health checks of these services are simulated as readiness probes, so unhealthy containers get no traffic, although Docker Compose without Swarm keeps routing to them", name);
+        notes.add_to_list("The health checks of these services are simulated as readiness probes, so unhealthy containers get no traffic, although Docker Compose without Swarm keeps routing to them", name);
     }
-    let grace = duration(&service["stop_grace_period"], 10, name, notes);
+    let grace = convert_duration(&service["stop_grace_period"], 10, name, notes);
     workload
         .settings
         .insert("shutdown", json!({ "grace": grace }));
     let update = &deploy["update_config"];
     if update.is_object() {
         let batch = match whole_number(&update["parallelism"]).unwrap_or(1) {
-            0 => workload.count().max(1),
+            0 => workload.initial_replicas().max(1),
             batch => batch,
         };
         let (surge, unavailable) = if update["order"] == "start-first" {
@@ -187,11 +187,11 @@ fn workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
             json!({ "strategy": "rolling", "max_surge": surge, "max_unavailable": unavailable });
         workload.settings.insert("rollout", rollout);
     }
-    list_unmodelled(name, service, notes);
+    report_unmodelled(name, service, notes);
     workload
 }
 
-fn list_unmodelled(name: &str, service: &Value, notes: &mut Notes) {
+fn report_unmodelled(name: &str, service: &Value, notes: &mut Notes) {
     let deploy = &service["deploy"];
     let (resources, update) = (&deploy["resources"], &deploy["update_config"]);
     for (value, introduction) in [
@@ -203,8 +203,8 @@ fn list_unmodelled(name: &str, service: &Value, notes: &mut Notes) {
             &service["extends"]["file"],
             "The `extends` file of these services is not read; import the output of `docker compose config` to include it",
         ),
-        (&resources["limits"]["memory"], MEMORY_LIMITS),
-        (&service["mem_limit"], MEMORY_LIMITS),
+        (&resources["limits"]["memory"], MEMORY_LIMITS_NOTE),
+        (&service["mem_limit"], MEMORY_LIMITS_NOTE),
         (
             &service["profiles"],
             "Compose starts these services only if one of their `profiles` is active, but they are always imported",
@@ -223,19 +223,19 @@ fn list_unmodelled(name: &str, service: &Value, notes: &mut Notes) {
         ),
     ] {
         if !value.is_null() {
-            notes.list(introduction, name);
+            notes.add_to_list(introduction, name);
         }
     }
     if deploy["mode"] == "global" {
-        notes.list("The replica count of these services is assumed, because `mode: global` runs one replica per host and the number of hosts is unknown", name);
+        notes.add_to_list("The replica count of these services is assumed, because `mode: global` runs one replica per host and the number of hosts is unknown", name);
     }
 }
 
 /// Converts a duration such as `1m30s` to scenario syntax. `default` is in seconds.
-fn duration(value: &Value, default: u32, name: &str, notes: &mut Notes) -> String {
-    let parsed = text(value).and_then(|text| milliseconds(&text));
+fn convert_duration(value: &Value, default: u32, name: &str, notes: &mut Notes) -> String {
+    let parsed = scalar_text(value).and_then(|text| parse_millis(&text));
     if parsed.is_none() && !value.is_null() {
-        notes.mistake(&format!(
+        notes.add_mistake(&format!(
             "{name} has an invalid duration (expected a value such as 1m30s), so the default of {default} s is used"
         ));
     }
@@ -246,7 +246,7 @@ fn duration(value: &Value, default: u32, name: &str, notes: &mut Notes) -> Strin
     }
 }
 
-fn milliseconds(text: &str) -> Option<u64> {
+fn parse_millis(text: &str) -> Option<u64> {
     let is_unit = |letter: char| letter.is_ascii_alphabetic();
     let (mut rest, mut sum) = (text, 0.0);
     while !rest.is_empty() {
@@ -267,23 +267,27 @@ fn milliseconds(text: &str) -> Option<u64> {
 }
 
 /// Replaces variables with their defaults, and an empty result with null. Never reads this process's environment.
-fn interpolate(value: &mut Value, notes: &mut Notes) {
+fn interpolate_variables(value: &mut Value, notes: &mut Notes) {
     match value {
         Value::String(text) if text.contains('$') => {
-            let text = substitute(text, notes);
+            let text = substitute_defaults(text, notes);
             *value = if text.is_empty() {
                 Value::Null
             } else {
                 text.into()
             };
         }
-        Value::Array(items) => items.iter_mut().for_each(|item| interpolate(item, notes)),
-        Value::Object(map) => map.values_mut().for_each(|item| interpolate(item, notes)),
+        Value::Array(items) => items
+            .iter_mut()
+            .for_each(|item| interpolate_variables(item, notes)),
+        Value::Object(map) => map
+            .values_mut()
+            .for_each(|item| interpolate_variables(item, notes)),
         _ => {}
     }
 }
 
-fn substitute(mut rest: &str, notes: &mut Notes) -> String {
+fn substitute_defaults(mut rest: &str, notes: &mut Notes) -> String {
     // `open_braces` records, for each open brace, whether the text inside it is kept.
     let (mut result, mut open_braces) = (String::new(), Vec::new());
     let mut hidden_depth = 0_usize;
@@ -300,7 +304,7 @@ fn substitute(mut rest: &str, notes: &mut Notes) -> String {
                 let default = tail.strip_prefix(":-").or(tail.strip_prefix('-'));
                 // Report only `${name}`: a `$name` without braces may be part of a password.
                 if default.is_none() {
-                    notes.list("These Compose variables have no default and are treated as empty; import the output of `docker compose config` to fill them in", name);
+                    notes.add_to_list("These Compose variables have no default and are treated as empty; import the output of `docker compose config` to fill them in", name);
                 }
                 open_braces.push(default.is_some());
                 hidden_depth += usize::from(default.is_none());

@@ -11,11 +11,11 @@ use netsplit_model::scenario::Document;
 use netsplit_model::scenario::Provenance::{Assumed, Measured};
 use serde_json::{Value, json};
 
-use super::self_time::{self, Pool, map_times};
-use super::system::{System, items};
-use super::top::Usage;
-use crate::system_import::draft::Draft;
-use crate::system_import::fit::scenario::Fit;
+use super::self_time::{self, ServicePool, map_times};
+use super::system::{DeclaredSystem, list_items};
+use super::top::CpuUsage;
+use crate::system_import::draft::ScenarioDraft;
+use crate::system_import::fit::scenario::TraceFit;
 
 /// `kubectl top` prints whole millicores.
 const ONE_MILLICORE: f64 = 0.001;
@@ -25,17 +25,17 @@ const SIMULATED_REQUESTS: f64 = 2000.0;
 
 const BISECTIONS: u32 = 48;
 
-impl System {
+impl DeclaredSystem {
     /// Applies a service's measured CPU usage. If the measurement cannot be used, adds a note and returns false.
     pub(super) fn apply_usage(
         &mut self,
-        draft: &mut Draft,
-        fit: Fit<'_>,
-        pool: &Pool,
-        usage: Usage,
+        draft: &mut ScenarioDraft,
+        fit: TraceFit<'_>,
+        pool: &ServicePool,
+        usage: CpuUsage,
     ) -> bool {
         let (traced_node, node) = (
-            &fit.graph.nodes[pool.traced],
+            &fit.graph.nodes[pool.traced_node],
             &draft.scenario["nodes"][&pool.name],
         );
         let limit = node["cpu"]["limit"].as_f64();
@@ -43,14 +43,14 @@ impl System {
             Some(
                 "CPU is modelled only for services, so the measured CPU usage of these nodes is ignored",
             )
-        } else if traced_node.limit.is_some() {
+        } else if traced_node.capacity_limit.is_some() {
             Some(
                 "The capacity of these services is measured from traces, so their CPU usage is ignored",
             )
         } else if !fit.load.is_measured {
             Some("The traces show no request rate, so the CPU usage of these services is ignored")
         } else if limit
-            .is_some_and(|limit| usage.cores > (1.0 + ONE_MILLICORE) * limit * usage.pods)
+            .is_some_and(|limit| usage.cores > (1.0 + ONE_MILLICORE) * limit * usage.pod_count)
         {
             Some(
                 "These services use more CPU than their limit, so their CPU usage is ignored; exclude sidecars with `kubectl top pods --containers`",
@@ -59,50 +59,50 @@ impl System {
             None
         };
         if let Some(introduction) = skip_reason {
-            self.notes.list(introduction, &traced_node.label);
+            self.notes.add_to_list(introduction, &traced_node.label);
             return false;
         }
         let cores = usage.cores.max(ONE_MILLICORE);
-        let demand = cores / (pool.rate(fit) * fit.capacity.peak());
-        self.provision(draft, &pool.name, usage);
-        set_demand(draft, fit, pool, demand);
+        let cpu_seconds_per_visit = cores / (pool.rate(fit) * fit.capacity.peak_load_factor());
+        self.set_replicas_and_cores(draft, &pool.name, usage);
+        set_cpu_demand(draft, fit, pool, cpu_seconds_per_visit);
         let capacity_note = match limit {
             Some(limit) => format!(
                 "At its CPU limit, a replica serves {}; the measured pods saturate at {:.1} times the recorded load",
-                Unit::PerSecond.print(limit / demand),
-                limit * usage.pods / cores
+                Unit::PerSecond.print(limit / cpu_seconds_per_visit),
+                limit * usage.pod_count / cores
             ),
             None => format!(
                 "It has no CPU limit, so its number of cores is assumed; set `nodes.{}.cpu.cores`",
                 pool.name
             ),
         };
-        self.notes.others.push(format!(
+        self.notes.general.push(format!(
             "{} uses {:.0}m of CPU, which is {} per request. {capacity_note}.",
             pool.name,
             1000.0 * cores,
-            Unit::Seconds.print(demand)
+            Unit::Seconds.print(cpu_seconds_per_visit)
         ));
         true
     }
 
     /// Sets a service's replica count to the number of measured pods, and gives each enough cores for the measured usage.
-    fn provision(&mut self, draft: &mut Draft, name: &str, usage: Usage) {
+    fn set_replicas_and_cores(&mut self, draft: &mut ScenarioDraft, name: &str, usage: CpuUsage) {
         let node = &draft.scenario["nodes"][name];
         let bound = |key: &str| node["autoscale"][key].as_f64();
         let pods = usage
-            .pods
+            .pod_count
             .round()
             .min(bound("max").unwrap_or(1000.0))
             .max(bound("min").unwrap_or(1.0));
         if node["replicas"].as_f64() != Some(pods) {
             let introduction =
                 "The replica count of these services is taken from the `kubectl top` output";
-            self.notes.list(introduction, name);
+            self.notes.add_to_list(introduction, name);
         }
         if node["cpu"]["limit"].is_null() {
             let request = node["cpu"]["request"].as_f64().unwrap_or_default();
-            let cores = (2.0 * usage.cores / usage.pods)
+            let cores = (2.0 * usage.cores / usage.pod_count)
                 .max(request)
                 .ceil()
                 .clamp(4.0, 1024.0);
@@ -121,9 +121,9 @@ impl System {
 }
 
 /// Rewrites the handlers of a service so that a visit takes `demand` seconds of CPU time on average.
-fn set_demand(draft: &mut Draft, fit: Fit<'_>, pool: &Pool, demand: f64) {
+fn set_cpu_demand(draft: &mut ScenarioDraft, fit: TraceFit<'_>, pool: &ServicePool, demand: f64) {
     let node = &draft.scenario["nodes"][&pool.name];
-    let times = self_times(node, fit, pool);
+    let times = weighted_work_times(node, fit, pool);
     let mean_work = |cap: Span| -> f64 {
         let capped_mean =
             |self_time: &Distribution| map_times(self_time, &|time| time.min(cap))?.mean();
@@ -146,7 +146,7 @@ fn set_demand(draft: &mut Draft, fit: Fit<'_>, pool: &Pool, demand: f64) {
     let delay = cpu_delay(node, pool.rate(fit), demand).unwrap_or_default();
     let wait_scale = (1.0 - delay / non_cpu_time.max(1e-9)).clamp(0.0, 1.0);
     let cap = whole_micros(cap.as_secs()).max(Span(1000));
-    self_time::rewrite(draft, &pool.name, Measured, &|self_time| {
+    self_time::split_service_work(draft, &pool.name, Measured, &|self_time| {
         let wait = |time: Span| whole_micros(wait_scale * (time.as_secs() - cap.as_secs()));
         map_times(self_time, &|time| time.min(cap)).zip(map_times(self_time, &wait))
     });
@@ -167,12 +167,16 @@ fn whole_micros(seconds: f64) -> Span {
 }
 
 /// The `work` steps of a service, each with the ratio of visits that run it.
-fn self_times(node: &Value, fit: Fit<'_>, pool: &Pool) -> Vec<(f64, Distribution)> {
+fn weighted_work_times(
+    node: &Value,
+    fit: TraceFit<'_>,
+    pool: &ServicePool,
+) -> Vec<(f64, Distribution)> {
     let endpoints = || {
         fit.graph
             .endpoints
             .iter()
-            .filter(|endpoint| endpoint.node == pool.traced)
+            .filter(|endpoint| endpoint.node == pool.traced_node)
     };
     let visit_count: usize = endpoints().map(|endpoint| endpoint.visits.len()).sum();
     let mut pending_steps: Vec<_> = endpoints()
@@ -185,10 +189,10 @@ fn self_times(node: &Value, fit: Fit<'_>, pool: &Pool) -> Vec<(f64, Distribution
         .collect();
     let mut times = Vec::new();
     while let Some((share, steps)) = pending_steps.pop() {
-        for step in items(steps) {
+        for step in list_items(steps) {
             times.extend(self_time::work_of(step).map(|work| (share, work)));
             let weight = |arm: &Value| arm["weight"].as_f64().unwrap_or(1.0);
-            let arms = items(&step["branch"]);
+            let arms = list_items(&step["branch"]);
             let total: f64 = arms.iter().map(weight).sum();
             pending_steps.extend(
                 arms.iter()

@@ -6,10 +6,10 @@ use netsplit_base::params::{counted, listed};
 use netsplit_model::scenario::Provenance::{Assumed, Declared};
 use serde_json::{Value, json};
 
-use super::images::{Product, Role};
-use super::system::{STORE_SETTINGS, System, Workload, WorkloadId};
+use super::images::{ConsensusProduct, Role};
+use super::system::{DeclaredSystem, STORE_SETTINGS_NOTE, Workload, WorkloadId};
 use crate::products::node_defaults;
-use crate::system_import::draft::Draft;
+use crate::system_import::draft::ScenarioDraft;
 
 /// Maximum number of replicas of a store.
 const MAX_VOTERS: u64 = 9;
@@ -17,7 +17,7 @@ const MAX_VOTERS: u64 = 9;
 /// The workloads of one consensus cluster.
 #[derive(Debug)]
 pub(super) struct Ensemble {
-    product: Product,
+    product: ConsensusProduct,
     /// All members in ascending order, including agents, proxies and observers.
     workloads: Vec<WorkloadId>,
     /// The voting members; never empty.
@@ -26,7 +26,7 @@ pub(super) struct Ensemble {
 
 impl Workload {
     /// Records the words in a consensus member's environment variable, or in its arguments if `key` is empty.
-    pub(super) fn note_launch(&mut self, key: &str, value: &str) {
+    pub(super) fn record_launch_words(&mut self, key: &str, value: &str) {
         if matches!(self.role, Role::Consensus(_)) {
             let text = format!("{key} {value}").to_ascii_lowercase();
             let words = text
@@ -44,7 +44,7 @@ impl Workload {
     }
 
     /// Whether the member votes; `None` if its manifest does not say.
-    fn votes(&self, product: Product) -> Option<bool> {
+    fn is_voter(&self, product: ConsensusProduct) -> Option<bool> {
         let has_any = |words: &[&str]| {
             self.launch_words
                 .iter()
@@ -53,7 +53,7 @@ impl Workload {
         let name_contains = |part| self.id.name.contains(part);
         let is_stateful = self.kind == "StatefulSet";
         match product {
-            Product::Etcd => {
+            ConsensusProduct::Etcd => {
                 let is_client = has_any(&["etcdctl"])
                     && !is_stateful
                     && !self
@@ -64,13 +64,13 @@ impl Workload {
                     !is_client && !has_any(&["grpc-proxy"]) && !self.has_option("gateway", "start"),
                 )
             }
-            Product::ZooKeeper => Some(!self.has_option("type", "observer")),
-            Product::Consul
+            ConsensusProduct::ZooKeeper => Some(!self.has_option("type", "observer")),
+            ConsensusProduct::Consul
                 if self.has_option("server", "false") || self.has_option("mode", "client") =>
             {
                 Some(false)
             }
-            Product::Consul
+            ConsensusProduct::Consul
                 if has_any(&["-server", "--server", "-dev"])
                     || self.has_option("server", "true")
                     || is_stateful
@@ -78,7 +78,7 @@ impl Workload {
             {
                 Some(true)
             }
-            Product::Consul => {
+            ConsensusProduct::Consul => {
                 (self.kind == "DaemonSet" || name_contains("client") || name_contains("agent"))
                     .then_some(false)
             }
@@ -86,7 +86,7 @@ impl Workload {
     }
 
     /// The launch words that may be host names of peers. The product's name is also its command, so it counts only when used as an address.
-    fn peer_names(&self, product: Product) -> impl Iterator<Item = &str> {
+    fn peer_names(&self, product: ConsensusProduct) -> impl Iterator<Item = &str> {
         let pairs = self.launch_words.windows(2);
         pairs
             .filter(move |pair| {
@@ -100,14 +100,14 @@ impl Workload {
 }
 
 /// Strips a trailing number from a name: `etcd-1` becomes `etcd`.
-fn stem(name: &str) -> &str {
+fn strip_ordinal(name: &str) -> &str {
     name.trim_end_matches(|letter: char| !letter.is_ascii_alphabetic())
 }
 
 /// A disjoint-set structure that maps each workload to the label of its cluster.
-struct Clusters(BTreeMap<WorkloadId, WorkloadId>);
+struct DisjointClusters(BTreeMap<WorkloadId, WorkloadId>);
 
-impl Clusters {
+impl DisjointClusters {
     fn join(&mut self, first: WorkloadId, second: WorkloadId) {
         let (kept_label, old_label) = (self.0[&first], self.0[&second]);
         if kept_label != old_label {
@@ -126,16 +126,20 @@ impl Clusters {
     }
 }
 
-impl System {
+impl DeclaredSystem {
     pub(super) fn find_ensembles(&mut self) {
-        for product in [Product::Etcd, Product::Consul, Product::ZooKeeper] {
+        for product in [
+            ConsensusProduct::Etcd,
+            ConsensusProduct::Consul,
+            ConsensusProduct::ZooKeeper,
+        ] {
             let mut agents = Vec::new();
-            for workloads in self.clusters(product) {
+            for workloads in self.group_into_clusters(product) {
                 let members_with_vote = |vote| -> Vec<_> {
                     workloads
                         .iter()
                         .copied()
-                        .filter(|id| self.workloads[*id].votes(product) == vote)
+                        .filter(|id| self.workloads[*id].is_voter(product) == vote)
                         .collect()
                 };
                 match [Some(true), None]
@@ -157,19 +161,21 @@ impl System {
 
     /// Groups workloads that refer to each other into clusters. Single instances with no peers are grouped if their names differ only by a trailing
     /// number.
-    fn clusters(&self, product: Product) -> Vec<Vec<WorkloadId>> {
+    fn group_into_clusters(&self, product: ConsensusProduct) -> Vec<Vec<WorkloadId>> {
         let workloads = self.workloads.iter().enumerate();
         let members: Vec<_> = workloads
             .filter(|(_, workload)| {
-                workload.role == Role::Consensus(product) && workload.count() > 0
+                workload.role == Role::Consensus(product) && workload.initial_replicas() > 0
             })
             .collect();
-        let mut clusters = Clusters(members.iter().map(|(id, _)| (*id, *id)).collect());
+        let mut clusters = DisjointClusters(members.iter().map(|(id, _)| (*id, *id)).collect());
         for (id, member) in &members {
             let names: BTreeSet<_> = member.peer_names(product).collect();
             let is_peer_name = |name: &String| names.contains(name.to_ascii_lowercase().as_str());
             let services = self.services.iter().filter(|service| {
-                service.id.is_in(member.id.namespace.as_deref())
+                service
+                    .id
+                    .may_be_in_namespace(member.id.namespace.as_deref())
                     && (is_peer_name(&service.id.name) || service.aliases.iter().any(is_peer_name))
             });
             for peer in services.flat_map(|service| &service.workloads) {
@@ -181,8 +187,8 @@ impl System {
         let mut by_stem = BTreeMap::new();
         for group in clusters.groups() {
             let workload = &self.workloads[group[0]];
-            if group.len() == 1 && workload.count() == 1 {
-                let key = (stem(&workload.id.name), &workload.id.namespace);
+            if group.len() == 1 && workload.initial_replicas() == 1 {
+                let key = (strip_ordinal(&workload.id.name), &workload.id.namespace);
                 clusters.join(*by_stem.entry(key).or_insert(group[0]), group[0]);
             }
         }
@@ -190,7 +196,7 @@ impl System {
     }
 
     /// Adds agents that refer to no server to the product's cluster, provided that there is exactly one cluster.
-    fn attach_agents(&mut self, product: Product, agents: Vec<WorkloadId>) {
+    fn attach_agents(&mut self, product: ConsensusProduct, agents: Vec<WorkloadId>) {
         let mut ensembles = self
             .ensembles
             .iter_mut()
@@ -202,8 +208,8 @@ impl System {
         for id in agents {
             self.workloads[id].role = Role::Service;
             let introduction = "The consensus servers behind these agents and proxies are unknown, so each is simulated as a stateless service";
-            let label = self.label(id);
-            self.notes.list(introduction, &label);
+            let label = self.workload_label(id);
+            self.notes.add_to_list(introduction, &label);
         }
     }
 
@@ -214,7 +220,7 @@ impl System {
     }
 
     /// The first workload of the consensus cluster that `id` belongs to, or `id` itself if it is in no cluster.
-    pub(super) fn representative(&self, id: WorkloadId) -> WorkloadId {
+    pub(super) fn cluster_representative(&self, id: WorkloadId) -> WorkloadId {
         self.ensemble_of(id)
             .map_or(id, |ensemble| ensemble.workloads[0])
     }
@@ -225,14 +231,14 @@ impl System {
             product, voters, ..
         }) = self.ensemble_of(id)
         else {
-            return self.label(id);
+            return self.workload_label(id);
         };
         if let [only_voter] = voters[..] {
-            return self.label(only_voter);
+            return self.workload_label(only_voter);
         }
         let stems: BTreeSet<_> = voters
             .iter()
-            .map(|id| stem(&self.workloads[*id].id.name))
+            .map(|id| strip_ordinal(&self.workloads[*id].id.name))
             .collect();
         let shared_stem = stems
             .first()
@@ -241,22 +247,23 @@ impl System {
     }
 
     /// Adds a store for each cluster, and reports the assumptions.
-    pub(super) fn add_ensembles(&mut self, draft: &mut Draft) {
+    pub(super) fn add_ensembles(&mut self, draft: &mut ScenarioDraft) {
         for Ensemble {
             product,
             workloads,
             voters,
         } in &self.ensembles
         {
-            let Some(node) = &self.workloads[voters[0]].node else {
+            let Some(node) = &self.workloads[voters[0]].node_name else {
                 continue;
             };
             let declared_count: u64 = voters
                 .iter()
-                .map(|id| u64::from(self.workloads[*id].count()))
+                .map(|id| u64::from(self.workloads[*id].initial_replicas()))
                 .sum();
             let replicas = declared_count.min(MAX_VOTERS);
-            let store = json!({ "kind": "store", "replication": replication(*product, replicas) });
+            let store =
+                json!({ "kind": "store", "replication": default_replication(*product, replicas) });
             draft.set(&format!("nodes.{node}"), store, Assumed);
             let provenance = if replicas == declared_count {
                 Declared
@@ -269,33 +276,33 @@ impl System {
                 provenance,
             );
             if replicas < declared_count {
-                self.notes.list(
+                self.notes.add_to_list(
                     "A store has at most 9 replicas, so further members are left out of",
                     node,
                 );
             }
-            let labels: Vec<_> = voters.iter().map(|id| self.label(*id)).collect();
-            self.notes.others.push(format!(
+            let labels: Vec<_> = voters.iter().map(|id| self.workload_label(*id)).collect();
+            self.notes.general.push(format!(
                 "{node} is assumed to be one {} cluster ({}), and is simulated as a Raft store with {}, of which a majority must be up. {}",
                 product.name(),
                 listed(labels.iter().map(String::as_str)),
                 counted(replicas, "replica"),
-                assumptions(*product)
+                assumptions_note(*product)
             ));
-            self.notes.list(STORE_SETTINGS, node);
+            self.notes.add_to_list(STORE_SETTINGS_NOTE, node);
             for id in workloads.iter().filter(|id| !voters.contains(id)) {
                 let introduction = "These agents, proxies and observers are assumed not to vote, and calls to them go straight to their consensus store";
-                let label = self.label(*id);
-                self.notes.list(introduction, &label);
+                let label = self.workload_label(*id);
+                self.notes.add_to_list(introduction, &label);
             }
         }
     }
 }
 
 /// The product's default replication settings. The cluster starts with a leader, because the real one is already running.
-fn replication(product: Product, replicas: u64) -> Value {
-    let source = if product == Product::ZooKeeper {
-        Product::Etcd
+fn default_replication(product: ConsensusProduct, replicas: u64) -> Value {
+    let source = if product == ConsensusProduct::ZooKeeper {
+        ConsensusProduct::Etcd
     } else {
         product
     };
@@ -312,18 +319,18 @@ fn replication(product: Product, replicas: u64) -> Value {
         // These settings are only valid for a store with at least one follower.
         keys.retain(|key, _| key != "sticky_followers" && key != "announce_commits");
     }
-    if product == Product::ZooKeeper {
+    if product == ConsensusProduct::ZooKeeper {
         value["reads"] = json!("causal");
     }
     value
 }
 
-fn assumptions(product: Product) -> &'static str {
+fn assumptions_note(product: ConsensusProduct) -> &'static str {
     match product {
-        Product::Etcd | Product::Consul => {
+        ConsensusProduct::Etcd | ConsensusProduct::Consul => {
             "It has the product's default timeouts and read consistency; its own flags and configuration files do not change them."
         }
-        Product::ZooKeeper => {
+        ConsensusProduct::ZooKeeper => {
             "Raft with etcd's timeouts stands in for ZAB, and every member serves reads. A real ensemble notices a silent leader only after `syncLimit` ticks, usually 10 s."
         }
     }
@@ -337,7 +344,7 @@ mod tests {
     use super::*;
 
     /// The name and size of each store.
-    fn stores(file: &str) -> String {
+    fn imported_store_sizes(file: &str) -> String {
         let model = import(&[file]).unwrap();
         let nodes = model.document.value()["nodes"].as_object().unwrap().iter();
         let stores = nodes.filter(|(_, node)| node["kind"] == "store");
@@ -384,7 +391,7 @@ mod tests {
                 "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": "meta" },
                 "spec": { "replicas": replicas, "template": pod },
             });
-            assert_eq!(stores(&stateful_set.to_string()), expected);
+            assert_eq!(imported_store_sizes(&stateful_set.to_string()), expected);
         }
     }
 
@@ -396,7 +403,7 @@ mod tests {
   zk1: &first {image: zookeeper, environment: {ZOO_SERVERS: 'server.1=zk1:2888:3888 server.2=zk2:2888:3888'}}
   zk2: *first
   zk3: {image: zookeeper}";
-        assert_eq!(stores(file), "etcd=1 events=1 zk=2 zk3=1");
+        assert_eq!(imported_store_sizes(file), "etcd=1 events=1 zk=2 zk3=1");
     }
 
     #[test]
@@ -411,7 +418,7 @@ mod tests {
   etcd1: {build: .}
   etcd2: {build: .}
   etcd3: {image: etcd, command: etcd grpc-proxy start}";
-        assert_eq!(stores(file), "consul=3 etcd=2");
+        assert_eq!(imported_store_sizes(file), "consul=3 etcd=2");
         assert_note(
             &import(&[file]).unwrap(),
             "their consensus store: client, etcd3",

@@ -9,20 +9,20 @@ pub(super) enum Role {
     Database,
     Cache,
     Broker,
-    Consensus(Product),
+    Consensus(ConsensusProduct),
     Telemetry,
     LoadGenerator,
 }
 
 /// A consensus store, which needs a majority of its members to be available.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Product {
+pub(super) enum ConsensusProduct {
     Etcd,
     Consul,
     ZooKeeper,
 }
 
-impl Product {
+impl ConsensusProduct {
     pub(super) fn name(self) -> &'static str {
         match self {
             Self::Etcd => "etcd",
@@ -46,7 +46,7 @@ impl Product {
     }
 }
 
-/// Words that may accompany the name of a [`Product`].
+/// Words that may accompany the name of a [`ConsensusProduct`].
 const EDITION_WORDS: &str = "cp docker kubernetes mirrored coreos bitnami apache enterprise fips server cluster node alpine amd arm";
 
 /// Keywords that identify a role. The first match wins: `redis-exporter` is telemetry, and `mongo-express` is a service.
@@ -79,21 +79,25 @@ const ROLE_KEYWORDS: [(Role, &str); 6] = [
 /// Keywords that identify a sidecar container by its name or image.
 const SIDECAR_KEYWORDS: &str = "istio-proxy proxyv2 linkerd-proxy envoy sidecar cloud-sql-proxy cloudsql-proxy daprd vault-agent";
 
-fn has_any(name: &str, words: &str) -> bool {
+fn contains_keyword(name: &str, words: &str) -> bool {
     let name = format!("-{}-", slug(name));
     (words.split_whitespace()).any(|word| name.contains(&format!("-{word}-")))
 }
 
 fn role_by_keyword(name: &str) -> Option<Role> {
-    let entry = ROLE_KEYWORDS.iter().find(|(_, words)| has_any(name, words));
+    let entry = ROLE_KEYWORDS
+        .iter()
+        .find(|(_, words)| contains_keyword(name, words));
     entry.map(|(role, _)| *role)
 }
 
 /// Infers the role from the image's base name, or else from the workload's name. The tag is ignored, and the publisher matters only for generic image
 /// names.
-pub(super) fn role(image: &str, name: &str) -> Role {
+pub(super) fn infer_role(image: &str, name: &str) -> Role {
     let image_name = base_name(image);
-    if let Some(product) = Product::from_name(image_name).or_else(|| Product::from_name(name)) {
+    if let Some(product) =
+        ConsensusProduct::from_name(image_name).or_else(|| ConsensusProduct::from_name(name))
+    {
         return Role::Consensus(product);
     }
     let by_publisher = || match image_name {
@@ -111,7 +115,7 @@ fn base_name(image: &str) -> &str {
 }
 
 pub(super) fn is_sidecar(image: &str, name: &str) -> bool {
-    has_any(name, SIDECAR_KEYWORDS)
-        || has_any(base_name(image), SIDECAR_KEYWORDS)
-        || role(image, name) == Role::Telemetry
+    contains_keyword(name, SIDECAR_KEYWORDS)
+        || contains_keyword(base_name(image), SIDECAR_KEYWORDS)
+        || infer_role(image, name) == Role::Telemetry
 }

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::system::{
-    Identity, Service, System, Workload, WorkloadId, items, pairs, printable, whole_number,
+    DeclaredSystem, NamespacedName, Service, Workload, WorkloadId, list_items, printable,
+    scalar_entries, whole_number,
 };
 use super::{autoscaler, lag, pod};
 
@@ -28,35 +29,37 @@ fn has_kind(resource: &Value, kinds: &str) -> bool {
         .any(|candidate| candidate == kind(resource))
 }
 
-pub(super) fn identity(resource: &Value) -> Identity {
+pub(super) fn resource_name(resource: &Value) -> NamespacedName {
     let field = |key: &str| resource["metadata"][key].as_str().map(printable);
-    Identity {
+    NamespacedName {
         name: field("name").unwrap_or_else(|| "unnamed".to_owned()),
         namespace: field("namespace"),
     }
 }
 
 /// Finds the resource with the given kind and name in the namespace of `referrer`.
-pub(super) fn find<'a>(
+pub(super) fn find_resource<'a>(
     manifests: &[&'a Value],
     target_kind: &str,
     name: &Value,
-    referrer: &Identity,
+    referrer: &NamespacedName,
 ) -> Option<&'a Value> {
     manifests.iter().copied().find(|resource| {
         kind(resource) == target_kind
             && resource["metadata"]["name"] == *name
-            && identity(resource).is_in(referrer.namespace.as_deref())
+            && resource_name(resource).may_be_in_namespace(referrer.namespace.as_deref())
     })
 }
 
-pub(super) fn read(resources: &[Value], system: &mut System) {
+pub(super) fn add_resources(resources: &[Value], system: &mut DeclaredSystem) {
     let (hooks, manifests): (Vec<_>, Vec<_>) = deduplicate(resources, system)
         .into_iter()
         .partition(|resource| is_transient_hook(resource));
     for hook in hooks {
         let introduction = "These Helm tests and hooks are not part of the running system, so they are not imported";
-        system.notes.list(introduction, &identity(hook).name);
+        system
+            .notes
+            .add_to_list(introduction, &resource_name(hook).name);
     }
     let (mut services, mut autoscalers, mut specs) = (Vec::new(), Vec::new(), BTreeMap::new());
     let rollouts = manifests
@@ -66,37 +69,39 @@ pub(super) fn read(resources: &[Value], system: &mut System) {
         .filter_map(|rollout| referenced_deployment(&manifests, rollout))
         .collect();
     for resource in manifests.iter().copied() {
-        let group = resource["apiVersion"].as_str().unwrap_or_default();
+        let api_version = resource["apiVersion"].as_str().unwrap_or_default();
         if has_kind(resource, WORKLOAD_KINDS) {
             // `kubectl get` output also lists the ReplicaSets and Pods that each Deployment owns; skip those.
             let is_owned = has_kind(resource, "Pod ReplicaSet ReplicationController")
-                && !items(&resource["metadata"]["ownerReferences"]).is_empty();
+                && !list_items(&resource["metadata"]["ownerReferences"]).is_empty();
             if !is_owned && !templates.contains(&resource) {
                 specs.extend(
                     add_workload(resource, &manifests, system).zip(Some(&resource["spec"])),
                 );
             }
-        } else if kind(resource) == "Service" && group == "v1" {
+        } else if kind(resource) == "Service" && api_version == "v1" {
             services.push(resource);
         } else if kind(resource) == "HorizontalPodAutoscaler" {
             // `kubectl get` output also lists the autoscaler that KEDA creates for each ScaledObject; skip it.
             let owner = &resource["metadata"]["ownerReferences"][0]["name"];
-            if find(&manifests, "ScaledObject", owner, &identity(resource)).is_none() {
+            if find_resource(&manifests, "ScaledObject", owner, &resource_name(resource)).is_none()
+            {
                 autoscalers.push(resource.clone());
             }
         } else if kind(resource) == "ScaledObject" {
-            autoscalers.push(lag::autoscaler(resource, &mut system.notes));
-        } else if has_kind(resource, "VirtualService DestinationRule") && group.contains("istio.io")
+            autoscalers.push(lag::scaled_object_to_hpa(resource, &mut system.notes));
+        } else if has_kind(resource, "VirtualService DestinationRule")
+            && api_version.contains("istio.io")
         {
-            system.mesh.push(resource.clone());
+            system.istio_resources.push(resource.clone());
         } else if !has_kind(resource, PASSIVE_KINDS) {
             let name = printable(kind(resource));
             system
                 .notes
-                .list("Resources of these kinds are not modelled", &name);
+                .add_to_list("Resources of these kinds are not modelled", &name);
         }
     }
-    autoscaler::read(&autoscalers, system);
+    autoscaler::apply_autoscalers(&autoscalers, system);
     for service in services {
         add_service(service, &manifests, system);
     }
@@ -115,10 +120,10 @@ fn is_transient_hook(resource: &Value) -> bool {
 }
 
 /// Keeps only the last definition of each resource, as `kubectl apply` does.
-fn deduplicate<'a>(resources: &'a [Value], system: &mut System) -> Vec<&'a Value> {
+fn deduplicate<'a>(resources: &'a [Value], system: &mut DeclaredSystem) -> Vec<&'a Value> {
     let (mut latest_versions, mut indices) = (Vec::new(), BTreeMap::new());
     for resource in resources {
-        let (kind, id) = (kind(resource), identity(resource));
+        let (kind, id) = (kind(resource), resource_name(resource));
         let index = *indices
             .entry((kind, id.clone()))
             .or_insert(latest_versions.len());
@@ -130,7 +135,7 @@ fn deduplicate<'a>(resources: &'a [Value], system: &mut System) -> Vec<&'a Value
         if kind == "ConfigMap" || id.name != "unnamed" && !has_kind(resource, PASSIVE_KINDS) {
             let (kind, name) = (printable(kind), id.name);
             let sentence = format!("{kind} {name} is defined twice; the last definition is used");
-            system.notes.mistake(&sentence);
+            system.notes.add_mistake(&sentence);
         }
     }
     latest_versions
@@ -139,25 +144,29 @@ fn deduplicate<'a>(resources: &'a [Value], system: &mut System) -> Vec<&'a Value
 /// The Deployment from which an Argo Rollout takes its pod template.
 fn referenced_deployment<'a>(manifests: &[&'a Value], rollout: &Value) -> Option<&'a Value> {
     let name = rollout["spec"]["workloadRef"].get("name")?;
-    find(manifests, "Deployment", name, &identity(rollout))
+    find_resource(manifests, "Deployment", name, &resource_name(rollout))
 }
 
-fn add_workload(resource: &Value, manifests: &[&Value], system: &mut System) -> Option<WorkloadId> {
-    let (id, kind, spec) = (identity(resource), kind(resource), &resource["spec"]);
+fn add_workload(
+    resource: &Value,
+    manifests: &[&Value],
+    system: &mut DeclaredSystem,
+) -> Option<WorkloadId> {
+    let (id, kind, spec) = (resource_name(resource), kind(resource), &resource["spec"]);
     let template = match kind {
         "Pod" => resource,
         _ => &referenced_deployment(manifests, resource).unwrap_or(resource)["spec"]["template"],
     };
     let name = id.name.clone();
-    if items(&template["spec"]["containers"]).is_empty() {
-        system.notes.mistake(&format!(
+    if list_items(&template["spec"]["containers"]).is_empty() {
+        system.notes.add_mistake(&format!(
             "{kind} {name} has no containers, so it is not imported"
         ));
         return None;
     }
     let mut replicas = whole_number(&spec["replicas"]);
     if replicas.is_none() && !spec["replicas"].is_null() {
-        system.notes.mistake(&format!(
+        system.notes.add_mistake(&format!(
             "`spec.replicas` of {kind} {name} is not a whole number"
         ));
     }
@@ -165,7 +174,7 @@ fn add_workload(resource: &Value, manifests: &[&Value], system: &mut System) -> 
         replicas = whole_number(&resource["status"]["desiredNumberScheduled"]);
         if replicas.is_none() {
             let introduction = "The replica count of these DaemonSets is assumed, because they run one pod per host and the number of hosts is unknown";
-            system.notes.list(introduction, &name);
+            system.notes.add_to_list(introduction, &name);
         }
     }
     let mut workload = Workload {
@@ -173,10 +182,10 @@ fn add_workload(resource: &Value, manifests: &[&Value], system: &mut System) -> 
         kind: kind.to_owned(),
         replicas,
         first_ordinal: whole_number(&spec["ordinals"]["start"]).unwrap_or(0),
-        labels: pairs(&template["metadata"]["labels"]),
+        labels: scalar_entries(&template["metadata"]["labels"]),
         ..Workload::default()
     };
-    pod::read(
+    pod::read_spec(
         &template["spec"],
         manifests,
         &mut workload,
@@ -186,25 +195,25 @@ fn add_workload(resource: &Value, manifests: &[&Value], system: &mut System) -> 
     Some(system.workloads.len() - 1)
 }
 
-fn add_service(resource: &Value, manifests: &[&Value], system: &mut System) {
-    let (id, spec) = (identity(resource), &resource["spec"]);
-    let selector = pairs(&spec["selector"]);
+fn add_service(resource: &Value, manifests: &[&Value], system: &mut DeclaredSystem) {
+    let (id, spec) = (resource_name(resource), &resource["spec"]);
+    let selector = scalar_entries(&spec["selector"]);
     let is_selected = |workload: &Workload| {
         !selector.is_empty()
-            && workload.id.is_in(id.namespace.as_deref())
+            && workload.id.may_be_in_namespace(id.namespace.as_deref())
             && (selector.iter()).all(|(key, value)| has_label(workload, key, value))
     };
     let workloads = (0..system.workloads.len()).filter(|id| is_selected(&system.workloads[*id]));
     let workloads: Vec<_> = workloads.collect();
     if selector.is_empty() {
         let introduction = "These Services have no selector, so their endpoints are not modelled";
-        system.notes.list(introduction, &id.name);
+        system.notes.add_to_list(introduction, &id.name);
     } else if workloads.is_empty() {
         let sentence = format!("Service {} selects no workload in these files", id.name);
-        system.notes.mistake(&sentence);
+        system.notes.add_mistake(&sentence);
     } else if selector.contains_key(POD_NAME_LABEL) || selector.contains_key(POD_INDEX_LABEL) {
         let introduction = "These Services select one pod of a StatefulSet, but simulated calls reach all of its pods";
-        system.notes.list(introduction, &id.name);
+        system.notes.add_to_list(introduction, &id.name);
     }
     let is_gateway = |resource: &&&Value| {
         has_kind(resource, "Ingress HTTPRoute") || resource["spec"]["gateways"].is_array()
@@ -229,8 +238,12 @@ fn has_label(workload: &Workload, key: &str, value: &str) -> bool {
             .parse::<u32>()
             .ok()
             .and_then(|ordinal| ordinal.checked_sub(workload.first_ordinal));
-        index
-            .is_some_and(|index| index < workload.bounds().map_or(workload.count(), |(_, max)| max))
+        index.is_some_and(|index| {
+            index
+                < workload
+                    .autoscale_bounds()
+                    .map_or(workload.initial_replicas(), |(_, max)| max)
+        })
     };
     match (workload.kind.as_str(), key) {
         ("StatefulSet", POD_NAME_LABEL) => value

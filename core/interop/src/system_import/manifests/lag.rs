@@ -3,11 +3,11 @@
 use serde_json::{Value, json};
 
 use super::images::Role;
-use super::kubernetes::identity;
-use super::system::{Notes, System, WorkloadId, items, text, whole_number};
+use super::kubernetes::resource_name;
+use super::system::{DeclaredSystem, Notes, WorkloadId, list_items, scalar_text, whole_number};
 
 /// The note that precedes the list of services whose consumer lag cannot be simulated.
-pub(super) const NO_SUBSCRIPTION: &str = "These services scale on consumer lag but consume no simulated topic, so their autoscalers are left out; subscribe each to a broker's topic and set `autoscale.lag`";
+pub(super) const NO_SUBSCRIPTION_NOTE: &str = "These services scale on consumer lag but consume no simulated topic, so their autoscalers are left out; subscribe each to a broker's topic and set `autoscale.lag`";
 
 /// Words in the names of metrics that count waiting messages.
 const BACKLOG_WORDS: [&str; 5] = ["lag", "backlog", "undelivered", "queue", "kafka"];
@@ -33,15 +33,15 @@ const BACKLOG_TRIGGERS: [(&str, &str, Option<u32>); 8] = [
 ];
 
 /// The target lag per replica, if the metric is a backlog with an average-value target.
-pub(super) fn target(metric: &Value) -> Option<u32> {
+pub(super) fn target_per_replica(metric: &Value) -> Option<u32> {
     let metric_source = metric.get("external").unwrap_or(&metric["object"]);
-    let name =
-        text(&metric_source["metric"]["name"]).or_else(|| text(&metric_source["metricName"]))?;
+    let name = scalar_text(&metric_source["metric"]["name"])
+        .or_else(|| scalar_text(&metric_source["metricName"]))?;
     let name_has_any = |words: &[&str]| {
         name.split(|c: char| !c.is_alphanumeric())
             .any(|word| words.contains(&word))
     };
-    let value = text(
+    let value = scalar_text(
         metric_source
             .get("targetAverageValue")
             .unwrap_or(&metric_source["target"]["averageValue"]),
@@ -54,12 +54,12 @@ pub(super) fn target(metric: &Value) -> Option<u32> {
 }
 
 /// The Horizontal Pod Autoscaler that KEDA creates for a `ScaledObject`.
-pub(super) fn autoscaler(scaled_object: &Value, notes: &mut Notes) -> Value {
+pub(super) fn scaled_object_to_hpa(scaled_object: &Value, notes: &mut Notes) -> Value {
     let spec = &scaled_object["spec"];
     if whole_number(&spec["minReplicaCount"]).unwrap_or(0) == 0 {
-        notes.list(
+        notes.add_to_list(
             "Scaling to zero is not modelled, so at least one replica runs for these ScaledObjects",
-            &identity(scaled_object).name,
+            &resource_name(scaled_object).name,
         );
     }
     let kind = spec["scaleTargetRef"]["kind"]
@@ -72,12 +72,12 @@ pub(super) fn autoscaler(scaled_object: &Value, notes: &mut Notes) -> Value {
             "minReplicas": spec["minReplicaCount"],
             "maxReplicas": whole_number(&spec["maxReplicaCount"]).unwrap_or(100),
             "behavior": spec["advanced"]["horizontalPodAutoscalerConfig"]["behavior"],
-            "metrics": items(&spec["triggers"]).iter().map(metric).collect::<Value>(),
+            "metrics": list_items(&spec["triggers"]).iter().map(trigger_to_metric).collect::<Value>(),
         },
     })
 }
 
-fn metric(trigger: &Value) -> Value {
+fn trigger_to_metric(trigger: &Value) -> Value {
     let settings = &trigger["metadata"];
     let metric_type = trigger.get("metricType").unwrap_or(&settings["type"]);
     if trigger["type"] == "cpu" {
@@ -100,14 +100,17 @@ fn metric(trigger: &Value) -> Value {
     json!({ "external": { "metricName": "lag", "targetAverageValue": lag.filter(|_| is_average_length) } })
 }
 
-impl System {
+impl DeclaredSystem {
     /// Finds the broker that a lag-scaled workload consumes from: a broker whose address it has, or else the system's only broker.
     pub(super) fn consumed_broker(&self, id: WorkloadId) -> Option<WorkloadId> {
         let workload =
             Some(&self.workloads[id]).filter(|workload| workload.role == Role::Service)?;
         workload.settings.get("autoscale")?.get("lag")?;
         let is_broker = |id: &WorkloadId| self.workloads[*id].role == Role::Broker;
-        let outgoing_edges = self.edges.iter().filter(|(from, _)| *from == id);
+        let outgoing_edges = self
+            .service_references
+            .iter()
+            .filter(|(from, _)| *from == id);
         let mut dependencies =
             outgoing_edges.flat_map(|(_, to)| self.services[*to].workloads.iter().copied());
         let mut brokers = (0..self.workloads.len()).filter(is_broker);

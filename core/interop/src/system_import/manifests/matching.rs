@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use super::images::Role;
-use super::self_time::{self, Pool};
-use super::system::{STORE_SETTINGS, System, Workload, WorkloadId};
-use super::top::Top;
-use crate::system_import::draft::Draft;
+use super::self_time::{self, ServicePool};
+use super::system::{DeclaredSystem, STORE_SETTINGS_NOTE, Workload, WorkloadId};
+use super::top::TopSamples;
+use crate::system_import::draft::ScenarioDraft;
 use crate::system_import::fit::graph::Node;
-use crate::system_import::fit::scenario::Fit;
-use crate::system_import::traces::{self, Names};
+use crate::system_import::fit::scenario::TraceFit;
+use crate::system_import::traces::{self, NameInterner};
 
 /// Labels that name an application.
 const APP_LABELS: [&str; 6] = [
@@ -22,7 +22,7 @@ const APP_LABELS: [&str; 6] = [
 ];
 
 /// Normalises a name for fuzzy matching: lower case, without punctuation or a trailing `service` or `svc`.
-fn stem(name: &str) -> String {
+fn normalize_name(name: &str) -> String {
     let letters = name.chars().filter(char::is_ascii_alphanumeric);
     let name = letters.collect::<String>().to_ascii_lowercase();
     let stem = name.strip_suffix("service").or(name.strip_suffix("svc"));
@@ -31,9 +31,15 @@ fn stem(name: &str) -> String {
         .to_owned()
 }
 
-impl System {
+impl DeclaredSystem {
     /// Adds the manifests to a scenario that was fitted to traces.
-    pub(crate) fn extend(&mut self, draft: &mut Draft, fit: Fit<'_>, names: &Names, top: &Top) {
+    pub(crate) fn apply_to_traced_draft(
+        &mut self,
+        draft: &mut ScenarioDraft,
+        fit: TraceFit<'_>,
+        names: &NameInterner,
+        top: &TopSamples,
+    ) {
         let nodes = fit.graph.nodes.iter().enumerate();
         let mut nodes: Vec<_> = nodes
             .filter(|(_, node)| draft.scenario["nodes"].get(&node.id).is_some())
@@ -45,9 +51,9 @@ impl System {
                 .iter_mut()
                 .filter(|(_, _, workloads)| workloads.is_empty())
             {
-                *matched_workloads = self.find(node, is_exact);
+                *matched_workloads = self.matching_workloads(node, is_exact);
                 for id in matched_workloads {
-                    self.workloads[*id].node = Some(node.id.clone());
+                    self.workloads[*id].node_name = Some(node.id.clone());
                 }
             }
         }
@@ -55,21 +61,21 @@ impl System {
         for (traced, node, matched_workloads) in nodes {
             if matched_workloads.is_empty() {
                 let introduction = "These services and dependencies appear in the traces but match no workload in the manifests";
-                self.notes.list(introduction, &node.label);
-            } else if !pools.iter().any(|pool| pool.traced == traced) {
-                self.attach(draft, node, &matched_workloads);
+                self.notes.add_to_list(introduction, &node.label);
+            } else if !pools.iter().any(|pool| pool.traced_node == traced) {
+                self.attach_workloads(draft, node, &matched_workloads);
                 let (name, share) = (node.id.clone(), 1.0);
-                pools.push(Pool {
+                pools.push(ServicePool {
                     name,
-                    traced,
-                    share,
+                    traced_node: traced,
+                    traffic_ratio: share,
                 });
             }
         }
         for id in 0..self.workloads.len() {
-            if self.workloads[id].node.is_none() && !self.list_if_idle(id) {
-                let label = self.label(id);
-                self.notes.list(
+            if self.workloads[id].node_name.is_none() && !self.report_if_not_simulated(id) {
+                let label = self.workload_label(id);
+                self.notes.add_to_list(
                     "These workloads match no service in the traces, so they are not simulated",
                     &label,
                 );
@@ -85,53 +91,66 @@ impl System {
     }
 
     /// Splits self time into CPU time and waiting: by measured usage, or else by assumption if a CPU is declared.
-    fn split_self_times(&mut self, draft: &mut Draft, fit: Fit<'_>, pools: Vec<Pool>, top: &Top) {
-        let usage = self.usage(top);
+    fn split_self_times(
+        &mut self,
+        draft: &mut ScenarioDraft,
+        fit: TraceFit<'_>,
+        pools: Vec<ServicePool>,
+        top: &TopSamples,
+    ) {
+        let usage = self.cpu_usage_by_node(top);
         for pool in pools {
             match usage.get(&pool.name) {
                 Some(usage) if self.apply_usage(draft, fit, &pool, *usage) => continue,
                 None if !top.is_empty() => {
                     let introduction =
                         "The `kubectl top` output gives no CPU usage for these nodes";
-                    self.notes.list(introduction, &pool.name);
+                    self.notes.add_to_list(introduction, &pool.name);
                 }
                 _ => {}
             }
             let has_cpu =
                 draft.scenario["provenance"][format!("nodes.{}.cpu", pool.name)] == "declared";
-            if has_cpu && self_time::split(draft, fit, &pool) {
-                let label = &fit.graph.nodes[pool.traced].label;
-                self.notes.list(self_time::ASSUMPTION, label);
+            if has_cpu && self_time::split_by_assumption(draft, fit, &pool) {
+                let label = &fit.graph.nodes[pool.traced_node].label;
+                self.notes.add_to_list(self_time::ASSUMED_SPLIT_NOTE, label);
             }
         }
     }
 
-    fn attach(&mut self, draft: &mut Draft, node: &Node, workloads: &[WorkloadId]) {
+    fn attach_workloads(
+        &mut self,
+        draft: &mut ScenarioDraft,
+        node: &Node,
+        workloads: &[WorkloadId],
+    ) {
         if workloads.iter().any(|id| self.ensemble_of(*id).is_some()) {
             let introduction = "These consensus stores keep the behaviour that the traces show, so their elections and their need for a majority are not modelled";
-            return self.notes.list(introduction, &node.label);
+            return self.notes.add_to_list(introduction, &node.label);
         }
         let fitted_node = &draft.scenario["nodes"][&node.id];
         if fitted_node["kind"] != "service" {
-            return self.notes.list(STORE_SETTINGS, &node.label);
+            return self.notes.add_to_list(STORE_SETTINGS_NOTE, &node.label);
         }
         let traced_replicas = fitted_node["replicas"].clone();
-        self.declare(draft, &node.id, workloads, node.limit.is_some());
-        if node.instances > 0 && draft.scenario["nodes"][&node.id]["replicas"] != traced_replicas {
+        self.apply_declared_settings(draft, &node.id, workloads, node.capacity_limit.is_some());
+        if node.instance_count > 0
+            && draft.scenario["nodes"][&node.id]["replicas"] != traced_replicas
+        {
             let introduction = "The traces and the manifests disagree on the replica count of these services, so the count in the manifests is used";
-            self.notes.list(introduction, &node.label);
+            self.notes.add_to_list(introduction, &node.label);
         }
     }
 
     /// Finds the unassigned workloads that match a traced node, trying the most reliable kind of name first.
-    fn find(&self, node: &Node, is_exact: bool) -> Vec<WorkloadId> {
+    fn matching_workloads(&self, node: &Node, is_exact: bool) -> Vec<WorkloadId> {
         let label = node
             .label
             .strip_prefix("unknown_service:")
             .unwrap_or(&node.label);
         let mut parts = label.split(['.', ':', '/']);
         let name_and_namespace = (parts.next().unwrap_or_default(), parts.next());
-        let is_traced = node.role == traces::Role::Service && node.instances > 0;
+        let is_traced = node.role == traces::Role::Service && node.instance_count > 0;
         let host = node
             .address
             .split(['.', ':', ' '])
@@ -142,11 +161,15 @@ impl System {
         let is_available = |id: &WorkloadId| {
             let workload = &self.workloads[*id];
             let allows_fuzzy_match = workload.role == Role::Service || !is_traced;
-            workload.node.is_none() && workload.count() > 0 && (is_exact || allows_fuzzy_match)
+            workload.node_name.is_none()
+                && workload.initial_replicas() > 0
+                && (is_exact || allows_fuzzy_match)
         };
         let names = [(host, None), (label, None), name_and_namespace].into_iter();
         for (name, namespace) in names.filter(|(name, _)| !name.is_empty()) {
-            let is_match = |other: &String| other == name || !is_exact && stem(other) == stem(name);
+            let is_match = |other: &String| {
+                other == name || !is_exact && normalize_name(other) == normalize_name(name)
+            };
             let workloads_where = |predicate: &dyn Fn(&Workload) -> bool| -> Vec<_> {
                 (0..self.workloads.len())
                     .filter(|id| predicate(&self.workloads[*id]))
@@ -176,7 +199,8 @@ impl System {
                     .find(|id| namespace_of(id) == namespace)
                     .or(candidates.first());
                 if let Some(best_namespace) = best_candidate.map(namespace_of) {
-                    candidates.retain(|id| self.workloads[*id].id.is_in(best_namespace));
+                    candidates
+                        .retain(|id| self.workloads[*id].id.may_be_in_namespace(best_namespace));
                     return candidates;
                 }
             }

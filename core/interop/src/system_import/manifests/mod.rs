@@ -3,7 +3,7 @@
 //! | module | job |
 //! |---|---|
 //! | [`read`] | recognises and parses the files |
-//! | [`kubernetes`], [`pod`], [`autoscaler`], [`compose`] | turn them into a [`System`] of workloads |
+//! | [`kubernetes`], [`pod`], [`autoscaler`], [`compose`] | turn them into a [`DeclaredSystem`] of workloads |
 //! | [`addresses`], [`images`] | find the addresses that a workload has, and its kind |
 //! | [`ensembles`] | groups the members of etcd, Consul and `ZooKeeper` clusters |
 //! | [`sketch`] | a scenario from manifests alone |
@@ -35,6 +35,6 @@ mod tests;
 pub(crate) mod top;
 mod traced_splits;
 
-pub(super) use read::{Manifests, is_manifest, peek};
-use system::System;
-pub(super) use top::Top;
+pub(super) use read::{Manifests, is_manifest, read_prefix};
+use system::DeclaredSystem;
+pub(super) use top::TopSamples;

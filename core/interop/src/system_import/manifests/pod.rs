@@ -4,13 +4,15 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::kubernetes::find;
-use super::system::{MEMORY_LIMITS, Notes, Workload, items, pairs, text, whole_number};
+use super::kubernetes::find_resource;
+use super::system::{
+    MEMORY_LIMITS_NOTE, Notes, Workload, list_items, scalar_entries, scalar_text, whole_number,
+};
 use super::{images, resources};
 
 /// A CPU quantity such as `250m` or `0.5`, in cores.
-pub(super) fn cores(quantity: &Value) -> Option<f64> {
-    let quantity = text(quantity)?;
+pub(super) fn parse_cores(quantity: &Value) -> Option<f64> {
+    let quantity = scalar_text(quantity)?;
     let (number, per_core) =
         (quantity.strip_suffix('m')).map_or((quantity.as_str(), 1.0), |number| (number, 1000.0));
     let cores = number.trim().parse::<f64>().ok()? / per_core;
@@ -20,11 +22,11 @@ pub(super) fn cores(quantity: &Value) -> Option<f64> {
 /// Sets a workload's CPU request and limit. A quantity of 0 counts as unset.
 pub(super) fn set_cpu(request: &Value, limit: &Value, workload: &mut Workload, notes: &mut Notes) {
     for (field, quantity) in [("request", request), ("limit", limit)] {
-        match cores(quantity) {
+        match parse_cores(quantity) {
             Some(cores) if cores > 0.0 => {
                 workload.settings.entry("cpu").or_default()[field] = json!(cores);
             }
-            None if !quantity.is_null() => notes.mistake(&format!(
+            None if !quantity.is_null() => notes.add_mistake(&format!(
                 "the CPU {field} of {} is not a quantity such as 0.5, so it is ignored",
                 workload.id.name
             )),
@@ -34,9 +36,14 @@ pub(super) fn set_cpu(request: &Value, limit: &Value, workload: &mut Workload, n
 }
 
 /// Reads a pod's `spec`, which must have at least one container. Only the main container is modelled.
-pub(super) fn read(pod: &Value, manifests: &[&Value], workload: &mut Workload, notes: &mut Notes) {
-    let (containers, name) = (items(&pod["containers"]), workload.id.name.clone());
-    let field = |container: &Value, key: &str| text(&container[key]).unwrap_or_default();
+pub(super) fn read_spec(
+    pod: &Value,
+    manifests: &[&Value],
+    workload: &mut Workload,
+    notes: &mut Notes,
+) {
+    let (containers, name) = (list_items(&pod["containers"]), workload.id.name.clone());
+    let field = |container: &Value, key: &str| scalar_text(&container[key]).unwrap_or_default();
     let is_main = |container: &&Value| {
         !images::is_sidecar(&field(container, "image"), &field(container, "name"))
     };
@@ -46,23 +53,26 @@ pub(super) fn read(pod: &Value, manifests: &[&Value], workload: &mut Workload, n
     let main_container = same_name_container
         .or_else(|| containers.iter().find(is_main))
         .unwrap_or(&containers[0]);
-    workload.role = images::role(&field(main_container, "image"), &name);
-    resources::read(pod, main_container, manifests, workload, notes);
+    workload.role = images::infer_role(&field(main_container, "image"), &name);
+    resources::read_cpu_resources(pod, main_container, manifests, workload, notes);
     if !main_container["resources"]["limits"]["memory"].is_null() {
-        notes.list(MEMORY_LIMITS, &name);
+        notes.add_to_list(MEMORY_LIMITS_NOTE, &name);
     }
     if pod["topologySpreadConstraints"].is_array() || pod["affinity"]["podAntiAffinity"].is_object()
     {
-        notes.list("Topology spread constraints and pod anti-affinity are not modelled, so all pods run in one zone for", &name);
+        notes.add_to_list("Topology spread constraints and pod anti-affinity are not modelled, so all pods run in one zone for", &name);
     }
     for container in containers {
-        for (key, value) in environment(container, manifests, workload) {
-            workload.search(&key, &value);
+        for (key, value) in resolve_environment(container, manifests, workload) {
+            workload.collect_addresses(&key, &value);
         }
-        let words = items(&container["command"])
+        let words = list_items(&container["command"])
             .iter()
-            .chain(items(&container["args"]));
-        workload.search("", &words.filter_map(text).collect::<Vec<_>>().join(" "));
+            .chain(list_items(&container["args"]));
+        workload.collect_addresses(
+            "",
+            &words.filter_map(scalar_text).collect::<Vec<_>>().join(" "),
+        );
     }
     for (field, key) in [
         ("startup", "startupProbe"),
@@ -70,10 +80,11 @@ pub(super) fn read(pod: &Value, manifests: &[&Value], workload: &mut Workload, n
         ("liveness", "livenessProbe"),
     ] {
         if main_container[key].is_object() {
-            workload
-                .settings
-                .insert(field, probe(&main_container[key], field == "startup"));
-            notes.list("Manifests do not state how long a pod takes to boot or to answer a probe, so these times are assumed for", &name);
+            workload.settings.insert(
+                field,
+                convert_probe(&main_container[key], field == "startup"),
+            );
+            notes.add_to_list("Manifests do not state how long a pod takes to boot or to answer a probe, so these times are assumed for", &name);
         }
     }
     // Disable the startup probe explicitly, so that setting a boot time later does not enable one.
@@ -82,16 +93,16 @@ pub(super) fn read(pod: &Value, manifests: &[&Value], workload: &mut Workload, n
         .entry("startup")
         .or_insert_with(|| json!({ "takes": "0s", "probe": false }));
     workload.settings.insert("remove_exited", json!(true));
-    let grace = whole_number(&pod["terminationGracePeriodSeconds"]).unwrap_or(30);
-    let mut shutdown = json!({ "grace": format!("{grace}s") });
+    let grace_seconds = whole_number(&pod["terminationGracePeriodSeconds"]).unwrap_or(30);
+    let mut shutdown = json!({ "grace": format!("{grace_seconds}s") });
     let hook = &main_container["lifecycle"]["preStop"];
     if let Some(delay) = pre_stop_delay(hook) {
-        if delay > f64::from(grace) {
-            notes.mistake(&format!("the preStop hook of {name} sleeps for {delay} s, but the pod is killed after {grace} s"));
+        if delay > f64::from(grace_seconds) {
+            notes.add_mistake(&format!("the preStop hook of {name} sleeps for {delay} s, but the pod is killed after {grace_seconds} s"));
         }
         shutdown["delay"] = json!(format!("{delay}s"));
     } else if !hook.is_null() {
-        notes.list(
+        notes.add_to_list(
             "The preStop hooks of these workloads finish instantly in the simulation, because only a sleep that precedes any stop command or loop is supported",
             &name,
         );
@@ -100,23 +111,23 @@ pub(super) fn read(pod: &Value, manifests: &[&Value], workload: &mut Workload, n
 }
 
 /// The variables of a container, with references to a `ConfigMap` or a label resolved.
-fn environment(
+fn resolve_environment(
     container: &Value,
     manifests: &[&Value],
     workload: &Workload,
 ) -> BTreeMap<String, String> {
     let config_map_data = |reference: &Value| {
-        Some(&find(manifests, "ConfigMap", reference.get("name")?, &workload.id)?["data"])
+        Some(&find_resource(manifests, "ConfigMap", reference.get("name")?, &workload.id)?["data"])
     };
-    let maps = items(&container["envFrom"])
+    let maps = list_items(&container["envFrom"])
         .iter()
         .filter_map(|source| config_map_data(&source["configMapRef"]));
-    let mut variables: BTreeMap<_, _> = maps.flat_map(pairs).collect();
-    for variable in items(&container["env"]) {
+    let mut variables: BTreeMap<_, _> = maps.flat_map(scalar_entries).collect();
+    for variable in list_items(&container["env"]) {
         let source = &variable["valueFrom"];
         let from_map = || {
             let reference = &source["configMapKeyRef"];
-            text(&config_map_data(reference)?[reference["key"].as_str()?])
+            scalar_text(&config_map_data(reference)?[reference["key"].as_str()?])
         };
         let from_label = || {
             let key = source["fieldRef"]["fieldPath"]
@@ -124,16 +135,16 @@ fn environment(
                 .strip_prefix("metadata.labels['")?;
             workload.labels.get(key.strip_suffix("']")?).cloned()
         };
-        let value = text(&variable["value"])
+        let value = scalar_text(&variable["value"])
             .or_else(from_map)
             .or_else(from_label);
-        variables.extend(text(&variable["name"]).zip(value));
+        variables.extend(scalar_text(&variable["name"]).zip(value));
     }
     variables
 }
 
 /// Converts a Kubernetes probe. Omitted and zero fields are left unset, because the scenario has the same defaults.
-fn probe(spec: &Value, is_startup: bool) -> Value {
+fn convert_probe(spec: &Value, is_startup: bool) -> Value {
     let mut probe = json!({});
     for (field, key) in [
         ("delay", "initialDelaySeconds"),
@@ -159,9 +170,17 @@ fn probe(spec: &Value, is_startup: bool) -> Value {
 
 /// True for an `exec` probe that sends no request to the application, and so takes none of its threads.
 fn is_local_command(exec: &Value) -> bool {
-    const CLIENTS: [&str; 6] = ["curl", "wget", "grpc", "fcgi", "http://", "https://"];
-    let mut words = items(&exec["command"]).iter().filter_map(Value::as_str);
-    exec.is_object() && !words.any(|word| CLIENTS.iter().any(|client| word.contains(client)))
+    const NETWORK_CLIENT_MARKERS: [&str; 6] =
+        ["curl", "wget", "grpc", "fcgi", "http://", "https://"];
+    let mut words = list_items(&exec["command"])
+        .iter()
+        .filter_map(Value::as_str);
+    exec.is_object()
+        && !words.any(|word| {
+            NETWORK_CLIENT_MARKERS
+                .iter()
+                .any(|client| word.contains(client))
+        })
 }
 
 /// The seconds for which a hook sleeps while the application still accepts requests.
@@ -179,9 +198,9 @@ fn pre_stop_delay(hook: &Value) -> Option<f64> {
     whole_number(&hook["sleep"]["seconds"])
         .map(f64::from)
         .or_else(|| {
-            let command: Vec<_> = items(&hook["exec"]["command"])
+            let command: Vec<_> = list_items(&hook["exec"]["command"])
                 .iter()
-                .filter_map(text)
+                .filter_map(scalar_text)
                 .collect();
             let command = command.join(" ");
             let words = command
@@ -200,7 +219,7 @@ fn pre_stop_delay(hook: &Value) -> Option<f64> {
 /// Reads the update strategy in the `spec` of a workload.
 pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut Notes) {
     let strategy = spec.get("updateStrategy").unwrap_or(&spec["strategy"]);
-    let (name, replicas) = (&workload.id.name, f64::from(workload.count()));
+    let (name, replicas) = (&workload.id.name, f64::from(workload.initial_replicas()));
     let pod_count = |value: &Value, round: fn(f64) -> f64| {
         let percent = value
             .as_str()
@@ -213,7 +232,7 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
     match workload.kind.as_str() {
         "Pod" | "ReplicaSet" | "ReplicationController" => return,
         _ if strategy["type"] == "OnDelete" => {
-            return notes.list("The update strategy OnDelete is not modelled for", name);
+            return notes.add_to_list("The update strategy OnDelete is not modelled for", name);
         }
         "StatefulSet" | "DaemonSet" => {
             (surge, unavailable) = (surge.or(Some(0)), unavailable.or(Some(1)));
@@ -222,20 +241,20 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
     }
     if surge == Some(0) && unavailable.map_or(replicas < 4.0, |count| count == 0) {
         if limits["maxUnavailable"] == 0 {
-            notes.mistake(&format!("{name} has 0 for both maxSurge and maxUnavailable, which would block its rolling update; maxUnavailable is simulated as 1"));
+            notes.add_mistake(&format!("{name} has 0 for both maxSurge and maxUnavailable, which would block its rolling update; maxUnavailable is simulated as 1"));
         }
         unavailable = Some(1);
     }
     let mut rollout = json!({ "strategy": "rolling" });
-    let steps = items(&limits["steps"]);
+    let steps = list_items(&limits["steps"]);
     if strategy["type"] == "Recreate" {
         rollout["strategy"] = json!("recreate");
     } else if strategy["blueGreen"].is_object() {
         rollout["strategy"] = json!("blue-green");
     } else {
         if let Some(weight) = steps.iter().find_map(|step| step["setWeight"].as_f64()) {
-            let canary = (replicas * weight / 100.0).ceil().max(1.0) as u32;
-            rollout = json!({ "strategy": "canary", "canary": canary });
+            let canary_replicas = (replicas * weight / 100.0).ceil().max(1.0) as u32;
+            rollout = json!({ "strategy": "canary", "canary": canary_replicas });
         }
         for (field, count) in [("max_surge", surge), ("max_unavailable", unavailable)] {
             if let Some(count) = count {
@@ -247,16 +266,16 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
         keep_percentages(limits, &mut rollout);
     }
     if workload.kind == "Rollout" {
-        notes.list(
+        notes.add_to_list(
             "Only the first canary weight (`setWeight`) is imported from these Argo Rollouts; further steps, pauses and analyses are ignored",
             name,
         );
     }
     if whole_number(&spec["minReadySeconds"]).is_some_and(|seconds| seconds > 0) {
-        notes.list("`minReadySeconds` is not modelled, so new pods count as available as soon as they are ready in", name);
+        notes.add_to_list("`minReadySeconds` is not modelled, so new pods count as available as soon as they are ready in", name);
     }
     if whole_number(&limits["partition"]).is_some_and(|partition| partition > 0) {
-        notes.list("`rollingUpdate.partition` is not modelled, so a rolling update replaces every pod of these StatefulSets", name);
+        notes.add_to_list("`rollingUpdate.partition` is not modelled, so a rolling update replaces every pod of these StatefulSets", name);
     }
     if matches!(workload.kind.as_str(), "StatefulSet" | "DaemonSet")
         && rollout.get("max_surge").is_some_and(|surge| *surge == 0)

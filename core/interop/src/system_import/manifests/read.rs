@@ -5,8 +5,8 @@ use std::io::Read;
 use netsplit_base::params::{counted, listed};
 use serde_json::{Value, json};
 
-use super::{System, compose, kubernetes};
-use crate::system_import::Refusal;
+use super::{DeclaredSystem, compose, kubernetes};
+use crate::system_import::FileError;
 use crate::system_import::traces::read_error;
 use netsplit_formats::internal::yaml;
 
@@ -29,23 +29,23 @@ const UNRELATED_FILE_MESSAGE: &str = "expected traces (OTLP, Jaeger or Zipkin v2
 pub(crate) struct Manifests {
     resources: Vec<Value>,
     /// The Compose documents; a later one overrides an earlier one.
-    layers: Vec<Layer>,
+    compose_layers: Vec<ComposeLayer>,
     /// True if a Compose file includes other files.
     has_include: bool,
 }
 
 /// A Compose document.
 #[derive(Debug)]
-struct Layer {
+struct ComposeLayer {
     /// The document's file name, without the extension.
-    stem: String,
+    file_stem: String,
     services: Vec<Value>,
     /// Marks the settings tagged `!override` or `!reset`. They are inherited neither from earlier files nor through `extends`.
-    mask: Value,
+    override_mask: Value,
 }
 
 /// Reads the start of a file.
-pub(crate) fn peek(input: impl Read) -> Result<Vec<u8>, String> {
+pub(crate) fn read_prefix(input: impl Read) -> Result<Vec<u8>, String> {
     let mut prefix = Vec::new();
     let result = input.take(PEEK_BYTES).read_to_end(&mut prefix);
     result.map_err(|error| read_error(&error))?;
@@ -66,11 +66,15 @@ pub(crate) fn is_manifest(prefix: &[u8]) -> bool {
 
 impl Manifests {
     pub(crate) fn is_empty(&self) -> bool {
-        self.resources.is_empty() && self.layers.iter().all(|layer| layer.services.is_empty())
+        self.resources.is_empty()
+            && self
+                .compose_layers
+                .iter()
+                .all(|layer| layer.services.is_empty())
     }
 
     /// Adds a file, and describes its contents.
-    pub(crate) fn add(&mut self, name: &str, input: impl Read) -> Result<String, Refusal> {
+    pub(crate) fn add_file(&mut self, name: &str, input: impl Read) -> Result<String, FileError> {
         let mut bytes = Vec::new();
         let result = input.take(MAX_BYTES + 1).read_to_end(&mut bytes);
         result.map_err(|error| read_error(&error))?;
@@ -80,9 +84,9 @@ impl Manifests {
         let text = String::from_utf8_lossy(&bytes);
         let path = name.trim_end_matches(".gz");
         let stem = path.rsplit_once('.').map_or(path, |(stem, _)| stem);
-        let documents = parse(&text).map_err(|problem| {
+        let documents = parse_lenient_yaml(&text).map_err(|problem| {
             if is_helm_values(stem) {
-                Refusal::Unrelated(UNRELATED_FILE_MESSAGE)
+                FileError::Unrelated(UNRELATED_FILE_MESSAGE)
             } else if text.contains("{{") && text.contains(".Values") {
                 format!("{problem}; render a Helm chart with `helm template` first").into()
             } else {
@@ -95,13 +99,13 @@ impl Manifests {
             .any(|(document, _)| document.get("include").is_some());
         for (document, mask) in documents {
             let (mut services, mask) = (Vec::new(), mask["services"].clone());
-            unpack(vec![document], &mut resources, &mut services);
+            classify_documents(vec![document], &mut resources, &mut services);
             if !is_helm_values(stem) && (!services.is_empty() || !mask.is_null()) {
                 let stem = stem.to_owned();
-                layers.push(Layer {
-                    stem,
+                layers.push(ComposeLayer {
+                    file_stem: stem,
                     services,
-                    mask,
+                    override_mask: mask,
                 });
             }
         }
@@ -111,8 +115,10 @@ impl Manifests {
             .filter_map(Value::as_object)
             .map(serde_json::Map::len)
             .sum();
-        let contents = match (resources.len(), service_count) {
-            (0, 0) if layers.is_empty() => return Err(Refusal::Unrelated(UNRELATED_FILE_MESSAGE)),
+        let contents_summary = match (resources.len(), service_count) {
+            (0, 0) if layers.is_empty() => {
+                return Err(FileError::Unrelated(UNRELATED_FILE_MESSAGE));
+            }
             (found, _) | (_, found) if found > MAX_RESOURCES => {
                 let problem = format!(
                     "expected at most {MAX_RESOURCES} resources or services in a file, found {found}; import one namespace"
@@ -125,30 +131,30 @@ impl Manifests {
         self.has_include |= has_include;
         self.resources.append(&mut resources);
         // Insert a base file before its overrides: `compose.override.yaml` sorts before `compose.yaml` in a folder or glob.
-        let overrides_this_file = |layer: &Layer| {
+        let overrides_this_file = |layer: &ComposeLayer| {
             layer
-                .stem
+                .file_stem
                 .strip_prefix(stem)
                 .is_some_and(|rest| rest.starts_with(['.', '-']))
         };
         let index = self
-            .layers
+            .compose_layers
             .iter()
             .position(overrides_this_file)
-            .unwrap_or(self.layers.len());
-        self.layers.splice(index..index, layers);
-        Ok(contents)
+            .unwrap_or(self.compose_layers.len());
+        self.compose_layers.splice(index..index, layers);
+        Ok(contents_summary)
     }
 
     /// The services of all Compose files, and the mask of their replaced settings.
-    fn compose(&self) -> (Value, Value) {
+    fn merged_compose_services(&self) -> (Value, Value) {
         let (mut services, mut override_mask) = (Value::Null, Value::Null);
-        for layer in &self.layers {
-            if layer.mask.is_boolean() {
+        for layer in &self.compose_layers {
+            if layer.override_mask.is_boolean() {
                 services = Value::Null;
             }
-            compose::clear(&mut services, &layer.mask);
-            compose::merge(&mut override_mask, layer.mask.clone());
+            compose::remove_masked(&mut services, &layer.override_mask);
+            compose::merge(&mut override_mask, layer.override_mask.clone());
             for file in &layer.services {
                 compose::merge(&mut services, file.clone());
             }
@@ -157,11 +163,11 @@ impl Manifests {
     }
 
     /// A note on the order of the Compose files, unless they are what Compose reads by default: a base file and its override.
-    fn merge_order(&self) -> Option<String> {
+    fn merge_order_note(&self) -> Option<String> {
         let mut stems: Vec<_> = self
-            .layers
+            .compose_layers
             .iter()
-            .map(|layer| layer.stem.as_str())
+            .map(|layer| layer.file_stem.as_str())
             .collect();
         stems.dedup();
         let has_variant = stems
@@ -174,22 +180,23 @@ impl Manifests {
         ))
     }
 
-    pub(crate) fn system(&self) -> Result<System, String> {
-        let mut system = System::default();
-        kubernetes::read(&self.resources, &mut system);
-        let (services, override_mask) = self.compose();
-        system.notes.others.extend(self.merge_order());
+    pub(crate) fn build_system(&self) -> Result<DeclaredSystem, String> {
+        let mut system = DeclaredSystem::default();
+        kubernetes::add_resources(&self.resources, &mut system);
+        let (services, override_mask) = self.merged_compose_services();
+        system.notes.general.extend(self.merge_order_note());
         if self.has_include {
             let note = "The files under Compose's `include` are not read; import them too, or import the output of `docker compose config`.";
-            system.notes.others.push(note.to_owned());
+            system.notes.general.push(note.to_owned());
         }
-        let count = system.workloads.len() + services.as_object().map_or(0, serde_json::Map::len);
-        if count > MAX_WORKLOADS {
+        let workload_count =
+            system.workloads.len() + services.as_object().map_or(0, serde_json::Map::len);
+        if workload_count > MAX_WORKLOADS {
             return Err(format!(
-                "expected at most {MAX_WORKLOADS} workloads, found {count}; import one namespace"
+                "expected at most {MAX_WORKLOADS} workloads, found {workload_count}; import one namespace"
             ));
         }
-        compose::read(&services, &override_mask, &mut system);
+        compose::add_services(&services, &override_mask, &mut system);
         system.resolve_addresses();
         system.find_ensembles();
         Ok(system)
@@ -203,7 +210,7 @@ fn is_helm_values(stem: &str) -> bool {
 }
 
 /// Parses YAML leniently. Docker and kubectl accept a closing bracket at the same indentation as its key, which the YAML specification forbids.
-fn parse(text: &str) -> Result<Vec<(Value, Value)>, String> {
+fn parse_lenient_yaml(text: &str) -> Result<Vec<(Value, Value)>, String> {
     yaml::read_with_tags(text).or_else(|problem| {
         let lines = text.lines().flat_map(|line| {
             let closes_bracket = line.trim_start().starts_with([']', '}']);
@@ -213,11 +220,15 @@ fn parse(text: &str) -> Result<Vec<(Value, Value)>, String> {
     })
 }
 
-fn unpack(documents: Vec<Value>, resources: &mut Vec<Value>, services: &mut Vec<Value>) {
+fn classify_documents(
+    documents: Vec<Value>,
+    resources: &mut Vec<Value>,
+    services: &mut Vec<Value>,
+) {
     for mut document in documents {
         let kind = document["kind"].as_str().unwrap_or_default().to_owned();
         if let Value::Array(items) = document {
-            unpack(items, resources, services);
+            classify_documents(items, resources, services);
         } else if let Some(item_kind) = kind.strip_suffix("List")
             && let Some(Value::Array(items)) = document.get_mut("items")
         {
@@ -227,13 +238,13 @@ fn unpack(documents: Vec<Value>, resources: &mut Vec<Value>, services: &mut Vec<
                 item.entry("kind").or_insert_with(|| json!(item_kind));
                 (item.entry("apiVersion")).or_insert_with(|| document["apiVersion"].clone());
             }
-            unpack(items, resources, services);
+            classify_documents(items, resources, services);
         } else if kind == "Secret" {
             resources.push(json!({ "kind": kind, "apiVersion": "v1" }));
         } else if !kind.is_empty() && document["apiVersion"].is_string() {
             resources.push(document);
         } else {
-            services.extend(compose::services(&document));
+            services.extend(compose::extract_services(&document));
         }
     }
 }

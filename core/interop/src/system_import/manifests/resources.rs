@@ -2,23 +2,23 @@
 
 use serde_json::Value;
 
-use super::kubernetes::{identity, kind};
-use super::pod::{cores, set_cpu};
-use super::system::{Notes, Workload, items, text};
+use super::kubernetes::{kind, resource_name};
+use super::pod::{parse_cores, set_cpu};
+use super::system::{Notes, Workload, list_items, scalar_text};
 
 /// The CPU requests that an autoscaler measures utilisation against, in cores.
 #[derive(Default, Debug)]
-pub(super) struct Requests {
+pub(super) struct CpuRequests {
     /// The name of the container that is simulated.
     pub(super) main: String,
     /// The running containers by name, sidecars included.
     pub(super) containers: Vec<(String, Option<f64>)>,
     /// The request of the whole pod; `None` if a container has none.
-    pub(super) total: Option<f64>,
+    pub(super) pod_total: Option<f64>,
 }
 
 /// Sets the CPU of a workload from its `main` container, and records the requests of all containers.
-pub(super) fn read(
+pub(super) fn read_cpu_resources(
     pod: &Value,
     main: &Value,
     manifests: &[&Value],
@@ -26,52 +26,55 @@ pub(super) fn read(
     notes: &mut Notes,
 ) {
     let namespace = workload.id.namespace.as_deref();
-    let ranges = manifests
-        .iter()
-        .filter(|resource| kind(resource) == "LimitRange" && identity(resource).is_in(namespace));
-    let ranges = ranges.flat_map(|resource| items(&resource["spec"]["limits"]));
+    let ranges = manifests.iter().filter(|resource| {
+        kind(resource) == "LimitRange" && resource_name(resource).may_be_in_namespace(namespace)
+    });
+    let ranges = ranges.flat_map(|resource| list_items(&resource["spec"]["limits"]));
     let ranges: Vec<_> = ranges
         .filter(|range| range["type"] == "Container")
         .collect();
-    let ([request, limit], [pod_request, pod_limit]) = (cpu(main, &ranges), cpu(pod, &[]));
+    let ([request, limit], [pod_request, pod_limit]) = (
+        cpu_request_and_limit(main, &ranges),
+        cpu_request_and_limit(pod, &[]),
+    );
     let request = if limit.is_null() {
-        or(request, pod_request)
+        non_null_or(request, pod_request)
     } else {
         request
     };
-    set_cpu(request, or(limit, pod_limit), workload, notes);
-    let name = |container: &Value| text(&container["name"]).unwrap_or_default();
-    let sidecars = items(&pod["initContainers"])
+    set_cpu(request, non_null_or(limit, pod_limit), workload, notes);
+    let name = |container: &Value| scalar_text(&container["name"]).unwrap_or_default();
+    let sidecars = list_items(&pod["initContainers"])
         .iter()
         .filter(|container| container["restartPolicy"] == "Always");
-    let running_containers = items(&pod["containers"]).iter().chain(sidecars);
+    let running_containers = list_items(&pod["containers"]).iter().chain(sidecars);
     let containers: Vec<_> = running_containers
         .map(|container| {
-            let [request, limit] = cpu(container, &ranges);
-            (name(container), cores(or(request, limit)))
+            let [request, limit] = cpu_request_and_limit(container, &ranges);
+            (name(container), parse_cores(non_null_or(request, limit)))
         })
         .collect();
     if containers.len() > 1 {
-        notes.list(
+        notes.add_to_list(
             "Only the main container of these pods is modelled",
             &workload.id.name,
         );
     }
     let sum: Option<f64> = containers.iter().map(|(_, request)| *request).sum();
-    workload.requests = Requests {
+    workload.cpu_requests = CpuRequests {
         main: name(main),
-        total: cores(pod_request).or(sum),
+        pod_total: parse_cores(pod_request).or(sum),
         containers,
     };
 }
 
-fn or<'a>(value: &'a Value, default: &'a Value) -> &'a Value {
+fn non_null_or<'a>(value: &'a Value, default: &'a Value) -> &'a Value {
     if value.is_null() { default } else { value }
 }
 
 /// Returns a container's CPU `[request, limit]`. `LimitRange` defaults do not apply if the container sets a limit, because its request then defaults
 /// to that limit.
-fn cpu<'a>(container: &'a Value, ranges: &[&'a Value]) -> [&'a Value; 2] {
+fn cpu_request_and_limit<'a>(container: &'a Value, ranges: &[&'a Value]) -> [&'a Value; 2] {
     let [request, limit] = ["requests", "limits"].map(|key| &container["resources"][key]["cpu"]);
     if !limit.is_null() {
         return [request, limit];
@@ -83,7 +86,7 @@ fn cpu<'a>(container: &'a Value, ranges: &[&'a Value]) -> [&'a Value; 2] {
         quantity.unwrap_or(&Value::Null)
     };
     [
-        or(
+        non_null_or(
             request,
             default(&["defaultRequest", "default", "max", "min"]),
         ),

@@ -9,11 +9,11 @@ use netsplit_base::time::Span;
 use netsplit_model::scenario::Provenance;
 use serde_json::{Value, json};
 
-use crate::system_import::draft::Draft;
+use crate::system_import::draft::ScenarioDraft;
 use crate::system_import::fit::graph::NodeId;
-use crate::system_import::fit::scenario::Fit;
+use crate::system_import::fit::scenario::TraceFit;
 
-pub(super) const ASSUMPTION: &str = "Traces do not show how much of a service's self time is CPU work. Each service's self time is split into CPU time (`work`) and idle time (`wait`), in a ratio chosen to avoid CPU throttling and autoscaling at the recorded load. To measure it, add the output of `kubectl top pods`. Results above the recorded load depend on the assumed CPU usage of these services";
+pub(super) const ASSUMED_SPLIT_NOTE: &str = "Traces do not show how much of a service's self time is CPU work. Each service's self time is split into CPU time (`work`) and idle time (`wait`), in a ratio chosen to avoid CPU throttling and autoscaling at the recorded load. To measure it, add the output of `kubectl top pods`. Results above the recorded load depend on the assumed CPU usage of these services";
 
 /// The length of a CFS period in seconds.
 const CFS_PERIOD: f64 = 0.1;
@@ -22,22 +22,23 @@ const CFS_PERIOD: f64 = 0.1;
 const FAST_QUANTILE: f64 = 0.1;
 
 /// A service of the scenario that receives a share of the visits of a traced node.
-pub(super) struct Pool {
+pub(super) struct ServicePool {
     pub(super) name: String,
-    pub(super) traced: NodeId,
-    pub(super) share: f64,
+    pub(super) traced_node: NodeId,
+    pub(super) traffic_ratio: f64,
 }
 
-impl Pool {
+impl ServicePool {
     /// The pool's visits per second at the scenario's load.
-    pub(super) fn rate(&self, fit: Fit<'_>) -> f64 {
+    pub(super) fn rate(&self, fit: TraceFit<'_>) -> f64 {
         let endpoints = fit
             .graph
             .endpoints
             .iter()
-            .filter(|endpoint| endpoint.node == self.traced);
+            .filter(|endpoint| endpoint.node == self.traced_node);
         let visit_count: usize = endpoints.map(|endpoint| endpoint.visits.len()).sum();
-        self.share * fit.load.rate() * visit_count as f64 / fit.visits.roots().count() as f64
+        self.traffic_ratio * fit.load.total_rate() * visit_count as f64
+            / fit.visits.roots().count() as f64
     }
 }
 
@@ -45,8 +46,12 @@ impl Pool {
 type TimeSplitter<'a> = &'a dyn Fn(&Distribution) -> Option<(Distribution, Distribution)>;
 
 /// Splits the `work` steps of a service. Returns true if it changed any.
-pub(super) fn split(draft: &mut Draft, fit: Fit<'_>, pool: &Pool) -> bool {
-    let (name, id) = (&pool.name, pool.traced);
+pub(super) fn split_by_assumption(
+    draft: &mut ScenarioDraft,
+    fit: TraceFit<'_>,
+    pool: &ServicePool,
+) -> bool {
+    let (name, id) = (&pool.name, pool.traced_node);
     let endpoints = fit
         .graph
         .endpoints
@@ -63,10 +68,10 @@ pub(super) fn split(draft: &mut Draft, fit: Fit<'_>, pool: &Pool) -> bool {
         .map(<[_]>::len)
         .max()
         .unwrap_or(1);
-    let rate = pool.rate(fit) * fit.capacity.peak();
+    let rate = pool.rate(fit) * fit.capacity.peak_load_factor();
     let node = &draft.scenario["nodes"][name];
     let max_work_nanos = (max_work(node, rate, max_visits_per_request as f64) * 1e6) as u64 * 1000;
-    rewrite(draft, name, Provenance::Assumed, &|self_time| {
+    split_service_work(draft, name, Provenance::Assumed, &|self_time| {
         let work = self_time.quantile(FAST_QUANTILE).0.min(max_work_nanos) / 1000 * 1000;
         let wait = map_times(self_time, &|time| Span(time.0.saturating_sub(work)))?;
         Some((Distribution::Constant(Span(work)), wait))
@@ -74,8 +79,8 @@ pub(super) fn split(draft: &mut Draft, fit: Fit<'_>, pool: &Pool) -> bool {
 }
 
 /// Splits each `work` step of a service with `splitter`, and records the provenance of the new steps. Returns true if any step changed.
-pub(super) fn rewrite(
-    draft: &mut Draft,
+pub(super) fn split_service_work(
+    draft: &mut ScenarioDraft,
     name: &str,
     provenance: Provenance,
     splitter: TimeSplitter<'_>,
@@ -89,7 +94,7 @@ pub(super) fn rewrite(
         &mut changed_paths,
     );
     for path in &changed_paths {
-        draft.mark(path, provenance);
+        draft.record_provenance(path, provenance);
     }
     !changed_paths.is_empty()
 }

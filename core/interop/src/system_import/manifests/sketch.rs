@@ -8,12 +8,12 @@ use netsplit_model::scenario::Provenance::{Assumed, Declared};
 use serde_json::{Value, json};
 
 use super::images::Role;
-use super::system::{STORE_SETTINGS, System, WorkloadId};
-use crate::system_import::draft::Draft;
-use crate::system_import::slug::Slugs;
+use super::system::{DeclaredSystem, STORE_SETTINGS_NOTE, WorkloadId};
+use crate::system_import::draft::ScenarioDraft;
+use crate::system_import::slug::SlugAllocator;
 use crate::system_import::{FileRead, FitReport, Model};
 
-const ASSUMPTIONS: &str = "Manifests do not specify the request rate, service times or calls between services, so the importer assumes all three. A service address in a workload's configuration does not prove that the workload calls that service. Connect the nodes in the editor, or import traces to infer the calls between them.";
+const ASSUMPTIONS_NOTE: &str = "Manifests do not specify the request rate, service times or calls between services, so the importer assumes all three. A service address in a workload's configuration does not prove that the workload calls that service. Connect the nodes in the editor, or import traces to infer the calls between them.";
 
 const CLIENT: &str = "users";
 
@@ -24,53 +24,53 @@ const MAX_CALLS: usize = 100;
 const FRONTEND_WORDS: [&str; 7] = ["front", "gateway", "ingress", "edge", "web", "-ui", "page"];
 
 /// For each caller, the workloads behind each of its addresses.
-type Calls = BTreeMap<WorkloadId, Vec<Vec<WorkloadId>>>;
+type CallGraph = BTreeMap<WorkloadId, Vec<Vec<WorkloadId>>>;
 
-impl System {
+impl DeclaredSystem {
     /// The model of a system without traces.
     pub(crate) fn into_model(mut self, files: Vec<FileRead>) -> Result<Model, Issues> {
-        let document = self.sketch().document()?;
+        let document = self.draft_without_traces().document()?;
         runner::plan(&document)?;
         let mut report = FitReport {
             files,
             ..FitReport::default()
         };
-        self.report(&mut report);
+        self.add_to_report(&mut report);
         Ok(Model { document, report })
     }
 
-    fn sketch(&mut self) -> Draft {
-        let mut draft = Draft::default();
+    fn draft_without_traces(&mut self) -> ScenarioDraft {
+        let mut draft = ScenarioDraft::default();
         draft.scenario["duration"] = json!("60s");
         let claim = "These nodes come from manifests. Connect the nodes in the editor, or import traces to infer the calls.";
-        draft.scenario["story"] = json!({ "claim": claim, "not_modelled": [ASSUMPTIONS] });
-        self.notes.others.push(ASSUMPTIONS.to_owned());
+        draft.scenario["story"] = json!({ "claim": claim, "not_modelled": [ASSUMPTIONS_NOTE] });
+        self.notes.general.push(ASSUMPTIONS_NOTE.to_owned());
         self.name_nodes();
         self.add_splits(&mut draft);
-        let entry = self.entry();
-        let calls = self.calls(entry);
-        self.list_unreached(entry, &calls);
+        let entry = self.likely_entry_service();
+        let calls = self.infer_calls(entry);
+        self.report_unreachable(entry, &calls);
         for id in 0..self.workloads.len() {
             self.add_node(&mut draft, id, &calls);
         }
         self.add_ensembles(&mut draft);
         let entry_node = entry.and_then(|id| {
             let split = self
-                .splits
+                .traffic_splits
                 .iter()
                 .find(|split| split.workloads.contains(&id));
             split
-                .map(|split| split.node.clone())
-                .or(self.workloads[id].node.clone())
+                .map(|split| split.balancer_node.clone())
+                .or(self.workloads[id].node_name.clone())
         });
         let entry_node = entry_node.unwrap_or_else(|| {
-            let name = draft.free_name("app");
+            let name = draft.unused_node_name("app");
             draft.set(
                 &format!("nodes.{name}"),
                 json!({ "kind": "service" }),
                 Assumed,
             );
-            (self.notes.others).push(format!(
+            (self.notes.general).push(format!(
                 "The imported files contain no application workload, so {name} was added as a placeholder service."
             ));
             name
@@ -89,7 +89,7 @@ impl System {
         );
         let mut call_pairs = BTreeSet::from([(CLIENT.to_owned(), entry_node)]);
         for (from, groups) in &calls {
-            let node = |id: &WorkloadId| self.workloads[*id].node.clone();
+            let node = |id: &WorkloadId| self.workloads[*id].node_name.clone();
             let callees = groups
                 .iter()
                 .filter(|group| self.split_of(group).is_none())
@@ -97,10 +97,10 @@ impl System {
                 .filter(|id| self.workloads[**id].role == Role::Service);
             call_pairs.extend(callees.filter_map(|to| node(from).zip(node(to))));
         }
-        for split in &self.splits {
-            let pools = draft.scenario["nodes"][&split.node]["to"].as_object();
+        for split in &self.traffic_splits {
+            let pools = draft.scenario["nodes"][&split.balancer_node]["to"].as_object();
             let pools = pools.into_iter().flat_map(|pools| pools.keys());
-            call_pairs.extend(pools.map(|pool| (split.node.clone(), pool.clone())));
+            call_pairs.extend(pools.map(|pool| (split.balancer_node.clone(), pool.clone())));
         }
         self.apply_mesh(&mut draft, &call_pairs);
         self.remove_invalid(&mut draft);
@@ -108,26 +108,28 @@ impl System {
     }
 
     /// Returns true, and adds a note, if the workload is not simulated: telemetry, a load generator, or a workload with no replicas.
-    pub(super) fn list_if_idle(&mut self, id: WorkloadId) -> bool {
+    pub(super) fn report_if_not_simulated(&mut self, id: WorkloadId) -> bool {
         let introduction = match self.workloads[id].role {
             Role::Telemetry => "Telemetry workloads are not simulated",
             Role::LoadGenerator => "Load generators are not simulated",
-            _ if self.workloads[id].count() == 0 => "Workloads with 0 replicas are not simulated",
+            _ if self.workloads[id].initial_replicas() == 0 => {
+                "Workloads with 0 replicas are not simulated"
+            }
             _ => return false,
         };
-        let label = self.label(id);
-        self.notes.list(introduction, &label);
+        let label = self.workload_label(id);
+        self.notes.add_to_list(introduction, &label);
         true
     }
 
-    fn list_unreached(&mut self, entry: Option<WorkloadId>, calls: &Calls) {
+    fn report_unreachable(&mut self, entry: Option<WorkloadId>, calls: &CallGraph) {
         let ids = 0..self.workloads.len();
         let brokers: Vec<_> = ids.clone().map(|id| self.consumed_broker(id)).collect();
         let (mut reachable, mut pending) = (BTreeSet::new(), Vec::from_iter(entry));
         while let Some(id) = pending.pop() {
             if reachable.insert(id) {
                 let splits = self
-                    .splits
+                    .traffic_splits
                     .iter()
                     .filter(|split| split.workloads.contains(&id));
                 pending.extend(splits.flat_map(|split| &split.workloads));
@@ -136,36 +138,36 @@ impl System {
             }
         }
         for id in ids.filter(|id| !reachable.contains(id)) {
-            if self.workloads[id].node.is_some() && self.representative(id) == id {
+            if self.workloads[id].node_name.is_some() && self.cluster_representative(id) == id {
                 let label = self.node_label(id);
-                self.notes.list("No simulated request reaches these nodes, so faults in them cannot be tested until you connect them", &label);
+                self.notes.add_to_list("No simulated request reaches these nodes, so faults in them cannot be tested until you connect them", &label);
             }
         }
     }
 
     fn name_nodes(&mut self) {
-        let mut slugs = Slugs::reserving(&[CLIENT]);
+        let mut slugs = SlugAllocator::with_reserved(&[CLIENT]);
         for id in 0..self.workloads.len() {
-            let representative_id = self.representative(id);
+            let representative_id = self.cluster_representative(id);
             if representative_id != id {
-                let node = self.workloads[representative_id].node.clone();
-                self.workloads[id].node = node;
-            } else if !self.list_if_idle(id) {
-                let node = slugs.unique(&self.node_label(id));
-                self.workloads[id].node = Some(node);
+                let node = self.workloads[representative_id].node_name.clone();
+                self.workloads[id].node_name = node;
+            } else if !self.report_if_not_simulated(id) {
+                let node = slugs.allocate(&self.node_label(id));
+                self.workloads[id].node_name = Some(node);
             }
         }
     }
 
     /// The service that most likely receives the users' requests.
-    fn entry(&self) -> Option<WorkloadId> {
-        let is_simulated = |id: &WorkloadId| self.workloads[*id].node.is_some();
+    fn likely_entry_service(&self) -> Option<WorkloadId> {
+        let is_simulated = |id: &WorkloadId| self.workloads[*id].node_name.is_some();
         let services = (0..self.workloads.len()).filter(is_simulated);
         let services = services.filter(|id| self.workloads[*id].role == Role::Service);
         services.rev().max_by_key(|id| {
             let selects = |service: usize| self.services[service].workloads.contains(id);
             let is_called = self
-                .edges
+                .service_references
                 .iter()
                 .any(|(from, to)| is_simulated(from) && selects(*to));
             let is_exposed = (0..self.services.len())
@@ -173,7 +175,11 @@ impl System {
             let is_frontend = FRONTEND_WORDS
                 .iter()
                 .any(|part| self.workloads[*id].id.name.contains(part));
-            let callee_count = self.edges.iter().filter(|(from, _)| from == id).count();
+            let callee_count = self
+                .service_references
+                .iter()
+                .filter(|(from, _)| from == id)
+                .count();
             (
                 self.consumed_broker(*id).is_none(),
                 usize::from(is_frontend) + usize::from(is_exposed) + usize::from(!is_called),
@@ -184,21 +190,22 @@ impl System {
     }
 
     /// Infers one call for each configured address. Skips a call that would form a cycle or make one request cause more than [`MAX_CALLS`] calls.
-    fn calls(&mut self, entry: Option<WorkloadId>) -> Calls {
-        let mut edges: Vec<_> = self.edges.iter().copied().collect();
+    fn infer_calls(&mut self, entry: Option<WorkloadId>) -> CallGraph {
+        let mut edges: Vec<_> = self.service_references.iter().copied().collect();
         edges.sort_by_key(|(from, _)| Some(*from) != entry);
-        let mut calls = Calls::new();
+        let mut calls = CallGraph::new();
         for (from, service) in edges {
             let selected_workloads = self.services[service].workloads.iter();
             let group: BTreeSet<_> = selected_workloads
-                .map(|id| self.representative(*id))
+                .map(|id| self.cluster_representative(*id))
                 .collect();
             let (caller, mut group) = (&self.workloads[from], Vec::from_iter(group));
             let source_broker = self.consumed_broker(from);
-            group.retain(|id| self.workloads[*id].node.is_some() && Some(*id) != source_broker);
+            group
+                .retain(|id| self.workloads[*id].node_name.is_some() && Some(*id) != source_broker);
             let callees = calls.entry(from).or_default();
             if caller.role != Role::Service
-                || caller.node.is_none()
+                || caller.node_name.is_none()
                 || group.is_empty()
                 || callees.contains(&group)
             {
@@ -212,24 +219,24 @@ impl System {
             {
                 calls.entry(from).or_default().pop();
                 let edge = format!("{} -> {}", caller.id.name, self.services[service].id.name);
-                self.notes.list("These calls, inferred from configured addresses, are not simulated because they would form a cycle or cause too many calls per request", &edge);
+                self.notes.add_to_list("These calls, inferred from configured addresses, are not simulated because they would form a cycle or cause too many calls per request", &edge);
             }
         }
         calls
     }
 
-    fn add_node(&mut self, draft: &mut Draft, id: WorkloadId, calls: &Calls) {
-        let (workload, label) = (&self.workloads[id], self.label(id));
-        let Some(node) = workload.node.clone() else {
+    fn add_node(&mut self, draft: &mut ScenarioDraft, id: WorkloadId, calls: &CallGraph) {
+        let (workload, label) = (&self.workloads[id], self.workload_label(id));
+        let Some(node) = workload.node_name.clone() else {
             return;
         };
         let (path, role) = (format!("nodes.{node}"), workload.role);
-        let mut value = match role {
+        let mut node_json = match role {
             Role::Consensus(_) => return,
             Role::Database => json!({ "kind": "database" }),
             Role::Cache => json!({ "kind": "cache" }),
             Role::Broker => {
-                let consumers = self.consumers(draft, id);
+                let consumers = self.ensure_consumers(draft, id);
                 json!({ "kind": "broker", "topics": { (node.as_str()): { "to": consumers } } })
             }
             _ => {
@@ -239,50 +246,50 @@ impl System {
                         .get(&id)
                         .into_iter()
                         .flatten()
-                        .map(|group| self.step(group)),
+                        .map(|group| self.call_step(group)),
                 );
                 json!({ "kind": "service", "handlers": { "any": steps } })
             }
         };
         if label != node {
-            value["label"] = json!(shorten(&label));
+            node_json["label"] = json!(shorten(&label));
         }
-        draft.set(&path, value, Assumed);
+        draft.set(&path, node_json, Assumed);
         if role == Role::Service {
-            return self.declare(draft, &node, &[id], false);
+            return self.apply_declared_settings(draft, &node, &[id], false);
         }
         if role == Role::Cache && workload.replicas.is_some() {
             draft.set(
                 &format!("{path}.replicas"),
-                json!(workload.count()),
+                json!(workload.initial_replicas()),
                 Declared,
             );
-        } else if workload.count() > 1 {
-            self.notes.list(
+        } else if workload.initial_replicas() > 1 {
+            self.notes.add_to_list(
                 "Manifests do not state how these stores replicate, so each is simulated as a single instance",
                 &label,
             );
         }
-        self.notes.list(STORE_SETTINGS, &label);
+        self.notes.add_to_list(STORE_SETTINGS_NOTE, &label);
     }
 
     /// The nodes that autoscale on their consumer lag at `broker`, or a placeholder consumer if there are none.
-    fn consumers(&self, draft: &mut Draft, broker: WorkloadId) -> Vec<&str> {
+    fn ensure_consumers(&self, draft: &mut ScenarioDraft, broker: WorkloadId) -> Vec<&str> {
         let consumers =
             (0..self.workloads.len()).filter(|id| self.consumed_broker(*id) == Some(broker));
         let mut nodes: Vec<_> = consumers
-            .filter_map(|id| self.workloads[id].node.as_deref())
+            .filter_map(|id| self.workloads[id].node_name.as_deref())
             .collect();
         if nodes.is_empty() {
-            nodes.push(draft.placeholder_consumer());
+            nodes.push(draft.add_placeholder_consumer());
         }
         nodes
     }
 
     /// A call to the workloads of a Service, through its balancer or in proportion to their replicas.
-    fn step(&self, group: &[WorkloadId]) -> Value {
+    fn call_step(&self, group: &[WorkloadId]) -> Value {
         let call = |id: WorkloadId| {
-            let node = &self.workloads[id].node;
+            let node = &self.workloads[id].node_name;
             match self.workloads[id].role {
                 Role::Cache => json!({ "cached": node, "load": [{ "wait": "1ms" }] }),
                 Role::Broker => json!({ "publish": node, "to": node }),
@@ -290,18 +297,17 @@ impl System {
             }
         };
         if let Some(split) = self.split_of(group) {
-            return json!({ "call": split.node });
+            return json!({ "call": split.balancer_node });
         }
         if let [only_workload] = group {
             return call(*only_workload);
         }
-        let branch =
-            |id: &WorkloadId| json!({ "weight": self.workloads[*id].count(), "do": [call(*id)] });
+        let branch = |id: &WorkloadId| json!({ "weight": self.workloads[*id].initial_replicas(), "do": [call(*id)] });
         json!({ "branch": group.iter().map(branch).collect::<Vec<_>>() })
     }
 }
 
-fn is_within_call_limit(calls: &Calls, start: WorkloadId) -> bool {
+fn is_within_call_limit(calls: &CallGraph, start: WorkloadId) -> bool {
     let mut pending = vec![start];
     for _ in 0..=MAX_CALLS {
         let Some(caller) = pending.pop() else {

@@ -6,21 +6,23 @@ use netsplit_model::scenario::Provenance::Declared;
 use serde_json::{Value, json};
 
 use super::images::Role;
-use super::kubernetes::{identity, kind};
-use super::system::{Service, System, WorkloadId, items, pairs, whole_number};
-use crate::system_import::draft::Draft;
-use crate::system_import::slug::Slugs;
+use super::kubernetes::{kind, resource_name};
+use super::system::{
+    DeclaredSystem, Service, WorkloadId, list_items, scalar_entries, whole_number,
+};
+use crate::system_import::draft::ScenarioDraft;
+use crate::system_import::slug::SlugAllocator;
 
 /// A balancer in front of the workloads of a Service.
 #[derive(Debug)]
-pub(super) struct Split {
-    pub(super) node: String,
+pub(super) struct TrafficSplit {
+    pub(super) balancer_node: String,
     /// The simulated workloads of the Service.
     pub(super) workloads: Vec<WorkloadId>,
 }
 
 /// The default route of a Service, if it divides the traffic among workloads.
-pub(super) struct Route {
+pub(super) struct WeightedRoute {
     pub(super) service: String,
     pub(super) spec: Value,
     /// The simulated workloads of the Service.
@@ -29,30 +31,30 @@ pub(super) struct Route {
     pub(super) weights: BTreeMap<WorkloadId, u64>,
 }
 
-impl Route {
-    pub(super) fn share(&self, workload: WorkloadId) -> f64 {
+impl WeightedRoute {
+    pub(super) fn traffic_ratio(&self, workload: WorkloadId) -> f64 {
         let weight = self.weights.get(&workload).copied().unwrap_or_default();
         weight as f64 / self.weights.values().sum::<u64>() as f64
     }
 }
 
-impl System {
+impl DeclaredSystem {
     /// The routes that a scenario can express. Call this only after the workloads have been assigned to nodes.
-    pub(super) fn routes(&self) -> Vec<Route> {
+    pub(super) fn weighted_routes(&self) -> Vec<WeightedRoute> {
         let route = |service: &Service| {
             let mut workloads = service.workloads.clone();
             workloads.retain(|id| {
                 let workload = &self.workloads[*id];
-                workload.node.is_some() && workload.role == Role::Service
+                workload.node_name.is_some() && workload.role == Role::Service
             });
             let spec = self
-                .specs("VirtualService", service)
-                .flat_map(|spec| items(&spec["http"]))
-                .find(|route| items(&route["match"]).is_empty())?;
-            Some(Route {
+                .istio_specs_for("VirtualService", service)
+                .flat_map(|spec| list_items(&spec["http"]))
+                .find(|route| list_items(&route["match"]).is_empty())?;
+            Some(WeightedRoute {
                 service: service.id.name.clone(),
                 spec: spec.clone(),
-                weights: self.weights(spec, &workloads)?,
+                weights: self.workload_weights(spec, &workloads)?,
                 workloads,
             })
         };
@@ -60,61 +62,72 @@ impl System {
     }
 
     /// Adds a balancer for each of the routes.
-    pub(super) fn add_splits(&mut self, draft: &mut Draft) {
-        for route in self.routes() {
+    pub(super) fn add_splits(&mut self, draft: &mut ScenarioDraft) {
+        for route in self.weighted_routes() {
             let names = self
                 .workloads
                 .iter()
-                .filter_map(|workload| workload.node.as_deref());
-            let used_names = names.chain(self.splits.iter().map(|split| split.node.as_str()));
-            let mut slugs = Slugs::reserving(&used_names.collect::<Vec<_>>());
-            let node = slugs.unique(&format!("{}-split", route.service));
-            let pool =
-                |(id, weight): (WorkloadId, u64)| Some((self.workloads[id].node.clone()?, weight));
+                .filter_map(|workload| workload.node_name.as_deref());
+            let used_names = names.chain(
+                self.traffic_splits
+                    .iter()
+                    .map(|split| split.balancer_node.as_str()),
+            );
+            let mut slugs = SlugAllocator::with_reserved(&used_names.collect::<Vec<_>>());
+            let node = slugs.allocate(&format!("{}-split", route.service));
+            let pool = |(id, weight): (WorkloadId, u64)| {
+                Some((self.workloads[id].node_name.clone()?, weight))
+            };
             let pools = route.weights.into_iter().filter_map(pool);
             let balancer = json!({ "kind": "balancer", "to": pools.collect::<BTreeMap<_, _>>() });
             draft.set(&format!("nodes.{node}"), balancer, Declared);
             let workloads = route.workloads;
-            self.splits.push(Split { node, workloads });
+            self.traffic_splits.push(TrafficSplit {
+                balancer_node: node,
+                workloads,
+            });
             self.handled_routes.push(route.spec);
         }
     }
 
     /// The `spec` of each Istio resource of the given kind that applies to `service`.
-    fn specs<'a>(
+    fn istio_specs_for<'a>(
         &'a self,
         resource_kind: &'a str,
         service: &'a Service,
     ) -> impl Iterator<Item = &'a Value> {
         let applies_to_service = move |resource: &&Value| {
             let spec = &resource["spec"];
-            let mut hosts = items(&spec["hosts"]).iter().chain([&spec["host"]]);
-            kind(resource) == resource_kind && hosts.any(|host| is_host(host, resource, service))
+            let mut hosts = list_items(&spec["hosts"]).iter().chain([&spec["host"]]);
+            kind(resource) == resource_kind
+                && hosts.any(|host| host_matches_service(host, resource, service))
         };
-        self.mesh
+        self.istio_resources
             .iter()
             .filter(applies_to_service)
             .map(|resource| &resource["spec"])
     }
 
     /// The weight of each workload. `None` unless every destination is exactly one of `workloads`.
-    fn weights(
+    fn workload_weights(
         &self,
         route: &Value,
         workloads: &[WorkloadId],
     ) -> Option<BTreeMap<WorkloadId, u64>> {
-        let (destinations, mut weights) = (items(&route["route"]), BTreeMap::new());
+        let (destinations, mut weights) = (list_items(&route["route"]), BTreeMap::new());
         for destination in destinations {
             let target = &destination["destination"];
             let service = self.services.iter().find(|service| {
-                is_host(&target["host"], &Value::Null, service)
+                host_matches_service(&target["host"], &Value::Null, service)
                     && service.workloads.iter().any(|id| workloads.contains(id))
             })?;
             let mut subsets = self
-                .specs("DestinationRule", service)
-                .flat_map(|spec| items(&spec["subsets"]));
+                .istio_specs_for("DestinationRule", service)
+                .flat_map(|spec| list_items(&spec["subsets"]));
             let labels = match target.get("subset") {
-                Some(name) => pairs(&subsets.find(|subset| subset["name"] == *name)?["labels"]),
+                Some(name) => {
+                    scalar_entries(&subsets.find(|subset| subset["name"] == *name)?["labels"])
+                }
                 None if destinations.len() > 1 => BTreeMap::new(),
                 None => return None,
             };
@@ -136,17 +149,19 @@ impl System {
     }
 
     /// The balancer in front of a group of workloads.
-    pub(super) fn split_of(&self, group: &[WorkloadId]) -> Option<&Split> {
-        self.splits.iter().find(|split| split.workloads == group)
+    pub(super) fn split_of(&self, group: &[WorkloadId]) -> Option<&TrafficSplit> {
+        self.traffic_splits
+            .iter()
+            .find(|split| split.workloads == group)
     }
 }
 
 /// True if a host in a resource names a Service. A short name is in the namespace of the resource.
-fn is_host(host: &Value, resource: &Value, service: &Service) -> bool {
+fn host_matches_service(host: &Value, resource: &Value, service: &Service) -> bool {
     let mut labels = host.as_str().unwrap_or_default().split('.');
-    let resource_namespace = identity(resource).namespace;
+    let resource_namespace = resource_name(resource).namespace;
     labels.next() == Some(service.id.name.as_str())
         && service
             .id
-            .is_in(labels.next().or(resource_namespace.as_deref()))
+            .may_be_in_namespace(labels.next().or(resource_namespace.as_deref()))
 }

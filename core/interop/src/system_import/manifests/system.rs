@@ -10,31 +10,31 @@ use serde_json::{Value, json};
 use super::addresses::Address;
 use super::ensembles::Ensemble;
 use super::images::Role;
-use super::lag::NO_SUBSCRIPTION;
-use super::resources::Requests;
-use super::subsets::Split;
-use crate::system_import::draft::Draft;
+use super::lag::NO_SUBSCRIPTION_NOTE;
+use super::resources::CpuRequests;
+use super::subsets::TrafficSplit;
+use crate::system_import::draft::ScenarioDraft;
 use crate::system_import::report::{FitReport, WorkloadRead};
 
 /// The note that precedes the list of stores whose settings are ignored.
-pub(super) const STORE_SETTINGS: &str = "CPU, probe and rollout settings are imported only for services, so they are ignored for these databases, caches and brokers";
+pub(super) const STORE_SETTINGS_NOTE: &str = "CPU, probe and rollout settings are imported only for services, so they are ignored for these databases, caches and brokers";
 
 /// The note that precedes the list of workloads with a memory limit.
-pub(super) const MEMORY_LIMITS: &str = "Memory limits are not modelled for";
+pub(super) const MEMORY_LIMITS_NOTE: &str = "Memory limits are not modelled for";
 
-/// An index into [`System::workloads`].
+/// An index into [`DeclaredSystem::workloads`].
 pub(super) type WorkloadId = usize;
 
 /// The name of a resource.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Default, Debug)]
-pub(super) struct Identity {
+pub(super) struct NamespacedName {
     pub(super) name: String,
     pub(super) namespace: Option<String>,
 }
 
-impl Identity {
+impl NamespacedName {
     /// Whether the resource may be in `namespace`. A missing namespace on either side matches any namespace.
-    pub(super) fn is_in(&self, namespace: Option<&str>) -> bool {
+    pub(super) fn may_be_in_namespace(&self, namespace: Option<&str>) -> bool {
         (self.namespace.as_deref().zip(namespace)).is_none_or(|(declared, other)| declared == other)
     }
 
@@ -51,7 +51,7 @@ impl Identity {
 /// A set of identical pods or containers.
 #[derive(Default, Debug)]
 pub(super) struct Workload {
-    pub(super) id: Identity,
+    pub(super) id: NamespacedName,
     pub(super) kind: String,
     pub(super) role: Role,
     /// The declared replica count; `None` if the manifest does not set one.
@@ -66,24 +66,24 @@ pub(super) struct Workload {
     pub(super) addresses: Vec<Address>,
     /// For a member of a consensus store: the words of its arguments and environment, in lower case. They are never reported.
     pub(super) launch_words: Vec<String>,
-    pub(super) requests: Requests,
+    pub(super) cpu_requests: CpuRequests,
     /// The number of replicas that an autoscaler without a usable metric enforces.
-    pub(super) enforced: Option<u32>,
+    pub(super) enforced_replicas: Option<u32>,
     /// The name of the workload's node in the scenario.
-    pub(super) node: Option<String>,
+    pub(super) node_name: Option<String>,
 }
 
 impl Workload {
     /// The number of replicas at the start, which an autoscaler keeps within its bounds.
-    pub(super) fn count(&self) -> u32 {
-        let declared_count = self.enforced.or(self.replicas).unwrap_or(1);
-        match self.bounds() {
+    pub(super) fn initial_replicas(&self) -> u32 {
+        let declared_count = self.enforced_replicas.or(self.replicas).unwrap_or(1);
+        match self.autoscale_bounds() {
             Some((min, max)) if declared_count > 0 => declared_count.min(max).max(min),
             _ => declared_count,
         }
     }
 
-    pub(super) fn bounds(&self) -> Option<(u32, u32)> {
+    pub(super) fn autoscale_bounds(&self) -> Option<(u32, u32)> {
         let autoscale = self.settings.get("autoscale")?;
         whole_number(&autoscale["min"]).zip(whole_number(&autoscale["max"]))
     }
@@ -92,7 +92,7 @@ impl Workload {
 /// A name under which workloads are reached.
 #[derive(Default, Debug)]
 pub(super) struct Service {
-    pub(super) id: Identity,
+    pub(super) id: NamespacedName,
     /// Further host names.
     pub(super) aliases: Vec<String>,
     pub(super) workloads: Vec<WorkloadId>,
@@ -105,42 +105,42 @@ pub(super) struct Service {
 pub(super) struct Notes {
     mistakes: Vec<String>,
     /// Lists of names, keyed by the sentence that introduces each list in the report.
-    lists: BTreeMap<&'static str, BTreeSet<String>>,
-    pub(super) others: Vec<String>,
+    names_by_introduction: BTreeMap<&'static str, BTreeSet<String>>,
+    pub(super) general: Vec<String>,
 }
 
 impl Notes {
-    pub(super) fn mistake(&mut self, sentence: &str) {
+    pub(super) fn add_mistake(&mut self, sentence: &str) {
         self.mistakes.push(format!("Mistake: {sentence}."));
     }
 
-    pub(super) fn list(&mut self, introduction: &'static str, name: &str) {
-        let names = self.lists.entry(introduction).or_default();
+    pub(super) fn add_to_list(&mut self, introduction: &'static str, name: &str) {
+        let names = self.names_by_introduction.entry(introduction).or_default();
         names.insert(name.to_owned());
     }
 }
 
 /// Everything that the manifests declare.
 #[derive(Default, Debug)]
-pub(crate) struct System {
+pub(crate) struct DeclaredSystem {
     pub(super) workloads: Vec<Workload>,
     pub(super) services: Vec<Service>,
     /// Pairs of a workload and the index of a Service whose address appears in the workload's configuration.
-    pub(super) edges: BTreeSet<(WorkloadId, usize)>,
+    pub(super) service_references: BTreeSet<(WorkloadId, usize)>,
     /// Pairs of a workload and an in-cluster host name that it refers to, but that matches no Service.
-    pub(super) unanswered: BTreeSet<(WorkloadId, String)>,
+    pub(super) unresolved_hosts: BTreeSet<(WorkloadId, String)>,
     pub(super) ensembles: Vec<Ensemble>,
     /// Istio's resources.
-    pub(super) mesh: Vec<Value>,
+    pub(super) istio_resources: Vec<Value>,
     /// The balancers that represent Istio's weighted routes.
-    pub(super) splits: Vec<Split>,
+    pub(super) traffic_splits: Vec<TrafficSplit>,
     /// The routes that are simulated, or compared with traces.
     pub(super) handled_routes: Vec<Value>,
     pub(super) notes: Notes,
 }
 
-impl System {
-    pub(super) fn label(&self, workload: WorkloadId) -> String {
+impl DeclaredSystem {
+    pub(super) fn workload_label(&self, workload: WorkloadId) -> String {
         let identities = self.workloads.iter().map(|workload| &workload.id);
         self.workloads[workload].id.label(identities)
     }
@@ -152,9 +152,9 @@ impl System {
 
     /// Applies the replicas and settings of workloads to a service node. Several workloads are treated as versions of one service, and the one with
     /// the most replicas supplies the settings. A capacity that was fitted to traces is kept.
-    pub(super) fn declare(
+    pub(super) fn apply_declared_settings(
         &mut self,
-        draft: &mut Draft,
+        draft: &mut ScenarioDraft,
         node: &str,
         ids: &[WorkloadId],
         has_capacity: bool,
@@ -163,7 +163,7 @@ impl System {
         let Some(largest_workload) = workloads
             .iter()
             .rev()
-            .max_by_key(|workload| workload.count())
+            .max_by_key(|workload| workload.initial_replicas())
         else {
             return;
         };
@@ -173,20 +173,20 @@ impl System {
             .any(|workload| workload.settings != settings)
         {
             let introduction = "Each of these nodes combines several workloads with different settings, and uses the settings of the workload with the most replicas";
-            self.notes.list(introduction, node);
+            self.notes.add_to_list(introduction, node);
         }
         if let Some(autoscale) = settings.get_mut("autoscale") {
             let bounds = (workloads.iter()).map(|workload| {
                 workload
-                    .bounds()
-                    .unwrap_or((workload.count(), workload.count()))
+                    .autoscale_bounds()
+                    .unwrap_or((workload.initial_replicas(), workload.initial_replicas()))
             });
             autoscale["min"] = json!(bounds.clone().map(|(min, _)| u64::from(min)).sum::<u64>());
             autoscale["max"] = json!(bounds.map(|(_, max)| u64::from(max)).sum::<u64>());
         }
         let total_replicas: u64 = workloads
             .iter()
-            .map(|workload| u64::from(workload.count()))
+            .map(|workload| u64::from(workload.initial_replicas()))
             .sum();
         let traced_replicas = draft.scenario["nodes"][node]["replicas"].as_u64();
         let omits_replicas = |workload: &&Workload| workload.replicas.is_none();
@@ -196,7 +196,7 @@ impl System {
         if has_capacity {
             settings.retain(|field, _| !matches!(*field, "replicas" | "cpu" | "autoscale"));
             let introduction = "The capacity of these services is measured from traces, so the replicas, CPU and autoscalers in their manifests are ignored";
-            self.notes.list(introduction, node);
+            self.notes.add_to_list(introduction, node);
         }
         for (field, value) in settings {
             draft.set(&format!("nodes.{node}.{field}"), value, Declared);
@@ -204,7 +204,7 @@ impl System {
     }
 
     /// Removes and reports the declared settings that a scenario cannot have.
-    pub(super) fn remove_invalid(&mut self, draft: &mut Draft) {
+    pub(super) fn remove_invalid(&mut self, draft: &mut ScenarioDraft) {
         while let Err(issues) = draft
             .document()
             .and_then(|document| runner::plan(&document))
@@ -215,17 +215,17 @@ impl System {
                 let mut ancestors = prefix_ends
                     .chain([issue.path.len()])
                     .map(|end| &issue.path[..end]);
-                let marks = &draft.scenario["provenance"];
-                if let Some(path) = ancestors.find(|path| marks[*path] == "declared") {
+                let provenance_by_path = &draft.scenario["provenance"];
+                if let Some(path) = ancestors.find(|path| provenance_by_path[*path] == "declared") {
                     let (issue_path, problem) = (&issue.path, &issue.problem);
                     // An imported lag threshold is always in range, so the only possible problem is a missing subscription.
                     match issue_path.strip_suffix(".autoscale.lag") {
                         Some(node) => self
                             .notes
-                            .list(NO_SUBSCRIPTION, node.trim_start_matches("nodes.")),
+                            .add_to_list(NO_SUBSCRIPTION_NOTE, node.trim_start_matches("nodes.")),
                         None => self
                             .notes
-                            .mistake(&format!("{issue_path}: {problem}; {path} is left out")),
+                            .add_mistake(&format!("{issue_path}: {problem}; {path} is left out")),
                     }
                     draft.remove(path);
                     has_removed = true;
@@ -238,7 +238,7 @@ impl System {
     }
 
     /// Adds the workloads, addresses and findings to a report. Mistakes come first.
-    pub(crate) fn report(self, report: &mut FitReport) {
+    pub(crate) fn add_to_report(self, report: &mut FitReport) {
         for (id, workload) in self.workloads.iter().enumerate() {
             let cpu = |field: &str| workload.settings.get("cpu")?[field].as_f64();
             let summary = WorkloadRead {
@@ -246,48 +246,52 @@ impl System {
                 replicas: workload.replicas.unwrap_or(1),
                 cpu_request: cpu("request"),
                 cpu_limit: cpu("limit"),
-                node: workload.node.clone(),
+                node: workload.node_name.clone(),
             };
-            report.workloads.insert(self.label(id), summary);
+            report.workloads.insert(self.workload_label(id), summary);
         }
         for (id, service) in self.services.iter().enumerate() {
-            let workload_labels = service.workloads.iter().map(|id| self.label(*id));
+            let workload_labels = service.workloads.iter().map(|id| self.workload_label(*id));
             (report.selectors).insert(self.service_label(id), workload_labels.collect());
         }
-        let edge = |from: WorkloadId, to: &str| format!("{} -> {to}", self.label(from));
-        let edges = self.edges.iter();
+        let edge = |from: WorkloadId, to: &str| format!("{} -> {to}", self.workload_label(from));
+        let edges = self.service_references.iter();
         report.addresses =
             (edges.map(|(from, to)| edge(*from, &self.service_label(*to)))).collect();
-        let unresolved = self.unanswered.iter();
+        let unresolved = self.unresolved_hosts.iter();
         report.unknown_addresses = unresolved.map(|(from, to)| edge(*from, to)).collect();
         if report.traces == 0 {
             report.services = report.selectors.keys().cloned().collect();
             let edges = report.addresses.iter();
             report.edges = edges.map(|edge| (edge.clone(), 0)).collect();
         }
-        let lists = self.notes.lists.iter().map(|(introduction, names)| {
-            let names = listed(names.iter().map(String::as_str));
-            format!("{introduction}: {names}.")
-        });
-        report.notes.extend(lists.chain(self.notes.others));
+        let lists = self
+            .notes
+            .names_by_introduction
+            .iter()
+            .map(|(introduction, names)| {
+                let names = listed(names.iter().map(String::as_str));
+                format!("{introduction}: {names}.")
+            });
+        report.notes.extend(lists.chain(self.notes.general));
         report.notes.splice(0..0, self.notes.mistakes);
     }
 }
 
 /// The items of a list; none for any other value.
-pub(super) fn items(value: &Value) -> &[Value] {
+pub(super) fn list_items(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
 /// The entries of a map whose values are scalars, as text.
-pub(super) fn pairs(value: &Value) -> BTreeMap<String, String> {
+pub(super) fn scalar_entries(value: &Value) -> BTreeMap<String, String> {
     let entries = value.as_object().into_iter().flatten();
-    let entries = entries.filter_map(|(key, value)| Some((key.clone(), text(value)?)));
+    let entries = entries.filter_map(|(key, value)| Some((key.clone(), scalar_text(value)?)));
     entries.collect()
 }
 
 /// A scalar as text.
-pub(super) fn text(value: &Value) -> Option<String> {
+pub(super) fn scalar_text(value: &Value) -> Option<String> {
     match value {
         Value::String(text) => Some(text.clone()),
         Value::Number(_) | Value::Bool(_) => Some(value.to_string()),
@@ -297,7 +301,7 @@ pub(super) fn text(value: &Value) -> Option<String> {
 
 /// Parses a whole number, which may be given as a string.
 pub(super) fn whole_number(value: &Value) -> Option<u32> {
-    text(value)?.trim().parse().ok()
+    scalar_text(value)?.trim().parse().ok()
 }
 
 /// A name that is safe to print.

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::system_import::{Importer, Model};
 
-const SHOP: &str = r#"
+const SHOP_MANIFESTS: &str = r#"
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: web-v1, namespace: shop}
@@ -99,7 +99,7 @@ pub(super) fn assert_note(model: &Model, substring: &str) {
 
 #[test]
 fn a_deployment_gives_the_settings_of_a_service() {
-    let model = import(&[SHOP]).unwrap();
+    let model = import(&[SHOP_MANIFESTS]).unwrap();
     let behavior = json!({ "up": {}, "down": { "window": "60s", "pods": 1, "period": "30s" } });
     for (field, expected) in [
         ("replicas", json!(5)),
@@ -134,7 +134,7 @@ fn a_deployment_gives_the_settings_of_a_service() {
 
 #[test]
 fn addresses_are_listed_without_their_secrets() {
-    let model = import(&[SHOP]).unwrap();
+    let model = import(&[SHOP_MANIFESTS]).unwrap();
     assert_eq!(model.report.addresses, ["web-v1 -> orders"]);
     assert_eq!(model.report.unknown_addresses, ["web-v1 -> mail"]);
     assert!(!format!("{}{:?}", model.document.text(), model.report).contains("hunter2"));
@@ -143,30 +143,30 @@ fn addresses_are_listed_without_their_secrets() {
 #[test]
 fn mistakes_are_reported_and_the_rest_is_imported() {
     let (start, end) = (
-        SHOP.find("apiVersion: autoscaling").unwrap(),
-        SHOP.rfind("---").unwrap(),
+        SHOP_MANIFESTS.find("apiVersion: autoscaling").unwrap(),
+        SHOP_MANIFESTS.rfind("---").unwrap(),
     );
-    let second_autoscaler = SHOP[start..end].replace("{name: web}", "{name: other}");
+    let second_autoscaler = SHOP_MANIFESTS[start..end].replace("{name: web}", "{name: other}");
     for (text, expected_note) in [
-        (SHOP.to_owned(), "Service old selects no workload"),
+        (SHOP_MANIFESTS.to_owned(), "Service old selects no workload"),
         (
-            SHOP.replace("Deployment, name: web-v1", "Deployment, name: web"),
+            SHOP_MANIFESTS.replace("Deployment, name: web-v1", "Deployment, name: web"),
             "which does not exist",
         ),
         (
-            SHOP.replace("{requests: {cpu: 10m}}", "{}"),
+            SHOP_MANIFESTS.replace("{requests: {cpu: 10m}}", "{}"),
             "has no CPU request",
         ),
         (
-            SHOP.replace("cpu: 0.2", "cpu: 0.05"),
+            SHOP_MANIFESTS.replace("cpu: 0.2", "cpu: 0.05"),
             "nodes.web-v1.cpu is left out",
         ),
         (
-            format!("{SHOP}---\n{second_autoscaler}"),
+            format!("{SHOP_MANIFESTS}---\n{second_autoscaler}"),
             "share the target web-v1",
         ),
         (
-            format!("{SHOP}---{SHOP}"),
+            format!("{SHOP_MANIFESTS}---{SHOP_MANIFESTS}"),
             "VirtualService web is defined twice",
         ),
     ] {
@@ -211,7 +211,7 @@ fn a_cpu_limit_does_not_delay_traced_time_again() {
         })
     };
     let traces = json!((1..=200).map(span).collect::<Vec<_>>()).to_string();
-    let model = import(&[&traces, SHOP]).unwrap();
+    let model = import(&[&traces, SHOP_MANIFESTS]).unwrap();
     assert_eq!(node(&model, "web-prod")["cpu"]["limit"], 0.2);
     for quantile in model.report.entries[0].quantiles {
         assert!(quantile.error().unwrap().abs() < 0.01, "{quantile:?}");
@@ -271,7 +271,7 @@ spec: {template: {spec: {containers: [{name: a, image: demo, resources: {limits:
 
 #[test]
 fn rollout_percentages_become_counts_without_an_autoscaler() {
-    let text = SHOP.replace("HorizontalPodAutoscaler", "Other");
+    let text = SHOP_MANIFESTS.replace("HorizontalPodAutoscaler", "Other");
     // 30 % of 5, rounded up and down.
     let rollout = json!({ "strategy": "rolling", "max_surge": 2, "max_unavailable": 1 });
     assert_eq!(
@@ -290,7 +290,7 @@ fn a_store_is_matched_by_its_host() {
         })
     };
     let traces = json!([span(1, "SERVER"), span(2, "CLIENT")]).to_string();
-    let workloads = import(&[&traces, SHOP]).unwrap().report.workloads;
+    let workloads = import(&[&traces, SHOP_MANIFESTS]).unwrap().report.workloads;
     assert_eq!(workloads["pg"].node.as_deref(), Some("postgresql"));
 }
 
@@ -299,7 +299,7 @@ fn versioned_deployment(name: &str) -> String {
     json!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": format!("web-{name}") }, "spec": { "template": pod } }).to_string()
 }
 
-const MESH: &str = "
+const MESH_MANIFESTS: &str = "
 apiVersion: v1
 kind: Service
 metadata: {name: web}
@@ -320,7 +320,12 @@ spec:
 
 #[test]
 fn subset_weights_become_a_balancer() {
-    let model = import(&[&versioned_deployment("a"), &versioned_deployment("b"), MESH]).unwrap();
+    let model = import(&[
+        &versioned_deployment("a"),
+        &versioned_deployment("b"),
+        MESH_MANIFESTS,
+    ])
+    .unwrap();
     let scenario = model.document.value();
     assert_eq!(
         node(&model, "web-split")["to"],
@@ -340,14 +345,14 @@ fn subset_weights_become_a_balancer() {
             .contains("split by replica count")
     );
     assert_note(
-        &import(&[&versioned_deployment("a"), MESH]).unwrap(),
+        &import(&[&versioned_deployment("a"), MESH_MANIFESTS]).unwrap(),
         "(old 90 %, new 10 %) are not simulated",
     );
 }
 
-/// Imports 200 traced calls from `front` through `web` to `stock`, with the manifests of [`MESH`]. `web_instance` returns the service and pod name
+/// Imports 200 traced calls from `front` through `web` to `stock`, with the manifests of [`MESH_MANIFESTS`]. `web_instance` returns the service and pod name
 /// that handle each call.
-fn traced_split(web_instance: fn(u64) -> [&'static str; 2]) -> Model {
+fn import_traced_split(web_instance: fn(u64) -> [&'static str; 2]) -> Model {
     let trace = |trace: u64| {
         let resources = [["front", ""], web_instance(trace), ["stock", ""]].into_iter();
         resources.zip(1_u64..).map(move |([service, pod], depth)| {
@@ -366,20 +371,20 @@ fn traced_split(web_instance: fn(u64) -> [&'static str; 2]) -> Model {
         &traces.to_string(),
         &versioned_deployment("a"),
         &versioned_deployment("b"),
-        MESH,
+        MESH_MANIFESTS,
     ])
     .unwrap()
 }
 
 #[test]
 fn subset_weights_apply_to_a_traced_service() {
-    let without_pod_names = traced_split(|_| ["web", ""]);
+    let without_pod_names = import_traced_split(|_| ["web", ""]);
     assert_note(
         &without_pod_names,
         "the actual traffic split is unknown. The scenario applies",
     );
     let matching_split =
-        traced_split(|call| ["web", if call % 10 == 0 { "web-b-x" } else { "web-a-x" }]);
+        import_traced_split(|call| ["web", if call % 10 == 0 { "web-b-x" } else { "web-a-x" }]);
     assert_note(
         &matching_split,
         "web-b 10 % of 200 calls. The scenario applies",
@@ -404,10 +409,12 @@ fn subset_weights_apply_to_a_traced_service() {
 
 #[test]
 fn subset_weights_are_compared_with_the_traced_split() {
-    let by_pod = traced_split(|call| ["web", if call % 2 == 0 { "web-b-x" } else { "web-a-x" }]);
+    let by_pod =
+        import_traced_split(|call| ["web", if call % 2 == 0 { "web-b-x" } else { "web-a-x" }]);
     assert_note(&by_pod, "web-a 50 %, web-b 50 % of 200 calls. These differ");
     assert_eq!(node(&by_pod, "web")["kind"], "service");
-    let by_service = traced_split(|call| [if call % 10 == 0 { "web-b" } else { "web-a" }, ""]);
+    let by_service =
+        import_traced_split(|call| [if call % 10 == 0 { "web-b" } else { "web-a" }, ""]);
     assert_note(
         &by_service,
         "web-b 10 % of 200 calls. The traced split matches",
@@ -430,13 +437,13 @@ services:
 
 #[test]
 fn a_pre_stop_hook_may_sleep_for_a_fraction_of_a_second() {
-    let model = import(&[&SHOP.replace("sleep 5", "sleep 2.5")]).unwrap();
+    let model = import(&[&SHOP_MANIFESTS.replace("sleep 5", "sleep 2.5")]).unwrap();
     assert_eq!(node(&model, "web-v1")["shutdown"]["delay"], "2.5s");
 }
 
 #[test]
 fn a_spread_over_zones_is_listed_as_not_modelled() {
-    let text = SHOP.replace(
+    let text = SHOP_MANIFESTS.replace(
         "terminationGracePeriodSeconds: 20",
         "topologySpreadConstraints: [{maxSkew: 1}]",
     );

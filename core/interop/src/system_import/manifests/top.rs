@@ -5,8 +5,8 @@ use std::io::Read;
 
 use netsplit_base::params::{counted, shorten};
 
-use super::pod::cores;
-use super::system::{System, Workload, WorkloadId, printable};
+use super::pod::parse_cores;
+use super::system::{DeclaredSystem, Workload, WorkloadId, printable};
 use crate::input::Decoder;
 use crate::system_import::traces::read_error;
 
@@ -29,7 +29,7 @@ pub fn is_pod_usage(input: impl Read) -> bool {
     // Ignore decoding errors here. If the start of the file matches, the import reports them later.
     let _ = Decoder::new(input).take(4096).read_to_end(&mut prefix);
     let is_nodes_header = |line: &str| line.contains(CPU_COLUMN) && line.contains('%');
-    Top::is_match(&prefix)
+    TopSamples::is_top_output(&prefix)
         && !String::from_utf8_lossy(&prefix)
             .lines()
             .any(is_nodes_header)
@@ -47,10 +47,10 @@ fn is_usage(word: &str) -> bool {
 
 /// The samples of all files. A sample lists each pod or container once.
 #[derive(Default, Debug)]
-pub(crate) struct Top(Vec<Vec<Row>>);
+pub(crate) struct TopSamples(Vec<Vec<UsageRow>>);
 
 #[derive(Debug)]
-struct Row {
+struct UsageRow {
     namespace: Option<String>,
     pod: String,
     container: Option<String>,
@@ -59,15 +59,15 @@ struct Row {
 
 /// The measured CPU usage of a node, averaged over the tables that list it.
 #[derive(Clone, Copy, Default, Debug)]
-pub(super) struct Usage {
+pub(super) struct CpuUsage {
     /// The cores used by all of the node's pods together.
     pub(super) cores: f64,
-    pub(super) pods: f64,
+    pub(super) pod_count: f64,
 }
 
-impl Top {
+impl TopSamples {
     /// Whether a file starts like the output of `kubectl top`. The header is optional, and a date or a command line may come first.
-    pub(crate) fn is_match(prefix: &[u8]) -> bool {
+    pub(crate) fn is_top_output(prefix: &[u8]) -> bool {
         let text = String::from_utf8_lossy(prefix);
         let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
         let is_manifest = |line: &str| line.contains("apiVersion") || line == "services:";
@@ -85,13 +85,13 @@ impl Top {
     }
 
     /// Adds a file, and describes its contents.
-    pub(crate) fn add(&mut self, input: impl Read) -> Result<String, String> {
+    pub(crate) fn add_file(&mut self, input: impl Read) -> Result<String, String> {
         let mut text = String::new();
         let result = input.take(MAX_BYTES + 1).read_to_string(&mut text);
         if result.map_err(|error| read_error(&error))? as u64 > MAX_BYTES {
             return Err("expected at most 2 MB of `kubectl top pods` output, found more; list one namespace".to_owned());
         }
-        let (mut tables, skipped_lines) = samples(&text)?;
+        let (mut tables, skipped_lines) = parse_samples(&text)?;
         let pods: BTreeSet<_> = tables
             .iter()
             .flatten()
@@ -104,19 +104,19 @@ impl Top {
         }
         let skipped_suffix = (skipped_lines > 0)
             .then(|| format!(", {} ignored", counted(skipped_lines, "other line")));
-        let contents = format!(
+        let contents_summary = format!(
             "kubectl top, {}, {}{}",
             counted(pods.len(), "pod"),
             counted(tables.len(), "sample"),
             skipped_suffix.unwrap_or_default()
         );
         self.0.append(&mut tables);
-        Ok(contents)
+        Ok(contents_summary)
     }
 }
 
 /// Parses the text into samples, and counts the lines without a usage, such as dates. A header or a repeated pod starts a new sample.
-fn samples(text: &str) -> Result<(Vec<Vec<Row>>, usize), String> {
+fn parse_samples(text: &str) -> Result<(Vec<Vec<UsageRow>>, usize), String> {
     let (mut tables, mut header, mut seen_rows) = (Vec::new(), Vec::new(), BTreeSet::new());
     let (mut skipped_lines, mut is_after_separator) = (0, false);
     for (line, line_number) in text.lines().zip(1..) {
@@ -143,7 +143,7 @@ fn samples(text: &str) -> Result<(Vec<Vec<Row>>, usize), String> {
                 "the header of `kubectl top pods` (omit --no-headers)",
             ));
         } else if !is_total {
-            let row = Row::read(&header, &words).ok_or_else(|| {
+            let row = UsageRow::read(&header, &words).ok_or_else(|| {
                 line_error("a value in each column, with a CPU usage such as 250m")
             })?;
             let key = (
@@ -164,7 +164,7 @@ fn samples(text: &str) -> Result<(Vec<Vec<Row>>, usize), String> {
     Ok((tables, skipped_lines))
 }
 
-impl Row {
+impl UsageRow {
     fn read(header: &[&str], words: &[&str]) -> Option<Self> {
         let cell = |name: &str| {
             let column = header.iter().position(|title| *title == name)?;
@@ -178,7 +178,7 @@ impl Row {
             namespace: cell("NAMESPACE"),
             pod,
             container,
-            cores: cores(&cell(CPU_COLUMN)?.into())
+            cores: parse_cores(&cell(CPU_COLUMN)?.into())
                 .filter(|cores| (0.0..=MAX_CORES).contains(cores))?,
         })
     }
@@ -195,7 +195,7 @@ impl Row {
             ["", hash, suffix] => suffix.len() == SUFFIX_LENGTH && is_generated(hash),
             _ => false,
         };
-        name_matches && workload.id.is_in(self.namespace.as_deref())
+        name_matches && workload.id.may_be_in_namespace(self.namespace.as_deref())
     }
 }
 
@@ -205,13 +205,13 @@ fn is_generated(part: &str) -> bool {
     part.len() >= SUFFIX_LENGTH && (has_digit || !part.contains(['a', 'e', 'i', 'o', 'u']))
 }
 
-impl System {
+impl DeclaredSystem {
     /// The CPU usage of each node that has measured pods. Call this only after the workloads have been assigned to nodes.
-    pub(super) fn usage(&mut self, top: &Top) -> BTreeMap<String, Usage> {
-        let mut samples: BTreeMap<String, Vec<Usage>> = BTreeMap::new();
+    pub(super) fn cpu_usage_by_node(&mut self, top: &TopSamples) -> BTreeMap<String, CpuUsage> {
+        let mut samples: BTreeMap<String, Vec<CpuUsage>> = BTreeMap::new();
         let mut ambiguous_nodes = Vec::new();
         for table in &top.0 {
-            let mut by_node: BTreeMap<String, Vec<&Row>> = BTreeMap::new();
+            let mut by_node: BTreeMap<String, Vec<&UsageRow>> = BTreeMap::new();
             for row in table {
                 if let Some(node) = self.node_of(row) {
                     by_node.entry(node).or_default().push(row);
@@ -222,17 +222,21 @@ impl System {
                     ambiguous_nodes.push(node.clone());
                 }
                 let (cores, pods) = (rows.iter().map(|row| row.cores).sum(), rows.len() as f64);
-                samples.entry(node).or_default().push(Usage { cores, pods });
+                samples.entry(node).or_default().push(CpuUsage {
+                    cores,
+                    pod_count: pods,
+                });
             }
         }
         for node in ambiguous_nodes {
             let introduction = "These services have pods in several namespaces, so their CPU usage is ignored; run `kubectl top pods` in one namespace";
-            self.notes.list(introduction, &node);
+            self.notes.add_to_list(introduction, &node);
             samples.remove(&node);
         }
-        let mean = |usages: &[Usage]| Usage {
+        let mean = |usages: &[CpuUsage]| CpuUsage {
             cores: usages.iter().map(|usage| usage.cores).sum::<f64>() / usages.len() as f64,
-            pods: usages.iter().map(|usage| usage.pods).sum::<f64>() / usages.len() as f64,
+            pod_count: usages.iter().map(|usage| usage.pod_count).sum::<f64>()
+                / usages.len() as f64,
         };
         samples
             .into_iter()
@@ -241,20 +245,20 @@ impl System {
     }
 
     /// The node that a row measures; `None` for a sidecar, and for a pod that is not simulated.
-    fn node_of(&mut self, row: &Row) -> Option<String> {
+    fn node_of(&mut self, row: &UsageRow) -> Option<String> {
         let owners = (0..self.workloads.len()).filter(|id| row.belongs_to(&self.workloads[*id]));
         let Some(owner) = owners.max_by_key(|id: &WorkloadId| self.workloads[*id].id.name.len())
         else {
             let introduction =
                 "These pods in the `kubectl top` output match no workload in the manifests";
-            self.notes.list(introduction, &printable(&row.pod));
+            self.notes.add_to_list(introduction, &printable(&row.pod));
             return None;
         };
         let workload = &self.workloads[owner];
         let is_main = row
             .container
             .as_ref()
-            .is_none_or(|container| *container == workload.requests.main);
-        workload.node.clone().filter(|_| is_main)
+            .is_none_or(|container| *container == workload.cpu_requests.main);
+        workload.node_name.clone().filter(|_| is_main)
     }
 }

@@ -9,13 +9,13 @@ use netsplit_base::params::{counted, listed, shorten};
 use netsplit_model::scenario::Provenance::{Assumed, Declared};
 use serde_json::json;
 
-use super::self_time::Pool;
-use super::subsets::Route;
-use super::system::{System, WorkloadId};
-use crate::system_import::draft::Draft;
+use super::self_time::ServicePool;
+use super::subsets::WeightedRoute;
+use super::system::{DeclaredSystem, WorkloadId};
+use crate::system_import::draft::ScenarioDraft;
 use crate::system_import::fit::graph::NodeId;
-use crate::system_import::fit::scenario::Fit;
-use crate::system_import::traces::Names;
+use crate::system_import::fit::scenario::TraceFit;
+use crate::system_import::traces::NameInterner;
 
 /// A measured traffic ratio contradicts a weight if they differ by more than this many standard errors plus [`TOLERANCE`].
 const MAX_Z_SCORE: f64 = 4.0;
@@ -31,33 +31,34 @@ impl CallCounts {
         self.0.values().sum()
     }
 
-    fn share(&self, workload: WorkloadId) -> f64 {
+    fn traffic_ratio(&self, workload: WorkloadId) -> f64 {
         self.0.get(&workload).copied().unwrap_or_default() as f64 / self.total() as f64
     }
 
-    fn contradict(&self, route: &Route) -> bool {
+    fn contradicts_weights(&self, route: &WeightedRoute) -> bool {
         route.workloads.iter().any(|id| {
-            let declared_ratio = route.share(*id);
+            let declared_ratio = route.traffic_ratio(*id);
             let standard_error =
                 (declared_ratio * (1.0 - declared_ratio) / self.total() as f64).sqrt();
-            (self.share(*id) - declared_ratio).abs() > MAX_Z_SCORE * standard_error + TOLERANCE
+            (self.traffic_ratio(*id) - declared_ratio).abs()
+                > MAX_Z_SCORE * standard_error + TOLERANCE
         })
     }
 }
 
-impl System {
+impl DeclaredSystem {
     /// Applies or checks each weighted route, and returns the services that were added. Call this only after the workloads have been assigned to
     /// nodes.
     pub(super) fn add_traced_splits(
         &mut self,
-        draft: &mut Draft,
-        fit: Fit<'_>,
-        names: &Names,
-    ) -> Vec<Pool> {
+        draft: &mut ScenarioDraft,
+        fit: TraceFit<'_>,
+        names: &NameInterner,
+    ) -> Vec<ServicePool> {
         let mut pools = Vec::new();
-        for route in self.routes() {
+        for route in self.weighted_routes() {
             let traced_node_of = |id: &WorkloadId| {
-                let node = self.workloads[*id].node.as_ref();
+                let node = self.workloads[*id].node_name.as_ref();
                 fit.graph
                     .nodes
                     .iter()
@@ -77,20 +78,23 @@ impl System {
             }
             let calls = self.traced_calls(&route, &nodes, fit, names);
             let only_node = nodes.first().filter(|_| nodes.len() == 1);
-            let outcome = if calls.as_ref().is_some_and(|calls| calls.contradict(&route)) {
+            let outcome = if calls
+                .as_ref()
+                .is_some_and(|calls| calls.contradicts_weights(&route))
+            {
                 "These differ, so the traces were probably recorded under other rules, and the weights are not simulated."
             } else if let Some(node) =
                 only_node.filter(|node| self.may_split(draft, fit, **node, &route))
             {
-                pools.extend(self.split(draft, fit, *node, &route));
+                pools.extend(self.replace_with_balancer(draft, fit, *node, &route));
                 "The scenario applies the traffic weights, and assumes that all destination workloads behave identically."
             } else if nodes.len() == route.workloads.len() {
                 "The traced split matches the configured weights; the scenario uses the traced split."
             } else {
                 continue;
             };
-            let comparison = self.comparison(&route, calls.as_ref());
-            self.notes.others.push(format!("{comparison} {outcome}"));
+            let comparison = self.describe_splits(&route, calls.as_ref());
+            self.notes.general.push(format!("{comparison} {outcome}"));
             self.handled_routes.push(route.spec);
         }
         pools
@@ -99,10 +103,10 @@ impl System {
     /// Counts the traced calls per workload. Returns `None` unless each call's service name or pod name identifies its workload.
     fn traced_calls(
         &self,
-        route: &Route,
+        route: &WeightedRoute,
         nodes: &BTreeSet<NodeId>,
-        fit: Fit<'_>,
-        names: &Names,
+        fit: TraceFit<'_>,
+        names: &NameInterner,
     ) -> Option<CallCounts> {
         let mut by_instance: BTreeMap<_, u64> = BTreeMap::new();
         let endpoints = fit.graph.endpoints.iter();
@@ -131,14 +135,15 @@ impl System {
 
     fn workloads_of(&self, node: &str) -> Vec<WorkloadId> {
         let ids = 0..self.workloads.len();
-        (ids.filter(|id| self.workloads[*id].node.as_deref() == Some(node))).collect()
+        (ids.filter(|id| self.workloads[*id].node_name.as_deref() == Some(node))).collect()
     }
 
     /// Describes the declared split and the traced split in two sentences.
-    fn comparison(&self, route: &Route, calls: Option<&CallCounts>) -> String {
-        let shares = |share: &dyn Fn(WorkloadId) -> f64| {
-            let describe =
-                |id: &WorkloadId| format!("{} {:.0} %", self.label(*id), 100.0 * share(*id));
+    fn describe_splits(&self, route: &WeightedRoute, calls: Option<&CallCounts>) -> String {
+        let format_ratios = |share: &dyn Fn(WorkloadId) -> f64| {
+            let describe = |id: &WorkloadId| {
+                format!("{} {:.0} %", self.workload_label(*id), 100.0 * share(*id))
+            };
             let parts: Vec<_> = route.workloads.iter().map(describe).collect();
             listed(parts.iter().map(String::as_str))
         };
@@ -150,36 +155,43 @@ impl System {
             |calls| {
                 let (total, shares) = (
                     counted(calls.total(), "call"),
-                    shares(&|id| calls.share(id)),
+                    format_ratios(&|id| calls.traffic_ratio(id)),
                 );
                 format!("The traces show {shares} of {total}.")
             },
         );
-        let (service, declared_split) = (&route.service, shares(&|id| route.share(id)));
+        let (service, declared_split) =
+            (&route.service, format_ratios(&|id| route.traffic_ratio(id)));
         format!("Istio splits the traffic to Service {service} as {declared_split}. {traced_split}")
     }
 
     /// Whether a service can be replaced by a balancer. It cannot if it has a fitted capacity, which applies to the whole service, or if it consumes a
     /// topic.
-    fn may_split(&self, draft: &Draft, fit: Fit<'_>, node: NodeId, route: &Route) -> bool {
+    fn may_split(
+        &self,
+        draft: &ScenarioDraft,
+        fit: TraceFit<'_>,
+        node: NodeId,
+        route: &WeightedRoute,
+    ) -> bool {
         let node = &fit.graph.nodes[node];
         let kind = |node: &str| &draft.scenario["nodes"][node]["kind"];
         let is_subscription =
             |(from, to): &(String, String)| *to == node.id && kind(from) == "broker";
         kind(&node.id) == "service"
-            && node.limit.is_none()
+            && node.capacity_limit.is_none()
             && self.workloads_of(&node.id).len() == route.workloads.len()
             && !draft.links().iter().any(is_subscription)
     }
 
     /// Replaces a service with a balancer of the same name, so that its callers need no changes.
-    fn split(
+    fn replace_with_balancer(
         &mut self,
-        draft: &mut Draft,
-        fit: Fit<'_>,
+        draft: &mut ScenarioDraft,
+        fit: TraceFit<'_>,
         traced: NodeId,
-        route: &Route,
-    ) -> Vec<Pool> {
+        route: &WeightedRoute,
+    ) -> Vec<ServicePool> {
         let node = &fit.graph.nodes[traced];
         let mut callees = draft.links();
         callees.retain(|(from, _)| *from == node.id);
@@ -193,8 +205,8 @@ impl System {
         };
         let (mut pools, mut weights) = (Vec::new(), BTreeMap::new());
         for id in &route.workloads {
-            let label = self.label(*id);
-            let name = draft.free_name(&label);
+            let label = self.workload_label(*id);
+            let name = draft.unused_node_name(&label);
             for (from, to) in paths(&node.id).iter().zip(paths(&name)) {
                 draft.copy(from, &to);
             }
@@ -203,17 +215,17 @@ impl System {
             // Add no latency behind the balancer, because the link to the balancer already has the measured latency.
             let link = format!("network.links.{}->{name}.latency", node.id);
             draft.set(&link, json!("0s"), Assumed);
-            self.workloads[*id].node = Some(name.clone());
-            self.declare(draft, &name, &[*id], false);
+            self.workloads[*id].node_name = Some(name.clone());
+            self.apply_declared_settings(draft, &name, &[*id], false);
             weights.insert(
                 name.clone(),
                 route.weights.get(id).copied().unwrap_or_default(),
             );
-            let share = route.share(*id);
-            pools.push(Pool {
+            let share = route.traffic_ratio(*id);
+            pools.push(ServicePool {
                 name,
-                traced,
-                share,
+                traced_node: traced,
+                traffic_ratio: share,
             });
         }
         for path in paths(&node.id) {

@@ -3,10 +3,10 @@
 use netsplit_model::runner;
 use serde_json::{Value, json};
 
-use super::{Model, Row, import_files, model, tagged_recording};
+use super::{Model, SpanRow, import_files, import_spans, tagged_recording};
 
 /// Simulates about 1,000 requests and returns a metric. `crashed_node`, if given, is down for the whole run.
-fn metric(model: &Model, name: &str, crashed_node: Option<&str>) -> f64 {
+fn simulate_metric(model: &Model, name: &str, crashed_node: Option<&str>) -> f64 {
     let mut document = model.document.clone();
     document.set("duration", json!("1000s")).unwrap();
     if let Some(target) = crashed_node {
@@ -18,13 +18,13 @@ fn metric(model: &Model, name: &str, crashed_node: Option<&str>) -> f64 {
 
 #[track_caller]
 fn assert_availability(model: &Model, crashed_node: Option<&str>, expected: f64) {
-    let actual = metric(model, "availability", crashed_node);
+    let actual = simulate_metric(model, "availability", crashed_node);
     assert!((actual - expected).abs() < 0.025, "{actual}");
 }
 
 /// Builds a trace in which `a` calls `b` once per letter, 10 ms apart. `o` succeeds, `e` fails, `r` is refused, `n` gets a 404, and `t` times out
 /// after 200 ms. `l` is a timeout whose server span is lost. A trailing `!` makes `a` fail too.
-fn calls(outcomes: &str) -> Vec<(Row, Value)> {
+fn trace_with_outcomes(outcomes: &str) -> Vec<(SpanRow, Value)> {
     let (mut spans, mut now) = (Vec::new(), 0);
     for (letter, id) in outcomes.trim_end_matches('!').chars().zip(2..) {
         let client_millis = if "tl".contains(letter) { 200 } else { 20 };
@@ -48,7 +48,7 @@ fn calls(outcomes: &str) -> Vec<(Row, Value)> {
 /// Builds a recording in which one request in ten has `rare_outcomes` and the rest have `usual_outcomes`.
 fn with_rare_outcome(usual_outcomes: &str, rare_outcomes: &str) -> Vec<Value> {
     tagged_recording(50, |trace| {
-        calls(if trace % 10 == 0 {
+        trace_with_outcomes(if trace % 10 == 0 {
             rare_outcomes
         } else {
             usual_outcomes
@@ -56,15 +56,15 @@ fn with_rare_outcome(usual_outcomes: &str, rare_outcomes: &str) -> Vec<Value> {
     })
 }
 
-fn policy(model: &Model) -> &Value {
+fn call_policy(model: &Model) -> &Value {
     &model.document.value()["calls"]["a->b"]
 }
 
 #[test]
 fn a_retried_dependency_is_required() {
     for outcomes in ["eo", "ro", "to", "lo"] {
-        let model = model(&with_rare_outcome("o", outcomes));
-        let retry = &policy(&model)["retry"];
+        let model = import_spans(&with_rare_outcome("o", outcomes));
+        let retry = &call_policy(&model)["retry"];
         assert_eq!(
             (&retry["attempts"], &retry["base"]),
             (&json!(2), &json!("10ms")),
@@ -83,8 +83,8 @@ fn a_retried_dependency_is_required() {
 #[test]
 fn retries_that_never_helped_keep_the_error_rate() {
     for outcomes in ["eee!", "ttt!"] {
-        let model = model(&with_rare_outcome("o", outcomes));
-        assert_eq!(policy(&model)["retry"]["attempts"], 3);
+        let model = import_spans(&with_rare_outcome("o", outcomes));
+        assert_eq!(call_policy(&model)["retry"]["attempts"], 3);
         assert!(!model.document.is_assumed("calls.a->b.retry"));
         assert_availability(&model, None, 0.9);
     }
@@ -93,8 +93,8 @@ fn retries_that_never_helped_keep_the_error_rate() {
 #[test]
 fn a_handled_error_is_neither_a_retry_nor_a_fallback() {
     for (usual_outcomes, rare_outcomes) in [("ooo", "oeo"), ("o", "n")] {
-        let model = model(&with_rare_outcome(usual_outcomes, rare_outcomes));
-        assert!(policy(&model).is_null(), "{rare_outcomes}");
+        let model = import_spans(&with_rare_outcome(usual_outcomes, rare_outcomes));
+        assert!(call_policy(&model).is_null(), "{rare_outcomes}");
         assert_availability(&model, None, 1.0);
         assert_availability(&model, Some("b"), 0.0);
     }
@@ -105,8 +105,8 @@ fn a_timeout_ends_as_many_calls_as_in_the_traces() {
     for (outcomes, healthy_availability, outage_availability) in
         [("t!", 0.9, 0.0), ("l!", 0.9, 0.0), ("t", 1.0, 1.0)]
     {
-        let model = model(&with_rare_outcome("o", outcomes));
-        assert_eq!(policy(&model), &json!({ "timeout": "200ms" }));
+        let model = import_spans(&with_rare_outcome("o", outcomes));
+        assert_eq!(call_policy(&model), &json!({ "timeout": "200ms" }));
         assert_eq!(model.report.entries[0].quantiles[2].simulated, Some(0.21));
         assert_availability(&model, None, healthy_availability);
         assert_availability(&model, Some("b"), outage_availability);
@@ -121,8 +121,8 @@ fn a_span_that_ends_late_does_not_move_the_timeout() {
         spans[client]["duration"] = json!(400_000);
         spans[client + 2]["duration"] = json!(410_000);
     }
-    let model = model(&spans);
-    assert_eq!(policy(&model)["timeout"], "200ms");
+    let model = import_spans(&spans);
+    assert_eq!(call_policy(&model)["timeout"], "200ms");
     assert_availability(&model, None, 0.9);
 }
 
@@ -132,14 +132,17 @@ fn a_mesh_policy_keeps_the_traced_timeout() {
     let traces = json!(with_rare_outcome("o", "t")).to_string();
     let model = import_files(&[("a.json", &traces), ("b.yaml", &format!("---\n{mesh}"))]).unwrap();
     assert_eq!(
-        [&policy(&model)["timeout"], &policy(&model)["deadline"]],
+        [
+            &call_policy(&model)["timeout"],
+            &call_policy(&model)["deadline"]
+        ],
         ["200ms", "5s"]
     );
 }
 
 #[test]
 fn a_rejected_statement_does_not_make_a_database_optional() {
-    let model = model(&tagged_recording(20, |trace| {
+    let model = import_spans(&tagged_recording(20, |trace| {
         let tags = json!({ "db.system": "mysql", "error": trace % 4 == 0 });
         vec![
             ((1, 0, "a", "SERVER", 0, 30), json!({})),
@@ -154,7 +157,7 @@ fn a_rejected_statement_does_not_make_a_database_optional() {
 fn without_its_cache_a_request_takes_the_miss_path_or_fails() {
     for method in ["GET", "POST"] {
         let with_misses = |misses: u64| {
-            model(&tagged_recording(20, |trace| {
+            import_spans(&tagged_recording(20, |trace| {
                 let (count, duration) = if trace < misses { (4, 90) } else { (2, 5) };
                 let store = |system: &str| json!({ "db.system": system });
                 let route = json!({ "http.method": method, "http.route": "/" });
@@ -168,8 +171,8 @@ fn without_its_cache_a_request_takes_the_miss_path_or_fails() {
             }))
         };
         let cache_aside = with_misses(2);
-        assert!((metric(&cache_aside, "p50", None) - 0.005).abs() < 0.001);
-        assert!((metric(&cache_aside, "p50", Some("redis")) - 0.088).abs() < 0.003);
+        assert!((simulate_metric(&cache_aside, "p50", None) - 0.005).abs() < 0.001);
+        assert!((simulate_metric(&cache_aside, "p50", Some("redis")) - 0.088).abs() < 0.003);
         assert_availability(&cache_aside, Some("redis"), 1.0);
         assert_availability(&with_misses(0), Some("redis"), 0.0);
     }
@@ -181,7 +184,7 @@ fn errors_do_not_lower_the_assumed_slo() {
         ("/cart", "availability of items >= 99%"),
         ("/items", "availability >= 99%"),
     ] {
-        let model = model(&tagged_recording(20, |trace| {
+        let model = import_spans(&tagged_recording(20, |trace| {
             let tags = json!({ "http.route": if trace < 8 { route } else { "/items" }, "error": trace < 8 });
             vec![((1, 0, "a", "SERVER", 0, 30), tags)]
         }));
@@ -200,11 +203,11 @@ fn a_failure_that_becomes_a_4xx_response_is_no_fallback() {
         ("rpc.grpc.status_code", 9),
         ("rpc.grpc.status_code", 14),
     ] {
-        let model = model(&tagged_recording(50, |trace| {
+        let model = import_spans(&tagged_recording(50, |trace| {
             if trace % 10 > 0 {
-                return calls("o");
+                return trace_with_outcomes("o");
             }
-            let mut spans = calls("e");
+            let mut spans = trace_with_outcomes("e");
             spans.last_mut().unwrap().1 = json!({ tag: code });
             spans
         }));
@@ -214,7 +217,7 @@ fn a_failure_that_becomes_a_4xx_response_is_no_fallback() {
 
 #[test]
 fn every_call_of_an_untraced_proxy_is_an_entry_point() {
-    let model = model(&tagged_recording(50, |trace| {
+    let model = import_spans(&tagged_recording(50, |trace| {
         let rows = match trace {
             0 => vec![(1, 0, "web", "SERVER", 0, 1)],
             _ => vec![

@@ -4,16 +4,17 @@ use serde_json::json;
 
 use super::import_files;
 
-const BASE: (&str, &str) = ("app/compose.yml", "services: {web: {image: web, scale: 1}}");
+const BASE_COMPOSE_FILE: (&str, &str) =
+    ("app/compose.yml", "services: {web: {image: web, scale: 1}}");
 
 #[test]
 fn a_compose_file_is_applied_before_its_overrides() {
     let override_file = ("app/compose.override.yaml", "services: {web: {scale: 5}}");
     let prod = ("prod.yaml", "services: {web: {scale: 9}}");
     for (files, replicas) in [
-        (&[override_file, BASE][..], 5),
-        (&[BASE, override_file], 5),
-        (&[BASE, override_file, prod], 9),
+        (&[override_file, BASE_COMPOSE_FILE][..], 5),
+        (&[BASE_COMPOSE_FILE, override_file], 5),
+        (&[BASE_COMPOSE_FILE, override_file, prod], 9),
     ] {
         assert_eq!(
             import_files(files).unwrap().report.workloads["web"].replicas,
@@ -27,7 +28,10 @@ fn the_order_of_compose_variants_is_reported() {
     let override_file = ("app/compose.override.yaml", "services: {web: {scale: 5}}");
     let test_file = ("app/compose.test.yaml", "services: {web: {scale: 9}}");
     let notes = |files| import_files(files).unwrap().report.notes.concat();
-    let (default_files, with_variant) = ([override_file, BASE], [override_file, test_file, BASE]);
+    let (default_files, with_variant) = (
+        [override_file, BASE_COMPOSE_FILE],
+        [override_file, test_file, BASE_COMPOSE_FILE],
+    );
     assert!(!notes(&default_files[..]).contains("were merged"));
     assert!(
         notes(&with_variant[..]).contains("app/compose, app/compose.override, app/compose.test.")
@@ -52,7 +56,9 @@ fn an_unrelated_file_is_skipped_but_a_damaged_one_is_not() {
         ("values-prod.yaml", "services: {api: {port: 80}}"),
         ("package.json", r#"{"name": "web"}"#),
     ] {
-        let report = import_files(&[unrelated_file, BASE]).unwrap().report;
+        let report = import_files(&[unrelated_file, BASE_COMPOSE_FILE])
+            .unwrap()
+            .report;
         assert_eq!(report.workloads.len(), 1);
         assert!(
             report
@@ -66,7 +72,7 @@ fn an_unrelated_file_is_skipped_but_a_damaged_one_is_not() {
                 .contains(unrelated_file.0)
         );
     }
-    assert!(import_files(&[BASE, ("traces.json", "[{")]).is_err());
+    assert!(import_files(&[BASE_COMPOSE_FILE, ("traces.json", "[{")]).is_err());
 }
 
 #[test]

@@ -2,11 +2,11 @@
 
 use serde_json::{Value, json};
 
-use super::{Model, import_files, median, model, recording, tagged_recording};
+use super::{Model, import_files, import_spans, recording, simulated_median, tagged_recording};
 
 /// Imports a recording in which each request has one outgoing span of `kind`. A client span also has a child span that opens its connection.
 fn model_with_call(kind: &'static str, tags: impl Fn(usize) -> Value) -> Model {
-    model(&tagged_recording(30, |trace| {
+    import_spans(&tagged_recording(30, |trace| {
         let mut spans = vec![
             ((1, 0, "a", "SERVER", 0, 30), json!({})),
             ((2, 1, "a", kind, 0, 20), tags(trace as usize)),
@@ -45,7 +45,7 @@ fn a_url_names_a_peer_by_its_host_alone() {
             .flatten()
             .collect();
         assert_eq!(keys(&model.document.value()["nodes"]), nodes);
-        assert_eq!(median(&model), 0.03);
+        assert_eq!(simulated_median(&model), 0.03);
         assert!(!(model.document.text() + &json!(model.report).to_string()).contains("secret"));
     }
     let webhook_model = model_with_call(
@@ -110,7 +110,10 @@ fn only_the_method_of_an_rpc_is_trusted() {
         let mut spans = recording(1, |_| vec![(1, 0, "a", "SERVER", 0, 30)]);
         spans[0]["name"] = json!(name);
         spans[0]["tags"] = json!({ "rpc.system": "grpc", "rpc.method": method });
-        assert_eq!(model(&spans).report.entries[0].request_type, expected);
+        assert_eq!(
+            import_spans(&spans).report.entries[0].request_type,
+            expected
+        );
     }
 }
 
@@ -120,14 +123,17 @@ fn pods_that_replace_each_other_are_not_replicas() {
     for (trace, span) in spans.iter_mut().enumerate() {
         span["localEndpoint"]["ipv4"] = json!(format!("10.0.{}.{}", trace / 40, trace % 2));
     }
-    assert_eq!(model(&spans).document.value()["nodes"]["a"]["replicas"], 2);
+    assert_eq!(
+        import_spans(&spans).document.value()["nodes"]["a"]["replicas"],
+        2
+    );
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_load_level_is_checked_with_its_own_replicas() {
     // The `day` recording has two pods at 45 requests/s each. One pod alone could serve at most 60 requests/s.
-    let pod = |rate: f64, hour: u64, pod: u32| {
+    let pod_recording = |rate: f64, hour: u64, pod: u32| {
         let text = super::queueing_recording(rate, hour, true);
         let text = text.replace("\"traceId\":\"", &format!("\"traceId\":\"{pod}"));
         text.replace(
@@ -135,8 +141,8 @@ fn a_load_level_is_checked_with_its_own_replicas() {
             &format!("\"ipv4\":\"10.0.0.{pod}\",\"serviceName\""),
         )
     };
-    let day = pod(45.0, 2, 1) + &pod(45.0, 2, 2);
-    let model = import_files(&[("night", &pod(25.0, 1, 1)), ("day", &day)]).unwrap();
+    let day = pod_recording(45.0, 2, 1) + &pod_recording(45.0, 2, 2);
+    let model = import_files(&[("night", &pod_recording(25.0, 1, 1)), ("day", &day)]).unwrap();
     assert_eq!(model.document.value()["nodes"]["b"]["concurrency"], 3);
     let p50 = model.report.entries[1].quantiles[0];
     assert!(p50.error().unwrap().abs() < 0.3, "{p50:?}");
@@ -148,7 +154,7 @@ fn a_rare_missing_parent_is_no_entry_point() {
         vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "b", "SERVER", 0, 20)]
     });
     spans.remove(0);
-    let report = model(&spans).report;
+    let report = import_spans(&spans).report;
     assert_eq!(report.entries.len(), 1);
     assert_eq!(
         report.coverage().unwrap(),
@@ -160,7 +166,7 @@ fn a_rare_missing_parent_is_no_entry_point() {
 fn a_failed_fit_is_recorded() {
     // The two calls always add up to 100 ms. The model samples them independently, so its tail latency is too high.
     for (spread, should_fail) in [(0, false), (2, true)] {
-        let model = model(&recording(40, |trace| {
+        let model = import_spans(&recording(40, |trace| {
             let first_duration = 10 + spread * trace;
             vec![
                 (1, 0, "a", "SERVER", 0, 100),
@@ -177,7 +183,7 @@ fn a_failed_fit_is_recorded() {
 
 #[test]
 fn a_post_is_a_write_even_if_the_span_name_omits_the_method() {
-    let model = model(&tagged_recording(30, |trace| {
+    let model = import_spans(&tagged_recording(30, |trace| {
         let method = if trace % 2 == 0 { "GET" } else { "POST" };
         vec![(
             (1, 0, "a", "SERVER", 0, 30),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::span::{Name, Role, Span};
-use super::tree::Forest;
+use super::tree::SpanForest;
 use super::vocabulary::Vocabulary;
 
 /// If this many topics differ in only one unknown word, that word is treated as an id.
@@ -17,7 +17,7 @@ const MAX_SEGMENTS: usize = 8;
 /// Maximum number of untraced hosts that are taken from URLs; rarer ones are merged.
 const MAX_HOSTS: usize = 24;
 
-impl Forest {
+impl SpanForest {
     /// Merges topics that have the same consumers and differ only in unknown words. The resulting names are exempt from redaction.
     pub(super) fn merge_topics(&mut self) {
         let is_publish = |span: &Span| span.peer.role == Role::Broker;
@@ -31,10 +31,10 @@ impl Forest {
         }
         let services = self.services();
         let services = services.iter().map(String::as_str);
-        let vocabulary = Vocabulary::new(self.names.identities().chain(services));
+        let vocabulary = Vocabulary::new(self.names.trusted_names().chain(services));
         let mut siblings: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (topic, services) in &consumers {
-            for template in templates(&self.names[*topic], &vocabulary) {
+            for template in candidate_templates(&self.names[*topic], &vocabulary) {
                 (siblings.entry((template, services)).or_default()).push(*topic);
             }
         }
@@ -51,7 +51,7 @@ impl Forest {
             span.operation = *template_by_topic
                 .get(&span.operation)
                 .unwrap_or(&span.operation);
-            self.names.trust(span.operation);
+            self.names.mark_trusted(span.operation);
         }
     }
 
@@ -75,7 +75,7 @@ impl Forest {
 
 /// Returns the candidate templates of a topic. Each replaces one unknown word with `{id}`. One more replaces all unknown words except the first word,
 /// which may name the topic family.
-fn templates(topic: &str, vocabulary: &Vocabulary) -> BTreeSet<String> {
+fn candidate_templates(topic: &str, vocabulary: &Vocabulary) -> BTreeSet<String> {
     let mut templates = BTreeSet::new();
     let mut masked_topic = topic[..topic.find(SEPARATORS).unwrap_or(topic.len())].to_owned();
     if vocabulary.redact(&masked_topic) != masked_topic {

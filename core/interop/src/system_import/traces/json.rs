@@ -9,21 +9,24 @@ use serde::de::{self, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 const NANOS_PER_MICRO: u64 = 1000;
 
 /// A visitor that passes a string, number or boolean to `convert` as text, without copying strings. Any other JSON value becomes an empty string.
-struct Scalar<F> {
+struct ScalarVisitor<F> {
     convert: F,
     /// Whether an object is replaced by its non-empty value, as needed for OTLP's `{"stringValue": "a"}`.
-    unwraps: bool,
+    unwraps_objects: bool,
 }
 
-fn scalar<'de, D: Deserializer<'de>, T>(
+fn deserialize_scalar<'de, D: Deserializer<'de>, T>(
     deserializer: D,
     convert: impl FnOnce(&str) -> T,
 ) -> Result<T, D::Error> {
-    let unwraps = false;
-    deserializer.deserialize_any(Scalar { convert, unwraps })
+    let unwraps_objects = false;
+    deserializer.deserialize_any(ScalarVisitor {
+        convert,
+        unwraps_objects,
+    })
 }
 
-impl<'de, T, F: FnOnce(&str) -> T> Visitor<'de> for Scalar<F> {
+impl<'de, T, F: FnOnce(&str) -> T> Visitor<'de> for ScalarVisitor<F> {
     type Value = T;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -60,22 +63,26 @@ impl<'de, T, F: FnOnce(&str) -> T> Visitor<'de> for Scalar<F> {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<T, A::Error> {
         let mut last_value = String::new();
-        while let Some((IgnoredAny, Text(text))) = map.next_entry()? {
+        while let Some((IgnoredAny, ScalarText(text))) = map.next_entry()? {
             if !text.is_empty() {
                 last_value = text;
             }
         }
-        Ok((self.convert)(if self.unwraps { &last_value } else { "" }))
+        Ok((self.convert)(if self.unwraps_objects {
+            &last_value
+        } else {
+            ""
+        }))
     }
 }
 
 /// A string, number or boolean as text. Any other JSON value becomes an empty string.
 #[derive(Default, Debug)]
-pub(super) struct Text(pub(super) String);
+pub(super) struct ScalarText(pub(super) String);
 
-impl<'de> Deserialize<'de> for Text {
+impl<'de> Deserialize<'de> for ScalarText {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        scalar(deserializer, str::to_owned).map(Self)
+        deserialize_scalar(deserializer, str::to_owned).map(Self)
     }
 }
 
@@ -85,7 +92,11 @@ pub(super) struct TagValue(pub(super) String);
 impl<'de> Deserialize<'de> for TagValue {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let (convert, unwraps) = (str::to_owned, true);
-        (deserializer.deserialize_any(Scalar { convert, unwraps })).map(Self)
+        (deserializer.deserialize_any(ScalarVisitor {
+            convert,
+            unwraps_objects: unwraps,
+        }))
+        .map(Self)
     }
 }
 
@@ -94,25 +105,25 @@ impl<'de> Deserialize<'de> for TagValue {
 pub(super) struct Id(pub(super) u128);
 
 impl Id {
-    pub(super) fn span(self) -> u64 {
+    pub(super) fn span_id(self) -> u64 {
         self.0 as u64 ^ (self.0 >> 64) as u64
     }
 
     /// Parses a hexadecimal id. Other ids, such as Tempo's base64, are hashed with FNV-1a, which suffices because ids are only compared.
     fn parse(text: &str) -> Self {
-        const PRIME: u128 = 1 << 88 | 0x13b;
-        let hash = |hash: u128, byte: u8| (hash ^ u128::from(byte)).wrapping_mul(PRIME);
+        const FNV_PRIME: u128 = 1 << 88 | 0x13b;
+        let hash = |hash: u128, byte: u8| (hash ^ u128::from(byte)).wrapping_mul(FNV_PRIME);
         Self(match u128::from_str_radix(text, 16) {
             Ok(id) => id,
             Err(_) if text.bytes().all(|byte| b"A=".contains(&byte)) => 0,
-            Err(_) => text.bytes().fold(PRIME, hash),
+            Err(_) => text.bytes().fold(FNV_PRIME, hash),
         })
     }
 }
 
 impl<'de> Deserialize<'de> for Id {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        scalar(deserializer, Self::parse)
+        deserialize_scalar(deserializer, Self::parse)
     }
 }
 
@@ -122,7 +133,7 @@ pub(super) struct Time(pub(super) u64);
 
 impl Time {
     /// Interprets the time as microseconds and converts it to nanoseconds.
-    pub(super) fn micros(self) -> u64 {
+    pub(super) fn micros_to_nanos(self) -> u64 {
         self.0.saturating_mul(NANOS_PER_MICRO)
     }
 
@@ -137,6 +148,6 @@ impl Time {
 
 impl<'de> Deserialize<'de> for Time {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        scalar(deserializer, Self::parse)?.map_err(de::Error::custom)
+        deserialize_scalar(deserializer, Self::parse)?.map_err(de::Error::custom)
     }
 }

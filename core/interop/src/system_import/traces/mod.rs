@@ -17,8 +17,8 @@ mod vocabulary;
 mod zipkin;
 
 pub(super) use read::read;
-pub(super) use span::{Name, Names, Role, Spans};
+pub(super) use span::{Name, NameInterner, Role, Spans};
 pub(super) use stream::read_error;
-pub(super) use tree::Forest;
+pub(super) use tree::SpanForest;
 pub(super) use visits::{Visit, VisitId, Visits};
 pub(super) use vocabulary::Vocabulary;

@@ -59,7 +59,7 @@ pub(super) fn is_rpc_method(name: &str) -> bool {
 }
 
 /// A span name without its query, credentials and ids: `GET /users/42?token=x` becomes `GET /users/{id}`.
-pub(super) fn template(name: &str) -> String {
+pub(super) fn name_template(name: &str) -> String {
     let name = name.split(['?', '#', '\'', '"', '=', '\n']).next();
     let name = name.unwrap_or_default();
     let parts = name.split_inclusive(['/', ' ']);
@@ -73,7 +73,7 @@ pub(super) fn template(name: &str) -> String {
 }
 
 /// A raw path without the segments that name a person or a credential: `/users/ann/orders` becomes `/users/{id}/orders`.
-pub(super) fn without_owners(path: &str) -> String {
+pub(super) fn without_user_segments(path: &str) -> String {
     const OWNER_SEGMENTS: &str =
         "u user account customer member profile session token key invite reset";
     const ACTION_SEGMENTS: &str = "me login logout register signup search list new";
@@ -124,7 +124,7 @@ mod tests {
             ("GET /users/:name", "GET /users/:name"),
             ("POST /users/login", "POST /users/login"),
         ] {
-            assert_eq!(without_owners(&template(name)), expected);
+            assert_eq!(without_user_segments(&name_template(name)), expected);
         }
     }
 

@@ -2,8 +2,8 @@
 
 use serde::Deserialize;
 
-use super::json::{Id, Text, Time};
-use super::span::{Kind, Span, Spans};
+use super::json::{Id, ScalarText, Time};
+use super::span::{Span, SpanKind, Spans};
 use super::tags::Tags;
 
 #[derive(Deserialize)]
@@ -16,11 +16,11 @@ pub(super) struct OtlpSpan {
     #[serde(alias = "parent_span_id", default)]
     parent_span_id: Id,
     #[serde(alias = "trace_state", default)]
-    trace_state: Text,
+    trace_state: ScalarText,
     #[serde(default)]
-    name: Text,
+    name: ScalarText,
     #[serde(default)]
-    kind: Text,
+    kind: ScalarText,
     #[serde(alias = "start_time_unix_nano")]
     start_time_unix_nano: Time,
     #[serde(alias = "end_time_unix_nano")]
@@ -44,7 +44,7 @@ struct Link {
 #[serde(expecting = "a span status")]
 struct Status {
     #[serde(default)]
-    code: Text,
+    code: ScalarText,
 }
 
 #[derive(Deserialize)]
@@ -56,42 +56,42 @@ pub(super) struct Resource {
 
 impl Resource {
     /// Assigns this resource's service and instance to all spans starting at `first_index`.
-    pub(super) fn assign(&self, spans: &mut Spans, first_index: usize) {
+    pub(super) fn assign_to_spans(&self, spans: &mut Spans, first_index: usize) {
         let service = spans.names.intern(self.attributes.service());
         let instance = spans.names.intern(self.attributes.instance());
         for span in &mut spans.all[first_index..] {
-            span.assign(service, instance);
+            span.set_service(service, instance);
         }
     }
 }
 
 impl OtlpSpan {
-    pub(super) fn add(self, spans: &mut Spans) -> Result<(), String> {
+    pub(super) fn add_to(self, spans: &mut Spans) -> Result<(), String> {
         let (start, end) = (self.start_time_unix_nano.0, self.end_time_unix_nano);
         let is_error_status = |status: Status| matches!(&*status.code.0, "2" | "STATUS_CODE_ERROR");
         let span = Span {
-            trace: self.trace_id.0,
-            id: self.span_id.span(),
-            parent: self.parent_span_id.span(),
+            trace_id: self.trace_id.0,
+            id: self.span_id.span_id(),
+            parent_id: self.parent_span_id.span_id(),
             start,
             duration: end.and_then(|end| end.0.checked_sub(start)),
-            kind: Kind::parse(&self.kind.0),
+            kind: SpanKind::parse(&self.kind.0),
             is_error: self.status.is_some_and(is_error_status),
-            sampling: probability(&self.trace_state.0),
+            sampling_probability: sampling_probability(&self.trace_state.0),
             ..Span::default()
         };
-        let span = (self.attributes).describe(span, &self.name.0, &mut spans.names);
+        let span = (self.attributes).complete_span(span, &self.name.0, &mut spans.names);
         let link = self.links.iter().flatten().next();
         spans.add_link(
             &span,
-            link.map(|link| (link.trace_id.0, link.span_id.span())),
+            link.map(|link| (link.trace_id.0, link.span_id.span_id())),
         );
         spans.push("OTLP JSON", span)
     }
 }
 
 /// The sampling probability in a trace state: `ot=th:c` rejects the hexadecimal fraction 0.c of all traces.
-fn probability(trace_state: &str) -> Option<f32> {
+fn sampling_probability(trace_state: &str) -> Option<f32> {
     let mut vendors = trace_state.split(',');
     let otel_state = vendors.find_map(|entry| entry.trim().strip_prefix("ot="))?;
     let threshold = otel_state
@@ -105,12 +105,12 @@ fn probability(trace_state: &str) -> Option<f32> {
 
 #[cfg(test)]
 mod tests {
-    use super::probability;
+    use super::sampling_probability;
 
     #[test]
     fn a_threshold_is_the_rejected_fraction() {
-        assert_eq!(probability("a=b,ot=rv:1;th:c"), Some(0.25));
-        assert_eq!(probability("ot=th:0"), Some(1.0));
-        assert_eq!(probability("a=th:c"), None);
+        assert_eq!(sampling_probability("a=b,ot=rv:1;th:c"), Some(0.25));
+        assert_eq!(sampling_probability("ot=th:0"), Some(1.0));
+        assert_eq!(sampling_probability("a=th:c"), None);
     }
 }

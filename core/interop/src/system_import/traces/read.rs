@@ -8,14 +8,14 @@ use serde::de::IgnoredAny;
 use super::jaeger::{self, JaegerSpan};
 use super::otlp::{OtlpSpan, Resource};
 use super::span::Spans;
-use super::stream::Stream;
+use super::stream::JsonStream;
 use super::zipkin::ZipkinSpan;
 
 /// Adds the spans of a file: one JSON value, or one per line.
 pub(crate) fn read(input: impl Read, spans: &mut Spans) -> Result<(), String> {
-    let mut json = Stream::new(input);
+    let mut json = JsonStream::new(input);
     while json.peek()?.is_some() {
-        envelope(&mut json, spans, false)?;
+        read_envelope(&mut json, spans, false)?;
     }
     Ok(())
 }
@@ -47,50 +47,56 @@ enum Key {
 }
 
 /// Reads a list or object that is a span or contains spans. `is_otlp` is true inside `resourceSpans`.
-fn envelope<R: Read>(json: &mut Stream<R>, spans: &mut Spans, is_otlp: bool) -> Result<(), String> {
+fn read_envelope<R: Read>(
+    json: &mut JsonStream<R>,
+    spans: &mut Spans,
+    is_otlp: bool,
+) -> Result<(), String> {
     if json.peek()? != Some(b'{') {
         let expected = "a list or object of OTLP, Jaeger or Zipkin v2 traces";
-        return json.list(expected, |json| envelope(json, spans, is_otlp));
+        return json.for_each_element(expected, |json| read_envelope(json, spans, is_otlp));
     }
     let (first_index, mut zipkin) = (spans.all.len(), ZipkinSpan::default());
     let (mut resource, mut processes) = (None::<Resource>, None);
-    json.object(|json, key| {
-        let mismatch = &mut zipkin.mismatch;
+    json.for_each_entry(|json, key| {
+        let mismatch = &mut zipkin.type_error;
         match key {
-            Key::Data if matches!(json.peek()?, Some(b'{' | b'[')) => envelope(json, spans, false)?,
-            Key::ResourceSpans => envelope(json, spans, true)?,
-            Key::Resource => resource = json.value()?,
-            Key::Spans => json.list("a list of spans", |json| {
+            Key::Data if matches!(json.peek()?, Some(b'{' | b'[')) => {
+                read_envelope(json, spans, false)?
+            }
+            Key::ResourceSpans => read_envelope(json, spans, true)?,
+            Key::Resource => resource = json.read_value()?,
+            Key::Spans => json.for_each_element("a list of spans", |json| {
                 let result = if is_otlp {
-                    json.value::<OtlpSpan>()?.add(spans)
+                    json.read_value::<OtlpSpan>()?.add_to(spans)
                 } else {
-                    json.value::<JaegerSpan>()?.add(spans)
+                    json.read_value::<JaegerSpan>()?.add_to(spans)
                 };
-                json.after_span(result)
+                json.finish_span(result)
             })?,
-            Key::Processes => processes = json.value()?,
-            Key::TraceId => zipkin.trace = json.value()?,
-            Key::Id => zipkin.id = json.value()?,
-            Key::ParentId => zipkin.parent = json.value()?,
-            Key::Name => zipkin.name = json.value()?,
-            Key::Kind => zipkin.kind = json.value()?,
-            Key::Timestamp => zipkin.timestamp = json.value_or_default(mismatch)?,
-            Key::Duration => zipkin.duration = json.value_or_default(mismatch)?,
-            Key::LocalEndpoint => zipkin.local = json.value()?,
-            Key::RemoteEndpoint => zipkin.remote = json.value()?,
-            Key::Tags => zipkin.tags = json.value_or_default(mismatch)?,
-            Key::Data | Key::Other => _ = json.value::<IgnoredAny>()?,
+            Key::Processes => processes = json.read_value()?,
+            Key::TraceId => zipkin.trace_id = json.read_value()?,
+            Key::Id => zipkin.id = json.read_value()?,
+            Key::ParentId => zipkin.parent_id = json.read_value()?,
+            Key::Name => zipkin.name = json.read_value()?,
+            Key::Kind => zipkin.kind = json.read_value()?,
+            Key::Timestamp => zipkin.timestamp = json.read_value_or_default(mismatch)?,
+            Key::Duration => zipkin.duration = json.read_value_or_default(mismatch)?,
+            Key::LocalEndpoint => zipkin.local_endpoint = json.read_value()?,
+            Key::RemoteEndpoint => zipkin.remote_endpoint = json.read_value()?,
+            Key::Tags => zipkin.tags = json.read_value_or_default(mismatch)?,
+            Key::Data | Key::Other => _ = json.read_value::<IgnoredAny>()?,
         }
         Ok(())
     })?;
     if let Some(resource) = resource {
-        resource.assign(spans, first_index);
+        resource.assign_to_spans(spans, first_index);
     }
     if let Some(processes) = processes {
-        jaeger::resolve(spans, first_index, &processes);
+        jaeger::resolve_processes(spans, first_index, &processes);
     }
-    match zipkin.mismatch {
-        Some(problem) if zipkin.trace.and(zipkin.id).is_some() => Err(problem),
-        _ => (zipkin.add(spans)).map_or(Ok(()), |result| json.after_span(result)),
+    match zipkin.type_error {
+        Some(problem) if zipkin.trace_id.and(zipkin.id).is_some() => Err(problem),
+        _ => (zipkin.add_to(spans)).map_or(Ok(()), |result| json.finish_span(result)),
     }
 }

@@ -34,14 +34,14 @@ impl Name {
 
 /// The interned strings.
 #[derive(Default, Debug)]
-pub(crate) struct Names {
+pub(crate) struct NameInterner {
     texts: Vec<Rc<str>>,
     ids: BTreeMap<Rc<str>, Name>,
     /// The route templates, RPC methods and topics, whose words may appear in a scenario.
-    identities: BTreeSet<Name>,
+    trusted_names: BTreeSet<Name>,
 }
 
-impl Names {
+impl NameInterner {
     pub(crate) fn intern(&mut self, text: &str) -> Name {
         let end = (text.len() > MAX_NAME_CHARS).then(|| text.char_indices().nth(MAX_NAME_CHARS));
         let text = end.flatten().map_or(text, |(end, _)| &text[..end]).trim();
@@ -59,21 +59,21 @@ impl Names {
     }
 
     /// Marks a route template, RPC method or topic template as safe to show, because it is not user data.
-    pub(super) fn add_identity(&mut self, text: &str) {
+    pub(super) fn intern_trusted(&mut self, text: &str) {
         let name = self.intern(text);
-        self.trust(name);
+        self.mark_trusted(name);
     }
 
-    pub(super) fn trust(&mut self, name: Name) {
-        self.identities.insert(name);
+    pub(super) fn mark_trusted(&mut self, name: Name) {
+        self.trusted_names.insert(name);
     }
 
-    pub(crate) fn identities(&self) -> impl Iterator<Item = &str> {
-        self.identities.iter().map(|name| &self[*name])
+    pub(crate) fn trusted_names(&self) -> impl Iterator<Item = &str> {
+        self.trusted_names.iter().map(|name| &self[*name])
     }
 }
 
-impl Index<Name> for Names {
+impl Index<Name> for NameInterner {
     type Output = str;
 
     fn index(&self, name: Name) -> &str {
@@ -84,7 +84,7 @@ impl Index<Name> for Names {
 
 /// The span kind of OpenTelemetry. A span without a kind is internal.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Debug)]
-pub(crate) enum Kind {
+pub(crate) enum SpanKind {
     #[default]
     Internal,
     Server,
@@ -93,7 +93,7 @@ pub(crate) enum Kind {
     Consumer,
 }
 
-impl Kind {
+impl SpanKind {
     /// Parses a span kind from its OTLP number or from its name in any format.
     pub(super) fn parse(text: &str) -> Self {
         let word = text.strip_prefix("SPAN_KIND_").unwrap_or(text);
@@ -123,7 +123,7 @@ pub(crate) enum Role {
 
 impl Role {
     /// The role that the name of a product suggests.
-    pub(crate) fn of(name: &str) -> Self {
+    pub(crate) fn of_product(name: &str) -> Self {
         let ranked_role = |word: &str| match word {
             "redis" | "valkey" | "memcache" | "memcached" => Some((0, Self::Cache)),
             "kafka" | "rabbitmq" | "nats" | "pulsar" | "activemq" | "sqs" => {
@@ -149,13 +149,13 @@ impl Role {
             return Self::Telemetry;
         }
         let label = address.split('.').next().unwrap_or_default();
-        let role = Self::of(label);
+        let role = Self::of_product(label);
         if role != Self::Telemetry {
             return role;
         }
         // The word after the product name decides: `otel-collector` is a telemetry backend, but `otel-demo-cart` is not.
         let words = label.rsplit(|letter: char| !letter.is_ascii_alphabetic());
-        let trailing_words = words.take_while(|word| Self::of(word) != role);
+        let trailing_words = words.take_while(|word| Self::of_product(word) != role);
         match trailing_words.filter(|word| !word.is_empty()).last() {
             Some(next_word)
                 if !COMPONENTS
@@ -183,10 +183,10 @@ pub(crate) struct Peer {
 /// A span. Times are nanoseconds.
 #[derive(Clone, Copy, PartialEq, Default, Debug)]
 pub(crate) struct Span {
-    pub(crate) trace: u128,
+    pub(crate) trace_id: u128,
     pub(crate) id: u64,
     /// The parent span's id; 0 if there is none.
-    pub(crate) parent: u64,
+    pub(crate) parent_id: u64,
     pub(crate) start: u64,
     pub(crate) duration: Option<u64>,
     pub(crate) service: Name,
@@ -196,33 +196,33 @@ pub(crate) struct Span {
     pub(crate) operation: Name,
     pub(crate) peer: Peer,
     /// The sampling probability, if the span states it.
-    pub(crate) sampling: Option<f32>,
-    pub(crate) file: u32,
-    pub(crate) kind: Kind,
+    pub(crate) sampling_probability: Option<f32>,
+    pub(crate) file_index: u32,
+    pub(crate) kind: SpanKind,
     pub(crate) is_error: bool,
     /// The HTTP status of the response; 0 if the span states none. A server span with a gRPC error has at least 400.
-    pub(crate) status: u16,
+    pub(crate) http_status: u16,
     /// True if the parent does not wait for this span (`FOLLOWS_FROM`).
-    pub(crate) follows: bool,
+    pub(crate) is_follows_from: bool,
     /// True if a client and a server may share the id, as in Zipkin.
     pub(crate) may_share_id: bool,
 }
 
 impl Span {
     /// Sets the span's service. Also sets its instance, unless one of the span's tags already did.
-    pub(super) fn assign(&mut self, service: Name, instance: Name) {
+    pub(super) fn set_service(&mut self, service: Name, instance: Name) {
         self.service = service;
         if self.instance.is_empty() {
             self.instance = instance;
         }
     }
 
-    pub(crate) fn length(&self) -> u64 {
+    pub(crate) fn duration_or_zero(&self) -> u64 {
         self.duration.unwrap_or_default()
     }
 
     pub(crate) fn end(&self) -> u64 {
-        self.start.saturating_add(self.length())
+        self.start.saturating_add(self.duration_or_zero())
     }
 }
 
@@ -233,11 +233,11 @@ pub(super) type SpanContext = (u128, u64);
 #[derive(Default, Debug)]
 pub(crate) struct Spans {
     pub(crate) all: Vec<Span>,
-    pub(crate) names: Names,
+    pub(crate) names: NameInterner,
     /// For each consumer span that starts a trace, the span in another trace that it links to.
     pub(super) span_links: BTreeMap<SpanContext, SpanContext>,
     /// The index of the file that is being read.
-    pub(crate) file: u32,
+    pub(crate) current_file_index: u32,
     /// The format of the last span.
     pub(crate) format: &'static str,
 }
@@ -245,9 +245,9 @@ pub(crate) struct Spans {
 impl Spans {
     /// Records a span link, if it may lead from a consumer to its producer.
     pub(super) fn add_link(&mut self, span: &Span, target: Option<SpanContext>) {
-        let starts_trace = span.kind == Kind::Consumer && span.parent == 0;
-        if let Some(target) = target.filter(|target| starts_trace && target.0 != span.trace) {
-            self.span_links.insert((span.trace, span.id), target);
+        let starts_trace = span.kind == SpanKind::Consumer && span.parent_id == 0;
+        if let Some(target) = target.filter(|target| starts_trace && target.0 != span.trace_id) {
+            self.span_links.insert((span.trace_id, span.id), target);
         }
     }
 
@@ -263,19 +263,22 @@ impl Spans {
             ));
         }
         self.format = format;
-        let file = self.file;
-        self.all.push(Span { file, ..span });
+        let file = self.current_file_index;
+        self.all.push(Span {
+            file_index: file,
+            ..span
+        });
         if self.all.len().is_multiple_of(CHECK_INTERVAL) {
-            self.check_copies()?;
+            self.check_duplicates()?;
         }
         Ok(())
     }
 
     /// Fails if the latest spans are mostly copies of each other.
-    fn check_copies(&self) -> Result<(), String> {
+    fn check_duplicates(&self) -> Result<(), String> {
         let latest_spans = self.all.iter().rev().take(DUPLICATE_WINDOW);
         let distinct_spans: BTreeSet<_> = latest_spans
-            .map(|span| (span.trace, span.id, span.start))
+            .map(|span| (span.trace_id, span.id, span.start))
             .collect();
         if distinct_spans.len() * MAX_COPIES < DUPLICATE_WINDOW {
             return Err(format!(

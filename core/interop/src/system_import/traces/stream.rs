@@ -31,75 +31,76 @@ impl Position {
         }
     }
 
-    fn locate(self, problem: &str) -> String {
+    fn format_error(self, problem: &str) -> String {
         format!("line {}, column {}: {problem}", self.0 + 1, self.1)
     }
 }
 
-pub(super) struct Stream<R> {
+pub(super) struct JsonStream<R> {
     input: R,
     is_exhausted: bool,
     window: String,
     /// The position of the window in the file.
-    start: Position,
+    window_start: Position,
     /// The number of bytes of the window that are consumed.
     offset: usize,
     /// The bytes after the window: the start of a number or character that may be incomplete.
-    pending: Vec<u8>,
+    pending_bytes: Vec<u8>,
     /// The number of bytes that were read since the last span.
-    idle: u64,
+    bytes_since_span: u64,
     depth: u32,
 }
 
-impl<R: Read> Stream<R> {
+impl<R: Read> JsonStream<R> {
     /// The input must be UTF-8.
     pub(super) fn new(input: R) -> Self {
         Self {
             input,
             is_exhausted: false,
             window: String::new(),
-            start: Position::default(),
+            window_start: Position::default(),
             offset: 0,
-            pending: Vec::new(),
-            idle: 0,
+            pending_bytes: Vec::new(),
+            bytes_since_span: 0,
             depth: 0,
         }
     }
 
     /// Drops the consumed text and reads more. The window at least doubles, so that a long value is parsed only a few times.
-    fn advance(&mut self) -> Result<(), String> {
-        if self.idle > MAX_BYTES_WITHOUT_SPAN {
+    fn refill_window(&mut self) -> Result<(), String> {
+        if self.bytes_since_span > MAX_BYTES_WITHOUT_SPAN {
             return Err(format!(
                 "expected a trace span, found {} MB of JSON without one; check that the file contains traces",
                 MAX_BYTES_WITHOUT_SPAN / 1_000_000
             ));
         }
-        self.start = self.position();
+        self.window_start = self.position();
         self.window.drain(..std::mem::take(&mut self.offset));
-        let chunk_size = CHUNK_BYTES.max(self.window.len() + self.pending.len());
+        let chunk_size = CHUNK_BYTES.max(self.window.len() + self.pending_bytes.len());
         let mut chunk = self.input.by_ref().take(chunk_size as u64);
-        let length = chunk.read_to_end(&mut self.pending);
+        let length = chunk.read_to_end(&mut self.pending_bytes);
         let length = length.map_err(|error| read_error(&error))?;
-        self.idle += length as u64;
+        self.bytes_since_span += length as u64;
         self.is_exhausted = length < chunk_size;
         let is_safe_boundary = |byte: &u8| {
             self.is_exhausted || (byte.is_ascii() && !b"0123456789.eE+-".contains(byte))
         };
-        let end = (self.pending.iter().rposition(is_safe_boundary)).map_or(0, |last| last + 1);
-        let text = str::from_utf8(&self.pending[..end]);
+        let end =
+            (self.pending_bytes.iter().rposition(is_safe_boundary)).map_or(0, |last| last + 1);
+        let text = str::from_utf8(&self.pending_bytes[..end]);
         self.window += text.map_err(|error| read_error(&io::Error::other(error)))?;
-        self.pending.drain(..end);
+        self.pending_bytes.drain(..end);
         Ok(())
     }
 
     fn position(&self) -> Position {
-        self.start.after(&self.window[..self.offset])
+        self.window_start.after(&self.window[..self.offset])
     }
 
     /// Call this after adding a span. Resets the count of bytes read since the last span, and adds the current position to any error.
-    pub(super) fn after_span(&mut self, result: Result<(), String>) -> Result<(), String> {
-        self.idle = (self.window.len() - self.offset) as u64;
-        result.map_err(|problem| self.position().locate(&problem))
+    pub(super) fn finish_span(&mut self, result: Result<(), String>) -> Result<(), String> {
+        self.bytes_since_span = (self.window.len() - self.offset) as u64;
+        result.map_err(|problem| self.position().format_error(&problem))
     }
 
     /// The next byte that is not white space; `None` at the end of the file.
@@ -107,48 +108,47 @@ impl<R: Read> Stream<R> {
         loop {
             match self.window.as_bytes().get(self.offset) {
                 Some(b' ' | b'\n' | b'\t' | b'\r') => self.offset += 1,
-                None if !self.is_exhausted => self.advance()?,
+                None if !self.is_exhausted => self.refill_window()?,
                 next => return Ok(next.copied()),
             }
         }
     }
 
     /// Consumes the next byte if it is `byte`.
-    fn accept(&mut self, byte: u8) -> Result<bool, String> {
+    fn consume_if(&mut self, byte: u8) -> Result<bool, String> {
         let is_next = self.peek()? == Some(byte);
         self.offset += usize::from(is_next);
         Ok(is_next)
     }
 
     /// Builds the error for an unexpected next character.
-    pub(super) fn unexpected(&self, expected: &str) -> String {
+    pub(super) fn unexpected_char_error(&self, expected: &str) -> String {
         let Position(line, column) = self.position();
         match self.window[self.offset..].chars().next() {
-            Some(found) => {
-                Position(line, column + 1).locate(&format!("expected {expected}, found {found:?}"))
-            }
+            Some(found) => Position(line, column + 1)
+                .format_error(&format!("expected {expected}, found {found:?}")),
             None => self.truncation_error(),
         }
     }
 
     fn truncation_error(&self) -> String {
-        let end = self.start.after(&self.window);
-        end.locate("expected more JSON, found the end of the file; the file is truncated, so export it again")
+        let end = self.window_start.after(&self.window);
+        end.format_error("expected more JSON, found the end of the file; the file is truncated, so export it again")
     }
 
     /// Parses the next value as a whole.
-    pub(super) fn value<T: DeserializeOwned>(&mut self) -> Result<T, String> {
+    pub(super) fn read_value<T: DeserializeOwned>(&mut self) -> Result<T, String> {
         self.parse()?
     }
 
-    /// Like [`Self::value`], but skips a value of another type and keeps the first such error in `mismatch`.
-    pub(super) fn value_or_default<T: DeserializeOwned + Default>(
+    /// Like [`Self::read_value`], but skips a value of another type and keeps the first such error in `mismatch`.
+    pub(super) fn read_value_or_default<T: DeserializeOwned + Default>(
         &mut self,
         mismatch: &mut Option<String>,
     ) -> Result<T, String> {
         self.parse()?.or_else(|problem| {
             mismatch.get_or_insert(problem);
-            self.value::<IgnoredAny>().map(|_| T::default())
+            self.read_value::<IgnoredAny>().map(|_| T::default())
         })
     }
 
@@ -170,7 +170,7 @@ impl<R: Read> Stream<R> {
                     self.window.replace_range(self.offset.., &repaired);
                 }
                 _ if self.is_exhausted => return Err(self.truncation_error()),
-                _ => self.advance()?,
+                _ => self.refill_window()?,
             }
         }
     }
@@ -187,54 +187,56 @@ impl<R: Read> Stream<R> {
             0 | 1 => Position(start.0, start.1 + column as u64),
             line => Position(start.0 + line - 1, column as u64),
         };
-        position.locate(&cause)
+        position.format_error(&cause)
     }
 
     /// Calls `element` for each element of a list; the callback must consume the element. `null` counts as an empty list.
-    pub(super) fn list(
+    pub(super) fn for_each_element(
         &mut self,
         expected: &str,
         element: impl FnMut(&mut Self) -> Result<(), String>,
     ) -> Result<(), String> {
         match self.peek()? {
-            Some(b'[') => self.items(b']', element),
-            Some(b'n') => self.value::<IgnoredAny>().map(drop),
-            _ => Err(self.unexpected(expected)),
+            Some(b'[') => self.read_bracketed_items(b']', element),
+            Some(b'n') => self.read_value::<IgnoredAny>().map(drop),
+            _ => Err(self.unexpected_char_error(expected)),
         }
     }
 
     /// Calls `entry` with each key of the object that starts at the next byte. The callback must consume the key's value.
-    pub(super) fn object<K: DeserializeOwned>(
+    pub(super) fn for_each_entry<K: DeserializeOwned>(
         &mut self,
         mut entry: impl FnMut(&mut Self, K) -> Result<(), String>,
     ) -> Result<(), String> {
-        self.items(b'}', |json| {
+        self.read_bracketed_items(b'}', |json| {
             if json.peek()? != Some(b'"') {
-                return Err(json.unexpected("a JSON key in double quotes"));
+                return Err(json.unexpected_char_error("a JSON key in double quotes"));
             }
-            let key = json.value()?;
-            if !json.accept(b':')? {
-                return Err(json.unexpected("':' after a JSON key"));
+            let key = json.read_value()?;
+            if !json.consume_if(b':')? {
+                return Err(json.unexpected_char_error("':' after a JSON key"));
             }
             entry(json, key)
         })
     }
 
     /// Consumes an opening bracket, items with commas between them, and the bracket `close`.
-    fn items(
+    fn read_bracketed_items(
         &mut self,
         close: u8,
         mut item: impl FnMut(&mut Self) -> Result<(), String>,
     ) -> Result<(), String> {
         if self.depth == MAX_DEPTH {
-            return Err(self.unexpected(&format!("JSON nested at most {MAX_DEPTH} deep")));
+            return Err(
+                self.unexpected_char_error(&format!("JSON nested at most {MAX_DEPTH} deep"))
+            );
         }
         (self.offset, self.depth) = (self.offset + 1, self.depth + 1);
         let mut is_first = true;
-        while !self.accept(close)? {
-            if !is_first && !self.accept(b',')? {
+        while !self.consume_if(close)? {
+            if !is_first && !self.consume_if(b',')? {
                 let expected = format!("',' or '{}' after a JSON value", char::from(close));
-                return Err(self.unexpected(&expected));
+                return Err(self.unexpected_char_error(&expected));
             }
             item(self)?;
             is_first = false;
@@ -292,10 +294,11 @@ mod tests {
 
     use super::*;
 
-    fn elements(text: &str) -> Result<Vec<Value>, String> {
+    fn parse_elements(text: &str) -> Result<Vec<Value>, String> {
         let mut elements = Vec::new();
-        let element = |json: &mut Stream<_>| json.value().map(|value| elements.push(value));
-        Stream::new(text.as_bytes()).list("a list", element)?;
+        let element =
+            |json: &mut JsonStream<_>| json.read_value().map(|value| elements.push(value));
+        JsonStream::new(text.as_bytes()).for_each_element("a list", element)?;
         Ok(elements)
     }
 
@@ -305,7 +308,7 @@ mod tests {
         for split_offset in 0..tokens.len() {
             let text = format!("[{}{tokens}", " ".repeat(CHUNK_BYTES - 1 - split_offset));
             let expected: Vec<Value> = serde_json::from_str(&text).unwrap();
-            assert_eq!(elements(&text), Ok(expected), "{split_offset}");
+            assert_eq!(parse_elements(&text), Ok(expected), "{split_offset}");
         }
     }
 
@@ -315,7 +318,7 @@ mod tests {
         let expected = ["a\u{fffd}", "\u{fffd}\u{fffd}\n", r"\ud83d", "\u{fffd}🙂"];
         for split_offset in 0..tokens.len() {
             let text = format!("[{}{tokens}", " ".repeat(CHUNK_BYTES - 1 - split_offset));
-            assert_eq!(elements(&text).unwrap(), expected, "{split_offset}");
+            assert_eq!(parse_elements(&text).unwrap(), expected, "{split_offset}");
         }
     }
 
@@ -328,7 +331,7 @@ mod tests {
                 let error = serde_json::from_str::<Value>(&text).unwrap_err();
                 let expected_prefix =
                     format!("line {}, column {}: expected", error.line(), error.column());
-                let problem = elements(&text).unwrap_err();
+                let problem = parse_elements(&text).unwrap_err();
                 assert!(
                     problem.starts_with(&expected_prefix),
                     "{problem}, not {expected_prefix}"

@@ -5,11 +5,12 @@ use std::fmt;
 use serde::Deserialize;
 use serde::de::{self, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 
-use super::json::{TagValue, Text};
+use super::json::{ScalarText, TagValue};
 use super::names::{
-    is_rpc_method, template, url_host, without_credentials, without_owners, without_path,
+    is_rpc_method, name_template, url_host, without_credentials, without_path,
+    without_user_segments,
 };
-use super::span::{Kind, Name, Names, Peer, Role, Span};
+use super::span::{Name, NameInterner, Peer, Role, Span, SpanKind};
 
 /// The default ports of databases and caches. Some tracers state them and others do not.
 const DEFAULT_PORTS: [&str; 8] = [
@@ -19,7 +20,7 @@ const DEFAULT_PORTS: [&str; 8] = [
 /// The meaning of a tag, under its old and new semantic conventions.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(field_identifier)]
-enum Key {
+enum TagKey {
     #[serde(rename = "service.name")]
     Service,
     #[serde(rename = "k8s.pod.name")]
@@ -96,7 +97,7 @@ enum Key {
     Other,
 }
 
-impl Key {
+impl TagKey {
     fn keeps_value(self) -> bool {
         !matches!(self, Self::Other | Self::Query)
     }
@@ -104,81 +105,88 @@ impl Key {
 
 /// The allowed tags of a span or resource.
 #[derive(Default, Debug)]
-pub(super) struct Tags(Vec<(Key, String)>);
+pub(super) struct Tags(Vec<(TagKey, String)>);
 
 impl Tags {
-    fn add(&mut self, key: Key, mut value: String) {
-        if key == Key::Url {
+    fn add(&mut self, key: TagKey, mut value: String) {
+        if key == TagKey::Url {
             value = url_host(&value).map(str::to_owned).unwrap_or_default();
         }
         // Ignore empty values, so that they do not override a fallback tag.
-        let is_set = !value.is_empty() || matches!(key, Key::Error | Key::Query);
-        if is_set && key != Key::Other && self.get(key).is_none() {
+        let is_set = !value.is_empty() || matches!(key, TagKey::Error | TagKey::Query);
+        if is_set && key != TagKey::Other && self.get(key).is_none() {
             let is_kept = key.keeps_value();
             self.0
                 .push((key, if is_kept { value } else { String::new() }));
         }
     }
 
-    fn get(&self, key: Key) -> Option<&str> {
+    fn get(&self, key: TagKey) -> Option<&str> {
         let matching_tag = self.0.iter().find(|tag| tag.0 == key);
         matching_tag.map(|tag| tag.1.as_str())
     }
 
     fn database_system(&self) -> Option<&str> {
-        self.get(Key::DatabaseSystem)
-            .or_else(|| self.get(Key::DatabaseType))
+        self.get(TagKey::DatabaseSystem)
+            .or_else(|| self.get(TagKey::DatabaseType))
     }
 
     /// Adds the peer that Zipkin names outside the tags.
-    pub(super) fn name_peer(&mut self, name: String) {
-        self.add(Key::Peer, name);
+    pub(super) fn add_peer_name(&mut self, name: String) {
+        self.add(TagKey::Peer, name);
     }
 
     /// The service that a resource names.
     pub(super) fn service(&self) -> &str {
-        self.get(Key::Service).unwrap_or_default()
+        self.get(TagKey::Service).unwrap_or_default()
     }
 
     /// The instance that a resource names.
     pub(super) fn instance(&self) -> &str {
-        let mut keys = [Key::Pod, Key::Instance, Key::Hostname, Key::Ip].into_iter();
+        let mut keys = [TagKey::Pod, TagKey::Instance, TagKey::Hostname, TagKey::Ip].into_iter();
         keys.find_map(|key| self.get(key)).unwrap_or_default()
     }
 
     /// Completes a span from its name and tags.
-    pub(super) fn describe(&self, mut span: Span, name: &str, names: &mut Names) -> Span {
+    pub(super) fn complete_span(
+        &self,
+        mut span: Span,
+        name: &str,
+        names: &mut NameInterner,
+    ) -> Span {
         let is_false = |value: &str| value == "0" || value.eq_ignore_ascii_case("false");
-        span.kind = self.get(Key::Kind).map_or(span.kind, Kind::parse);
-        span.status = self
-            .get(Key::Status)
+        span.kind = self.get(TagKey::Kind).map_or(span.kind, SpanKind::parse);
+        span.http_status = self
+            .get(TagKey::Status)
             .and_then(|code| code.parse().ok())
             .unwrap_or_default();
-        span.is_error |= self.get(Key::Error).is_some_and(|error| !is_false(error))
-            || self.get(Key::OtelStatus) == Some("ERROR")
-            || (500..600).contains(&span.status);
-        let grpc_error = self.get(Key::GrpcStatus).filter(|code| *code != "0");
+        span.is_error |= self
+            .get(TagKey::Error)
+            .is_some_and(|error| !is_false(error))
+            || self.get(TagKey::OtelStatus) == Some("ERROR")
+            || (500..600).contains(&span.http_status);
+        let grpc_error = self.get(TagKey::GrpcStatus).filter(|code| *code != "0");
         span.is_error |= matches!(grpc_error, Some("2" | "4" | "12" | "13" | "14" | "15"));
-        if grpc_error.is_some() && span.kind == Kind::Server {
-            span.status = span.status.max(400);
+        if grpc_error.is_some() && span.kind == SpanKind::Server {
+            span.http_status = span.http_status.max(400);
         }
         // Tracers mark a client span as failed for responses such as 404 or `NOT_FOUND`. A healthy callee also returns these, so they do not count as
         // errors.
-        let is_client_error = matches!(span.status, 400..=407 | 409..=428)
+        let is_client_error = matches!(span.http_status, 400..=407 | 409..=428)
             || matches!(
-                self.get(Key::GrpcStatus),
+                self.get(TagKey::GrpcStatus),
                 Some("3" | "5" | "6" | "7" | "9" | "11" | "16")
             );
-        span.is_error &= !(is_client_error && span.kind == Kind::Client);
-        if self.get(Key::Sampler) == Some("probabilistic") {
-            let probability = self.get(Key::Probability).and_then(|p| p.parse().ok());
-            span.sampling = probability.filter(|p| (1e-9..=1.0).contains(p));
+        span.is_error &= !(is_client_error && span.kind == SpanKind::Client);
+        if self.get(TagKey::Sampler) == Some("probabilistic") {
+            let probability = self.get(TagKey::Probability).and_then(|p| p.parse().ok());
+            span.sampling_probability = probability.filter(|p| (1e-9..=1.0).contains(p));
         }
-        let is_query = span.kind == Kind::Internal && self.database_system().is_some();
-        if is_query || matches!(span.kind, Kind::Client | Kind::Producer) {
+        let is_query = span.kind == SpanKind::Internal && self.database_system().is_some();
+        if is_query || matches!(span.kind, SpanKind::Client | SpanKind::Producer) {
             span.peer = self.peer(span.kind, names);
         }
-        if let Some(pod) = self.get(Key::Proxy).and_then(|id| id.split('~').nth(2)) {
+        if let Some(pod) = self.get(TagKey::Proxy).and_then(|id| id.split('~').nth(2)) {
             span.instance = names.intern(pod);
         }
         let method = self
@@ -186,23 +194,23 @@ impl Tags {
             .filter(|_| span.peer.role == Role::Service);
         let operation = self.operation(method.as_deref().unwrap_or(name), span.peer.role);
         span.operation = names.intern(&operation);
-        let identities = [
+        let trusted_names = [
             method.as_deref(),
-            self.get(Key::Route),
-            self.get(Key::TopicTemplate),
+            self.get(TagKey::Route),
+            self.get(TagKey::TopicTemplate),
         ];
-        for identity in identities.into_iter().flatten() {
-            names.add_identity(identity);
+        for identity in trusted_names.into_iter().flatten() {
+            names.intern_trusted(identity);
         }
         span
     }
 
     /// The full method name of an RPC. The span name is used only if it has exactly the form `package.Service/Method`.
     fn rpc_method(&self, name: &str) -> Option<String> {
-        let is_rpc = self.get(Key::Rpc).is_some()
-            || (self.get(Key::Component))
+        let is_rpc = self.get(TagKey::Rpc).is_some()
+            || (self.get(TagKey::Component))
                 .is_some_and(|component| component.eq_ignore_ascii_case("grpc"));
-        match (self.get(Key::RpcService), self.get(Key::RpcMethod)) {
+        match (self.get(TagKey::RpcService), self.get(TagKey::RpcMethod)) {
             (_, Some(method)) if is_rpc_method(name) && name.ends_with(method) => {
                 Some(name.to_owned())
             }
@@ -213,31 +221,33 @@ impl Tags {
     }
 
     fn topic(&self) -> Option<&str> {
-        let is_temporary = self.get(Key::TemporaryTopic) == Some("true");
+        let is_temporary = self.get(TagKey::TemporaryTopic) == Some("true");
         let generic_name = self
-            .get(Key::TopicTemplate)
+            .get(TagKey::TopicTemplate)
             .or(is_temporary.then_some("temporary"));
-        generic_name.or_else(|| self.get(Key::Topic))
+        generic_name.or_else(|| self.get(TagKey::Topic))
     }
 
-    fn peer(&self, kind: Kind, names: &mut Names) -> Peer {
-        let host = self.get(Key::Host).map(without_credentials);
+    fn peer(&self, kind: SpanKind, names: &mut NameInterner) -> Peer {
+        let host = self.get(TagKey::Host).map(without_credentials);
         let host = host.map(without_path);
-        let address = match (host, self.get(Key::Port)) {
+        let address = match (host, self.get(TagKey::Port)) {
             (Some(host), Some(port)) => format!("{host}:{port}"),
             (host, _) => host.unwrap_or_default().to_owned(),
         };
         let system = self.database_system();
         let name = self
-            .get(Key::Peer)
+            .get(TagKey::Peer)
             .or(system)
-            .or_else(|| self.get(Key::MessagingSystem))
+            .or_else(|| self.get(TagKey::MessagingSystem))
             .map_or(address.as_str(), without_credentials);
-        let url = self.get(Key::Url).filter(|_| name.is_empty());
+        let url = self.get(TagKey::Url).filter(|_| name.is_empty());
         let name = url.unwrap_or(name);
-        let role = match system.map_or_else(|| Role::of_peer(name), Role::of) {
-            _ if kind == Kind::Producer => Role::Broker,
-            Role::Service if system.is_some() || self.get(Key::Query).is_some() => Role::Database,
+        let role = match system.map_or_else(|| Role::of_peer(name), Role::of_product) {
+            _ if kind == SpanKind::Producer => Role::Broker,
+            Role::Service if system.is_some() || self.get(TagKey::Query).is_some() => {
+                Role::Database
+            }
             // A client span at a broker polls or acknowledges: it publishes nothing.
             Role::Broker => Role::Service,
             role => role,
@@ -248,7 +258,7 @@ impl Tags {
                 (_, Some((host, port))) if DEFAULT_PORTS.contains(&port) => host,
                 _ => &address,
             };
-            let database = without_credentials(self.get(Key::Database).unwrap_or_default());
+            let database = without_credentials(self.get(TagKey::Database).unwrap_or_default());
             names.intern(&format!("{server} {database}"))
         } else {
             Name::default()
@@ -263,25 +273,25 @@ impl Tags {
     }
 
     fn operation(&self, name: &str, peer: Role) -> String {
-        match (peer, self.get(Key::Route)) {
-            (Role::Broker, _) => template(self.topic().unwrap_or("messages")),
+        match (peer, self.get(TagKey::Route)) {
+            (Role::Broker, _) => name_template(self.topic().unwrap_or("messages")),
             // The name of a store's span may be a whole statement.
             (Role::Database | Role::Cache, _) => {
-                let name = self.get(Key::Operation).unwrap_or(name);
+                let name = self.get(TagKey::Operation).unwrap_or(name);
                 let verb = name.split_whitespace().next().unwrap_or_default();
                 let is_verb = verb.chars().all(|letter| letter.is_ascii_alphabetic());
                 if is_verb { verb } else { "query" }.to_owned()
             }
             (_, Some(route)) if !name.contains(route) => {
-                let method = self.get(Key::Method).unwrap_or_default();
-                template(&format!("{method} {route}"))
+                let method = self.get(TagKey::Method).unwrap_or_default();
+                name_template(&format!("{method} {route}"))
             }
-            (_, Some(_)) => template(&self.with_write_method(name)),
-            _ => without_owners(&match self.get(Key::Topic).zip(self.topic()) {
+            (_, Some(_)) => name_template(&self.with_write_method(name)),
+            _ => without_user_segments(&match self.get(TagKey::Topic).zip(self.topic()) {
                 Some((raw_topic, generic_topic)) => {
-                    template(&name.replacen(raw_topic, generic_topic, 1))
+                    name_template(&name.replacen(raw_topic, generic_topic, 1))
                 }
-                None => template(&self.with_write_method(name)),
+                None => name_template(&self.with_write_method(name)),
             }),
         }
     }
@@ -292,12 +302,12 @@ impl Tags {
             name.split(' ')
                 .any(|word| word.eq_ignore_ascii_case(method))
         };
-        match self.get(Key::Method) {
+        match self.get(TagKey::Method) {
             // gRPC sends every call as a POST.
             Some(method @ ("POST" | "PUT" | "PATCH" | "DELETE"))
                 if !name_contains(method)
                     && !is_rpc_method(name)
-                    && self.get(Key::RpcMethod).is_none() =>
+                    && self.get(TagKey::RpcMethod).is_none() =>
             {
                 format!("{method} {name}")
             }
@@ -307,7 +317,7 @@ impl Tags {
 }
 
 /// An element of a list of tags.
-struct Tag(Key, String);
+struct Tag(TagKey, String);
 
 #[derive(Deserialize)]
 #[serde(field_identifier, rename_all = "lowercase")]
@@ -320,7 +330,7 @@ enum TagField {
 
 impl<'de> Deserialize<'de> for Tag {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_map(Self(Key::Other, String::new()))
+        deserializer.deserialize_map(Self(TagKey::Other, String::new()))
     }
 }
 
@@ -336,7 +346,7 @@ impl<'de> Visitor<'de> for Tag {
         while let Some(field) = map.next_key()? {
             match field {
                 TagField::Key => key = Some(map.next_value()?),
-                TagField::Value if key.is_none_or(Key::keeps_value) => {
+                TagField::Value if key.is_none_or(TagKey::keeps_value) => {
                     self.1 = map.next_value::<TagValue>()?.0;
                 }
                 TagField::Value | TagField::Other => _ = map.next_value::<IgnoredAny>()?,
@@ -373,7 +383,7 @@ impl<'de> Visitor<'de> for Tags {
     }
 
     fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<Self, A::Error> {
-        while let Some((key, Text(value))) = map.next_entry()? {
+        while let Some((key, ScalarText(value))) = map.next_entry()? {
             self.add(key, value);
         }
         Ok(self)

@@ -19,12 +19,17 @@ impl Vocabulary {
 
     /// Builds a vocabulary from the common API words and the words in `identities`.
     pub(crate) fn new<'a>(identities: impl Iterator<Item = &'a str>) -> Self {
-        Self(identities.chain([COMMON_WORDS]).flat_map(words).collect())
+        Self(
+            identities
+                .chain([COMMON_WORDS])
+                .flat_map(split_words)
+                .collect(),
+        )
     }
 
     /// Replaces each word or path segment that has an unknown part with [`Self::HIDDEN`]. Only a leading host keeps its port.
     pub(crate) fn redact(&self, name: &str) -> String {
-        let is_known = |segment: &str| words(segment).all(|word| self.knows(&word));
+        let is_known = |segment: &str| split_words(segment).all(|word| self.is_known_word(&word));
         let mut redacted = String::with_capacity(name.len());
         for part in name.split_inclusive(['/', ' ']) {
             let segment = part.trim_end_matches(['/', ' ']);
@@ -45,7 +50,7 @@ impl Vocabulary {
         segments.collect::<Vec<_>>().join(" ")
     }
 
-    fn knows(&self, word: &str) -> bool {
+    fn is_known_word(&self, word: &str) -> bool {
         let is_listed = |word: &str| {
             let singular = word.strip_suffix('s').filter(|stem| stem.len() > 1);
             self.0.contains(word) || singular.is_some_and(|stem| self.0.contains(stem))
@@ -66,7 +71,7 @@ fn without_port(segment: &str) -> &str {
 }
 
 /// The words and numbers of a text in lowercase: `getUser_v2` has `get`, `user`, `v` and `2`.
-fn words(text: &str) -> impl Iterator<Item = String> {
+fn split_words(text: &str) -> impl Iterator<Item = String> {
     let is_same_word = |previous: &u8, next: &u8| {
         previous.is_ascii_digit() == next.is_ascii_digit()
             && !(previous.is_ascii_lowercase() && next.is_ascii_uppercase())
