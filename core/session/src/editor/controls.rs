@@ -5,14 +5,14 @@ use netsplit_model::link::is_reserved;
 use netsplit_model::scenario::{Editor, parameters};
 use serde_json::{Map, Value, json};
 
-use super::{Design, edit_error};
+use super::{DraftDesign, edit_error};
 
 /// A new slider runs from the current value divided by this factor to the value multiplied by it, within the parameter's range.
 const SLIDER_RANGE_FACTOR: f64 = 10.0;
 
-impl Design {
+impl DraftDesign {
     /// Adds a control for the parameter at `path`, or removes the existing control.
-    pub(super) fn control(&self, path: &str) -> Result<Self, Issues> {
+    pub(super) fn toggle_control(&self, path: &str) -> Result<Self, Issues> {
         let mut design = self.clone();
         let controls = design.value["controls"].take();
         let mut controls = controls.as_array().cloned().unwrap_or_default();
@@ -50,7 +50,12 @@ impl Design {
         );
         control.insert(
             "label".to_owned(),
-            format!("{}: {}", self.label(owner_name), state.label.to_lowercase()).into(),
+            format!(
+                "{}: {}",
+                self.node_label(owner_name),
+                state.label.to_lowercase()
+            )
+            .into(),
         );
         control.insert("path".to_owned(), path.into());
         if let Editor::Slider {

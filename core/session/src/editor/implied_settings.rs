@@ -4,19 +4,25 @@ use netsplit_base::params::Issues;
 use netsplit_model::node_kinds;
 use serde_json::Value;
 
-use super::Design;
+use super::DraftDesign;
 
-impl Design {
+impl DraftDesign {
     /// Moves newly added nodes to the selected node's zone, if no existing node is in their default region.
     pub(super) fn place_new_nodes(mut self, selected: Option<&str>) -> Result<Self, Issues> {
         let (before, after) = (self.original.scenario()?, self.document()?.scenario()?);
-        let zone = |node| node_kinds::of(node).hosting().zones.first();
-        let region = |node| zone(node).and_then(|zone| zone.split('/').next());
+        let first_zone_of = |node| node_kinds::of(node).hosting().zones.first();
+        let region_of = |node| first_zone_of(node).and_then(|zone| zone.split('/').next());
         let neighbour = selected.and_then(|part| before.nodes.get(part.rsplit("->").next()?));
-        let target_zone = neighbour.or(before.nodes.values().next()).and_then(zone);
+        let target_zone = neighbour
+            .or(before.nodes.values().next())
+            .and_then(first_zone_of);
         let mut document = (*self.document()?).clone();
         for (name, node) in &after.nodes {
-            if before.nodes.values().all(|old| region(old) != region(node)) {
+            if before
+                .nodes
+                .values()
+                .all(|old| region_of(old) != region_of(node))
+            {
                 document.set(&format!("nodes.{name}.zone"), target_zone.cloned().into())?;
             }
         }
@@ -28,7 +34,7 @@ impl Design {
     }
 
     /// Switches a client that has no request mix to writes when it first reaches an orchestrator, because only writes start a transaction.
-    pub(super) fn send_writes(mut self) -> Result<Self, Issues> {
+    pub(super) fn switch_clients_to_writes(mut self) -> Result<Self, Issues> {
         let mut callers = self.transaction_callers()?;
         let has_default_mix = |workload: &Value| {
             workload.is_object() && workload["mix"].is_null() && workload["journey"].is_null()

@@ -6,7 +6,7 @@ use netsplit_analysis::experiment;
 use netsplit_base::params::{Issues, place};
 use serde_json::Value;
 
-use super::Design;
+use super::DraftDesign;
 
 /// The sections whose items may be dropped: the key, the number of path segments of an item, and the item's noun in messages.
 const DROPPABLE_SECTIONS: &[(&str, usize, &str)] = &[
@@ -19,7 +19,7 @@ const DROPPABLE_SECTIONS: &[(&str, usize, &str)] = &[
     ("story", 3, "text"),
 ];
 
-impl Design {
+impl DraftDesign {
     /// Validates the design, dropping the items that the edit has invalidated. An item that was invalid before is never dropped.
     pub(super) fn validate_and_prune(mut self) -> Result<Self, Issues> {
         let original_issues = OnceCell::new();
@@ -38,7 +38,7 @@ impl Design {
                 existing_issues
                     .0
                     .iter()
-                    .all(|old| section(&old.path) != section(path))
+                    .all(|old| section_name(&old.path) != section_name(path))
             };
             // Drop one item at a time, because a removal shifts the later indices.
             let mut paths = issues
@@ -46,8 +46,9 @@ impl Design {
                 .iter()
                 .map(|issue| issue.path.as_str())
                 .filter(is_new);
-            match paths.find_map(|path| self.drop_policy(path).or_else(|| self.drop_at(path))) {
-                Some(description) => self.dropped.push(description),
+            match paths.find_map(|path| self.drop_policy(path).or_else(|| self.drop_item_at(path)))
+            {
+                Some(description) => self.dropped_items.push(description),
                 None => return Err(issues),
             }
         }
@@ -61,15 +62,15 @@ impl Design {
             .get_mut("calls")?
             .get_mut(call)?
             .as_object_mut()?;
-        let (policy, _) = policies.remove_entry(section(rest))?;
+        let (policy, _) = policies.remove_entry(section_name(rest))?;
         Some(format!("call policy {policy} of {call}"))
     }
 
     /// Drops the item that contains `path` if its section is in [`DROPPABLE_SECTIONS`], and returns its description.
-    fn drop_at(&mut self, path: &str) -> Option<String> {
+    fn drop_item_at(&mut self, path: &str) -> Option<String> {
         let (_, segment_count, noun) = DROPPABLE_SECTIONS
             .iter()
-            .find(|(key, ..)| section(path) == *key)?;
+            .find(|(key, ..)| section_name(path) == *key)?;
         let item = path.split('.').nth(segment_count - 1)?;
         let mut parent = &mut self.value;
         for part in path.split('.').take(segment_count - 1) {
@@ -93,6 +94,6 @@ impl Design {
 }
 
 /// The first key of a path.
-fn section(path: &str) -> &str {
+fn section_name(path: &str) -> &str {
     path.split_once('.').map_or(path, |(key, _)| key)
 }

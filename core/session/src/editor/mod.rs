@@ -18,7 +18,7 @@ pub(crate) mod zones;
 
 pub use palette::{Palette, Part, Wire, palette};
 pub use provenance::provenance;
-pub(crate) use provenance::track_changes;
+pub(crate) use provenance::update_provenance;
 pub use zones::Zones;
 
 use std::cell::RefCell;
@@ -94,15 +94,15 @@ pub(crate) fn edit_and_plan(
     document: &Document,
     edit: &Edit,
 ) -> Result<(Edited, Option<Arc<Plan>>), Issues> {
-    let design = Design::of(document)?;
+    let design = DraftDesign::of(document)?;
     let (design, new) = match edit {
-        Edit::Add { kind, at } => design.add(kind, at.as_deref())?,
-        Edit::Connect { from, to } => (design.connect(from, to)?.send_writes()?, None),
-        Edit::Control(path) => (design.control(path)?, None),
-        Edit::Duplicate(name) => design.duplicate(name)?,
-        Edit::Remove(part) => (design.remove(part)?, None),
-        Edit::Tidy => (design.tidy(), None),
-        Edit::Zone { node, zone } => (design.zone(node, zone)?, None),
+        Edit::Add { kind, at } => design.add_node(kind, at.as_deref())?,
+        Edit::Connect { from, to } => (design.connect(from, to)?.switch_clients_to_writes()?, None),
+        Edit::Control(path) => (design.toggle_control(path)?, None),
+        Edit::Duplicate(name) => design.duplicate_node(name)?,
+        Edit::Remove(part) => (design.remove_node_or_call(part)?, None),
+        Edit::Tidy => (design.reset_layout(), None),
+        Edit::Zone { node, zone } => (design.toggle_zone(node, zone)?, None),
     };
     let validated = design.document()?;
     let mut edited = Document::clone(&validated);
@@ -112,54 +112,54 @@ pub(crate) fn edit_and_plan(
             edited.set(key, Value::Null)?;
         }
     }
-    track_changes(document.value(), &mut edited);
+    update_provenance(document.value(), &mut edited);
     let plan = design.plan.filter(|_| edited == *validated);
     let edited = Edited {
         document: edited,
         new,
-        dropped: design.dropped,
+        dropped: design.dropped_items,
     };
     Ok((edited, plan))
 }
 
 /// A document that is being changed.
 #[derive(Clone, Debug)]
-struct Design {
+struct DraftDesign {
     value: Value,
     /// The document before the edit.
     original: Rc<Document>,
     /// The document most recently built from `value`, which caches its parsed scenario.
-    parsed: RefCell<Rc<Document>>,
+    cached_document: RefCell<Rc<Document>>,
     /// The plan from the most recent validation. Every edit of the system ends with a validation.
     plan: Option<Arc<Plan>>,
     palette: Rc<Palette>,
     /// Descriptions of the items that the edit invalidated and removed.
-    dropped: Vec<String>,
+    dropped_items: Vec<String>,
 }
 
-impl Design {
+impl DraftDesign {
     fn of(document: &Document) -> Result<Self, Issues> {
         document.scenario()?;
         let original = Rc::new(document.clone());
         Ok(Self {
             value: document.value().clone(),
-            parsed: RefCell::new(Rc::clone(&original)),
+            cached_document: RefCell::new(Rc::clone(&original)),
             original,
             plan: None,
             palette: Rc::new(palette()),
-            dropped: Vec::new(),
+            dropped_items: Vec::new(),
         })
     }
 
     fn document(&self) -> Result<Rc<Document>, Issues> {
-        let mut parsed = self.parsed.borrow_mut();
+        let mut parsed = self.cached_document.borrow_mut();
         if *parsed.value() != self.value {
             *parsed = Rc::new(Document::from_value(self.value.clone())?);
         }
         Ok(Rc::clone(&parsed))
     }
 
-    fn tidy(mut self) -> Self {
+    fn reset_layout(mut self) -> Self {
         self.value
             .as_object_mut()
             .map(|fields| fields.remove(POSITIONS));
@@ -170,7 +170,7 @@ impl Design {
     }
 
     /// The kind of the node `name`, or an error if there is no such node.
-    fn kind(&self, name: &str) -> Result<&str, Issues> {
+    fn node_kind(&self, name: &str) -> Result<&str, Issues> {
         let kind = self.value["nodes"].get(name).map(|node| &node["kind"]);
         kind.and_then(Value::as_str).ok_or_else(|| {
             edit_error(format!(
@@ -203,16 +203,16 @@ impl Design {
     }
 
     /// A node's label, or its name if it has no label. For a call, the labels of both ends.
-    fn label(&self, name: &str) -> String {
+    fn node_label(&self, name: &str) -> String {
         if let Some((from, to)) = name.split_once("->") {
-            return format!("{} \u{2192} {}", self.label(from), self.label(to));
+            return format!("{} \u{2192} {}", self.node_label(from), self.node_label(to));
         }
         let label = self.value["nodes"][name]["label"].as_str();
         label.unwrap_or(name).to_owned()
     }
 
-    fn add(&self, kind: &str, at: Option<&str>) -> Result<(Self, Option<String>), Issues> {
-        let template = self.palette.part(kind)?.clone();
+    fn add_node(&self, kind: &str, at: Option<&str>) -> Result<(Self, Option<String>), Issues> {
+        let template = self.palette.template_for(kind)?.clone();
         let name = self.unused_name(kind);
         let with_node = |with_dependencies: bool| {
             let mut design = self.clone();
@@ -220,7 +220,7 @@ impl Design {
             design
         };
         let entry = template.entry.replace("$new", &name);
-        let design = match (at, self.call_at(at)?) {
+        let design = match (at, self.insertion_call(at)?) {
             (_, Some((from, to))) => first_valid(&[
                 &|| with_node(false).insert_between(&from, &name, &to),
                 &|| with_node(false).connect(&to, &name),
@@ -246,11 +246,14 @@ impl Design {
                 })
             }
         };
-        Ok((design?.place_new_nodes(at)?.send_writes()?, Some(name)))
+        Ok((
+            design?.place_new_nodes(at)?.switch_clients_to_writes()?,
+            Some(name),
+        ))
     }
 
     /// The call to insert a node into: the selected call, or the call of a selected node that can have only one callee.
-    fn call_at(&self, at: Option<&str>) -> Result<Option<(String, String)>, Issues> {
+    fn insertion_call(&self, at: Option<&str>) -> Result<Option<(String, String)>, Issues> {
         let Some(at) = at else {
             return Ok(None);
         };
@@ -267,13 +270,13 @@ impl Design {
 
     /// Adds a palette entry to the design. If `with_dependencies` is true, also adds the nodes that the entry depends on.
     fn add_template(&mut self, part: &Part, name: &str, with_dependencies: bool) {
-        let names = [("$new", name)];
+        let substitutions = [("$new", name)];
         let existing_workload = self.value["workload"]
             .as_object()
             .and_then(|workloads| workloads.values().next().cloned());
-        wiring::merge(&mut self.value, &part.adds, &names);
+        wiring::merge_patch(&mut self.value, &part.adds, &substitutions);
         if let Some(dependencies) = part.alone.as_ref().filter(|_| with_dependencies) {
-            wiring::merge(&mut self.value, dependencies, &names);
+            wiring::merge_patch(&mut self.value, dependencies, &substitutions);
         }
         // A new client copies the workload of an existing client.
         if let (Some(existing_workload), Some(workload)) =
@@ -281,29 +284,29 @@ impl Design {
         {
             *workload = existing_workload;
         }
-        let number = name.trim_start_matches(|c: char| !c.is_ascii_digit());
-        let label = format!("{} {number}", part.title);
+        let numeric_suffix = name.trim_start_matches(|c: char| !c.is_ascii_digit());
+        let label = format!("{} {numeric_suffix}", part.title);
         self.value["nodes"][name]["label"] = label.trim_end().into();
     }
 
     /// Inserts the node `new` into the call from `from` to `to`.
     fn insert_between(&self, from: &str, new: &str, to: &str) -> Result<Self, Issues> {
         let mut redirected_design = self.clone();
-        redirected_design.wire(new, to)?;
-        redirected_design.redirect(from, to, new);
+        redirected_design.connect_unvalidated(new, to)?;
+        redirected_design.redirect_call(from, to, new);
         redirected_design
             .validate_and_prune()
             .or_else(|edit_error| {
                 let mut rewired_design = self.clone();
-                rewired_design.wire(new, to)?;
-                rewired_design.cut(from, to);
+                rewired_design.connect_unvalidated(new, to)?;
+                rewired_design.remove_call(from, to);
                 let call = format!("{from}->{to}");
                 if self.value["calls"]
                     .get(&call)
                     .is_some_and(|policies| *policies != json!({}))
                 {
                     rewired_design
-                        .dropped
+                        .dropped_items
                         .push(format!("call policies of {call}"));
                 }
                 rewired_design.connect(from, new).map_err(|_| edit_error)
@@ -313,9 +316,9 @@ impl Design {
     /// Makes `new` call `to`. A pass-through node, such as a load balancer, also takes over the callers of `to`.
     fn insert_before(&self, new: &str, to: &str) -> Result<Self, Issues> {
         let mut design = self.clone();
-        if self.palette.part(self.kind(new)?)?.passes {
+        if self.palette.template_for(self.node_kind(new)?)?.passes {
             for caller in self.callers(to)? {
-                design.redirect(&caller, to, new);
+                design.redirect_call(&caller, to, new);
             }
         }
         if design.callees(new)?.iter().any(|callee| callee == to) {
@@ -324,8 +327,8 @@ impl Design {
         design.connect(new, to)
     }
 
-    fn duplicate(&self, name: &str) -> Result<(Self, Option<String>), Issues> {
-        self.kind(name)?;
+    fn duplicate_node(&self, name: &str) -> Result<(Self, Option<String>), Issues> {
+        self.node_kind(name)?;
         let copy_name = self.unused_name(name.trim_end_matches(|c: char| c.is_ascii_digit()));
         let mut design = self.clone();
         let copy_entry = |section: &mut Value| {
@@ -335,9 +338,9 @@ impl Design {
         };
         copy_entry(&mut design.value["nodes"]);
         copy_entry(&mut design.value["workload"]);
-        let number = copy_name.trim_start_matches(|c: char| !c.is_ascii_digit());
+        let numeric_suffix = copy_name.trim_start_matches(|c: char| !c.is_ascii_digit());
         let node = &mut design.value["nodes"][&copy_name];
-        node["label"] = format!("{} {number}", self.label(name)).into();
+        node["label"] = format!("{} {numeric_suffix}", self.node_label(name)).into();
         node.as_object_mut().map(|node| node.remove("place"));
         design.copy_policies(name, &copy_name);
         for caller in self.callers(name)? {
@@ -349,35 +352,35 @@ impl Design {
         Ok((design.validate_and_prune()?, Some(copy_name)))
     }
 
-    fn remove(&self, part: &str) -> Result<Self, Issues> {
+    fn remove_node_or_call(&self, part: &str) -> Result<Self, Issues> {
         if let Some((from, to)) = part.split_once("->") {
             if self.has_single_callee(from)? {
                 let message = format!(
                     "{} must call exactly one node, so its call cannot be removed; connect it to another node instead",
-                    self.label(from)
+                    self.node_label(from)
                 );
                 return Err(edit_error(message));
             }
             let mut design = self.clone();
-            design.cut(from, to);
+            design.remove_call(from, to);
             return design.validate_and_prune();
         }
-        let is_pass_through = self.palette.part(self.kind(part)?)?.passes;
+        let is_pass_through = self.palette.template_for(self.node_kind(part)?)?.passes;
         let first_callee = self.callees(part)?.into_iter().next();
         let mut design = self.clone();
         for caller in self.callers(part)? {
             match &first_callee {
                 Some(callee) if is_pass_through || self.has_single_callee(&caller)? => {
-                    design.redirect(&caller, part, callee);
+                    design.redirect_call(&caller, part, callee);
                 }
                 _ if self.has_single_callee(&caller)? => {
-                    let (caller, part) = (self.label(&caller), self.label(part));
+                    let (caller, part) = (self.node_label(&caller), self.node_label(part));
                     let message = format!(
                         "{part} is the only node that {caller} calls, so it cannot be removed; first connect the caller to another node, or remove {caller}"
                     );
                     return Err(edit_error(message));
                 }
-                _ => design.cut(&caller, part),
+                _ => design.remove_call(&caller, part),
             }
         }
         for key in ["nodes", "workload", POSITIONS] {
@@ -411,7 +414,9 @@ impl Design {
 }
 
 /// Returns the first alternative that gives a valid design, or else the errors of the first alternative.
-fn first_valid(alternatives: &[&dyn Fn() -> Result<Design, Issues>]) -> Result<Design, Issues> {
+fn first_valid(
+    alternatives: &[&dyn Fn() -> Result<DraftDesign, Issues>],
+) -> Result<DraftDesign, Issues> {
     let mut first_error = None;
     for alternative in alternatives {
         match alternative() {

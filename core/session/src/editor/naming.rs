@@ -4,42 +4,43 @@ use netsplit_base::params::{Issues, is_item_name};
 use netsplit_model::scenario::{Document, POSITIONS};
 use serde_json::Value;
 
-use super::{Design, references};
+use super::{DraftDesign, references};
 
 /// A setting whose path is a label's path plus this suffix signals that the user has finished editing the label. The setting's value is the previous
 /// label.
 pub const NAMED: &str = ".done";
 
 /// Renames a node after its label, and returns the new document and key; `None` if the node keeps its key.
-pub(crate) fn follow_label(
+pub(crate) fn rename_to_match_label(
     document: &Document,
     node: &str,
     previous_label: &str,
 ) -> Option<(Document, String)> {
-    let mut design = Design::of(document).ok()?;
-    let kind = design.kind(node).ok()?;
+    let mut design = DraftDesign::of(document).ok()?;
+    let kind = design.node_kind(node).ok()?;
     let number = node.strip_prefix(kind)?;
-    let had_default_label =
-        format!("{} {number}", design.palette.part(kind).ok()?.title).trim_end() == previous_label;
-    let label = design.label(node).to_ascii_lowercase();
+    let had_default_label = format!("{} {number}", design.palette.template_for(kind).ok()?.title)
+        .trim_end()
+        == previous_label;
+    let label = design.node_label(node).to_ascii_lowercase();
     let words: Vec<_> = label
         .split(|c: char| !c.is_ascii_alphanumeric())
         .filter(|word| !word.is_empty())
         .collect();
     let key = words.join("-");
     if !had_default_label
-        || design.label(node) == previous_label
+        || design.node_label(node) == previous_label
         || !is_item_name(&key)
         || design.value["nodes"].get(&key).is_some()
     {
         return None;
     }
-    design.rename(node, &key).ok()?;
+    design.rename_node(node, &key).ok()?;
     // Keep the old key if renaming would drop another reference to the node, such as a claim.
     let design = design
         .validate_and_prune()
         .ok()
-        .filter(|renamed| renamed.dropped.is_empty())?;
+        .filter(|renamed| renamed.dropped_items.is_empty())?;
     let mentions_node = |section| {
         design.value[section]
             .to_string()
@@ -54,11 +55,11 @@ pub(crate) fn follow_label(
     Some((Document::clone(&*design.document().ok()?), key))
 }
 
-impl Design {
-    fn rename(&mut self, old: &str, new: &str) -> Result<(), Issues> {
+impl DraftDesign {
+    fn rename_node(&mut self, old: &str, new: &str) -> Result<(), Issues> {
         for (from, to) in self.routes()? {
             if to == old {
-                self.redirect(&from, old, new);
+                self.redirect_call(&from, old, new);
             }
         }
         self.copy_policies(old, new);
@@ -70,14 +71,14 @@ impl Design {
                 entries.insert(new.to_owned(), entry);
             }
         }
-        references::rename(&mut self.value["nodes"][new], old, new);
+        references::rename_references(&mut self.value["nodes"][new], old, new);
         for section in ["faults", "controls"] {
             let items = self.value.get_mut(section).and_then(Value::as_array_mut);
             for item in items.into_iter().flatten() {
                 for key in ["target", "targets", "from", "to", "path"] {
                     item.get_mut(key)
                         .into_iter()
-                        .for_each(|field| rename_in(field, old, new));
+                        .for_each(|field| rename_in_paths(field, old, new));
                 }
             }
         }
@@ -86,15 +87,15 @@ impl Design {
 }
 
 /// Renames a node in fault targets and parameter paths, where its name follows the first `.`, a `->` or `leader:`.
-fn rename_in(value: &mut Value, old: &str, new: &str) {
+fn rename_in_paths(value: &mut Value, old: &str, new: &str) {
     match value {
         Value::Array(items) => items
             .iter_mut()
-            .for_each(|element| rename_in(element, old, new)),
+            .for_each(|element| rename_in_paths(element, old, new)),
         Value::String(text) if !text.starts_with("zone:") && !text.starts_with("region:") => {
             let mut parts: Vec<_> = text.split('.').map(str::to_owned).collect();
             let index = usize::from(parts.len() > 1);
-            let ends = parts[index].split("->").map(|end| {
+            let endpoints = parts[index].split("->").map(|end| {
                 let name = end.trim_start_matches("leader:").split(['/', '+']).next();
                 if name == Some(old) {
                     end.replacen(old, new, 1)
@@ -102,7 +103,7 @@ fn rename_in(value: &mut Value, old: &str, new: &str) {
                     end.to_owned()
                 }
             });
-            parts[index] = ends.collect::<Vec<_>>().join("->");
+            parts[index] = endpoints.collect::<Vec<_>>().join("->");
             *text = parts.join(".");
         }
         _ => {}

@@ -5,7 +5,7 @@ use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::{Design, references};
+use super::{DraftDesign, references};
 
 /// An option for which requests make a call: reads, writes or both.
 #[derive(Debug, Serialize, Deserialize)]
@@ -21,22 +21,22 @@ pub struct OperationChoice {
 /// The read/write choices for a call `caller->callee`. The list is empty unless the caller's read or write handler makes the call.
 pub fn operation_choices(document: &Document, call: &str) -> Vec<OperationChoice> {
     let choices = |(from, to)| {
-        Design::of(document)
+        DraftDesign::of(document)
             .and_then(|design| design.operation_choices(from, to))
             .ok()
     };
     call.split_once("->").and_then(choices).unwrap_or_default()
 }
 
-impl Design {
+impl DraftDesign {
     fn operation_choices(&self, from: &str, to: &str) -> Result<Vec<OperationChoice>, Issues> {
         let node = &self.value["nodes"][from];
-        let defaults =
+        let default_handlers =
             || Some(self.original.scenario().ok()?.nodes.get(from)?.write()["handlers"].take());
         let handlers = node
             .get("handlers")
             .cloned()
-            .or_else(defaults)
+            .or_else(default_handlers)
             .unwrap_or_default();
         let steps_for = |operation| {
             handlers
@@ -47,7 +47,7 @@ impl Design {
         };
         let current_steps = ["read", "write"].map(steps_for);
         let without_call = current_steps.clone().map(|mut steps| {
-            references::cut(&mut steps, to);
+            references::remove_references(&mut steps, to);
             steps
         });
         let makes_call = [0, 1].map(|index| current_steps[index] != without_call[index]);
@@ -61,11 +61,11 @@ impl Design {
             } else {
                 let mut design = self.clone();
                 design.value["nodes"][from]["handlers"] = json!({ "any": current_steps[index] });
-                design.wire(from, to)?;
+                design.connect_unvalidated(from, to)?;
                 design.value["nodes"][from]["handlers"]["any"].take()
             };
         }
-        let choice = |(label, should_call): (&str, [bool; 2])| {
+        let build_choice = |(label, should_call): (&str, [bool; 2])| {
             let [read, write] = [0, 1].map(|index| {
                 if should_call[index] {
                     &with_call[index]
@@ -75,12 +75,12 @@ impl Design {
             });
             let mut handlers = handlers.as_object().cloned().unwrap_or_default();
             handlers.retain(|name, _| !["read", "write", "any"].contains(&name.as_str()));
-            let lists = if read == write {
+            let step_lists = if read == write {
                 vec![("any", read)]
             } else {
                 vec![("read", read), ("write", write)]
             };
-            for (name, steps) in lists {
+            for (name, steps) in step_lists {
                 handlers.insert(name.to_owned(), steps.clone());
             }
             OperationChoice {
@@ -97,6 +97,6 @@ impl Design {
             ("Reads only", [true, false]),
             ("Writes only", [false, true]),
         ];
-        Ok(options.map(choice).into())
+        Ok(options.map(build_choice).into())
     }
 }

@@ -69,7 +69,7 @@ fn parse_palette() -> Result<Palette, Issues> {
 
 impl Palette {
     /// The template for a node kind.
-    pub(super) fn part(&self, kind: &str) -> Result<&Part, Issues> {
+    pub(super) fn template_for(&self, kind: &str) -> Result<&Part, Issues> {
         let template = self.parts.iter().find(|part| part.kind == kind);
         template.ok_or_else(|| {
             let known_kinds = listed(self.parts.iter().map(|part| part.kind.as_str()));
@@ -81,7 +81,7 @@ impl Palette {
     }
 
     /// The connection rules from one node kind to another, in order of preference.
-    pub(super) fn wires(&self, from: &str, to: &str) -> impl Iterator<Item = &Wire> {
+    pub(super) fn connection_rules(&self, from: &str, to: &str) -> impl Iterator<Item = &Wire> {
         let matches_kinds =
             move |wire: &&Wire| wire.from == from && wire.to.as_ref().is_none_or(|kind| kind == to);
         self.wires.iter().filter(matches_kinds)

@@ -25,32 +25,32 @@ pub fn provenance(document: &Document, path: &str) -> Option<Provenance> {
 }
 
 /// Sets the provenance of each value that differs from `before` to declared, and drops the provenance of removed values.
-pub(crate) fn track_changes(before: &Value, after: &mut Document) {
+pub(crate) fn update_provenance(before: &Value, after: &mut Document) {
     let Some(Value::Object(marks)) = after
         .get(PROVENANCE_KEY)
         .filter(|_| before.get(PROVENANCE_KEY).is_some())
     else {
         return;
     };
-    let mut updated_marks = ProvenanceMarks(marks.clone());
-    updated_marks.compare("", Some(before), Some(after.value()));
+    let mut updated_marks = ProvenanceEntries(marks.clone());
+    updated_marks.mark_changes("", Some(before), Some(after.value()));
     if updated_marks.0 != *marks {
         // A top-level key can always be set.
         let _ = after.set(PROVENANCE_KEY, updated_marks.0.into());
     }
 }
 
-struct ProvenanceMarks(Map<String, Value>);
+struct ProvenanceEntries(Map<String, Value>);
 
-impl ProvenanceMarks {
-    fn compare(&mut self, path: &str, before: Option<&Value>, after: Option<&Value>) {
+impl ProvenanceEntries {
+    fn mark_changes(&mut self, path: &str, before: Option<&Value>, after: Option<&Value>) {
         match (before, after) {
             _ if before == after || UNTRACKED_KEYS.contains(&path) => {}
             (Some(Value::Object(before)), Some(Value::Object(after))) => {
                 let added_keys = after.keys().filter(|key| !before.contains_key(*key));
                 for key in before.keys().chain(added_keys) {
                     let child_path = format!("{path}.{key}");
-                    self.compare(
+                    self.mark_changes(
                         child_path.trim_start_matches('.'),
                         before.get(key),
                         after.get(key),
@@ -58,32 +58,32 @@ impl ProvenanceMarks {
                 }
             }
             (Some(Value::Array(before)), Some(Value::Array(after))) => {
-                self.compare_lists(path, before, after);
+                self.mark_list_changes(path, before, after);
             }
             _ => {
-                self.take(path);
+                self.take_entries_under(path);
                 if after.is_some() {
-                    self.declare(path.to_owned());
+                    self.mark_declared(path.to_owned());
                 }
             }
         }
     }
 
     /// Updates the provenance of a list's items. If items were added or removed, each remaining item keeps its provenance at its new index.
-    fn compare_lists(&mut self, path: &str, before: &[Value], after: &[Value]) {
+    fn mark_list_changes(&mut self, path: &str, before: &[Value], after: &[Value]) {
         let item_path = |index: usize| format!("{path}.{index}");
         if before.len() == after.len() {
             for (index, (before, after)) in before.iter().zip(after).enumerate() {
-                self.compare(&item_path(index), Some(before), Some(after));
+                self.mark_changes(&item_path(index), Some(before), Some(after));
             }
             return;
         }
         let old_marks: Vec<_> = (0..before.len())
-            .map(|index| self.take(&item_path(index)))
+            .map(|index| self.take_entries_under(&item_path(index)))
             .collect();
         for (index, value) in after.iter().enumerate() {
             let Some(old_index) = before.iter().position(|old_value| old_value == value) else {
-                self.declare(item_path(index));
+                self.mark_declared(item_path(index));
                 continue;
             };
             for (suffix, mark) in &old_marks[old_index] {
@@ -92,12 +92,12 @@ impl ProvenanceMarks {
         }
     }
 
-    fn declare(&mut self, path: String) {
+    fn mark_declared(&mut self, path: String) {
         self.0.insert(path, Provenance::Declared.write());
     }
 
     /// Removes the provenance entries at and below `path`, and returns them with paths relative to `path`.
-    fn take(&mut self, path: &str) -> Vec<(String, Value)> {
+    fn take_entries_under(&mut self, path: &str) -> Vec<(String, Value)> {
         let mut removed_marks = Vec::new();
         self.0.retain(|key, mark| {
             let suffix = key.strip_prefix(path);
@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn the_longest_prefix_applies_to_stated_values_only() {
+    fn provenance_uses_the_longest_prefix_and_skips_defaults() {
         let mut document = imported_document();
         for (path, expected) in [
             ("nodes.app.replicas", Provenance::Measured),
@@ -155,7 +155,7 @@ mod tests {
     fn only_the_changed_value_becomes_declared() {
         let mut document = imported_document();
         document.set("nodes.app.concurrency", json!(4)).unwrap();
-        track_changes(imported_document().value(), &mut document);
+        update_provenance(imported_document().value(), &mut document);
         let provenance_of = |path| provenance(&document, path);
         assert_eq!(
             provenance_of("nodes.app.concurrency"),
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn removing_a_node_drops_its_marks_and_moves_those_of_later_steps() {
+    fn removing_a_node_drops_its_provenance_and_reindexes_later_steps() {
         let edited = edit(&imported_document(), &Edit::Remove("db".to_owned())).unwrap();
         let expected = json!({
             "nodes.app": "measured",

@@ -42,7 +42,7 @@ fn is_placeholder(key: &str, steps: &Value) -> bool {
 }
 
 /// The placeholder within the last step, at any depth.
-pub(super) fn placeholder(steps: &mut [Value]) -> Option<&mut Value> {
+pub(super) fn find_placeholder_mut(steps: &mut [Value]) -> Option<&mut Value> {
     let last_step = steps
         .last_mut()
         .filter(|step| step.get("repeat").is_none())?;
@@ -51,7 +51,7 @@ pub(super) fn placeholder(steps: &mut [Value]) -> Option<&mut Value> {
     if is_placeholder(key, nested_steps) {
         return Some(nested_steps);
     }
-    placeholder(nested_steps.as_array_mut()?)
+    find_placeholder_mut(nested_steps.as_array_mut()?)
 }
 
 /// True if the value of `key` names nodes. A saga step's `compensate` names a node only if the step has a `call`; otherwise it names a transaction.
@@ -64,12 +64,12 @@ fn is_name(value: &Value, name: &str) -> bool {
 }
 
 /// A load balancer's map from pool to weight, if this field holds that map.
-fn weights<'a>(key: &str, value: &'a mut Value) -> Option<&'a mut Map<String, Value>> {
+fn pool_weights_mut<'a>(key: &str, value: &'a mut Value) -> Option<&'a mut Map<String, Value>> {
     value.as_object_mut().filter(|_| key == "to")
 }
 
 /// Replaces every reference to the node `old` with `new`.
-pub(super) fn rename(value: &mut Value, old: &str, new: &str) {
+pub(super) fn rename_references(value: &mut Value, old: &str, new: &str) {
     let rename_if_old = |value: &mut Value| {
         if is_name(value, old) {
             *value = new.into();
@@ -81,7 +81,7 @@ pub(super) fn rename(value: &mut Value, old: &str, new: &str) {
             for (key, value) in map.iter_mut().filter(|(key, _)| *key != TRANSACTIONS_KEY) {
                 if is_reference(key, is_call) {
                     rename_if_old(value);
-                    if let Some(weights) = weights(key, value)
+                    if let Some(weights) = pool_weights_mut(key, value)
                         && let Some(weight) = weights.remove(old)
                     {
                         weights.insert(new.to_owned(), weight);
@@ -92,22 +92,24 @@ pub(super) fn rename(value: &mut Value, old: &str, new: &str) {
                         .flatten()
                         .for_each(rename_if_old);
                 }
-                rename(value, old, new);
+                rename_references(value, old, new);
             }
         }
-        Value::Array(items) => items.iter_mut().for_each(|item| rename(item, old, new)),
+        Value::Array(items) => items
+            .iter_mut()
+            .for_each(|item| rename_references(item, old, new)),
         _ => {}
     }
 }
 
 /// Removes every reference to a node, along with the step or section that holds it. Steps nested in a removed step are kept.
-pub(super) fn cut(value: &mut Value, name: &str) {
+pub(super) fn remove_references(value: &mut Value, name: &str) {
     match value {
         Value::Object(map) => {
             let is_call = map.contains_key("call");
             map.retain(|key, value| {
                 let names_nodes = is_reference(key, is_call);
-                if let Some(weights) = weights(key, value) {
+                if let Some(weights) = pool_weights_mut(key, value) {
                     weights.remove(name);
                 }
                 if let (true, Value::Array(node_names)) = (names_nodes, &mut *value) {
@@ -120,7 +122,7 @@ pub(super) fn cut(value: &mut Value, name: &str) {
                 map.remove("compensate_endpoint");
             }
             for (_, value) in map.iter_mut().filter(|(key, _)| *key != TRANSACTIONS_KEY) {
-                cut(value, name);
+                remove_references(value, name);
             }
         }
         Value::Array(items) => {
@@ -128,7 +130,7 @@ pub(super) fn cut(value: &mut Value, name: &str) {
             *items = steps.flat_map(|step| unwrap_step(step, name)).collect();
             items.retain_mut(|item| {
                 let had_steps = !is_empty_step(item);
-                cut(item, name);
+                remove_references(item, name);
                 !(had_steps && is_empty_step(item))
             });
         }

@@ -7,11 +7,11 @@ use serde_json::json;
 
 use super::*;
 
-fn blank() -> Document {
+fn blank_document() -> Document {
     Document::from_value(palette().blank).unwrap()
 }
 
-fn add(document: &Document, kind: &str, at: Option<&str>) -> Edited {
+fn add_node(document: &Document, kind: &str, at: Option<&str>) -> Edited {
     let edit = Edit::Add {
         kind: kind.to_owned(),
         at: at.map(str::to_owned),
@@ -25,17 +25,21 @@ fn connect(document: &Document, from: &str, to: &str) -> Result<Document, Issues
 }
 
 /// Every call of a document, as `caller->callee`.
-fn calls(document: &Document) -> Vec<String> {
-    let routes = Design::of(document).unwrap().routes().unwrap().into_iter();
+fn call_names(document: &Document) -> Vec<String> {
+    let routes = DraftDesign::of(document)
+        .unwrap()
+        .routes()
+        .unwrap()
+        .into_iter();
     distinct(routes.map(|(from, to)| format!("{from}->{to}")))
 }
 
 #[test]
 fn every_kind_can_be_added_to_a_service() {
     for kind in Kind::WORDS {
-        let edited = add(&blank(), kind, Some("service"));
+        let edited = add_node(&blank_document(), kind, Some("service"));
         let new_node = edited.new.unwrap();
-        let calls = calls(&edited.document);
+        let calls = call_names(&edited.document);
         assert!(
             calls.iter().any(|call| call.contains(&new_node)),
             "{kind}: {calls:?}"
@@ -44,7 +48,7 @@ fn every_kind_can_be_added_to_a_service() {
             kind: (*kind).to_owned(),
             at: None,
         };
-        if let Err(issues) = edit(&blank(), &add_unconnected) {
+        if let Err(issues) = edit(&blank_document(), &add_unconnected) {
             assert!(issues.to_string().contains("select"), "{kind}: {issues}");
         }
     }
@@ -52,12 +56,12 @@ fn every_kind_can_be_added_to_a_service() {
 
 #[test]
 fn edits_build_a_complete_architecture() {
-    let two_services = add(&blank(), "service", Some("service"));
-    let three_services = add(&two_services.document, "service", Some("service"));
-    let with_cache = add(&three_services.document, "cache", Some("service2"));
-    let with_store = add(&with_cache.document, "store", Some("cache"));
+    let two_services = add_node(&blank_document(), "service", Some("service"));
+    let three_services = add_node(&two_services.document, "service", Some("service"));
+    let with_cache = add_node(&three_services.document, "cache", Some("service2"));
+    let with_store = add_node(&with_cache.document, "store", Some("cache"));
     let document = connect(&with_store.document, "service3", "cache").unwrap();
-    let with_balancer = add(&document, "balancer", Some("users->service"));
+    let with_balancer = add_node(&document, "balancer", Some("users->service"));
     let expected = [
         "balancer->service",
         "cache->store",
@@ -67,7 +71,7 @@ fn edits_build_a_complete_architecture() {
         "service3->cache",
         "users->balancer",
     ];
-    assert_eq!(calls(&with_balancer.document), expected);
+    assert_eq!(call_names(&with_balancer.document), expected);
     let timeout = with_balancer.document.get("calls.users->balancer.timeout");
     assert_eq!(timeout, Some(&Value::from("1s")));
     let summary = experiment::summarise(&with_balancer.document, 1).unwrap();
@@ -76,19 +80,19 @@ fn edits_build_a_complete_architecture() {
 
 #[test]
 fn pass_through_nodes_can_be_inserted_and_removed() {
-    let with_store = add(&blank(), "store", Some("service")).document;
+    let with_store = add_node(&blank_document(), "store", Some("service")).document;
     for (kind, at) in [
         ("balancer", "service"),
         ("cache", "store"),
         ("balancer", "users"),
     ] {
-        let with_node = add(&with_store, kind, Some(at));
-        assert_ne!(calls(&with_node.document), calls(&with_store));
+        let with_node = add_node(&with_store, kind, Some(at));
+        assert_ne!(call_names(&with_node.document), call_names(&with_store));
         let without_node =
             edit(&with_node.document, &Edit::Remove(with_node.new.unwrap())).unwrap();
         assert_eq!(
-            calls(&without_node.document),
-            calls(&with_store),
+            call_names(&without_node.document),
+            call_names(&with_store),
             "{kind} at {at}"
         );
     }
@@ -100,11 +104,11 @@ fn removing_any_lab_node_or_call_succeeds_or_reports_an_error() {
     for lab in presets::all() {
         let document = lab.document();
         let scenario = document.scenario().unwrap();
-        let parts = scenario.nodes.keys().cloned().chain(calls(&document));
-        for part in parts {
+        let nodes_and_calls = scenario.nodes.keys().cloned().chain(call_names(&document));
+        for part in nodes_and_calls {
             match edit(&document, &Edit::Remove(part.clone())) {
                 Ok(edited) => {
-                    let remaining_calls = calls(&edited.document);
+                    let remaining_calls = call_names(&edited.document);
                     assert!(
                         !remaining_calls.contains(&part),
                         "{}: {part}: {remaining_calls:?}",
@@ -119,15 +123,15 @@ fn removing_any_lab_node_or_call_succeeds_or_reports_an_error() {
 
 #[test]
 fn nodes_are_duplicated_with_their_callers() {
-    let two_clients = edit(&blank(), &Edit::Duplicate("users".to_owned())).unwrap();
+    let two_clients = edit(&blank_document(), &Edit::Duplicate("users".to_owned())).unwrap();
     assert_eq!(
-        calls(&two_clients.document),
+        call_names(&two_clients.document),
         ["users->service", "users2->service"]
     );
-    let with_store = add(&blank(), "store", Some("service")).document;
+    let with_store = add_node(&blank_document(), "store", Some("service")).document;
     let two_stores = edit(&with_store, &Edit::Duplicate("store".to_owned())).unwrap();
     let expected = ["service->store", "service->store2", "users->service"];
-    assert_eq!(calls(&two_stores.document), expected);
+    assert_eq!(call_names(&two_stores.document), expected);
     assert_eq!(
         two_stores.document.get("nodes.store2.label"),
         Some(&"Database 2".into())
@@ -136,7 +140,7 @@ fn nodes_are_duplicated_with_their_callers() {
 
 #[test]
 fn invalid_edits_report_their_cause() {
-    let with_store = add(&blank(), "store", Some("service")).document;
+    let with_store = add_node(&blank_document(), "store", Some("service")).document;
     let cases = [
         (
             connect(&with_store, "store", "service").unwrap_err(),
@@ -159,7 +163,7 @@ fn invalid_edits_report_their_cause() {
             "connect it to another node",
         ),
         (
-            edit(&blank(), &Edit::Remove("service".into())).unwrap_err(),
+            edit(&blank_document(), &Edit::Remove("service".into())).unwrap_err(),
             "Service is the only node that",
         ),
     ];
@@ -190,7 +194,7 @@ fn any_parameter_can_be_a_control() {
             .unwrap()
             .document
     };
-    let with_control = toggle(&blank());
+    let with_control = toggle(&blank_document());
     let control_states = netsplit_model::scenario::controls(&with_control, &with_control);
     assert_eq!(control_states.len(), 1);
     assert_eq!(
@@ -206,7 +210,13 @@ fn any_parameter_can_be_a_control() {
         Some(&"concurrency".into())
     );
     assert!(netsplit_model::scenario::controls(&toggle(&with_control), &with_control).is_empty());
-    assert!(edit(&blank(), &Edit::Control("nodes.service.colour".into())).is_err());
+    assert!(
+        edit(
+            &blank_document(),
+            &Edit::Control("nodes.service.colour".into())
+        )
+        .is_err()
+    );
 }
 
 #[test]
@@ -222,7 +232,7 @@ fn toggling_a_zone_spreads_or_moves_a_node() {
             .map(|(name, _)| name);
         occupied.collect::<Vec<_>>().join(" ")
     };
-    let mut document = add(&blank(), "store", Some("service")).document;
+    let mut document = add_node(&blank_document(), "store", Some("service")).document;
     document.set("nodes.service.replicas", json!(2)).unwrap();
     assert_eq!(Zones::of(&document, "service").unwrap().next, "home/b");
     // Two instances span at most two zones, so a third zone replaces the second.
@@ -256,7 +266,7 @@ fn toggling_a_zone_spreads_or_moves_a_node() {
 #[test]
 fn every_kind_of_node_moves_to_another_zone() {
     for kind in Kind::WORDS {
-        let Edited { document, new, .. } = add(&blank(), kind, Some("service"));
+        let Edited { document, new, .. } = add_node(&blank_document(), kind, Some("service"));
         let node = new.unwrap();
         let zone = "eu/b".to_owned();
         let moved = edit(
@@ -283,35 +293,39 @@ fn tidying_clears_positions_and_keeps_calls() {
         [&manual_layout, &auto_layout].map(|version| version.text().contains("\"place\"")),
         [true, false]
     );
-    assert_eq!(calls(&auto_layout), calls(&manual_layout));
+    assert_eq!(call_names(&auto_layout), call_names(&manual_layout));
 }
 
 #[test]
 fn a_backend_replaces_the_placeholder_of_a_cache_or_a_lock() {
-    let steps = |document: &Document| document.get("nodes.service.handlers").cloned();
+    let handlers_of = |document: &Document| document.get("nodes.service.handlers").cloned();
     let design_with = |kinds: &[&str]| {
-        let add_kind = |document, kind: &&str| add(&document, kind, Some("service")).document;
-        kinds.iter().fold(blank(), add_kind)
+        let add_kind = |document, kind: &&str| add_node(&document, kind, Some("service")).document;
+        kinds.iter().fold(blank_document(), add_kind)
     };
     for wrapper in ["cache", "locks"] {
         for backend in ["store", "database", "table", "service"] {
             let [wrapper_first, backend_first] =
                 [[wrapper, backend], [backend, wrapper]].map(|kinds| design_with(&kinds));
             assert_eq!(
-                steps(&wrapper_first),
-                steps(&backend_first),
+                handlers_of(&wrapper_first),
+                handlers_of(&backend_first),
                 "{wrapper}, {backend}"
             );
         }
         let removed =
             super::edit(&design_with(&[wrapper]), &Edit::Remove(wrapper.to_owned())).unwrap();
-        assert_eq!(steps(&removed.document), steps(&blank()), "{wrapper}");
+        assert_eq!(
+            handlers_of(&removed.document),
+            handlers_of(&blank_document()),
+            "{wrapper}"
+        );
     }
 }
 
 /// The blank design with two more services, a database and these changes.
 fn extended_design(changes: &[(&str, Value)]) -> Document {
-    let mut document = blank();
+    let mut document = blank_document();
     let nodes = [
         ("nodes.a", json!({ "kind": "service" })),
         ("nodes.b", json!({ "kind": "service" })),
@@ -372,7 +386,7 @@ fn a_saga_gains_and_loses_steps_and_compensations() {
     let steps =
         json!([{ "call": "a" }, { "transaction": "add", "at": "db" }, { "call": "service" }]);
     assert_eq!(document.get("nodes.saga.steps"), Some(&steps));
-    assert!(!calls(&remove(&document, "db")).contains(&"saga->db".to_owned()));
+    assert!(!call_names(&remove(&document, "db")).contains(&"saga->db".to_owned()));
 }
 
 #[test]
@@ -404,8 +418,8 @@ fn restrict_call(document: &Document, call: &str, label: &str) -> Document {
 
 #[test]
 fn reads_and_writes_take_separate_paths() {
-    let with_store = add(&blank(), "store", Some("service")).document;
-    let unrestricted = add(&with_store, "broker", Some("service")).document;
+    let with_store = add_node(&blank_document(), "store", Some("service")).document;
+    let unrestricted = add_node(&with_store, "broker", Some("service")).document;
     let read_only_store = restrict_call(&unrestricted, "service->store", "Reads only");
     let split_design = restrict_call(&read_only_store, "service->broker", "Writes only");
     let summary = experiment::summarise(&split_design, 1).unwrap();
@@ -440,16 +454,20 @@ fn reads_and_writes_take_separate_paths() {
 
 #[test]
 fn only_the_first_label_renames_a_node_key() {
-    let mut document = add(&blank(), "store", Some("service")).document;
+    let mut document = add_node(&blank_document(), "store", Some("service")).document;
     document.intervene(json!({ "fault": "crash", "at": "1s", "target": "service/1" }));
     document
         .set("nodes.service.label", "Chat API".into())
         .unwrap();
-    assert_eq!(naming::follow_label(&document, "service", "Gateway"), None);
-    let (renamed_document, key) = naming::follow_label(&document, "service", "Service").unwrap();
+    assert_eq!(
+        naming::rename_to_match_label(&document, "service", "Gateway"),
+        None
+    );
+    let (renamed_document, key) =
+        naming::rename_to_match_label(&document, "service", "Service").unwrap();
     assert_eq!(key, "chat-api");
     assert_eq!(
-        calls(&renamed_document),
+        call_names(&renamed_document),
         ["chat-api->store", "users->chat-api"]
     );
     assert_eq!(
@@ -463,7 +481,7 @@ fn only_the_first_label_renames_a_node_key() {
     for label in ["Store", "\u{65e5}\u{672c}", "7"] {
         document.set("nodes.service.label", label.into()).unwrap();
         assert_eq!(
-            naming::follow_label(&document, "service", "Service"),
+            naming::rename_to_match_label(&document, "service", "Service"),
             None,
             "{label}"
         );
@@ -472,7 +490,7 @@ fn only_the_first_label_renames_a_node_key() {
 
 #[test]
 fn clients_keep_sending_during_a_region_outage() {
-    let mut document = blank();
+    let mut document = blank_document();
     assert_eq!(zones::fault_domains(&document), [""; 0]);
     for (path, value) in [
         ("nodes.service.replicas", json!(2)),
@@ -497,14 +515,14 @@ fn clients_keep_sending_during_a_region_outage() {
 
 #[test]
 fn new_nodes_join_the_region_of_the_design() {
-    let mut document = blank();
+    let mut document = blank_document();
     for node in ["users", "service"] {
         document
             .set(&format!("nodes.{node}.zone"), json!("eu/a"))
             .unwrap();
     }
     for kind in Kind::WORDS {
-        let plan = experiment::plan(&add(&document, kind, Some("service")).document).unwrap();
+        let plan = experiment::plan(&add_node(&document, kind, Some("service")).document).unwrap();
         assert!(
             plan.shape
                 .topology
@@ -520,9 +538,9 @@ fn new_nodes_join_the_region_of_the_design() {
 fn a_saga_gets_writes_and_its_form_sets_compensations_and_order() {
     use netsplit_model::scenario::{apply, parameters};
     const STEPS: &str = "nodes.orchestrator.steps";
-    let saga = add(&blank(), "orchestrator", Some("service")).document;
+    let saga = add_node(&blank_document(), "orchestrator", Some("service")).document;
     assert_eq!(saga.get("workload.users.mix.reads"), Some(&json!("0%")));
-    let mut saga = add(&saga, "service", Some("orchestrator")).document;
+    let mut saga = add_node(&saga, "service", Some("orchestrator")).document;
     for (key, text) in [
         ("2.compensate", "service2"),
         ("order", "service2, orchestrator-buyer, orchestrator-seller"),

@@ -4,22 +4,24 @@ use netsplit_base::params::{self, Field, Issues};
 use netsplit_model::scenario::Node;
 use serde_json::{Map, Value};
 
-use super::{Design, Wire, edit_error, references};
+use super::{DraftDesign, Wire, edit_error, references};
 
 /// The placeholders of a patch, each with its replacement.
 type Substitutions<'a> = [(&'a str, &'a str)];
 
-impl Design {
+impl DraftDesign {
     /// True if the node can have only one callee.
     pub(super) fn has_single_callee(&self, name: &str) -> Result<bool, Issues> {
-        let kind = self.kind(name)?;
+        let kind = self.node_kind(name)?;
         let mut wires = self.palette.wires.iter();
-        let has_pools = self.weights(name).is_some_and(|weights| weights.len() > 1);
+        let has_pools = self
+            .pool_weights(name)
+            .is_some_and(|weights| weights.len() > 1);
         Ok(!has_pools && wires.any(|wire| wire.from == kind && wire.only))
     }
 
     /// The weighted pools of a load balancer, if it has any.
-    fn weights(&self, name: &str) -> Option<&Map<String, Value>> {
+    fn pool_weights(&self, name: &str) -> Option<&Map<String, Value>> {
         let weights = self.value["nodes"][name]["to"].as_object();
         weights.filter(|weights| !weights.is_empty())
     }
@@ -27,14 +29,14 @@ impl Design {
     /// Adds a call with the first connection rule that gives a valid scenario.
     pub(super) fn connect(&self, from: &str, to: &str) -> Result<Self, Issues> {
         if self.callees(from)?.iter().any(|callee| callee == to) {
-            let (from, to) = (self.label(from), self.label(to));
+            let (from, to) = (self.node_label(from), self.node_label(to));
             return Err(edit_error(format!("{from} already calls {to}")));
         }
         let mut first_error = None;
         for should_reroute in [false, true] {
-            for wire_index in 0..self.wire_count(from, to)? {
+            for wire_index in 0..self.connection_rule_count(from, to)? {
                 let mut design = self.clone();
-                design.apply_wire(from, to, wire_index);
+                design.apply_connection_rule(from, to, wire_index);
                 if should_reroute {
                     design.reroute_callers(from, to)?;
                 }
@@ -44,30 +46,33 @@ impl Design {
                 }
             }
         }
-        Err(first_error
-            .unwrap_or_else(|| edit_error(format!("{} cannot call other nodes", self.label(from)))))
+        Err(first_error.unwrap_or_else(|| {
+            edit_error(format!("{} cannot call other nodes", self.node_label(from)))
+        }))
     }
 
     /// Adds a call with the preferred connection rule, without validating the result.
-    pub(super) fn wire(&mut self, from: &str, to: &str) -> Result<(), Issues> {
-        if self.wire_count(from, to)? == 0 {
+    pub(super) fn connect_unvalidated(&mut self, from: &str, to: &str) -> Result<(), Issues> {
+        if self.connection_rule_count(from, to)? == 0 {
             return Err(edit_error(format!(
                 "{} cannot call other nodes",
-                self.label(from)
+                self.node_label(from)
             )));
         }
-        self.apply_wire(from, to, 0);
+        self.apply_connection_rule(from, to, 0);
         Ok(())
     }
 
-    fn wire_count(&self, from: &str, to: &str) -> Result<usize, Issues> {
-        Ok(self.wires(from, to)?.len())
+    fn connection_rule_count(&self, from: &str, to: &str) -> Result<usize, Issues> {
+        Ok(self.connection_rules(from, to)?.len())
     }
 
     /// The connection rules between two nodes, except those that need a missing transaction or topic.
-    fn wires(&self, from: &str, to: &str) -> Result<Vec<Wire>, Issues> {
-        let wires = self.palette.wires(self.kind(from)?, self.kind(to)?);
-        let resolved = wires.filter_map(|wire| {
+    fn connection_rules(&self, from: &str, to: &str) -> Result<Vec<Wire>, Issues> {
+        let wires = self
+            .palette
+            .connection_rules(self.node_kind(from)?, self.node_kind(to)?);
+        let resolved_rules = wires.filter_map(|wire| {
             let patch = resolve_list_placeholders(
                 &wire.adds,
                 &self.value,
@@ -78,12 +83,12 @@ impl Design {
                 ..wire.clone()
             })
         });
-        Ok(resolved.collect())
+        Ok(resolved_rules.collect())
     }
 
-    fn apply_wire(&mut self, from: &str, to: &str, wire_index: usize) {
+    fn apply_connection_rule(&mut self, from: &str, to: &str, wire_index: usize) {
         // A new pool gets the same weight as the heaviest existing pool.
-        let weights = self.weights(from).into_iter().flat_map(Map::values);
+        let weights = self.pool_weights(from).into_iter().flat_map(Map::values);
         let as_number = |weight: &Value| weight.as_f64().unwrap_or(0.0);
         let max_weight = weights
             .max_by(|weight, other_weight| as_number(weight).total_cmp(&as_number(other_weight)))
@@ -93,7 +98,7 @@ impl Design {
             return;
         }
         let Some(wire) = self
-            .wires(from, to)
+            .connection_rules(from, to)
             .unwrap_or_default()
             .into_iter()
             .nth(wire_index)
@@ -113,36 +118,36 @@ impl Design {
         {
             caller["handlers"] = node.write()["handlers"].take();
         }
-        merge(&mut self.value, &wire.adds, &[("$from", from), ("$to", to)]);
+        merge_patch(&mut self.value, &wire.adds, &[("$from", from), ("$to", to)]);
     }
 
     /// Rewires the callers of `name` to reach `backend` only through it, as when cache-aside becomes read-through.
     fn reroute_callers(&mut self, name: &str, backend: &str) -> Result<(), Issues> {
         for caller in self.callers(name)? {
             if !self.has_single_callee(&caller)? {
-                self.cut(&caller, name);
-                self.cut(&caller, backend);
-                let wire_count = self.wire_count(&caller, name)?;
-                self.apply_wire(&caller, name, wire_count.saturating_sub(1));
+                self.remove_call(&caller, name);
+                self.remove_call(&caller, backend);
+                let wire_count = self.connection_rule_count(&caller, name)?;
+                self.apply_connection_rule(&caller, name, wire_count.saturating_sub(1));
             }
         }
         Ok(())
     }
 
     /// Redirects a call from the callee `old` to `new`, and keeps its policies.
-    pub(super) fn redirect(&mut self, from: &str, old: &str, new: &str) {
+    pub(super) fn redirect_call(&mut self, from: &str, old: &str, new: &str) {
         for section in ["nodes", "workload"] {
             if let Some(caller) = self.value[section].get_mut(from) {
-                references::rename(caller, old, new);
+                references::rename_references(caller, old, new);
             }
         }
         self.move_policies(from, old, new);
     }
 
     /// Removes a call and its policies.
-    pub(super) fn cut(&mut self, from: &str, to: &str) {
+    pub(super) fn remove_call(&mut self, from: &str, to: &str) {
         if let Some(node) = self.value["nodes"].get_mut(from) {
-            references::cut(node, to);
+            references::remove_references(node, to);
         }
         self.retain_policies(|route| route != format!("{from}->{to}"));
     }
@@ -150,8 +155,8 @@ impl Design {
     /// Removes the policies of all calls from and to a node.
     pub(super) fn drop_policies(&mut self, name: &str) {
         self.retain_policies(|route| {
-            let ends = route.split_once("->");
-            ends.is_none_or(|(from, to)| from != name && to != name)
+            let endpoints = route.split_once("->");
+            endpoints.is_none_or(|(from, to)| from != name && to != name)
         });
     }
 
@@ -242,7 +247,7 @@ fn fill_placeholders(text: &str, names: &Substitutions<'_>) -> String {
 }
 
 /// Merges a patch into a value. Objects merge by key, where `*` matches every existing key; list items are added.
-pub(super) fn merge(target: &mut Value, patch: &Value, names: &Substitutions<'_>) {
+pub(super) fn merge_patch(target: &mut Value, patch: &Value, names: &Substitutions<'_>) {
     match patch {
         Value::Object(patch) => {
             if !target.is_object() {
@@ -251,9 +256,9 @@ pub(super) fn merge(target: &mut Value, patch: &Value, names: &Substitutions<'_>
             for (key, patch) in patch {
                 if key == "*" {
                     let children = target.as_object_mut().into_iter().flat_map(Map::values_mut);
-                    children.for_each(|child| merge(child, patch, names));
+                    children.for_each(|child| merge_patch(child, patch, names));
                 } else {
-                    merge(&mut target[fill_placeholders(key, names)], patch, names);
+                    merge_patch(&mut target[fill_placeholders(key, names)], patch, names);
                 }
             }
         }
@@ -276,15 +281,15 @@ pub(super) fn merge(target: &mut Value, patch: &Value, names: &Substitutions<'_>
 fn add_item(items: &mut Vec<Value>, item: &Value, names: &Substitutions<'_>) {
     let mut new_item = Value::Null;
     if let Some(item) = item.get("first") {
-        merge(&mut new_item, item, names);
+        merge_patch(&mut new_item, item, names);
         return items.insert(0, new_item);
     }
-    merge(&mut new_item, item, names);
+    merge_patch(&mut new_item, item, names);
     // A cache or lock is added to wrap a backend, so the first backend call replaces its placeholder step.
     let is_backend = ["call", "read", "transaction"]
         .iter()
         .any(|key| new_item.get(key).is_some());
-    if is_backend && let Some(placeholder_steps) = references::placeholder(items) {
+    if is_backend && let Some(placeholder_steps) = references::find_placeholder_mut(items) {
         *placeholder_steps = Value::Array(vec![new_item]);
         return;
     }

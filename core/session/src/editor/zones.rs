@@ -8,7 +8,7 @@ use netsplit_model::scenario::{Document, Node};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{Design, edit_error};
+use super::{DraftDesign, edit_error};
 
 /// The availability zones that the editor offers for one node.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -23,11 +23,11 @@ impl Zones {
     /// The zone choices for `node`; `None` if the node does not exist or the document is invalid.
     pub fn of(document: &Document, node: &str) -> Option<Self> {
         let scenario = document.scenario().ok()?;
-        let node_zones = zones(scenario.nodes.get(node)?);
-        let design_zones: SortedSet<&String> = scenario.nodes.values().flat_map(zones).collect();
+        let node_zones = zones_of(scenario.nodes.get(node)?);
+        let design_zones: SortedSet<&String> = scenario.nodes.values().flat_map(zones_of).collect();
         let region = node_zones.first()?.split('/').next().unwrap_or_default();
         let mut candidate_names = ('a'..='z').map(|letter| format!("{region}/{letter}"));
-        let next = candidate_names
+        let unused_zone = candidate_names
             .find(|name| !design_zones.contains(name))
             .unwrap_or_default();
         let choices = design_zones
@@ -35,7 +35,7 @@ impl Zones {
             .map(|zone| (zone.clone(), node_zones.contains(zone)));
         Some(Self {
             all: choices.collect(),
-            next,
+            next: unused_zone,
         })
     }
 }
@@ -49,7 +49,7 @@ pub fn fault_domains(document: &Document) -> Vec<String> {
         .nodes
         .values()
         .filter(|node| !node_kinds::of(node).traits().sends);
-    let zones: SortedSet<&str> = servers.flat_map(zones).map(String::as_str).collect();
+    let zones: SortedSet<&str> = servers.flat_map(zones_of).map(String::as_str).collect();
     let regions: SortedSet<_> = zones
         .iter()
         .filter_map(|zone| zone.split('/').next())
@@ -66,17 +66,17 @@ pub fn fault_domains(document: &Document) -> Vec<String> {
     targets
 }
 
-fn zones(node: &Node) -> &[String] {
+fn zones_of(node: &Node) -> &[String] {
     node_kinds::of(node).hosting().zones
 }
 
-impl Design {
+impl DraftDesign {
     /// Toggles whether a node is in a zone. If the node has too few processes for another zone, the new zone replaces its last zone.
-    pub(super) fn zone(&self, name: &str, zone: &str) -> Result<Self, Issues> {
-        self.kind(name)?;
+    pub(super) fn toggle_zone(&self, name: &str, zone: &str) -> Result<Self, Issues> {
+        self.node_kind(name)?;
         let scenario = self.document()?.scenario()?;
         let node = &scenario.nodes[name];
-        let mut node_zones = zones(node).to_vec();
+        let mut node_zones = zones_of(node).to_vec();
         if node_zones.iter().any(|existing| existing == zone) {
             node_zones.retain(|existing| existing != zone);
         } else {
@@ -86,7 +86,7 @@ impl Design {
         if node_zones.is_empty() {
             let message = format!(
                 "{} needs at least one zone; add another zone before you remove this one",
-                self.label(name)
+                self.node_label(name)
             );
             return Err(edit_error(message));
         }

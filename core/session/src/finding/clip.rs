@@ -9,17 +9,17 @@ use super::Brief;
 use crate::session::{Design, Outline, SpeedProfile};
 
 /// Seconds of playback at the default speed before and after the witness.
-const MARGINS: (f64, f64) = (1.5, 3.0);
+const MARGIN_SECONDS: (f64, f64) = (1.5, 3.0);
 
 /// The maximum distance, in seconds of playback, at which a fault or a stated time counts as related to a witness.
 const MAX_WITNESS_DISTANCE: f64 = 6.0;
 
 /// Seconds of playback from the start of a step to an operation that a figure shows by itself.
-const LEAD_IN: f64 = 0.5;
+const LEAD_IN_SECONDS: f64 = 0.5;
 
 /// The minimum length of a loop, and the maximum length of a wait within an operation, in seconds of playback.
-const MIN_LOOP: f64 = 2.5;
-const MAX_WAIT: f64 = 2.5;
+const MIN_LOOP_SECONDS: f64 = 2.5;
+const MAX_WAIT_SECONDS: f64 = 2.5;
 
 /// Seconds of playback for a page of an introduction.
 const PAGE_LOOP_SECONDS: f64 = 4.0;
@@ -46,7 +46,7 @@ pub struct Clip {
 impl Clip {
     /// The loop around the stated time, until the finding is known.
     pub fn provisional(design: &Design, brief: &Brief) -> Self {
-        Timing::of(design, brief).without_witness()
+        ClipTiming::of(design, brief).clip_without_witness()
     }
 
     /// The text and the loop of each page of a lab's introduction.
@@ -87,7 +87,7 @@ impl Clip {
 
     /// Adds the speed across the witness to the profile of a run with this duration.
     pub fn slow_down(&self, profile: SpeedProfile, duration: f64) -> SpeedProfile {
-        profile.paced(&self.pace, duration)
+        profile.with_keyframes(&self.pace, duration)
     }
 
     /// The figure query for an instant. Outside the loop, the figure follows the operation at the cursor.
@@ -110,7 +110,7 @@ impl Clip {
 }
 
 /// The times that the author or the reader has set for a screen, in seconds.
-pub(super) struct Timing<'a> {
+pub(super) struct ClipTiming<'a> {
     design: &'a Design,
     /// The target time. The occurrence nearest to it becomes the witness.
     pub moment: f64,
@@ -119,12 +119,12 @@ pub(super) struct Timing<'a> {
     /// The start of the loop, if it is fixed.
     pub start: Option<f64>,
     /// The latest end of the loop.
-    limit: f64,
+    latest_end: f64,
     /// True if the loop must last until `limit`.
     is_fixed: bool,
 }
 
-impl<'a> Timing<'a> {
+impl<'a> ClipTiming<'a> {
     pub(super) fn of(design: &'a Design, brief: &Brief) -> Self {
         let step = brief.step.filter(|_| brief.fault.is_none());
         let step_time = |index: u32| design.outline.tries.get(index as usize)?.at;
@@ -133,24 +133,30 @@ impl<'a> Timing<'a> {
             moment: step.and_then(step_time).unwrap_or(design.first_moment),
             is_stated: design.has_opening_time || step.and_then(step_time).is_some(),
             start: step.and_then(step_time),
-            limit: design.outline.duration,
+            latest_end: design.outline.duration,
             is_fixed: false,
         };
-        let settings = |index: u32| {
-            let all = design
+        let step_settings = |index: u32| {
+            let matching_settings = design
                 .try_settings()
                 .iter()
                 .filter(move |setting| setting.index == index);
-            all.map(|setting| (&setting.name, &setting.value))
+            matching_settings.map(|setting| (&setting.name, &setting.value))
         };
-        let next = step
-            .filter(|index| settings(*index).eq(settings(index + 1)))
+        let next_step_time = step
+            .filter(|index| step_settings(*index).eq(step_settings(index + 1)))
             .and_then(|index| step_time(index + 1));
-        if let Some((start, next)) = timing.start.zip(next).filter(|(start, next)| start < next) {
-            let event = timing
-                .last_fault(f64::midpoint(start, next), next)
+        if let Some((start, next)) = timing
+            .start
+            .zip(next_step_time)
+            .filter(|(start, next)| start < next)
+        {
+            let next_event_time = timing
+                .last_fault_start(f64::midpoint(start, next), next)
                 .unwrap_or(next);
-            timing.limit = timing.limit.min(event - (event - start) / 1e3);
+            timing.latest_end = timing
+                .latest_end
+                .min(next_event_time - (next_event_time - start) / 1e3);
         }
         if let Some((at, drawn)) = brief.fault {
             let start = (at - timing.playback_second() / 2.0).max(0.0);
@@ -158,7 +164,7 @@ impl<'a> Timing<'a> {
             timing.start = Some(drawn.map_or(start, |focus| focus.at.as_secs().max(start).min(at)));
         }
         if let Some((from, to)) = brief.window {
-            (timing.start, timing.limit, timing.is_fixed) =
+            (timing.start, timing.latest_end, timing.is_fixed) =
                 (Some(from), to.min(design.outline.duration), true);
             timing.moment = timing.moment.max(from).min(to);
         }
@@ -170,7 +176,7 @@ impl<'a> Timing<'a> {
         SpeedProfile::default_speed(self.design.outline.duration)
     }
 
-    fn last_fault(&self, from: f64, to: f64) -> Option<f64> {
+    fn last_fault_start(&self, from: f64, to: f64) -> Option<f64> {
         let starts = self.design.fault_starts.iter().copied();
         starts
             .filter(|at| (from..=to).contains(at))
@@ -178,16 +184,16 @@ impl<'a> Timing<'a> {
     }
 
     /// True if the loop can show an occurrence in this time range.
-    pub(super) fn admits(&self, (from, to): (f64, f64)) -> bool {
+    pub(super) fn can_show(&self, (from, to): (f64, f64)) -> bool {
         self.start.is_none_or(|start| {
             start <= to
-                && from < self.limit
+                && from < self.latest_end
                 && (self.is_fixed || from < start + MAX_WITNESS_DISTANCE * self.playback_second())
         })
     }
 
     /// The distance of an occurrence from the ideal time, in nanoseconds. An occurrence that begins before a fixed loop start is penalised.
-    pub(super) fn distance(&self, (from, to): (f64, f64)) -> u64 {
+    pub(super) fn distance_from_ideal(&self, (from, to): (f64, f64)) -> u64 {
         let seconds = match self.start {
             Some(start) if from < start => {
                 start - from + MAX_WITNESS_DISTANCE * self.playback_second()
@@ -198,21 +204,21 @@ impl<'a> Timing<'a> {
         Instant::from_secs(seconds).0
     }
 
-    pub(super) fn without_witness(&self) -> Clip {
+    pub(super) fn clip_without_witness(&self) -> Clip {
         let at = Instant::from_secs(self.moment);
         Clip {
             focus: None,
-            ..self.clip(&Episode::at(Focus::instant(at), at), at)
+            ..self.clip_for_episode(&Episode::at(Focus::instant(at), at), at)
         }
     }
 
     /// The loop for an episode whose harm shows at `observed`.
-    pub(super) fn clip(&self, episode: &Episode, observed: Instant) -> Clip {
+    pub(super) fn clip_for_episode(&self, episode: &Episode, observed: Instant) -> Clip {
         let mut clip = Clip {
-            range: extent(episode),
+            range: episode_time_range(episode),
             still: episode.still.as_secs(),
             focus: Some(episode.focus),
-            focus_range: extent(episode),
+            focus_range: episode_time_range(episode),
             is_excerpt: episode.is_excerpt,
             is_exact: false,
             pace: episode
@@ -224,12 +230,12 @@ impl<'a> Timing<'a> {
         if episode.is_excerpt {
             self.slow_down_waits(&mut clip);
         } else {
-            self.widen(&mut clip, observed.as_secs());
+            self.extend_with_context(&mut clip, observed.as_secs());
         }
         let to = if self.is_fixed {
-            self.limit
+            self.latest_end
         } else {
-            clip.range.1.min(self.limit)
+            clip.range.1.min(self.latest_end)
         };
         let from = self
             .start
@@ -240,9 +246,9 @@ impl<'a> Timing<'a> {
         (clip.range, clip.still) = ((from, to), clip.still.clamp(from, to));
         if !self.is_fixed
             && clip.speed(&self.design.outline).distance(from, to)
-                < MIN_LOOP * self.playback_second()
+                < MIN_LOOP_SECONDS * self.playback_second()
         {
-            clip.pace = vec![(from, 0.0), (to, MIN_LOOP)];
+            clip.pace = vec![(from, 0.0), (to, MIN_LOOP_SECONDS)];
         }
         clip
     }
@@ -252,24 +258,24 @@ impl<'a> Timing<'a> {
         let mut added_seconds = 0.0;
         for index in 1..clip.pace.len() {
             let ((from, start), (to, end)) = (clip.pace[index - 1], clip.pace[index]);
-            let missing = ((to - from) / self.playback_second()).min(MAX_WAIT)
+            let shortfall_seconds = ((to - from) / self.playback_second()).min(MAX_WAIT_SECONDS)
                 - (end + added_seconds - start);
-            if missing > 0.0 && self.is_stated && (from..to).contains(&self.moment) {
+            if shortfall_seconds > 0.0 && self.is_stated && (from..to).contains(&self.moment) {
                 clip.still = self.moment;
             }
-            added_seconds += missing.max(0.0);
+            added_seconds += shortfall_seconds.max(0.0);
             clip.pace[index].1 += added_seconds;
         }
         if let Some(start) = self
             .start
             .filter(|start| *start < clip.range.0 && !self.is_fixed)
         {
-            clip.pace.insert(0, (start, -LEAD_IN));
+            clip.pace.insert(0, (start, -LEAD_IN_SECONDS));
         }
     }
 
     /// Adds the fault before a witness and its consequence, for a figure that shows the whole run.
-    fn widen(&self, clip: &mut Clip, observed: f64) {
+    fn extend_with_context(&self, clip: &mut Clip, observed: f64) {
         let (playback_second, (start, end)) = (self.playback_second(), clip.range);
         let nearby_range = start - MAX_WITNESS_DISTANCE * playback_second
             ..=start + MAX_WITNESS_DISTANCE * playback_second;
@@ -278,7 +284,7 @@ impl<'a> Timing<'a> {
         } else {
             start
         }
-        .max(end.min(start + MARGINS.1 * playback_second));
+        .max(end.min(start + MARGIN_SECONDS.1 * playback_second));
         let is_current =
             nearby_range.contains(&self.moment) || (start..=clip.range.1).contains(&self.moment);
         clip.still = if self.is_stated && is_current {
@@ -286,10 +292,13 @@ impl<'a> Timing<'a> {
         } else {
             clip.still.min(end)
         };
-        let first = start.min(clip.still);
-        let cause = self
-            .last_fault(first - MAX_WITNESS_DISTANCE * playback_second, first)
-            .unwrap_or(first);
+        let earliest_time = start.min(clip.still);
+        let cause_time = self
+            .last_fault_start(
+                earliest_time - MAX_WITNESS_DISTANCE * playback_second,
+                earliest_time,
+            )
+            .unwrap_or(earliest_time);
         // Slow motion already makes the loop long, so it gets shorter margins.
         let scale = if clip.pace.is_empty() {
             playback_second
@@ -297,8 +306,8 @@ impl<'a> Timing<'a> {
             playback_second / 3.0
         };
         let (from, to) = (
-            (cause - playback_second / 2.0).min(first - MARGINS.0 * scale),
-            end.max(clip.still) + MARGINS.1 * scale,
+            (cause_time - playback_second / 2.0).min(earliest_time - MARGIN_SECONDS.0 * scale),
+            end.max(clip.still) + MARGIN_SECONDS.1 * scale,
         );
         if let Some(&(last, seconds)) = clip.pace.last() {
             clip.pace
@@ -306,12 +315,12 @@ impl<'a> Timing<'a> {
             clip.pace
                 .extend((last < to).then(|| (to, seconds + (to - last) / playback_second)));
         }
-        (clip.range, clip.focus_range) = ((from, to), (0.0, self.limit));
+        (clip.range, clip.focus_range) = ((from, to), (0.0, self.latest_end));
     }
 }
 
 /// The start and the end of an episode, in seconds.
-pub(super) fn extent(episode: &Episode) -> (f64, f64) {
+pub(super) fn episode_time_range(episode: &Episode) -> (f64, f64) {
     let from = episode
         .pace
         .first()

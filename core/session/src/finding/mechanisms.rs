@@ -46,12 +46,12 @@ impl<'a> CauseLocation<'a> {
     }
 
     /// The path of the first setting at this node or call that affects the mechanism.
-    pub(super) fn setting(&self, document: &Document) -> Option<String> {
-        let owners = [
+    pub(super) fn relevant_setting_path(&self, document: &Document) -> Option<String> {
+        let owner_paths = [
             format!("nodes.{}", self.node),
             format!("calls.{}", self.call),
         ];
-        let controls = owners
+        let controls = owner_paths
             .each_ref()
             .map(|owner| parameters(document, document, owner))
             .concat();
@@ -127,7 +127,7 @@ fn families_of_mechanism(mechanism: Mechanism) -> Option<&'static [&'static str]
 }
 
 /// The id of the figure for a metric or verdict, if possible that of the node where its harm arises.
-pub(super) fn figure(
+pub(super) fn figure_for_subject(
     names: &[FigureName],
     (subject, is_verdict): (&str, bool),
     location: Option<&CauseLocation<'_>>,

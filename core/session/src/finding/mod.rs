@@ -31,7 +31,7 @@ use serde::{Deserialize, Serialize};
 use crate::session::Design;
 use crate::session::simple_view::default_metrics;
 use clip::Clip;
-use search::Search;
+use search::FindingSearch;
 
 /// The choices of the author and the reader, which a finding respects.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -114,7 +114,7 @@ pub struct Finder {
 }
 
 /// The inputs of the finding that a [`Finder`] is computing.
-pub(crate) struct Question {
+pub(crate) struct FindingInputs {
     document: Document,
     design: Arc<Design>,
     brief: Brief,
@@ -139,29 +139,30 @@ impl Finder {
             let outline = crate::session::Outline::of(&*document.scenario()?);
             brief.metrics = subjects::opening_metrics(&outline, brief.step, &run.summary);
         }
-        let question = self.ask((document, seed), before.map(|before| (before, seed)), brief)?;
+        let inputs =
+            self.start_finding((document, seed), before.map(|before| (before, seed)), brief)?;
         let replay = Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording));
-        let recorded = |side: usize| {
+        let recording_for_side = |side: usize| {
             (side == usize::from(before.is_some())).then(|| Arc::clone(&run.recording))
         };
         loop {
-            if let Some(finding) = self.advance(&question, u32::MAX, &replay, &recorded) {
+            if let Some(finding) = self.advance(&inputs, u32::MAX, &replay, &recording_for_side) {
                 return Ok(finding);
             }
         }
     }
 
     /// Starts computing the finding for a design and a seed.
-    pub(crate) fn ask(
+    pub(crate) fn start_finding(
         &mut self,
         run: (&Document, u32),
         before: Option<(&Document, u32)>,
         brief: Brief,
-    ) -> Result<Question, Issues> {
+    ) -> Result<FindingInputs, Issues> {
         let ((first, first_seed), (document, seed)) = (before.unwrap_or(run), run);
         self.study
             .ask([first, document], Scope::Runs([first_seed, seed]), &[])?;
-        Ok(Question {
+        Ok(FindingInputs {
             design: Design::of(document, String::new(), document)?,
             document: document.clone(),
             brief,
@@ -172,7 +173,7 @@ impl Finder {
     /// Simulates up to `events` events. `recorded` may supply the recording of the first or only run (0), or of the second (1).
     pub(crate) fn advance(
         &mut self,
-        question: &Question,
+        question: &FindingInputs,
         events: u32,
         replay: &Replay,
         recorded: &dyn Fn(usize) -> Option<Arc<Recording>>,
@@ -195,13 +196,17 @@ impl Finder {
                 .collect();
         }
         self.study.focus.clone_from(&metrics);
-        self.study.topics = subjects::of_step(&question.design.outline, question.brief.step);
+        self.study.topics =
+            subjects::highlighted_ids(&question.design.outline, question.brief.step);
         let change = if question.is_comparison {
             self.study.advance(events, recorded)?
         } else {
             Change::default()
         };
         let profiles = [0, shown_side].map(|side| self.study.shown_profile(side));
-        Some(Search::new(question, replay, profiles, metrics.first()).finding(change, metrics))
+        Some(
+            FindingSearch::new(question, replay, profiles, metrics.first())
+                .build_finding(change, metrics),
+        )
     }
 }

@@ -11,37 +11,37 @@ use netsplit_model::internal::drawing::Style;
 use netsplit_model::internal::{Focus, Lesson};
 use netsplit_model::replay::Replay;
 
-use super::clip::{Clip, Timing};
+use super::clip::{Clip, ClipTiming};
 use super::mechanisms::{self, CauseLocation};
 use super::witness::{WitnessPicker, focus_of};
-use super::{Finding, Question, subjects};
+use super::{Finding, FindingInputs, subjects};
 
 /// A cause and its explanation, which is `None` if the explanation of the change already names the cause.
-type Candidate = (Attribution, Option<String>);
+type CandidateCause = (Attribution, Option<String>);
 
-pub(super) struct Search<'a> {
-    question: &'a Question,
+pub(super) struct FindingSearch<'a> {
+    inputs: &'a FindingInputs,
     replay: &'a Replay,
     /// The run to compare with, or else the run itself. A truncated run has no profile.
-    before: Option<&'a Profile>,
-    shown: Option<&'a Profile>,
+    baseline_profile: Option<&'a Profile>,
+    shown_profile: Option<&'a Profile>,
     /// The ids of the metrics and verdicts that the screen is about, the most important first.
-    subjects: Vec<String>,
+    subject_ids: Vec<String>,
 }
 
-impl<'a> Search<'a> {
+impl<'a> FindingSearch<'a> {
     pub(super) fn new(
-        question: &'a Question,
+        question: &'a FindingInputs,
         replay: &'a Replay,
         [before, shown]: [Option<&'a Profile>; 2],
         headline: Option<&String>,
     ) -> Self {
         let (outline, brief) = (&question.design.outline, &question.brief);
-        let mut subjects = subjects::of_step(outline, brief.step);
+        let mut subjects = subjects::highlighted_ids(outline, brief.step);
         if let Some(summary) = shown.map(Profile::summary).filter(|_| subjects.is_empty()) {
             subjects.extend(headline.cloned());
             // A verdict has no numeric value, so it can be a subject alongside any metric.
-            let slos = subjects::slos(summary);
+            let slos = subjects::slos_failing_first(summary);
             let has_failing_headline = slos.iter().any(|slo| {
                 slo.holds == Holds::No && headline.is_some_and(|id| id == slo.subject())
             });
@@ -60,76 +60,80 @@ impl<'a> Search<'a> {
             }
         }
         Self {
-            question,
+            inputs: question,
             replay,
-            before,
-            shown,
-            subjects,
+            baseline_profile: before,
+            shown_profile: shown,
+            subject_ids: subjects,
         }
     }
 
     fn summary(&self) -> Option<&'a Summary> {
-        self.shown.map(Profile::summary)
+        self.shown_profile.map(Profile::summary)
     }
 
-    pub(super) fn finding(&self, change: Change, mut metrics: Vec<String>) -> Finding {
-        let Question {
+    pub(super) fn build_finding(&self, change: Change, mut metrics: Vec<String>) -> Finding {
+        let FindingInputs {
             document, brief, ..
-        } = self.question;
-        let (location, timing) = (self.location(), Timing::of(&self.question.design, brief));
-        let figure = self.figure(location.as_ref());
+        } = self.inputs;
+        let (location, timing) = (
+            self.cause_location(),
+            ClipTiming::of(&self.inputs.design, brief),
+        );
+        let figure = self.choose_figure(location.as_ref());
         let picker = WitnessPicker {
             replay: self.replay,
             figure: &figure,
             timing: &timing,
         };
-        let candidates = self.candidates(&change.causes);
+        let candidates = self.candidate_causes(&change.causes);
         let (selected, clip) = candidates
             .iter()
             .find_map(|candidate| Some((candidate, self.clip_for_cause(&picker, &candidate.0)?)))
             .unzip();
         if let Some((cause, _)) =
-            selected.filter(|(attribution, _)| self.subjects.contains(&attribution.subject))
+            selected.filter(|(attribution, _)| self.subject_ids.contains(&attribution.subject))
         {
             sort::by_key(&mut metrics, |id| *id != cause.subject);
         }
-        let explained = selected.or(candidates.first().filter(|_| timing.start.is_none()));
-        let says = match explained.and_then(|(_, reason)| reason.as_ref()) {
-            Some(reason) if self.question.is_comparison && selected.is_some() => {
+        let explained_cause = selected.or(candidates.first().filter(|_| timing.start.is_none()));
+        let explanation = match explained_cause.and_then(|(_, reason)| reason.as_ref()) {
+            Some(reason) if self.inputs.is_comparison && selected.is_some() => {
                 format!("{} In this run, {reason}.", change.says)
             }
-            _ if self.question.is_comparison => change.says,
+            _ if self.inputs.is_comparison => change.says,
             Some(reason) => format!("{}.", capital(reason)),
-            None => self.outcome().unwrap_or_default(),
+            None => self.slo_result_text().unwrap_or_default(),
         };
-        let followed = self
-            .followed()
+        let followed_episode = self
+            .followed_request()
             .and_then(|focus| picker.episode(focus))
             .filter(|episode| episode.is_excerpt);
-        let followed = followed.map(|episode| timing.clip(&episode, episode.still));
-        let clip = followed
+        let followed_clip =
+            followed_episode.map(|episode| timing.clip_for_episode(&episode, episode.still));
+        let clip = followed_clip
             .or(clip)
-            .or_else(|| self.violation(&picker))
+            .or_else(|| self.violation_clip(&picker))
             .unwrap_or_else(|| picker.default_clip());
         Finding {
             metrics,
-            says,
-            defaults: self.defaults(),
+            says: explanation,
+            defaults: self.unset_default_caveats(),
             is_better: change.is_better,
             cause: selected
                 .map(|(attribution, _)| attribution.cause.mechanism)
                 .filter(|mechanism| mechanism.delay() != Some(Delay::Unknown))
                 .map(Mechanism::name),
             is_cure: selected.is_some_and(|(attribution, _)| attribution.is_before),
-            setting: location.and_then(|location| location.setting(document)),
+            setting: location.and_then(|location| location.relevant_setting_path(document)),
             figure,
             clip,
         }
     }
 
-    fn defaults(&self) -> Vec<String> {
+    fn unset_default_caveats(&self) -> Vec<String> {
         let caveats = self
-            .shown
+            .shown_profile
             .map(|profile| unset_defaults(profile, self.replay.recording()));
         caveats
             .into_iter()
@@ -139,10 +143,10 @@ impl<'a> Search<'a> {
     }
 
     /// The request that was drawn at the reader's fault, or else the one that the step names.
-    fn followed(&self) -> Option<Focus> {
-        let Question {
+    fn followed_request(&self) -> Option<Focus> {
+        let FindingInputs {
             document, brief, ..
-        } = self.question;
+        } = self.inputs;
         if let Some((_, drawn)) = brief.fault {
             return drawn;
         }
@@ -152,14 +156,15 @@ impl<'a> Search<'a> {
 
     /// True unless the design is a lab, whose story chooses what to show.
     fn is_unscripted(&self) -> bool {
-        self.question.design.outline.tries.is_empty()
-            || self.question.document.get("family").is_none()
+        self.inputs.design.outline.tries.is_empty() || self.inputs.document.get("family").is_none()
     }
 
     /// Where the harm of the first subject arises, or arose before the change.
-    fn location(&self) -> Option<CauseLocation<'a>> {
-        let subject = self.subjects.first().filter(|_| self.is_unscripted())?;
-        let mut profiles = [self.before, self.shown].into_iter().flatten();
+    fn cause_location(&self) -> Option<CauseLocation<'a>> {
+        let subject = self.subject_ids.first().filter(|_| self.is_unscripted())?;
+        let mut profiles = [self.baseline_profile, self.shown_profile]
+            .into_iter()
+            .flatten();
         profiles.find_map(|profile| {
             Some(CauseLocation::of(
                 profile.attribution(subject)?.0.cause,
@@ -169,36 +174,36 @@ impl<'a> Search<'a> {
     }
 
     /// The id of the figure to show. If a setting has removed the chosen figure's mechanism, the most specific available figure is used instead.
-    fn figure(&self, location: Option<&CauseLocation<'_>>) -> String {
-        let Question {
+    fn choose_figure(&self, location: Option<&CauseLocation<'_>>) -> String {
+        let FindingInputs {
             document,
             design,
             brief,
             ..
-        } = self.question;
+        } = self.inputs;
         let (names, step) = (
             self.replay.figures(),
             brief
                 .step
                 .and_then(|index| design.outline.tries.get(index as usize)),
         );
-        let derived = || {
+        let derive_figure = || {
             let subject = self
-                .subjects
+                .subject_ids
                 .first()
                 .filter(|_| self.is_unscripted() && document.get("story.figure").is_none())?;
-            mechanisms::figure(
+            mechanisms::figure_for_subject(
                 &names,
                 (subject, self.summary()?.verdict(subject).is_some()),
                 location,
             )
         };
-        let chosen = brief
+        let chosen_figure = brief
             .figure
             .clone()
             .or_else(|| step?.figure.clone())
-            .or_else(derived);
-        let id = chosen.unwrap_or_else(|| design.opening_figure.clone());
+            .or_else(derive_figure);
+        let id = chosen_figure.unwrap_or_else(|| design.opening_figure.clone());
         if id == DIAGRAM || names.iter().any(|name| name.matches(&id)) {
             return id;
         }
@@ -206,22 +211,22 @@ impl<'a> Search<'a> {
     }
 
     /// The candidate causes in order of preference: the cause that the step teaches, then changed causes. Ties favour causes of the step's subjects.
-    fn candidates(&self, changed: &[Attribution]) -> Vec<Candidate> {
-        let Question {
+    fn candidate_causes(&self, changed: &[Attribution]) -> Vec<CandidateCause> {
+        let FindingInputs {
             document,
             design,
             brief,
             ..
-        } = self.question;
+        } = self.inputs;
         let taught_cause = brief
             .step
             .and_then(|index| Lesson::of(document, index as usize).cause);
         let is_taught = |cause: &Attribution| Some(cause.cause.mechanism.name()) == taught_cause;
-        let is_subject = |cause: &Attribution| self.subjects.contains(&cause.subject);
+        let is_subject = |cause: &Attribution| self.subject_ids.contains(&cause.subject);
         // A lab's step that names no cause shows only what has changed.
         let allows_unchanged =
             brief.step.is_none() || taught_cause.is_some() || self.is_unscripted();
-        let changed: Vec<_> = changed
+        let changed_causes: Vec<_> = changed
             .iter()
             .flat_map(|cause| {
                 self.remaining_occurrences(cause)
@@ -229,15 +234,17 @@ impl<'a> Search<'a> {
                     .chain([cause.clone()])
             })
             .collect();
-        let mut candidates: Vec<Candidate> =
-            changed.iter().map(|cause| (cause.clone(), None)).collect();
+        let mut candidates: Vec<CandidateCause> = changed_causes
+            .iter()
+            .map(|cause| (cause.clone(), None))
+            .collect();
         let ids = self
-            .subjects
+            .subject_ids
             .iter()
             .chain(&design.outline.tiles)
             .filter(|_| allows_unchanged);
-        for (cause, reason) in ids.filter_map(|id| self.shown?.attribution(id)) {
-            let is_new = changed
+        for (cause, reason) in ids.filter_map(|id| self.shown_profile?.attribution(id)) {
+            let is_new = changed_causes
                 .iter()
                 .all(|other| other.cause.mechanism != cause.cause.mechanism);
             if is_subject(&cause) || is_taught(&cause) {
@@ -250,7 +257,7 @@ impl<'a> Search<'a> {
         sort::by_key(&mut candidates, |(cause, _)| {
             (
                 !is_taught(cause),
-                !changed.contains(cause),
+                !changed_causes.contains(cause),
                 !is_subject(cause) && brief.step.is_some(),
             )
         });
@@ -259,17 +266,17 @@ impl<'a> Search<'a> {
 
     /// The occurrences of a reduced cause that still fails its SLO, and so is not cured.
     fn remaining_occurrences(&self, reduced: &Attribution) -> Option<Attribution> {
-        let slos = subjects::slos(self.summary().filter(|_| reduced.is_before)?);
+        let slos = subjects::slos_failing_first(self.summary().filter(|_| reduced.is_before)?);
         slos.iter()
             .find(|slo| slo.subject() == reduced.subject && slo.holds == Holds::No)?;
-        let (rest, _) = self.shown?.attribution(&reduced.subject)?;
+        let (rest, _) = self.shown_profile?.attribution(&reduced.subject)?;
         (rest.cause.mechanism == reduced.cause.mechanism).then_some(rest)
     }
 
     /// True if the first subject is worse than before. Showing another problem being fixed would then contradict the headline metric.
     fn has_worsened(&self) -> bool {
-        let [before, after] = [self.before, self.shown]
-            .map(|profile| profile?.summary().metric(self.subjects.first()?));
+        let [before, after] = [self.baseline_profile, self.shown_profile]
+            .map(|profile| profile?.summary().metric(self.subject_ids.first()?));
         before
             .zip(after)
             .is_some_and(|(before, after)| match after.better {
@@ -292,32 +299,32 @@ impl<'a> Search<'a> {
             .collect();
         if !cause.is_before {
             let is_delay = matches!(cause.cause.mechanism, Mechanism::Spent(_));
-            return picker.best(occurrences, (!is_delay).then_some(Style::Good));
+            return picker.best_clip(occurrences, (!is_delay).then_some(Style::Good));
         }
         let parts = self
-            .shown
+            .shown_profile
             .zip(Harm::of(&cause.subject))
             .into_iter()
             .flat_map(|(profile, harm)| profile.parts(harm));
-        let mut harmed: Vec<_> = parts.filter_map(|part| part.witness.request).collect();
-        sort::ascending(&mut harmed);
+        let mut harmed_requests: Vec<_> = parts.filter_map(|part| part.witness.request).collect();
+        sort::ascending(&mut harmed_requests);
         // With fencing, the correct outcome for a former lock holder is that its request fails.
         let is_fenced = cause.cause.mechanism == Mechanism::StaleHolder;
         let is_cured = |id: u32| {
             (is_fenced || recording.operations[id as usize].is_success())
-                && harmed.binary_search(&id).is_err()
+                && harmed_requests.binary_search(&id).is_err()
         };
         occurrences.retain(|(focus, _)| focus.request.is_none_or(is_cured));
-        picker.best(occurrences, Some(Style::Bad))
+        picker.best_clip(occurrences, Some(Style::Bad))
     }
 
     /// The loop for the counterexample of a verdict without a measured cause, in this run or else in the other.
-    fn violation(&self, picker: &WitnessPicker<'_>) -> Option<Clip> {
-        [(self.shown, false), (self.before, true)]
+    fn violation_clip(&self, picker: &WitnessPicker<'_>) -> Option<Clip> {
+        [(self.shown_profile, false), (self.baseline_profile, true)]
             .into_iter()
             .find_map(|(profile, is_from_other_run)| {
                 let verdicts = self
-                    .subjects
+                    .subject_ids
                     .iter()
                     .filter_map(|id| profile?.summary().verdict(id));
                 let evidence = verdicts
@@ -327,23 +334,23 @@ impl<'a> Search<'a> {
                     at: Instant::from_secs(evidence.at),
                     request: evidence.requests.last().copied(),
                 };
-                let choices = [
+                let focus_candidates = [
                     focus_of(self.replay.recording(), witness, is_from_other_run),
                     Focus::instant(witness.at),
                 ];
-                choices
+                focus_candidates
                     .into_iter()
-                    .find_map(|focus| picker.best(vec![(focus, witness.at)], None))
+                    .find_map(|focus| picker.best_clip(vec![(focus, witness.at)], None))
             })
     }
 
     /// The result of the SLO on the first subject, for a design whose story says nothing.
-    fn outcome(&self) -> Option<String> {
+    fn slo_result_text(&self) -> Option<String> {
         let subject = self
-            .subjects
+            .subject_ids
             .first()
-            .filter(|_| self.question.design.outline.tries.is_empty())?;
-        let slos = subjects::slos(self.summary()?);
+            .filter(|_| self.inputs.design.outline.tries.is_empty())?;
+        let slos = subjects::slos_failing_first(self.summary()?);
         Some(
             slos.iter()
                 .find(|slo| slo.subject() == subject)?

@@ -9,7 +9,7 @@ use crate::session::Outline;
 use crate::session::checks::{Check, checks};
 
 /// The ids that a step highlights.
-pub(super) fn of_step(outline: &Outline, step: Option<u32>) -> Vec<String> {
+pub(super) fn highlighted_ids(outline: &Outline, step: Option<u32>) -> Vec<String> {
     let step = step.and_then(|index| outline.tries.get(index as usize));
     let ids = step
         .into_iter()
@@ -22,7 +22,7 @@ pub(super) fn of_step(outline: &Outline, step: Option<u32>) -> Vec<String> {
 }
 
 /// The SLOs, the failing ones first.
-pub(super) fn slos(summary: &Summary) -> Vec<Check<'_>> {
+pub(super) fn slos_failing_first(summary: &Summary) -> Vec<Check<'_>> {
     let mut slos = checks(summary);
     slos.retain(|check| check.is_slo);
     sort::by_key(&mut slos, |check| check.holds != Holds::No);
@@ -31,14 +31,14 @@ pub(super) fn slos(summary: &Summary) -> Vec<Check<'_>> {
 
 /// The ids of a screen's preferred metrics, taken from the step, then the story, then the SLOs. A run may not measure all of these metrics.
 pub fn opening_metrics(outline: &Outline, step: Option<u32>, summary: &Summary) -> Vec<String> {
-    let mut preferred = of_step(outline, step);
-    preferred.extend_from_slice(&outline.tiles);
-    preferred.extend(slos(summary).iter().map(|slo| {
+    let mut preferred_ids = highlighted_ids(outline, step);
+    preferred_ids.extend_from_slice(&outline.tiles);
+    preferred_ids.extend(slos_failing_first(summary).iter().map(|slo| {
         Harm::metric_of_verdict(slo.subject())
             .unwrap_or(slo.subject())
             .to_owned()
     }));
-    preferred
+    preferred_ids
 }
 
 /// The index of the design of a race whose headline metric is worst. Its finding drives all pictures.

@@ -9,17 +9,17 @@ use netsplit_model::internal::drawing::{self, Style};
 use netsplit_model::internal::{Episode, Focus, Query, episode};
 use netsplit_model::replay::Replay;
 
-use super::clip::{Clip, Timing, extent};
+use super::clip::{Clip, ClipTiming, episode_time_range};
 
 /// The maximum number of occurrences to try, and of misleading ones to draw. The request figure reruns the simulation for each.
-const MAX_TRIED: usize = 60;
-const MAX_MISLEADING: usize = 6;
+const MAX_OCCURRENCES_TRIED: usize = 60;
+const MAX_MISLEADING_EPISODES: usize = 6;
 
 /// A figure of the run on screen, with the times that its loop must respect.
 pub(super) struct WitnessPicker<'a> {
     pub replay: &'a Replay,
     pub figure: &'a str,
-    pub timing: &'a Timing<'a>,
+    pub timing: &'a ClipTiming<'a>,
 }
 
 /// The request of a witness in this run. The witness may come from a run with other arrivals, and then only its time counts.
@@ -43,18 +43,19 @@ impl WitnessPicker<'_> {
         if self.figure == DIAGRAM {
             return Some(Episode::at(focus, focus.at));
         }
-        episode(self.replay, self.figure, focus)
-            .filter(|episode| !episode.is_excerpt || self.timing.admits(extent(episode)))
+        episode(self.replay, self.figure, focus).filter(|episode| {
+            !episode.is_excerpt || self.timing.can_show(episode_time_range(episode))
+        })
     }
 
     /// The loop of the clearest occurrence near the stated time. An operation whose callout has the `wrong` colour is a last resort.
-    pub(super) fn best(
+    pub(super) fn best_clip(
         &self,
         mut occurrences: Vec<(Focus, Instant)>,
         wrong: Option<Style>,
     ) -> Option<Clip> {
         let requests = &self.replay.recording().operations;
-        let range = |&(focus, observed): &(Focus, Instant)| {
+        let time_range_of = |&(focus, observed): &(Focus, Instant)| {
             let completed = focus
                 .request
                 .map_or(observed, |id| requests[id as usize].completed);
@@ -64,18 +65,18 @@ impl WitnessPicker<'_> {
             // For a fixed cause, rank requests by their times in the earlier run, so that both runs show the same request.
             let times = match wrong {
                 Some(Style::Bad) => (focus.at.as_secs(), observed.as_secs()),
-                _ => range(occurrence),
+                _ => time_range_of(occurrence),
             };
             (
-                !self.timing.admits(range(occurrence)),
-                self.timing.distance(times),
+                !self.timing.can_show(time_range_of(occurrence)),
+                self.timing.distance_from_ideal(times),
             )
         });
-        let mut ranked: Vec<((bool, bool, u64), Episode, Instant)> = Vec::new();
+        let mut ranked_episodes: Vec<((bool, bool, u64), Episode, Instant)> = Vec::new();
         let mut misses = 0;
-        for occurrence @ &(focus, observed) in occurrences.iter().take(MAX_TRIED) {
+        for occurrence @ &(focus, observed) in occurrences.iter().take(MAX_OCCURRENCES_TRIED) {
             // A transaction may stay open long after its request has ended.
-            let is_admitted = self.timing.admits(range(occurrence));
+            let is_admitted = self.timing.can_show(time_range_of(occurrence));
             misses += usize::from(!is_admitted);
             if let Some(episode) = self
                 .episode(focus)
@@ -84,32 +85,32 @@ impl WitnessPicker<'_> {
                 let is_truncated = self
                     .timing
                     .start
-                    .is_some_and(|start| extent(&episode).0 < start);
+                    .is_some_and(|start| episode_time_range(&episode).0 < start);
                 // Drawing is slow, so it is skipped for an occurrence that cannot win.
-                let may_win = ranked
+                let may_win = ranked_episodes
                     .iter()
                     .all(|(rank, ..)| *rank > (false, is_truncated, episode.clutter));
                 let is_misleading = may_win
                     && episode.is_excerpt
                     && wrong.is_some()
-                    && self.callout(&episode) == wrong;
+                    && self.callout_style(&episode) == wrong;
                 let rank = (is_misleading, is_truncated, episode.clutter);
                 // A figure that grades its clutter finely is cheap to draw, and worth a longer search.
                 misses += usize::from(is_admitted && episode.clutter <= 1);
-                ranked.push((rank, episode, observed));
+                ranked_episodes.push((rank, episode, observed));
                 if rank == (false, false, 0) {
                     break;
                 }
             }
-            if misses >= MAX_MISLEADING {
+            if misses >= MAX_MISLEADING_EPISODES {
                 break;
             }
         }
-        let (_, episode, observed) = ranked.iter().min_by_key(|&&(rank, _, _)| rank)?;
-        Some(self.timing.clip(episode, *observed))
+        let (_, episode, observed) = ranked_episodes.iter().min_by_key(|&&(rank, _, _)| rank)?;
+        Some(self.timing.clip_for_episode(episode, *observed))
     }
 
-    fn callout(&self, episode: &Episode) -> Option<Style> {
+    fn callout_style(&self, episode: &Episode) -> Option<Style> {
         let query = Query {
             id: self.figure,
             is_playing: false,
@@ -125,19 +126,19 @@ impl WitnessPicker<'_> {
             Instant::from_secs(self.timing.moment),
             self.replay.recording(),
         );
-        let first = recording
+        let first_request = recording
             .operations
             .partition_point(|request| request.arrived < at) as u32;
-        let requests = (first..)
-            .take(MAX_TRIED)
+        let requests = (first_request..)
+            .take(MAX_OCCURRENCES_TRIED)
             .filter_map(|request| Focus::request(recording, request));
         let mut candidates = [Focus::instant(at)].into_iter().chain(requests);
         let episode = candidates
             .find_map(|focus| self.episode(focus))
             .filter(|episode| !episode.pace.is_empty());
         episode.map_or_else(
-            || self.timing.without_witness(),
-            |episode| self.timing.clip(&episode, at),
+            || self.timing.clip_without_witness(),
+            |episode| self.timing.clip_for_episode(&episode, at),
         )
     }
 }

@@ -43,7 +43,7 @@ pub(super) struct View {
 
 /// The cached results that can serve a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Match {
+pub(super) enum MatchMode {
     /// Only results for the current cursor and figure.
     SameView,
     /// Results for any cursor and figure, which do not affect the metrics.
@@ -56,10 +56,10 @@ pub(super) struct RunResult {
     pub(super) summary: Summary,
     view: View,
     /// The values of the summary's charts.
-    bulk: Vec<f64>,
+    chart_values: Vec<f64>,
     frame: Frame,
     figure: Option<Figure>,
-    names: Vec<FigureName>,
+    figure_names: Vec<FigureName>,
 }
 
 impl RunResult {
@@ -83,12 +83,12 @@ impl RunResult {
         let (frame, figure) =
             Replay::first_frame_and_figure(plan, recording, view.at, &view.figure);
         Self {
-            bulk: summary.detach(),
+            chart_values: summary.detach(),
             summary,
             view: view.clone(),
             frame,
             figure,
-            names: figures::names(plan),
+            figure_names: figures::names(plan),
         }
     }
 
@@ -99,7 +99,7 @@ impl RunResult {
             .filter(|_| self.view.figure == view.figure)
             .map(|figure| Response::Figure {
                 run,
-                names: self.names,
+                names: self.figure_names,
                 figure: Some(Box::new(figure)),
             });
         let summary_reply = Reply {
@@ -108,19 +108,19 @@ impl RunResult {
                 summary: Box::new(self.summary),
                 frame: self.frame,
             },
-            bulk: self.bulk,
+            bulk: self.chart_values,
         };
         figure.map(Reply::from).into_iter().chain([summary_reply])
     }
 
-    fn bytes(&self) -> usize {
+    fn estimated_bytes(&self) -> usize {
         let topology = &self.summary.topology;
         let timelines = self.summary.state_timelines.iter();
         let rows = timelines.flat_map(|timeline| &timeline.rows);
         let spans: usize = rows.map(|row| row.spans.len()).sum();
-        let items =
+        let item_count =
             topology.processes.len() + topology.links.len() + self.frame.messages.len() + spans;
-        ENTRY_BYTES + items * ITEM_BYTES + size_of_val(self.bulk.as_slice())
+        ENTRY_BYTES + item_count * ITEM_BYTES + size_of_val(self.chart_values.as_slice())
     }
 }
 
@@ -144,23 +144,23 @@ fn add_inapplicable_verdicts(summary: &mut Summary) {
 struct Entry {
     key: RunKey,
     result: RunResult,
-    bytes: usize,
+    estimated_bytes: usize,
 }
 
 /// An LRU cache of results, the most recently used at the back.
 #[derive(Default)]
-pub(super) struct Cache(VecDeque<Entry>);
+pub(super) struct ResultCache(VecDeque<Entry>);
 
-impl Cache {
+impl ResultCache {
     /// Looks a result up and marks it as recently used.
     pub(super) fn get(
         &mut self,
         key: &RunKey,
         view: &View,
-        match_mode: Match,
+        match_mode: MatchMode,
     ) -> Option<&RunResult> {
         let matches = |entry: &Entry| {
-            (match_mode == Match::AnyView || entry.result.view == *view) && entry.key == *key
+            (match_mode == MatchMode::AnyView || entry.result.view == *view) && entry.key == *key
         };
         let index = self.0.iter().position(matches)?;
         let entry = self.0.remove(index)?;
@@ -170,13 +170,23 @@ impl Cache {
 
     /// Stores a result, replacing any result of the same run, and evicts the least recently used entries until the cache fits its capacity.
     pub(super) fn insert(&mut self, key: RunKey, result: RunResult) {
-        let bytes = key.bytes() + result.bytes();
+        let bytes = key.size_bytes() + result.estimated_bytes();
         if bytes > CAPACITY_BYTES {
             return;
         }
         self.0.retain(|entry| entry.key != key);
-        self.0.push_back(Entry { key, result, bytes });
-        while self.0.iter().map(|entry| entry.bytes).sum::<usize>() > CAPACITY_BYTES {
+        self.0.push_back(Entry {
+            key,
+            result,
+            estimated_bytes: bytes,
+        });
+        while self
+            .0
+            .iter()
+            .map(|entry| entry.estimated_bytes)
+            .sum::<usize>()
+            > CAPACITY_BYTES
+        {
             self.0.pop_front();
         }
     }
@@ -187,42 +197,46 @@ mod tests {
     use super::*;
     use crate::session::Documents;
 
-    fn key(seed: u32) -> RunKey {
+    fn key_for_seed(seed: u32) -> RunKey {
         RunKey::new(seed, "{}".to_owned(), &Documents::default())
     }
 
-    fn insert(cache: &mut Cache, seed: u32, bytes: usize) {
+    fn insert(cache: &mut ResultCache, seed: u32, bytes: usize) {
         let result = RunResult {
-            bulk: vec![0.0; bytes / 8],
+            chart_values: vec![0.0; bytes / 8],
             ..RunResult::default()
         };
-        cache.insert(key(seed), result);
+        cache.insert(key_for_seed(seed), result);
     }
 
-    fn seeds(cache: &Cache) -> Vec<u32> {
+    fn cached_seeds(cache: &ResultCache) -> Vec<u32> {
         cache.0.iter().map(|entry| entry.key.seed).collect()
     }
 
     #[test]
     fn the_least_recently_used_entry_is_evicted() {
-        let mut cache = Cache::default();
+        let mut cache = ResultCache::default();
         for seed in 1..=3 {
             insert(&mut cache, seed, CAPACITY_BYTES / 4);
         }
         assert!(
             cache
-                .get(&key(1), &View::default(), Match::SameView)
+                .get(&key_for_seed(1), &View::default(), MatchMode::SameView)
                 .is_some()
         );
         insert(&mut cache, 4, CAPACITY_BYTES / 4);
-        assert_eq!(seeds(&cache), [3, 1, 4]);
+        assert_eq!(cached_seeds(&cache), [3, 1, 4]);
         insert(&mut cache, 5, CAPACITY_BYTES);
-        assert_eq!(seeds(&cache), [3, 1, 4], "an oversized result is skipped");
+        assert_eq!(
+            cached_seeds(&cache),
+            [3, 1, 4],
+            "an oversized result is skipped"
+        );
     }
 
     #[test]
     fn a_hit_needs_the_same_scenario_seed_cursor_and_figure() {
-        let mut cache = Cache::default();
+        let mut cache = ResultCache::default();
         insert(&mut cache, 1, 0);
         let view = |at, figure: &str| View {
             at: Instant(at),
@@ -231,22 +245,38 @@ mod tests {
         let edited_key = RunKey::new(1, "{\"v\":1}".to_owned(), &Documents::default());
         assert!(
             cache
-                .get(&edited_key, &view(0, ""), Match::SameView)
+                .get(&edited_key, &view(0, ""), MatchMode::SameView)
                 .is_none()
         );
-        assert!(cache.get(&key(2), &view(0, ""), Match::SameView).is_none());
-        assert!(cache.get(&key(1), &view(1, ""), Match::SameView).is_none());
         assert!(
             cache
-                .get(&key(1), &view(0, "queue"), Match::SameView)
+                .get(&key_for_seed(2), &view(0, ""), MatchMode::SameView)
                 .is_none()
         );
-        assert!(cache.get(&key(1), &view(0, ""), Match::SameView).is_some());
         assert!(
             cache
-                .get(&key(1), &view(1, "queue"), Match::AnyView)
+                .get(&key_for_seed(1), &view(1, ""), MatchMode::SameView)
+                .is_none()
+        );
+        assert!(
+            cache
+                .get(&key_for_seed(1), &view(0, "queue"), MatchMode::SameView)
+                .is_none()
+        );
+        assert!(
+            cache
+                .get(&key_for_seed(1), &view(0, ""), MatchMode::SameView)
                 .is_some()
         );
-        assert!(cache.get(&key(2), &view(0, ""), Match::AnyView).is_none());
+        assert!(
+            cache
+                .get(&key_for_seed(1), &view(1, "queue"), MatchMode::AnyView)
+                .is_some()
+        );
+        assert!(
+            cache
+                .get(&key_for_seed(2), &view(0, ""), MatchMode::AnyView)
+                .is_none()
+        );
     }
 }

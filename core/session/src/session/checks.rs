@@ -150,7 +150,7 @@ mod tests {
     use super::*;
 
     /// The summary of a run with about 500 successful requests and this SLO.
-    fn summary(slo: &str) -> Summary {
+    fn summary_with_slo(slo: &str) -> Summary {
         let scenario = json!({
             "v": 1, "duration": "6s",
             "nodes": { "users": { "kind": "client" }, "app": { "kind": "service" } },
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failure_is_the_opposite_of_its_bound() {
+    fn failure_text_negates_the_slo_bound() {
         for (slo, failure) in [
             ("availability >= 99%", "Availability below 99%"),
             ("availability > 99%", "Availability at most 99%"),
@@ -169,7 +169,7 @@ mod tests {
             ("p99 < 20ms", "p99 latency at least 20ms"),
             ("wasted <= 0%", "Wasted work"),
         ] {
-            assert_eq!(checks(&summary(slo))[0].failure, failure);
+            assert_eq!(checks(&summary_with_slo(slo))[0].failure, failure);
         }
     }
 
@@ -179,7 +179,7 @@ mod tests {
             ("availability >= 99%", "passed", true),
             ("availability >= 99.99%", "passed with a warning", false),
         ] {
-            let summary = summary(slo);
+            let summary = summary_with_slo(slo);
             let (check, point) = (&checks(&summary)[0], Point::of(&summary));
             assert_eq!((check.holds, check.outcome()), (Holds::Yes, outcome));
             assert_eq!((check.is_plain_pass(), point.passes), (is_green, is_green));

@@ -14,7 +14,7 @@ use netsplit_model::scenario::{
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::edit_command::as_linked_step;
+use super::edit_command::matching_step_document;
 use super::steps::{self, TrySetting};
 use super::{Documents, Outline};
 use crate::finding::clip::Clip;
@@ -87,7 +87,7 @@ impl Design {
             standard: standard_among(&controls, &global),
             controls,
             global,
-            try_settings: steps::settings(&scenario.story.tries.0, document, original),
+            try_settings: steps::step_settings(&scenario.story.tries.0, document, original),
             faults: faults.map_or(0, Vec::len) as u32,
             fault_list: document
                 .get("faults")
@@ -259,7 +259,11 @@ impl Opened {
     pub fn of(link: &Link) -> Result<Self, Issues> {
         let design_of = |document: &Document| Design::of(document, document.text(), &link.original);
         let current_run = (
-            design_of(as_linked_step(link).as_ref().unwrap_or(&link.document))?,
+            design_of(
+                matching_step_document(link)
+                    .as_ref()
+                    .unwrap_or(&link.document),
+            )?,
             link.seed,
         );
         let baseline = netsplit_model::internal::reference_run(link);

@@ -44,7 +44,7 @@ impl Documents {
     }
 
     /// Caches an edited document and its plan under `text`, so that a later read does not repeat validation and planning.
-    pub(super) fn keep(
+    pub(super) fn cache_edited(
         &self,
         text: &str,
         document: Document,

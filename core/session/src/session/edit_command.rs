@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use super::design::parse_runnable;
 use super::{Design, Documents, Opened, Source, settings};
-use crate::editor::naming::{NAMED, follow_label};
+use crate::editor::naming::{NAMED, rename_to_match_label};
 use crate::editor::{self, Edit};
 
 /// An edit command: a change to the scenario that the user requested.
@@ -77,7 +77,7 @@ impl Intention {
             (|| documents.read(scenario), || documents.read(original));
         let design_with_plan = |document: Document, plan| {
             let text = document.text();
-            let document = documents.keep(&text, document, plan)?;
+            let document = documents.cache_edited(&text, document, plan)?;
             // A value can be valid alone and still conflict with other settings.
             document.scenario()?;
             let original = read_original()?;
@@ -88,7 +88,7 @@ impl Intention {
         match self {
             Self::Set(name, previous_label) if name.ends_with(NAMED) => {
                 let (current, node) = (read_current()?, name.split('.').nth(1).unwrap_or_default());
-                let (document, new) = follow_label(&current, node, previous_label).unzip();
+                let (document, new) = rename_to_match_label(&current, node, previous_label).unzip();
                 Ok(Amended::Edited {
                     design: design_of(document.unwrap_or_else(|| Document::clone(&current)))?,
                     new,
@@ -102,7 +102,7 @@ impl Intention {
             Self::Try(index) => {
                 let apply_edit =
                     |document: &mut Document| apply_step(document, &*read_original()?, *index);
-                design_of(amend(&*read_current()?, apply_edit)?).map(Amended::Changed)
+                design_of(edited_copy(&*read_current()?, apply_edit)?).map(Amended::Changed)
             }
             Self::Write(text) => {
                 let document = Document::parse(text)?;
@@ -126,9 +126,9 @@ impl Intention {
 
     /// Returns the scenario after a command that changes settings or faults, as a slider does. Other commands leave the scenario unchanged.
     pub(super) fn apply_to(&self, before: &Document) -> Result<Document, Issues> {
-        amend(before, |document| match self {
+        edited_copy(before, |document| match self {
             Self::Set(name, text) => {
-                settings::set(document, name, text)?;
+                settings::apply_setting(document, name, text)?;
                 settings::drop_defaults(before, document, &[name]);
                 Ok(())
             }
@@ -147,13 +147,13 @@ impl Intention {
     }
 }
 
-fn amend(
+fn edited_copy(
     before: &Document,
     apply_edit: impl FnOnce(&mut Document) -> Result<(), Issues>,
 ) -> Result<Document, Issues> {
     let mut document = before.clone();
     apply_edit(&mut document)?;
-    editor::track_changes(before.value(), &mut document);
+    editor::update_provenance(before.value(), &mut document);
     Ok(document)
 }
 
@@ -194,9 +194,9 @@ fn apply_step(document: &mut Document, original: &Document, index: u32) -> Resul
 
 /// The document that the link's lesson step produces, if it is equivalent to the link's scenario. The page compares scenarios by text, so it needs
 /// this exact form.
-pub(super) fn as_linked_step(link: &Link) -> Option<Document> {
+pub(super) fn matching_step_document(link: &Link) -> Option<Document> {
     let (index, _) = linked_step(link)?;
-    let step_document = amend(&link.document, |document| {
+    let step_document = edited_copy(&link.document, |document| {
         apply_step(document, &link.original, index)
     })
     .ok()?;

@@ -7,7 +7,7 @@ use super::Documents;
 use super::job::RunKey;
 use super::moves::Update;
 use super::recordings::Recordings;
-use crate::finding::{Brief, Finder, Question};
+use crate::finding::{Brief, Finder, FindingInputs};
 
 /// Identifies a finding.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -35,46 +35,46 @@ pub struct FindingRequest {
 
 #[derive(Default)]
 pub(super) struct Explainer {
-    wanted: Option<FindingRequest>,
+    pending_request: Option<FindingRequest>,
     /// The prepared request. It is built only in idle time, so that planning never delays a slider move.
-    question: Option<Question>,
+    prepared_inputs: Option<FindingInputs>,
     finder: Finder,
 }
 
 impl Explainer {
-    pub(super) fn ask(&mut self, request: FindingRequest) {
-        (self.wanted, self.question) = (Some(request), None);
+    pub(super) fn submit(&mut self, request: FindingRequest) {
+        (self.pending_request, self.prepared_inputs) = (Some(request), None);
     }
 
     pub(super) fn cancel(&mut self) {
-        self.wanted = None;
+        self.pending_request = None;
     }
 
     pub(super) fn is_idle(&self) -> bool {
-        self.wanted.is_none()
+        self.pending_request.is_none()
     }
 
     /// Simulates up to `events` events, and returns the finding once it is complete.
-    pub(super) fn work(
+    pub(super) fn advance(
         &mut self,
         events: u32,
         recordings: &Recordings,
         documents: &Documents,
     ) -> Option<Update> {
-        let request = self.wanted.take()?;
+        let request = self.pending_request.take()?;
         let runs = [
             request.before.as_ref().unwrap_or(&request.run),
             &request.run,
         ];
-        if self.question.is_none() {
+        if self.prepared_inputs.is_none() {
             let [baseline_document, shown_document] =
                 runs.map(|(text, _)| documents.read(text).ok());
             let baseline = baseline_document
                 .as_deref()
                 .zip(request.before.as_ref().map(|before| before.1));
-            self.question = self
+            self.prepared_inputs = self
                 .finder
-                .ask(
+                .start_finding(
                     (&*shown_document?, request.run.1),
                     baseline,
                     request.key.brief.clone(),
@@ -84,17 +84,19 @@ impl Explainer {
         let recording_of = |side: usize| {
             let (text, seed) = runs[side].clone();
             recordings
-                .reuse(&RunKey::new(seed, text, documents))?
+                .finished_job(&RunKey::new(seed, text, documents))?
                 .advance(0)
         };
         let replay = recordings.replay(request.key.run)?;
-        if let Some(finding) =
-            self.finder
-                .advance(self.question.as_ref()?, events, replay, &recording_of)
-        {
+        if let Some(finding) = self.finder.advance(
+            self.prepared_inputs.as_ref()?,
+            events,
+            replay,
+            &recording_of,
+        ) {
             return Some(Update::Found(Box::new((request.key, finding))));
         }
-        self.wanted = Some(request);
+        self.pending_request = Some(request);
         None
     }
 }

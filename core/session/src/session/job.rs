@@ -16,7 +16,7 @@ use super::Documents;
 const MIN_REMAINING_EVENTS: f64 = 10_000.0;
 
 /// No early frame is sent after this fraction of the run is simulated, because the full result will follow soon.
-const MAX_PROGRESS: f64 = 0.7;
+const EARLY_FRAME_MAX_PROGRESS: f64 = 0.7;
 
 /// The inputs that determine a run's result, for a given engine version.
 #[derive(Clone, Debug)]
@@ -49,7 +49,7 @@ impl RunKey {
         }
     }
 
-    pub(super) fn bytes(&self) -> usize {
+    pub(super) fn size_bytes(&self) -> usize {
         self.scenario.len() + self.without_positions.as_ref().map_or(0, String::len)
     }
 
@@ -73,16 +73,16 @@ fn without_positions(document: &Document) -> Option<String> {
 }
 
 /// A run that is in progress or finished: its plan, and its simulation or recording.
-pub(super) struct Job {
+pub(super) struct SimulationJob {
     pub(super) key: RunKey,
     pub(super) plan: Arc<Plan>,
     /// Events simulated so far, rounded up to whole slices.
-    pub(super) events: u64,
+    pub(super) simulated_events: u64,
     simulation: Option<Box<Simulation>>,
     recording: Option<Arc<Recording>>,
 }
 
-impl Job {
+impl SimulationJob {
     /// Starts a run. `plan` must be the plan of `key.scenario`.
     pub(super) fn start(key: RunKey, plan: Arc<Plan>) -> Self {
         let simulation = Simulation::new(Arc::clone(&plan), Seed(u64::from(key.seed)));
@@ -90,7 +90,7 @@ impl Job {
             simulation: Some(Box::new(simulation)),
             key,
             plan,
-            events: 0,
+            simulated_events: 0,
             recording: None,
         }
     }
@@ -100,7 +100,7 @@ impl Job {
         Self {
             key,
             plan,
-            events: recording.events,
+            simulated_events: recording.events,
             simulation: None,
             recording: Some(recording),
         }
@@ -115,7 +115,7 @@ impl Job {
         let Some(simulation) = &mut self.simulation else {
             return self.recording.clone();
         };
-        self.events += u64::from(events);
+        self.simulated_events += u64::from(events);
         if simulation.advance(events) == Progress::Ended {
             self.recording = self
                 .simulation
@@ -125,19 +125,19 @@ impl Job {
         None
     }
 
-    pub(super) fn cut_short(&mut self) {
+    pub(super) fn stop_early(&mut self) {
         if let Some(simulation) = &mut self.simulation {
             simulation.cut_short();
         }
     }
 
     /// The recording so far, if it covers `at` and enough work remains to make an early frame useful.
-    pub(super) fn snapshot(&self, at: Instant) -> Option<Recording> {
+    pub(super) fn early_recording(&self, at: Instant) -> Option<Recording> {
         let simulation = self.simulation.as_ref()?;
         let progress = simulation.progress();
         let is_useful = progress * self.plan.duration.as_secs() > at.as_secs()
-            && progress <= MAX_PROGRESS
-            && self.events as f64 * (1.0 - progress) >= MIN_REMAINING_EVENTS * progress;
+            && progress <= EARLY_FRAME_MAX_PROGRESS
+            && self.simulated_events as f64 * (1.0 - progress) >= MIN_REMAINING_EVENTS * progress;
         is_useful.then(|| simulation.snapshot())
     }
 }

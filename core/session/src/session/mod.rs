@@ -52,9 +52,9 @@ use netsplit_engine::simulation::Progress;
 use netsplit_model::replay::Replay;
 use serde::Serialize;
 
-use cache::{Cache, Match, RunResult, View};
+use cache::{MatchMode, ResultCache, RunResult, View};
 use explainer::Explainer;
-use job::{Job, RunKey};
+use job::{RunKey, SimulationJob};
 use moves::Update;
 use prefetch::Prefetcher;
 use recordings::{FinishedRun, Recordings};
@@ -73,8 +73,11 @@ pub struct Reply {
 
 impl From<Response> for Reply {
     fn from(answer: Response) -> Self {
-        let bulk = Vec::new();
-        Self { answer, bulk }
+        let chart_values = Vec::new();
+        Self {
+            answer,
+            bulk: chart_values,
+        }
     }
 }
 
@@ -94,8 +97,11 @@ pub struct Counters {
 type ResponseBuilder = fn(u32, Explanation) -> Response;
 
 fn latency_response(run: u32, explanation: Explanation) -> Response {
-    let why = explanation.latency;
-    Response::Why { run, why }
+    let latency_explanation = explanation.latency;
+    Response::Why {
+        run,
+        why: latency_explanation,
+    }
 }
 
 fn full_response(run: u32, explanation: Explanation) -> Response {
@@ -118,18 +124,18 @@ fn full_response(run: u32, explanation: Explanation) -> Response {
 #[derive(Default)]
 pub struct Session {
     /// The run in progress.
-    running: Option<Running>,
+    active_run: Option<ActiveRun>,
     /// The run of a scenario that was just edited, started before the page requests it. It advances during the round trip to the page.
-    speculative_run: Option<Job>,
+    speculative_run: Option<SimulationJob>,
     /// The last run, if its result came from the cache and its recording is missing.
-    restoring: Option<PendingRestore>,
+    pending_restore: Option<PendingRestore>,
     /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
-    inquiry: Option<(u32, Box<Inquiry>, ResponseBuilder)>,
+    tracing_rerun: Option<(u32, Box<Inquiry>, ResponseBuilder)>,
     explainer: Explainer,
     prefetcher: Prefetcher,
-    cache: Cache,
+    cache: ResultCache,
     recordings: Recordings,
-    ready: VecDeque<Reply>,
+    ready_replies: VecDeque<Reply>,
     updates: VecDeque<Update>,
     /// The page's last known playback cursor and figure. The figure is sent before each result, which saves one round trip per slider move.
     view: View,
@@ -139,22 +145,22 @@ pub struct Session {
     documents: Documents,
 }
 
-struct Running {
-    run: u32,
-    at: Instant,
-    job: Job,
+struct ActiveRun {
+    run_number: u32,
+    cursor: Instant,
+    job: SimulationJob,
     owes_early_frame: bool,
     /// The response to the edit that started this run, if that response is held back until the result is ready.
-    held: Option<Response>,
+    deferred_response: Option<Response>,
 }
 
 struct PendingRestore {
-    run: u32,
+    run_number: u32,
     key: RunKey,
     /// The simulation that rebuilds the recording. It starts lazily, because the slider often moves again before the recording is needed.
-    job: Option<Job>,
+    job: Option<SimulationJob>,
     /// Requests that wait for the recording.
-    requests: Vec<Request>,
+    waiting_requests: Vec<Request>,
 }
 
 impl Session {
@@ -171,9 +177,9 @@ impl Session {
         if let Request::Figure { id, .. } = &request {
             self.view.figure.clone_from(id);
         }
-        match &mut self.restoring {
-            Some(restoring) if request.recording() == Some(restoring.run) => {
-                restoring.requests.push(request);
+        match &mut self.pending_restore {
+            Some(restoring) if request.recording() == Some(restoring.run_number) => {
+                restoring.waiting_requests.push(request);
             }
             _ => self.handle(request),
         }
@@ -184,7 +190,7 @@ impl Session {
         self.wants_early_frame = hint.wants_early_frame;
         self.expects_move = hint.expects_move;
         self.view.at = Instant::from_secs(hint.at);
-        self.prefetcher.follow(hint);
+        self.prefetcher.set_hint(hint);
     }
 
     fn handle(&mut self, request: Request) {
@@ -196,7 +202,7 @@ impl Session {
                 at,
             } => {
                 let key = RunKey::new(seed, scenario, &self.documents);
-                self.start(run, key, at, Match::SameView);
+                self.start_run(run, key, at, MatchMode::SameView);
             }
             Request::Frames { run, at } => self.query_run(run, |entry| {
                 let replay = entry.replay();
@@ -243,12 +249,16 @@ impl Session {
                     diagram: viewer.space_time(&wanted),
                 });
             }
-            Request::Figure { run, at, id } => self.query_run(run, |entry| entry.figure(&id, at)),
+            Request::Figure { run, at, id } => {
+                self.query_run(run, |entry| entry.figure_response(&id, at))
+            }
             Request::Read(reading) => {
                 self.prepare_next_run(&reading, reading.answer(&self.documents));
             }
-            Request::Why { run, wanted } => self.start_inquiry(run, wanted, latency_response),
-            Request::Explain { run, wanted } => self.start_inquiry(run, wanted, full_response),
+            Request::Why { run, wanted } => self.start_tracing_rerun(run, wanted, latency_response),
+            Request::Explain { run, wanted } => {
+                self.start_tracing_rerun(run, wanted, full_response)
+            }
             Request::Write { run, format } => self.query_run(run, |entry| Response::Written {
                 run,
                 format,
@@ -264,65 +274,76 @@ impl Session {
             (reading, &answer)
             && let Some((design, other_seed)) = amended.next_run()
             && design.text() != scenario
-            && self.running.is_none()
+            && self.active_run.is_none()
         {
             let seed = other_seed.unwrap_or(*seed);
             let key = RunKey::new(seed, design.text().to_owned(), &self.documents);
-            let is_cached = self.cache.get(&key, &self.view, Match::SameView).is_some();
-            self.speculative_run = if is_cached { None } else { self.job(key).ok() };
+            let is_cached = self
+                .cache
+                .get(&key, &self.view, MatchMode::SameView)
+                .is_some();
+            self.speculative_run = if is_cached {
+                None
+            } else {
+                self.reuse_or_start_job(key).ok()
+            };
         }
-        self.ready.push_back(answer.into());
+        self.ready_replies.push_back(answer.into());
     }
 
     /// Returns a job for `key`, reusing a finished or partial simulation if there is one.
-    fn job(&mut self, key: RunKey) -> Result<Job, Issues> {
+    fn reuse_or_start_job(&mut self, key: RunKey) -> Result<SimulationJob, Issues> {
         let speculative_job = self.speculative_run.take_if(|job| job.key == key);
-        let started_job = speculative_job.or_else(|| self.prefetcher.take(&key));
-        if let Some(job) = self.recordings.reuse(&key).or(started_job) {
+        let started_job = speculative_job.or_else(|| self.prefetcher.take_job(&key));
+        if let Some(job) = self.recordings.finished_job(&key).or(started_job) {
             return Ok(job);
         }
         let plan = self.documents.plan(&key.scenario)?;
-        Ok(Job::start(key, plan))
+        Ok(SimulationJob::start(key, plan))
     }
 
     /// Answers a run request from the cache, starts the run, or refuses it.
-    fn start(&mut self, run: u32, key: RunKey, at: f64, match_mode: Match) {
+    fn start_run(&mut self, run: u32, key: RunKey, at: f64, match_mode: MatchMode) {
         let held_response = self
-            .running
+            .active_run
             .as_mut()
-            .and_then(|running| running.held.take());
-        self.ready.extend(held_response.map(Reply::from));
+            .and_then(|running| running.deferred_response.take());
+        self.ready_replies.extend(held_response.map(Reply::from));
         self.explainer.cancel();
         // Moving a node in the diagram does not change the key, so the run in progress continues.
-        if let Some(running) = self.running.take().filter(|running| running.job.key == key) {
+        if let Some(running) = self
+            .active_run
+            .take()
+            .filter(|running| running.job.key == key)
+        {
             self.speculative_run = Some(running.job);
         }
         self.view.at = Instant::from_secs(at);
         if let Some(result) = self.cache.get(&key, &self.view, match_mode).cloned() {
             self.counters.hits += 1;
-            self.inquiry = None;
-            self.ready.extend(result.replies(run, &self.view));
-            self.restoring = Some(PendingRestore {
-                run,
+            self.tracing_rerun = None;
+            self.ready_replies.extend(result.replies(run, &self.view));
+            self.pending_restore = Some(PendingRestore {
+                run_number: run,
                 key,
                 job: None,
-                requests: Vec::new(),
+                waiting_requests: Vec::new(),
             });
         } else {
-            match self.job(key) {
+            match self.reuse_or_start_job(key) {
                 Ok(job) => {
                     self.counters.misses += 1;
-                    self.inquiry = None;
-                    self.running = Some(Running {
-                        run,
-                        at: self.view.at,
+                    self.tracing_rerun = None;
+                    self.active_run = Some(ActiveRun {
+                        run_number: run,
+                        cursor: self.view.at,
                         job,
                         owes_early_frame: self.wants_early_frame,
-                        held: None,
+                        deferred_response: None,
                     });
                 }
                 Err(issues) => self
-                    .ready
+                    .ready_replies
                     .push_back(Response::Refused { run, issues }.into()),
             }
         }
@@ -332,13 +353,18 @@ impl Session {
     /// Answers a request about a run, unless that run is no longer kept.
     fn query_run(&mut self, run: u32, respond: impl FnOnce(&mut FinishedRun) -> Response) {
         if let Some(entry) = self.recordings.get(run) {
-            self.ready.push_back(respond(entry).into());
+            self.ready_replies.push_back(respond(entry).into());
         }
     }
 
     /// Starts simulating a finished run again, to trace the selected requests.
-    fn start_inquiry(&mut self, run: u32, wanted: WantedRequests, build_response: ResponseBuilder) {
-        self.inquiry = self.recordings.get(run).map(|entry| {
+    fn start_tracing_rerun(
+        &mut self,
+        run: u32,
+        wanted: WantedRequests,
+        build_response: ResponseBuilder,
+    ) {
+        self.tracing_rerun = self.recordings.get(run).map(|entry| {
             let inquiry = Inquiry::new(&entry.plan, &entry.recording, entry.key.seed, wanted);
             (run, Box::new(inquiry), build_response)
         });
@@ -364,62 +390,66 @@ impl Session {
             .filter(|job| !job.is_finished())
         {
             speculative_run.advance(events);
-        } else if let Some(running) = self.running.take() {
+        } else if let Some(running) = self.active_run.take() {
             self.advance_run(running, events);
         } else if self.awaits_recording() {
-            self.restore(events);
-        } else if self.inquiry.is_some() {
-            self.advance_inquiry(events);
-        } else if !self.explainer.is_idle() && self.restoring.is_some() {
-            self.restore(events);
+            self.advance_restore(events);
+        } else if self.tracing_rerun.is_some() {
+            self.advance_tracing_rerun(events);
+        } else if !self.explainer.is_idle() && self.pending_restore.is_some() {
+            self.advance_restore(events);
         } else if !self.explainer.is_idle() {
             self.updates.extend(
                 self.explainer
-                    .work(events, &self.recordings, &self.documents),
+                    .advance(events, &self.recordings, &self.documents),
             );
         } else if !self.prefetcher.is_idle() {
             let (view, documents, cache) = (&self.view, &self.documents, &mut self.cache);
-            let is_cached = self
-                .prefetcher
-                .work(events, view, documents, cache, &mut self.updates);
+            let is_cached =
+                self.prefetcher
+                    .advance(events, view, documents, cache, &mut self.updates);
             self.counters.prefetched += u32::from(is_cached);
         } else if !self.expects_move {
-            self.restore(events);
+            self.advance_restore(events);
         }
         self.next_reply()
     }
 
     /// The next reply that is ready without further work.
     pub fn next_reply(&mut self) -> Option<Reply> {
-        self.ready.pop_front()
+        self.ready_replies.pop_front()
     }
 
-    fn advance_run(&mut self, mut running: Running, events: u32) {
+    fn advance_run(&mut self, mut running: ActiveRun, events: u32) {
         if let Some(recording) = running.job.advance(events) {
-            return self.finish(running, recording);
+            return self.finish_run(running, recording);
         }
         if running.owes_early_frame
-            && let Some(prefix) = running.job.snapshot(running.at)
+            && let Some(prefix) = running.job.early_recording(running.cursor)
         {
             running.owes_early_frame = false;
             let (plan, prefix) = (&running.job.plan, Arc::new(prefix));
             let (frame, figure) =
-                Replay::first_frame_and_figure(plan, &prefix, running.at, &self.view.figure);
+                Replay::first_frame_and_figure(plan, &prefix, running.cursor, &self.view.figure);
             let early_frame = EarlyFrame {
-                run: running.run,
+                run: running.run_number,
                 topology: plan.shape.topology.clone(),
                 frame,
                 figure,
             };
             let response = Response::EarlyFrame(Box::new(early_frame));
-            self.ready.push_back(response.into());
+            self.ready_replies.push_back(response.into());
         }
-        self.running = Some(running);
+        self.active_run = Some(running);
     }
 
-    fn finish(&mut self, running: Running, recording: Arc<Recording>) {
-        let Running {
-            run, at, job, held, ..
+    fn finish_run(&mut self, running: ActiveRun, recording: Arc<Recording>) {
+        let ActiveRun {
+            run_number: run,
+            cursor: at,
+            job,
+            deferred_response: held,
+            ..
         } = running;
         let figure = self.view.figure.clone();
         let view = View { at, figure };
@@ -427,39 +457,41 @@ impl Session {
         if recordings::is_reproducible(&recording) {
             self.cache.insert(job.key.clone(), result.clone());
         }
-        self.ready.extend(held.map(Reply::from));
-        self.ready.extend(result.replies(run, &view));
-        self.recordings.keep(run, job, recording);
-        self.restoring = None;
+        self.ready_replies.extend(held.map(Reply::from));
+        self.ready_replies.extend(result.replies(run, &view));
+        self.recordings.insert(run, job, recording);
+        self.pending_restore = None;
     }
 
     /// Continues rebuilding the recording of a cached result, and answers the waiting requests once the recording is complete.
-    fn restore(&mut self, events: u32) {
-        let Some(mut restoring) = self.restoring.take() else {
+    fn advance_restore(&mut self, events: u32) {
+        let Some(mut restoring) = self.pending_restore.take() else {
             return;
         };
         let started_job = restoring.job.take();
         // The scenario has run before, so it is valid.
-        let Some(mut job) = started_job.or_else(|| self.job(restoring.key.clone()).ok()) else {
+        let Some(mut job) =
+            started_job.or_else(|| self.reuse_or_start_job(restoring.key.clone()).ok())
+        else {
             return;
         };
         if let Some(recording) = job.advance(events) {
-            self.recordings.keep(restoring.run, job, recording);
-            for request in restoring.requests {
+            self.recordings.insert(restoring.run_number, job, recording);
+            for request in restoring.waiting_requests {
                 self.handle(request);
             }
         } else {
             restoring.job = Some(job);
-            self.restoring = Some(restoring);
+            self.pending_restore = Some(restoring);
         }
     }
 
-    fn advance_inquiry(&mut self, events: u32) {
-        let Some((run, mut inquiry, build_response)) = self.inquiry.take() else {
+    fn advance_tracing_rerun(&mut self, events: u32) {
+        let Some((run, mut inquiry, build_response)) = self.tracing_rerun.take() else {
             return;
         };
         if inquiry.advance(events) == Progress::Running {
-            self.inquiry = Some((run, inquiry, build_response));
+            self.tracing_rerun = Some((run, inquiry, build_response));
         } else {
             self.query_run(run, |entry| {
                 build_response(run, inquiry.explain(&entry.viewer))
@@ -469,14 +501,14 @@ impl Session {
 
     /// ID of the run in progress, if any.
     pub fn running(&self) -> Option<u32> {
-        self.running.as_ref().map(|running| running.run)
+        self.active_run.as_ref().map(|running| running.run_number)
     }
 
     /// Stops the run in progress early, so that its result is truncated. Call this to enforce a wall-clock time limit; the session has
     /// no clock of its own.
     pub fn cut_short(&mut self) {
-        if let Some(running) = &mut self.running {
-            running.job.cut_short();
+        if let Some(running) = &mut self.active_run {
+            running.job.stop_early();
         }
     }
 
@@ -486,25 +518,25 @@ impl Session {
     }
 
     fn awaits_recording(&self) -> bool {
-        let restoring = self.restoring.as_ref();
-        restoring.is_some_and(|restoring| !restoring.requests.is_empty())
+        let restoring = self.pending_restore.as_ref();
+        restoring.is_some_and(|restoring| !restoring.waiting_requests.is_empty())
     }
 
     /// True if the UI is waiting for the pending work; false if that work is speculative or the session is idle.
     pub fn is_awaited(&self) -> bool {
-        !self.ready.is_empty()
+        !self.ready_replies.is_empty()
             || self
                 .speculative_run
                 .as_ref()
                 .is_some_and(|job| !job.is_finished())
-            || self.running.is_some()
+            || self.active_run.is_some()
             || self.awaits_recording()
-            || self.inquiry.is_some()
+            || self.tracing_rerun.is_some()
     }
 
     /// True if there is nothing to do until the next request or hint.
     pub fn is_idle(&self) -> bool {
-        let should_restore = self.restoring.is_some() && !self.expects_move;
+        let should_restore = self.pending_restore.is_some() && !self.expects_move;
         !self.is_awaited()
             && self.explainer.is_idle()
             && self.prefetcher.is_idle()

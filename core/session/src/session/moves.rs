@@ -4,7 +4,7 @@ use netsplit_base::time::Span;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::cache::Match;
+use super::cache::MatchMode;
 use super::curves::Point;
 use super::explainer::{FindingKey, FindingRequest};
 use super::job::RunKey;
@@ -106,7 +106,7 @@ impl PageSession for Session {
             Response::Amended(amended),
         ) = (&request.edit, &response)
         else {
-            return self.ready.push_back(response.into());
+            return self.ready_replies.push_back(response.into());
         };
         let Some(design) = request.design_to_run(amended) else {
             return self.prepare_next_run(&request.edit, response);
@@ -119,29 +119,27 @@ impl PageSession for Session {
             preview.unwrap_or_else(|| design.text().to_owned()),
             &self.documents,
         );
-        let reply_index = self.ready.len();
-        self.start(
+        let reply_index = self.ready_replies.len();
+        self.start_run(
             request.run,
             key,
             request.at,
             if request.takes_any_picture {
-                Match::AnyView
+                MatchMode::AnyView
             } else {
-                Match::SameView
+                MatchMode::SameView
             },
         );
-        match self
-            .running
-            .as_mut()
-            .filter(|running| running.run == request.run && matches!(intention, Intention::Set(..)))
-        {
-            Some(running) => running.held = Some(response),
-            None => self.ready.insert(reply_index, response.into()),
+        match self.active_run.as_mut().filter(|running| {
+            running.run_number == request.run && matches!(intention, Intention::Set(..))
+        }) {
+            Some(running) => running.deferred_response = Some(response),
+            None => self.ready_replies.insert(reply_index, response.into()),
         }
     }
 
     fn pace(&mut self, elapsed: f64) {
-        if let Some(running) = &mut self.running
+        if let Some(running) = &mut self.active_run
             && elapsed
                 > if running.owes_early_frame {
                     MOVE_TIMEOUTS_MS.1
@@ -149,7 +147,8 @@ impl PageSession for Session {
                     MOVE_TIMEOUTS_MS.0
                 }
         {
-            self.ready.extend(running.held.take().map(Into::into));
+            self.ready_replies
+                .extend(running.deferred_response.take().map(Into::into));
         }
     }
 
@@ -159,7 +158,7 @@ impl PageSession for Session {
     }
 
     fn find(&mut self, request: FindingRequest) {
-        self.explainer.ask(request);
+        self.explainer.submit(request);
     }
 
     fn next_update(&mut self) -> Option<Update> {
@@ -167,10 +166,10 @@ impl PageSession for Session {
     }
 
     fn checkpoint(&self) -> Option<Checkpoint> {
-        let (run, key) = match (&self.restoring, self.recordings.0.back()) {
-            (Some(restoring), _) => (restoring.run, &restoring.key),
+        let (run, key) = match (&self.pending_restore, self.recordings.0.back()) {
+            (Some(restoring), _) => (restoring.run_number, &restoring.key),
             (None, Some(last_run)) if is_reproducible(&last_run.recording) => {
-                (last_run.run, &last_run.key)
+                (last_run.run_number, &last_run.key)
             }
             _ => return None,
         };
@@ -184,11 +183,11 @@ impl PageSession for Session {
 
     fn resume(&mut self, checkpoint: Checkpoint) {
         self.view.figure = checkpoint.figure;
-        self.restoring = Some(PendingRestore {
-            run: checkpoint.run,
+        self.pending_restore = Some(PendingRestore {
+            run_number: checkpoint.run,
             key: RunKey::new(checkpoint.seed, checkpoint.scenario, &self.documents),
             job: None,
-            requests: Vec::new(),
+            waiting_requests: Vec::new(),
         });
     }
 }

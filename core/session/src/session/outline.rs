@@ -60,7 +60,7 @@ pub struct Offer {
 }
 
 /// Earlier releases stored this hint as the description of every new design.
-const RELEASED_PLACEHOLDER: &str =
+const LEGACY_DEFAULT_DESCRIPTION: &str =
     "Add the nodes of your own system, then inject faults and check the SLOs.";
 
 impl Outline {
@@ -73,12 +73,12 @@ impl Outline {
             family: family_title(&scenario.family),
             duration: scenario.duration.as_secs(),
             claim: match story.claim.as_str() {
-                RELEASED_PLACEHOLDER => String::new(),
+                LEGACY_DEFAULT_DESCRIPTION => String::new(),
                 claim => claim.to_owned(),
             },
             tries: story.tries.0.iter().map(Offer::of).collect(),
             columns: columns.map(|column| column.name.clone()).collect(),
-            rows: story.table.as_ref().map(rows).unwrap_or_default(),
+            rows: story.table.as_ref().map(table_rows).unwrap_or_default(),
             watch: story.watch.clone(),
             not_modelled: story.not_modelled.clone(),
             source: story.source.clone(),
@@ -112,7 +112,7 @@ impl Offer {
     }
 }
 
-fn rows(table: &SourceTable) -> Vec<(String, Vec<(String, String)>)> {
+fn table_rows(table: &SourceTable) -> Vec<(String, Vec<(String, String)>)> {
     let rows = table.rows.iter().map(|row| {
         let cells = row.says.iter().cloned().zip(row.measured.iter().cloned());
         (row.name.clone(), cells.collect())

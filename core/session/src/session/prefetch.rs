@@ -11,9 +11,9 @@ use netsplit_base::summary::Summary;
 use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
-use super::cache::{Cache, Match, RunResult, View};
+use super::cache::{MatchMode, ResultCache, RunResult, View};
 use super::curves::Point;
-use super::job::{Job, RunKey};
+use super::job::{RunKey, SimulationJob};
 use super::moves::Update;
 use super::{Documents, Intention};
 
@@ -45,21 +45,21 @@ pub struct Hint {
 pub(super) struct Prefetcher {
     hint: Hint,
     /// Events simulated for this hint.
-    events: u64,
+    simulated_events: u64,
     /// The run that points are reported for; `None` if the page draws no curves.
     curves_of: Option<u32>,
     /// The change that is being looked up or run.
-    change: Option<Intention>,
-    job: Option<Job>,
+    current_change: Option<Intention>,
+    job: Option<SimulationJob>,
     /// The unfinished job of an earlier hint. It is kept because a drag usually requests the same run again.
-    paused: Option<Job>,
+    paused_job: Option<SimulationJob>,
 }
 
 impl Prefetcher {
-    pub(super) fn follow(&mut self, hint: Hint) {
-        let unfinished_job = self.job.take().or(self.paused.take());
+    pub(super) fn set_hint(&mut self, hint: Hint) {
+        let unfinished_job = self.job.take().or(self.paused_job.take());
         *self = Self {
-            paused: unfinished_job.filter(|_| !hint.changes.is_empty()),
+            paused_job: unfinished_job.filter(|_| !hint.changes.is_empty()),
             hint,
             ..Self::default()
         };
@@ -75,40 +75,41 @@ impl Prefetcher {
     }
 
     /// Removes and returns the unfinished job for `key`, if there is one.
-    pub(super) fn take(&mut self, key: &RunKey) -> Option<Job> {
-        let mut slots = [&mut self.job, &mut self.paused].into_iter();
+    pub(super) fn take_job(&mut self, key: &RunKey) -> Option<SimulationJob> {
+        let mut slots = [&mut self.job, &mut self.paused_job].into_iter();
         slots.find_map(|slot| slot.take_if(|job| job.key == *key))
     }
 
     /// Does one step: plans a run, simulates up to `events` events, or evaluates. Returns true if a result was cached.
-    pub(super) fn work(
+    pub(super) fn advance(
         &mut self,
         events: u32,
         view: &View,
         documents: &Documents,
-        cache: &mut Cache,
+        cache: &mut ResultCache,
         updates: &mut VecDeque<Update>,
     ) -> bool {
         let Some(mut job) = self.job.take() else {
             if let Some(key) = self.next_key(documents) {
-                if let Some(result) = cache.get(&key, view, Match::AnyView) {
-                    updates.extend(self.point(&result.summary));
+                if let Some(result) = cache.get(&key, view, MatchMode::AnyView) {
+                    updates.extend(self.take_point_update(&result.summary));
                 }
-                if cache.get(&key, view, Match::SameView).is_none() {
-                    self.job = self.start(key);
+                if cache.get(&key, view, MatchMode::SameView).is_none() {
+                    self.job = self.resume_or_start_job(key);
                 }
             }
             return false;
         };
-        self.events += u64::from(events);
-        if self.events > MAX_HINT_EVENTS || job.events > MAX_RUN_EVENTS && self.curves_of.is_none()
+        self.simulated_events += u64::from(events);
+        if self.simulated_events > MAX_HINT_EVENTS
+            || job.simulated_events > MAX_RUN_EVENTS && self.curves_of.is_none()
         {
-            self.follow(Hint::default());
-        } else if job.events > MAX_RUN_EVENTS {
+            self.set_hint(Hint::default());
+        } else if job.simulated_events > MAX_RUN_EVENTS {
             // Drop only this job, because other positions of the curve may need fewer events.
         } else if let Some(recording) = job.advance(events) {
             let result = RunResult::of(&job.plan, &recording, view);
-            updates.extend(self.point(&result.summary));
+            updates.extend(self.take_point_update(&result.summary));
             cache.insert(job.key, result);
             return true;
         } else {
@@ -117,8 +118,9 @@ impl Prefetcher {
         false
     }
 
-    fn point(&mut self, summary: &Summary) -> Option<Update> {
-        let (run, Intention::Set(control, text)) = (self.curves_of?, self.change.take()?) else {
+    fn take_point_update(&mut self, summary: &Summary) -> Option<Update> {
+        let (run, Intention::Set(control, text)) = (self.curves_of?, self.current_change.take()?)
+        else {
             return None;
         };
         Some(Update::Point {
@@ -131,7 +133,7 @@ impl Prefetcher {
 
     /// Takes the hint's next change and returns the key of the resulting run; `None` if the change is invalid.
     fn next_key(&mut self, documents: &Documents) -> Option<RunKey> {
-        let change = self.change.insert(self.hint.changes.pop_front()?);
+        let change = self.current_change.insert(self.hint.changes.pop_front()?);
         let document = documents.read(&self.hint.scenario).ok()?;
         Some(RunKey::of(
             self.hint.seed,
@@ -139,11 +141,14 @@ impl Prefetcher {
         ))
     }
 
-    fn start(&mut self, key: RunKey) -> Option<Job> {
-        self.take(&key).or_else(|| {
+    fn resume_or_start_job(&mut self, key: RunKey) -> Option<SimulationJob> {
+        self.take_job(&key).or_else(|| {
             // Bypass the document cache, so that prefetching does not evict the documents that requests use.
             let document = Document::parse(&key.scenario).ok()?;
-            Some(Job::start(key, experiment::plan(&document).ok()?.into()))
+            Some(SimulationJob::start(
+                key,
+                experiment::plan(&document).ok()?.into(),
+            ))
         })
     }
 }

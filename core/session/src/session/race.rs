@@ -36,22 +36,24 @@ pub fn differing_metric<'a>(summaries: &[&'a Summary], preferred: &[String]) -> 
         .metrics
         .iter()
         .filter(|metric| metric.better != Better::Neither);
-    let ratios = directional_metrics
+    let ratio_metrics = directional_metrics
         .clone()
         .filter(|metric| metric.unit == Unit::Share);
     let mut ids: Vec<_> = preferred.iter().map(String::as_str).collect();
     ids.extend(&decisive_ids);
     ids.extend(slos.iter().map(Check::subject));
     ids.push("availability");
-    ids.extend(ratios.map(|metric| metric.id.as_str()));
+    ids.extend(ratio_metrics.map(|metric| metric.id.as_str()));
     ids.push("p99");
     ids.extend(directional_metrics.map(|metric| metric.id.as_str()));
     let mut metrics = ids.into_iter().filter_map(|id| first_run.metric(id));
-    metrics.find(|metric| decisive_ids.contains(&metric.id.as_str()) || differs(metric, summaries))
+    metrics.find(|metric| {
+        decisive_ids.contains(&metric.id.as_str()) || differs_noticeably(metric, summaries)
+    })
 }
 
 /// True if the metric differs between the runs by more than the minimum gap. False if any run lacks the metric.
-fn differs(metric: &Metric, summaries: &[&Summary]) -> bool {
+fn differs_noticeably(metric: &Metric, summaries: &[&Summary]) -> bool {
     let (mut min, mut max) = (f64::INFINITY, f64::NEG_INFINITY);
     for summary in summaries {
         let Some(value) = summary.metric(&metric.id).and_then(|metric| metric.value) else {
@@ -75,7 +77,7 @@ mod tests {
 
     use super::*;
 
-    fn with_read_quorum(read_quorum: u32) -> Summary {
+    fn summary_with_read_quorum(read_quorum: u32) -> Summary {
         let replication =
             json!({ "mode": "quorum", "replicas": 3, "read": read_quorum, "write": 1 });
         let scenario = json!({
@@ -89,7 +91,7 @@ mod tests {
 
     #[test]
     fn a_race_of_read_quorums_shows_stale_reads_unless_its_author_prefers_latency() {
-        let [small_quorum, large_quorum] = [1, 3].map(with_read_quorum);
+        let [small_quorum, large_quorum] = [1, 3].map(summary_with_read_quorum);
         let chosen_metric = |preferred: &str| {
             differing_metric(&[&small_quorum, &large_quorum], &[preferred.to_owned()])
                 .unwrap()

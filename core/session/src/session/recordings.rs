@@ -13,7 +13,7 @@ use netsplit_model::figures;
 use netsplit_model::replay::Replay;
 
 use super::Response;
-use super::job::{Job, RunKey};
+use super::job::{RunKey, SimulationJob};
 
 /// The maximum number of recordings that a session keeps.
 pub(super) const MAX_RECORDINGS: usize = 8;
@@ -23,7 +23,7 @@ pub(super) const MAX_RECORDING_BYTES: u64 = 96_000_000;
 
 /// A run that has ended, with its replay and its viewer.
 pub(super) struct FinishedRun {
-    pub(super) run: u32,
+    pub(super) run_number: u32,
     pub(super) key: RunKey,
     pub(super) plan: Arc<Plan>,
     pub(super) recording: Arc<Recording>,
@@ -39,12 +39,12 @@ impl FinishedRun {
             .get_or_init(|| Replay::new(Arc::clone(plan), Arc::clone(recording)))
     }
 
-    pub(super) fn figure(&self, id: &str, at: f64) -> Response {
+    pub(super) fn figure_response(&self, id: &str, at: f64) -> Response {
         let names = figures::names(&self.plan);
         let exists = names.iter().any(|name| name.matches(id));
         let figure = exists.then(|| self.replay().figure(id, Instant::from_secs(at)));
         Response::Figure {
-            run: self.run,
+            run: self.run_number,
             names,
             figure: figure.flatten().map(Box::new),
         }
@@ -75,18 +75,18 @@ impl Recordings {
     pub(super) fn get(&mut self, run: u32) -> Option<&mut FinishedRun> {
         self.0
             .iter_mut()
-            .rfind(|finished_run| finished_run.run == run)
+            .rfind(|finished_run| finished_run.run_number == run)
     }
 
     pub(super) fn replay(&self, run: u32) -> Option<&Replay> {
         self.0
             .iter()
-            .rfind(|finished_run| finished_run.run == run)
+            .rfind(|finished_run| finished_run.run_number == run)
             .map(FinishedRun::replay)
     }
 
     /// A finished job for a key whose recording is still kept.
-    pub(super) fn reuse(&self, key: &RunKey) -> Option<Job> {
+    pub(super) fn finished_job(&self, key: &RunKey) -> Option<SimulationJob> {
         let matches = |finished_run: &&FinishedRun| {
             finished_run.key == *key && is_reproducible(&finished_run.recording)
         };
@@ -95,14 +95,14 @@ impl Recordings {
             Arc::clone(&finished_run.plan),
             Arc::clone(&finished_run.recording),
         );
-        Some(Job::finished(key.clone(), plan, recording))
+        Some(SimulationJob::finished(key.clone(), plan, recording))
     }
 
     /// Stores a run, replacing any run with the same number, and evicts the oldest runs until the count and memory limits are met.
-    pub(super) fn keep(&mut self, run: u32, job: Job, recording: Arc<Recording>) {
-        self.0.retain(|other| other.run != run);
+    pub(super) fn insert(&mut self, run: u32, job: SimulationJob, recording: Arc<Recording>) {
+        self.0.retain(|other| other.run_number != run);
         self.0.push_back(FinishedRun {
-            run,
+            run_number: run,
             key: job.key,
             plan: Arc::clone(&job.plan),
             recording: Arc::clone(&recording),

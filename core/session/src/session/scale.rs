@@ -73,15 +73,16 @@ impl Scale {
         let mut from = 0;
         for step in 0..=(f64::from(last_position) / stride) as u32 {
             let to = (((f64::from(step) + 0.5) * stride).ceil() as u32).min(last_position);
-            let roundest = (from..to)
-                .min_by_key(|position| roughness(self.value(*position), self.round_unit(stride)));
+            let roundest_position = (from..to).min_by_key(|position| {
+                roundness_rank(self.value(*position), self.stride_width(stride))
+            });
             let is_clear_of_anchors = |position: &u32| {
                 fixed_positions
                     .iter()
                     .all(|other| (other - f64::from(*position)).abs() >= stride / 2.0)
             };
             values.extend(
-                roundest
+                roundest_position
                     .filter(is_clear_of_anchors)
                     .map(|position| self.value(position)),
             );
@@ -96,7 +97,7 @@ impl Scale {
     }
 
     /// The distance between the values of a linear scale that are `stride` positions apart.
-    fn round_unit(&self, stride: f64) -> Option<f64> {
+    fn stride_width(&self, stride: f64) -> Option<f64> {
         (!self.logarithmic && self.last() > 2).then(|| (self.value(2) - self.value(1)) * stride)
     }
 
@@ -141,7 +142,7 @@ impl Scale {
 }
 
 /// A sort key that is lower for rounder values: multiples of `unit` come first, then values with fewer digits.
-fn roughness(value: f64, unit: Option<f64>) -> usize {
+fn roundness_rank(value: f64, unit: Option<f64>) -> usize {
     let is_multiple = |unit: f64| (value / unit - (value / unit).round()).abs() < 1e-6;
     let decade = libm::exp10(libm::log10(value.max(1e-12)).floor());
     let units = [
@@ -216,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn equal_steps_land_on_round_values() {
+    fn linear_scale_has_round_values() {
         let scale = Scale::new(Kind::Rate, (12.0, 600.0), false, None);
         assert_eq!(scale.value(0), 12.0);
         assert_eq!(scale.value(1), 15.0);
@@ -243,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn equal_ratios_span_decades() {
+    fn logarithmic_scale_spans_decades() {
         let scale = Scale::new(Kind::Time, (0.0001, 0.2), true, None);
         assert_eq!(scale.value(0), 0.0001);
         assert_eq!(scale.value(1), 0.000_11);
@@ -260,10 +261,10 @@ mod tests {
 
     #[test]
     fn a_coarse_scale_has_about_two_dozen_round_values_and_its_anchors() {
-        let loss = Scale::new(Kind::Share, (0.0, 0.5), false, None).coarse(&[0.03]);
-        assert_eq!(values(&loss)[..5], [0.0, 0.02, 0.03, 0.04, 0.06]);
-        let attempts = Scale::new(Kind::Count, (1.0, 5.0), false, None).coarse(&[2.0, 9.0]);
-        assert_eq!(values(&attempts), [1.0, 2.0, 3.0, 4.0, 5.0]);
+        let loss_scale = Scale::new(Kind::Share, (0.0, 0.5), false, None).coarse(&[0.03]);
+        assert_eq!(values(&loss_scale)[..5], [0.0, 0.02, 0.03, 0.04, 0.06]);
+        let attempts_scale = Scale::new(Kind::Count, (1.0, 5.0), false, None).coarse(&[2.0, 9.0]);
+        assert_eq!(values(&attempts_scale), [1.0, 2.0, 3.0, 4.0, 5.0]);
         for (range, is_logarithmic, anchor) in [
             ((0.0001, 0.035), true, 0.001),
             ((10.0, 600.0), false, 137.0),

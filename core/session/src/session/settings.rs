@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::design::parse_runnable;
 
 /// Sets a control, or a parameter by its path.
-pub(super) fn set(document: &mut Document, name: &str, text: &str) -> Result<(), Issues> {
+pub(super) fn apply_setting(document: &mut Document, name: &str, text: &str) -> Result<(), Issues> {
     let is_free_text = match name.split('.').collect::<Vec<_>>()[..] {
         ["objectives", index, "want"] => return set_slo(document, index, text),
         ["title"] => document
@@ -57,7 +57,7 @@ pub fn drop_defaults(before: &Document, after: &mut Document, names: &[&str]) {
     };
     let paths: Vec<_> = names
         .iter()
-        .flat_map(|name| paths(&scenario, name))
+        .flat_map(|name| paths_written_by(&scenario, name))
         .collect();
     let siblings = added_siblings(before, after, &paths);
     if !siblings.is_empty() && !remove_if_redundant(after, &siblings) {
@@ -68,7 +68,7 @@ pub fn drop_defaults(before: &Document, after: &mut Document, names: &[&str]) {
 }
 
 /// The paths that a setting may write.
-fn paths<'a>(scenario: &'a Scenario, name: &'a str) -> Vec<&'a str> {
+fn paths_written_by<'a>(scenario: &'a Scenario, name: &'a str) -> Vec<&'a str> {
     let Some(control) = scenario
         .controls
         .iter()

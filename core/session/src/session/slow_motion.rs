@@ -32,16 +32,16 @@ const MIN_WITNESS_SPEED: f64 = 2e-5;
 struct SlowRange {
     from: f64,
     to: f64,
-    factor: f64,
+    speed_factor: f64,
     is_event: bool,
 }
 
 /// The playback speed factor over a run, which slows down around annotated events. Where slow-motion ranges overlap, the slowest applies.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct SpeedProfile {
-    cues: Vec<SlowRange>,
+    cue_ranges: Vec<SlowRange>,
     /// Consecutive ranges that set the speed while a finding's example plays. They take precedence over `cues`.
-    pace: Vec<SlowRange>,
+    witness_ranges: Vec<SlowRange>,
 }
 
 impl SpeedProfile {
@@ -70,55 +70,55 @@ impl SpeedProfile {
                 ranges.push(SlowRange {
                     from: (at - LEAD_IN_RATIO * length).max(0.0),
                     to: at + length,
-                    factor: length / EVENT_SECONDS / normal_speed,
+                    speed_factor: length / EVENT_SECONDS / normal_speed,
                     is_event: true,
                 });
             }
             ranges.push(SlowRange {
                 from: at - CUE_MARGINS.0 * normal_speed,
                 to,
-                factor: CUE_FACTOR,
+                speed_factor: CUE_FACTOR,
                 is_event: false,
             });
         }
-        ranges.retain(|range| range.factor < 1.0);
+        ranges.retain(|range| range.speed_factor < 1.0);
         Self {
-            cues: ranges,
-            pace: Vec::new(),
+            cue_ranges: ranges,
+            witness_ranges: Vec::new(),
         }
     }
 
     /// Sets the speeds so that playback follows `instants`, an ascending list of `(simulated time, playback time)` pairs in seconds.
-    pub(crate) fn paced(self, instants: &[(f64, f64)], duration: f64) -> Self {
+    pub(crate) fn with_keyframes(self, instants: &[(f64, f64)], duration: f64) -> Self {
         let ranges = instants.windows(2).map(|pair| {
             let ((from, start), (to, end)) = (pair[0], pair[1]);
             let speed = (to - from) / (end - start).max(0.01);
             SlowRange {
                 from,
                 to,
-                factor: speed.max(MIN_WITNESS_SPEED) / Self::default_speed(duration),
+                speed_factor: speed.max(MIN_WITNESS_SPEED) / Self::default_speed(duration),
                 is_event: true,
             }
         });
         Self {
-            pace: ranges.collect(),
+            witness_ranges: ranges.collect(),
             ..self
         }
     }
 
     /// The speed factor at an instant, and the next instant at which it may change.
-    fn segment(&self, at: f64) -> (f64, f64) {
+    fn speed_segment_at(&self, at: f64) -> (f64, f64) {
         let (mut factor, mut end) = (1.0_f64, f64::INFINITY);
-        match self.pace.iter().find(|range| at < range.to) {
-            Some(range) if range.from <= at => return (range.factor, range.to),
+        match self.witness_ranges.iter().find(|range| at < range.to) {
+            Some(range) if range.from <= at => return (range.speed_factor, range.to),
             Some(range) => end = range.from,
             None => {}
         }
-        for range in &self.cues {
+        for range in &self.cue_ranges {
             if at < range.from {
                 end = end.min(range.from);
             } else if at < range.to {
-                factor = factor.min(range.factor);
+                factor = factor.min(range.speed_factor);
                 end = end.min(range.to);
             }
         }
@@ -127,7 +127,7 @@ impl SpeedProfile {
 
     /// True if playback is slowed down at this instant.
     pub fn is_slow(&self, at: f64) -> bool {
-        self.segment(at).0 < 1.0
+        self.speed_segment_at(at).0 < 1.0
     }
 
     /// The inclusive `(start, end)`, in seconds, of the slow-motion range around the event playing at time `at`; `None` if there is no
@@ -135,14 +135,14 @@ impl SpeedProfile {
     pub fn event(&self, at: f64) -> Option<(f64, f64)> {
         let is_current_event =
             |range: &&SlowRange| range.is_event && range.from <= at && at <= range.to;
-        let range = self.cues.iter().rfind(is_current_event)?;
+        let range = self.cue_ranges.iter().rfind(is_current_event)?;
         Some((range.from, range.to))
     }
 
     /// Advances the playback position `at` by `distance` simulated seconds, scaled down within slow-motion ranges. Returns the new position.
     pub fn advance(&self, mut at: f64, mut distance: f64) -> f64 {
         loop {
-            let (factor, end) = self.segment(at);
+            let (factor, end) = self.speed_segment_at(at);
             let distance_to_end = (end - at) / factor;
             if distance_to_end >= distance || !distance_to_end.is_finite() {
                 return at + distance * factor;
@@ -163,7 +163,7 @@ impl SpeedProfile {
     pub fn distance(&self, mut from: f64, to: f64) -> f64 {
         let mut distance = 0.0;
         while from < to {
-            let (factor, end) = self.segment(from);
+            let (factor, end) = self.speed_segment_at(from);
             distance += (end.min(to) - from) / factor;
             from = end;
         }

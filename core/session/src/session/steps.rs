@@ -47,7 +47,11 @@ pub struct TrySetting {
     pub parameter: Option<ControlState>,
 }
 
-pub(super) fn settings(tries: &[Try], document: &Document, original: &Document) -> Vec<TrySetting> {
+pub(super) fn step_settings(
+    tries: &[Try],
+    document: &Document,
+    original: &Document,
+) -> Vec<TrySetting> {
     let mut assignments: Vec<TrySetting> = Vec::new();
     for (index, step) in tries.iter().enumerate() {
         let previous = tries[..index].last();

@@ -5,7 +5,7 @@ mod moves;
 use super::recordings::{MAX_RECORDING_BYTES, MAX_RECORDINGS};
 use super::*;
 
-fn answer(session: &mut Session) -> Response {
+fn next_response(session: &mut Session) -> Response {
     loop {
         if let Some(reply) = session.work(1000) {
             return reply.answer;
@@ -26,7 +26,7 @@ fn a_run_returns_the_frame_at_the_requested_time() {
         let Response::Ran {
             frame: initial_frame,
             ..
-        } = answer(&mut session)
+        } = next_response(&mut session)
         else {
             panic!("the first lab runs");
         };
@@ -34,14 +34,14 @@ fn a_run_returns_the_frame_at_the_requested_time() {
             run: 1,
             at: vec![at],
         });
-        let Response::Frames { frames, .. } = answer(&mut session) else {
+        let Response::Frames { frames, .. } = next_response(&mut session) else {
             panic!("frames of the last run are given");
         };
         assert_eq!(frames, [initial_frame]);
     }
 }
 
-fn ask(session: &mut Session, run: u32, rate: &str) {
+fn request_run(session: &mut Session, run: u32, rate: &str) {
     let value = serde_json::json!({
         "v": 1, "duration": "2s", "cool_down": "0s",
         "nodes": {
@@ -56,7 +56,7 @@ fn ask(session: &mut Session, run: u32, rate: &str) {
         seed: 1,
         at: 1.0,
     });
-    assert!(matches!(answer(session), Response::Ran { .. }));
+    assert!(matches!(next_response(session), Response::Ran { .. }));
     run_until_idle(session);
 }
 
@@ -69,7 +69,8 @@ fn run_until_idle(session: &mut Session) {
 
 fn has_recording(session: &mut Session, run: u32) -> bool {
     session.ask(Request::Frames { run, at: vec![1.0] });
-    !session.is_idle() && matches!(answer(session), Response::Frames { run: of, .. } if of == run)
+    !session.is_idle()
+        && matches!(next_response(session), Response::Frames { run: of, .. } if of == run)
 }
 
 #[test]
@@ -77,13 +78,13 @@ fn recent_runs_can_be_queried_by_id() {
     let mut session = Session::new();
     let last_run = MAX_RECORDINGS as u32 + 2;
     for run in 1..=last_run {
-        ask(&mut session, run, "5/s");
+        request_run(&mut session, run, "5/s");
     }
     let kept_runs: Vec<_> = (1..=last_run)
         .filter(|run| has_recording(&mut session, *run))
         .collect();
     assert_eq!(kept_runs, (3..=last_run).collect::<Vec<_>>());
-    ask(&mut session, 5, "5/s");
+    request_run(&mut session, 5, "5/s");
     assert_eq!(
         session.recordings.0.len(),
         MAX_RECORDINGS,
@@ -99,14 +100,14 @@ fn breakdown_request(run: u32) -> Request {
 #[test]
 fn a_latency_breakdown_reruns_the_simulation() {
     let mut session = Session::new();
-    ask(&mut session, 1, "500/s");
+    request_run(&mut session, 1, "500/s");
     session.ask(breakdown_request(1));
-    let Response::Why { run: 1, why } = answer(&mut session) else {
+    let Response::Why { run: 1, why } = next_response(&mut session) else {
         panic!("the run is kept");
     };
     assert!(why.slow.requests > 0 && why.slow.mean >= why.usual.mean);
     session.ask(breakdown_request(1));
-    ask(&mut session, 2, "5/s");
+    request_run(&mut session, 2, "5/s");
     assert!(session.is_idle(), "a newer run takes its place");
     session.ask(breakdown_request(7));
     assert!(session.is_idle(), "there was no such run");
@@ -116,7 +117,7 @@ fn a_latency_breakdown_reruns_the_simulation() {
 fn the_runs_that_are_kept_take_bounded_memory() {
     let mut session = Session::new();
     for run in 1..=MAX_RECORDINGS as u32 {
-        ask(&mut session, run, "100000/s");
+        request_run(&mut session, run, "100000/s");
     }
     let memory = |finished_run: &FinishedRun| finished_run.recording.memory();
     let total_bytes: u64 = session.recordings.0.iter().map(memory).sum();
@@ -137,7 +138,7 @@ fn run(session: &mut Session, scenario: &str, seed: u32) -> Response {
         seed,
         at: 3.0,
     });
-    answer(session)
+    next_response(session)
 }
 
 /// Changes the request rate of the first lab, and returns the idle session and the new scenario text.
@@ -150,7 +151,7 @@ fn edited_session() -> (Session, String) {
         original,
         seed: 1,
     }));
-    let Response::Amended(Amended::Changed(design)) = answer(&mut session) else {
+    let Response::Amended(Amended::Changed(design)) = next_response(&mut session) else {
         panic!("the rate is allowed");
     };
     run_until_idle(&mut session);
@@ -222,22 +223,25 @@ fn the_last_requested_figure_comes_ahead_of_the_next_run() {
         at: 15.0,
     };
     session.ask(run_request(1));
-    assert!(matches!(answer(&mut session), Response::Ran { .. }));
+    assert!(matches!(next_response(&mut session), Response::Ran { .. }));
     session.ask(Request::Figure {
         run: 1,
         at: 15.0,
         id: "queue:app".to_owned(),
     });
-    let Response::Figure { figure, .. } = answer(&mut session) else {
+    let Response::Figure { figure, .. } = next_response(&mut session) else {
         panic!("a figure was requested");
     };
     assert!(figure.is_some());
     session.ask(run_request(2));
-    let first_response = answer(&mut session);
+    let first_response = next_response(&mut session);
     assert!(
         matches!(first_response, Response::Figure { run: 2, figure: same, .. } if same == figure)
     );
     assert!(!session.is_idle());
-    assert!(matches!(answer(&mut session), Response::Ran { run: 2, .. }));
+    assert!(matches!(
+        next_response(&mut session),
+        Response::Ran { run: 2, .. }
+    ));
     assert!(session.is_idle());
 }

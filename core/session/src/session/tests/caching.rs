@@ -27,7 +27,7 @@ fn hint(rates: &[&str]) -> Hint {
 }
 
 /// Runs the session until no request is pending, and returns its replies.
-fn replies(session: &mut Session) -> Vec<Reply> {
+fn drain_replies(session: &mut Session) -> Vec<Reply> {
     let mut received = Vec::new();
     while session.is_awaited() {
         received.extend(session.work(1000));
@@ -36,14 +36,14 @@ fn replies(session: &mut Session) -> Vec<Reply> {
 }
 
 /// Moves the slider and requests the run, as the page does.
-fn slide(session: &mut Session, run: u32, rate: &str) {
+fn move_slider(session: &mut Session, run: u32, rate: &str) {
     session.ask(Request::Read(Reading::Amend {
         intention: set_rate(rate),
         scenario: lab_text(),
         original: lab_text(),
         seed: 1,
     }));
-    let Response::Amended(Amended::Changed(design)) = answer(session) else {
+    let Response::Amended(Amended::Changed(design)) = next_response(session) else {
         panic!("the rate is valid");
     };
     session.ask(Request::Run {
@@ -56,8 +56,8 @@ fn slide(session: &mut Session, run: u32, rate: &str) {
 
 /// Moves a slider, queries the run and returns all replies. They are formatted as text for comparison, because charts contain NaN.
 fn transcript(session: &mut Session) -> String {
-    slide(session, 1, "20/s");
-    let mut received = replies(session);
+    move_slider(session, 1, "20/s");
+    let mut received = drain_replies(session);
     let (run, at, forward) = (1, 12.0, true);
     for request in [
         Request::Frames { run, at: vec![at] },
@@ -82,7 +82,7 @@ fn transcript(session: &mut Session) -> String {
     ] {
         session.ask(request);
     }
-    received.extend(replies(session));
+    received.extend(drain_replies(session));
     assert_eq!(received.len(), 8);
     format!("{received:?}")
 }
@@ -133,8 +133,8 @@ fn a_moving_slider_gets_recordings_only_on_request() {
         transcript(&mut Session::new())
     );
     let mut session = dragging_session();
-    slide(&mut session, 1, "20/s");
-    replies(&mut session);
+    move_slider(&mut session, 1, "20/s");
+    drain_replies(&mut session);
     assert!(session.is_idle());
     session.hint(hint(&[]));
     assert!(!session.is_idle());
@@ -153,10 +153,10 @@ fn an_empty_hint_stops_prefetching() {
 #[test]
 fn a_run_that_the_clock_truncated_is_not_reused() {
     let mut session = Session::new();
-    slide(&mut session, 1, "20/s");
+    move_slider(&mut session, 1, "20/s");
     session.work(100);
     session.cut_short();
-    replies(&mut session);
+    drain_replies(&mut session);
     assert_eq!(transcript(&mut session), transcript(&mut Session::new()));
 }
 
@@ -168,8 +168,8 @@ fn an_early_frame_equals_the_final_frame_and_changes_no_result() {
             wants_early_frame,
             ..Hint::default()
         });
-        slide(&mut session, 1, "200/s");
-        replies(&mut session)
+        move_slider(&mut session, 1, "200/s");
+        drain_replies(&mut session)
     });
     assert_eq!(
         format!("{:?}", &with_early_frame[1..]),

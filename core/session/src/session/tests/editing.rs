@@ -31,14 +31,18 @@ fn scenario_with(path: &str, value: Value) -> Value {
     document.value().clone()
 }
 
-fn design(before: &Value, intention: &Intention) -> Result<Design, Issues> {
+fn edited_design(before: &Value, intention: &Intention) -> Result<Design, Issues> {
     let text = before.to_string();
     let amended = intention.execute(&text, &text, &Documents::default())?;
     Ok(amended.next_run().unwrap().0.clone())
 }
 
 fn apply_edit(before: &Value, intention: &Intention) -> Value {
-    design(before, intention).unwrap().text().parse().unwrap()
+    edited_design(before, intention)
+        .unwrap()
+        .text()
+        .parse()
+        .unwrap()
 }
 
 fn set(name: &str, text: &str) -> Intention {
@@ -55,7 +59,7 @@ fn positions_merge_and_get_no_provenance_mark() {
     let second_move = set("positions", r#"{"app":[-5.0,6],"mail":null}"#);
     expected["positions"] = json!({ "app": [-5, 6], "db": [3, 4] });
     assert_eq!(apply_edit(&after_first_move, &second_move), expected);
-    let design = design(&after_first_move, &second_move).unwrap();
+    let design = edited_design(&after_first_move, &second_move).unwrap();
     assert!(design.has_places);
     assert_eq!(design.positions()[0], ("app".to_owned(), [-5.0, 6.0]));
 }
@@ -69,7 +73,7 @@ fn invalid_positions_are_refused_at_their_path() {
         (json!({ "app": [0.5, 2] }), "positions.app.0"),
         (json!({ "app": [0, -100_001] }), "positions.app.1"),
     ] {
-        let edit_result = design(
+        let edit_result = edited_design(
             &minimal_scenario(),
             &set("positions", &positions.to_string()),
         );
@@ -105,7 +109,7 @@ fn positions_change_no_result_and_need_no_simulation() {
             at,
         });
         assert_eq!(
-            matches!(answer(&mut session), Response::Ran { .. }),
+            matches!(next_response(&mut session), Response::Ran { .. }),
             run < 4
         );
         run_until_idle(&mut session);
@@ -154,7 +158,7 @@ fn free_text_is_stored_literally() {
             );
         }
     }
-    assert!(design(&minimal_scenario(), &set("nodes.nowhere.label", "a")).is_err());
+    assert!(edited_design(&minimal_scenario(), &set("nodes.nowhere.label", "a")).is_err());
 }
 
 #[test]
@@ -208,7 +212,7 @@ fn an_edit_drops_only_the_parts_that_it_invalidates() {
         json!([{ "fault": "crash", "at": "1s", "target": "bd" }]),
     );
     assert!(
-        design(&with_bad_target, &insert).unwrap_err().0[0]
+        edited_design(&with_bad_target, &insert).unwrap_err().0[0]
             .path
             .starts_with("faults.0")
     );

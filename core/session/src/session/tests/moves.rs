@@ -17,7 +17,7 @@ fn lab_with_rate(rate: &str) -> Document {
         .unwrap()
 }
 
-fn slide(session: &mut Session, from: &str, to: &str) {
+fn move_slider(session: &mut Session, from: &str, to: &str) {
     session.make_move(&Move {
         edit: Reading::Amend {
             intention: set_rate(to),
@@ -33,7 +33,7 @@ fn slide(session: &mut Session, from: &str, to: &str) {
     });
 }
 
-fn updates(session: &mut Session) -> Vec<Update> {
+fn drain_updates(session: &mut Session) -> Vec<Update> {
     run_until_idle(session);
     std::iter::from_fn(|| session.next_update()).collect()
 }
@@ -41,9 +41,9 @@ fn updates(session: &mut Session) -> Vec<Update> {
 #[test]
 fn a_move_answers_with_its_design_and_its_result_together() {
     let mut session = Session::new();
-    slide(&mut session, "20/s", "30/s");
-    assert!(session.ready.is_empty());
-    assert!(matches!(answer(&mut session), Response::Amended(_)));
+    move_slider(&mut session, "20/s", "30/s");
+    assert!(session.ready_replies.is_empty());
+    assert!(matches!(next_response(&mut session), Response::Amended(_)));
     let Some(Response::Ran {
         run: 2, summary, ..
     }) = session.work(0).map(|reply| reply.answer)
@@ -57,17 +57,17 @@ fn a_move_answers_with_its_design_and_its_result_together() {
 #[test]
 fn a_resumed_session_has_the_frames_of_the_last_move() {
     let (mut session, mut resumed) = (Session::new(), Session::new());
-    ask(&mut session, 1, "10/s");
-    slide(&mut session, "20/s", "30/s");
+    request_run(&mut session, 1, "10/s");
+    move_slider(&mut session, "20/s", "30/s");
     assert_eq!(session.checkpoint(), None);
-    while !matches!(answer(&mut session), Response::Ran { .. }) {}
+    while !matches!(next_response(&mut session), Response::Ran { .. }) {}
     resumed.resume(session.checkpoint().unwrap());
     let [expected, actual] = [session, resumed].map(|mut session| {
         session.ask(Request::Frames {
             run: 2,
             at: vec![1.0, 12.5],
         });
-        answer(&mut session)
+        next_response(&mut session)
     });
     assert!(matches!(actual, Response::Frames { run: 2, .. }));
     assert_eq!(actual, expected);
@@ -76,8 +76,8 @@ fn a_resumed_session_has_the_frames_of_the_last_move() {
 #[test]
 fn a_move_to_the_same_value_starts_no_run() {
     let mut session = Session::new();
-    slide(&mut session, "20/s", "20/s");
-    assert!(matches!(answer(&mut session), Response::Amended(_)));
+    move_slider(&mut session, "20/s", "20/s");
+    assert!(matches!(next_response(&mut session), Response::Amended(_)));
     assert!(!session.is_awaited());
 }
 
@@ -100,7 +100,7 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
             text: rate.to_owned(),
             point: Point::of(&experiment::run(&lab_with_rate(rate), 7).unwrap().summary),
         });
-        assert_eq!(updates(&mut session), expected);
+        assert_eq!(drain_updates(&mut session), expected);
     }
 }
 
@@ -126,7 +126,7 @@ fn equal_runs_are_explained_as_unchanged() {
         before: Some(run.clone()),
         run,
     });
-    let [Update::Found(finding)] = &updates(&mut session)[..] else {
+    let [Update::Found(finding)] = &drain_updates(&mut session)[..] else {
         panic!("expected one finding");
     };
     assert_eq!(finding.0, key);
