@@ -53,7 +53,7 @@ const fn definition(id: &str) -> Definition {
     while let [group, later_groups @ ..] = groups {
         let mut group = *group;
         while let [observer, later_observers @ ..] = group {
-            if let Some(metric) = find(observer.metrics, id) {
+            if let Some(metric) = find_metric(observer.metrics, id) {
                 return Definition {
                     id: metric.id,
                     name: metric.name,
@@ -70,7 +70,10 @@ const fn definition(id: &str) -> Definition {
     panic!("no observer defines this released metric")
 }
 
-const fn find<'a>(mut metrics: &'a [MetricDefinition], id: &str) -> Option<&'a MetricDefinition> {
+const fn find_metric<'a>(
+    mut metrics: &'a [MetricDefinition],
+    id: &str,
+) -> Option<&'a MetricDefinition> {
     while let [metric, rest @ ..] = metrics {
         if metric.id.as_bytes().eq_ignore_ascii_case(id.as_bytes()) {
             return Some(metric);
