@@ -1,7 +1,7 @@
 //! Cubic Bézier splines, parameterised by arc length.
 
 use crate::geometry::Point;
-use crate::number::append;
+use crate::number::append_coordinate;
 
 /// Number of line segments that approximate one cubic segment.
 const SAMPLES_PER_SEGMENT: usize = 20;
@@ -10,7 +10,7 @@ const SAMPLES_PER_SEGMENT: usize = 20;
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Curve {
     /// The start point, two control points and end point of each segment. Each segment starts where the previous one ends.
-    pieces: Vec<[Point; 4]>,
+    segments: Vec<[Point; 4]>,
     /// Points along the curve, each with its distance from the start.
     samples: Vec<(f64, Point)>,
 }
@@ -27,7 +27,10 @@ impl Curve {
                 samples.push((previous.0 + previous.1.distance(point), point));
             }
         }
-        Self { pieces, samples }
+        Self {
+            segments: pieces,
+            samples,
+        }
     }
 
     /// The total arc length.
@@ -36,7 +39,7 @@ impl Curve {
     }
 
     /// The point at a fraction of the arc length.
-    pub(crate) fn at(&self, fraction: f64) -> Point {
+    pub(crate) fn point_at(&self, fraction: f64) -> Point {
         let target = fraction.clamp(0.0, 1.0) * self.length();
         let next_index = self.samples.partition_point(|sample| sample.0 < target);
         let Some(end) = self.samples.get(next_index) else {
@@ -56,8 +59,8 @@ impl Curve {
     }
 
     /// The unit tangent at a fraction of the arc length.
-    pub(crate) fn direction(&self, fraction: f64) -> Point {
-        let (from, to) = match (self.pieces.first(), self.pieces.last()) {
+    pub(crate) fn tangent_at(&self, fraction: f64) -> Point {
+        let (from, to) = match (self.segments.first(), self.segments.last()) {
             (Some(first), _) if fraction <= 0.0 => {
                 (first[0], first_distinct(first, [1, 2, 3], first[0]))
             }
@@ -67,7 +70,10 @@ impl Curve {
             _ => {
                 // Sample two pixels to either side, because a fixed fraction of a long curve could span a bend.
                 let delta = 2.0 / self.length().max(4.0);
-                (self.at(fraction - delta), self.at(fraction + delta))
+                (
+                    self.point_at(fraction - delta),
+                    self.point_at(fraction + delta),
+                )
             }
         };
         let length = from.distance(to);
@@ -79,9 +85,9 @@ impl Curve {
     }
 
     /// The point at a fraction of the arc length, offset to the right by `distance`.
-    pub(crate) fn beside(&self, fraction: f64, distance: f64) -> Point {
-        let direction = self.direction(fraction);
-        self.at(fraction)
+    pub(crate) fn offset_point_at(&self, fraction: f64, distance: f64) -> Point {
+        let direction = self.tangent_at(fraction);
+        self.point_at(fraction)
             .shifted(-direction.y * distance, direction.x * distance)
     }
 
@@ -91,15 +97,15 @@ impl Curve {
     }
 
     /// The curve as SVG path data.
-    pub(crate) fn data(&self) -> String {
-        let mut data = String::new();
+    pub(crate) fn path_data(&self) -> String {
+        let mut path_data = String::new();
         let mut push = |prefix: char, point: &Point| {
-            data.push(prefix);
-            append(&mut data, point.x);
-            data.push(' ');
-            append(&mut data, point.y);
+            path_data.push(prefix);
+            append_coordinate(&mut path_data, point.x);
+            path_data.push(' ');
+            append_coordinate(&mut path_data, point.y);
         };
-        for (index, [start, control1, control2, end]) in self.pieces.iter().enumerate() {
+        for (index, [start, control1, control2, end]) in self.segments.iter().enumerate() {
             if index == 0 {
                 push('M', start);
             }
@@ -111,13 +117,13 @@ impl Curve {
                 push(' ', end);
             }
         }
-        data
+        path_data
     }
 
     /// Returns this curve translated by `(dx, dy)`.
     #[must_use]
     pub(crate) fn shifted(&self, dx: f64, dy: f64) -> Self {
-        let pieces = self.pieces.iter();
+        let pieces = self.segments.iter();
         Self::new(
             pieces
                 .map(|piece| piece.map(|point| point.shifted(dx, dy)))
@@ -155,16 +161,16 @@ mod tests {
     fn positions_are_fractions_of_the_arc_length() {
         let curve = Curve::new(vec![straight_segment(0.0), straight_segment(10.0)]);
         assert!((curve.length() - 20.0).abs() < 1e-9);
-        assert!((curve.at(0.75).x - 15.0).abs() < 0.2);
-        assert_eq!(curve.at(2.0), Point::new(20.0, 0.0));
-        assert!((curve.beside(0.5, 3.0).y - 3.0).abs() < 1e-9);
-        assert_eq!(curve.data(), "M0 0L10 0L20 0");
+        assert!((curve.point_at(0.75).x - 15.0).abs() < 0.2);
+        assert_eq!(curve.point_at(2.0), Point::new(20.0, 0.0));
+        assert!((curve.offset_point_at(0.5, 3.0).y - 3.0).abs() < 1e-9);
+        assert_eq!(curve.path_data(), "M0 0L10 0L20 0");
     }
 
     #[test]
     fn an_empty_curve_is_a_point() {
         let curve = Curve::default();
-        assert_eq!(curve.at(0.5), Point::default());
-        assert_eq!(curve.data(), "");
+        assert_eq!(curve.point_at(0.5), Point::default());
+        assert_eq!(curve.path_data(), "");
     }
 }

@@ -13,7 +13,7 @@ use netsplit_base::panel::Tone;
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, shown};
 use crate::number::print;
-use crate::operations::{end, outline, triangle};
+use crate::operations::{evidence_marker, failure_marker, outline};
 use crate::scene::{Anchor, Element, Group, Scene};
 
 /// Height of a line of text.
@@ -43,18 +43,18 @@ pub fn draw(excerpt: &Excerpt, width: f64) -> Scene {
         excerpt,
         event_positions,
     };
-    let tops = painter.tops();
+    let tops = painter.lane_tops();
     let bottom = tops.last().copied().unwrap_or_default();
     let right = painter.event_positions.last().copied().unwrap_or(left);
     let mut scene = Scene::new("p-operations", right + 6.0, bottom + 24.0);
-    scene.label = label(excerpt);
+    scene.label = accessible_label(excerpt);
     for (lane, top) in excerpt.lanes.iter().zip(&tops) {
-        scene.elements.extend(painter.lane(lane, *top, left));
+        scene.elements.extend(painter.draw_lane(lane, *top, left));
     }
     for (number, dependency) in (1..).zip(&excerpt.circle) {
         scene
             .elements
-            .extend(painter.arrow(dependency, number, &tops));
+            .extend(painter.draw_dependency(dependency, number, &tops));
     }
     let at = Point::new(right, bottom + 18.0);
     let caption = "time \u{2192}";
@@ -62,7 +62,7 @@ pub fn draw(excerpt: &Excerpt, width: f64) -> Scene {
     scene
 }
 
-fn label(excerpt: &Excerpt) -> String {
+fn accessible_label(excerpt: &Excerpt) -> String {
     let bars = excerpt.lanes.iter().flat_map(|lane| &lane.bars);
     let evidence_bars = bars.filter(|bar| excerpt.proof.contains(&bar.request));
     let descriptions: Vec<&str> = evidence_bars.map(|bar| bar.says.as_str()).collect();
@@ -124,15 +124,15 @@ fn label_width(bar: &Bar, excerpt: &Excerpt) -> f64 {
     } else {
         0.0
     };
-    let widths = lines(bar).map(|line| Face::Detail.width(&line));
+    let widths = label_lines(bar).map(|line| Face::Detail.width(&line));
     widths.fold(0.0, f64::max) + marker_width + 2.0 * PAD + 4.0
 }
 
-fn lines(bar: &Bar) -> impl Iterator<Item = String> + '_ {
+fn label_lines(bar: &Bar) -> impl Iterator<Item = String> + '_ {
     bar.label.lines().map(|line| shown(line, MAX_LINE_CHARS))
 }
 
-fn height(lane: &Lane) -> f64 {
+fn lane_height(lane: &Lane) -> f64 {
     let lines = lane.bars.iter().map(|bar| bar.label.lines().count());
     lines.max().unwrap_or(1) as f64 * LINE_HEIGHT + PAD
 }
@@ -144,11 +144,11 @@ struct Painter<'a> {
 
 impl Painter<'_> {
     /// The y coordinate of the top of each lane, followed by the bottom of the last lane.
-    fn tops(&self) -> Vec<f64> {
+    fn lane_tops(&self) -> Vec<f64> {
         let (mut tops, mut end) = (Vec::new(), 0.0);
         for (number, lane) in self.excerpt.lanes.iter().enumerate() {
-            let top = end + self.gap(lane, number == 0);
-            end = top + height(lane);
+            let top = end + self.gap_above(lane, number == 0);
+            end = top + lane_height(lane);
             tops.push(top);
         }
         tops.push(end);
@@ -156,7 +156,7 @@ impl Painter<'_> {
     }
 
     /// The space above a lane, which is larger if dependency arrows pass through it.
-    fn gap(&self, lane: &Lane, is_first: bool) -> f64 {
+    fn gap_above(&self, lane: &Lane, is_first: bool) -> f64 {
         let is_in_lane = |request: u32| lane.bars.iter().any(|bar| bar.request == request);
         let mut cycle = self.excerpt.circle.iter();
         let has_arrows = if is_first {
@@ -167,8 +167,8 @@ impl Painter<'_> {
         if has_arrows { LANE_GAPS.1 } else { LANE_GAPS.0 }
     }
 
-    fn lane(&self, lane: &Lane, top: f64, left: f64) -> Vec<Element> {
-        let middle = top + height(lane) / 2.0;
+    fn draw_lane(&self, lane: &Lane, top: f64, left: f64) -> Vec<Element> {
+        let middle = top + lane_height(lane) / 2.0;
         let right = self.event_positions.last().copied().unwrap_or(left);
         let (from, to) = (Point::new(left, middle), Point::new(right, middle));
         let name = Face::Small.fit(&lane.node, MAX_NAME_WIDTH).into_owned();
@@ -179,13 +179,13 @@ impl Painter<'_> {
         ];
         for (index, bar) in lane.bars.iter().enumerate() {
             let next = lane.bars.get(index + 1);
-            elements.push(self.bar(bar, self.rect(bar, next, top, height(lane))));
+            elements.push(self.draw_bar(bar, self.bar_bounds(bar, next, top, lane_height(lane))));
         }
         elements
     }
 
     /// The bounds of a bar. An incomplete operation extends to its process's next operation.
-    fn rect(&self, bar: &Bar, next: Option<&Bar>, top: f64, height: f64) -> Rect {
+    fn bar_bounds(&self, bar: &Bar, next: Option<&Bar>, top: f64, height: f64) -> Rect {
         let x = self.event_positions[bar.from as usize];
         let end = self.event_positions[end_of(bar, self.excerpt.places as usize)];
         let end = next.map_or(end, |next| {
@@ -194,17 +194,17 @@ impl Painter<'_> {
         Rect::new(x, top, (end - x).max(4.0), height)
     }
 
-    fn bar(&self, bar: &Bar, rect: Rect) -> Element {
+    fn draw_bar(&self, bar: &Bar, rect: Rect) -> Element {
         let is_evidence = self.excerpt.proof.contains(&bar.request);
         let is_violation = self.excerpt.last == Some(bar.request);
         let mut children = vec![Element::rect("p-ground", rect, 3.0), outline(bar, rect)];
-        children.extend(end(bar, rect));
+        children.extend(failure_marker(bar, rect));
         let marker_width = if is_violation { MARKER_WIDTH } else { 0.0 };
         if is_violation {
             let at = Point::new(rect.x + PAD + 5.0, rect.center().y);
-            children.push(triangle(at));
+            children.push(evidence_marker(at));
         }
-        for (line, text) in (0..).zip(lines(bar)) {
+        for (line, text) in (0..).zip(label_lines(bar)) {
             let fitted = Face::Detail.fit(&text, rect.width - marker_width - 1.5 * PAD);
             if fitted == text {
                 let baseline = rect.y + f64::from(line) * LINE_HEIGHT + LINE_HEIGHT;
@@ -218,11 +218,11 @@ impl Painter<'_> {
                 ));
             }
         }
-        let element = Element::group(self.class(bar, is_evidence), Group::of(children));
+        let element = Element::group(self.bar_class(bar, is_evidence), Group::of(children));
         element.titled(shown(&bar.says, 240))
     }
 
-    fn class(&self, bar: &Bar, is_evidence: bool) -> String {
+    fn bar_class(&self, bar: &Bar, is_evidence: bool) -> String {
         let kind_class = match bar.tone {
             Tone::Plain | Tone::Good if bar.label.starts_with("read") => "is-read",
             Tone::Plain | Tone::Good => "is-write",
@@ -238,23 +238,23 @@ impl Painter<'_> {
     }
 
     /// The bounds and lane index of an operation.
-    fn find(&self, request: u32, tops: &[f64]) -> Option<(usize, Rect)> {
+    fn locate_operation(&self, request: u32, tops: &[f64]) -> Option<(usize, Rect)> {
         let lanes = self.excerpt.lanes.iter().zip(tops).enumerate();
         let mut all_bars = lanes.flat_map(|(number, (lane, top))| {
             let bars = lane.bars.iter().enumerate();
             bars.map(move |(index, bar)| (number, lane, *top, index, bar))
         });
         let (number, lane, top, index, bar) = all_bars.find(|(.., bar)| bar.request == request)?;
-        let rect = self.rect(bar, lane.bars.get(index + 1), top, height(lane));
+        let rect = self.bar_bounds(bar, lane.bars.get(index + 1), top, lane_height(lane));
         Some((number, rect))
     }
 
     /// A numbered dependency arrow. Downward arrows attach on the left and upward arrows on the right, so that opposite arrows do not
     /// overlap.
-    fn arrow(&self, dependency: &Because, number: u32, tops: &[f64]) -> Vec<Element> {
+    fn draw_dependency(&self, dependency: &Because, number: u32, tops: &[f64]) -> Vec<Element> {
         let endpoints = (
-            self.find(dependency.from, tops),
-            self.find(dependency.to, tops),
+            self.locate_operation(dependency.from, tops),
+            self.locate_operation(dependency.to, tops),
         );
         let (Some((from_lane, from)), Some((to_lane, to))) = endpoints else {
             return Vec::new();
@@ -278,7 +278,7 @@ impl Painter<'_> {
                 (-1.0, -1.0),
             ),
         };
-        arrow(start, end, bow, number)
+        draw_curved_arrow(start, end, bow, number)
     }
 }
 
@@ -286,7 +286,7 @@ impl Painter<'_> {
 const ARROWHEAD_LENGTH: f64 = 8.0;
 
 /// An arrow with vertical tangents. `bow` gives the vertical direction of the control point at each end.
-fn arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> Vec<Element> {
+fn draw_curved_arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> Vec<Element> {
     let head_base = end.shifted(0.0, ARROWHEAD_LENGTH * bow.1);
     let control_offset = ((head_base.y - start.y).abs() * 0.5).max(14.0);
     let controls = [
@@ -311,10 +311,10 @@ fn arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> Vec<Element>
         print(ARROWHEAD_LENGTH * bow.1)
     );
     // The midpoint of a cubic Bézier curve.
-    let middle = |a: f64, b: f64, c: f64, d: f64| (a + 3.0 * b + 3.0 * c + d) / 8.0;
+    let bezier_midpoint = |a: f64, b: f64, c: f64, d: f64| (a + 3.0 * b + 3.0 * c + d) / 8.0;
     let at = Point::new(
-        middle(start.x, controls[0].x, controls[1].x, head_base.x),
-        middle(start.y, controls[0].y, controls[1].y, head_base.y),
+        bezier_midpoint(start.x, controls[0].x, controls[1].x, head_base.x),
+        bezier_midpoint(start.y, controls[0].y, controls[1].y, head_base.y),
     );
     let text = number.to_string();
     vec![

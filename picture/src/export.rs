@@ -14,7 +14,7 @@ use crate::chart::{self, ChartOptions};
 use crate::diagram::{self, Marks};
 use crate::figure;
 use crate::geometry::Point;
-use crate::layout::fitted::{fitted, for_width};
+use crate::layout::fitted::{best_fit_layout, for_width};
 use crate::layout::{Direction, Layout};
 use crate::lettering::Face;
 use crate::scene::{Anchor, Element, Scene};
@@ -55,7 +55,9 @@ impl<'a> Renderer<'a> {
             run,
             replay: Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)),
             layout: match (width, height) {
-                (Some(width), Some(height)) => fitted(topology, &positions, (width, height)).0,
+                (Some(width), Some(height)) => {
+                    best_fit_layout(topology, &positions, (width, height)).0
+                }
                 (Some(width), None) => for_width(topology, &positions, width),
                 (None, _) => natural_layout(topology, &positions, height),
             },

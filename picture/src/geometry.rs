@@ -121,7 +121,7 @@ impl Rect {
 
     /// True if the interiors intersect.
     pub fn overlaps(&self, other: &Self) -> bool {
-        steps::count(1);
+        steps::record(1);
         self.x < other.right()
             && other.x < self.right()
             && self.y < other.bottom()
@@ -137,7 +137,7 @@ impl Rect {
 
     /// True if a point lies inside or on the border.
     pub fn holds(&self, point: Point) -> bool {
-        steps::count(1);
+        steps::record(1);
         (self.x..=self.right()).contains(&point.x) && (self.y..=self.bottom()).contains(&point.y)
     }
 }

@@ -6,7 +6,7 @@ use netsplit_model::figures::Figure;
 
 use crate::diagram::{self, Marks};
 use crate::layout::Layout;
-use crate::layout::fitted::fitted;
+use crate::layout::fitted::best_fit_layout;
 pub use crate::layout::fitted::{CLOSER, compact_canvas, is_cramped};
 use crate::number::print;
 pub use crate::poster::Poster;
@@ -35,7 +35,7 @@ pub struct FittedDiagram {
 impl FittedDiagram {
     /// Lays out a topology for a box of `size` (width, height) pixels. `positions` are the centres of the nodes that the user has placed.
     pub fn new(topology: &Topology, positions: &[(String, [f64; 2])], size: (f64, f64)) -> Self {
-        let (layout, scale) = fitted(topology, positions, size);
+        let (layout, scale) = best_fit_layout(topology, positions, size);
         Self { layout, scale }
     }
 

@@ -58,7 +58,7 @@ impl Face {
 
     /// The estimated width of a text in this style, in pixels.
     pub fn width(self, text: &str) -> f64 {
-        let units: u32 = text.chars().map(advance).sum();
+        let units: u32 = text.chars().map(advance_width).sum();
         f64::from(units) * self.size() * self.width_factor() / 1000.0
     }
 
@@ -147,7 +147,7 @@ fn is_combining_mark(letter: char) -> bool {
 }
 
 /// A character's advance width, in thousandths of the font size.
-fn advance(letter: char) -> u32 {
+fn advance_width(letter: char) -> u32 {
     match letter {
         'i' | 'j' | 'l' | 'I' | 'J' | '\'' => 296,
         ' ' | '.' | ',' | '/' | '\\' | '|' | ':' | ';' => 338,

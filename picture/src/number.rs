@@ -3,13 +3,13 @@
 /// A coordinate as text: at most two decimals, never `NaN`, never `-0`.
 pub fn print(value: f64) -> String {
     let mut text = String::new();
-    append(&mut text, value);
+    append_coordinate(&mut text, value);
     text
 }
 
 /// Appends a coordinate to `text`, in the format of [`print()`]. It writes the digits itself, because standard float formatting took an eighth of the
 /// page's drawing time.
-pub(crate) fn append(text: &mut String, value: f64) {
+pub(crate) fn append_coordinate(text: &mut String, value: f64) {
     let finite_value = if value.is_finite() { value } else { 0.0 };
     let hundredths = (finite_value.clamp(-1e7, 1e7) * 100.0).round() as i32;
     if hundredths < 0 {

@@ -10,7 +10,7 @@ use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, name, shown};
 use crate::number::{plural, print};
 use crate::scene::{Anchor, Element, Group, Scene};
-use crate::stretch::{FOOT, HEAD, StretchOptions};
+use crate::stretch::{FOOTER_HEIGHT, HEADER_HEIGHT, StretchOptions};
 use crate::time_axis::TimeAxis;
 
 #[doc(hidden)]
@@ -40,28 +40,32 @@ pub fn draw(
 ) -> Scene {
     let lanes = &operations.lanes;
     let lanes_height = lanes.len().max(1) as f64 * LANE_HEIGHT;
-    let plot = options.plot(lanes_height);
-    let mut scene = Scene::new("p-operations", options.width, lanes_height + HEAD + FOOT);
+    let plot = options.plot_area(lanes_height);
+    let mut scene = Scene::new(
+        "p-operations",
+        options.width,
+        lanes_height + HEADER_HEIGHT + FOOTER_HEIGHT,
+    );
     scene.interactive = options.interactive;
-    scene.label = label(operations, highlight);
-    scene.elements.extend(options.background(plot));
+    scene.label = accessible_label(operations, highlight);
+    scene.elements.extend(options.draw_background(plot));
     scene.elements.extend(lane_labels(lanes, plot));
-    scene.elements.extend(options.fault_names());
+    scene.elements.extend(options.draw_fault_labels());
     let painter = Painter {
         axis: options.axis(),
         highlight,
         interactive: options.interactive,
-        first: tab_stop(operations, highlight),
+        tab_stop: tab_stop(operations, highlight),
     };
     for (index, lane) in lanes.iter().enumerate() {
         let top = plot.y + index as f64 * LANE_HEIGHT + (LANE_HEIGHT - BAR_HEIGHT) / 2.0;
-        scene.elements.extend(painter.lane(lane, top, options));
+        scene.elements.extend(painter.draw_lane(lane, top, options));
     }
     scene.elements.extend(options.cursor_line(plot));
     scene
 }
 
-fn label(operations: &Operations, highlight: Highlight<'_>) -> String {
+fn accessible_label(operations: &Operations, highlight: Highlight<'_>) -> String {
     let bars: usize = operations.lanes.iter().map(|lane| lane.bars.len()).sum();
     let is_in_evidence = |bar: &&Bar| highlight.evidence.contains(&bar.request);
     let all_bars = operations.lanes.iter().flat_map(|lane| &lane.bars);
@@ -120,23 +124,24 @@ struct Painter<'a> {
     axis: TimeAxis,
     highlight: Highlight<'a>,
     interactive: bool,
-    first: Option<u32>,
+    tab_stop: Option<u32>,
 }
 
 impl Painter<'_> {
-    fn lane(&self, lane: &Lane, top: f64, options: &StretchOptions<'_>) -> Vec<Element> {
-        let is_visible = |bar: &&Bar| options.shows(bar.from, bar.to.unwrap_or(f64::INFINITY));
+    fn draw_lane(&self, lane: &Lane, top: f64, options: &StretchOptions<'_>) -> Vec<Element> {
+        let is_visible =
+            |bar: &&Bar| options.is_range_visible(bar.from, bar.to.unwrap_or(f64::INFINITY));
         let bars: Vec<&Bar> = lane.bars.iter().filter(is_visible).collect();
         let mut elements = Vec::new();
         for (index, bar) in bars.iter().enumerate() {
             let next = bars.get(index + 1);
             let max_x = next.map_or(self.axis.right, |next| self.axis.x(next.from) - 3.0);
-            elements.push(self.bar(bar, top, max_x));
+            elements.push(self.draw_bar(bar, top, max_x));
         }
         elements
     }
 
-    fn bar(&self, bar: &Bar, top: f64, max_x: f64) -> Element {
+    fn draw_bar(&self, bar: &Bar, top: f64, max_x: f64) -> Element {
         let from = self.axis.x(bar.from);
         let to = bar.to.map_or(self.axis.right, |to| self.axis.x(to));
         let rect = Rect::new(from, top, (to - from).max(MIN_BAR_WIDTH), BAR_HEIGHT);
@@ -145,10 +150,10 @@ impl Painter<'_> {
             Element::rect("p-touch", touch_target(rect), 0.0),
             outline(bar, rect),
         ];
-        children.extend(end(bar, rect));
+        children.extend(failure_marker(bar, rect));
         let marker_width = if is_evidence { 13.0 } else { 0.0 };
         if is_evidence {
-            children.push(triangle(Point::new(rect.x + 8.0, rect.center().y)));
+            children.push(evidence_marker(Point::new(rect.x + 8.0, rect.center().y)));
         }
         children.extend(bar_label(bar, rect, marker_width, max_x));
         let is_selected = self.highlight.chosen == Some(bar.request);
@@ -161,17 +166,21 @@ impl Painter<'_> {
             hidden: false,
             children,
         };
-        let element = Element::group(self.class(bar, is_evidence, is_selected), group);
+        let element = Element::group(self.bar_class(bar, is_evidence, is_selected), group);
         element
             .keyed(format!("{}-{}", bar.request, bar.from))
             .titled(shown(&bar.says, 240))
     }
 
     fn tabindex(&self, request: u32) -> i32 {
-        if self.first == Some(request) { 0 } else { -1 }
+        if self.tab_stop == Some(request) {
+            0
+        } else {
+            -1
+        }
     }
 
-    fn class(&self, bar: &Bar, is_evidence: bool, is_selected: bool) -> String {
+    fn bar_class(&self, bar: &Bar, is_evidence: bool, is_selected: bool) -> String {
         let mut class = String::from("p-press p-operation");
         let kind = if bar.label.starts_with('w') {
             " is-write"
@@ -215,14 +224,14 @@ pub(crate) fn outline(bar: &Bar, rect: Rect) -> Element {
 }
 
 /// A cross at the end of a failed operation.
-pub(crate) fn end(bar: &Bar, rect: Rect) -> Option<Element> {
+pub(crate) fn failure_marker(bar: &Bar, rect: Rect) -> Option<Element> {
     (bar.tone == Tone::Bad && bar.to.is_some()).then(|| {
         let (x, y) = (print(rect.right() - 3.5), print(rect.center().y - 3.5));
         Element::path("p-break", format!("M{x} {y}l7 7m0 -7l-7 7"))
     })
 }
 
-pub(crate) fn triangle(at: Point) -> Element {
+pub(crate) fn evidence_marker(at: Point) -> Element {
     let (x, y) = (print(at.x), print(at.y - 5.0));
     Element::path("p-proof", format!("M{x} {y}l5.5 10l-11 0Z"))
 }

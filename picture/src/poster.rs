@@ -22,7 +22,7 @@ use crate::scene::{Anchor, Element, Scene};
 use crate::svg;
 
 /// The number of frames in a poster: six seconds of animation.
-const FRAMES: usize = 48;
+const FRAME_COUNT: usize = 48;
 
 /// The panel sizes in pixels. A block that compares designs has a narrow panel for each design.
 const WIDE_SIZE: (f64, f64) = (680.0, 300.0);
@@ -35,23 +35,23 @@ const MAX_SCALE: f64 = 1.15;
 /// The runs that a block opens with, and the times to draw.
 pub struct Poster {
     panels: Vec<Panel>,
-    instants: Vec<f64>,
+    frame_times: Vec<f64>,
     clip: Clip,
     /// The index in `instants` of the frame that is shown when animation is off.
-    still: usize,
+    still_frame_index: usize,
     has_captions: bool,
 }
 
 struct Panel {
     name: String,
     /// The headline metric with its value.
-    number: String,
+    headline_metric: String,
     document: Document,
     run: Run,
-    subject: Subject,
+    content: PanelContent,
 }
 
-enum Subject {
+enum PanelContent {
     Figure(String),
     Chart(String),
 }
@@ -84,7 +84,7 @@ impl Poster {
         }
         let design = Opened::of(&Link::to(document))?.first.0;
         let summaries: Vec<_> = runs.iter().map(|run| &run.1.summary).collect();
-        let brief = brief(link, &design.outline, index, &summaries);
+        let brief = requested_brief(link, &design.outline, index, &summaries);
         let (_, run, worst_design) = &runs[worst_run(summaries.into_iter(), brief.metrics.first())];
         let baseline = index
             .filter(|_| runs.len() == 1)
@@ -99,16 +99,17 @@ impl Poster {
             .shown("autoplay")
             .map_or(link.at.is_none(), |value| value == "1");
         let instants = if autoplays && from < to {
-            clip.speed(&design.outline).instants((from, to), FRAMES)
+            clip.speed(&design.outline)
+                .instants((from, to), FRAME_COUNT)
         } else {
             vec![link.at.unwrap_or(clip.still)]
         };
         Ok(Self {
             panels,
-            still: instants
+            still_frame_index: instants
                 .partition_point(|at| *at < clip.still)
                 .min(instants.len() - 1),
-            instants,
+            frame_times: instants,
             clip: finding.clip,
             has_captions: true,
         })
@@ -142,7 +143,7 @@ impl Poster {
             && self
                 .panels
                 .iter()
-                .any(|panel| panel.name.len() + panel.number.len() > 0);
+                .any(|panel| panel.name.len() + panel.headline_metric.len() > 0);
         let top = if has_captions { CAPTION_HEIGHT } else { 0.0 };
         let rows = self.panels.len().div_ceil(columns);
         let (width, height) = (size.0 * columns as f64, (top + size.1) * rows as f64);
@@ -150,7 +151,7 @@ impl Poster {
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\">\
              <rect class=\"p-ground\" width=\"{width}\" height=\"{height}\"/>\n"
         );
-        let mut place = |(x, y): (f64, f64), svg: &str| {
+        let mut write_translated = |(x, y): (f64, f64), svg: &str| {
             let _ = writeln!(out, "<g transform=\"translate({x:.1} {y:.1})\">{svg}</g>");
         };
         for (index, panel) in self.panels.iter().enumerate() {
@@ -159,23 +160,31 @@ impl Poster {
                 (top + size.1) * (index / columns) as f64,
             );
             if has_captions {
-                place((x, y), &svg::to_text(&panel.caption(size.0)));
+                write_translated((x, y), &svg::to_text(&panel.caption(size.0)));
             }
-            let frames = panel.frames(size, &self.instants, &self.clip)?;
-            let Scene { width, height, .. } = frames[self.still];
+            let frames = panel.render_frames(size, &self.frame_times, &self.clip)?;
+            let Scene { width, height, .. } = frames[self.still_frame_index];
             let scale = scale_to_fit((width, height), Some(size.0), Some(size.1)).min(MAX_SCALE);
             let corner = (
                 x + (size.0 - width * scale) / 2.0,
                 y + top + (size.1 - height * scale) / 2.0,
             );
-            place(corner, &svg::file(&frames, self.still, None, scale));
+            write_translated(
+                corner,
+                &svg::file(&frames, self.still_frame_index, None, scale),
+            );
         }
         Ok(svg::with_fragments(&(out + "</svg>")))
     }
 }
 
 /// The step, figure and metrics that a block asks to show. `summaries` are the results of its designs.
-fn brief(link: &Link, outline: &Outline, step: Option<u32>, summaries: &[&Summary]) -> Brief {
+fn requested_brief(
+    link: &Link,
+    outline: &Outline,
+    step: Option<u32>,
+    summaries: &[&Summary],
+) -> Brief {
     let mut brief = Brief {
         step,
         ..Brief::of(link)
@@ -215,7 +224,7 @@ impl Panel {
             Some(ids) => ids.split(',').find_map(|id| summary.metric(id)),
             None => finding.metrics.iter().find_map(|id| summary.metric(id)),
         };
-        let number = metric.and_then(|metric| {
+        let headline_metric = metric.and_then(|metric| {
             Some(format!(
                 "{} {}",
                 metric.name,
@@ -225,29 +234,36 @@ impl Panel {
         let subject = match link.shown("view") {
             Some("charts") => {
                 let first_chart = summary.charts.first().map(|chart| chart.id.as_str());
-                Subject::Chart(
+                PanelContent::Chart(
                     link.shown("chart")
                         .or(first_chart)
                         .unwrap_or_default()
                         .to_owned(),
                 )
             }
-            _ => Subject::Figure(available_figure(&finding.figure, &run)),
+            _ => PanelContent::Figure(available_figure(&finding.figure, &run)),
         };
         Self {
             name: name.to_owned(),
-            number: number.unwrap_or_default(),
+            headline_metric: headline_metric.unwrap_or_default(),
             document,
             run,
-            subject,
+            content: subject,
         }
     }
 
-    fn frames(&self, size: (f64, f64), instants: &[f64], clip: &Clip) -> Result<Vec<Scene>, Issue> {
+    fn render_frames(
+        &self,
+        size: (f64, f64),
+        instants: &[f64],
+        clip: &Clip,
+    ) -> Result<Vec<Scene>, Issue> {
         let renderer = Renderer::new(&self.document, &self.run, Some(size.0), Some(size.1))?;
-        let frame = |at: &f64| match &self.subject {
-            Subject::Figure(id) => renderer.figure(&clip.query(id, *at, instants.len() > 1), *at),
-            Subject::Chart(id) => renderer.chart(id, Some(*at)),
+        let frame = |at: &f64| match &self.content {
+            PanelContent::Figure(id) => {
+                renderer.figure(&clip.query(id, *at, instants.len() > 1), *at)
+            }
+            PanelContent::Chart(id) => renderer.chart(id, Some(*at)),
         };
         instants.iter().map(frame).collect()
     }
@@ -263,10 +279,10 @@ impl Panel {
                 Face::Title,
                 at(MARGIN),
                 Anchor::Start,
-                &self.number,
+                &self.headline_metric,
             ));
         } else {
-            let number = Face::Detail.fit(&self.number, width * 0.6);
+            let number = Face::Detail.fit(&self.headline_metric, width * 0.6);
             let name = Face::Title.fit(
                 &self.name,
                 width - 3.0 * MARGIN - Face::Detail.width(&number),

@@ -11,7 +11,7 @@ use crate::lettering::Face;
 use crate::number::print;
 
 /// The prefix of a class that overrides a text's font size in pixels, as in `f-size-17`. It must be the element's last class.
-pub(crate) const SIZE_CLASS: &str = "f-size-";
+pub(crate) const SIZE_CLASS_PREFIX: &str = "f-size-";
 
 /// A picture: a list of shapes and the canvas size.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -273,7 +273,7 @@ impl Element {
         let mut attributes = vec![("class", self.classes())];
         attributes.retain(|(_, value)| !value.is_empty());
         attributes.append(&mut self.shape.attributes());
-        if let Some((_, size)) = self.sized_class()
+        if let Some((_, size)) = self.split_size_class()
             && let Some((_, value)) = attributes.iter_mut().find(|(name, _)| *name == "font-size")
         {
             size.clone_into(value);
@@ -282,10 +282,10 @@ impl Element {
     }
 
     /// For a text that overrides its font size, returns `(other classes, font size)`.
-    fn sized_class(&self) -> Option<(&str, &str)> {
+    fn split_size_class(&self) -> Option<(&str, &str)> {
         self.text()?;
         let (classes, last_class) = self.class.rsplit_once(' ')?;
-        Some((classes, last_class.strip_prefix(SIZE_CLASS)?))
+        Some((classes, last_class.strip_prefix(SIZE_CLASS_PREFIX)?))
     }
 
     /// The text of a text element.
@@ -309,7 +309,7 @@ impl Element {
             Shape::Text { face, .. } if self.class.is_empty() => face.class().to_owned(),
             Shape::Text { face, .. } => {
                 let classes = self
-                    .sized_class()
+                    .split_size_class()
                     .map_or(&*self.class, |(classes, _)| classes);
                 [face.class(), " ", classes].concat()
             }

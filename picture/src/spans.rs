@@ -16,23 +16,23 @@ const MIN_WIDTH: f64 = 1.5;
 const MAX_LAYERS: usize = 3;
 
 /// The parts of the spans to shade, as `(span index, start, end)`. At most `MAX_LAYERS` parts overlap at any time.
-pub(crate) fn layers(spans: &[(f64, f64)]) -> Vec<(usize, f64, f64)> {
+pub(crate) fn ranges_to_shade(spans: &[(f64, f64)]) -> Vec<(usize, f64, f64)> {
     let mut order: Vec<usize> = (0..spans.len()).collect();
     sort::by(&mut order, |left, right| {
         let (left, right) = (spans[*left], spans[*right]);
         left.0.total_cmp(&right.0).then(right.1.total_cmp(&left.1))
     });
     // The latest span ends so far, in descending order. Time before the nth end is already shaded n times.
-    let mut ends = [f64::NEG_INFINITY; MAX_LAYERS];
+    let mut layer_ends = [f64::NEG_INFINITY; MAX_LAYERS];
     let mut shaded_parts = Vec::new();
     for index in order {
         let (from, to) = spans[index];
-        let saturated_until = ends[MAX_LAYERS - 1];
+        let saturated_until = layer_ends[MAX_LAYERS - 1];
         if to > saturated_until {
             shaded_parts.push((index, from.max(saturated_until), to));
         }
         let mut carried_end = to;
-        for end in &mut ends {
+        for end in &mut layer_ends {
             if carried_end > *end {
                 mem::swap(end, &mut carried_end);
             }
@@ -42,30 +42,30 @@ pub(crate) fn layers(spans: &[(f64, f64)]) -> Vec<(usize, f64, f64)> {
 }
 
 /// Draws the time span of each fault as a shaded rectangle from `top` to `bottom`.
-pub(crate) fn shades(
+pub(crate) fn draw_fault_shading(
     class: &'static str,
     axis: &TimeAxis,
     faults: &[FaultSpan],
     top: f64,
     bottom: f64,
 ) -> Vec<Element> {
-    let active: Vec<_> = active(faults).collect();
+    let active: Vec<_> = active_faults(faults).collect();
     let spans: Vec<_> = active.iter().map(|fault| (fault.from, fault.to)).collect();
     let shade = |(index, from, to): (usize, f64, f64)| {
         let (from, to) = (axis.x(from), axis.x(to));
         let rect = Rect::new(from, top, (to - from).max(MIN_WIDTH), bottom - top);
-        Element::rect(class, rect, 0.0).titled(sentence(active[index]))
+        Element::rect(class, rect, 0.0).titled(describe_fault(active[index]))
     };
-    layers(&spans).into_iter().map(shade).collect()
+    ranges_to_shade(&spans).into_iter().map(shade).collect()
 }
 
 /// The faults that are active at some time in the run.
-fn active(faults: &[FaultSpan]) -> impl Iterator<Item = &FaultSpan> {
+fn active_faults(faults: &[FaultSpan]) -> impl Iterator<Item = &FaultSpan> {
     faults.iter().filter(|fault| fault.is_ever_active())
 }
 
 /// The description of a fault.
-pub(crate) fn sentence(fault: &FaultSpan) -> String {
+pub(crate) fn describe_fault(fault: &FaultSpan) -> String {
     let label = shown(&fault.label, 80);
     format!("{label}, from {:.2} s to {:.2} s", fault.from, fault.to)
 }
@@ -75,19 +75,19 @@ fn is_permanent(axis: &TimeAxis, fault: &FaultSpan) -> bool {
     fault.from <= 0.0 && fault.to >= axis.duration
 }
 
-fn ends(axis: &TimeAxis, fault: &FaultSpan) -> (f64, f64) {
+fn x_range(axis: &TimeAxis, fault: &FaultSpan) -> (f64, f64) {
     let (start, end) = (axis.x(fault.from), axis.x(fault.to));
     (start.min(end), start.max(end))
 }
 
 /// Places labels in rows without overlaps.
-pub(crate) struct Labels {
+pub(crate) struct LabelPlacer {
     rows: Vec<(f64, Vec<(f64, f64)>)>,
     left: f64,
     right: f64,
 }
 
-impl Labels {
+impl LabelPlacer {
     /// Creates an empty row at each baseline. A label goes into the first row that has room.
     pub(crate) fn new(base_lines: &[f64], left: f64, right: f64) -> Self {
         let rows = base_lines.iter().map(|base| (*base, Vec::new())).collect();
@@ -95,7 +95,7 @@ impl Labels {
     }
 
     /// Places a label at `x`, unless no row has room for it.
-    pub(crate) fn put(&mut self, class: &'static str, x: f64, text: &str) -> Option<Element> {
+    pub(crate) fn try_place(&mut self, class: &'static str, x: f64, text: &str) -> Option<Element> {
         let width = Face::Notice.width(text);
         let start = x.min(self.right - width).max(self.left);
         let end = start + width;
@@ -119,17 +119,17 @@ impl Labels {
 
 /// The labels of faults at the top of a chart: each within its own span.
 pub(crate) fn labels_inside(axis: &TimeAxis, faults: &[FaultSpan], baseline: f64) -> Vec<Element> {
-    let mut labels = Labels::new(&[baseline], axis.left, axis.right);
+    let mut labels = LabelPlacer::new(&[baseline], axis.left, axis.right);
     let fits = |fault: &&FaultSpan| {
-        let (from, to) = ends(axis, fault);
+        let (from, to) = x_range(axis, fault);
         Face::Notice.width(&shown(&fault.label, 40)) + 8.0 <= to - from
             && !is_permanent(axis, fault)
     };
-    active(faults)
+    active_faults(faults)
         .filter(fits)
         .filter_map(|fault| {
-            let x = ends(axis, fault).0 + 4.0;
-            labels.put("p-bad", x, &shown(&fault.label, 40))
+            let x = x_range(axis, fault).0 + 4.0;
+            labels.try_place("p-bad", x, &shown(&fault.label, 40))
         })
         .collect()
 }
@@ -138,10 +138,10 @@ pub(crate) fn labels_inside(axis: &TimeAxis, faults: &[FaultSpan], baseline: f64
 pub(crate) fn labels_above(
     axis: &TimeAxis,
     faults: &[FaultSpan],
-    mut labels: Labels,
+    mut labels: LabelPlacer,
 ) -> Vec<Element> {
     let mut right = axis.right;
-    active(faults)
+    active_faults(faults)
         .filter_map(|fault| {
             let text = Face::Notice
                 .fit(
@@ -154,9 +154,9 @@ pub(crate) fn labels_above(
                 right -= Face::Notice.width(&text) + 20.0;
                 right + 20.0
             } else {
-                ends(axis, fault).0
+                x_range(axis, fault).0
             };
-            let label = labels.put("p-bad p-over", x, &text)?;
+            let label = labels.try_place("p-bad p-over", x, &text)?;
             let drag_handle = Group {
                 data: Some(("data-fault", fault.origin.to_string())),
                 ..Group::of(vec![label])
@@ -181,7 +181,7 @@ mod tests {
             (8.0, 15.0),
             (20.0, 20.5),
         ];
-        let shaded = layers(&spans);
+        let shaded = ranges_to_shade(&spans);
         for moment in (0..210).map(|tenths| f64::from(tenths) / 10.0 + 0.05) {
             let count = |ranges: &[(f64, f64)]| {
                 let covering_ranges = ranges

@@ -1,7 +1,7 @@
 //! Sparklines: small charts of a metric over the run, without axes.
 
-use crate::chart::Scale;
-use crate::chart::thin_line;
+use crate::chart::YScale;
+use crate::chart::downsampled_path;
 use crate::geometry::{Point, Rect};
 use crate::scene::{Element, Scene};
 use crate::spans;
@@ -22,17 +22,17 @@ pub fn draw(
     "Trend over the run".clone_into(&mut scene.label);
     let y_range = (PADDING, height - PADDING);
     let x = |fraction: f64| PADDING + (width - 2.0 * PADDING) * fraction.clamp(0.0, 1.0);
-    for (_, from, to) in spans::layers(faults) {
+    for (_, from, to) in spans::ranges_to_shade(faults) {
         let rect = Rect::new(x(from), 0.0, (x(to) - x(from)).max(1.0), height);
         scene.push(Element::rect("p-span", rect, 0.0));
     }
-    let scale = Scale::over(Unit::Times, values.iter().copied(), false, y_range);
+    let scale = YScale::covering(Unit::Times, values.iter().copied(), false, y_range);
     let point = |bin: usize, value: f64| {
         let fraction = bin as f64 / (values.len() as f64 - 1.0).max(1.0);
         Point::new(x(fraction), scale.y(value))
     };
-    let data = thin_line(values, 2 * width.max(8.0) as usize, point);
-    scene.push(Element::path("p-trace p-stroke-1", data));
+    let path_data = downsampled_path(values, 2 * width.max(8.0) as usize, point);
+    scene.push(Element::path("p-trace p-stroke-1", path_data));
     if let Some(fraction) = cursor_share.filter(|fraction| (0.0..=1.0).contains(fraction)) {
         let (top, bottom) = (
             Point::new(x(fraction), 0.0),

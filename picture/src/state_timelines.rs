@@ -35,12 +35,12 @@ pub fn draw(
     let bottom = state_timelines.rows.len() as f64 * ROW_HEIGHT + 2.0;
     let mut scene = Scene::new("p-states", width, bottom + AXIS_HEIGHT);
     scene.label = format!("{} over time", shown(&state_timelines.title, 80));
-    scene
-        .elements
-        .extend(spans::shades("p-span", &axis, faults, 0.0, bottom));
+    scene.elements.extend(spans::draw_fault_shading(
+        "p-span", &axis, faults, 0.0, bottom,
+    ));
     for (index, row) in state_timelines.rows.iter().enumerate() {
         let top = index as f64 * ROW_HEIGHT;
-        scene.elements.push(label(row, &axis, top));
+        scene.elements.push(row_label(row, &axis, top));
         scene
             .elements
             .extend(row.spans.iter().map(|span| state_bar(span, &axis, top)));
@@ -55,7 +55,7 @@ pub fn draw(
         Point::new(axis.right, bottom),
     );
     scene.push(Element::line("p-axis", ends.0, ends.1));
-    scene.elements.extend(axis.words(bottom + 14.0));
+    scene.elements.extend(axis.draw_tick_labels(bottom + 14.0));
     let is_within_run = |at: &f64| (0.0..=duration).contains(at);
     if let Some(at) = cursor.filter(is_within_run) {
         let x = axis.x(at);
@@ -75,7 +75,7 @@ fn label_column_width(state_timelines: &StateTimeline, width: f64) -> f64 {
         .min(default_width.max(width * 0.3))
 }
 
-fn label(row: &StateTimelineRow, axis: &TimeAxis, top: f64) -> Element {
+fn row_label(row: &StateTimelineRow, axis: &TimeAxis, top: f64) -> Element {
     let text = Face::Small
         .fit(&name(&row.label), axis.left - LABEL_PADDING)
         .into_owned();
@@ -96,7 +96,7 @@ fn span_rect(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Rect {
 fn state_bar(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Element {
     let description = shown(&span.says, 80);
     let title = format!("{description}, from {:.2} s to {:.2} s", span.from, span.to);
-    Element::rect(class(span.tone), span_rect(span, axis, top), 2.0).titled(title)
+    Element::rect(tone_class(span.tone), span_rect(span, axis, top), 2.0).titled(title)
 }
 
 /// The state's label, if it fits in the span.
@@ -108,7 +108,7 @@ fn state_label(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Option<El
     fits.then(|| Element::words("p-live", Face::Small, at, Anchor::Start, text))
 }
 
-fn class(tone: Tone) -> &'static str {
+fn tone_class(tone: Tone) -> &'static str {
     match tone {
         Tone::Plain => "p-state",
         Tone::Good => "p-state-good",

@@ -10,7 +10,7 @@ thread_local! {
 
 /// Counts steps; does nothing outside tests.
 #[inline]
-pub(crate) fn count(steps: usize) {
+pub(crate) fn record(steps: usize) {
     #[cfg(test)]
     STEP_COUNT.set(STEP_COUNT.get() + steps);
     #[cfg(not(test))]
@@ -19,7 +19,7 @@ pub(crate) fn count(steps: usize) {
 
 /// The number of layout steps that a closure takes.
 #[cfg(test)]
-pub(crate) fn of(action: impl FnOnce()) -> usize {
+pub(crate) fn measure(action: impl FnOnce()) -> usize {
     let before = STEP_COUNT.get();
     action();
     STEP_COUNT.get() - before

@@ -8,9 +8,9 @@ use crate::spans;
 use crate::time_axis::TimeAxis;
 
 /// Space above the rows for a line of text.
-pub(crate) const HEAD: f64 = 20.0;
+pub(crate) const HEADER_HEIGHT: f64 = 20.0;
 /// Space below the rows for the axis labels.
-pub(crate) const FOOT: f64 = 22.0;
+pub(crate) const FOOTER_HEIGHT: f64 = 22.0;
 
 /// Options for drawing a time range of a run.
 #[derive(Clone, Copy, Debug)]
@@ -37,43 +37,43 @@ impl StretchOptions<'_> {
     }
 
     /// The plot area for rows whose total height is `height`.
-    pub(crate) fn plot(&self, height: f64) -> Rect {
+    pub(crate) fn plot_area(&self, height: f64) -> Rect {
         let axis = self.axis();
-        Rect::new(axis.left, HEAD, axis.right - axis.left, height)
+        Rect::new(axis.left, HEADER_HEIGHT, axis.right - axis.left, height)
     }
 
     /// True if a time range is at least partly visible.
-    pub(crate) fn shows(&self, from: f64, to: f64) -> bool {
+    pub(crate) fn is_range_visible(&self, from: f64, to: f64) -> bool {
         from <= self.to && to >= self.from
     }
 
     /// Draws the background of the rows: fault spans, time grid lines and axis labels.
-    pub(crate) fn background(&self, plot: Rect) -> Vec<Element> {
+    pub(crate) fn draw_background(&self, plot: Rect) -> Vec<Element> {
         let axis = self.axis();
         let mut elements =
-            spans::shades("p-span", &axis, &self.shown_faults(), plot.y, plot.bottom());
+            spans::draw_fault_shading("p-span", &axis, &self.shown_faults(), plot.y, plot.bottom());
         for (seconds, _) in axis.ticks() {
             let x = axis.x(seconds);
             let (top, bottom) = (Point::new(x, plot.y), Point::new(x, plot.bottom()));
             elements.push(Element::line("p-grid", top, bottom));
         }
-        elements.extend(axis.words(plot.bottom() + 16.0));
+        elements.extend(axis.draw_tick_labels(plot.bottom() + 16.0));
         elements
     }
 
     /// The names of faults above the rows.
-    pub(crate) fn fault_names(&self) -> Vec<Element> {
-        spans::labels_inside(&self.axis(), &self.shown_faults(), HEAD - 7.0)
+    pub(crate) fn draw_fault_labels(&self) -> Vec<Element> {
+        spans::labels_inside(&self.axis(), &self.shown_faults(), HEADER_HEIGHT - 7.0)
     }
 
     fn shown_faults(&self) -> Vec<FaultSpan> {
-        let is_visible = |fault: &&FaultSpan| self.shows(fault.from, fault.to);
+        let is_visible = |fault: &&FaultSpan| self.is_range_visible(fault.from, fault.to);
         self.faults.iter().filter(is_visible).cloned().collect()
     }
 
     /// The cursor line, if it is within the time range.
     pub(crate) fn cursor_line(&self, plot: Rect) -> Option<Element> {
-        let at = self.cursor.filter(|at| self.shows(*at, *at))?;
+        let at = self.cursor.filter(|at| self.is_range_visible(*at, *at))?;
         let x = self.axis().x(at);
         let (top, bottom) = (
             Point::new(x, plot.y - 5.0),
@@ -87,7 +87,7 @@ impl StretchOptions<'_> {
 /// legend.
 pub fn cursor(options: &StretchOptions<'_>, height: f64, below: f64) -> Scene {
     let mut scene = Scene::new("p-over-stretch", options.width, height);
-    let plot = options.plot(height - below - HEAD - FOOT);
+    let plot = options.plot_area(height - below - HEADER_HEIGHT - FOOTER_HEIGHT);
     scene.elements.extend(options.cursor_line(plot));
     scene
 }

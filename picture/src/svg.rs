@@ -9,7 +9,7 @@ use crate::theme::{self, Theme};
 
 /// Renders the scene as an inline `svg` element, which relies on the host page's style sheet.
 pub fn to_text(scene: &Scene) -> String {
-    render_root(scene, 1.0, |out| shapes(out, scene))
+    render_root(scene, 1.0, |out| write_elements(out, scene))
 }
 
 /// Renders a standalone SVG file, with a background and an embedded style sheet.
@@ -17,26 +17,28 @@ pub fn to_text(scene: &Scene) -> String {
 /// CSS variables are replaced by their values, because typesetting tools do not support them.
 pub fn standalone(scene: &Scene, theme: Theme) -> String {
     render_with_style(scene, &theme::resolved(theme), 1.0, |out| {
-        shapes(out, scene);
+        write_elements(out, scene);
     })
 }
 
 /// Like [`standalone`], but follows the browser's light or dark colour scheme.
 pub fn in_both_themes(scene: &Scene) -> String {
-    render_with_style(scene, &both_themes(), 1.0, |out| shapes(out, scene))
+    render_with_style(scene, &light_and_dark_css(), 1.0, |out| {
+        write_elements(out, scene)
+    })
 }
 
 /// Renders a looping SVG animation, which shows frame `still` where animation is disabled. A single frame gives a static picture. Without a
 /// theme, it follows the reader's colour scheme.
 #[doc(hidden)]
 pub fn file(frames: &[Scene], still: usize, theme: Option<Theme>, scale: f64) -> String {
-    let style = theme.map_or_else(both_themes, theme::resolved);
+    let style = theme.map_or_else(light_and_dark_css, theme::resolved);
     if let [scene] = frames {
-        return render_with_style(scene, &style, scale, |out| shapes(out, scene));
+        return render_with_style(scene, &style, scale, |out| write_elements(out, scene));
     }
-    let style = style + &animation::style(frames.len(), still);
+    let style = style + &animation::css_rules(frames.len(), still);
     render_with_style(&frames[still], &style, scale, |out| {
-        animation::write(out, frames, still);
+        animation::write_frames(out, frames, still);
     })
 }
 
@@ -52,7 +54,7 @@ pub(crate) fn with_fragments(file: &str) -> String {
     )
 }
 
-fn both_themes() -> String {
+fn light_and_dark_css() -> String {
     let [light, dark] = [Theme::Light, Theme::Dark].map(theme::resolved);
     format!("{light}\n@media (prefers-color-scheme: dark) {{\n{dark}\n}}")
 }
@@ -68,14 +70,14 @@ fn render_with_style(
         out.push_str(style);
         out.push_str("</style>\n");
         let canvas = Rect::new(0.0, 0.0, scene.width, scene.height);
-        element(out, &Element::rect("p-ground", canvas, 0.0));
+        write_element(out, &Element::rect("p-ground", canvas, 0.0));
         content(out);
     })
 }
 
 fn render_root(scene: &Scene, scale: f64, content: impl FnOnce(&mut String)) -> String {
-    let mut root = scene.attributes();
-    for (name, value) in &mut root {
+    let mut root_attributes = scene.attributes();
+    for (name, value) in &mut root_attributes {
         match *name {
             "width" => *value = print(scene.width * scale),
             "height" => *value = print(scene.height * scale),
@@ -83,53 +85,53 @@ fn render_root(scene: &Scene, scale: f64, content: impl FnOnce(&mut String)) -> 
         }
     }
     let mut out = String::from("<svg xmlns=\"http://www.w3.org/2000/svg\"");
-    attributes(&mut out, &root);
+    write_attributes(&mut out, &root_attributes);
     out.push_str(">\n");
     content(&mut out);
     out.push_str("</svg>\n");
     out
 }
 
-fn shapes(out: &mut String, scene: &Scene) {
+fn write_elements(out: &mut String, scene: &Scene) {
     for shape in &scene.elements {
-        element(out, shape);
+        write_element(out, shape);
     }
 }
 
-fn element(out: &mut String, shape: &Element) {
+fn write_element(out: &mut String, shape: &Element) {
     out.push('<');
     out.push_str(shape.tag());
-    attributes(out, &shape.attributes());
+    write_attributes(out, &shape.attributes());
     out.push('>');
     if let Some(title) = &shape.title {
         out.push_str("<title>");
-        escape(out, title);
+        write_escaped(out, title);
         out.push_str("</title>");
     }
-    escape(out, shape.text().unwrap_or_default());
+    write_escaped(out, shape.text().unwrap_or_default());
     if !shape.children().is_empty() {
         out.push('\n');
     }
     for child in shape.children() {
-        element(out, child);
+        write_element(out, child);
     }
     out.push_str("</");
     out.push_str(shape.tag());
     out.push_str(">\n");
 }
 
-fn attributes(out: &mut String, pairs: &[(&'static str, String)]) {
+fn write_attributes(out: &mut String, pairs: &[(&'static str, String)]) {
     for (name, value) in pairs {
         out.push(' ');
         out.push_str(name);
         out.push_str("=\"");
-        escape(out, value);
+        write_escaped(out, value);
         out.push('"');
     }
 }
 
 /// Escapes text for XML, and drops the characters that XML forbids.
-fn escape(out: &mut String, text: &str) {
+fn write_escaped(out: &mut String, text: &str) {
     for letter in text.chars() {
         match letter {
             '&' => out.push_str("&amp;"),

@@ -66,12 +66,12 @@ mod tests {
     }
 
     fn contrast(theme: Theme, foreground: &str, background: &str) -> f64 {
-        let value = |name: &str| {
+        let luminance_of = |name: &str| {
             let variables = theme.variables();
             let variable = variables.iter().find(|(key, _)| *key == name);
             luminance(variable.unwrap_or_else(|| panic!("{name} is missing")).1)
         };
-        let (a, b) = (value(foreground), value(background));
+        let (a, b) = (luminance_of(foreground), luminance_of(background));
         (a.max(b) + 0.05) / (a.min(b) + 0.05)
     }
 

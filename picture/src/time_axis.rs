@@ -88,7 +88,7 @@ impl TimeAxis {
     }
 
     /// The tick labels on this baseline, kept within the picture.
-    pub(crate) fn words(&self, baseline: f64) -> Vec<Element> {
+    pub(crate) fn draw_tick_labels(&self, baseline: f64) -> Vec<Element> {
         let tick_label = |(seconds, text): (f64, String)| {
             let x = self.x(seconds);
             let half_width = Face::Small.width(&text) / 2.0;
@@ -141,11 +141,11 @@ fn round_step(min_step: f64) -> f64 {
         let step = LONG_STEPS.into_iter().find(|step| *step >= min_step);
         return step.unwrap_or_else(|| (min_step / 7200.0).ceil() * 7200.0);
     }
-    nice(min_step)
+    round_up_to_nice_step(min_step)
 }
 
 /// Rounds up to 1, 2 or 5 times a power of ten.
-pub(crate) fn nice(min_step: f64) -> f64 {
+pub(crate) fn round_up_to_nice_step(min_step: f64) -> f64 {
     let decade = libm::pow(10.0, libm::floor(libm::log10(min_step.max(1e-12))));
     let steps = [1.0, 2.0, 5.0].into_iter().map(|step| step * decade);
     steps
@@ -160,8 +160,8 @@ mod tests {
 
     #[test]
     fn steps_are_round() {
-        assert!((nice(0.3) - 0.5).abs() < 1e-12);
-        assert!((nice(7.0) - 10.0).abs() < 1e-12);
+        assert!((round_up_to_nice_step(0.3) - 0.5).abs() < 1e-12);
+        assert!((round_up_to_nice_step(7.0) - 10.0).abs() < 1e-12);
         assert!((round_step(25.0) - 30.0).abs() < 1e-12);
         assert!((round_step(20_000.0) - 21_600.0).abs() < 1e-9);
     }

@@ -6,7 +6,7 @@ use crate::geometry::{Point, Rect};
 use crate::lettering::shown;
 use crate::number::{plural, print};
 use crate::scene::{Element, Group, Scene};
-use crate::spans::{self, Labels};
+use crate::spans::{self, LabelPlacer};
 use crate::time_axis::{RIGHT, TimeAxis};
 
 /// Height of the bar.
@@ -51,12 +51,12 @@ pub fn draw(options: &TimelineOptions<'_>) -> Scene {
         print(axis.duration),
         plural(fault_count, "fault")
     );
-    scene.elements.extend(track(&axis, bar, options));
-    scene.elements.extend(ticks(&axis, bar));
+    scene.elements.extend(draw_track(&axis, bar, options));
+    scene.elements.extend(draw_ticks(&axis, bar));
     scene.elements.extend(event_markers(&axis, bar, options));
     // The playhead passes behind the labels.
-    scene.push(playhead(&axis, bar, options.cursor));
-    let labels = labels(&axis, top, options.width, fault_count);
+    scene.push(draw_playhead(&axis, bar, options.cursor));
+    let labels = fault_label_placer(&axis, top, options.width, fault_count);
     // With many faults, only some labels fit. Label the faults at the cursor first, so that a neighbour's label is not mistaken for theirs.
     let has_priority = |fault: &FaultSpan| {
         fault_count > MAX_FAULTS_IN_TWO_ROWS && (fault.from..fault.to).contains(&options.cursor)
@@ -70,7 +70,7 @@ pub fn draw(options: &TimelineOptions<'_>) -> Scene {
 }
 
 /// The rows for fault labels, lowest first. Many faults get a single row, because two crowded rows make it hard to match labels to spans.
-fn labels(axis: &TimeAxis, top: f64, width: f64, faults: usize) -> Labels {
+fn fault_label_placer(axis: &TimeAxis, top: f64, width: f64, faults: usize) -> LabelPlacer {
     let rows: Vec<f64> = [top - 9.0, top - 22.0]
         .into_iter()
         .filter(|base| *base >= 19.0)
@@ -80,28 +80,28 @@ fn labels(axis: &TimeAxis, top: f64, width: f64, faults: usize) -> Labels {
             2
         })
         .collect();
-    Labels::new(&rows, axis.left.min(2.0), width - RIGHT.min(2.0))
+    LabelPlacer::new(&rows, axis.left.min(2.0), width - RIGHT.min(2.0))
 }
 
-fn track(axis: &TimeAxis, bar: Rect, options: &TimelineOptions<'_>) -> Vec<Element> {
+fn draw_track(axis: &TimeAxis, bar: Rect, options: &TimelineOptions<'_>) -> Vec<Element> {
     let elapsed_bar = Rect::new(bar.x, bar.y, axis.x(options.cursor) - bar.x, BAR_HEIGHT);
     let mut elements = vec![
         Element::rect("p-track", bar, BAR_HEIGHT / 2.0),
         Element::rect("p-past", elapsed_bar, BAR_HEIGHT / 2.0).keyed("past"),
     ];
-    elements.extend(spans::shades(
+    elements.extend(spans::draw_fault_shading(
         "p-fault",
         axis,
         options.faults,
         bar.y,
         bar.bottom(),
     ));
-    elements.extend(window(axis, bar, options.window));
+    elements.extend(draw_window_bracket(axis, bar, options.window));
     elements
 }
 
 /// A bracket under the bar that marks the measurement window.
-fn window(axis: &TimeAxis, bar: Rect, window: (f64, f64)) -> Option<Element> {
+fn draw_window_bracket(axis: &TimeAxis, bar: Rect, window: (f64, f64)) -> Option<Element> {
     let (from, to) = (axis.x(window.0), axis.x(window.1));
     let covers_whole_run = from <= bar.x && to >= bar.right();
     let (from, to) = (print(from), print(to));
@@ -114,14 +114,14 @@ fn window(axis: &TimeAxis, bar: Rect, window: (f64, f64)) -> Option<Element> {
     })
 }
 
-fn ticks(axis: &TimeAxis, bar: Rect) -> Vec<Element> {
+fn draw_ticks(axis: &TimeAxis, bar: Rect) -> Vec<Element> {
     let tick = |(seconds, _): (f64, String)| {
         let x = axis.x(seconds);
         let (from, to) = (bar.bottom() + 4.0, bar.bottom() + 8.0);
         Element::line("p-tick", Point::new(x, from), Point::new(x, to))
     };
     let mut elements: Vec<Element> = axis.ticks().into_iter().map(tick).collect();
-    elements.extend(axis.words(bar.bottom() + 20.0));
+    elements.extend(axis.draw_tick_labels(bar.bottom() + 20.0));
     elements
 }
 
@@ -132,27 +132,27 @@ fn event_markers(axis: &TimeAxis, bar: Rect, options: &TimelineOptions<'_>) -> V
     let cues = options.cues.iter().filter(|cue| is_within_run(&cue.0));
     let cues = cues.map(|(at, caption)| {
         let title = format!("{}, at {at:.2} s", shown(caption, 80));
-        diamond(Point::new(axis.x(*at), middle)).titled(title)
+        cue_marker(Point::new(axis.x(*at), middle)).titled(title)
     });
     let evidence_times = options.evidence.iter().filter(|at| is_within_run(at));
     let evidence_markers = evidence_times.map(|at| {
         let title = format!("Evidence, at {at:.2} s");
-        triangle(Point::new(axis.x(*at), middle)).titled(title)
+        evidence_marker(Point::new(axis.x(*at), middle)).titled(title)
     });
     cues.chain(evidence_markers).collect()
 }
 
-fn diamond(at: Point) -> Element {
+fn cue_marker(at: Point) -> Element {
     let (x, y) = (print(at.x), print(at.y - 8.0));
     Element::path("p-cue", format!("M{x} {y}l5.5 8l-5.5 8l-5.5 -8Z"))
 }
 
-fn triangle(at: Point) -> Element {
+fn evidence_marker(at: Point) -> Element {
     let (x, y) = (print(at.x), print(at.y - 8.0));
     Element::path("p-proof", format!("M{x} {y}l7 13l-14 0Z"))
 }
 
-fn playhead(axis: &TimeAxis, bar: Rect, cursor: f64) -> Element {
+fn draw_playhead(axis: &TimeAxis, bar: Rect, cursor: f64) -> Element {
     let x = axis.x(cursor);
     let top = 5.5;
     let children = vec![

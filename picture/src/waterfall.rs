@@ -9,18 +9,18 @@ use crate::scene::{Anchor, Element};
 use crate::time_axis::{RIGHT, TimeAxis};
 
 /// The minimum height of a row.
-pub(crate) const ROW: f64 = 14.0;
+pub(crate) const MIN_ROW_HEIGHT: f64 = 14.0;
 /// Indentation of a nested row.
 const INDENT: f64 = 6.0;
 /// Width of the narrowest bar.
 const MIN_BAR_WIDTH: f64 = 1.5;
 /// Space between a bar and its text.
-const GAP: f64 = 7.0;
+const TEXT_GAP: f64 = 7.0;
 /// The maximum number of characters shown for a row's label or text.
 const TEXT_LIMIT: usize = 80;
 
 /// Lays out rows: labels from `left` to the axis, then bars.
-pub(crate) struct Rows {
+pub(crate) struct RowPainter {
     pub(crate) left: f64,
     pub(crate) axis: TimeAxis,
 }
@@ -31,18 +31,18 @@ fn indent(lane: &Lane) -> f64 {
 
 /// The width that the label of a row needs.
 pub(crate) fn label_width(lane: &Lane) -> f64 {
-    indent(lane) + Face::Small.width(&shown(&lane.label, TEXT_LIMIT)) + GAP + 1.0
+    indent(lane) + Face::Small.width(&shown(&lane.label, TEXT_LIMIT)) + TEXT_GAP + 1.0
 }
 
 /// The end of a row or of its last segment, in seconds.
-pub(crate) fn end(lane: &Lane) -> f64 {
+pub(crate) fn end_time(lane: &Lane) -> f64 {
     lane.segments
         .iter()
         .map(|&(_, end, _)| end)
         .fold(lane.to, f64::max)
 }
 
-impl Rows {
+impl RowPainter {
     fn right(&self) -> f64 {
         self.axis.right + RIGHT - 2.0
     }
@@ -50,7 +50,10 @@ impl Rows {
     /// The x coordinate and anchor of a row's text beside its bar; `None` if it fits on neither side.
     fn text_position(&self, lane: &Lane) -> Option<(f64, Anchor)> {
         let width = Face::Small.width(&shown(&lane.text, TEXT_LIMIT));
-        let (before, after) = (self.axis.x(lane.from) - GAP, self.axis.x(end(lane)) + GAP);
+        let (before, after) = (
+            self.axis.x(lane.from) - TEXT_GAP,
+            self.axis.x(end_time(lane)) + TEXT_GAP,
+        );
         if after + width <= self.right() {
             return Some((after, Anchor::Start));
         }
@@ -71,7 +74,7 @@ impl Rows {
                 (middle - thickness / 2.0, thickness),
             )
         } else {
-            let thickness = thickness.min(height - ROW);
+            let thickness = thickness.min(height - MIN_ROW_HEIGHT);
             let x = self
                 .axis
                 .x(lane.from)
@@ -85,14 +88,14 @@ impl Rows {
             Tone::Busy => "f-text-busy",
             Tone::Bad => "f-text-bad",
         };
-        let mut elements = self.bars(lane, band);
+        let mut elements = self.draw_bars(lane, band);
         elements.push(Element::words(class, Face::Small, at, anchor, fitted_text));
         if !lane.label.is_empty() {
             let (at, label) = (
                 Point::new(self.left + indent(lane), middle + 4.0),
                 shown(&lane.label, TEXT_LIMIT),
             );
-            let label = Face::Small.fit(&label, self.axis.left - at.x - GAP);
+            let label = Face::Small.fit(&label, self.axis.left - at.x - TEXT_GAP);
             elements.push(Element::words(
                 "p-live",
                 Face::Small,
@@ -104,7 +107,7 @@ impl Rows {
         elements
     }
 
-    fn bars(&self, lane: &Lane, (top, height): (f64, f64)) -> Vec<Element> {
+    fn draw_bars(&self, lane: &Lane, (top, height): (f64, f64)) -> Vec<Element> {
         let rect = |from: f64, to: f64, top: f64, height: f64| {
             let x = self.axis.x(from);
             Rect::new(x, top, (self.axis.x(to) - x).max(MIN_BAR_WIDTH), height)
@@ -127,28 +130,28 @@ impl Rows {
             .filter(|segment| self.is_visible(segment))
         {
             elements.push(Element::rect(
-                class(spent),
+                component_class(spent),
                 rect(from, to, top, height),
                 0.0,
             ));
         }
-        let pitch = height / lane.calls.len() as f64;
-        let strand_height = (pitch * 0.6).max(1.0);
+        let call_spacing = height / lane.calls.len() as f64;
+        let strand_height = (call_spacing * 0.6).max(1.0);
         for (index, segments) in lane.calls.iter().enumerate() {
             let visible_segments = segments
                 .iter()
                 .skip(1)
                 .filter(|segment| self.is_visible(segment));
             for &(from, to, spent) in segments.iter().take(1).chain(visible_segments) {
-                let bar = rect(from, to, top + index as f64 * pitch, strand_height);
-                elements.push(Element::rect(class(spent), bar, 0.0));
+                let bar = rect(from, to, top + index as f64 * call_spacing, strand_height);
+                elements.push(Element::rect(component_class(spent), bar, 0.0));
             }
         }
         if lane.tone == Tone::Bad {
             elements.push(Element::rect("f-line f-bad", full_bar, 0.0));
         }
         // Mark the point at which the caller stopped waiting while the callee kept working.
-        if self.axis.x(end(lane)) > full_bar.right() + MIN_BAR_WIDTH {
+        if self.axis.x(end_time(lane)) > full_bar.right() + MIN_BAR_WIDTH {
             let mark = Rect::new(full_bar.right() - 1.0, top - 2.0, 2.5, height + 4.0);
             elements.push(Element::rect("p-failure", mark, 0.0));
         }
@@ -156,7 +159,7 @@ impl Rows {
     }
 
     pub(crate) fn is_point(&self, lane: &Lane) -> bool {
-        self.axis.x(end(lane)) - self.axis.x(lane.from) < 3.0
+        self.axis.x(end_time(lane)) - self.axis.x(lane.from) < 3.0
     }
 
     pub(crate) fn is_visible(&self, &(from, to, _): &(f64, f64, Spent)) -> bool {
@@ -165,7 +168,7 @@ impl Rows {
 }
 
 /// The CSS class of a latency component.
-pub(crate) fn class(spent: Spent) -> &'static str {
+pub(crate) fn component_class(spent: Spent) -> &'static str {
     match spent {
         Spent::Queue => "p-fill-2",
         Spent::Work => "p-fill-1",

@@ -12,7 +12,7 @@ use crate::lettering::{Face, shown};
 
 use crate::scene::{Anchor, Element, Scene};
 use crate::time_axis::TimeAxis;
-use crate::waterfall::{Rows, class};
+use crate::waterfall::{RowPainter, component_class};
 
 /// Space on the left and on the right.
 const SIDE_MARGIN: f64 = 16.0;
@@ -55,9 +55,11 @@ pub fn bars(why: &Why, width: f64) -> Scene {
         ));
         scene
             .elements
-            .extend(stack(why, time, scale, y + ROW_HEIGHT));
+            .extend(draw_stacked_bar(why, time, scale, y + ROW_HEIGHT));
     }
-    scene.elements.extend(legend(why, width, top + ROW_HEIGHT));
+    scene
+        .elements
+        .extend(draw_legend(why, width, top + ROW_HEIGHT));
     scene
 }
 
@@ -73,7 +75,7 @@ fn describe_part(part: &Part) -> String {
 }
 
 /// The stacked bar of one group. Components are numbered where there is room.
-fn stack(why: &Why, time: fn(&Part) -> f64, scale: f64, top: f64) -> Vec<Element> {
+fn draw_stacked_bar(why: &Why, time: fn(&Part) -> f64, scale: f64, top: f64) -> Vec<Element> {
     let mut x = SIDE_MARGIN;
     let mut elements = Vec::new();
     for (index, part) in why.parts.iter().enumerate() {
@@ -86,7 +88,7 @@ fn stack(why: &Why, time: fn(&Part) -> f64, scale: f64, top: f64) -> Vec<Element
                 shown(&part.says, 80),
                 Unit::Seconds.print(time(part))
             );
-            elements.push(Element::rect(class(part.spent), rect, 0.0).titled(title));
+            elements.push(Element::rect(component_class(part.spent), rect, 0.0).titled(title));
         }
         let number = (index + 1).to_string();
         if width >= Face::Small.width(&number) + 12.0 {
@@ -115,7 +117,7 @@ fn number_badge(center: Point, number: String) -> [Element; 2] {
 const MIN_FULL_LEGEND_WIDTH: f64 = 480.0;
 
 /// Lists each latency component with its mean in both groups and their difference.
-fn legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
+fn draw_legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
     let shown_columns = if width < MIN_FULL_LEGEND_WIDTH {
         2.0
     } else {
@@ -125,7 +127,7 @@ fn legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
     let column_numbers = column_numbers.take_while(move |column| *column <= shown_columns);
     let columns = column_numbers
         .map(move |column| width - SIDE_MARGIN - (shown_columns - column) * NUMBER_WIDTH);
-    let line = |base: f64, cells: [String; 3]| {
+    let draw_row = |base: f64, cells: [String; 3]| {
         let cell = move |(x, text): (f64, String)| {
             Element::words(
                 "p-live",
@@ -138,14 +140,14 @@ fn legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
         columns.clone().zip(cells).map(cell)
     };
     let mut elements: Vec<Element> =
-        line(top, ["slow", "usual", "longer"].map(str::to_owned)).collect();
+        draw_row(top, ["slow", "usual", "longer"].map(str::to_owned)).collect();
     let label_width = width - 2.0 * SIDE_MARGIN - shown_columns * NUMBER_WIDTH - 10.0;
     for (index, part) in why.parts.iter().enumerate() {
-        let base = top + (index as f64 + 1.0) * ROW_HEIGHT;
-        let at = Point::new(SIDE_MARGIN, base);
+        let baseline = top + (index as f64 + 1.0) * ROW_HEIGHT;
+        let at = Point::new(SIDE_MARGIN, baseline);
         elements.push(Element::rect(
-            class(part.spent),
-            Rect::new(at.x, base - 10.0, 4.0, 12.0),
+            component_class(part.spent),
+            Rect::new(at.x, baseline - 10.0, 4.0, 12.0),
             0.0,
         ));
         let label = format!("{} {}", index + 1, shown(&part.says, 80));
@@ -155,15 +157,15 @@ fn legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
             Element::words("p-live", Face::Small, label_at, Anchor::Start, fitted_label)
                 .titled(label),
         );
-        elements.extend(line(base, times(part.slow, part.usual)));
+        elements.extend(draw_row(baseline, latency_cells(part.slow, part.usual)));
     }
-    let base = top + (why.parts.len() as f64 + 1.0) * ROW_HEIGHT;
+    let baseline = top + (why.parts.len() as f64 + 1.0) * ROW_HEIGHT;
     let (left, right) = (
-        Point::new(SIDE_MARGIN, base - 14.0),
-        Point::new(width - SIDE_MARGIN, base - 14.0),
+        Point::new(SIDE_MARGIN, baseline - 14.0),
+        Point::new(width - SIDE_MARGIN, baseline - 14.0),
     );
     elements.push(Element::line("p-axis", left, right));
-    let at = Point::new(SIDE_MARGIN + 10.0, base);
+    let at = Point::new(SIDE_MARGIN + 10.0, baseline);
     elements.push(Element::words(
         "p-live",
         Face::Small,
@@ -171,11 +173,14 @@ fn legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
         Anchor::Start,
         "Latency",
     ));
-    elements.extend(line(base, times(why.slow.mean, why.usual.mean)));
+    elements.extend(draw_row(
+        baseline,
+        latency_cells(why.slow.mean, why.usual.mean),
+    ));
     elements
 }
 
-fn times(slow: f64, usual: f64) -> [String; 3] {
+fn latency_cells(slow: f64, usual: f64) -> [String; 3] {
     [slow, usual, slow - usual].map(|seconds| Unit::Seconds.print(seconds))
 }
 
@@ -196,14 +201,14 @@ pub fn waterfall(request: &Waterfall, width: f64) -> Scene {
             Point::new(x, height),
         ));
     }
-    scene.elements.extend(axis.words(height + 16.0));
-    let rows = Rows {
+    scene.elements.extend(axis.draw_tick_labels(height + 16.0));
+    let row_painter = RowPainter {
         left: SIDE_MARGIN,
         axis,
     };
     for (index, row) in request.rows.iter().enumerate() {
-        scene.elements.extend(rows.draw(
-            &lane(row, axis.to()),
+        scene.elements.extend(row_painter.draw(
+            &lane_for_row(row, axis.to()),
             index as f64 * ROW_HEIGHT,
             ROW_HEIGHT,
         ));
@@ -212,7 +217,7 @@ pub fn waterfall(request: &Waterfall, width: f64) -> Scene {
 }
 
 /// Converts a row to a waterfall lane. An unfinished row extends to `end`.
-fn lane(row: &Row, end: f64) -> Lane {
+fn lane_for_row(row: &Row, end: f64) -> Lane {
     let mut lane = Lane::default();
     (lane.depth, lane.from, lane.to) = (row.depth, row.from, row.to.unwrap_or(end));
     lane.label.clone_from(&row.says);
@@ -233,7 +238,7 @@ mod tests {
 
     use super::*;
 
-    fn part(slow: f64, usual: f64) -> Part {
+    fn queue_component(slow: f64, usual: f64) -> Part {
         Part {
             spent: Spent::Queue,
             says: "waiting for a slot at db".to_owned(),
@@ -255,12 +260,12 @@ mod tests {
         let why = Why {
             slow: group(0.4),
             usual: group(0.1),
-            parts: vec![part(0.3, 0.05), part(0.1, 0.05)],
+            parts: vec![queue_component(0.3, 0.05), queue_component(0.1, 0.05)],
             ..Why::default()
         };
         let length = |time: fn(&Part) -> f64| {
             let scale = 1000.0;
-            let bars = stack(&why, time, scale, 0.0);
+            let bars = draw_stacked_bar(&why, time, scale, 0.0);
             let rects = bars.iter().filter(|element| element.title.is_some());
             let widths = rects.filter_map(|element| match &element.shape {
                 crate::scene::Shape::Rect { rect, .. } => Some(rect.width + 1.0),

@@ -5,11 +5,11 @@ use netsplit_base::summary::{Curve, Histogram};
 use netsplit_base::unit::Unit;
 
 use super::scale::format_with_unit;
-use super::{Scale, levels, trace};
+use super::{YScale, draw_y_axis, trace};
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, name};
 use crate::scene::{Anchor, Element, Group, Scene};
-use crate::time_axis::{LEFT, RIGHT, nice};
+use crate::time_axis::{LEFT, RIGHT, round_up_to_nice_step};
 
 /// Space above the plot, for one row of marks.
 const TOP_MARGIN: f64 = 20.0;
@@ -31,8 +31,8 @@ pub fn histogram(
         .iter()
         .chain(baseline_counts)
         .map(|count| *count as f64);
-    let scale = Scale::over(Unit::Count, counts, false, area.y_range());
-    let mut scene = area.scene("Histogram of latencies", &scale);
+    let scale = YScale::covering(Unit::Count, counts, false, area.y_range());
+    let mut scene = area.scene_with_axes("Histogram of latencies", &scale);
     scene.interactive = true;
     let max_count = data.counts.iter().copied().max().unwrap_or_default();
     for (index, count) in data.counts.iter().enumerate() {
@@ -40,16 +40,16 @@ pub fn histogram(
             && *count > 0
         {
             let (left, right) = (area.x(*from), area.x(*to));
-            let top = scale.y(*count as f64).min(scale.base() - 1.0);
+            let top = scale.y(*count as f64).min(scale.baseline_y() - 1.0);
             let column_width = (right - left - 0.6).max(0.6);
-            let rect = Rect::new(left, top, column_width, scale.base() - top);
+            let rect = Rect::new(left, top, column_width, scale.baseline_y() - top);
             let title = format!(
                 "{count} requests took {} to {}",
                 Unit::Seconds.print(*from),
                 Unit::Seconds.print(*to)
             );
             let column = Element::rect("p-column", rect, 0.0);
-            scene.push(button(column, index, title, *count == max_count));
+            scene.push(column_button(column, index, title, *count == max_count));
         }
     }
     if let Some(other) = other {
@@ -58,14 +58,14 @@ pub fn histogram(
             let y = scale.y(*count as f64);
             [bounds[0], bounds[1]].map(|bound| Point::new(area.x(bound), y))
         });
-        scene.push(baseline(steps.collect()));
+        scene.push(baseline_line(steps.collect()));
     }
-    scene.elements.extend(area.marks(marks));
+    scene.elements.extend(area.draw_marks(marks));
     scene
 }
 
 /// Wraps a histogram column in a button.
-fn button(column: Element, index: usize, title: String, is_tab_stop: bool) -> Element {
+fn column_button(column: Element, index: usize, title: String, is_tab_stop: bool) -> Element {
     let group = Group {
         data: Some(("data-column", index.to_string())),
         role: Some("button"),
@@ -77,8 +77,11 @@ fn button(column: Element, index: usize, title: String, is_tab_stop: bool) -> El
 }
 
 /// The line of the baseline run.
-fn baseline(points: Vec<Point>) -> Element {
-    Element::path("p-trace p-baseline p-stroke-1", trace::outline(&[points]))
+fn baseline_line(points: Vec<Point>) -> Element {
+    Element::path(
+        "p-trace p-baseline p-stroke-1",
+        trace::polyline_path(&[points]),
+    )
 }
 
 /// Draws a latency CDF on a logarithmic axis, optionally with a second run for comparison. `marks` are `(label, seconds)` markers, such as p99.
@@ -90,25 +93,25 @@ pub fn cdf(
     marks: &[(String, f64)],
 ) -> Scene {
     let area = PlotArea::new([Some(data), other], width, height, marks);
-    let scale = Scale::over(Unit::Share, [0.0, 1.0].into_iter(), false, area.y_range());
-    let mut scene = area.scene("Cumulative latency distribution", &scale);
+    let scale = YScale::covering(Unit::Share, [0.0, 1.0].into_iter(), false, area.y_range());
+    let mut scene = area.scene_with_axes("Cumulative latency distribution", &scale);
     if let Some(points) = other.and_then(|other| area.cdf_points(other, &scale)) {
-        scene.push(baseline(points));
+        scene.push(baseline_line(points));
     }
     if let Some(points) = area.cdf_points(data, &scale) {
         scene.push(Element::path(
             "p-trace p-stroke-1",
-            trace::outline(&[points]),
+            trace::polyline_path(&[points]),
         ));
     }
-    scene.elements.extend(area.marks(marks));
+    scene.elements.extend(area.draw_marks(marks));
     scene
 }
 
 /// Plots one quantity against another, on a logarithmic x axis. For ratios, the y axis spans 0 to 100%.
 pub fn curve(data: &Curve, width: f64, height: f64) -> Scene {
     let x_values: Vec<f64> = data.points.iter().map(|point| point.0).collect();
-    let area = PlotArea::over(data.x, &x_values, width, height);
+    let area = PlotArea::covering(data.x, &x_values, width, height);
     let fixed_bounds: &[f64] = if data.unit == Unit::Share {
         &[0.0, 1.0]
     } else {
@@ -118,13 +121,13 @@ pub fn curve(data: &Curve, width: f64, height: f64) -> Scene {
     let expected = expected.map_or(&[][..], |model| &model.values[..]);
     let values = data.points.iter().map(|point| point.1);
     let values = values.chain(expected.iter().copied());
-    let scale = Scale::over(
+    let scale = YScale::covering(
         data.unit,
         values.chain(fixed_bounds.iter().copied()),
         false,
         area.y_range(),
     );
-    let mut scene = area.scene(&data.title, &scale);
+    let mut scene = area.scene_with_axes(&data.title, &scale);
     let mut draw = |class: &'static str, values: &mut dyn Iterator<Item = f64>| {
         let points = x_values.iter().copied().zip(values);
         let finite_points = points.filter(|(at, value)| at.is_finite() && value.is_finite());
@@ -132,7 +135,7 @@ pub fn curve(data: &Curve, width: f64, height: f64) -> Scene {
             .map(|(at, value)| Point::new(area.x(at), scale.y(value)))
             .collect();
         if !polyline.is_empty() {
-            scene.push(Element::path(class, trace::outline(&[polyline])));
+            scene.push(Element::path(class, trace::polyline_path(&[polyline])));
         }
     };
     draw(
@@ -152,8 +155,8 @@ pub(super) struct PlotArea {
     width: f64,
     height: f64,
     plot: Rect,
-    lower: f64,
-    upper: f64,
+    x_min: f64,
+    x_max: f64,
 }
 
 impl PlotArea {
@@ -173,11 +176,11 @@ impl PlotArea {
         });
         let mark_values = marks.iter().map(|mark| mark.1);
         let values: Vec<f64> = bounds.copied().chain(mark_values).collect();
-        Self::over(Unit::Seconds, &values, width, height)
+        Self::covering(Unit::Seconds, &values, width, height)
     }
 
     /// A plot whose axis covers all the values.
-    pub(super) fn over(unit: Unit, values: &[f64], width: f64, height: f64) -> Self {
+    pub(super) fn covering(unit: Unit, values: &[f64], width: f64, height: f64) -> Self {
         let positive_values = || {
             values
                 .iter()
@@ -198,20 +201,20 @@ impl PlotArea {
             width,
             height,
             plot: Rect::new(LEFT, TOP_MARGIN, right - LEFT, bottom - TOP_MARGIN),
-            lower,
-            upper,
+            x_min: lower,
+            x_max: upper,
         }
     }
 
     /// The cumulative distribution as a line; `None` if the histogram is empty.
-    fn cdf_points(&self, data: &Histogram, scale: &Scale) -> Option<Vec<Point>> {
+    fn cdf_points(&self, data: &Histogram, scale: &YScale) -> Option<Vec<Point>> {
         let total: u64 = data.counts.iter().sum();
         let first_bound = data.bounds.first().filter(|_| total > 0)?;
         let mut points = vec![Point::new(self.x(*first_bound), scale.y(0.0))];
-        let mut sum = 0;
+        let mut cumulative_count = 0;
         for (count, bound) in data.counts.iter().zip(data.bounds.iter().skip(1)) {
-            sum += count;
-            let fraction = sum as f64 / total as f64;
+            cumulative_count += count;
+            let fraction = cumulative_count as f64 / total as f64;
             points.push(Point::new(self.x(*bound), scale.y(fraction)));
         }
         Some(points)
@@ -222,44 +225,47 @@ impl PlotArea {
     }
 
     pub(super) fn x(&self, seconds: f64) -> f64 {
-        let (low, high) = (libm::log10(self.lower), libm::log10(self.upper));
-        let value = libm::log10(seconds.max(self.lower).min(self.upper));
+        let (low, high) = (libm::log10(self.x_min), libm::log10(self.x_max));
+        let value = libm::log10(seconds.max(self.x_min).min(self.x_max));
         self.plot.x + self.plot.width * (value - low) / (high - low)
     }
 
-    pub(super) fn scene(&self, label: &str, scale: &Scale) -> Scene {
+    pub(super) fn scene_with_axes(&self, label: &str, scale: &YScale) -> Scene {
         let mut scene = Scene::new("p-chart", self.width, self.height);
         label.clone_into(&mut scene.label);
-        scene.elements.extend(levels(self.plot, scale));
-        scene.elements.extend(self.axis());
+        scene.elements.extend(draw_y_axis(self.plot, scale));
+        scene.elements.extend(self.draw_x_axis());
         scene
     }
 
     /// Draws ticks at 1, 2 and 5 times each power of ten, wherever their labels fit. A range with fewer than two such values gets linear ticks.
-    fn axis(&self) -> Vec<Element> {
-        let low = libm::floor(libm::log10(self.lower)) as i32;
-        let high = libm::ceil(libm::log10(self.upper)) as i32;
+    fn draw_x_axis(&self) -> Vec<Element> {
+        let min_exponent = libm::floor(libm::log10(self.x_min)) as i32;
+        let max_exponent = libm::ceil(libm::log10(self.x_max)) as i32;
         let mut ticks: Vec<f64> = Vec::new();
         // Rounder numbers are placed first, so they win when labels collide.
         for factor in [1.0, 2.0, 5.0] {
-            ticks.extend((low..=high).map(|decade| factor * libm::pow(10.0, f64::from(decade))));
+            ticks.extend(
+                (min_exponent..=max_exponent)
+                    .map(|decade| factor * libm::pow(10.0, f64::from(decade))),
+            );
         }
-        ticks.retain(|tick| (self.lower..=self.upper).contains(tick));
+        ticks.retain(|tick| (self.x_min..=self.x_max).contains(tick));
         if ticks.len() < 2 {
-            let step = nice((self.upper - self.lower) / 6.0);
-            let first_multiple = (self.lower / step).ceil();
+            let step = round_up_to_nice_step((self.x_max - self.x_min) / 6.0);
+            let first_multiple = (self.x_min / step).ceil();
             let steps = (0..=6).map(|index| (first_multiple + f64::from(index)) * step);
-            ticks = steps.filter(|tick| *tick <= self.upper).collect();
+            ticks = steps.filter(|tick| *tick <= self.x_max).collect();
         }
         let mut elements = Vec::new();
         let mut occupied_ranges: Vec<(f64, f64)> = Vec::new();
         for tick in ticks {
-            elements.extend(self.tick(tick, &mut occupied_ranges));
+            elements.extend(self.draw_tick(tick, &mut occupied_ranges));
         }
         elements
     }
 
-    fn tick(&self, tick: f64, occupied_ranges: &mut Vec<(f64, f64)>) -> Vec<Element> {
+    fn draw_tick(&self, tick: f64, occupied_ranges: &mut Vec<(f64, f64)>) -> Vec<Element> {
         let (x, base) = (self.x(tick), self.plot.bottom());
         let text = format_with_unit(self.unit, tick);
         let half_width = Face::Small.width(&text) / 2.0;
@@ -277,7 +283,7 @@ impl PlotArea {
     }
 
     /// A labelled line for each mark. Nearby marks share a label.
-    fn marks(&self, marks: &[(String, f64)]) -> Vec<Element> {
+    fn draw_marks(&self, marks: &[(String, f64)]) -> Vec<Element> {
         let mut positioned_labels: Vec<(f64, String)> = Vec::new();
         let mut elements = Vec::new();
         for (text, seconds) in marks.iter().filter(|mark| mark.1.is_finite()) {
@@ -292,10 +298,10 @@ impl PlotArea {
         }
         sort::by(&mut positioned_labels, |a, b| a.0.total_cmp(&b.0));
         let mut labels =
-            crate::spans::Labels::new(&[TOP_MARGIN - 7.0], self.plot.x, self.width - 2.0);
+            crate::spans::LabelPlacer::new(&[TOP_MARGIN - 7.0], self.plot.x, self.width - 2.0);
         for (x, text) in merge_labels(positioned_labels) {
             let half_width = Face::Notice.width(&text) / 2.0;
-            elements.extend(labels.put("", x - half_width, &text));
+            elements.extend(labels.try_place("", x - half_width, &text));
         }
         elements
     }
@@ -306,7 +312,7 @@ fn merge_labels(marks: Vec<(f64, String)>) -> Vec<(f64, String)> {
     let mut merged: Vec<(f64, String)> = Vec::new();
     for (x, text) in marks {
         match merged.last_mut() {
-            Some((last_x, last_text)) if collide((*last_x, last_text), (x, &text)) => {
+            Some((last_x, last_text)) if labels_overlap((*last_x, last_text), (x, &text)) => {
                 *last_x = f64::midpoint(*last_x, x);
                 *last_text = format!("{last_text}, {text}");
             }
@@ -317,7 +323,7 @@ fn merge_labels(marks: Vec<(f64, String)>) -> Vec<(f64, String)> {
 }
 
 /// True if labels centred on these positions would overlap.
-fn collide((left_x, left_text): (f64, &str), (right_x, right_text): (f64, &str)) -> bool {
+fn labels_overlap((left_x, left_text): (f64, &str), (right_x, right_text): (f64, &str)) -> bool {
     let min_distance = f64::midpoint(
         Face::Notice.width(left_text),
         Face::Notice.width(right_text),
@@ -332,7 +338,7 @@ mod tests {
     #[test]
     fn a_narrow_range_has_several_ticks() {
         for range in [[0.11, 0.132], [0.3, 0.3], [6.0, 8.0]] {
-            let axis = PlotArea::over(Unit::Seconds, &range, 600.0, 160.0).axis();
+            let axis = PlotArea::covering(Unit::Seconds, &range, 600.0, 160.0).draw_x_axis();
             // Each tick consists of two elements: a stroke and a label.
             assert!(axis.len() / 2 >= 2, "{range:?}");
         }

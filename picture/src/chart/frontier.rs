@@ -3,7 +3,7 @@
 use netsplit_analysis::experiment::optimize::{DesignResult, Outcome, Status};
 
 use super::distribution::PlotArea;
-use super::{GREEN, RED, Scale, legend, trace};
+use super::{GREEN, RED, YScale, legend, trace};
 use crate::geometry::Point;
 use crate::lettering::{Face, name};
 use crate::scene::{Element, Scene};
@@ -26,21 +26,21 @@ pub fn frontier(outcome: &Outcome, width: f64, height: f64) -> Scene {
     let designs = outcome.frontier_with_winner();
     let points = designs.iter().filter_map(|design| design.point());
     let (costs, latencies): (Vec<_>, Vec<_>) = points.unzip();
-    let area = PlotArea::over(*cost_unit, &costs, width, height);
+    let area = PlotArea::covering(*cost_unit, &costs, width, height);
     let min_latency = latencies.iter().copied().fold(f64::INFINITY, f64::min);
     let is_log = latencies
         .iter()
         .any(|latency| *latency > LOG_SCALE_THRESHOLD * min_latency);
-    let scale = Scale::over(*unit, latencies.into_iter(), is_log, area.y_range());
+    let scale = YScale::covering(*unit, latencies.into_iter(), is_log, area.y_range());
     let label = format!("Frontier of {} against {}", name(latency), name(cost));
-    let mut scene = area.scene(&label, &scale);
+    let mut scene = area.scene_with_axes(&label, &scale);
     let position = |design: &DesignResult| {
         let (cost, latency) = design.point()?;
         Some(Point::new(area.x(cost), scale.y(latency)))
     };
     let survivors = outcome.frontier.iter();
     let survivors = survivors.filter(|design| !design.status.is_rejected());
-    let line = trace::outline(&[survivors.filter_map(position).collect()]);
+    let line = trace::polyline_path(&[survivors.filter_map(position).collect()]);
     scene.push(Element::path("p-trace p-baseline p-stroke-1", line));
     let mut legend_position = Point::new(LEFT, 11.0);
     for (status, shape, color) in MARKERS {
@@ -52,7 +52,7 @@ pub fn frontier(outcome: &Outcome, width: f64, height: f64) -> Scene {
         let markers: Vec<_> = markers.collect();
         if !markers.is_empty() {
             let word = status.word();
-            let [_, key, text] = legend::entry(shape, color, legend_position, word.to_owned());
+            let [_, key, text] = legend::draw_entry(shape, color, legend_position, word.to_owned());
             scene.elements.extend([key, text]);
             scene.elements.extend(markers);
             legend_position.x += Face::Small.width(word) + 28.0;

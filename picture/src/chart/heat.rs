@@ -10,11 +10,13 @@ const SHADES: f64 = 7.0;
 pub fn heat_strip(values: &[f64], width: f64, height: f64) -> Scene {
     let mut scene = Scene::new("p-heat", width, height);
     "Heat map over time; darker cells have larger values".clone_into(&mut scene.label);
-    let cells = (width.max(1.0) as usize / 2).clamp(1, values.len().max(1));
-    let cell_width = width / cells as f64;
-    let levels: Vec<Option<u8>> = (0..cells).map(|cell| level(values, cell, cells)).collect();
+    let cell_count = (width.max(1.0) as usize / 2).clamp(1, values.len().max(1));
+    let cell_width = width / cell_count as f64;
+    let shades: Vec<Option<u8>> = (0..cell_count)
+        .map(|cell| cell_shade(values, cell, cell_count))
+        .collect();
     let mut start = 0;
-    for run in levels.chunk_by(|a, b| a == b) {
+    for run in shades.chunk_by(|a, b| a == b) {
         if let Some(level) = run[0] {
             let rect = Rect::new(
                 start as f64 * cell_width,
@@ -30,7 +32,7 @@ pub fn heat_strip(values: &[f64], width: f64, height: f64) -> Scene {
 }
 
 /// The shade of a cell, based on its largest value.
-fn level(values: &[f64], cell: usize, cells: usize) -> Option<u8> {
+fn cell_shade(values: &[f64], cell: usize, cells: usize) -> Option<u8> {
     let (from, to) = (
         cell * values.len() / cells,
         (cell + 1) * values.len() / cells,

@@ -15,7 +15,7 @@ const TITLE_BASELINE: f64 = 22.0;
 const ROW_HEIGHT: f64 = 18.0;
 
 /// Draws the title and legend, and returns them with their total height.
-pub(super) fn head(chart: &Chart, options: &ChartOptions<'_>) -> (Vec<Element>, f64) {
+pub(super) fn draw_header(chart: &Chart, options: &ChartOptions<'_>) -> (Vec<Element>, f64) {
     let available_width = options.width - 2.0 * SPACING;
     let title = lettering::shown(&chart.title, 80);
     let title = Face::Title.fit(&title, available_width).into_owned();
@@ -28,7 +28,7 @@ pub(super) fn head(chart: &Chart, options: &ChartOptions<'_>) -> (Vec<Element>, 
         if at.x > SPACING && at.x + width > options.width - SPACING {
             at = Point::new(SPACING, at.y + ROW_HEIGHT);
         }
-        elements.extend(entry(index, color(chart, index), at, label));
+        elements.extend(draw_entry(index, color(chart, index), at, label));
         at.x += width + SPACING;
     }
     (elements, at.y)
@@ -57,7 +57,7 @@ fn entries(chart: &Chart, options: &ChartOptions<'_>) -> Vec<(usize, String)> {
         .collect()
 }
 
-pub(super) fn entry(index: usize, color: usize, at: Point, label: String) -> [Element; 3] {
+pub(super) fn draw_entry(index: usize, color: usize, at: Point, label: String) -> [Element; 3] {
     let class = format!("p-trace p-stroke-{color}");
     let middle = at.shifted(8.0, -4.0);
     let (from, to) = (middle.shifted(-8.0, 0.0), middle.shifted(8.0, 0.0));

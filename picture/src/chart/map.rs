@@ -52,13 +52,13 @@ pub fn map(data: &Map<'_>, width: f64, height: f64) -> Scene {
         )
     };
     scene.elements.extend(axis_labels(data, cell_size, corner));
-    let darkness = darkness(data);
+    let darkness = shade_scale(data);
     for (index, mean) in data.means.iter().enumerate() {
         let (column, row) = (index % columns, index / columns);
         let at = corner(column, row);
         let bounds = Rect::new(at.x + 1.0, at.y + 1.0, cell_size.0 - 2.0, cell_size.1 - 2.0);
-        let level = mean.map(|mean| darkness(mean.mean));
-        scene.push(cell_button(data, (column, row), bounds, *mean, level));
+        let shade = mean.map(|mean| darkness(mean.mean));
+        scene.push(cell_button(data, (column, row), bounds, *mean, shade));
     }
     scene
 }
@@ -75,8 +75,8 @@ fn axis_labels(
     };
     let column_labels = data.across.iter().enumerate().map(|(column, value)| {
         let at = corner(column, 0);
-        let below = Point::new(at.x + cell_size.0 / 2.0, at.y + cell_size.1 + 15.0);
-        label(below, Anchor::Middle, value, cell_size.0 - 4.0)
+        let label_position = Point::new(at.x + cell_size.0 / 2.0, at.y + cell_size.1 + 15.0);
+        label(label_position, Anchor::Middle, value, cell_size.0 - 4.0)
     });
     let row_labels = data.up.iter().enumerate().map(|(row, value)| {
         let at = Point::new(
@@ -89,7 +89,7 @@ fn axis_labels(
 }
 
 /// Maps a value to its shade, relative to all the means.
-fn darkness(data: &Map<'_>) -> impl Fn(f64) -> u8 + use<> {
+fn shade_scale(data: &Map<'_>) -> impl Fn(f64) -> u8 + use<> {
     let means = data.means.iter().flatten().map(|mean| mean.mean);
     let (min, max) = means.fold((f64::INFINITY, f64::NEG_INFINITY), |(min, max), mean| {
         (min.min(mean), max.max(mean))

@@ -25,10 +25,10 @@ pub use distribution::{cdf, curve, histogram};
 pub use frontier::frontier;
 pub use heat::heat_strip;
 pub use map::{Map, map};
-pub(crate) use scale::Scale;
+pub(crate) use scale::YScale;
 pub use sweep::{Sweep, sweep};
 pub use table::{csv, table};
-pub(crate) use trace::thin_line;
+pub(crate) use trace::downsampled_path;
 
 /// Space above the plot for the upper half of the top tick label.
 const TOP_MARGIN: f64 = 8.0;
@@ -100,7 +100,7 @@ pub fn draw(chart: &Chart, options: &ChartOptions<'_>) -> Scene {
 
 /// Draws a standalone chart with its title and legend. The scene is taller than `options.height`, to make room for them.
 pub fn figure(chart: &Chart, options: &ChartOptions<'_>) -> Scene {
-    let (head, height) = legend::head(chart, options);
+    let (head, height) = legend::draw_header(chart, options);
     let enlarged_options = ChartOptions {
         height: options.height + height,
         ..*options
@@ -114,33 +114,35 @@ fn draw_plot(chart: &Chart, options: &ChartOptions<'_>, top: f64) -> Scene {
     let axis = TimeAxis::new(options.width, options.duration);
     let bottom = (options.height - BOTTOM_MARGIN).max(top + 10.0);
     let plot = Rect::new(axis.left, top, axis.right - axis.left, bottom - top);
-    let traces = trace::traces(chart, options);
-    let baseline = options.baseline.map(|chart| trace::traces(chart, options));
-    let baseline = baseline.unwrap_or_default();
-    let scale = Scale::over(
+    let traces = trace::visible_traces(chart, options);
+    let baseline_traces = options
+        .baseline
+        .map(|chart| trace::visible_traces(chart, options));
+    let baseline_traces = baseline_traces.unwrap_or_default();
+    let scale = YScale::covering(
         chart.unit,
         traces
             .iter()
-            .chain(&baseline)
-            .flat_map(trace::Trace::extent),
+            .chain(&baseline_traces)
+            .flat_map(trace::Trace::value_range),
         options.log && options.style != Style::Stacked,
         (plot.y, plot.bottom()),
     );
     let mut scene = Scene::new("p-chart", options.width, options.height);
-    scene.label = label(chart, options);
-    scene.elements.extend(background(&axis, plot, options));
-    scene.elements.extend(grid(&axis, plot, &scale));
-    for trace in &baseline {
-        scene.elements.extend(trace.baseline(&axis, &scale));
+    scene.label = accessible_label(chart, options);
+    scene.elements.extend(draw_background(&axis, plot, options));
+    scene.elements.extend(draw_grid(&axis, plot, &scale));
+    for trace in &baseline_traces {
+        scene.elements.extend(trace.draw_as_baseline(&axis, &scale));
     }
     for trace in &traces {
         scene
             .elements
-            .extend(trace.elements(&axis, &scale, options.style));
+            .extend(trace.draw(&axis, &scale, options.style));
     }
     scene
         .elements
-        .extend(cursor(&axis, plot, &scale, &traces, chart, options));
+        .extend(draw_cursor(&axis, plot, &scale, &traces, chart, options));
     scene
 }
 
@@ -165,7 +167,7 @@ pub fn color(chart: &Chart, line: usize) -> usize {
     }
 }
 
-fn label(chart: &Chart, options: &ChartOptions<'_>) -> String {
+fn accessible_label(chart: &Chart, options: &ChartOptions<'_>) -> String {
     let series = chart.lines.iter().enumerate();
     let names: Vec<String> = series
         .filter(|(index, _)| !options.hidden.contains(index))
@@ -176,8 +178,9 @@ fn label(chart: &Chart, options: &ChartOptions<'_>) -> String {
 }
 
 /// The chart background: fault spans, and hatching outside the measurement window.
-fn background(axis: &TimeAxis, plot: Rect, options: &ChartOptions<'_>) -> Vec<Element> {
-    let mut elements = spans::shades("p-span", axis, options.faults, plot.y, plot.bottom());
+fn draw_background(axis: &TimeAxis, plot: Rect, options: &ChartOptions<'_>) -> Vec<Element> {
+    let mut elements =
+        spans::draw_fault_shading("p-span", axis, options.faults, plot.y, plot.bottom());
     let (start, end) = (
         axis.x(options.window.0),
         axis.x(options.window.1.min(axis.duration)),
@@ -187,7 +190,7 @@ fn background(axis: &TimeAxis, plot: Rect, options: &ChartOptions<'_>) -> Vec<El
     for unmeasured_area in [warm_up, cool_down] {
         if unmeasured_area.width >= 1.0 && options.window.0 < options.window.1 {
             elements.push(
-                Element::path("p-hatch", hatch(unmeasured_area))
+                Element::path("p-hatch", hatch_path(unmeasured_area))
                     .titled("Not measured: warm-up or cool-down."),
             );
         }
@@ -197,14 +200,14 @@ fn background(axis: &TimeAxis, plot: Rect, options: &ChartOptions<'_>) -> Vec<El
 }
 
 /// Slanted lines that fill a rectangle.
-fn hatch(rect: Rect) -> String {
-    let mut data = String::new();
+fn hatch_path(rect: Rect) -> String {
+    let mut path_data = String::new();
     let mut offset = 4.0;
     while offset < rect.width + rect.height {
         // Find the y values at which the line x + y = offset enters and leaves the rectangle.
         let (low, high) = ((offset - rect.width).max(0.0), offset.min(rect.height));
         let _ = write!(
-            data,
+            path_data,
             "M{} {}L{} {}",
             print(rect.x + offset - low),
             print(rect.y + low),
@@ -213,17 +216,17 @@ fn hatch(rect: Rect) -> String {
         );
         offset += 7.0;
     }
-    data
+    path_data
 }
 
-fn grid(axis: &TimeAxis, plot: Rect, scale: &Scale) -> Vec<Element> {
-    let mut elements = levels(plot, scale);
-    elements.extend(axis.words(plot.bottom() + 15.0));
+fn draw_grid(axis: &TimeAxis, plot: Rect, scale: &YScale) -> Vec<Element> {
+    let mut elements = draw_y_axis(plot, scale);
+    elements.extend(axis.draw_tick_labels(plot.bottom() + 15.0));
     elements
 }
 
 /// The y-axis labels, their grid lines and the x-axis line.
-fn levels(plot: Rect, scale: &Scale) -> Vec<Element> {
+fn draw_y_axis(plot: Rect, scale: &YScale) -> Vec<Element> {
     let mut elements = Vec::new();
     for (value, text) in scale.ticks() {
         let y = scale.y(*value);
@@ -248,10 +251,10 @@ fn levels(plot: Rect, scale: &Scale) -> Vec<Element> {
 }
 
 /// The cursor, with a marker on each line.
-fn cursor(
+fn draw_cursor(
     axis: &TimeAxis,
     plot: Rect,
-    scale: &Scale,
+    scale: &YScale,
     traces: &[trace::Trace],
     chart: &Chart,
     options: &ChartOptions<'_>,
@@ -266,7 +269,7 @@ fn cursor(
     for trace in traces {
         if let Some(value) = chart.place(at).and_then(|bin| trace.value(bin)) {
             let center = Point::new(x, scale.y(value));
-            elements.push(trace::marker(trace.line, trace.color, center));
+            elements.push(trace::marker(trace.series_index, trace.color, center));
         }
     }
     elements

@@ -4,25 +4,25 @@ use netsplit_base::unit::Unit;
 
 use crate::lettering::Face;
 use crate::number::trimmed;
-use crate::time_axis::{LEFT, nice};
+use crate::time_axis::{LEFT, round_up_to_nice_step};
 
 /// The minimum vertical space per tick, in pixels.
 const TICK_HEIGHT: f64 = 30.0;
 
 /// The y axis of a chart.
 #[derive(Clone, Debug)]
-pub(crate) struct Scale {
-    lower: f64,
-    upper: f64,
-    log: bool,
+pub(crate) struct YScale {
+    min_value: f64,
+    max_value: f64,
+    is_logarithmic: bool,
     top: f64,
     bottom: f64,
     ticks: Vec<(f64, String)>,
 }
 
-impl Scale {
+impl YScale {
     /// A scale that maps these values to a vertical pixel range.
-    pub(crate) fn over(
+    pub(crate) fn covering(
         unit: Unit,
         values: impl Iterator<Item = f64>,
         log: bool,
@@ -44,9 +44,9 @@ impl Scale {
         };
         let ticks = tick_labels(unit, &tick_values, log);
         Self {
-            lower,
-            upper,
-            log: log && min_positive.is_finite(),
+            min_value: lower,
+            max_value: upper,
+            is_logarithmic: log && min_positive.is_finite(),
             top,
             bottom,
             ticks,
@@ -60,11 +60,12 @@ impl Scale {
 
     /// Vertical position of a value, in pixels, within the plot.
     pub(crate) fn y(&self, value: f64) -> f64 {
-        let fraction = if self.log {
-            let log_of = |value: f64| libm::log10(value.max(self.lower));
-            (log_of(value) - log_of(self.lower)) / (log_of(self.upper) - log_of(self.lower))
+        let fraction = if self.is_logarithmic {
+            let log_of = |value: f64| libm::log10(value.max(self.min_value));
+            (log_of(value) - log_of(self.min_value))
+                / (log_of(self.max_value) - log_of(self.min_value))
         } else {
-            (value - self.lower) / (self.upper - self.lower)
+            (value - self.min_value) / (self.max_value - self.min_value)
         };
         let fraction = if fraction.is_finite() {
             fraction.clamp(0.0, 1.0)
@@ -75,25 +76,25 @@ impl Scale {
     }
 
     /// The y coordinate of the baseline of filled areas.
-    pub(crate) fn base(&self) -> f64 {
-        self.y(self.lower.max(0.0))
+    pub(crate) fn baseline_y(&self) -> f64 {
+        self.y(self.min_value.max(0.0))
     }
 }
 
 /// The bounds and ticks of a linear axis that includes zero and the values.
 fn linear_axis(unit: Unit, min_value: f64, max_value: f64, max_ticks: f64) -> (f64, f64, Vec<f64>) {
     let span = (max_value - min_value).max(min_range(unit));
-    let mut step = nice(span / max_ticks);
+    let mut step = round_up_to_nice_step(span / max_ticks);
     if unit == Unit::Count {
         step = step.max(1.0);
     }
     let first_multiple = (min_value / step + 1e-9).floor();
     let last_multiple = (max_value / step - 1e-9).ceil().max(first_multiple + 1.0);
     let count = (last_multiple - first_multiple) as u32;
-    let marks: Vec<f64> = (0..=count)
+    let tick_values: Vec<f64> = (0..=count)
         .map(|i| (first_multiple + f64::from(i)) * step)
         .collect();
-    (first_multiple * step, last_multiple * step, marks)
+    (first_multiple * step, last_multiple * step, tick_values)
 }
 
 /// The minimum axis range, so that values near zero are not magnified.
@@ -107,23 +108,27 @@ fn min_range(unit: Unit) -> f64 {
 
 /// Bounds and ticks at powers of ten, with 2 and 5 between them where there is room.
 fn logarithmic_axis(min_value: f64, max_value: f64, max_ticks: f64) -> (f64, f64, Vec<f64>) {
-    let low = libm::floor(libm::log10(min_value) + 1e-9);
-    let high = libm::ceil(libm::log10(max_value) - 1e-9).max(low + 1.0);
-    let decades = (high - low) as i32;
+    let min_exponent = libm::floor(libm::log10(min_value) + 1e-9);
+    let max_exponent = libm::ceil(libm::log10(max_value) - 1e-9).max(min_exponent + 1.0);
+    let decades = (max_exponent - min_exponent) as i32;
     let decades_per_tick = (f64::from(decades) / max_ticks).ceil().max(1.0) as i32;
-    let mut marks = Vec::new();
+    let mut tick_values = Vec::new();
     for decade in (0..=decades).step_by(decades_per_tick as usize) {
-        let power = libm::pow(10.0, low + f64::from(decade));
+        let power = libm::pow(10.0, min_exponent + f64::from(decade));
         let factors: &[f64] = if f64::from(decades * 3) <= max_ticks {
             &[1.0, 2.0, 5.0]
         } else {
             &[1.0]
         };
-        let upper = libm::pow(10.0, high) * (1.0 + 1e-9);
+        let upper = libm::pow(10.0, max_exponent) * (1.0 + 1e-9);
         let multiples = factors.iter().map(|factor| factor * power);
-        marks.extend(multiples.filter(|mark| *mark <= upper));
+        tick_values.extend(multiples.filter(|mark| *mark <= upper));
     }
-    (libm::pow(10.0, low), libm::pow(10.0, high), marks)
+    (
+        libm::pow(10.0, min_exponent),
+        libm::pow(10.0, max_exponent),
+        tick_values,
+    )
 }
 
 /// Labels the ticks. A linear axis shows its unit only on the top tick.
@@ -194,7 +199,7 @@ mod tests {
     use super::*;
 
     fn labels_for(unit: Unit, values: &[f64], log: bool) -> Vec<String> {
-        let scale = Scale::over(unit, values.iter().copied(), log, (0.0, 150.0));
+        let scale = YScale::covering(unit, values.iter().copied(), log, (0.0, 150.0));
         scale.ticks().iter().map(|tick| tick.1.clone()).collect()
     }
 
@@ -229,7 +234,7 @@ mod tests {
     fn every_value_maps_into_the_plot() {
         for log in [false, true] {
             let values = [1e-9, 5.0, 1e12];
-            let scale = Scale::over(Unit::Count, values.into_iter(), log, (8.0, 100.0));
+            let scale = YScale::covering(Unit::Count, values.into_iter(), log, (8.0, 100.0));
             for value in [f64::NAN, -5.0, 0.0, 1e-9, 5.0, 1e12, f64::INFINITY] {
                 assert!((8.0..=100.0).contains(&scale.y(value)), "{value}");
             }

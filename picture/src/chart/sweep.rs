@@ -4,7 +4,7 @@ use netsplit_analysis::experiment::seeds::{Domain, Estimate};
 use netsplit_analysis::experiment::sweep::Limit;
 use netsplit_base::unit::Unit;
 
-use super::{Scale, levels, trace};
+use super::{YScale, draw_y_axis, trace};
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, name};
 use crate::scene::{Anchor, Element, Group, Scene};
@@ -43,11 +43,11 @@ pub fn sweep(data: &Sweep<'_>, width: f64, height: f64) -> Scene {
     let mut scene = Scene::new("p-chart", width, height);
     scene.label = format!("{} at each value", name(data.metric));
     scene.interactive = true;
-    scene.elements.extend(area.grid());
-    scene.elements.extend(area.band());
-    scene.elements.extend(area.limits());
+    scene.elements.extend(area.draw_grid());
+    scene.elements.extend(area.draw_confidence_band());
+    scene.elements.extend(area.draw_slo_thresholds());
     scene.elements.extend(area.current_marker());
-    let line = trace::outline(&area.runs(|mean| mean.mean));
+    let line = trace::polyline_path(&area.line_segments(|mean| mean.mean));
     scene.push(Element::path("p-trace p-stroke-1", line));
     scene.elements.extend(area.crossing_markers());
     scene.elements.extend(area.value_buttons());
@@ -57,7 +57,7 @@ pub fn sweep(data: &Sweep<'_>, width: f64, height: f64) -> Scene {
 struct PlotArea<'a> {
     data: &'a Sweep<'a>,
     plot: Rect,
-    scale: Scale,
+    scale: YScale,
 }
 
 impl<'a> PlotArea<'a> {
@@ -72,10 +72,11 @@ impl<'a> PlotArea<'a> {
             .filter(|mean| *mean > 0.0);
         let min = positive_means.clone().fold(f64::INFINITY, f64::min);
         let max = positive_means.fold(0.0, f64::max);
-        let plotted_values = means.flat_map(|mean| [mean.mean, upper(mean, data.unit)]);
+        let plotted_values =
+            means.flat_map(|mean| [mean.mean, upper_confidence_bound(mean, data.unit)]);
         let bounds = data.limits.iter().map(|limit| limit.bound);
         let is_log = max > LOG_SCALE_THRESHOLD * min;
-        let scale = Scale::over(
+        let scale = YScale::covering(
             data.unit,
             plotted_values.chain(bounds),
             is_log,
@@ -95,7 +96,7 @@ impl<'a> PlotArea<'a> {
     }
 
     /// The line's points, split into segments wherever a mean is missing.
-    fn runs(&self, value: impl Fn(&Estimate) -> f64) -> Vec<Vec<Point>> {
+    fn line_segments(&self, value: impl Fn(&Estimate) -> f64) -> Vec<Vec<Point>> {
         let mut runs = vec![Vec::new()];
         for (index, mean) in self.data.means.iter().enumerate() {
             match (mean, runs.last_mut()) {
@@ -107,8 +108,8 @@ impl<'a> PlotArea<'a> {
         runs
     }
 
-    fn grid(&self) -> Vec<Element> {
-        let mut elements = levels(self.plot, &self.scale);
+    fn draw_grid(&self) -> Vec<Element> {
+        let mut elements = draw_y_axis(self.plot, &self.scale);
         elements.extend(self.axis_labels());
         elements
     }
@@ -136,17 +137,18 @@ impl<'a> PlotArea<'a> {
     }
 
     /// The confidence band.
-    fn band(&self) -> Vec<Element> {
-        let upper = self.runs(|mean| upper(mean, self.data.unit));
-        let lower = self.runs(|mean| (mean.mean - margin(mean)).max(mean.mean.min(0.0)));
+    fn draw_confidence_band(&self) -> Vec<Element> {
+        let upper = self.line_segments(|mean| upper_confidence_bound(mean, self.data.unit));
+        let lower =
+            self.line_segments(|mean| (mean.mean - margin_of_error(mean)).max(mean.mean.min(0.0)));
         let bands = upper.into_iter().zip(lower);
-        let bands = bands.map(|(upper, lower)| trace::between(&[upper], &[lower]));
+        let bands = bands.map(|(upper, lower)| trace::band_path(&[upper], &[lower]));
         bands
             .map(|data| Element::path("p-area p-fill-1", data))
             .collect()
     }
 
-    fn limits(&self) -> Vec<Element> {
+    fn draw_slo_thresholds(&self) -> Vec<Element> {
         let draw_limit = |limit: &Limit| {
             let y = self.scale.y(limit.bound);
             let (from, to) = (Point::new(self.plot.x, y), Point::new(self.plot.right(), y));
@@ -172,7 +174,7 @@ impl<'a> PlotArea<'a> {
 
     /// Draws a marker wherever the line crosses an SLO threshold.
     fn crossing_markers(&self) -> Vec<Element> {
-        let mark = |limit: &Limit, (before, after): (usize, usize)| {
+        let draw_crossing = |limit: &Limit, (before, after): (usize, usize)| {
             let means = self.data.means;
             let (from, to) = (
                 self.point(before, means[before]?.mean),
@@ -195,7 +197,7 @@ impl<'a> PlotArea<'a> {
         let limits = self.data.limits.iter();
         let markers = limits.flat_map(|limit| {
             let crossings = limit.tips(self.data.means).into_iter();
-            crossings.filter_map(move |crossing| mark(limit, crossing))
+            crossings.filter_map(move |crossing| draw_crossing(limit, crossing))
         });
         markers.collect()
     }
@@ -251,12 +253,12 @@ impl<'a> PlotArea<'a> {
         format!(
             "{metric} {} \u{b1} {}",
             print(mean.mean),
-            print(margin(&mean))
+            print(margin_of_error(&mean))
         )
     }
 }
 
-fn margin(mean: &Estimate) -> f64 {
+fn margin_of_error(mean: &Estimate) -> f64 {
     mean.margin.unwrap_or_default()
 }
 
@@ -266,7 +268,7 @@ fn domain(unit: Unit) -> Domain {
 }
 
 /// The upper bound of a mean's confidence interval.
-fn upper(mean: &Estimate, unit: Unit) -> f64 {
+fn upper_confidence_bound(mean: &Estimate, unit: Unit) -> f64 {
     let interval = mean.interval(domain(unit));
     interval.map_or(mean.mean, |(_, high)| high)
 }

@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 
 use netsplit_base::summary::Chart;
 
-use super::{ChartOptions, Scale, Style, color};
+use super::{ChartOptions, Style, YScale, color};
 use crate::geometry::{Point, Rect};
-use crate::number::{append, print};
+use crate::number::{append_coordinate, print};
 use crate::scene::Element;
 use crate::time_axis::TimeAxis;
 
@@ -17,19 +17,19 @@ const MAX_POINTS: usize = 2000;
 #[derive(Clone, Debug)]
 pub(super) struct Trace {
     /// The index of the series in the chart.
-    pub(super) line: usize,
+    pub(super) series_index: usize,
     pub(super) color: usize,
-    bin: f64,
+    bin_seconds: f64,
     /// The value at each bin boundary, from the start of the run.
     values: Vec<f64>,
     /// The lower edge of the series in a stacked chart.
-    floor: Vec<f64>,
+    lower_edge: Vec<f64>,
     /// Maximum number of points to draw.
     max_points: usize,
 }
 
 /// The visible series, stacked if the chart's style requires it.
-pub(super) fn traces(chart: &Chart, options: &ChartOptions<'_>) -> Vec<Trace> {
+pub(super) fn visible_traces(chart: &Chart, options: &ChartOptions<'_>) -> Vec<Trace> {
     let bin = if chart.bin > 0.0 { chart.bin } else { 1.0 };
     let sample_count = (options.duration / bin).ceil().clamp(0.0, 1e9) as usize + 1;
     let max_points = (2.0 * options.width.clamp(16.0, 1e6)) as usize;
@@ -37,11 +37,11 @@ pub(super) fn traces(chart: &Chart, options: &ChartOptions<'_>) -> Vec<Trace> {
     let mut traces: Vec<Trace> = series
         .filter(|(index, _)| !options.hidden.contains(index))
         .map(|(line, shape)| Trace {
-            line,
+            series_index: line,
             color: color(chart, line),
-            bin,
+            bin_seconds: bin,
             values: shape.values.iter().copied().take(sample_count).collect(),
-            floor: Vec::new(),
+            lower_edge: Vec::new(),
             max_points: max_points.min(MAX_POINTS),
         })
         .collect();
@@ -54,19 +54,19 @@ pub(super) fn traces(chart: &Chart, options: &ChartOptions<'_>) -> Vec<Trace> {
 /// Stacks each series on the preceding ones. Missing values count as zero.
 fn stack(traces: &mut [Trace]) {
     let max_length = traces.iter().map(|trace| trace.values.len()).max();
-    let mut sum = vec![0.0; max_length.unwrap_or(0)];
+    let mut stacked_totals = vec![0.0; max_length.unwrap_or(0)];
     for trace in traces {
-        trace.floor.clone_from(&sum);
-        for (total, value) in sum.iter_mut().zip(&trace.values) {
+        trace.lower_edge.clone_from(&stacked_totals);
+        for (total, value) in stacked_totals.iter_mut().zip(&trace.values) {
             *total += if value.is_finite() { *value } else { 0.0 };
         }
-        trace.values.clone_from(&sum);
+        trace.values.clone_from(&stacked_totals);
     }
 }
 
 impl Trace {
     /// The minimum and maximum of the series.
-    pub(super) fn extent(&self) -> [f64; 2] {
+    pub(super) fn value_range(&self) -> [f64; 2] {
         let finite_values = || {
             self.values
                 .iter()
@@ -86,16 +86,19 @@ impl Trace {
     }
 
     /// Draws the series as a line, an area or a stacked area.
-    pub(super) fn elements(&self, axis: &TimeAxis, scale: &Scale, style: Style) -> Vec<Element> {
-        let runs = self.runs(axis, scale, &self.values);
+    pub(super) fn draw(&self, axis: &TimeAxis, scale: &YScale, style: Style) -> Vec<Element> {
+        let segments = self.line_segments(axis, scale, &self.values);
         let color = self.color;
-        let line = Element::path(format!("p-trace p-stroke-{color}"), outline(&runs));
+        let line = Element::path(
+            format!("p-trace p-stroke-{color}"),
+            polyline_path(&segments),
+        );
         let area = match style {
             Style::Line => None,
-            Style::Area => Some(("p-area", area(&runs, scale.base()))),
+            Style::Area => Some(("p-area", area_path(&segments, scale.baseline_y()))),
             Style::Stacked => {
-                let floor = self.runs(axis, scale, &self.floor);
-                Some(("p-stack", between(&runs, &floor)))
+                let floor = self.line_segments(axis, scale, &self.lower_edge);
+                Some(("p-stack", band_path(&segments, &floor)))
             }
         };
         let area = area.map(|(class, data)| Element::path(format!("{class} p-fill-{color}"), data));
@@ -103,31 +106,35 @@ impl Trace {
     }
 
     /// Draws the series in the style of a baseline run.
-    pub(super) fn baseline(&self, axis: &TimeAxis, scale: &Scale) -> Option<Element> {
-        let runs = self.runs(axis, scale, &self.values);
+    pub(super) fn draw_as_baseline(&self, axis: &TimeAxis, scale: &YScale) -> Option<Element> {
+        let segments = self.line_segments(axis, scale, &self.values);
         let class = format!("p-trace p-baseline p-stroke-{}", self.color);
-        (!runs.is_empty()).then(|| Element::path(class, outline(&runs)))
+        (!segments.is_empty()).then(|| Element::path(class, polyline_path(&segments)))
     }
 
     /// The points of the series, split into segments at missing data.
-    fn runs(&self, axis: &TimeAxis, scale: &Scale, values: &[f64]) -> Vec<Vec<Point>> {
-        runs(values, self.max_points, |bin, value| {
-            let seconds = (bin as f64 * self.bin).min(axis.duration);
+    fn line_segments(&self, axis: &TimeAxis, scale: &YScale, values: &[f64]) -> Vec<Vec<Point>> {
+        downsampled_segments(values, self.max_points, |bin, value| {
+            let seconds = (bin as f64 * self.bin_seconds).min(axis.duration);
             Point::new(axis.x(seconds), scale.y(value))
         })
     }
 }
 
 /// SVG path data of a downsampled series.
-pub(crate) fn thin_line(
+pub(crate) fn downsampled_path(
     values: &[f64],
     max_points: usize,
     point: impl Fn(usize, f64) -> Point,
 ) -> String {
-    outline(&runs(values, max_points, point))
+    polyline_path(&downsampled_segments(values, max_points, point))
 }
 
-fn runs(values: &[f64], max_points: usize, point: impl Fn(usize, f64) -> Point) -> Vec<Vec<Point>> {
+fn downsampled_segments(
+    values: &[f64],
+    max_points: usize,
+    point: impl Fn(usize, f64) -> Point,
+) -> Vec<Vec<Point>> {
     let mut runs: Vec<Vec<Point>> = vec![Vec::new()];
     for sample in downsample(values, max_points) {
         match (sample, runs.last_mut()) {
@@ -151,12 +158,12 @@ fn downsample(values: &[f64], max_points: usize) -> Vec<Option<(usize, f64)>> {
     values
         .chunks(bucket_size)
         .enumerate()
-        .flat_map(|(index, bucket)| peaks(index * bucket_size, bucket))
+        .flat_map(|(index, bucket)| bucket_extremes(index * bucket_size, bucket))
         .collect()
 }
 
 /// The minimum and maximum of a bucket, in time order.
-fn peaks(first_bin: usize, bucket: &[f64]) -> Vec<Option<(usize, f64)>> {
+fn bucket_extremes(first_bin: usize, bucket: &[f64]) -> Vec<Option<(usize, f64)>> {
     let finite_samples = || {
         let samples = bucket.iter().copied().enumerate();
         samples.filter(|(_, value)| value.is_finite())
@@ -179,44 +186,44 @@ fn peaks(first_bin: usize, bucket: &[f64]) -> Vec<Option<(usize, f64)>> {
 }
 
 /// SVG path data of polylines. A single point is drawn as a dot by its round cap.
-pub(crate) fn outline(runs: &[Vec<Point>]) -> String {
-    let mut data = String::new();
+pub(crate) fn polyline_path(runs: &[Vec<Point>]) -> String {
+    let mut path_data = String::new();
     for run in runs {
         for (index, point) in run.iter().enumerate() {
-            data.push(if index == 0 { 'M' } else { 'L' });
-            append(&mut data, point.x);
-            data.push(' ');
-            append(&mut data, point.y);
+            path_data.push(if index == 0 { 'M' } else { 'L' });
+            append_coordinate(&mut path_data, point.x);
+            path_data.push(' ');
+            append_coordinate(&mut path_data, point.y);
         }
         if run.len() == 1 {
-            data.push_str("h0");
+            path_data.push_str("h0");
         }
     }
-    data
+    path_data
 }
 
 /// SVG path data of the area between polylines and the y coordinate `base`.
-fn area(runs: &[Vec<Point>], base: f64) -> String {
-    let mut data = String::new();
+fn area_path(runs: &[Vec<Point>], base: f64) -> String {
+    let mut path_data = String::new();
     for run in runs {
         if let [first, .., last] = run.as_slice() {
-            data.push_str(&outline(std::slice::from_ref(run)));
+            path_data.push_str(&polyline_path(std::slice::from_ref(run)));
             let (base, last, first) = (print(base), print(last.x), print(first.x));
-            let _ = write!(data, "L{last} {base}L{first} {base}Z");
+            let _ = write!(path_data, "L{last} {base}L{first} {base}Z");
         }
     }
-    data
+    path_data
 }
 
 /// Path data of the area between two lines.
-pub(super) fn between(upper: &[Vec<Point>], lower: &[Vec<Point>]) -> String {
+pub(super) fn band_path(upper: &[Vec<Point>], lower: &[Vec<Point>]) -> String {
     let upper_edge = upper.iter().flatten().copied();
     let lower_edge = lower.iter().flatten().rev().copied();
     let polygon: Vec<Point> = upper_edge.chain(lower_edge).collect();
     if polygon.len() < 3 {
         return String::new();
     }
-    format!("{}Z", outline(&[polygon]))
+    format!("{}Z", polyline_path(&[polygon]))
 }
 
 /// The cursor marker of a series. Its shape identifies the series without relying on colour.
@@ -259,7 +266,7 @@ mod tests {
 
     #[test]
     fn a_lone_point_is_a_dot() {
-        assert_eq!(outline(&[vec![Point::new(1.0, 2.0)]]), "M1 2h0");
-        assert_eq!(area(&[vec![Point::new(1.0, 2.0)]], 9.0), "");
+        assert_eq!(polyline_path(&[vec![Point::new(1.0, 2.0)]]), "M1 2h0");
+        assert_eq!(area_path(&[vec![Point::new(1.0, 2.0)]], 9.0), "");
     }
 }

@@ -112,7 +112,7 @@ pub fn outline(kind: &str, middle: Point) -> Option<String> {
 }
 
 /// Scales relative path data. An arc's rotation and flags are not lengths, so they stay unchanged.
-fn scaled(data: &str, scale: f64) -> String {
+fn scale_path_data(data: &str, scale: f64) -> String {
     let commands = data
         .matches(char::is_alphabetic)
         .zip(data.split(char::is_alphabetic).skip(1));
@@ -156,7 +156,7 @@ pub(crate) fn scaled_outline(kind: &str, middle: Point, scale: f64) -> Option<St
     };
     let subpaths = strokes.iter().map(|(dx, dy, commands)| {
         let (x, y) = (print(middle.x + dx * scale), print(middle.y + dy * scale));
-        format!("M{x} {y}{}", scaled(commands, scale))
+        format!("M{x} {y}{}", scale_path_data(commands, scale))
     });
     Some(subpaths.collect())
 }

@@ -19,18 +19,18 @@ const ICON_SIZE: f64 = 14.0;
 const LEGEND_GAP: f64 = 14.0;
 
 /// The icon of the first impairment, if any.
-pub(super) fn sign(impairments: &[Impairment], center: Point) -> Vec<Element> {
+pub(super) fn draw_first_icon(impairments: &[Impairment], center: Point) -> Vec<Element> {
     let first = impairments.first();
-    first.map_or_else(Vec::new, |impairment| of(impairment.kind, center))
+    first.map_or_else(Vec::new, |impairment| draw_icon(impairment.kind, center))
 }
 
 /// The icon of an impairment kind.
-pub(super) fn of(kind: Kind, center: Point) -> Vec<Element> {
+pub(super) fn draw_icon(kind: Kind, center: Point) -> Vec<Element> {
     vec![background(center), glyph(kind, center)]
 }
 
 /// A dot that replaces the icon where space is short.
-pub(super) fn dot(impairments: &[Impairment], center: Point) -> Option<Element> {
+pub(super) fn draw_dot(impairments: &[Impairment], center: Point) -> Option<Element> {
     (!impairments.is_empty()).then(|| Element::circle("p-impaired", center, 3.0))
 }
 
@@ -63,16 +63,16 @@ fn label(kind: Kind) -> &'static str {
 }
 
 /// The legend of the visible fault icons, at the lower left. Empty without faults.
-pub(super) fn legend(view: &View<'_>) -> Vec<Element> {
+pub(super) fn draw_legend(view: &View<'_>) -> Vec<Element> {
     let mut at = Point::new(10.0, view.layout.height - 5.0);
     // Leave room at the lower right for the note about omitted messages.
     let reserved_width = message::sampling_note(view).map_or(10.0, |_| 200.0);
     let max_x = view.layout.width - reserved_width;
     let mut elements = Vec::new();
-    let entries = entries(view)
+    let entries = legend_entries(view)
         .into_iter()
         .map(|(text, sample)| (text.to_owned(), sample));
-    for (text, sample) in entries.chain(marked_cell(view)) {
+    for (text, sample) in entries.chain(badge_legend_entry(view)) {
         let entry_width = ICON_SIZE + 4.0 + Face::Detail.width(&text);
         if at.x + entry_width > max_x {
             break;
@@ -89,7 +89,7 @@ pub(super) fn legend(view: &View<'_>) -> Vec<Element> {
 type DrawSymbol = Box<dyn Fn(Point) -> Vec<Element>>;
 
 /// The legend entry for the first process cell that has a badge.
-fn marked_cell(view: &View<'_>) -> Option<(String, DrawSymbol)> {
+fn badge_legend_entry(view: &View<'_>) -> Option<(String, DrawSymbol)> {
     let cell_nodes = view
         .layout
         .boxes
@@ -103,11 +103,11 @@ fn marked_cell(view: &View<'_>) -> Option<(String, DrawSymbol)> {
             .mark
             .as_ref()
     })?;
-    let sample = |at| vec![Element::rect("p-marked", Rect::around(at, 11.0, 11.0), 2.0)];
-    Some((super::sign::word(mark), Box::new(sample)))
+    let draw_symbol = |at| vec![Element::rect("p-marked", Rect::around(at, 11.0, 11.0), 2.0)];
+    Some((super::sign::badge_text(mark), Box::new(draw_symbol)))
 }
 
-fn entries(view: &View<'_>) -> Vec<(&'static str, DrawSymbol)> {
+fn legend_entries(view: &View<'_>) -> Vec<(&'static str, DrawSymbol)> {
     let mut entries: Vec<(&'static str, DrawSymbol)> = Vec::new();
     for (status, text) in [
         ("paused", "paused"),
@@ -120,42 +120,47 @@ fn entries(view: &View<'_>) -> Vec<(&'static str, DrawSymbol)> {
             .iter()
             .any(|process| process.status == status)
         {
-            entries.push((text, Box::new(move |at| super::process::sample(status, at))));
+            entries.push((
+                text,
+                Box::new(move |at| super::process::legend_symbol(status, at)),
+            ));
         }
     }
-    let processes = view
+    let process_impairments = view
         .frame
         .processes
         .iter()
         .flat_map(|process| &process.impairments);
-    let routes = view
+    let route_impairments = view
         .frame
         .routes
         .iter()
         .flat_map(|route| &route.impairments);
-    let kinds = processes.chain(routes).map(|impairment| impairment.kind);
+    let kinds = process_impairments
+        .chain(route_impairments)
+        .map(|impairment| impairment.kind);
     let mut is_present = [false; 4];
     for kind in kinds {
         is_present[kind as usize] = true;
     }
     for kind in [Kind::Slow, Kind::Faulty, Kind::Clock, Kind::Lossy] {
         if is_present[kind as usize] {
-            entries.push((label(kind), Box::new(move |at| of(kind, at))));
+            entries.push((label(kind), Box::new(move |at| draw_icon(kind, at))));
         }
     }
     if view
         .frame
         .routes
         .iter()
-        .any(|route| words::share(route.cut) > 0.0)
+        .any(|route| words::clamp_ratio(route.cut) > 0.0)
     {
-        entries.push(("network partition", Box::new(cut)));
+        entries.push(("network partition", Box::new(partition_symbol)));
     }
     entries
 }
 
 /// Two strokes across a line: the symbol of a network partition.
-pub(super) fn cut(at: Point) -> Vec<Element> {
+pub(super) fn partition_symbol(at: Point) -> Vec<Element> {
     let stroke = |dx: f64| Element::line("p-break", at.shifted(dx, -5.0), at.shifted(dx, 5.0));
     vec![stroke(-2.5), stroke(2.5)]
 }

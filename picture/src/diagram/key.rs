@@ -31,8 +31,9 @@ pub fn key() -> Scene {
 }
 
 fn rows() -> Vec<(&'static str, DrawSymbol)> {
-    let message =
-        |kind: &'static str| -> DrawSymbol { Box::new(move |at| vec![message::shape(kind, at)]) };
+    let message = |kind: &'static str| -> DrawSymbol {
+        Box::new(move |at| vec![message::message_marker(kind, at)])
+    };
     let process = |status: &'static str, queued, utilisation| -> DrawSymbol {
         let state = ProcessFrame {
             status: status.to_owned(),
@@ -40,9 +41,10 @@ fn rows() -> Vec<(&'static str, DrawSymbol)> {
             utilisation,
             ..ProcessFrame::default()
         };
-        Box::new(move |at| process::plain(at, &state))
+        Box::new(move |at| process::draw_unnumbered(at, &state))
     };
-    let impairment_icon = |kind| -> DrawSymbol { Box::new(move |at| impairment::of(kind, at)) };
+    let impairment_icon =
+        |kind| -> DrawSymbol { Box::new(move |at| impairment::draw_icon(kind, at)) };
     vec![
         ("read request in flight", message("read")),
         ("write request in flight", message("write")),
@@ -64,7 +66,7 @@ fn rows() -> Vec<(&'static str, DrawSymbol)> {
         ("returns errors", impairment_icon(Kind::Faulty)),
         ("clock skew", impairment_icon(Kind::Clock)),
         ("packet loss", impairment_icon(Kind::Lossy)),
-        ("network partition", Box::new(impairment::cut)),
+        ("network partition", Box::new(impairment::partition_symbol)),
     ]
 }
 

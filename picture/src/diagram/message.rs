@@ -17,10 +17,10 @@ const MAX_MESSAGES: usize = 150;
 const LANE_OFFSET: f64 = 4.0;
 
 /// Draws the messages in flight.
-pub(super) fn all(view: &View<'_>) -> Vec<Element> {
+pub(super) fn draw_messages(view: &View<'_>) -> Vec<Element> {
     sampled_messages(view)
         .into_iter()
-        .filter_map(|flight| element(view, flight))
+        .filter_map(|flight| draw_message(view, flight))
         .collect()
 }
 
@@ -56,11 +56,11 @@ fn sampling_hash(flight: &Flight) -> u64 {
     z ^ (z >> 31)
 }
 
-fn element(view: &View<'_>, flight: &Flight) -> Option<Element> {
+fn draw_message(view: &View<'_>, flight: &Flight) -> Option<Element> {
     let link = view.topology.links.get(flight.link as usize)?;
-    let at = place(view, link, words::share(flight.progress))?;
+    let at = message_position(view, link, words::clamp_ratio(flight.progress))?;
     let is_retry = flight.attempt > 1 && matches!(flight.kind.as_str(), "read" | "write" | "event");
-    let shape = shape(if is_retry { "retry" } else { &flight.kind }, at);
+    let shape = message_marker(if is_retry { "retry" } else { &flight.kind }, at);
     let key = format!(
         "m{}-{}-{}-{}",
         flight.request, flight.attempt, flight.link, flight.kind
@@ -68,16 +68,16 @@ fn element(view: &View<'_>, flight: &Flight) -> Option<Element> {
     Some(
         shape
             .keyed(key)
-            .titled(words::message(view.topology, flight)),
+            .titled(words::describe_message(view.topology, flight)),
     )
 }
 
 /// The marker for a message of the given kind.
-pub(super) fn shape(kind: &str, at: Point) -> Element {
+pub(super) fn message_marker(kind: &str, at: Point) -> Element {
     match kind {
         "read" => Element::circle("p-message p-read", at, 3.6),
         "success" | "acted" | "compensated" => Element::circle("p-message p-success", at, 3.2),
-        "failure" | "refused" => Element::path("p-message p-failure", diamond(at, 5.0)),
+        "failure" | "refused" => Element::path("p-message p-failure", diamond_path(at, 5.0)),
         "retry" => Element::path("p-message p-retry", retry_shape(at, 5.5)),
         "heartbeat" => Element::circle("p-message p-quiet", at, 2.4),
         "vote" => Element::circle("p-message p-vote", at, 3.6),
@@ -86,7 +86,7 @@ pub(super) fn shape(kind: &str, at: Point) -> Element {
 }
 
 /// The position of a message beside its call's curve. Responses travel in the reverse direction.
-fn place(view: &View<'_>, link: &LinkShape, progress: f64) -> Option<Point> {
+fn message_position(view: &View<'_>, link: &LinkShape, progress: f64) -> Option<Point> {
     let Some(wire) = view.layout.wires.get(link.route as usize)? else {
         return ring::place(view, link, progress);
     };
@@ -102,7 +102,7 @@ fn place(view: &View<'_>, link: &LinkShape, progress: f64) -> Option<Point> {
     } else {
         (1.0 - progress, lane)
     };
-    Some(wire.curve.beside(fraction, offset))
+    Some(wire.curve.offset_point_at(fraction, offset))
 }
 
 /// The path of the triangle that stands for a retry or a hedge.
@@ -112,7 +112,7 @@ pub(crate) fn retry_shape(at: Point, radius: f64) -> String {
     format!("M{x} {top}l{half} {height}h-{base}Z")
 }
 
-fn diamond(at: Point, radius: f64) -> String {
+fn diamond_path(at: Point, radius: f64) -> String {
     let (x, y) = (at.x, at.y);
     format!(
         "M{} {}L{} {}L{} {}L{} {}Z",

@@ -47,15 +47,15 @@ pub enum Selected {
 }
 
 impl Marks {
-    fn has_node(&self, name: &str) -> bool {
+    fn is_node_selected(&self, name: &str) -> bool {
         matches!(&self.selected, Some(Selected::Node(selected)) if selected == name)
     }
 
-    fn has_process(&self, index: u32) -> bool {
+    fn is_process_selected(&self, index: u32) -> bool {
         self.selected == Some(Selected::Process(index))
     }
 
-    fn has_route(&self, name: &str) -> bool {
+    fn is_route_selected(&self, name: &str) -> bool {
         matches!(&self.selected, Some(Selected::Route(selected)) if selected == name)
     }
 }
@@ -72,14 +72,14 @@ pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) 
     scene.label = describe(topology, frame);
     scene.interactive = marks.interactive;
     let layers = [
-        ("p-zones", zone::all(&view)),
-        ("p-routes", route::all(&view)),
-        ("p-nodes", node::all(&view)),
-        ("p-rings", ring::all(&view)),
-        ("p-processes", process::all(&view)),
-        ("p-tags", route::tags(&view)),
+        ("p-zones", zone::draw_zones(&view)),
+        ("p-routes", route::draw_routes(&view)),
+        ("p-nodes", node::draw_nodes(&view)),
+        ("p-rings", ring::draw_rings(&view)),
+        ("p-processes", process::draw_processes(&view)),
+        ("p-tags", route::draw_labels(&view)),
         // Messages are drawn above labels: briefly covering a label is better than hiding a message.
-        ("p-messages", message::all(&view)),
+        ("p-messages", message::draw_messages(&view)),
     ];
     for (class, elements) in layers {
         let mut group = Group::of(elements);
@@ -87,7 +87,7 @@ pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) 
         scene.push(Element::group(class, group).keyed(class));
     }
     scene.elements.extend(message::sampling_note(&view));
-    scene.elements.extend(impairment::legend(&view));
+    scene.elements.extend(impairment::draw_legend(&view));
     scene
 }
 
@@ -100,37 +100,37 @@ struct View<'a> {
 }
 
 /// A node, process or call, which the user can select in an interactive diagram.
-struct Part {
+struct SelectablePart {
     class: &'static str,
-    data: (&'static str, String),
+    data_attribute: (&'static str, String),
     label: String,
     selected: bool,
     /// True if the part is a tab stop.
-    stop: bool,
+    is_tab_stop: bool,
 }
 
 impl View<'_> {
     /// The kind of the node that a process belongs to.
     fn kind_of(&self, process: u32) -> &str {
-        let shape = self.topology.processes.get(process as usize);
-        let node = shape.and_then(|shape| self.topology.nodes.get(shape.node as usize));
+        let process_info = self.topology.processes.get(process as usize);
+        let node = process_info.and_then(|shape| self.topology.nodes.get(shape.node as usize));
         node.map_or("", |node| &node.kind)
     }
 
     /// Groups the elements of a part. In an interactive diagram its shapes form a button. Its text stays outside the button, whose
     /// accessible name has the same information.
-    fn part(&self, part: Part, children: Vec<Element>) -> Element {
-        let key = format!("{}:{}", part.data.0, part.data.1);
+    fn selectable_group(&self, part: SelectablePart, children: Vec<Element>) -> Element {
+        let key = format!("{}:{}", part.data_attribute.0, part.data_attribute.1);
         let selected_class = if part.selected { " is-selected" } else { "" };
         let class = format!("{}{selected_class}", part.class);
         let title = part.label.clone();
         let children = if self.marks.interactive {
-            wrap_in_button(part.label, part.stop, part.selected, children)
+            wrap_in_button(part.label, part.is_tab_stop, part.selected, children)
         } else {
             children
         };
         let mut group = Group::of(children);
-        group.data = Some(part.data);
+        group.data = Some(part.data_attribute);
         Element::group(class, group).keyed(key).titled(title)
     }
 }

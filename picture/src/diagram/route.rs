@@ -4,7 +4,7 @@ use netsplit_base::frame::RouteFrame;
 use netsplit_base::panel::Tone;
 use netsplit_base::topology::RouteShape;
 
-use super::{Part, View, impairment, sign, words};
+use super::{SelectablePart, View, impairment, sign, words};
 use crate::geometry::{Point, Rect};
 use crate::layout::{Tag, Wire};
 use crate::lettering::Face;
@@ -15,35 +15,35 @@ use crate::scene::{Anchor, Element, Group};
 const LINE_HEIGHT: f64 = 14.0;
 
 /// The curve of each call.
-pub(super) fn all(view: &View<'_>) -> Vec<Element> {
+pub(super) fn draw_routes(view: &View<'_>) -> Vec<Element> {
     drawn_routes(view)
-        .map(|(shape, state, wire)| part(view, shape, &state, wire))
+        .map(|(shape, state, wire)| draw_route(view, shape, &state, wire))
         .collect()
 }
 
 /// The label of each call that has room for one.
-pub(super) fn tags(view: &View<'_>) -> Vec<Element> {
+pub(super) fn draw_labels(view: &View<'_>) -> Vec<Element> {
     if view.layout.is_compact() || !words::has_rates(view.frame) {
-        return failure_tags(view);
+        return draw_failure_labels(view);
     }
     let labels = drawn_routes(view).filter_map(|(shape, state, wire)| {
-        let rate = (words::rate(state.rate), "", Face::Detail);
+        let rate = (words::format_rate(state.rate), "", Face::Detail);
         let lines = [rate].into_iter().chain(failure_line(&state)).collect();
-        Some(tag(shape, lines, wire.tag?))
+        Some(draw_label(shape, lines, wire.tag?))
     });
     labels.collect()
 }
 
 /// Labels only the calls with failures, a network partition or a tripped breaker, because compact layouts reserve no room for labels. A label that
 /// would cover a box or another label is omitted.
-fn failure_tags(view: &View<'_>) -> Vec<Element> {
+fn draw_failure_labels(view: &View<'_>) -> Vec<Element> {
     let canvas = Rect::new(0.0, 0.0, view.layout.width, view.layout.height);
     let mut occupied_rects: Vec<_> = view.layout.boxes.iter().map(|node| node.rect).collect();
     let labels = drawn_routes(view).filter_map(|(shape, state, wire)| {
         let breaker = state.mark.as_ref().filter(|mark| mark.letter != "R");
         let breaker = breaker.map(|mark| {
             (
-                format!("breaker {}", sign::word(mark)),
+                format!("breaker {}", sign::badge_text(mark)),
                 "p-bad",
                 Face::Notice,
             )
@@ -61,7 +61,7 @@ fn failure_tags(view: &View<'_>) -> Vec<Element> {
         })?;
         occupied_rects.push(rect);
         let towards = (0.0, 0.0);
-        Some(tag(shape, vec![line], Tag { rect, towards }))
+        Some(draw_label(shape, vec![line], Tag { rect, towards }))
     });
     labels.collect()
 }
@@ -79,19 +79,19 @@ fn drawn_routes<'a>(
     })
 }
 
-fn part(view: &View<'_>, shape: &RouteShape, state: &RouteFrame, wire: &Wire) -> Element {
-    let part = Part {
-        class: class(state),
-        data: ("data-call", shape.name.clone()),
-        label: words::route(view.topology, shape, state),
-        selected: view.marks.has_route(&shape.name),
-        stop: true,
+fn draw_route(view: &View<'_>, shape: &RouteShape, state: &RouteFrame, wire: &Wire) -> Element {
+    let part = SelectablePart {
+        class: partition_class(state),
+        data_attribute: ("data-call", shape.name.clone()),
+        label: words::describe_route(view.topology, shape, state),
+        selected: view.marks.is_route_selected(&shape.name),
+        is_tab_stop: true,
     };
-    let data = wire.curve.data();
-    let weight = if view.layout.is_compact() { 0.7 } else { 1.0 };
-    let stroke_width = weight * thickness(state.rate);
+    let data = wire.curve.path_data();
+    let stroke_scale = if view.layout.is_compact() { 0.7 } else { 1.0 };
+    let stroke_width = stroke_scale * stroke_width_for_rate(state.rate);
     let mut children = vec![Element::stroke("p-wire", data.clone(), stroke_width)];
-    let failure_ratio = words::share(state.failed);
+    let failure_ratio = words::clamp_ratio(state.failed);
     if failure_ratio > 0.0 {
         let failure_width = (stroke_width * failure_ratio).max(1.2);
         let class = if is_retried(state) {
@@ -102,29 +102,35 @@ fn part(view: &View<'_>, shape: &RouteShape, state: &RouteFrame, wire: &Wire) ->
         children.push(Element::stroke(class, data.clone(), failure_width));
     }
     children.push(arrowhead(wire, stroke_width));
-    if words::share(state.cut) > 0.0 {
+    if words::clamp_ratio(state.cut) > 0.0 {
         children.extend(partition_mark(wire));
     }
-    children.extend(impairment::sign(&state.impairments, wire.at(0.42)));
+    children.extend(impairment::draw_first_icon(
+        &state.impairments,
+        wire.at(0.42),
+    ));
     // A compact layout has no room for a badge, so the call's label shows the status instead.
     if let Some(mark) = state.mark.as_ref().filter(|_| !view.layout.is_compact()) {
-        children.extend(sign::sign(mark, badge_position(wire, sign::width(mark))));
+        children.extend(sign::sign(
+            mark,
+            badge_position(wire, sign::badge_width(mark)),
+        ));
     }
     if view.marks.interactive {
         children.push(Element::path("p-hit", data));
     }
-    view.part(part, children)
+    view.selectable_group(part, children)
 }
 
 /// The position of the caller's status badge, near the start of the curve.
 fn badge_position(wire: &Wire, width: f64) -> Point {
-    let fraction = (12.0 + (width / 2.0 - 8.0) * wire.curve.direction(0.0).x.abs())
+    let fraction = (12.0 + (width / 2.0 - 8.0) * wire.curve.tangent_at(0.0).x.abs())
         / wire.curve.length().max(1.0);
     wire.at(fraction.min(0.4))
 }
 
-fn class(state: &RouteFrame) -> &'static str {
-    match words::share(state.cut) {
+fn partition_class(state: &RouteFrame) -> &'static str {
+    match words::clamp_ratio(state.cut) {
         c if c >= 1.0 => "p-route is-cut",
         c if c > 0.0 => "p-route is-partly-cut",
         _ => "p-route",
@@ -132,15 +138,15 @@ fn class(state: &RouteFrame) -> &'static str {
 }
 
 /// Width of a curve: it grows with the logarithm of the rate.
-fn thickness(rate: f64) -> f64 {
-    let decades = libm::log10(1.0 + words::positive(rate));
+fn stroke_width_for_rate(rate: f64) -> f64 {
+    let decades = libm::log10(1.0 + words::non_negative(rate));
     (1.5 + 1.2 * decades).min(7.5)
 }
 
 /// The arrowhead at the callee.
 fn arrowhead(wire: &Wire, stroke_width: f64) -> Element {
     let length = 5.0 + stroke_width / 2.0;
-    let direction = wire.curve.direction(1.0);
+    let direction = wire.curve.tangent_at(1.0);
     let tip = wire.at(1.0);
     let base = tip.shifted(-direction.x * length, -direction.y * length);
     let corner = |side: f64| {
@@ -148,22 +154,22 @@ fn arrowhead(wire: &Wire, stroke_width: f64) -> Element {
         base.shifted(-direction.y * half_width, direction.x * half_width)
     };
     let coordinates = |point: Point| format!("{} {}", print(point.x), print(point.y));
-    let data = format!(
+    let path_data = format!(
         "M{}L{}L{}Z",
         coordinates(corner(-1.0)),
         coordinates(tip),
         coordinates(corner(1.0))
     );
-    Element::path("p-head", data)
+    Element::path("p-head", path_data)
 }
 
 /// Draws the network partition symbol: two strokes across a gap in the middle of a curve.
 fn partition_mark(wire: &Wire) -> Vec<Element> {
     // Both strokes use the same tangent, so they stay parallel on a tight bend.
-    let (tangent, ends) = (wire.curve.direction(0.5), [-8.0, 8.0]);
+    let (tangent, ends) = (wire.curve.tangent_at(0.5), [-8.0, 8.0]);
     let cross_stroke = |offset: f64| {
         let [a, b] = ends.map(|end| {
-            let point = wire.curve.beside(0.5, end);
+            let point = wire.curve.offset_point_at(0.5, end);
             point.shifted(tangent.x * offset, tangent.y * offset)
         });
         Element::line("p-break", a, b)
@@ -179,23 +185,27 @@ fn is_retried(state: &RouteFrame) -> bool {
 }
 
 /// One line of a call's label: its text, CSS class and font.
-type Line = (String, &'static str, Face);
+type LabelLine = (String, &'static str, Face);
 
 /// The line about a network partition or failures, if there are any.
-fn failure_line(state: &RouteFrame) -> Option<Line> {
-    if is_retried(state) && words::cut(state).is_none() {
+fn failure_line(state: &RouteFrame) -> Option<LabelLine> {
+    if is_retried(state) && words::partition_text(state).is_none() {
         return Some((
-            format!("{} retried", words::failed(state)?),
+            format!("{} retried", words::failure_text(state)?),
             "p-retry",
             Face::Notice,
         ));
     }
-    let failed = words::failed(state).map(|failed| format!("{failed} failed"));
-    Some((words::cut(state).or(failed)?, "p-bad", Face::Notice))
+    let failed = words::failure_text(state).map(|failed| format!("{failed} failed"));
+    Some((
+        words::partition_text(state).or(failed)?,
+        "p-bad",
+        Face::Notice,
+    ))
 }
 
 /// Draws a call's label. A label smaller than its reserved area is aligned towards the curve.
-fn tag(shape: &RouteShape, lines: Vec<Line>, tag: Tag) -> Element {
+fn draw_label(shape: &RouteShape, lines: Vec<LabelLine>, tag: Tag) -> Element {
     let widths = lines.iter().map(|(text, _, face)| face.width(text));
     let height = LINE_HEIGHT * lines.len() as f64;
     let rect = align_to_curve(tag, widths.fold(0.0, f64::max) + 4.0, height + 2.0);

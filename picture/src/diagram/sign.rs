@@ -20,7 +20,7 @@ pub(super) fn sign(mark: &Mark, center: Point) -> Vec<Element> {
     };
     let body = Element::rect(
         class,
-        Rect::around(center, width(mark), HEIGHT),
+        Rect::around(center, badge_width(mark), HEIGHT),
         HEIGHT / 2.0,
     );
     let baseline = center.shifted(0.0, 3.8);
@@ -31,17 +31,17 @@ pub(super) fn sign(mark: &Mark, center: Point) -> Vec<Element> {
             Face::Small,
             baseline,
             Anchor::Middle,
-            word(mark),
+            badge_text(mark),
         ),
     ]
 }
 
-pub(super) fn width(mark: &Mark) -> f64 {
-    Face::Small.width(&word(mark)) + 7.0
+pub(super) fn badge_width(mark: &Mark) -> f64 {
+    Face::Small.width(&badge_text(mark)) + 7.0
 }
 
 /// The text of a badge: the first word of the mark's description, unless its letter maps to a better word.
-pub(super) fn word(mark: &Mark) -> String {
+pub(super) fn badge_text(mark: &Mark) -> String {
     let first_word = mark.says.split([' ', ':', ';', ',']).next();
     let word = match mark.letter.chars().next() {
         Some('L') => "leader",

@@ -4,7 +4,7 @@
 
 use super::View;
 use crate::geometry::{Point, Rect};
-use crate::layout::{self, ZONE_HEADING};
+use crate::layout::{self, ZONE_HEADING_HEIGHT};
 use crate::lettering::{self, Face};
 use crate::scene::{Anchor, Element, Group};
 
@@ -15,14 +15,17 @@ const PADDING: f64 = 5.0;
 const MAX_NODES_TO_MERGE: usize = 40;
 
 /// The frames with their labels.
-pub(super) fn all(view: &View<'_>) -> Vec<Element> {
-    if view.layout.is_compact() || !layout::has_zones(view.topology) {
+pub(super) fn draw_zones(view: &View<'_>) -> Vec<Element> {
+    if view.layout.is_compact() || !layout::has_multiple_zones(view.topology) {
         return Vec::new();
     }
     let nodes = view.topology.nodes.iter().zip(&view.layout.boxes);
     let areas = nodes.map(|(node, node_box)| {
         let zone = layout::only_zone(view.topology, node);
-        (zone, zone.map_or(node_box.rect, |_| frame(node_box.rect)))
+        (
+            zone,
+            zone.map_or(node_box.rect, |_| frame_around(node_box.rect)),
+        )
     });
     let mut elements = Vec::new();
     for (zone, rect) in merge_frames(areas.collect()) {
@@ -32,13 +35,13 @@ pub(super) fn all(view: &View<'_>) -> Vec<Element> {
         let at = Point::new(rect.x + 8.0, rect.y + 12.0);
         elements.push(Element::rect("p-zone", rect, 12.0));
         let text = Element::words("", Face::Small, at, Anchor::Start, label);
-        elements.push(name(view, zone, text));
+        elements.push(zone_label(view, zone, text));
     }
     elements
 }
 
 /// The label of a zone. In an interactive diagram it carries the zone's name for click handling.
-pub(super) fn name(view: &View<'_>, zone: &str, label: Element) -> Element {
+pub(super) fn zone_label(view: &View<'_>, zone: &str, label: Element) -> Element {
     if !view.marks.interactive {
         return label;
     }
@@ -50,8 +53,13 @@ pub(super) fn name(view: &View<'_>, zone: &str, label: Element) -> Element {
     Element::group("", group)
 }
 
-fn frame(node: Rect) -> Rect {
-    let heading = Rect::new(node.x, node.y - ZONE_HEADING, node.width, ZONE_HEADING);
+fn frame_around(node: Rect) -> Rect {
+    let heading = Rect::new(
+        node.x,
+        node.y - ZONE_HEADING_HEIGHT,
+        node.width,
+        ZONE_HEADING_HEIGHT,
+    );
     node.united(heading).grown(PADDING)
 }
 

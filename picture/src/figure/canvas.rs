@@ -4,9 +4,9 @@ use std::f64::consts::TAU;
 
 use netsplit_model::internal::drawing::Style;
 
-use super::targets::Targets;
+use super::targets::ClickTargets;
 use crate::geometry::{Point, Rect};
-use crate::number::append;
+use crate::number::append_coordinate;
 use crate::scene::{Element, Group, Scene};
 
 /// Below this width in pixels, a figure is laid out from top to bottom and has smaller text.
@@ -61,7 +61,7 @@ pub(super) struct Canvas {
     /// The size of ordinary text, in pixels. All other lengths derive from it.
     pub em: f64,
     pub layer: Layer,
-    pub targets: Targets,
+    pub targets: ClickTargets,
     /// The places that a label must not cover.
     pub taken: Vec<Rect>,
     /// The box of each line of text, which no token may cover.
@@ -84,7 +84,7 @@ impl Canvas {
             sheet: Rect::new(0.0, 0.0, width, height),
             em,
             layer: Layer::Shapes,
-            targets: Targets::default(),
+            targets: ClickTargets::default(),
             taken: Vec::new(),
             segments: Vec::new(),
             words: 0,
@@ -93,7 +93,7 @@ impl Canvas {
         }
     }
 
-    pub(super) fn finish(self, label: String) -> (Scene, Targets) {
+    pub(super) fn finish(self, label: String) -> (Scene, ClickTargets) {
         const CLASSES: [&str; 6] = [
             "f-wires",
             "f-shapes",
@@ -115,12 +115,12 @@ impl Canvas {
     }
 
     /// The radius of a request.
-    pub(super) fn radius(&self) -> f64 {
+    pub(super) fn token_radius(&self) -> f64 {
         (self.em * 0.97).round()
     }
 
     /// Draws labels that must also stay clear of these boxes.
-    pub(super) fn avoiding(&mut self, boxes: &[Rect], draw: &dyn Fn(&mut Self)) {
+    pub(super) fn draw_avoiding(&mut self, boxes: &[Rect], draw: &dyn Fn(&mut Self)) {
         let first = self.taken.len();
         self.taken.extend(boxes);
         draw(self);
@@ -137,7 +137,7 @@ impl Canvas {
     }
 
     /// Moves `count` elements of the current layer, from position `first`, to its front.
-    pub(super) fn raise(&mut self, first: usize, count: usize) {
+    pub(super) fn bring_to_front(&mut self, first: usize, count: usize) {
         self.layers[self.layer as usize][first..].rotate_left(count);
     }
 
@@ -146,22 +146,27 @@ impl Canvas {
         self.layers[(self.layer as usize).max(Layer::Text as usize)].push(element);
     }
 
-    pub(super) fn rect(&mut self, paint: Paint, rect: Rect, radius: f64) {
-        let [x, y, width, height] = [rect.x, rect.y, rect.width, rect.height].map(snap);
+    pub(super) fn draw_rect(&mut self, paint: Paint, rect: Rect, radius: f64) {
+        let [x, y, width, height] =
+            [rect.x, rect.y, rect.width, rect.height].map(snap_to_half_pixel);
         self.push(Element::rect(
             paint.class(),
             Rect::new(x, y, width, height),
-            snap(radius),
+            snap_to_half_pixel(radius),
         ));
     }
 
-    pub(super) fn circle(&mut self, paint: Paint, center: Point, radius: f64) {
-        let center = Point::new(snap(center.x), snap(center.y));
-        self.push(Element::circle(paint.class(), center, snap(radius)));
+    pub(super) fn draw_circle(&mut self, paint: Paint, center: Point, radius: f64) {
+        let center = Point::new(snap_to_half_pixel(center.x), snap_to_half_pixel(center.y));
+        self.push(Element::circle(
+            paint.class(),
+            center,
+            snap_to_half_pixel(radius),
+        ));
     }
 
     /// Fills a path, or strokes it with the width of its class.
-    pub(super) fn path(&mut self, paint: Paint, path: Path) {
+    pub(super) fn draw_path(&mut self, paint: Paint, path: Path) {
         if !path.0.is_empty() {
             self.push(Element::path(paint.class(), path.0));
         }
@@ -169,13 +174,17 @@ impl Canvas {
 
     pub(super) fn stroke(&mut self, paint: Paint, path: Path, width: f64) {
         if !path.0.is_empty() {
-            self.push(Element::stroke(paint.class(), path.0, snap(width)));
+            self.push(Element::stroke(
+                paint.class(),
+                path.0,
+                snap_to_half_pixel(width),
+            ));
         }
     }
 }
 
 /// Rounds to half pixels, which are precise enough and keep an animation small.
-pub(super) fn snap(value: f64) -> f64 {
+pub(super) fn snap_to_half_pixel(value: f64) -> f64 {
     (value * 2.0).round() / 2.0
 }
 
@@ -195,30 +204,30 @@ impl Path {
             if index > 0 {
                 self.0.push(' ');
             }
-            append(&mut self.0, snap(value));
+            append_coordinate(&mut self.0, snap_to_half_pixel(value));
         }
     }
 
     /// Adds straight lines through points.
-    pub(super) fn lines(&mut self, points: &[Point]) {
+    pub(super) fn add_polyline(&mut self, points: &[Point]) {
         self.add('M', points);
     }
 
-    pub(super) fn through(points: &[Point]) -> Self {
+    pub(super) fn polyline(points: &[Point]) -> Self {
         let mut path = Self::default();
-        path.lines(points);
+        path.add_polyline(points);
         path
     }
 
     /// Adds a dot as wide as the stroke.
-    pub(super) fn dot(&mut self, center: Point) {
+    pub(super) fn add_dot(&mut self, center: Point) {
         self.add('M', &[center]);
         self.0.push_str("h0");
     }
 
-    pub(super) fn rect(&mut self, rect: Rect) {
+    pub(super) fn add_rect(&mut self, rect: Rect) {
         let (left, right) = (Point::new(rect.x, rect.y), Point::new(rect.right(), rect.y));
-        self.lines(&[
+        self.add_polyline(&[
             left,
             right,
             right.shifted(0.0, rect.height),
@@ -227,14 +236,14 @@ impl Path {
         self.0.push('Z');
     }
 
-    pub(super) fn cross(&mut self, center: Point, radius: f64) {
+    pub(super) fn add_cross(&mut self, center: Point, radius: f64) {
         for dy in [radius, -radius] {
-            self.lines(&[center.shifted(-radius, -dy), center.shifted(radius, dy)]);
+            self.add_polyline(&[center.shifted(-radius, -dy), center.shifted(radius, dy)]);
         }
     }
 
     /// Adds a clockwise arc; `from` and `to` are in turns from the top.
-    pub(super) fn arc(&mut self, center: Point, radius: f64, from: f64, to: f64) {
+    pub(super) fn add_arc(&mut self, center: Point, radius: f64, from: f64, to: f64) {
         self.add('M', &[on_circle(center, radius, from)]);
         // Rounded ends would bend an arc of more than a third of a turn.
         for third in [1.0, 2.0, 3.0] {

@@ -9,31 +9,31 @@ use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
 
 /// The width of the icon before a card's name, in ems.
-pub(super) const ICON: f64 = 1.4;
+pub(super) const ICON_WIDTH_EMS: f64 = 1.4;
 
 /// The parts of a card. They depend on its box and not on its state, so nothing jumps.
-pub(super) struct Frame<'a> {
+pub(super) struct CardLayout<'a> {
     pub card: &'a Card,
     pub rect: Rect,
-    name: Rect,
+    name_area: Rect,
     /// The room for labels beside the name, and the lines below the content.
-    aside: Rect,
-    foot: Vec<Rect>,
+    side_label_area: Rect,
+    footer_lines: Vec<Rect>,
     pub body: Rect,
     rows: Vec<RowLayout>,
     radius: f64,
     is_vertical: bool,
 }
 
-/// The rectangles of a [`Frame`].
-struct Parts {
+/// The rectangles of a [`CardLayout`].
+struct CardAreas {
     name: Rect,
-    aside: Rect,
+    side_label_area: Rect,
     body: Rect,
-    foot: Vec<Rect>,
+    footer_lines: Vec<Rect>,
 }
 
-impl Parts {
+impl CardAreas {
     fn of(canvas: &Canvas, card: &Card, rect: Rect) -> Self {
         let em = canvas.em;
         let padding_x = (rect.width * 0.04).clamp(3.0, em * 0.7);
@@ -43,72 +43,79 @@ impl Parts {
             rect.width - 2.0 * padding_x,
             rect.height - 2.0 * padding_y,
         );
-        let text_width = canvas.bold().width(&card.name.text) + 1.0;
-        let width = text_width + em * ICON * f64::from(text_width + em * ICON <= inner.width);
-        let aside = Rect {
+        let text_width = canvas.name_font().width(&card.name.text) + 1.0;
+        let width = text_width
+            + em * ICON_WIDTH_EMS * f64::from(text_width + em * ICON_WIDTH_EMS <= inner.width);
+        let side_label_area = Rect {
             x: inner.x + width + em * 0.4,
             width: inner.width - width - em * 0.4,
             height: em * 1.25,
             ..inner
         };
         if inner.height < em * 3.1 && inner.width > width + em * 4.0 {
-            let label_width = aside.width * 0.42 * f64::from(aside.width > em * 13.0);
+            let label_width =
+                side_label_area.width * 0.42 * f64::from(side_label_area.width > em * 13.0);
             let body = Rect {
-                x: aside.x,
-                width: aside.width - label_width,
+                x: side_label_area.x,
+                width: side_label_area.width - label_width,
                 ..inner
             };
             return Self {
                 name: Rect { width, ..inner },
-                aside: Rect {
+                side_label_area: Rect {
                     x: body.right() + 3.0,
                     width: label_width - 3.0,
                     ..inner
                 },
                 body,
-                foot: Vec::new(),
+                footer_lines: Vec::new(),
             };
         }
-        Self::stacked(em, card, inner, aside)
+        Self::stacked(em, card, inner, side_label_area)
     }
 
     /// The name above the content, and up to two lines of notes below it.
     fn stacked(em: f64, card: &Card, inner: Rect, aside: Rect) -> Self {
-        let line = aside.height;
+        let line_height = aside.height;
         let wraps = aside.width < 0.0
             && card.name.text.contains(' ')
-            && inner.height > line * 2.0 + em * 0.5;
+            && inner.height > line_height * 2.0 + em * 0.5;
         let name = Rect {
-            height: if wraps { 2.0 * line } else { line },
+            height: if wraps {
+                2.0 * line_height
+            } else {
+                line_height
+            },
             ..inner
         };
         let spare_height = inner.height - name.height - em * 1.7 * card.rows.len() as f64;
-        let is_tight = spare_height < line * 2.6 && inner.width > em * 8.0;
-        let needs_line = card.rows.iter().any(rows::has_captions) && spare_height < line * 3.0;
+        let is_tight = spare_height < line_height * 2.6 && inner.width > em * 8.0;
+        let needs_line =
+            card.rows.iter().any(rows::has_captions) && spare_height < line_height * 3.0;
         let is_divided = card
             .rows
             .iter()
             .any(|row| row.content == Content::Compartment);
         let has_two_lines = !(is_tight || needs_line || is_divided)
-            && (inner.width < em * 11.0 || spare_height > line * 4.0);
-        let lines = (spare_height / line)
+            && (inner.width < em * 11.0 || spare_height > line_height * 4.0);
+        let lines = (spare_height / line_height)
             .floor()
             .clamp(0.0, 1.0 + f64::from(has_two_lines));
         let body = Rect {
             y: name.bottom() + 1.0,
-            height: inner.height - name.height - lines * line - 2.0,
+            height: inner.height - name.height - lines * line_height - 2.0,
             ..inner
         };
         let note = |index| Rect {
-            y: body.bottom() + 1.0 + f64::from(index) * line,
-            height: line,
+            y: body.bottom() + 1.0 + f64::from(index) * line_height,
+            height: line_height,
             ..inner
         };
         Self {
             name,
-            aside,
+            side_label_area: aside,
             body,
-            foot: (0..lines as u32).map(note).collect(),
+            footer_lines: (0..lines as u32).map(note).collect(),
         }
     }
 }
@@ -137,19 +144,19 @@ fn row_box(canvas: &Canvas, card: &Card, area: Rect, index: usize) -> Rect {
     rect
 }
 
-impl<'a> Frame<'a> {
+impl<'a> CardLayout<'a> {
     pub(super) fn new(canvas: &Canvas, card: &'a Card, rect: Rect) -> Self {
         let em = canvas.em;
-        let Parts {
+        let CardAreas {
             name,
-            aside,
+            side_label_area: aside,
             body,
-            foot,
-        } = Parts::of(canvas, card, rect);
+            footer_lines: foot,
+        } = CardAreas::of(canvas, card, rect);
         let indent = card
             .rows
             .iter()
-            .map(|row| canvas.font(Style::Plain).width(&row.label))
+            .map(|row| canvas.label_font(Style::Plain).width(&row.label))
             .fold(0.0, f64::max);
         let indent = if indent > 0.0 {
             indent.min(body.width * 0.45) + em * 0.4
@@ -164,19 +171,19 @@ impl<'a> Frame<'a> {
         let row = |(index, row)| RowLayout::new(canvas, row, row_box(canvas, card, area, index));
         Self {
             rows: card.rows.iter().enumerate().map(row).collect(),
-            radius: canvas.radius(),
+            radius: canvas.token_radius(),
             is_vertical: canvas.is_narrow(),
             card,
             rect,
-            name,
-            aside,
-            foot,
+            name_area: name,
+            side_label_area: aside,
+            footer_lines: foot,
             body,
         }
     }
 
     /// The point of a stop. The serial number of a request selects its thread, and its callee selects the row.
-    pub(super) fn stop(&self, stop: Stop, serial: u32, callee: Option<u32>) -> Point {
+    pub(super) fn stop_position(&self, stop: Stop, serial: u32, callee: Option<u32>) -> Point {
         let (rect, center) = (self.rect, self.rect.center());
         let rows = || self.card.rows.iter().zip(&self.rows);
         let is_queued = matches!(stop, Stop::QueueTail | Stop::QueueHead);
@@ -201,10 +208,10 @@ impl<'a> Frame<'a> {
             (Stop::Exit, _) if self.is_vertical => Point::new(center.x, rect.bottom()),
             (Stop::Exit, _) => Point::new(rect.right(), y),
             (Stop::QueueTail | Stop::QueueHead, Some((row, places))) => {
-                places.in_queue(row, (self.radius, serial), stop == Stop::QueueHead)
+                places.queue_position(row, (self.radius, serial), stop == Stop::QueueHead)
             }
             (Stop::Middle, Some((_, places))) if places.slots.count > 8 => {
-                let cell = places.slots.cell(serial % places.slots.count);
+                let cell = places.slots.cell_center(serial % places.slots.count);
                 let inner = places
                     .rect
                     .grown(-self.radius.min(places.rect.height / 2.0));
@@ -214,11 +221,11 @@ impl<'a> Frame<'a> {
                 )
             }
             (Stop::Middle, Some((_, places))) if places.slots.count > 0 => {
-                places.slots.cell(serial % places.slots.count)
+                places.slots.cell_center(serial % places.slots.count)
             }
             // A request would hide the chips, or seem to belong to one callee's row.
             (Stop::Middle, _) if last.is_none_or(|(row, _)| !row.chips.is_empty()) => {
-                self.stop(Stop::Entrance, serial, None)
+                self.stop_position(Stop::Entrance, serial, None)
             }
             (Stop::Middle, _) => Point::new(self.body.center().x, y),
             _ => Point::new(rect.x, y),
@@ -248,21 +255,24 @@ impl<'a> Frame<'a> {
     }
 
     /// Draws the name, after the icon of its node kind if both fit.
-    fn title(&self, canvas: &mut Canvas) {
-        let (em, mut rect) = (canvas.em, self.name);
-        let font = canvas.font(Style::Plain);
-        let lines = font.wrap(&self.card.name.text, rect.width - em * ICON);
-        let fits = font.widest(&lines) + em * ICON <= rect.width
-            && font.line() * lines.len() as f64 <= rect.height + 2.0;
+    fn draw_title(&self, canvas: &mut Canvas) {
+        let (em, mut rect) = (canvas.em, self.name_area);
+        let font = canvas.label_font(Style::Plain);
+        let lines = font.wrap(&self.card.name.text, rect.width - em * ICON_WIDTH_EMS);
+        let fits = font.max_line_width(&lines) + em * ICON_WIDTH_EMS <= rect.width
+            && font.line_height() * lines.len() as f64 <= rect.height + 2.0;
         let center = Point::new(rect.x + em * 0.55, rect.center().y);
         if let Some(outline) =
             crate::diagram::scaled_outline(&self.card.kind, center, em / 11.5).filter(|_| fits)
         {
-            canvas.path(Paint::Class("p-icon"), Path(outline));
+            canvas.draw_path(Paint::Class("p-icon"), Path(outline));
             canvas.taken.push(Rect::around(center, em, em));
-            (rect.x, rect.width) = (rect.x + em * ICON, rect.width - em * ICON);
+            (rect.x, rect.width) = (
+                rect.x + em * ICON_WIDTH_EMS,
+                rect.width - em * ICON_WIDTH_EMS,
+            );
         }
-        canvas.name(&self.card.name, (rect, Anchor::Start));
+        canvas.draw_name(&self.card.name, (rect, Anchor::Start));
     }
 
     /// Draws the box, the name and the content.
@@ -271,7 +281,7 @@ impl<'a> Frame<'a> {
         if card.id.is_empty() {
             return;
         } else if self.is_absent() {
-            return canvas.rect(Paint::Class("f-absent"), self.rect, corner);
+            return canvas.draw_rect(Paint::Class("f-absent"), self.rect, corner);
         }
         let class = match card.status.style {
             _ if self.is_down() => "f-card is-down",
@@ -279,14 +289,14 @@ impl<'a> Frame<'a> {
             Style::Waiting => "f-card is-busy",
             _ => "f-card",
         };
-        canvas.rect(Paint::Class(class), self.rect, corner);
+        canvas.draw_rect(Paint::Class(class), self.rect, corner);
         canvas
             .targets
-            .process((&card.id, &card.name.text), self.rect, corner);
-        self.title(canvas);
+            .add_process((&card.id, &card.name.text), self.rect, corner);
+        self.draw_title(canvas);
         if let Some(remaining) = card.timer.filter(|_| !self.is_down()) {
             let radius = (self.body.height * 0.36).min(canvas.em);
-            symbols::timer(
+            symbols::draw_timer(
                 canvas,
                 Point::new(self.body.right() - radius * 1.4, self.body.center().y),
                 radius,
@@ -305,7 +315,7 @@ impl<'a> Frame<'a> {
                 width: places.rect.x - self.body.x - 2.0,
                 ..places.rect
             };
-            canvas.label(
+            canvas.try_draw_label(
                 &Label {
                     style: Style::Plain,
                     text: row.label.clone(),
@@ -317,14 +327,14 @@ impl<'a> Frame<'a> {
 
     /// Draws either the styled labels or the plain ones. An important label that does not fit is placed beside the card, well away
     /// from the other `cards`.
-    pub(super) fn annotate(&self, canvas: &mut Canvas, is_important: bool, cards: &[Rect]) {
+    pub(super) fn draw_labels(&self, canvas: &mut Canvas, is_important: bool, cards: &[Rect]) {
         let card = self.card;
         for (row, places) in card.rows.iter().zip(&self.rows) {
             if (row.content == Content::Compartment) == is_important
                 && self.keeps_content()
                 && !self.is_absent()
             {
-                places.caption(canvas, row);
+                places.draw_captions(canvas, row);
             }
         }
 
@@ -337,25 +347,29 @@ impl<'a> Frame<'a> {
             .filter(|(_, label)| (label.style != Style::Plain) == is_important && !self.is_absent())
         {
             let mut places: Vec<_> = self
-                .foot
+                .footer_lines
                 .iter()
                 .map(|line| (*line, Anchor::Start))
                 .collect();
-            if let [first, second] = self.foot[..] {
+            if let [first, second] = self.footer_lines[..] {
                 places.push((first.united(second), Anchor::Start));
             }
-            places.extend(self.foot.iter().map(|line| (line.grown(1.0), Anchor::End)));
+            places.extend(
+                self.footer_lines
+                    .iter()
+                    .map(|line| (line.grown(1.0), Anchor::End)),
+            );
             let is_note = (1..=card.notes.len()).contains(&index);
             places.insert(
                 if is_note { places.len() } else { 0 },
-                (self.aside, Anchor::End),
+                (self.side_label_area, Anchor::End),
             );
             if index == 0 && !self.keeps_content() {
                 places.insert(0, (self.body.grown(2.0), Anchor::Middle));
             }
             let is_placed = places.into_iter().any(|place| {
                 // Two labels on a line keep their distance.
-                let is_placed = canvas.label(label, place);
+                let is_placed = canvas.try_draw_label(label, place);
                 if let Some(last) = canvas
                     .taken
                     .last_mut()
@@ -370,8 +384,12 @@ impl<'a> Frame<'a> {
                     .iter()
                     .filter(|other| **other != self.rect && other.width * other.height > 0.0);
                 let others: Vec<_> = others.map(|other| other.grown(3.0)).collect();
-                canvas.avoiding(&others, &|canvas| {
-                    canvas.beside(label, self.rect, &[SIDES[1], SIDES[0], SIDES[2], SIDES[3]]);
+                canvas.draw_avoiding(&others, &|canvas| {
+                    canvas.try_label_beside(
+                        label,
+                        self.rect,
+                        &[SIDES[1], SIDES[0], SIDES[2], SIDES[3]],
+                    );
                 });
             }
         }

@@ -7,7 +7,7 @@ use crate::geometry::{Point, Rect};
 
 impl Canvas {
     /// Makes later labels avoid a straight line.
-    pub(super) fn keep_clear(&mut self, ends: [Point; 2]) {
+    pub(super) fn reserve_line(&mut self, ends: [Point; 2]) {
         self.segments.push(ends);
     }
 
@@ -19,7 +19,7 @@ impl Canvas {
 
     /// Places a non-empty label with `place`. If only lines obstruct the label, a background patch hides them. `tint` is the colour of the shape under
     /// the label.
-    pub(super) fn over_lines(
+    pub(super) fn place_label_over_lines(
         &mut self,
         tint: Option<Style>,
         place: &mut dyn FnMut(&mut Self) -> bool,
@@ -40,9 +40,9 @@ impl Canvas {
                 .into_iter()
                 .chain(tint.map(Paint::Wash))
             {
-                self.rect(paint, patch, 2.0);
+                self.draw_rect(paint, patch, 2.0);
             }
-            self.raise(before, added_count);
+            self.bring_to_front(before, added_count);
         }
         is_placed
     }

@@ -28,15 +28,15 @@ impl Disc {
     }
 
     fn has_room_for_term(self, canvas: &Canvas, card: &Card) -> bool {
-        canvas.font(Style::Plain).width(&card.notes[0].text) < self.radius * 1.65
+        canvas.label_font(Style::Plain).width(&card.notes[0].text) < self.radius * 1.65
     }
 }
 
 pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     let (cards, em) = (&drawing.cards, canvas.em);
-    let servers = cards.iter().filter(|card| !card.rows.is_empty()).count();
-    let (ring, table) = split_area(canvas, area, servers as f64);
-    let discs = discs(em, ring, servers, cards.len() - servers);
+    let server_count = cards.iter().filter(|card| !card.rows.is_empty()).count();
+    let (ring, table) = split_area(canvas, area, server_count as f64);
+    let discs = lay_out_discs(em, ring, server_count, cards.len() - server_count);
     let wire_point = |wire: u32, share: f64| {
         let [from, to] = [0, 1].map(|end| discs[drawing.wires[wire as usize].path[end] as usize]);
         let length = from.center.distance(to.center).max(1.0);
@@ -47,36 +47,36 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     };
     canvas.layer = Layer::Wires;
     shade_partitions(canvas, drawing, &discs);
-    wires(canvas, drawing, &wire_point);
+    draw_wires(canvas, drawing, &wire_point);
     canvas.layer = Layer::Shapes;
-    logs::table(canvas, &cards[..servers], &drawing.logs, table);
+    logs::draw_table(canvas, &cards[..server_count], &drawing.logs, table);
     // The words of the table are always the same, so they do not count as clutter.
     canvas.words = 0;
     canvas.taken.push(table);
     for ((card, disc), number) in cards.iter().zip(&discs).zip(1..) {
-        canvas.targets.process(
+        canvas.targets.add_process(
             (&card.id, &card.name.text),
             disc.rect().grown(5.0),
             disc.radius + 5.0,
         );
         canvas.taken.push(disc.rect().grown(-disc.radius * 0.1));
-        if number <= servers {
-            server(canvas, card, *disc, number);
+        if number <= server_count {
+            draw_server(canvas, card, *disc, number);
         } else {
-            client(canvas, *disc);
+            draw_client(canvas, *disc);
         }
     }
     // The names of clients come first, because they cannot be left out.
     for (card, disc) in cards.iter().zip(&discs).rev() {
-        caption(canvas, card, *disc, ring);
+        draw_caption(canvas, card, *disc, ring);
     }
-    wall(canvas, cards, &discs, servers, ring.center());
-    let place = |token: &Token| {
-        let [from, to] = token.way.map(flow::share);
+    draw_partition(canvas, cards, &discs, server_count, ring.center());
+    let token_position = |token: &Token| {
+        let [from, to] = token.way.map(flow::stop_fraction);
         wire_point(token.place, from + (to - from) * token.progress)
     };
-    let boxes = symbols::tokens(canvas, &drawing.tokens, &place);
-    name_messages(canvas, &drawing.tokens, &boxes);
+    let boxes = symbols::tokens(canvas, &drawing.tokens, &token_position);
+    draw_message_labels(canvas, &drawing.tokens, &boxes);
 }
 
 /// The areas of the ellipse and of the logs.
@@ -109,7 +109,7 @@ fn split_area(canvas: &Canvas, area: Rect, servers: f64) -> (Rect, Rect) {
 }
 
 /// The clients share the leftmost place, and the servers follow clockwise.
-fn discs(em: f64, ring: Rect, servers: usize, clients: usize) -> Vec<Disc> {
+fn lay_out_discs(em: f64, ring: Rect, servers: usize, clients: usize) -> Vec<Disc> {
     let (places, room) = (
         servers as f64 + 1.0,
         ring.width - 2.0 * em * (CAPTION_WIDTH + HALO_WIDTH),
@@ -150,7 +150,7 @@ fn shade_partitions(canvas: &mut Canvas, drawing: &Drawing, discs: &[Disc]) {
         let ends = [0, 1].map(|end| wire.path[end] as usize);
         let [from, to] = ends.map(|card| drawing.cards[card].side);
         if from > 1 && from == to && wire.label.style != Style::Idle {
-            bridges.lines(&ends.map(|card| discs[card].center));
+            bridges.add_polyline(&ends.map(|card| discs[card].center));
         }
     }
     canvas.stroke(Paint::Class("f-bridge"), bridges, em * 1.3);
@@ -165,7 +165,7 @@ fn shade_partitions(canvas: &mut Canvas, drawing: &Drawing, discs: &[Disc]) {
         } else {
             "p-ground"
         };
-        canvas.circle(
+        canvas.draw_circle(
             Paint::Class(class),
             disc.center,
             disc.radius + em * HALO_WIDTH,
@@ -174,7 +174,13 @@ fn shade_partitions(canvas: &mut Canvas, drawing: &Drawing, discs: &[Disc]) {
 }
 
 /// Draws a partition as a line, if one line can separate its sides.
-fn wall(canvas: &mut Canvas, cards: &[Card], discs: &[Disc], servers: usize, center: Point) {
+fn draw_partition(
+    canvas: &mut Canvas,
+    cards: &[Card],
+    discs: &[Disc],
+    servers: usize,
+    center: Point,
+) {
     let clockwise = (0..servers).chain((servers..cards.len()).rev());
     let neighbours = clockwise.clone().zip(clockwise.cycle().skip(1));
     let borders = neighbours.filter(|&(card, next)| cards[card].side != cards[next].side);
@@ -194,25 +200,27 @@ fn wall(canvas: &mut Canvas, cards: &[Card], discs: &[Disc], servers: usize, cen
     }
 }
 
-fn wires(canvas: &mut Canvas, drawing: &Drawing, along: &dyn Fn(u32, f64) -> Point) {
+fn draw_wires(canvas: &mut Canvas, drawing: &Drawing, along: &dyn Fn(u32, f64) -> Point) {
     let [mut intact, mut cut, mut votes, mut calls]: [Path; 4] = Default::default();
     for (wire, index) in drawing.wires.iter().zip(0..) {
         let ends = [along(index, 0.0), along(index, 1.0)];
         let is_named = |token: &Token| token.place == index && !token.label.text.is_empty();
         match wire.label.style {
             Style::Idle if !drawing.tokens.iter().any(is_named) => continue,
-            Style::Idle | Style::Active => calls.lines(&ends),
-            Style::Bad => cut.lines(&ends),
-            Style::Good => super::lanes::arrow(&mut votes, ends, canvas.em * 0.7),
-            _ => intact.lines(&ends),
+            Style::Idle | Style::Active => calls.add_polyline(&ends),
+            Style::Bad => cut.add_polyline(&ends),
+            Style::Good => super::lanes::add_arrow(&mut votes, ends, canvas.em * 0.7),
+            _ => intact.add_polyline(&ends),
         }
-        canvas.keep_clear(ends);
+        canvas.reserve_line(ends);
         let mut cards = [0, 1].map(|end| &drawing.cards[wire.path[end] as usize]);
         if wire.label.style == Style::Good && wire.path[0] > wire.path[1] {
             cards.reverse();
         }
         let [from, to] = cards.map(|card| (card.id.as_str(), card.name.text.as_str()));
-        canvas.targets.connection(from, to, Path::through(&ends).0);
+        canvas
+            .targets
+            .add_connection(from, to, Path::polyline(&ends).0);
     }
     let width = canvas.em * (0.9 / drawing.cards.len() as f64).min(0.16);
     canvas.stroke(Paint::Class("f-wire"), intact, width);
@@ -226,25 +234,29 @@ fn wires(canvas: &mut Canvas, drawing: &Drawing, along: &dyn Fn(u32, f64) -> Poi
 }
 
 /// Draws a disc with the server's number and term. The leader's disc is filled.
-fn server(canvas: &mut Canvas, card: &Card, disc: Disc, number: usize) {
+fn draw_server(canvas: &mut Canvas, card: &Card, disc: Disc, number: usize) {
     let Disc { mut center, radius } = disc;
     let (paint, class) = match card.tag.style {
         Style::Good => (Paint::Solid(Style::Good), "f-text-inverse"),
-        Style::Bad if card.status.style == Style::Waiting => {
-            (Paint::Class("f-card is-busy"), text::class(Style::Waiting))
-        }
-        Style::Bad => (Paint::Class("f-card is-down"), text::class(Style::Bad)),
+        Style::Bad if card.status.style == Style::Waiting => (
+            Paint::Class("f-card is-busy"),
+            text::color_class(Style::Waiting),
+        ),
+        Style::Bad => (
+            Paint::Class("f-card is-down"),
+            text::color_class(Style::Bad),
+        ),
         Style::Waiting => (Paint::Tint(Style::Waiting), "p-live"),
         _ => (Paint::Class("f-card"), "p-live"),
     };
-    canvas.circle(paint, center, radius);
+    canvas.draw_circle(paint, center, radius);
     if let Some(left) = card.timer {
-        symbols::timer(canvas, center, radius + canvas.em * 0.22, left);
+        symbols::draw_timer(canvas, center, radius + canvas.em * 0.22, left);
     }
     if disc.has_room_for_term(canvas, card) {
         let below = (center.shifted(0.0, radius * 0.33), Anchor::Middle);
-        canvas.write(
-            canvas.font(Style::Plain),
+        canvas.draw_text(
+            canvas.label_font(Style::Plain),
             class,
             below,
             2.0 * radius,
@@ -256,7 +268,7 @@ fn server(canvas: &mut Canvas, card: &Card, disc: Disc, number: usize) {
         size: (radius * 0.72).round().max(canvas.em),
         is_bold: true,
     };
-    canvas.write(
+    canvas.draw_text(
         font,
         class,
         (center, Anchor::Middle),
@@ -266,29 +278,29 @@ fn server(canvas: &mut Canvas, card: &Card, disc: Disc, number: usize) {
 }
 
 /// A rounded square with a head and shoulders.
-fn client(canvas: &mut Canvas, disc: Disc) {
+fn draw_client(canvas: &mut Canvas, disc: Disc) {
     let (Disc { center, radius }, mut person) = (disc, Path::default());
-    canvas.rect(
+    canvas.draw_rect(
         Paint::Tint(Style::Active),
         disc.rect().grown(-radius * 0.06),
         radius * 0.5,
     );
-    canvas.circle(
+    canvas.draw_circle(
         Paint::Solid(Style::Active),
         center.shifted(0.0, -radius * 0.28),
         radius * 0.25,
     );
-    person.arc(
+    person.add_arc(
         center.shifted(0.0, radius * 0.56),
         radius * 0.48,
         -0.25,
         0.25,
     );
-    canvas.path(Paint::Solid(Style::Active), person);
+    canvas.draw_path(Paint::Solid(Style::Active), person);
 }
 
 /// The name of a client, or the role of a server and its note, on the side that faces outwards.
-fn caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
+fn draw_caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
     let (halo, line) = (
         disc.rect().grown(canvas.em * (HALO_WIDTH + 0.25)),
         canvas.em * 1.2,
@@ -303,7 +315,7 @@ fn caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
         )
     };
     if card.rows.is_empty() {
-        return canvas.name(
+        return canvas.draw_name(
             &card.name,
             (
                 Rect::new(x, disc.center.y - line, width, 2.0 * line),
@@ -326,7 +338,7 @@ fn caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
         text: format!("{}, {}", card.tag.text, card.notes[0].text),
     };
     if is_contender && !disc.has_room_for_term(canvas, card) {
-        if canvas.font(Style::Plain).width(&with_term.text) < width {
+        if canvas.label_font(Style::Plain).width(&with_term.text) < width {
             labels[0] = &with_term;
         } else if disc.radius > canvas.em {
             labels.push(&card.notes[0]);
@@ -340,26 +352,26 @@ fn caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
             Rect::new(x, top + f64::from(index) * line, width, line),
             anchor,
         );
-        canvas.over_lines(None, &mut |canvas| canvas.label(label, place));
+        canvas.place_label_over_lines(None, &mut |canvas| canvas.try_draw_label(label, place));
     }
 }
 
 /// Writes each distinct message name once, beside a message with that name.
-fn name_messages(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
+fn draw_message_labels(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
     canvas.layer = Layer::Labels;
     canvas.taken.extend(boxes);
-    let mut named = vec![""];
+    let mut drawn_names = vec![""];
     for Token { label, .. } in tokens {
-        if !named.contains(&label.text.as_str()) {
-            named.push(&label.text);
+        if !drawn_names.contains(&label.text.as_str()) {
+            drawn_names.push(&label.text);
             let matching_tokens = tokens
                 .iter()
                 .zip(boxes)
                 .filter(|(token, _)| token.label == *label);
-            canvas.over_lines(None, &mut |canvas| {
+            canvas.place_label_over_lines(None, &mut |canvas| {
                 matching_tokens
                     .clone()
-                    .any(|(_, rect)| canvas.beside(label, *rect, &SIDES))
+                    .any(|(_, rect)| canvas.try_label_beside(label, *rect, &SIDES))
             });
         }
     }

@@ -7,7 +7,7 @@ use crate::geometry::Rect;
 
 /// A flexible length. It can shrink from `preferred` to `min`, and `growth` weights its part of any spare room.
 #[derive(Clone, Copy)]
-struct Length {
+struct FlexLength {
     min: f64,
     preferred: f64,
     growth: f64,
@@ -21,7 +21,7 @@ fn is_large(row: &Row) -> bool {
 }
 
 /// The width and height that a card wants, in ems.
-fn size(canvas: &Canvas, card: &Card) -> (f64, f64) {
+fn preferred_size(canvas: &Canvas, card: &Card) -> (f64, f64) {
     let (mut width, mut height): (f64, f64) = (0.0, 3.9);
     for row in &card.rows {
         let queue = match row.queue_scale {
@@ -53,9 +53,10 @@ fn size(canvas: &Canvas, card: &Card) -> (f64, f64) {
             _ => 3.0,
         }
         .max(3.0);
-        height += super::rows::CAPTION * f64::from(super::rows::has_captions(row));
+        height += super::rows::CAPTION_HEIGHT_EMS * f64::from(super::rows::has_captions(row));
     }
-    let name = canvas.bold().width(&card.name.text) / canvas.em + 1.6 + super::card::ICON;
+    let name =
+        canvas.name_font().width(&card.name.text) / canvas.em + 1.6 + super::card::ICON_WIDTH_EMS;
     (
         width.max(name.min(12.0)).max(
             if card
@@ -74,10 +75,10 @@ fn size(canvas: &Canvas, card: &Card) -> (f64, f64) {
 }
 
 /// The length of a column in the direction of the flow.
-fn depth(canvas: &Canvas, cards: &[Card]) -> Length {
+fn column_length(canvas: &Canvas, cards: &[Card]) -> FlexLength {
     let (mut min, mut preferred): (f64, f64) = (0.0, 0.0);
     for card in cards.iter().filter(|card| !card.id.is_empty()) {
-        let (width, height) = size(canvas, card);
+        let (width, height) = preferred_size(canvas, card);
         if canvas.is_narrow() {
             let is_compact = cards.len() == 1 && height < 7.0;
             min = min.max(if is_compact { 2.2 } else { 3.0 });
@@ -92,13 +93,13 @@ fn depth(canvas: &Canvas, cards: &[Card]) -> Length {
                 .name
                 .text
                 .split(' ')
-                .map(|word| canvas.bold().width(word));
+                .map(|word| canvas.name_font().width(word));
             min = min.max((words.fold(0.0, f64::max) / canvas.em).min(7.0) + 1.0);
             preferred = preferred.max(width);
         }
     }
     let growth = if canvas.is_narrow() { 0.12 } else { 0.06 };
-    Length {
+    FlexLength {
         min: min.min(preferred),
         preferred,
         growth: preferred * growth,
@@ -106,7 +107,7 @@ fn depth(canvas: &Canvas, cards: &[Card]) -> Length {
 }
 
 /// The length of the gap after a column.
-fn gap(canvas: &Canvas, drawing: &Drawing, column: u32, is_last: bool) -> Length {
+fn gap_after_column(canvas: &Canvas, drawing: &Drawing, column: u32, is_last: bool) -> FlexLength {
     let outgoing = || {
         drawing
             .wires
@@ -133,7 +134,7 @@ fn gap(canvas: &Canvas, drawing: &Drawing, column: u32, is_last: bool) -> Length
         (false, false) if outgoing().any(|wire| wire.is_long) => (4.5, 15.0),
         (false, false) => (2.2, 6.5),
     };
-    Length {
+    FlexLength {
         min,
         preferred,
         growth: f64::from(!is_last),
@@ -141,7 +142,7 @@ fn gap(canvas: &Canvas, drawing: &Drawing, column: u32, is_last: bool) -> Length
 }
 
 /// The box of each card.
-pub(super) fn place(canvas: &Canvas, drawing: &Drawing, area: Rect) -> Vec<Rect> {
+pub(super) fn lay_out_cards(canvas: &Canvas, drawing: &Drawing, area: Rect) -> Vec<Rect> {
     let (em, is_narrow) = (canvas.em, canvas.is_narrow());
     let area = if is_narrow {
         area.transposed()
@@ -154,21 +155,21 @@ pub(super) fn place(canvas: &Canvas, drawing: &Drawing, area: Rect) -> Vec<Rect>
         .collect();
     let mut lengths = Vec::new();
     for (index, cards) in columns.iter().enumerate() {
-        lengths.push(depth(canvas, cards));
-        lengths.push(gap(
+        lengths.push(column_length(canvas, cards));
+        lengths.push(gap_after_column(
             canvas,
             drawing,
             cards[0].column,
             index + 1 == columns.len(),
         ));
     }
-    let sum = |of: fn(&Length) -> f64| lengths.iter().map(of).sum::<f64>().max(1e-6);
+    let sum = |of: fn(&FlexLength) -> f64| lengths.iter().map(of).sum::<f64>().max(1e-6);
     let (room, min, preferred) = (
         area.width / em,
         sum(|length| length.min),
         sum(|length| length.preferred),
     );
-    let fitted = |length: &Length| {
+    let fitted = |length: &FlexLength| {
         em * if room > preferred {
             length.preferred + (room - preferred) * length.growth / sum(|length| length.growth)
         } else if room > min {
@@ -179,14 +180,14 @@ pub(super) fn place(canvas: &Canvas, drawing: &Drawing, area: Rect) -> Vec<Rect>
     };
     let (mut x, mut boxes) = (area.x, Vec::new());
     for (cards, lengths) in columns.iter().zip(lengths.chunks(2)) {
-        let share = |card: &Card| if card.id.is_empty() { 0.3 } else { 1.0 };
-        let pitch = area.height / cards.iter().map(share).sum::<f64>();
+        let weight_of = |card: &Card| if card.id.is_empty() { 0.3 } else { 1.0 };
+        let pitch = area.height / cards.iter().map(weight_of).sum::<f64>();
         let is_split = drawing.cards.iter().any(|card| card.side > 0);
         let spacing = (pitch * if is_split { 0.2 } else { 0.1 }).clamp(4.0, em * 1.6)
             * f64::from(cards.len() > 1);
         let (mut y, length) = (area.y, fitted(&lengths[0]));
         for card in *cards {
-            let (width, height) = size(canvas, card);
+            let (width, height) = preferred_size(canvas, card);
             let preferred = if is_narrow { width * 2.2 } else { height } * em;
             let breadth = if card.id.is_empty() {
                 0.0
@@ -195,12 +196,12 @@ pub(super) fn place(canvas: &Canvas, drawing: &Drawing, area: Rect) -> Vec<Rect>
             };
             let rect = Rect::new(
                 x,
-                y + (pitch * share(card) - breadth) / 2.0,
+                y + (pitch * weight_of(card) - breadth) / 2.0,
                 length,
                 breadth,
             );
             boxes.push(if is_narrow { rect.transposed() } else { rect });
-            y += pitch * share(card);
+            y += pitch * weight_of(card);
         }
         x += length + fitted(&lengths[1]);
     }

@@ -4,16 +4,16 @@ use netsplit_model::figures::ring::Ring;
 use netsplit_model::internal::drawing::{Content, Drawing, Stop, Style, Token, Wire};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
-use super::card::Frame;
+use super::card::CardLayout;
 use super::symbols::{self, SIDES};
 use super::{columns, keys};
 use crate::geometry::{Point, Rect};
 
 /// A chain of cubic Bézier segments: a start point, followed by three points per segment.
-struct Track(Vec<Point>);
+struct WireCurve(Vec<Point>);
 
-impl Track {
-    fn of(wire: &Wire, frames: &[Frame<'_>], canvas: &Canvas) -> Self {
+impl WireCurve {
+    fn of(wire: &Wire, frames: &[CardLayout<'_>], canvas: &Canvas) -> Self {
         let frame = |index: usize| &frames[wire.path[index] as usize];
         let along = |point: Point, length: f64| {
             if canvas.is_narrow() {
@@ -29,9 +29,9 @@ impl Track {
                 to.x - from.x
             }
         };
-        let mut points = vec![frame(0).stop(Stop::Exit, 0, wire.path.last().copied())];
+        let mut points = vec![frame(0).stop_position(Stop::Exit, 0, wire.path.last().copied())];
         if frame(0).card.column == frame(1).card.column {
-            let (from, to) = (points[0], frame(1).stop(Stop::Exit, 0, None));
+            let (from, to) = (points[0], frame(1).stop_position(Stop::Exit, 0, None));
             let room = distance(
                 from,
                 Point::new(canvas.sheet.right(), canvas.sheet.bottom()),
@@ -46,7 +46,10 @@ impl Track {
                 .into_iter()
                 .take(1 + usize::from(index + 1 < wire.path.len()));
             for stop in stops {
-                let (from, to) = (points[points.len() - 1], frame(index).stop(stop, 0, None));
+                let (from, to) = (
+                    points[points.len() - 1],
+                    frame(index).stop_position(stop, 0, None),
+                );
                 let reach = (distance(from, to).abs() / 2.0).min(canvas.em * 7.0);
                 points.extend([along(from, reach), along(to, -reach), to]);
             }
@@ -54,7 +57,7 @@ impl Track {
         Self(points)
     }
 
-    fn at(&self, share: f64) -> Point {
+    fn point_at(&self, share: f64) -> Point {
         let position = share.clamp(0.0, 0.9999) * (self.0.len() / 3) as f64;
         let mut points = self.0[position as usize * 3..][..4].to_vec();
         for count in (1..4).rev() {
@@ -78,22 +81,22 @@ pub(super) fn draw(
     ring: Option<&Ring>,
     area: Rect,
 ) -> Option<Rect> {
-    let boxes = columns::place(canvas, drawing, area);
+    let boxes = columns::lay_out_cards(canvas, drawing, area);
     let cards = drawing.cards.iter().zip(&boxes);
     let frames: Vec<_> = cards
-        .map(|(card, rect)| Frame::new(canvas, card, *rect))
+        .map(|(card, rect)| CardLayout::new(canvas, card, *rect))
         .collect();
     let tracks: Vec<_> = drawing
         .wires
         .iter()
-        .map(|wire| Track::of(wire, &frames, canvas))
+        .map(|wire| WireCurve::of(wire, &frames, canvas))
         .collect();
-    wires(canvas, drawing, &frames, &tracks);
+    draw_wires(canvas, drawing, &frames, &tracks);
     canvas.layer = Layer::Shapes;
     for frame in &frames {
         frame.draw(canvas);
         if let Some(shard) = frame.card.shard {
-            keys::stripe(canvas, shard, frame.rect);
+            keys::draw_shard_stripe(canvas, shard, frame.rect);
         }
         if let Some(ring) = ring.filter(|_| {
             frame
@@ -105,69 +108,75 @@ pub(super) fn draw(
             keys::draw(canvas, ring, frame.body);
         }
     }
-    canvas.avoiding(&boxes, &|canvas| gates(canvas, drawing, &tracks));
+    canvas.draw_avoiding(&boxes, &|canvas| draw_gates(canvas, drawing, &tracks));
     for frame in &frames {
-        frame.annotate(canvas, true, &boxes);
+        frame.draw_labels(canvas, true, &boxes);
     }
-    let mut wall = partition_lines(canvas, &frames, area);
+    let mut partition_points = draw_partition_lines(canvas, &frames, area);
     // If no adjacent cards are on opposite sides, the partition's label goes on a blocked wire.
-    let cut = drawing.wires.iter().zip(&tracks);
-    let cut = cut.filter(|(wire, _)| wire.label.style == Style::Bad);
-    wall.extend(cut.map(|(_, track)| track.at(0.5)));
-    canvas.avoiding(&boxes, &|canvas| {
+    let wire_curves = drawing.wires.iter().zip(&tracks);
+    let partitioned_wires = wire_curves.filter(|(wire, _)| wire.label.style == Style::Bad);
+    partition_points.extend(partitioned_wires.map(|(_, track)| track.point_at(0.5)));
+    canvas.draw_avoiding(&boxes, &|canvas| {
         // On this layer, wires pass behind a label.
         canvas.layer = Layer::Labels;
-        symbols::label_partition(canvas, &wall);
+        symbols::label_partition(canvas, &partition_points);
         canvas.layer = Layer::Shapes;
         label_wires(canvas, drawing, &tracks);
     });
     // Reserve part of the word budget for the labels beside requests.
     canvas.words += 6;
     for frame in &frames {
-        frame.annotate(canvas, false, &boxes);
+        frame.draw_labels(canvas, false, &boxes);
     }
     canvas.words -= 6;
-    tokens(canvas, drawing, &frames, &tracks);
+    draw_tokens(canvas, drawing, &frames, &tracks);
     canvas.taken.extend(&boxes);
     drawing.subject.map(|card| boxes[card as usize])
 }
 
 /// Draws the requests on their wires and cards, with their reasons.
-fn tokens(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: &[Track]) {
-    let lane_offset = canvas.radius() * 1.15;
+fn draw_tokens(
+    canvas: &mut Canvas,
+    drawing: &Drawing,
+    frames: &[CardLayout<'_>],
+    tracks: &[WireCurve],
+) {
+    let lane_offset = canvas.token_radius() * 1.15;
     let is_narrow = canvas.is_narrow();
-    let place = |token: &Token| {
-        let progress = symbols::eased(token.progress);
+    let token_position = |token: &Token| {
+        let progress = symbols::ease_in_out(token.progress);
         if !token.is_on_wire {
-            let [from, to] = token
-                .way
-                .map(|stop| frames[token.place as usize].stop(stop, token.serial, token.callee));
+            let [from, to] = token.way.map(|stop| {
+                frames[token.place as usize].stop_position(stop, token.serial, token.callee)
+            });
             return from.towards(to, progress);
         }
         // A rejected request turns back in front of its gate.
         let track = &tracks[token.place as usize];
         let has_gate = drawing.wires[token.place as usize].gate.is_some();
-        let gate_clearance = (lane_offset * 1.4 / track.at(0.0).distance(track.at(1.0))).min(0.4);
-        let [from, to] = token
-            .way
-            .map(|stop| share(stop) - gate_clearance * f64::from(has_gate && stop == Stop::Middle));
+        let gate_clearance =
+            (lane_offset * 1.4 / track.point_at(0.0).distance(track.point_at(1.0))).min(0.4);
+        let [from, to] = token.way.map(|stop| {
+            stop_fraction(stop) - gate_clearance * f64::from(has_gate && stop == Stop::Middle)
+        });
         // Responses are offset sideways from requests.
         let side_offset = lane_offset
             * f64::from(to < from && token.attempt > 0)
             * libm::sin(progress * std::f64::consts::PI).sqrt();
-        let point = track.at(from + (to - from) * progress);
+        let point = track.point_at(from + (to - from) * progress);
         if is_narrow {
             point.shifted(side_offset, 0.0)
         } else {
             point.shifted(0.0, side_offset)
         }
     };
-    let tokens = symbols::tokens(canvas, &drawing.tokens, &place);
-    symbols::reasons(canvas, &drawing.tokens, &tokens);
+    let tokens = symbols::tokens(canvas, &drawing.tokens, &token_position);
+    symbols::draw_token_labels(canvas, &drawing.tokens, &tokens);
 }
 
 /// The position of a stop along a wire.
-pub(super) fn share(stop: Stop) -> f64 {
+pub(super) fn stop_fraction(stop: Stop) -> f64 {
     match stop {
         Stop::Exit => 0.0,
         Stop::Entrance => 1.0,
@@ -175,7 +184,12 @@ pub(super) fn share(stop: Stop) -> f64 {
     }
 }
 
-fn wires(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: &[Track]) {
+fn draw_wires(
+    canvas: &mut Canvas,
+    drawing: &Drawing,
+    frames: &[CardLayout<'_>],
+    tracks: &[WireCurve],
+) {
     canvas.layer = Layer::Wires;
     let [mut calls, mut peers, mut cut]: [Path; 3] = Default::default();
     for (wire, track) in drawing.wires.iter().zip(tracks) {
@@ -193,7 +207,7 @@ fn wires(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: &
         if from.card.shard.is_none() {
             let mut path = Path::default();
             track.add_to(&mut path);
-            canvas.targets.connection(
+            canvas.targets.add_connection(
                 (&from.card.id, &from.card.name.text),
                 (&to.card.id, &to.card.name.text),
                 path.0,
@@ -207,14 +221,14 @@ fn wires(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: &
 }
 
 /// Writes the latency or packet loss of the wires, once for each column that they leave.
-fn label_wires(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
+fn label_wires(canvas: &mut Canvas, drawing: &Drawing, tracks: &[WireCurve]) {
     let mut labelled = Vec::new();
     for (wire, track) in drawing.wires.iter().zip(tracks) {
         let key = (drawing.cards[wire.path[0] as usize].column, &wire.label);
         if !labelled.contains(&key)
-            && canvas.beside(
+            && canvas.try_label_beside(
                 &wire.label,
-                Rect::around(track.at(0.5), canvas.em * 1.6, canvas.em * 1.6),
+                Rect::around(track.point_at(0.5), canvas.em * 1.6, canvas.em * 1.6),
                 &SIDES,
             )
         {
@@ -223,20 +237,20 @@ fn label_wires(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
     }
 }
 
-fn gates(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
+fn draw_gates(canvas: &mut Canvas, drawing: &Drawing, tracks: &[WireCurve]) {
     let gates = drawing
         .wires
         .iter()
         .zip(tracks)
         .filter_map(|(wire, track)| {
-            let length = (track.at(1.0).x - track.at(0.0).x).abs();
-            Some((wire.gate.as_ref()?, track.at(0.5), length))
+            let length = (track.point_at(1.0).x - track.point_at(0.0).x).abs();
+            Some((wire.gate.as_ref()?, track.point_at(0.5), length))
         });
     super::gate::draw(canvas, &gates.collect::<Vec<_>>());
 }
 
 /// Draws a network partition between neighbours that are on different sides. Returns points along it.
-fn partition_lines(canvas: &mut Canvas, frames: &[Frame<'_>], area: Rect) -> Vec<Point> {
+fn draw_partition_lines(canvas: &mut Canvas, frames: &[CardLayout<'_>], area: Rect) -> Vec<Point> {
     let is_narrow = canvas.is_narrow();
     let orient = |rect: Rect| if is_narrow { rect.transposed() } else { rect };
     let mut partition_lines: Vec<(u32, Vec<Point>)> = Vec::new();

@@ -17,22 +17,22 @@ struct Painter<'a> {
     gate: &'a Gate,
     center: Point,
     /// Half the length of the bar.
-    reach: f64,
+    bar_half_length: f64,
     /// The width that is available on each side.
-    room: f64,
+    available_width: f64,
 }
 
 /// Draws gates, given each wire's midpoint and length between the cards. Gates that reject calls are labelled first.
 pub(super) fn draw(canvas: &mut Canvas, gates: &[(&Gate, Point, f64)]) {
     for placed in gates {
-        Painter::new(canvas, *placed).bar();
+        Painter::new(canvas, *placed).draw_bar();
     }
     for is_rejecting in [true, false] {
         for placed @ (gate, ..) in gates {
             if (gate.style == Style::Bad) == is_rejecting && !gate.name.is_empty() {
                 let mut painter = Painter::new(canvas, *placed);
-                let heading = painter.heading();
-                painter.gauges(heading);
+                let heading = painter.draw_heading();
+                painter.draw_gauges(heading);
             }
         }
     }
@@ -41,9 +41,9 @@ pub(super) fn draw(canvas: &mut Canvas, gates: &[(&Gate, Point, f64)]) {
 impl<'a> Painter<'a> {
     fn new(canvas: &'a mut Canvas, (gate, center, length): (&'a Gate, Point, f64)) -> Self {
         let (em, is_narrow) = (canvas.em, canvas.is_narrow());
-        let reach = em * if is_narrow { 1.2 } else { 1.7 };
-        let room = if is_narrow {
-            canvas.sheet.width / 2.0 - reach - em * 0.3 - 2.0
+        let bar_half_length = em * if is_narrow { 1.2 } else { 1.7 };
+        let available_width = if is_narrow {
+            canvas.sheet.width / 2.0 - bar_half_length - em * 0.3 - 2.0
         } else {
             length - em * 0.5
         };
@@ -51,13 +51,13 @@ impl<'a> Painter<'a> {
             canvas,
             gate,
             center,
-            reach,
-            room,
+            bar_half_length,
+            available_width,
         }
     }
 
     /// The bar is shut while the gate rejects calls.
-    fn bar(&mut self) {
+    fn draw_bar(&mut self) {
         let (style, opening) = match self.gate.style {
             Style::Bad => (Style::Bad, 0.0),
             Style::Waiting => (Style::Waiting, 0.35),
@@ -67,13 +67,13 @@ impl<'a> Painter<'a> {
         let (em, mut path) = (self.canvas.em, Path::default());
         let at = |part: f64| {
             if self.canvas.is_narrow() {
-                self.center.shifted(part * self.reach * 0.75, 0.0)
+                self.center.shifted(part * self.bar_half_length * 0.75, 0.0)
             } else {
-                self.center.shifted(0.0, part * self.reach)
+                self.center.shifted(0.0, part * self.bar_half_length)
             }
         };
         for side in [-1.0, 1.0] {
-            path.lines(&[at(side * opening), at(side)]);
+            path.add_polyline(&[at(side * opening), at(side)]);
         }
         let bounds = Rect::around(at(-1.0), 2.0, 2.0).united(Rect::around(at(1.0), 2.0, 2.0));
         self.canvas.taken.push(bounds);
@@ -81,26 +81,30 @@ impl<'a> Painter<'a> {
     }
 
     /// A free box on the preferred side of the wire, or else on the other. The side -1 is above, or left in a narrow figure.
-    fn place(&self, width: f64, height: f64, side: f64) -> Option<Rect> {
+    fn find_free_box(&self, width: f64, height: f64, side: f64) -> Option<Rect> {
         let em = self.canvas.em;
         let boxes = [side, -side].map(|side| {
             let center = if self.canvas.is_narrow() {
                 self.center
-                    .shifted(side * (self.reach + em * 0.3 + width / 2.0), 0.0)
+                    .shifted(side * (self.bar_half_length + em * 0.3 + width / 2.0), 0.0)
             } else {
                 self.center
-                    .shifted(0.0, side * (self.reach + em * 0.6 + height / 2.0))
+                    .shifted(0.0, side * (self.bar_half_length + em * 0.6 + height / 2.0))
             };
             Rect::around(center, width, height)
         });
         boxes
             .into_iter()
-            .find(|rect| width <= self.room && self.canvas.is_free(*rect, ""))
+            .find(|rect| width <= self.available_width && self.canvas.is_free(*rect, ""))
     }
 
     /// Draws the name above the states. Depending on the space, the states form a row or a stack, or only the current state is shown.
-    fn heading(&mut self) -> Option<Rect> {
-        let (em, font, gate) = (self.canvas.em, self.canvas.font(Style::Plain), self.gate);
+    fn draw_heading(&mut self) -> Option<Rect> {
+        let (em, font, gate) = (
+            self.canvas.em,
+            self.canvas.label_font(Style::Plain),
+            self.gate,
+        );
         let padding = em * if self.canvas.is_narrow() { 0.7 } else { 1.4 };
         let width_of = |state: &Label| font.width(&state.text) + padding;
         let current = gate
@@ -108,7 +112,7 @@ impl<'a> Painter<'a> {
             .iter()
             .position(|state| state.style != Style::Idle);
         let current = current.map_or(&[][..], |index| &gate.states[index..=index]);
-        let name = font.wrap(&gate.name, self.room);
+        let name = font.wrap(&gate.name, self.available_width);
         let name_height = em * LINE_HEIGHT * name.len() as f64;
         for (states, per_line, top) in [
             (&gate.states[..], 3, name_height),
@@ -122,13 +126,14 @@ impl<'a> Painter<'a> {
             let width = lines
                 .clone()
                 .map(|(_, width)| width)
-                .fold(font.widest(&name) * f64::from(top > 0.0), f64::max);
-            let Some(rect) = self.place(width, top + em * STATE_HEIGHT * lines.len() as f64, -1.0)
+                .fold(font.max_line_width(&name) * f64::from(top > 0.0), f64::max);
+            let Some(rect) =
+                self.find_free_box(width, top + em * STATE_HEIGHT * lines.len() as f64, -1.0)
             else {
                 continue;
             };
             if top > 0.0 {
-                self.canvas.lines(
+                self.canvas.draw_text_lines(
                     font,
                     "f-text",
                     (
@@ -150,7 +155,7 @@ impl<'a> Painter<'a> {
                 );
                 for state in line {
                     (cell.x, cell.width) = (cell.right(), width_of(state));
-                    self.state(font, state, cell.grown(-em * 0.1));
+                    self.draw_state(font, state, cell.grown(-em * 0.1));
                 }
             }
             self.canvas.taken.push(rect);
@@ -159,15 +164,15 @@ impl<'a> Painter<'a> {
         None
     }
 
-    fn state(&mut self, font: Font, state: &Label, rect: Rect) {
+    fn draw_state(&mut self, font: Font, state: &Label, rect: Rect) {
         let (paint, class) = match state.style {
-            Style::Idle => (Paint::Class("f-tray"), text::class(Style::Idle)),
+            Style::Idle => (Paint::Class("f-tray"), text::color_class(Style::Idle)),
             // White text would be illegible on the amber of shapes.
             Style::Waiting => (Paint::Class("f-text-busy"), "f-text-inverse"),
             style => (Paint::Solid(style), "f-text-inverse"),
         };
-        self.canvas.rect(paint, rect, rect.height * 0.3);
-        self.canvas.write(
+        self.canvas.draw_rect(paint, rect, rect.height * 0.3);
+        self.canvas.draw_text(
             font,
             class,
             (rect.center(), Anchor::Middle),
@@ -177,11 +182,11 @@ impl<'a> Painter<'a> {
     }
 
     /// Draws the gauges across the wire from the heading, or else beyond the heading.
-    fn gauges(&mut self, heading: Option<Rect>) {
+    fn draw_gauges(&mut self, heading: Option<Rect>) {
         let (em, gauges) = (self.canvas.em, &self.gate.gauges);
-        let width = self.room.min(em * 9.5);
+        let width = self.available_width.min(em * 9.5);
         let height = em * GAUGE_HEIGHT * gauges.len() as f64;
-        let beyond = heading.map(|heading| {
+        let fallback_box = heading.map(|heading| {
             let side = (heading.center().y - self.center.y).signum();
             let distance = f64::midpoint(heading.height, height) + 1.0;
             Rect::around(
@@ -190,8 +195,8 @@ impl<'a> Painter<'a> {
                 height,
             )
         });
-        let beyond = beyond.filter(|rect| self.canvas.is_free(*rect, ""));
-        let Some(rect) = self.place(width, height, 1.0).or(beyond) else {
+        let fallback_box = fallback_box.filter(|rect| self.canvas.is_free(*rect, ""));
+        let Some(rect) = self.find_free_box(width, height, 1.0).or(fallback_box) else {
             return;
         };
         for ((label, level), row) in gauges.iter().zip(0..) {
@@ -199,15 +204,16 @@ impl<'a> Painter<'a> {
                 height: em * LINE_HEIGHT,
                 ..rect.shifted(0.0, f64::from(row) * em * GAUGE_HEIGHT)
             };
-            if self.canvas.label(label, (line, Anchor::Middle)) {
+            if self.canvas.try_draw_label(label, (line, Anchor::Middle)) {
                 let track = Rect::new(line.x + em * 0.5, line.bottom(), width - em, em * 0.36);
-                self.canvas.rect(Paint::Class("f-tray"), track, em * 0.18);
+                self.canvas
+                    .draw_rect(Paint::Class("f-tray"), track, em * 0.18);
                 let filled = Rect {
                     width: track.width * level.clamp(0.0, 1.0),
                     ..track
                 };
                 self.canvas
-                    .rect(Paint::Solid(label.style), filled, em * 0.18);
+                    .draw_rect(Paint::Solid(label.style), filled, em * 0.18);
             }
         }
         self.canvas.taken.push(rect);

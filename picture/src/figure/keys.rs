@@ -11,7 +11,7 @@ use crate::scene::Anchor;
 const MAX_MARKERS: usize = 16;
 
 /// The classes of a shard: for an area, and for a stroke. A shard's number always goes with its colour.
-fn paint(shard: u16) -> [Paint; 2] {
+fn shard_paints(shard: u16) -> [Paint; 2] {
     const CLASSES: [[&str; 2]; 5] = [
         ["f-tint f-1", "f-arc f-1"],
         ["f-tint f-2", "f-arc f-2"],
@@ -23,18 +23,18 @@ fn paint(shard: u16) -> [Paint; 2] {
 }
 
 /// Marks the card of a shard with its colour.
-pub(super) fn stripe(canvas: &mut Canvas, shard: u16, card: Rect) {
+pub(super) fn draw_shard_stripe(canvas: &mut Canvas, shard: u16, card: Rect) {
     let corner = crate::geometry::Point::new(card.x + canvas.em * 0.7, card.y);
     canvas.stroke(
-        paint(shard)[1],
-        Path::through(&[corner, corner.shifted(card.width - canvas.em * 1.4, 0.0)]),
+        shard_paints(shard)[1],
+        Path::polyline(&[corner, corner.shifted(card.width - canvas.em * 1.4, 0.0)]),
         4.0,
     );
 }
 
 pub(super) fn draw(canvas: &mut Canvas, state: &Ring, area: Rect) {
     if state.layout == Layout::Ring {
-        return ring(canvas, state, area);
+        return draw_hash_ring(canvas, state, area);
     }
     let (em, is_moving) = (canvas.em, state.moving > 0);
     let count = ((area.width / (em * 1.6)) as usize).min(12);
@@ -74,17 +74,17 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Ring, area: Rect) {
             style: Style::Plain,
             text: title.to_owned(),
         };
-        canvas.beside(
+        canvas.try_label_beside(
             &label,
             cell(0.0, total),
             &[(0.0, if side > 0.0 { 1.0 } else { -1.0 })],
         );
     }
-    arrows(canvas, ranges, area, height);
+    draw_migration_arrows(canvas, ranges, area, height);
 }
 
 /// An arrow marks the keys that change their shard. It is dashed until they have moved.
-fn arrows(canvas: &mut Canvas, ranges: &[KeyRange], area: Rect, height: f64) {
+fn draw_migration_arrows(canvas: &mut Canvas, ranges: &[KeyRange], area: Rect, height: f64) {
     let (em, total) = (canvas.em, ranges.last().map_or(1.0, |range| range.end));
     let reach = (area.height * 0.2).max(height * 0.6) - height / 2.0 - 3.0;
     for range in ranges
@@ -96,8 +96,8 @@ fn arrows(canvas: &mut Canvas, ranges: &[KeyRange], area: Rect, height: f64) {
             0.0,
         );
         let (tip, wing) = (center.shifted(0.0, reach), (em * 0.3).min(reach));
-        let mut path = Path::through(&[center.shifted(0.0, -reach), tip]);
-        path.lines(&[tip.shifted(-wing, -wing), tip, tip.shifted(wing, -wing)]);
+        let mut path = Path::polyline(&[center.shifted(0.0, -reach), tip]);
+        path.add_polyline(&[tip.shifted(-wing, -wing), tip, tip.shifted(wing, -wing)]);
         canvas.stroke(
             if range.has_moved {
                 Paint::Line(Style::Network)
@@ -112,9 +112,9 @@ fn arrows(canvas: &mut Canvas, ranges: &[KeyRange], area: Rect, height: f64) {
 
 /// A part of the key space, labelled with the number of its shard.
 fn draw_shard_cell(canvas: &mut Canvas, rect: Rect, shard: u16) {
-    canvas.rect(paint(shard)[0], rect, 4.0);
-    canvas.write(
-        canvas.font(Style::Plain),
+    canvas.draw_rect(shard_paints(shard)[0], rect, 4.0);
+    canvas.draw_text(
+        canvas.label_font(Style::Plain),
         "p-live",
         (rect.center(), Anchor::Middle),
         rect.width,
@@ -123,22 +123,22 @@ fn draw_shard_cell(canvas: &mut Canvas, rect: Rect, shard: u16) {
 }
 
 /// The inner band shows the old owners. Keys that move also appear outside it, in the colour of their new owner.
-fn ring(canvas: &mut Canvas, state: &Ring, area: Rect) {
+fn draw_hash_ring(canvas: &mut Canvas, state: &Ring, area: Rect) {
     let (center, radius) = (area.center(), area.width.min(area.height) / 2.0);
     for shard in 0..state.shards.len() as u16 {
         let [mut old, mut pending, mut moved]: [Path; 3] = Default::default();
         for range in &state.ranges {
             match (range.from == shard, range.to == shard) {
-                (true, _) => old.arc(center, radius * 0.7, range.start, range.end),
+                (true, _) => old.add_arc(center, radius * 0.7, range.start, range.end),
                 (false, true) if range.has_moved => {
-                    moved.arc(center, radius * 0.9, range.start, range.end);
+                    moved.add_arc(center, radius * 0.9, range.start, range.end);
                 }
-                (false, true) => pending.arc(center, radius * 0.9, range.start, range.end),
+                (false, true) => pending.add_arc(center, radius * 0.9, range.start, range.end),
                 (false, false) => {}
             }
         }
         for (path, width) in [(old, 0.16), (pending, 0.04), (moved, 0.16)] {
-            canvas.stroke(paint(shard)[1], path, radius * width);
+            canvas.stroke(shard_paints(shard)[1], path, radius * width);
         }
     }
     // A virtual node sits at the clockwise end of the arc that it owns.
@@ -151,7 +151,7 @@ fn ring(canvas: &mut Canvas, state: &Ring, area: Rect) {
                 canvas.em * 1.3,
                 canvas.em * 1.3,
             );
-            canvas.rect(Paint::Class("p-ground"), rect, 4.0);
+            canvas.draw_rect(Paint::Class("p-ground"), rect, 4.0);
             draw_shard_cell(canvas, rect, range.to);
         }
     }
@@ -160,7 +160,7 @@ fn ring(canvas: &mut Canvas, state: &Ring, area: Rect) {
     } else {
         "hash ring"
     };
-    canvas.label(
+    canvas.try_draw_label(
         &Label {
             style: Style::Plain,
             text: text.to_owned(),

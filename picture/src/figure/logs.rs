@@ -10,25 +10,29 @@ use crate::scene::{Anchor, Element};
 /// The number of term colours in the style sheet.
 const TERM_COLOURS: u32 = 5;
 
-fn entry(canvas: &mut Canvas, rect: Rect, (style, term): (Style, u32), text: &str) {
-    let corner = (rect.height * 0.2).round();
+fn draw_entry(canvas: &mut Canvas, rect: Rect, (style, term): (Style, u32), text: &str) {
+    let corner_radius = (rect.height * 0.2).round();
     let state = match style {
-        Style::Plain => return canvas.rect(Paint::Class("f-slot"), rect, corner),
+        Style::Plain => return canvas.draw_rect(Paint::Class("f-slot"), rect, corner_radius),
         Style::Waiting => " is-pending",
         Style::Bad => " is-lost",
         _ => "",
     };
     let [x, y, width, height] = [rect.x, rect.y, rect.width, rect.height].map(f64::round);
     let class = format!("f-term-{} f-entry{state}", term % TERM_COLOURS);
-    canvas.push(Element::rect(class, Rect::new(x, y, width, height), corner));
-    let font = canvas.font(Style::Plain);
+    canvas.push(Element::rect(
+        class,
+        Rect::new(x, y, width, height),
+        corner_radius,
+    ));
+    let font = canvas.label_font(Style::Plain);
     if font.size <= rect.height + 1.0 {
         let class = if style == Style::Bad {
-            text::class(style)
+            text::color_class(style)
         } else {
             "p-live"
         };
-        canvas.write(
+        canvas.draw_text(
             font,
             class,
             (rect.center(), Anchor::Middle),
@@ -41,13 +45,13 @@ fn entry(canvas: &mut Canvas, rect: Rect, (style, term): (Style, u32), text: &st
             Point::new(rect.right() - 2.0, rect.y + 1.0),
             canvas.em * 0.36,
         );
-        super::symbols::disc(canvas, style, corner, radius);
+        super::symbols::draw_status_disc(canvas, style, corner, radius);
     }
 }
 
 /// Draws a log inside a card. If its entries do not fit on one line, they wrap, and the oldest are left out.
-pub(super) fn in_card(canvas: &mut Canvas, row: &Row, rect: Rect) {
-    let (font, count) = (canvas.font(Style::Plain), row.chips.len().max(1));
+pub(super) fn draw_in_card(canvas: &mut Canvas, row: &Row, rect: Rect) {
+    let (font, count) = (canvas.label_font(Style::Plain), row.chips.len().max(1));
     let is_tight = rect.width < font.width("#0000") * 3.0;
     let widest = if is_tight { "0000" } else { "#0000" };
     let columns = ((rect.width / (font.width(widest) + canvas.em * 0.28)) as usize).clamp(1, count);
@@ -57,12 +61,12 @@ pub(super) fn in_card(canvas: &mut Canvas, row: &Row, rect: Rect) {
         (rect.height / lines as f64).min(canvas.em * 2.2),
     );
     let top = rect.center().y - height * lines as f64 / 2.0;
-    let shown = row
+    let visible_entries = row
         .chips
         .iter()
         .zip(&row.terms)
         .skip(count.saturating_sub(columns * lines));
-    for (index, (chip, term)) in shown.enumerate() {
+    for (index, (chip, term)) in visible_entries.enumerate() {
         let cell = Rect::new(
             rect.x + (index % columns) as f64 * width,
             top + (index / columns) as f64 * height,
@@ -74,7 +78,7 @@ pub(super) fn in_card(canvas: &mut Canvas, row: &Row, rect: Rect) {
             .text
             .strip_prefix('#')
             .filter(|_| is_tight || chip.text.len() > widest.len());
-        entry(
+        draw_entry(
             canvas,
             cell.grown(-canvas.em * 0.13),
             (chip.style, *term),
@@ -88,11 +92,11 @@ struct Grid {
     /// The cells, without the names and the indexes.
     rect: Rect,
     columns: u32,
-    pitch: f64,
+    row_height: f64,
 }
 
 impl Grid {
-    fn column(&self, column: u32) -> Rect {
+    fn column_rect(&self, column: u32) -> Rect {
         let width = self.rect.width / f64::from(self.columns);
         Rect {
             x: self.rect.x + f64::from(column) * width,
@@ -103,28 +107,33 @@ impl Grid {
 }
 
 /// Draws the logs of a cluster's servers below their indexes.
-pub(super) fn table(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect) {
+pub(super) fn draw_table(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect) {
     let (em, count) = (canvas.em, servers.len() as f64);
-    let line = (area.height / (count + 3.0))
+    let line_height = (area.height / (count + 3.0))
         .clamp(em * 1.2, em * if canvas.is_narrow() { 1.3 } else { 1.9 });
     let has_legend = area.height >= (count + 2.0) * em * 1.25;
     let has_footer = area.height >= (count + 3.0) * em * 1.4;
-    let margins = line * (1.0 + f64::from(has_legend) + f64::from(has_footer));
+    let margins = line_height * (1.0 + f64::from(has_legend) + f64::from(has_footer));
     let pitch = ((area.height - margins) / count).min(em * 3.6);
-    let top =
-        area.center().y - f64::midpoint(pitch * count, margins) + line * f64::from(has_legend);
+    let top = area.center().y - f64::midpoint(pitch * count, margins)
+        + line_height * f64::from(has_legend);
     let gutter = em * 3.7;
     let grid = Grid {
         rect: Rect::new(
             area.x + gutter,
-            top + line,
+            top + line_height,
             area.width - gutter - 2.0,
             pitch * count,
         ),
         columns: servers[0].rows[0].chips.len() as u32,
-        pitch,
+        row_height: pitch,
     };
-    indexes(canvas, table, &grid, Rect::new(area.x, top, gutter, line));
+    draw_indexes(
+        canvas,
+        table,
+        &grid,
+        Rect::new(area.x, top, gutter, line_height),
+    );
     for (card, number) in servers.iter().zip(1..) {
         let y = grid.rect.y + f64::from(number - 1) * pitch;
         if pitch >= em {
@@ -132,20 +141,20 @@ pub(super) fn table(canvas: &mut Canvas, servers: &[Card], table: &LogTable, are
                 style: card.name.style,
                 text: format!("Log {number}"),
             };
-            canvas.name(&name, (Rect::new(area.x, y, gutter, pitch), Anchor::Start));
+            canvas.draw_name(&name, (Rect::new(area.x, y, gutter, pitch), Anchor::Start));
         }
-        log(canvas, card, &grid, y + pitch / 2.0);
+        draw_server_log(canvas, card, &grid, y + pitch / 2.0);
     }
     if has_legend {
-        let heading = Rect::new(area.x, top - line, area.width, line);
-        legend(canvas, servers, table, heading, has_footer);
+        let heading = Rect::new(area.x, top - line_height, area.width, line_height);
+        draw_legend(canvas, servers, table, heading, has_footer);
     }
 }
 
 /// Writes the log indexes to the right of `corner`, and highlights the marked one.
-fn indexes(canvas: &mut Canvas, table: &LogTable, grid: &Grid, corner: Rect) {
-    let (font, y) = (canvas.font(Style::Plain), corner.center().y);
-    canvas.write(
+fn draw_indexes(canvas: &mut Canvas, table: &LogTable, grid: &Grid, corner: Rect) {
+    let (font, y) = (canvas.label_font(Style::Plain), corner.center().y);
+    canvas.draw_text(
         font,
         "p-faint",
         (Point::new(corner.x, y), Anchor::Start),
@@ -153,11 +162,11 @@ fn indexes(canvas: &mut Canvas, table: &LogTable, grid: &Grid, corner: Rect) {
         "index",
     );
     let width = font.width(&(table.first + grid.columns).to_string());
-    let stride = ((width + 3.0) / grid.column(0).width).ceil().max(1.0) as u32;
+    let stride = ((width + 3.0) / grid.column_rect(0).width).ceil().max(1.0) as u32;
     for column in 0..grid.columns {
-        let (index, rect) = (table.first + column, grid.column(column));
+        let (index, rect) = (table.first + column, grid.column_rect(column));
         if column.is_multiple_of(stride) {
-            canvas.write(
+            canvas.draw_text(
                 font,
                 "p-faint",
                 (Point::new(rect.center().x, y), Anchor::Middle),
@@ -170,26 +179,26 @@ fn indexes(canvas: &mut Canvas, table: &LogTable, grid: &Grid, corner: Rect) {
                 y: corner.y,
                 ..rect
             });
-            canvas.rect(Paint::Class("f-band"), frame, canvas.em * 0.4);
+            canvas.draw_rect(Paint::Class("f-band"), frame, canvas.em * 0.4);
             let foot = [frame.x + 2.0, frame.right() - 2.0].map(|x| Point::new(x, frame.bottom()));
             canvas.stroke(
                 Paint::Line(copies.style),
-                Path::through(&foot),
+                Path::polyline(&foot),
                 canvas.em * 0.16,
             );
-            canvas.beside(copies, frame, &[(0.0, 1.0)]);
+            canvas.try_label_beside(copies, frame, &[(0.0, 1.0)]);
         }
     }
 }
 
 /// Draws the entries of a server. Its note takes the place of missing entries, or else stands below.
-fn log(canvas: &mut Canvas, card: &Card, grid: &Grid, y: f64) {
+fn draw_server_log(canvas: &mut Canvas, card: &Card, grid: &Grid, y: f64) {
     let (row, note, em) = (&card.rows[0], &card.notes[2], canvas.em);
-    let height = (grid.pitch * 0.84).min(em * 1.9);
+    let height = (grid.row_height * 0.84).min(em * 1.9);
     let cell = |column| {
         Rect::around(
-            Point::new(grid.column(column).center().x, y),
-            grid.column(0).width - em * 0.3,
+            Point::new(grid.column_rect(column).center().x, y),
+            grid.column_rect(0).width - em * 0.3,
             height,
         )
     };
@@ -203,31 +212,38 @@ fn log(canvas: &mut Canvas, card: &Card, grid: &Grid, y: f64) {
         ..cell(filled)
     }
     .shifted(em * 0.4, 0.0);
-    let is_inline = !note.text.is_empty() && canvas.label(note, (rest.grown(1.0), Anchor::Start));
+    let is_inline =
+        !note.text.is_empty() && canvas.try_draw_label(note, (rest.grown(1.0), Anchor::Start));
     for ((chip, term), column) in row
         .chips
         .iter()
         .zip(&row.terms)
         .zip(0..if is_inline { filled } else { grid.columns })
     {
-        entry(canvas, cell(column), (chip.style, *term), &chip.text);
+        draw_entry(canvas, cell(column), (chip.style, *term), &chip.text);
     }
     if !is_inline {
         let below = Rect {
             y: y + height / 2.0,
-            height: grid.pitch - height,
+            height: grid.row_height - height,
             ..grid.rect
         };
-        canvas.label(note, (below, Anchor::Start));
+        canvas.try_draw_label(note, (below, Anchor::Start));
     }
 }
 
 /// Draws the legend for entry numbers and, if there is room, for outlines. Without a footer, the marked entry's replica count replaces the outline
 /// legend.
-fn legend(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect, has_footer: bool) {
-    let (font, em, y) = (canvas.font(Style::Plain), canvas.em, area.center().y);
+fn draw_legend(
+    canvas: &mut Canvas,
+    servers: &[Card],
+    table: &LogTable,
+    area: Rect,
+    has_footer: bool,
+) {
+    let (font, em, y) = (canvas.label_font(Style::Plain), canvas.em, area.center().y);
     let title = format!("Entries by {}", table.epoch);
-    canvas.write(
+    canvas.draw_text(
         font,
         "f-text",
         (Point::new(area.x, y), Anchor::Start),
@@ -240,9 +256,9 @@ fn legend(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect, h
             format!("entry {index} {}", copies.text),
         );
         let room = area.width - font.width(&title) - em;
-        return canvas.write(
+        return canvas.draw_text(
             font,
-            text::class(copies.style),
+            text::color_class(copies.style),
             (end, Anchor::End),
             room,
             &text,
@@ -260,13 +276,13 @@ fn legend(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect, h
     {
         let x = right - font.width(word) - em * 1.5;
         if x > area.x + font.width(&title) + em * 0.5 {
-            entry(
+            draw_entry(
                 canvas,
                 Rect::new(x, y - em * 0.45, em, em * 0.9),
                 (style, 0),
                 "",
             );
-            canvas.write(
+            canvas.draw_text(
                 font,
                 "p-faint",
                 (Point::new(x + em * 1.4, y), Anchor::Start),

@@ -39,14 +39,14 @@ pub fn draw(figure: &Figure, width: f64, height: f64) -> Scene {
 pub fn draw_interactive(figure: &Figure, width: f64, height: f64) -> Scene {
     let (mut scene, targets) = paint(figure, width, height);
     scene.interactive = true;
-    scene.elements = targets.layers(scene.elements);
+    scene.elements = targets.stack_layers(scene.elements);
     scene
 }
 
-fn paint(figure: &Figure, width: f64, height: f64) -> (Scene, targets::Targets) {
+fn paint(figure: &Figure, width: f64, height: f64) -> (Scene, targets::ClickTargets) {
     let drawing = drawing::of(figure);
     let mut canvas = Canvas::new(width.max(SMALLEST.0), height.max(SMALLEST.1));
-    let area = canvas.leave_room_for(&drawing.callout);
+    let area = canvas.reserve_callout_area(&drawing.callout);
     let (title, description) = (&figure.name.title, &figure.description);
     let (mut label, mut margin) = (format!("{title}. {description}"), 0.0);
     let mut ring = None;
@@ -69,7 +69,7 @@ fn paint(figure: &Figure, width: f64, height: f64) -> (Scene, targets::Targets) 
     } else {
         subject = flow::draw(&mut canvas, drawing, ring, area);
     }
-    canvas.callout(&drawing.callout, subject, margin);
+    canvas.draw_callout(&drawing.callout, subject, margin);
     canvas.finish(label)
 }
 
@@ -80,7 +80,7 @@ pub(crate) fn colored_names(figure: &Figure) -> Vec<(String, &'static str)> {
     let names = cards.chain(drawing.lanes.iter().map(|lane| lane.name.clone()));
     let colored = names.filter(|name| name.style != Style::Plain && !name.text.is_empty());
     let mut classes: Vec<_> = colored
-        .map(|name| (name.text, text::class(name.style)))
+        .map(|name| (name.text, text::color_class(name.style)))
         .collect();
     netsplit_base::sort::by_key(&mut classes, |(name, _)| !name.len());
     classes

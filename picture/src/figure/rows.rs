@@ -12,7 +12,7 @@ const MAX_DOTS: u32 = 240;
 const MIN_PITCH: f64 = 6.5;
 
 /// The height of the names above a queue and its slots, in ems.
-pub(super) const CAPTION: f64 = 1.2;
+pub(super) const CAPTION_HEIGHT_EMS: f64 = 1.2;
 
 pub(super) fn has_captions(row: &Row) -> bool {
     row.captions.iter().any(|caption| !caption.text.is_empty())
@@ -21,7 +21,7 @@ pub(super) fn has_captions(row: &Row) -> bool {
 /// Equal cells that fill a box column by column.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Grid {
-    first: Point,
+    first_center: Point,
     pitch: f64,
     rows: u32,
     /// The number of cells; 0 if the box is too small.
@@ -44,42 +44,42 @@ impl Grid {
         let size = [count.div_ceil(rows), rows].map(|cells| (f64::from(cells) - 1.0) * pitch);
         let first = rect.center().shifted(-size[0] / 2.0, -size[1] / 2.0);
         Self {
-            first,
+            first_center: first,
             pitch,
             rows,
             count,
         }
     }
 
-    pub(super) fn cell(&self, index: u32) -> Point {
-        self.first.shifted(
+    pub(super) fn cell_center(&self, index: u32) -> Point {
+        self.first_center.shifted(
             f64::from(index / self.rows) * self.pitch,
             f64::from(index % self.rows) * self.pitch,
         )
     }
 
     /// The number of cells that represent `part` of `whole` items. A non-zero part gets at least one.
-    fn cells(&self, part: u32, whole: u32) -> u32 {
+    fn scaled_cell_count(&self, part: u32, whole: u32) -> u32 {
         (u64::from(part) * u64::from(self.count))
             .div_ceil(whole.max(self.count).max(1).into())
             .min(self.count.into()) as u32
     }
 
     /// Draws runs of dots, out of `whole`, and returns their number of cells.
-    fn fill(&self, canvas: &mut Canvas, runs: &[(u32, Style)], whole: u32) -> u32 {
+    fn draw_dot_runs(&self, canvas: &mut Canvas, runs: &[(u32, Style)], whole: u32) -> u32 {
         let (mut sum, mut next) = (0, 0);
         for &(count, style) in runs {
             sum += count;
-            let end = self.cells(sum, whole);
-            self.dots(canvas, Paint::Line(style), next..end);
+            let end = self.scaled_cell_count(sum, whole);
+            self.draw_dots(canvas, Paint::Line(style), next..end);
             next = end;
         }
         next
     }
 
-    fn dots(&self, canvas: &mut Canvas, paint: Paint, cells: std::ops::Range<u32>) {
+    fn draw_dots(&self, canvas: &mut Canvas, paint: Paint, cells: std::ops::Range<u32>) {
         let mut path = Path::default();
-        cells.for_each(|index| path.dot(self.cell(index)));
+        cells.for_each(|index| path.add_dot(self.cell_center(index)));
         canvas.stroke(paint, path, self.pitch.abs() * 0.78);
     }
 }
@@ -91,9 +91,9 @@ pub(super) struct RowLayout {
     /// The row with its captions and walls.
     outer: Rect,
     /// The height of the captions; 0 if there is no room for them.
-    heading: f64,
+    caption_height: f64,
     /// The queue's background; empty if the row has no queue.
-    tray: Rect,
+    queue_background: Rect,
     /// The queue's cells. The first is at the right, beside the slots.
     queue: Grid,
     pub slots: Grid,
@@ -105,32 +105,36 @@ impl RowLayout {
             -(canvas.em * 0.25).min(outer.height / 4.0)
                 * f64::from(row.content == Content::Compartment),
         );
-        let line = canvas.em * CAPTION;
-        let heading = line * f64::from(has_captions(row) && inner.height >= line + canvas.em * 0.8);
+        let line_height = canvas.em * CAPTION_HEIGHT_EMS;
+        let caption_height = line_height
+            * f64::from(has_captions(row) && inner.height >= line_height + canvas.em * 0.8);
         let rect = Rect {
-            y: inner.y + heading,
-            height: inner.height - heading,
+            y: inner.y + caption_height,
+            height: inner.height - caption_height,
             ..inner
         };
         Self {
             outer,
-            heading,
-            ..Self::of_dots(canvas, row, rect)
+            caption_height,
+            ..Self::for_dots(canvas, row, rect)
         }
     }
 
     /// Writes each caption just above its dots, or else at its end of the row.
-    pub(super) fn caption(&self, canvas: &mut Canvas, row: &Row) {
+    pub(super) fn draw_captions(&self, canvas: &mut Canvas, row: &Row) {
         let (slots, middle) = (self.slots, self.rect.center().y);
-        let height = self.tray.height.max(slots.pitch * f64::from(slots.rows));
+        let height = self
+            .queue_background
+            .height
+            .max(slots.pitch * f64::from(slots.rows));
         let line = Rect {
-            y: middle - height / 2.0 - self.heading,
-            height: self.heading,
+            y: middle - height / 2.0 - self.caption_height,
+            height: self.caption_height,
             ..self.rect
         };
         let starts = [
-            (self.tray.x + 2.0, Anchor::Start),
-            (slots.first.x - slots.pitch * 0.4, Anchor::End),
+            (self.queue_background.x + 2.0, Anchor::Start),
+            (slots.first_center.x - slots.pitch * 0.4, Anchor::End),
         ];
         for (caption, (x, anchor)) in row.captions.iter().zip(starts).rev() {
             let above = Rect {
@@ -138,14 +142,14 @@ impl RowLayout {
                 width: line.right() - x,
                 ..line
             };
-            if !canvas.label(caption, (above, Anchor::Start)) {
-                canvas.label(caption, (line, anchor));
+            if !canvas.try_draw_label(caption, (above, Anchor::Start)) {
+                canvas.try_draw_label(caption, (line, anchor));
             }
         }
     }
 
-    fn of_dots(canvas: &Canvas, row: &Row, rect: Rect) -> Self {
-        let pitch = canvas.radius() * 2.25;
+    fn for_dots(canvas: &Canvas, row: &Row, rect: Rect) -> Self {
+        let pitch = canvas.token_radius() * 2.25;
         let mut layout = Self {
             rect,
             ..Self::default()
@@ -173,34 +177,37 @@ impl RowLayout {
                 width,
                 ..rect
             };
-            layout.tray = Rect {
+            layout.queue_background = Rect {
                 width: rect.width - width - canvas.em * 0.5,
                 ..rect
             };
             layout.queue = Grid::new(
-                layout.tray.grown(-2.0),
+                layout.queue_background.grown(-2.0),
                 row.queue_scale,
                 preferred_grid.pitch.max(pitch * 0.5).min(pitch * 0.75),
             );
             if row.queue_scale > layout.queue.count {
-                layout.queue.count =
-                    layout.queue.rows * ((layout.tray.width - 4.0) / layout.queue.pitch) as u32;
+                layout.queue.count = layout.queue.rows
+                    * ((layout.queue_background.width - 4.0) / layout.queue.pitch) as u32;
             }
             let height = f64::from(layout.queue.rows) * layout.queue.pitch;
-            layout.queue.first =
-                Point::new(layout.tray.right() - 2.0, rect.center().y + height / 2.0)
-                    .shifted(-layout.queue.pitch / 2.0, -layout.queue.pitch / 2.0);
-            layout.tray = Rect::around(
-                layout.tray.center(),
-                layout.tray.width,
+            layout.queue.first_center = Point::new(
+                layout.queue_background.right() - 2.0,
+                rect.center().y + height / 2.0,
+            )
+            .shifted(-layout.queue.pitch / 2.0, -layout.queue.pitch / 2.0);
+            layout.queue_background = Rect::around(
+                layout.queue_background.center(),
+                layout.queue_background.width,
                 (height + 6.0).max(pitch).min(rect.height),
             );
             // A full queue fills its tray.
             let columns = layout.queue.count.div_ceil(layout.queue.rows);
             let width = (f64::from(columns) * layout.queue.pitch + 4.0)
                 .max(canvas.em * 3.6)
-                .min(layout.tray.width);
-            (layout.tray.x, layout.tray.width) = (layout.tray.right() - width, width);
+                .min(layout.queue_background.width);
+            (layout.queue_background.x, layout.queue_background.width) =
+                (layout.queue_background.right() - width, width);
             layout.queue.pitch = -layout.queue.pitch;
         }
         layout.slots = Grid::new(slots, row.places, pitch);
@@ -208,17 +215,24 @@ impl RowLayout {
     }
 
     /// The position of a request at the head or the tail of the queue.
-    pub(super) fn in_queue(&self, row: &Row, (radius, serial): (f64, u32), is_head: bool) -> Point {
-        let spread = (self.tray.height / 2.0 - radius * 1.3).max(0.0);
+    pub(super) fn queue_position(
+        &self,
+        row: &Row,
+        (radius, serial): (f64, u32),
+        is_head: bool,
+    ) -> Point {
+        let spread = (self.queue_background.height / 2.0 - radius * 1.3).max(0.0);
         let y = self.rect.center().y + spread * (f64::from(serial % 3) - 1.0);
         if row.queue_scale == 0 {
             return Point::new(self.rect.x + radius, y);
         }
-        let waiting = self.queue.cells(queue_length(row), scale(row));
-        let tail = self.queue.cell(waiting * u32::from(!is_head)).x;
+        let queued_cells = self
+            .queue
+            .scaled_cell_count(queue_length(row), full_queue_length(row));
+        let tail = self.queue.cell_center(queued_cells * u32::from(!is_head)).x;
         Point::new(
-            tail.max(self.tray.x + radius)
-                .min(self.tray.right() - radius),
+            tail.max(self.queue_background.x + radius)
+                .min(self.queue_background.right() - radius),
             y,
         )
     }
@@ -229,7 +243,7 @@ fn queue_length(row: &Row) -> u32 {
 }
 
 /// The length that would fill the tray. It grows with the queue, so that a queue of a tenth of the peak fills a third.
-fn scale(row: &Row) -> u32 {
+fn full_queue_length(row: &Row) -> u32 {
     (f64::from(queue_length(row)) * f64::from(row.queue_scale)).sqrt() as u32
 }
 
@@ -238,33 +252,39 @@ pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &RowLayo
     match row.content {
         Content::Work | Content::Pool | Content::Compartment => {
             if row.content == Content::Compartment {
-                canvas.rect(Paint::Class("p-ground"), places.outer, canvas.em * 0.4);
-                canvas.rect(
+                canvas.draw_rect(Paint::Class("p-ground"), places.outer, canvas.em * 0.4);
+                canvas.draw_rect(
                     Paint::Line(row.captions[1].style),
                     places.outer,
                     canvas.em * 0.4,
                 );
             }
             if row.queue_scale > 0 {
-                canvas.rect(Paint::Class("f-tray"), places.tray, canvas.em * 0.5);
-                places.queue.fill(canvas, &row.queue, scale(row));
+                canvas.draw_rect(
+                    Paint::Class("f-tray"),
+                    places.queue_background,
+                    canvas.em * 0.5,
+                );
+                places
+                    .queue
+                    .draw_dot_runs(canvas, &row.queue, full_queue_length(row));
             } else if row.places == 0 {
                 canvas.stroke(
                     Paint::Class("f-wire"),
-                    Path::through(&[rect.x, rect.right()].map(|x| Point::new(x, rect.center().y))),
+                    Path::polyline(&[rect.x, rect.right()].map(|x| Point::new(x, rect.center().y))),
                     canvas.em * 0.4,
                 );
             }
-            let used = places.slots.fill(canvas, &row.slots, row.places);
+            let used = places.slots.draw_dot_runs(canvas, &row.slots, row.places);
             if row.content != Content::Work {
                 places
                     .slots
-                    .dots(canvas, Paint::Class("f-free"), used..places.slots.count);
+                    .draw_dots(canvas, Paint::Class("f-free"), used..places.slots.count);
             }
         }
         Content::Outcomes => {
-            let pitch = (canvas.radius() * 1.5).min(rect.height);
-            let count = ((rect.width - canvas.radius() * 0.6) / pitch) as usize;
+            let pitch = (canvas.token_radius() * 1.5).min(rect.height);
+            let count = ((rect.width - canvas.token_radius() * 0.6) / pitch) as usize;
             let width = pitch * row.chips.len().min(count) as f64;
             canvas.taken.push(Rect::new(
                 rect.x,
@@ -274,7 +294,7 @@ pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &RowLayo
             ));
             for (chip, index) in row.chips.iter().take(count).zip(0..) {
                 let x = rect.x + (f64::from(index) + 0.5) * pitch;
-                symbols::disc(
+                symbols::draw_status_disc(
                     canvas,
                     chip.style,
                     Point::new(x, rect.center().y),
@@ -282,15 +302,15 @@ pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &RowLayo
                 );
             }
         }
-        Content::Replicas => replicas(canvas, card, &row.chips, rect),
-        Content::Log if !row.terms.is_empty() => super::logs::in_card(canvas, row, rect),
-        Content::Log => log(canvas, &row.chips, rect),
+        Content::Replicas => draw_replicas(canvas, card, &row.chips, rect),
+        Content::Log if !row.terms.is_empty() => super::logs::draw_in_card(canvas, row, rect),
+        Content::Log => draw_log(canvas, &row.chips, rect),
         Content::Value => {
             let width =
-                (canvas.font(Style::Plain).width("serves v000") + canvas.em).min(rect.width);
+                (canvas.label_font(Style::Plain).width("serves v000") + canvas.em).min(rect.width);
             let rect = Rect::around(rect.center(), width, rect.height.min(canvas.em * 2.0));
             for label in &row.chips {
-                chip(canvas, label, rect);
+                draw_chip(canvas, label, rect);
             }
         }
         Content::Keys => {}
@@ -298,59 +318,59 @@ pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &RowLayo
 }
 
 /// A square with a text, or with a cross if it is bad and has no room for its text.
-fn chip(canvas: &mut Canvas, label: &Label, rect: Rect) {
-    let font = canvas.font(Style::Plain);
+fn draw_chip(canvas: &mut Canvas, label: &Label, rect: Rect) {
+    let font = canvas.label_font(Style::Plain);
     let radius = rect.height.min(rect.width) * 0.2;
     if label.text.is_empty() {
-        return canvas.rect(Paint::Dashed(Style::Idle), rect, radius);
+        return canvas.draw_rect(Paint::Dashed(Style::Idle), rect, radius);
     }
-    canvas.rect(Paint::Tint(label.style), rect, radius);
+    canvas.draw_rect(Paint::Tint(label.style), rect, radius);
     let mut path = Path::default();
     if font.width(&label.text) <= rect.width - 1.0 && font.size <= rect.height {
-        canvas.write(
+        canvas.draw_text(
             font,
-            text::class(label.style),
+            text::color_class(label.style),
             (rect.center(), Anchor::Middle),
             rect.width,
             &label.text,
         );
-        path.lines(&[
+        path.add_polyline(&[
             Point::new(rect.x + 2.0, rect.bottom() - 2.0),
             Point::new(rect.right() - 2.0, rect.y + 2.0),
         ]);
     } else {
-        path.cross(rect.center(), radius * 1.2);
+        path.add_cross(rect.center(), radius * 1.2);
     }
     if label.style == Style::Bad {
         canvas.stroke(Paint::Line(Style::Bad), path, 1.5);
     }
 }
 
-fn replicas(canvas: &mut Canvas, card: &Card, chips: &[Label], rect: Rect) {
+fn draw_replicas(canvas: &mut Canvas, card: &Card, chips: &[Label], rect: Rect) {
     let grid = Grid::new(rect, chips.len().min(100) as u32, canvas.em * 2.2);
     let (columns, mut crosses) = (grid.count.div_ceil(grid.rows), Path::default());
     for index in 0..grid.count {
         let label = &chips[index as usize * chips.len() / grid.count as usize];
-        let center = grid.cell(index % columns * grid.rows + index / columns);
+        let center = grid.cell_center(index % columns * grid.rows + index / columns);
         let cell = Rect::around(center, grid.pitch * 0.84, grid.pitch * 0.84);
         if chips.len() > 12 {
-            canvas.rect(Paint::Tint(label.style), cell, grid.pitch * 0.17);
+            canvas.draw_rect(Paint::Tint(label.style), cell, grid.pitch * 0.17);
             if label.style == Style::Bad {
-                crosses.cross(center, grid.pitch * 0.2);
+                crosses.add_cross(center, grid.pitch * 0.2);
             }
         } else {
-            chip(canvas, label, cell);
+            draw_chip(canvas, label, cell);
             let [id, name] = [(&card.id, '/'), (&card.name.text, ' ')]
                 .map(|(stem, gap)| format!("{stem}{gap}{}", label.text));
-            canvas.targets.process((&id, &name), cell, 4.0);
+            canvas.targets.add_process((&id, &name), cell, 4.0);
         }
     }
     canvas.stroke(Paint::Line(Style::Bad), crosses, 1.5);
 }
 
 /// Draws the last entries that fit, on several lines if the box is tall enough.
-fn log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
-    let font = canvas.font(Style::Plain);
+fn draw_log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
+    let font = canvas.label_font(Style::Plain);
     let entry_width = font.width("000") + canvas.em * 0.55;
     let columns = ((rect.width / entry_width) as usize).max(1);
     let height = (canvas.em * 2.1).min(rect.height + 2.0);
@@ -359,10 +379,11 @@ fn log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
     } else {
         1
     };
-    let shown = &chips[chips.len().saturating_sub(columns * rows)..];
-    let width = (rect.width / columns.min(shown.len().max(6)) as f64).min(entry_width * 1.4);
-    let top = rect.center().y - height * shown.len().div_ceil(columns) as f64 / 2.0;
-    for (index, entry) in shown.iter().enumerate() {
+    let visible_entries = &chips[chips.len().saturating_sub(columns * rows)..];
+    let width =
+        (rect.width / columns.min(visible_entries.len().max(6)) as f64).min(entry_width * 1.4);
+    let top = rect.center().y - height * visible_entries.len().div_ceil(columns) as f64 / 2.0;
+    for (index, entry) in visible_entries.iter().enumerate() {
         let cell = Rect::new(
             rect.x + (index % columns) as f64 * width,
             top + (index / columns) as f64 * height,
@@ -376,7 +397,7 @@ fn log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
             .get(entry.text.len().saturating_sub(3)..)
             .unwrap_or_default()
             .to_owned();
-        chip(
+        draw_chip(
             canvas,
             &Label {
                 style: entry.style,

@@ -17,29 +17,29 @@ pub(super) const SIDES: [(f64, f64); 6] = [
 ];
 
 /// A disc with the symbol of its style: a tick, a cross, a clock or a dash.
-pub(super) fn disc(canvas: &mut Canvas, style: Style, center: Point, radius: f64) {
-    canvas.circle(Paint::Solid(style), center, radius);
+pub(super) fn draw_status_disc(canvas: &mut Canvas, style: Style, center: Point, radius: f64) {
+    canvas.draw_circle(Paint::Solid(style), center, radius);
     let at = |x: f64, y: f64| center.shifted(x * radius, y * radius);
     let mut path = Path::default();
     match style {
-        Style::Good => path.lines(&[at(-0.42, 0.04), at(-0.12, 0.34), at(0.44, -0.3)]),
-        Style::Bad => path.cross(center, radius * 0.34),
-        Style::Waiting => path.lines(&[at(0.0, -0.52), at(0.0, 0.06), at(0.38, 0.28)]),
-        Style::Idle => path.lines(&[at(-0.4, 0.0), at(0.4, 0.0)]),
+        Style::Good => path.add_polyline(&[at(-0.42, 0.04), at(-0.12, 0.34), at(0.44, -0.3)]),
+        Style::Bad => path.add_cross(center, radius * 0.34),
+        Style::Waiting => path.add_polyline(&[at(0.0, -0.52), at(0.0, 0.06), at(0.38, 0.28)]),
+        Style::Idle => path.add_polyline(&[at(-0.4, 0.0), at(0.4, 0.0)]),
         _ => {}
     }
     canvas.stroke(Paint::Class("f-symbol"), path, radius * 0.2);
 }
 
 /// A ring that shows the remaining part of a timer.
-pub(super) fn timer(canvas: &mut Canvas, center: Point, radius: f64, remaining: f64) {
+pub(super) fn draw_timer(canvas: &mut Canvas, center: Point, radius: f64, remaining: f64) {
     let mut path = Path::default();
-    path.arc(center, radius, 1.0 - remaining.clamp(0.0, 1.0), 1.0);
+    path.add_arc(center, radius, 1.0 - remaining.clamp(0.0, 1.0), 1.0);
     canvas.stroke(Paint::Line(Style::Waiting), path, canvas.em * 0.24);
 }
 
 /// The centre and radius of a disc that covers no text. It shrinks as it nears a text, and then steps aside.
-pub(super) fn clear_of_text(canvas: &Canvas, center: Point, radius: f64) -> (Point, f64) {
+pub(super) fn disc_avoiding_text(canvas: &Canvas, center: Point, radius: f64) -> (Point, f64) {
     let min_radius = radius * 0.65;
     let places = (0..24).flat_map(|step| {
         let distance = f64::from(step) * canvas.em / 6.0;
@@ -69,20 +69,20 @@ pub(super) fn tokens(
     canvas.layer = Layer::Tokens;
     let mut boxes = Vec::new();
     for token in tokens {
-        let size = canvas.radius() * if token.attempt == 0 { 0.5 } else { 1.0 };
+        let size = canvas.token_radius() * if token.attempt == 0 { 0.5 } else { 1.0 };
         let ring_scale = if token.timer.is_some() { 1.28 } else { 1.0 };
-        let (center, reach) = clear_of_text(canvas, place(token), size * ring_scale);
+        let (center, reach) = disc_avoiding_text(canvas, place(token), size * ring_scale);
         let (radius, style) = (reach / ring_scale, token.label.style);
-        canvas.circle(Paint::Class("p-ground"), center, radius + 2.0);
-        disc(canvas, style, center, radius);
+        canvas.draw_circle(Paint::Class("p-ground"), center, radius + 2.0);
+        draw_status_disc(canvas, style, center, radius);
         if radius >= canvas.em * 0.6 {
             let symbol = if style == Style::Repeat {
                 token.attempt.to_string()
             } else {
                 token.initial.clone()
             };
-            canvas.write(
-                canvas.bold(),
+            canvas.draw_text(
+                canvas.name_font(),
                 "f-text-inverse",
                 (center, Anchor::Middle),
                 radius * 3.0,
@@ -90,10 +90,10 @@ pub(super) fn tokens(
             );
         }
         if let Some(message) = &token.message {
-            canvas.targets.token(message, center, radius);
+            canvas.targets.add_token(message, center, radius);
         }
         if let Some(left) = token.timer {
-            timer(canvas, center, radius * 1.28, left);
+            draw_timer(canvas, center, radius * 1.28, left);
         }
         boxes.push(Rect::around(center, radius * 2.3, radius * 2.3));
     }
@@ -101,7 +101,7 @@ pub(super) fn tokens(
 }
 
 /// Writes each reason beside one of the tokens that have it, failures first.
-pub(super) fn reasons(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
+pub(super) fn draw_token_labels(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
     canvas.layer = Layer::Labels;
     canvas.taken.extend(boxes);
     let mut labelled: Vec<&String> = Vec::new();
@@ -110,7 +110,7 @@ pub(super) fn reasons(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
             let label = &token.label;
             if (label.style == Style::Bad) == is_failure
                 && !labelled.contains(&&label.text)
-                && canvas.beside(label, *rect, &SIDES)
+                && canvas.try_label_beside(label, *rect, &SIDES)
             {
                 labelled.push(&label.text);
             }
@@ -122,7 +122,7 @@ pub(super) fn reasons(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
 pub(super) fn wall(canvas: &mut Canvas, points: &[Point]) {
     let mut zigzag = Vec::new();
     for pair in points.windows(2) {
-        canvas.keep_clear([pair[0], pair[1]]);
+        canvas.reserve_line([pair[0], pair[1]]);
         let length = pair[0].distance(pair[1]).max(1.0);
         let steps = (length / (canvas.em * 0.7)).ceil();
         let (dx, dy) = (
@@ -141,7 +141,7 @@ pub(super) fn wall(canvas: &mut Canvas, points: &[Point]) {
     }
     canvas.stroke(
         Paint::Line(Style::Bad),
-        Path::through(&zigzag),
+        Path::polyline(&zigzag),
         canvas.em * 0.18,
     );
 }
@@ -160,11 +160,11 @@ pub(super) fn label_partition(canvas: &mut Canvas, points: &[Point]) {
     let size = canvas.em * 0.6;
     points
         .iter()
-        .any(|at| canvas.beside(&label, Rect::around(*at, size, size), &SIDES));
+        .any(|at| canvas.try_label_beside(&label, Rect::around(*at, size, size), &SIDES));
 }
 
 /// An ease-in-out curve for a progress from 0 to 1.
-pub(super) fn eased(progress: f64) -> f64 {
+pub(super) fn ease_in_out(progress: f64) -> f64 {
     let progress = progress.clamp(0.0, 1.0);
     progress * 0.6 + 0.4 * progress * progress * (3.0 - 2.0 * progress)
 }

@@ -9,33 +9,38 @@ use crate::scene::{Element, Group};
 const MIN_RADIUS: f64 = 12.0;
 
 /// A node or process: its name in the scenario, and its label.
-pub(super) type Part<'a> = (&'a str, &'a str);
+pub(super) type IdAndLabel<'a> = (&'a str, &'a str);
 
 #[derive(Default)]
-pub(super) struct Targets {
-    processes: Vec<Target>,
-    connections: Vec<Target>,
-    messages: Vec<Target>,
+pub(super) struct ClickTargets {
+    processes: Vec<ClickTarget>,
+    connections: Vec<ClickTarget>,
+    messages: Vec<ClickTarget>,
 }
 
-struct Target {
+struct ClickTarget {
     id: String,
     label: String,
     shapes: Vec<Element>,
 }
 
-impl Targets {
-    pub(super) fn process(&mut self, (id, label): Part<'_>, rect: Rect, radius: f64) {
+impl ClickTargets {
+    pub(super) fn add_process(&mut self, (id, label): IdAndLabel<'_>, rect: Rect, radius: f64) {
         let shape = Element::rect("f-target", rect, radius);
-        add(&mut self.processes, id.to_owned(), label.to_owned(), shape);
+        add_target_shape(&mut self.processes, id.to_owned(), label.to_owned(), shape);
     }
 
     /// Adds a connection that the figure draws along this path.
-    pub(super) fn connection(&mut self, from: Part<'_>, to: Part<'_>, path: String) {
+    pub(super) fn add_connection(
+        &mut self,
+        from: IdAndLabel<'_>,
+        to: IdAndLabel<'_>,
+        path: String,
+    ) {
         if from.0 != to.0 {
             let id = format!("{}->{}", from.0, to.0);
             let label = format!("{} \u{2194} {}", from.1, to.1);
-            add(
+            add_target_shape(
                 &mut self.connections,
                 id,
                 label,
@@ -45,14 +50,14 @@ impl Targets {
     }
 
     /// Adds a message that the figure draws as a disc.
-    pub(super) fn token(&mut self, message: &Message, center: Point, radius: f64) {
+    pub(super) fn add_token(&mut self, message: &Message, center: Point, radius: f64) {
         let shape = Element::circle("f-target", center, (radius + 5.0).max(MIN_RADIUS));
-        add(&mut self.messages, message.key(), message.title(), shape);
+        add_target_shape(&mut self.messages, message.key(), message.title(), shape);
     }
 
     /// Adds a message that the figure draws along this path.
-    pub(super) fn message(&mut self, message: &Message, path: String) {
-        add(
+    pub(super) fn add_message(&mut self, message: &Message, path: String) {
+        add_target_shape(
             &mut self.messages,
             message.key(),
             message.title(),
@@ -63,7 +68,7 @@ impl Targets {
     /// The drawing, the connections, the processes and the messages, from back to front. The first process is the only tab stop.
     ///
     /// Separate groups keep a virtual DOM from moving a button when the drawing changes, which would drop its focus.
-    pub(super) fn layers(self, drawing: Vec<Element>) -> Vec<Element> {
+    pub(super) fn stack_layers(self, drawing: Vec<Element>) -> Vec<Element> {
         let layers = [
             drawing,
             buttons(self.connections, "data-part", -1),
@@ -76,7 +81,11 @@ impl Targets {
     }
 }
 
-fn buttons(targets: Vec<Target>, attribute: &'static str, first_tabindex: i32) -> Vec<Element> {
+fn buttons(
+    targets: Vec<ClickTarget>,
+    attribute: &'static str,
+    first_tabindex: i32,
+) -> Vec<Element> {
     let buttons = targets.into_iter().enumerate().map(|(index, target)| {
         let group = Group {
             data: Some((attribute, target.id.clone())),
@@ -91,11 +100,11 @@ fn buttons(targets: Vec<Target>, attribute: &'static str, first_tabindex: i32) -
     buttons.collect()
 }
 
-fn add(targets: &mut Vec<Target>, id: String, label: String, shape: Element) {
+fn add_target_shape(targets: &mut Vec<ClickTarget>, id: String, label: String, shape: Element) {
     if let Some(target) = targets.iter_mut().find(|target| target.id == id) {
         target.shapes.push(shape);
     } else {
         let shapes = vec![shape];
-        targets.push(Target { id, label, shapes });
+        targets.push(ClickTarget { id, label, shapes });
     }
 }

@@ -2,10 +2,10 @@
 
 use netsplit_model::internal::drawing::{Label, Style};
 
-use super::canvas::{Canvas, Layer, Paint, Path, snap};
+use super::canvas::{Canvas, Layer, Paint, Path, snap_to_half_pixel};
 use crate::geometry::{Point, Rect};
 use crate::lettering::{self, Face};
-use crate::scene::{Anchor, Element, SIZE_CLASS};
+use crate::scene::{Anchor, Element, SIZE_CLASS_PREFIX};
 
 /// The maximum number of characters in a label. The available width may shorten the label further.
 const LABEL_LIMIT: usize = 120;
@@ -33,7 +33,7 @@ impl Font {
         self.face().width(&lettering::shown(text, LABEL_LIMIT)) * self.size / self.face().size()
     }
 
-    pub(super) fn line(self) -> f64 {
+    pub(super) fn line_height(self) -> f64 {
         self.size * 1.2
     }
 
@@ -49,7 +49,7 @@ impl Font {
         lines
     }
 
-    pub(super) fn widest(self, lines: &[String]) -> f64 {
+    pub(super) fn max_line_width(self, lines: &[String]) -> f64 {
         lines
             .iter()
             .map(|line| self.width(line))
@@ -58,7 +58,7 @@ impl Font {
 }
 
 /// The CSS class that colours a text.
-pub(super) fn class(style: Style) -> &'static str {
+pub(super) fn color_class(style: Style) -> &'static str {
     const CLASSES: [&str; 12] = [
         "f-text",
         "f-text-accent",
@@ -76,14 +76,14 @@ pub(super) fn class(style: Style) -> &'static str {
     CLASSES[style as usize]
 }
 
-fn words(text: &str) -> usize {
+fn word_count(text: &str) -> usize {
     let runs = text.split(|letter: char| !letter.is_alphabetic());
     runs.filter(|run| run.len() > 1).count()
 }
 
 impl Canvas {
     /// The font of a name.
-    pub(super) fn bold(&self) -> Font {
+    pub(super) fn name_font(&self) -> Font {
         Font {
             size: self.em,
             is_bold: true,
@@ -91,7 +91,7 @@ impl Canvas {
     }
 
     /// The font of a label, which is bold unless the style is plain.
-    pub(super) fn font(&self, style: Style) -> Font {
+    pub(super) fn label_font(&self, style: Style) -> Font {
         let size = if self.em > 14.0 {
             (self.em * 0.92).round()
         } else {
@@ -104,7 +104,7 @@ impl Canvas {
     }
 
     /// Draws one line of text, vertically centred on `at` and cut to `width`.
-    pub(super) fn write(
+    pub(super) fn draw_text(
         &mut self,
         font: Font,
         class: &str,
@@ -115,7 +115,7 @@ impl Canvas {
         let (face, text) = (font.face(), lettering::shown(text, LABEL_LIMIT));
         let text = face.fit(&text, (width + 0.01) * face.size() / font.size);
         if !text.is_empty() {
-            self.words += words(&text);
+            self.words += word_count(&text);
             if self.layer != Layer::Tokens {
                 let width = font.width(&text);
                 let shift = match anchor {
@@ -130,9 +130,12 @@ impl Canvas {
                 ));
             }
 
-            let at = Point::new(snap(at.x), snap(at.y + font.size * 0.35));
+            let at = Point::new(
+                snap_to_half_pixel(at.x),
+                snap_to_half_pixel(at.y + font.size * 0.35),
+            );
             self.push_text(Element::words(
-                format!("{class} {SIZE_CLASS}{}", font.size),
+                format!("{class} {SIZE_CLASS_PREFIX}{}", font.size),
                 face,
                 at,
                 anchor,
@@ -142,41 +145,41 @@ impl Canvas {
     }
 
     /// Draws lines of text in a box, which no label may cover afterwards.
-    pub(super) fn lines(
+    pub(super) fn draw_text_lines(
         &mut self,
         font: Font,
         class: &str,
         (rect, anchor): (Rect, Anchor),
         lines: &[String],
     ) {
-        let width = font.widest(lines).min(rect.width);
+        let width = font.max_line_width(lines).min(rect.width);
         let (x, left) = match anchor {
             Anchor::Start => (rect.x, rect.x),
             Anchor::Middle => (rect.center().x, rect.center().x - width / 2.0),
             Anchor::End => (rect.right(), rect.right() - width),
         };
-        let height = font.line() * lines.len() as f64;
+        let height = font.line_height() * lines.len() as f64;
         let top = rect.center().y - height / 2.0;
         for (line, index) in lines.iter().zip(0..) {
-            let at = Point::new(x, top + (f64::from(index) + 0.5) * font.line());
-            self.write(font, class, (at, anchor), rect.width, line);
+            let at = Point::new(x, top + (f64::from(index) + 0.5) * font.line_height());
+            self.draw_text(font, class, (at, anchor), rect.width, line);
         }
         self.taken
             .push(Rect::new(left, top + 1.0, width, height - 2.0));
     }
 
     /// Draws a name in a box, on as many lines as it needs and the box has. A numbered name that does not fit keeps its number.
-    pub(super) fn name(&mut self, name: &Label, place: (Rect, Anchor)) {
-        let (mut font, rect) = (self.bold(), place.0);
+    pub(super) fn draw_name(&mut self, name: &Label, place: (Rect, Anchor)) {
+        let (mut font, rect) = (self.name_font(), place.0);
         let fits = |font: Font, lines: &[String]| {
-            font.widest(lines) <= rect.width
-                && (lines.len() < 2 || font.line() * lines.len() as f64 <= rect.height + 2.0)
+            font.max_line_width(lines) <= rect.width
+                && (lines.len() < 2 || font.line_height() * lines.len() as f64 <= rect.height + 2.0)
         };
         let mut lines = font.wrap(&name.text, rect.width);
         if !fits(font, &lines) {
             font = Font {
                 is_bold: false,
-                ..self.font(Style::Plain)
+                ..self.label_font(Style::Plain)
             };
             lines = font.wrap(&name.text, rect.width);
         }
@@ -192,12 +195,12 @@ impl Canvas {
                 lines[0] = format!("{} {number}", font.face().fit(&lettering::name(stem), room));
             }
         }
-        self.lines(
+        self.draw_text_lines(
             font,
             if name.style == Style::Plain {
                 "p-live"
             } else {
-                class(name.style)
+                color_class(name.style)
             },
             place,
             &lines,
@@ -208,25 +211,28 @@ impl Canvas {
         let is_inside = self.sheet.united(rect.grown(1.0)) == self.sheet;
         is_inside
             && !self.is_crossed(rect)
-            && words(text) <= MAX_WORDS.saturating_sub(self.words)
+            && word_count(text) <= MAX_WORDS.saturating_sub(self.words)
             && !self.taken.iter().any(|other| other.overlaps(&rect))
     }
 
     /// Draws a label in a box if it fits there, wrapped if need be. True if it is drawn or empty.
-    pub(super) fn label(&mut self, label: &Label, (rect, anchor): (Rect, Anchor)) -> bool {
-        let bold = self.font(label.style);
+    pub(super) fn try_draw_label(&mut self, label: &Label, (rect, anchor): (Rect, Anchor)) -> bool {
+        let preferred_font = self.label_font(label.style);
         label.text.is_empty()
             || [
-                bold,
+                preferred_font,
                 Font {
                     is_bold: false,
-                    ..bold
+                    ..preferred_font
                 },
             ]
             .into_iter()
             .any(|font| {
                 let lines = font.wrap(&label.text, rect.width);
-                let (width, height) = (font.widest(&lines), font.line() * lines.len() as f64);
+                let (width, height) = (
+                    font.max_line_width(&lines),
+                    font.line_height() * lines.len() as f64,
+                );
                 let mut bounds = Rect::around(rect.center(), width, height - 2.0);
                 match anchor {
                     Anchor::Start => bounds.x = rect.x,
@@ -237,19 +243,27 @@ impl Canvas {
                     && height <= rect.height + 2.5
                     && self.is_free(bounds, &label.text);
                 if fits {
-                    self.lines(font, class(label.style), (rect, anchor), &lines);
+                    self.draw_text_lines(font, color_class(label.style), (rect, anchor), &lines);
                 }
                 fits
             })
     }
 
     /// Draws a label at the first free side of a box. A side is a direction, such as `(0.0, -1.0)` for above.
-    pub(super) fn beside(&mut self, label: &Label, around: Rect, sides: &[(f64, f64)]) -> bool {
-        let font = self.font(label.style);
+    pub(super) fn try_label_beside(
+        &mut self,
+        label: &Label,
+        around: Rect,
+        sides: &[(f64, f64)],
+    ) -> bool {
+        let font = self.label_font(label.style);
         let full_width = font.width(&label.text);
         for room in [full_width, full_width * 0.65] {
             let lines = font.wrap(&label.text, room + 0.1);
-            let (width, height) = (font.widest(&lines), font.line() * lines.len() as f64);
+            let (width, height) = (
+                font.max_line_width(&lines),
+                font.line_height() * lines.len() as f64,
+            );
             for (dx, dy) in sides {
                 let center = around.center().shifted(
                     dx * (around.width + width + 8.0) / 2.0,
@@ -262,16 +276,16 @@ impl Canvas {
                 if width > 0.0 && self.is_free(rect.grown(-0.5), &label.text) {
                     // A request's label may stand on the dots of a queue.
                     if self.layer == Layer::Labels {
-                        self.rect(
+                        self.draw_rect(
                             Paint::Class("p-ground"),
                             Rect::around(rect.center(), width + 5.0, height),
                             4.0,
                         );
                     }
 
-                    self.lines(
+                    self.draw_text_lines(
                         font,
-                        &[class(label.style), " p-over"].concat(),
+                        &[color_class(label.style), " p-over"].concat(),
                         (rect, Anchor::Middle),
                         &lines,
                     );
@@ -292,9 +306,9 @@ impl Canvas {
     }
 
     /// Returns the area below the callout.
-    pub(super) fn leave_room_for(&mut self, callout: &Label) -> Rect {
+    pub(super) fn reserve_callout_area(&mut self, callout: &Label) -> Rect {
         let band = self.callout_band();
-        self.words = words(&callout.text);
+        self.words = word_count(&callout.text);
         self.taken.push(band.shifted(0.0, -4.0));
         Rect::new(
             band.x,
@@ -305,11 +319,11 @@ impl Canvas {
     }
 
     /// Draws the callout, above its subject if it has one. `margin` stays free at the right.
-    pub(super) fn callout(&mut self, callout: &Label, subject: Option<Rect>, margin: f64) {
+    pub(super) fn draw_callout(&mut self, callout: &Label, subject: Option<Rect>, margin: f64) {
         self.layer = Layer::Callout;
         let mut band = self.callout_band();
         band.width -= margin;
-        let (min_size, mut font) = (self.em.max(12.0), self.bold());
+        let (min_size, mut font) = (self.em.max(12.0), self.name_font());
         font.size = (self.em * band.width / font.width(&callout.text).max(1.0))
             .floor()
             .clamp(min_size, (self.em * 1.4).floor());
@@ -318,18 +332,18 @@ impl Canvas {
             lines[1] = lines[1..].concat();
             lines.truncate(2);
         }
-        let width = font.widest(&lines).min(band.width);
+        let width = font.max_line_width(&lines).min(band.width);
         let middle = subject
             .filter(|_| !self.is_narrow())
             .map_or(self.sheet.width / 2.0, |rect| rect.center().x);
         let x = (middle - width / 2.0).min(band.right() - width).max(band.x);
         let rect = Rect { x, width, ..band }.shifted(0.0, -1.0);
-        self.lines(
+        self.draw_text_lines(
             font,
             if callout.style == Style::Plain {
                 "p-live"
             } else {
-                class(callout.style)
+                color_class(callout.style)
             },
             (rect, Anchor::Middle),
             &lines,
@@ -345,9 +359,9 @@ impl Canvas {
                 subject.y - band.bottom() - 3.0,
             );
             if !self.taken.iter().any(|other| other.overlaps(&gap)) {
-                self.path(
+                self.draw_path(
                     Paint::Dashed(callout.style),
-                    Path::through(&[gap.y, gap.bottom()].map(|y| Point::new(middle, y))),
+                    Path::polyline(&[gap.y, gap.bottom()].map(|y| Point::new(middle, y))),
                 );
             }
         }

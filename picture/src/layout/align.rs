@@ -12,9 +12,9 @@ const SWEEPS: usize = 24;
 
 /// Assigns each item its centre within its layer.
 pub(super) fn align(grid: &mut Grid) {
-    let max_length = longest(grid);
-    let pitch = pitch(grid);
-    let bounds = if grid.placed {
+    let max_length = max_layer_length(grid);
+    let pitch = row_spacing(grid);
+    let bounds = if grid.has_explicit_positions {
         (f64::NEG_INFINITY, f64::INFINITY)
     } else {
         (-max_length / 2.0, max_length / 2.0)
@@ -29,55 +29,55 @@ pub(super) fn align(grid: &mut Grid) {
             let last = grid.layers.len() - 1;
             let layer = if sweep % 2 == 0 { step } else { last - step };
             place_layer(grid, layer, bounds, |grid, item| {
-                target(grid, &neighbours, item, pitch)
+                target_center(grid, &neighbours, item, pitch)
             });
         }
     }
 }
 
 /// The length of the longest layer when its items are packed with minimum gaps.
-pub(super) fn longest(grid: &Grid) -> f64 {
+pub(super) fn max_layer_length(grid: &Grid) -> f64 {
     (0..grid.layers.len())
-        .map(|layer| offsets(grid, layer).1)
+        .map(|layer| pack_layer(grid, layer).1)
         .fold(0.0, f64::max)
 }
 
 /// The distance between adjacent rows, used when the scenario assigns nodes to rows.
-fn pitch(grid: &Grid) -> f64 {
+fn row_spacing(grid: &Grid) -> f64 {
     let boxes = grid.items.iter().filter(|item| item.is_box);
-    let tallest = boxes.map(|item| item.cross).fold(0.0, f64::max);
-    tallest + grid.gaps.boxes
+    let tallest = boxes.map(|item| item.cross_size).fold(0.0, f64::max);
+    tallest + grid.gaps.between_boxes
 }
 
 /// The target centre of an item: the centre of its assigned row, or else the mean centre of its neighbours.
-fn target(grid: &Grid, neighbours: &Neighbours, item: usize, pitch: f64) -> f64 {
-    if let (true, Some(row)) = (grid.placed, grid.items[item].row) {
+fn target_center(grid: &Grid, neighbours: &Neighbours, item: usize, pitch: f64) -> f64 {
+    if let (true, Some(row)) = (grid.has_explicit_positions, grid.items[item].row) {
         return row * pitch;
     }
-    let mean = neighbours.mean(item, |neighbour| grid.items[neighbour].middle);
-    mean.unwrap_or(grid.items[item].middle)
+    let mean = neighbours.mean(item, |neighbour| grid.items[neighbour].cross_center);
+    mean.unwrap_or(grid.items[item].cross_center)
 }
 
 /// Packs a layer tightly, starting at 0. Returns the centre of each item and the total length.
-fn offsets(grid: &Grid, layer: usize) -> (Vec<f64>, f64) {
+fn pack_layer(grid: &Grid, layer: usize) -> (Vec<f64>, f64) {
     let items = &grid.layers[layer].items;
-    steps::count(items.len());
+    steps::record(items.len());
     let mut centers = Vec::with_capacity(items.len());
     let mut end: f64 = 0.0;
     for (index, item) in items.iter().enumerate() {
         let vertex = &grid.items[*item];
         if index > 0 {
             let above = &grid.items[items[index - 1]];
-            end += if above.below.is_some() {
-                grid.gaps.stacked
+            end += if above.stacked_below.is_some() {
+                grid.gaps.between_stacked_boxes
             } else if vertex.is_box && above.is_box {
-                grid.gaps.boxes
+                grid.gaps.between_boxes
             } else {
-                grid.gaps.passage
+                grid.gaps.beside_passage
             };
         }
-        centers.push(end + vertex.cross / 2.0);
-        end += vertex.cross;
+        centers.push(end + vertex.cross_size / 2.0);
+        end += vertex.cross_size;
     }
     (centers, end)
 }
@@ -89,7 +89,7 @@ fn place_layer(
     bounds: (f64, f64),
     target: impl Fn(&Grid, usize) -> f64,
 ) {
-    let (packed_centers, length) = offsets(grid, layer);
+    let (packed_centers, length) = pack_layer(grid, layer);
     let items = grid.layers[layer].items.clone();
     let targets: Vec<f64> = items
         .iter()
@@ -102,7 +102,7 @@ fn place_layer(
         .zip(&packed_centers)
         .zip(isotonic_regression(&targets))
     {
-        grid.items[*item].middle = center + shift.clamp(shift_range.0, shift_range.1);
+        grid.items[*item].cross_center = center + shift.clamp(shift_range.0, shift_range.1);
     }
 }
 

@@ -15,7 +15,7 @@ pub(super) const MAX_DETAILED_NODES: usize = 14;
 const MIN_SCALE_GAIN: f64 = 1.08;
 
 /// The layer lengths to try for compact nodes, relative to the canvas.
-const LAYER_LENGTHS: [f64; 6] = [1.0, 0.85, 0.7, 1.3, 1.7, 2.5];
+const LAYER_LENGTH_FACTORS: [f64; 6] = [1.0, 0.85, 0.7, 1.3, 1.7, 2.5];
 
 impl Layout {
     /// Lays out a topology for a canvas of `size` (width, height) pixels; the height may be infinite. With more than 14 nodes, the
@@ -32,33 +32,33 @@ impl Layout {
     ) -> Self {
         // The boxes do not depend on `size`, so positions suit every screen.
         let is_compact = topology.nodes.len() > MAX_DETAILED_NODES;
-        Self::with_nodes(topology, (direction, is_compact), size, positions)
+        Self::with_node_style(topology, (direction, is_compact), size, positions)
     }
 
     /// Like [`Self::for_canvas`], but `is_compact` chooses between compact and detailed nodes.
-    pub(super) fn with_nodes(
+    pub(super) fn with_node_style(
         topology: &Topology,
         (direction, is_compact): (Direction, bool),
         size: (f64, f64),
         positions: &[(String, [f64; 2])],
     ) -> Self {
         let mut boxes = if is_compact {
-            compact::boxes(topology)
+            compact::measure_boxes(topology)
         } else {
             measure::boxes(topology, Spacing::Close)
         };
-        let calls = rank::calls(topology);
-        let centers = placement::centers(topology, positions);
+        let calls = rank::call_edges(topology);
+        let centers = placement::explicit_centers(topology, positions);
         if centers.iter().any(Option::is_some) {
-            placement::place(&mut boxes, &centers, &calls, direction);
-            let curves = routing::curves(topology, &boxes, direction);
+            placement::place_boxes(&mut boxes, &centers, &calls, direction);
+            let curves = routing::route_curves(topology, &boxes, direction);
             return Self::from_curves(topology, boxes, curves, direction, None);
         }
         let size = (size.0.max(200.0), size.1.max(200.0));
         let inner_size = (size.0 - 2.0 * MARGIN, size.1 - 2.0 * MARGIN - FOOTER_HEIGHT);
         let arrange = |mut grid: Grid| {
-            order::order(&mut grid);
-            stack::stack(&mut grid, &calls);
+            order::reduce_crossings(&mut grid);
+            stack::stack_connected_boxes(&mut grid, &calls);
             Self::from_grid(topology, grid, boxes.clone(), inner_size.0)
         };
         if is_compact {
@@ -98,7 +98,7 @@ fn compact_grid(
     direction: Direction,
     inner_size: (f64, f64),
 ) -> Grid {
-    let grids = LAYER_LENGTHS.into_iter().map(|factor| {
+    let grids = LAYER_LENGTH_FACTORS.into_iter().map(|factor| {
         let (length, depth) = match direction {
             Direction::Across => (
                 inner_size.1.min(inner_size.0),

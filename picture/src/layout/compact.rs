@@ -16,7 +16,7 @@ const NAME_SCALE: f64 = 13.0 / 12.0;
 const SEPARATORS: [char; 4] = ['-', '_', '.', ' '];
 
 /// The box of each node, at the origin.
-pub(super) fn boxes(topology: &Topology) -> Vec<NodeBox> {
+pub(super) fn measure_boxes(topology: &Topology) -> Vec<NodeBox> {
     let labels: Vec<_> = topology.nodes.iter().map(measure::node_label).collect();
     let make_box = |label: String| {
         let text_width = (Face::Detail.width(&label) * NAME_SCALE)
@@ -34,12 +34,15 @@ pub(super) fn boxes(topology: &Topology) -> Vec<NodeBox> {
             },
         }
     };
-    abbreviated(&labels).into_iter().map(make_box).collect()
+    abbreviate_labels(&labels)
+        .into_iter()
+        .map(make_box)
+        .collect()
 }
 
 /// Drops a first or last word that most labels share, so `shop-cart-service` becomes `cart`. A label is kept in full if its short form would be
 /// ambiguous.
-fn abbreviated(labels: &[String]) -> Vec<String> {
+fn abbreviate_labels(labels: &[String]) -> Vec<String> {
     let prefix = majority_affix(labels, |label| Some(&label[..=label.find(SEPARATORS)?]));
     let suffix = majority_affix(labels, |label| Some(&label[label.rfind(SEPARATORS)?..]));
     let shorten = |label: &String| {
@@ -49,7 +52,7 @@ fn abbreviated(labels: &[String]) -> Vec<String> {
         Face::Detail.fit(rest, MAX_TEXT_WIDTH).into_owned()
     };
     let short_labels: Vec<_> = labels.iter().map(shorten).collect();
-    let occurrences = counts(short_labels.iter().map(String::as_str));
+    let occurrences = count_occurrences(short_labels.iter().map(String::as_str));
     let pairs = short_labels.iter().zip(labels);
     pairs
         .map(|(short_label, full_label)| {
@@ -65,12 +68,13 @@ fn abbreviated(labels: &[String]) -> Vec<String> {
 
 /// The affix that more than half of the labels have; empty if there is none.
 fn majority_affix(labels: &[String], affix: fn(&str) -> Option<&str>) -> &str {
-    let mut occurrences = counts(labels.iter().filter_map(|label| affix(label))).into_iter();
+    let mut occurrences =
+        count_occurrences(labels.iter().filter_map(|label| affix(label))).into_iter();
     let common_affix = occurrences.find(|(_, count)| 2 * count > labels.len());
     common_affix.map_or("", |(affix, _)| affix)
 }
 
-fn counts<'a>(words: impl Iterator<Item = &'a str>) -> SortedMap<&'a str, usize> {
+fn count_occurrences<'a>(words: impl Iterator<Item = &'a str>) -> SortedMap<&'a str, usize> {
     let mut counts = SortedMap::new();
     for word in words {
         *counts.entry(word).or_default() += 1;
@@ -84,7 +88,7 @@ mod tests {
 
     #[test]
     fn shared_words_are_dropped_while_names_stay_distinct() {
-        let abbreviate = |labels: [&str; 3]| abbreviated(&labels.map(str::to_owned));
+        let abbreviate = |labels: [&str; 3]| abbreviate_labels(&labels.map(str::to_owned));
         assert_eq!(
             abbreviate(["a-cart-api", "a-users-api", "users"]),
             ["cart", "a-users-api", "users"]

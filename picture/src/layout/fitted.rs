@@ -3,7 +3,7 @@
 use netsplit_base::topology::Topology;
 
 use super::canvas::MAX_DETAILED_NODES;
-use super::{Direction, FOOTER_HEIGHT, Layout, MARGIN, extent};
+use super::{Direction, FOOTER_HEIGHT, Layout, MARGIN, content_bounds};
 
 /// The minimum scale of detailed nodes. At this scale their names are 13 pixels high.
 const MIN_DETAILED_SCALE: f64 = 0.96;
@@ -38,11 +38,11 @@ pub fn compact_canvas(
     size: (f64, f64),
     positions: &[(String, [f64; 2])],
 ) -> Layout {
-    Layout::with_nodes(topology, (direction, true), size, positions)
+    Layout::with_node_style(topology, (direction, true), size, positions)
 }
 
 /// The layout that can be drawn largest within `size` (width, height) pixels, and its scale factor.
-pub(crate) fn fitted(
+pub(crate) fn best_fit_layout(
     topology: &Topology,
     positions: &[(String, [f64; 2])],
     size: (f64, f64),
@@ -50,7 +50,8 @@ pub(crate) fn fitted(
     let best_layout = |is_compact: bool, positions: &[(String, [f64; 2])]| {
         let [horizontal, vertical] = [Direction::Across, Direction::Down].map(|direction| {
             let layout =
-                Layout::with_nodes(topology, (direction, is_compact), size, positions).trimmed();
+                Layout::with_node_style(topology, (direction, is_compact), size, positions)
+                    .trimmed();
             let scale = (size.0 / layout.width).min(size.1 / layout.height);
             (
                 layout,
@@ -71,9 +72,9 @@ pub(crate) fn fitted(
     if topology.nodes.len() > MAX_DETAILED_NODES {
         return best_layout(true, positions);
     }
-    let detailed = best_layout(false, positions);
-    if detailed.1 >= MIN_DETAILED_SCALE {
-        return detailed;
+    let detailed_layout = best_layout(false, positions);
+    if detailed_layout.1 >= MIN_DETAILED_SCALE {
+        return detailed_layout;
     }
     let compact_positions: Vec<_> = positions
         .iter()
@@ -94,9 +95,9 @@ pub(crate) fn for_width(
     positions: &[(String, [f64; 2])],
     width: f64,
 ) -> Layout {
-    let natural = Layout::with_positions(topology, Direction::Across, positions);
-    if natural.width * MIN_DETAILED_SCALE <= width {
-        return natural;
+    let natural_layout = Layout::with_positions(topology, Direction::Across, positions);
+    if natural_layout.width * MIN_DETAILED_SCALE <= width {
+        return natural_layout;
     }
     let mut layout = Layout::for_canvas(
         topology,
@@ -108,7 +109,7 @@ pub(crate) fn for_width(
     let mut scale = width / layout.width;
     for height in [PREFERRED_HEIGHT, f64::INFINITY] {
         if scale < MIN_DETAILED_SCALE {
-            (layout, scale) = fitted(topology, positions, (width, height));
+            (layout, scale) = best_fit_layout(topology, positions, (width, height));
         }
     }
     // Pad the layout to the full width, so that a narrow layout is not magnified.
@@ -120,14 +121,14 @@ pub(crate) fn for_width(
 impl Layout {
     /// Removes the empty space around the diagram.
     fn trimmed(mut self) -> Self {
-        let content = extent(&self.boxes, &self.wires);
+        let content = content_bounds(&self.boxes, &self.wires);
         // The top margin leaves room for zone headings above detailed nodes, or for the call labels of compact nodes.
         let margin = (
             MARGIN,
             if self.is_compact() {
                 2.0 * MARGIN
             } else {
-                MARGIN + super::ZONE_HEADING
+                MARGIN + super::ZONE_HEADING_HEIGHT
             },
         );
         self.width = (content.width + 2.0 * margin.0).max(MIN_WIDTH);

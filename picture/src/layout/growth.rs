@@ -6,7 +6,11 @@ use super::{Direction, Layout};
 use crate::steps;
 
 /// A system of `nodes` nodes, each with `replicas` processes, and these calls.
-fn system(nodes: u32, replicas: u32, calls: impl IntoIterator<Item = (u32, u32)>) -> Topology {
+fn build_topology(
+    nodes: u32,
+    replicas: u32,
+    calls: impl IntoIterator<Item = (u32, u32)>,
+) -> Topology {
     let node = |index: u32| NodeShape {
         name: format!("s{index}"),
         label: format!("s{index}"),
@@ -38,8 +42,8 @@ fn system(nodes: u32, replicas: u32, calls: impl IntoIterator<Item = (u32, u32)>
     }
 }
 
-fn steps(topology: &Topology, direction: Direction) -> usize {
-    steps::of(|| {
+fn count_layout_steps(topology: &Topology, direction: Direction) -> usize {
+    steps::measure(|| {
         let layout = Layout::of(topology, direction);
         assert_eq!(layout.boxes.len(), topology.nodes.len());
     })
@@ -56,28 +60,32 @@ fn random_calls(nodes: u32, calls_per_node: u32) -> impl Iterator<Item = (u32, u
     (0..nodes * calls_per_node).map(move |number| (number / calls_per_node, hash(number)))
 }
 
-type Shape = (&'static str, fn(u32) -> Topology);
+type TopologyGenerator = (&'static str, fn(u32) -> Topology);
 
-const SHAPES: [Shape; 7] = [
+const TOPOLOGY_GENERATORS: [TopologyGenerator; 7] = [
     ("tree", |n| {
-        system(n, 1, (1..n).map(|node| ((node - 1) / 2, node)))
+        build_topology(n, 1, (1..n).map(|node| ((node - 1) / 2, node)))
     }),
     ("chain", |n| {
-        system(n, 1, (1..n).map(|node| (node - 1, node)))
+        build_topology(n, 1, (1..n).map(|node| (node - 1, node)))
     }),
-    ("one caller", |n| system(n, 1, (1..n).map(|node| (0, node)))),
-    ("one callee", |n| system(n, 1, (1..n).map(|node| (node, 0)))),
+    ("one caller", |n| {
+        build_topology(n, 1, (1..n).map(|node| (0, node)))
+    }),
+    ("one callee", |n| {
+        build_topology(n, 1, (1..n).map(|node| (node, 0)))
+    }),
     ("chain with a common end", |n| {
         let chain_calls = (1..n - 1).map(|node| (node - 1, node));
-        system(
+        build_topology(
             n,
             1,
             chain_calls.chain((0..n - 1).map(move |node| (node, n - 1))),
         )
     }),
-    ("scattered", |n| system(n, 1, random_calls(n, 2))),
+    ("scattered", |n| build_topology(n, 1, random_calls(n, 2))),
     ("many processes", |n| {
-        system(n, 10, (1..n).map(|node| ((node - 1) / 2, node)))
+        build_topology(n, 10, (1..n).map(|node| ((node - 1) / 2, node)))
     }),
 ];
 
@@ -86,11 +94,11 @@ const SHAPES: [Shape; 7] = [
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn twice_the_nodes_take_about_twice_the_steps() {
-    for (name, shape) in SHAPES {
+    for (name, shape) in TOPOLOGY_GENERATORS {
         for direction in [Direction::Across, Direction::Down] {
             let (small, large) = (shape(200), shape(400));
             let steps_per_element = |topology: &Topology| {
-                steps(topology, direction) as f64 / element_count(topology) as f64
+                count_layout_steps(topology, direction) as f64 / element_count(topology) as f64
             };
             let growth = steps_per_element(&large) / steps_per_element(&small);
             assert!(growth < 1.6, "{name}, {direction:?}: {growth:.2} for each");
@@ -102,9 +110,12 @@ fn twice_the_nodes_take_about_twice_the_steps() {
 #[ignore = "slow: cargo xtask test"]
 fn layout_cost_scales_on_a_complete_graph() {
     let calls = |n: u32| (0..n).flat_map(move |from| (0..n).map(move |to| (from, to)));
-    let (small, large) = (system(20, 1, calls(20)), system(40, 1, calls(40)));
+    let (small, large) = (
+        build_topology(20, 1, calls(20)),
+        build_topology(40, 1, calls(40)),
+    );
     let steps_per_element = |topology: &Topology| {
-        steps(topology, Direction::Across) as f64 / element_count(topology) as f64
+        count_layout_steps(topology, Direction::Across) as f64 / element_count(topology) as f64
     };
     let growth = steps_per_element(&large) / steps_per_element(&small);
     assert!(growth < 1.5, "{growth:.2} for each call");

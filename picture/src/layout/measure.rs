@@ -9,9 +9,9 @@ use crate::lettering::{self, Face};
 use crate::steps;
 
 /// Radius of the circle of a process.
-pub(crate) const RADIUS: f64 = 14.0;
+pub(crate) const PROCESS_RADIUS: f64 = 14.0;
 /// The side length of a process that is drawn as a square cell.
-pub(crate) const CELL: f64 = 20.0;
+pub(crate) const CELL_SIZE: f64 = 20.0;
 /// Maximum number of processes drawn as circles.
 const MAX_CIRCLES: usize = 12;
 /// Maximum number of processes drawn as cells.
@@ -25,11 +25,11 @@ const MAX_DETAIL_WIDTH: f64 = 240.0;
 /// Height of the three lines of text with the space above them.
 const TEXT_HEIGHT: f64 = 66.0;
 /// The height of each additional line of text.
-pub(crate) const LINE: f64 = 17.0;
+pub(crate) const LINE_HEIGHT: f64 = 17.0;
 
 /// The box of each node, at the origin.
 pub(super) fn boxes(topology: &Topology, spacing: Spacing) -> Vec<NodeBox> {
-    let is_multi_zone = has_zones(topology);
+    let is_multi_zone = has_multiple_zones(topology);
     let nodes = topology.nodes.iter();
     nodes
         .map(|node| measure_node(topology, node, is_multi_zone, spacing))
@@ -37,7 +37,7 @@ pub(super) fn boxes(topology: &Topology, spacing: Spacing) -> Vec<NodeBox> {
 }
 
 /// True if the processes run in more than one zone.
-pub(crate) fn has_zones(topology: &Topology) -> bool {
+pub(crate) fn has_multiple_zones(topology: &Topology) -> bool {
     let first = topology.processes.first();
     topology
         .processes
@@ -67,20 +67,20 @@ fn measure_node(
         .into_owned();
     let (base_width, reserved_width) = min_width(node, &label, spacing);
     let detail = lettering::shown(&node.detail, 80);
-    let details = details(&detail, base_width - reserved_width, spacing);
+    let details = detail_lines(&detail, base_width - reserved_width, spacing);
     let widths = details
         .iter()
         .map(|line| Face::Detail.width(line) + reserved_width);
     let text_width = widths.fold(base_width, f64::max);
-    let members = members(topology, node);
+    let members = numbered_processes(topology, node);
     let spans_zones = is_multi_zone && only_zone(topology, node).is_none();
-    let blocks = blocks(topology, &members, spans_zones);
-    let crowd = if ring::is_drawn_as_ring(topology, node) {
-        ring::crowd(blocks, text_width, spacing)
+    let blocks = zone_blocks(topology, &members, spans_zones);
+    let process_layout = if ring::is_drawn_as_ring(topology, node) {
+        ring::arrange_on_ring(blocks, text_width, spacing)
     } else {
         arrange_processes(&members, blocks, text_width, spacing)
     };
-    assemble_box(label, details, text_width, crowd)
+    assemble_box(label, details, text_width, process_layout)
 }
 
 /// A node's label, falling back to its name and then its kind.
@@ -93,11 +93,11 @@ pub(super) fn node_label(node: &NodeShape) -> String {
 }
 
 /// The detail text below the label. With close spacing, it wraps to two lines if necessary.
-fn details(text: &str, max_width: f64, spacing: Spacing) -> Vec<String> {
+fn detail_lines(text: &str, max_width: f64, spacing: Spacing) -> Vec<String> {
     let width = |line: &&str| Face::Detail.width(line);
     let should_wrap = spacing == Spacing::Close && width(&text) > max_width;
-    let gaps = text.match_indices(' ').filter(|_| should_wrap);
-    let splits = gaps.map(|(gap, _)| vec![&text[..gap], &text[gap + 1..]]);
+    let word_breaks = text.match_indices(' ').filter(|_| should_wrap);
+    let splits = word_breaks.map(|(gap, _)| vec![&text[..gap], &text[gap + 1..]]);
     let best_split = splits.min_by_key(|lines| lines.iter().map(|line| width(line) as u32).max());
     let lines = best_split.unwrap_or_else(|| vec![text]).into_iter();
     lines
@@ -109,7 +109,7 @@ fn details(text: &str, max_width: f64, spacing: Spacing) -> Vec<String> {
 fn min_width(node: &NodeShape, label: &str, spacing: Spacing) -> (f64, f64) {
     // A single process sits at the end of the first two text lines. Otherwise an icon ends the first line.
     let (beside_label, beside_details) = if node.replicas == 1 {
-        (2.0 * RADIUS + 4.0, 2.0 * RADIUS + 4.0)
+        (2.0 * PROCESS_RADIUS + 4.0, 2.0 * PROCESS_RADIUS + 4.0)
     } else {
         (22.0, 0.0)
     };
@@ -130,7 +130,7 @@ fn typical_metrics(node: &NodeShape, spacing: Spacing) -> &'static str {
 }
 
 /// The `(topology index, display number)` of each of the node's processes. Replicas and coordinators are numbered separately, from 1.
-fn members(topology: &Topology, node: &NodeShape) -> Vec<(u32, u32)> {
+fn numbered_processes(topology: &Topology, node: &NodeShape) -> Vec<(u32, u32)> {
     let number = |index: u32| index.checked_sub(node.members()).unwrap_or(index) + 1;
     (0..node.replicas)
         .map(|index| (node.first.saturating_add(index), number(index)))
@@ -139,15 +139,15 @@ fn members(topology: &Topology, node: &NodeShape) -> Vec<(u32, u32)> {
 }
 
 /// A node's processes in one zone, or all of its processes if zones are not drawn.
-pub(super) struct Block {
+pub(super) struct ZoneBlock {
     pub(super) label: String,
     pub(super) members: Vec<(u32, u32)>,
 }
 
-fn blocks(topology: &Topology, members: &[(u32, u32)], group_by_zone: bool) -> Vec<Block> {
+fn zone_blocks(topology: &Topology, members: &[(u32, u32)], group_by_zone: bool) -> Vec<ZoneBlock> {
     let zone_of = |member: &(u32, u32)| topology.processes[member.0 as usize].zone.as_str();
     if !group_by_zone || members.is_empty() {
-        return vec![Block {
+        return vec![ZoneBlock {
             label: String::new(),
             members: members.to_vec(),
         }];
@@ -156,14 +156,14 @@ fn blocks(topology: &Topology, members: &[(u32, u32)], group_by_zone: bool) -> V
     sort::by(&mut sorted, |a, b| zone_of(a).cmp(zone_of(b)));
     let zones = sorted.chunk_by(|a, b| zone_of(a) == zone_of(b));
     zones
-        .map(|members| Block {
+        .map(|members| ZoneBlock {
             label: lettering::shown(zone_of(&members[0]), 24),
             members: members.to_vec(),
         })
         .collect()
 }
 
-fn form(count: usize) -> Form {
+fn form_for_count(count: usize) -> Form {
     match count {
         0..=MAX_CIRCLES => Form::Circles,
         n if n <= MAX_CELLS => Form::Cells,
@@ -174,11 +174,11 @@ fn form(count: usize) -> Form {
 /// The positions of the processes, relative to the corner below the text.
 fn arrange_processes(
     members: &[(u32, u32)],
-    blocks: Vec<Block>,
+    blocks: Vec<ZoneBlock>,
     text_width: f64,
     spacing: Spacing,
 ) -> Crowd {
-    let form = form(members.len());
+    let form = form_for_count(members.len());
     let mut crowd = Crowd {
         form,
         ..Crowd::default()
@@ -191,10 +191,10 @@ fn arrange_processes(
     let (pitch, max_columns) = match form {
         // Stay within the text width, so that adding a replica moves no other box. Zone frames take the space of one replica.
         Form::Circles if spacing == Spacing::Close => {
-            (2.0 * RADIUS + 8.0, 3 + u32::from(has_zones))
+            (2.0 * PROCESS_RADIUS + 8.0, 3 + u32::from(has_zones))
         }
-        Form::Circles => (2.0 * RADIUS + 8.0, 6),
-        Form::Cells | Form::Bar => (CELL + 2.0, 10),
+        Form::Circles => (2.0 * PROCESS_RADIUS + 8.0, 6),
+        Form::Cells | Form::Bar => (CELL_SIZE + 2.0, 10),
     };
     let max_width = text_width.max(pitch * f64::from(max_columns));
     let mut corner = Point::default();
@@ -212,7 +212,7 @@ fn arrange_processes(
 }
 
 /// A zone's padding and label height; zero without zones.
-fn zone_space(block: &Block) -> (f64, f64) {
+fn zone_insets(block: &ZoneBlock) -> (f64, f64) {
     if block.label.is_empty() {
         (0.0, 0.0)
     } else {
@@ -221,12 +221,12 @@ fn zone_space(block: &Block) -> (f64, f64) {
 }
 
 pub(super) fn block_size(
-    block: &Block,
+    block: &ZoneBlock,
     pitch: f64,
     max_columns: u32,
     max_width: f64,
 ) -> (f64, f64) {
-    let (padding, heading) = zone_space(block);
+    let (padding, heading) = zone_insets(block);
     let fitting_columns = ((max_width - 2.0 * padding) / pitch).floor().max(1.0);
     let columns = fitting_columns
         .min(f64::from(max_columns))
@@ -240,13 +240,13 @@ pub(super) fn block_size(
 
 pub(super) fn place_block(
     crowd: &mut Crowd,
-    block: &Block,
+    block: &ZoneBlock,
     corner: Point,
     size: (f64, f64),
     pitch: f64,
     max_width: f64,
 ) {
-    let (padding, heading) = zone_space(block);
+    let (padding, heading) = zone_insets(block);
     if heading > 0.0 {
         let label_width = max_width - 2.0 * padding;
         crowd.zones.push(ZoneBox {
@@ -255,7 +255,7 @@ pub(super) fn place_block(
             at: corner.shifted(padding + 2.0, 13.0),
         });
     }
-    steps::count(block.members.len());
+    steps::record(block.members.len());
     let columns = ((size.0 - 2.0 * padding) / pitch + 0.01).floor().max(1.0) as usize;
     for (index, (process, number)) in block.members.iter().enumerate() {
         let (column, row) = ((index % columns) as f64, (index / columns) as f64);
@@ -270,7 +270,7 @@ pub(super) fn place_block(
 
 /// Assembles a box from its text and processes. A single process goes beside the text; several go below it.
 fn assemble_box(label: String, details: Vec<String>, text_width: f64, crowd: Crowd) -> NodeBox {
-    let text_height = TEXT_HEIGHT + LINE * (details.len() as f64 - 1.0);
+    let text_height = TEXT_HEIGHT + LINE_HEIGHT * (details.len() as f64 - 1.0);
     let mut node = NodeBox {
         label,
         details,
@@ -282,7 +282,7 @@ fn assemble_box(label: String, details: Vec<String>, text_width: f64, crowd: Cro
     if is_empty || node.crowd.lone().is_some() {
         return with_lone_process(node, text_height);
     }
-    let processes_size = crowd_extent(&node.crowd);
+    let processes_size = process_area_size(&node.crowd);
     node.shift(PADDING, text_height);
     let width = text_width.max(processes_size.0) + 2.0 * PADDING;
     node.rect = Rect::new(
@@ -298,7 +298,10 @@ fn with_lone_process(mut node: NodeBox, text_height: f64) -> NodeBox {
     let width = node.text_width + 2.0 * PADDING;
     node.rect = Rect::new(0.0, 0.0, width, text_height + 4.0);
     if let Some(position) = node.crowd.seats.first_mut() {
-        position.center = Point::new(width - PADDING - RADIUS + 2.0, PADDING + RADIUS - 2.0);
+        position.center = Point::new(
+            width - PADDING - PROCESS_RADIUS + 2.0,
+            PADDING + PROCESS_RADIUS - 2.0,
+        );
     }
     node
 }
@@ -316,10 +319,10 @@ pub(super) fn widen(node: &mut NodeBox, width: f64) {
     node.text_width += extra_width;
 }
 
-fn crowd_extent(crowd: &Crowd) -> (f64, f64) {
+fn process_area_size(crowd: &Crowd) -> (f64, f64) {
     let side = match crowd.form {
-        Form::Circles => 2.0 * RADIUS + 8.0,
-        Form::Cells | Form::Bar => CELL + 2.0,
+        Form::Circles => 2.0 * PROCESS_RADIUS + 8.0,
+        Form::Cells | Form::Bar => CELL_SIZE + 2.0,
     };
     let positions = crowd.seats.iter();
     let process_rects = positions.map(|position| Rect::around(position.center, side, side));

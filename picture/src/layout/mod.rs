@@ -45,8 +45,8 @@ use netsplit_base::topology::{RouteShape, Topology};
 use crate::curve::Curve;
 use crate::geometry::{Point, Rect};
 
-pub(crate) use measure::{CELL, LINE, RADIUS, has_zones, only_zone};
-pub(crate) use ring::between;
+pub(crate) use measure::{CELL_SIZE, LINE_HEIGHT, PROCESS_RADIUS, has_multiple_zones, only_zone};
+pub(crate) use ring::link_endpoints;
 pub use tag::Tag;
 
 /// The direction in which requests flow through a diagram.
@@ -83,7 +83,7 @@ const MARGIN: f64 = 9.0;
 const FOOTER_HEIGHT: f64 = 15.0;
 
 /// Space above a box for the label of the zone frame around it.
-pub(crate) const ZONE_HEADING: f64 = 12.0;
+pub(crate) const ZONE_HEADING_HEIGHT: f64 = 12.0;
 
 /// The geometry of an architecture diagram: a box for each node and a curve for each edge.
 #[derive(Clone, PartialEq, Debug)]
@@ -181,7 +181,7 @@ pub struct Wire {
 impl Wire {
     /// The point at a fraction of the curve's length, from 0 at the caller to 1 at the callee.
     pub fn at(&self, share: f64) -> Point {
-        self.curve.at(share)
+        self.curve.point_at(share)
     }
 }
 
@@ -199,12 +199,12 @@ impl Layout {
     /// that is far too wide is left to scroll instead.
     pub fn within(topology: &Topology, direction: Direction, width: f64) -> Self {
         let width = width.max(Self::min_canvas_size(direction).0);
-        let calls = rank::calls(topology);
+        let calls = rank::call_edges(topology);
         let arrange = |spacing, compaction| {
             let boxes = measure::boxes(topology, spacing);
             let mut grid = grid::Grid::of(topology, &boxes, &calls, direction, compaction);
-            order::order(&mut grid);
-            stack::stack(&mut grid, &calls);
+            order::reduce_crossings(&mut grid);
+            stack::stack_connected_boxes(&mut grid, &calls);
             let must_scroll = grid.min_width() > 2.0 * width.max(SCREEN_WIDTH);
             let max_width = if must_scroll {
                 f64::INFINITY
@@ -237,17 +237,17 @@ impl Layout {
         max_width: f64,
     ) -> Self {
         let direction = grid.direction;
-        let (boxes_width, labels_width) = if grid.swings_out(topology, &boxes) {
+        let (boxes_width, labels_width) = if grid.has_curve_in_last_layer(topology, &boxes) {
             (max_width - TRAILING_WIDTH, f64::INFINITY)
         } else {
             (max_width, max_width)
         };
-        grid.space(boxes_width);
+        grid.position_layers(boxes_width);
         align::align(&mut grid);
         grid.place_boxes(&mut boxes);
-        let mut curves = wire::curves(topology, &grid);
+        let mut curves = wire::route_curves(topology, &grid);
         for (route, curve) in topology.routes.iter().zip(&mut curves) {
-            if is_inside(route, &boxes) {
+            if is_drawn_inside_box(route, &boxes) {
                 *curve = None;
             }
         }
@@ -275,12 +275,12 @@ impl Layout {
         }
         let rects: Vec<Rect> = boxes.iter().map(|node| node.rect).collect();
         let bounds = match max_width {
-            Some(width) => bounds(&rects, &curves, direction, width),
-            None => bounds(&rects, &curves, direction, 0.0).grown(TRAILING_WIDTH),
+            Some(width) => available_label_area(&rects, &curves, direction, width),
+            None => available_label_area(&rects, &curves, direction, 0.0).grown(TRAILING_WIDTH),
         };
-        let wires = tag::tagged(topology, curves, &rects, bounds);
-        let heading = if has_zones(topology) {
-            ZONE_HEADING
+        let wires = tag::wires_with_labels(topology, curves, &rects, bounds);
+        let heading = if has_multiple_zones(topology) {
+            ZONE_HEADING_HEIGHT
         } else {
             0.0
         };
@@ -306,7 +306,7 @@ impl Layout {
         direction: Direction,
         heading: f64,
     ) -> Self {
-        let mut extent = extent(&boxes, &wires);
+        let mut extent = content_bounds(&boxes, &wires);
         extent.y -= heading;
         extent.height += heading;
         let min_size = Self::min_canvas_size(direction);
@@ -332,27 +332,32 @@ impl Layout {
 }
 
 /// True if a route's messages are drawn between the processes inside a box.
-fn is_inside(route: &RouteShape, boxes: &[NodeBox]) -> bool {
+fn is_drawn_inside_box(route: &RouteShape, boxes: &[NodeBox]) -> bool {
     let node = boxes.get(route.from as usize);
     route.is_between_peers() && node.is_some_and(|node| node.crowd.told.is_some())
 }
 
-fn extent(boxes: &[NodeBox], wires: &[Option<Wire>]) -> Rect {
-    let lines = wires.iter().flatten().flat_map(|wire| {
+fn content_bounds(boxes: &[NodeBox], wires: &[Option<Wire>]) -> Rect {
+    let wire_bounds = wires.iter().flatten().flat_map(|wire| {
         let tag = wire.tag.map(|tag| tag.rect);
-        wire.curve.points().map(dot).chain(tag)
+        wire.curve.points().map(point_bounds).chain(tag)
     });
-    let rects = boxes.iter().map(|node| node.rect).chain(lines);
+    let rects = boxes.iter().map(|node| node.rect).chain(wire_bounds);
     rects.reduce(Rect::united).unwrap_or_default()
 }
 
 /// The area available for labels, which limits how much they can enlarge the diagram.
-fn bounds(boxes: &[Rect], curves: &[Option<Curve>], direction: Direction, max_width: f64) -> Rect {
-    let lines = curves
+fn available_label_area(
+    boxes: &[Rect],
+    curves: &[Option<Curve>],
+    direction: Direction,
+    max_width: f64,
+) -> Rect {
+    let curve_bounds = curves
         .iter()
         .flatten()
-        .flat_map(|curve| curve.points().map(dot));
-    let rects = boxes.iter().copied().chain(lines);
+        .flat_map(|curve| curve.points().map(point_bounds));
+    let rects = boxes.iter().copied().chain(curve_bounds);
     let occupied = rects.reduce(Rect::united).unwrap_or_default();
     let (width, height) = match direction {
         Direction::Across => (
@@ -365,7 +370,7 @@ fn bounds(boxes: &[Rect], curves: &[Option<Curve>], direction: Direction, max_wi
 }
 
 /// The bounding box of a point on a thick line.
-fn dot(point: Point) -> Rect {
+fn point_bounds(point: Point) -> Rect {
     Rect::around(point, 8.0, 8.0)
 }
 

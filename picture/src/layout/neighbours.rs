@@ -6,42 +6,45 @@ use crate::steps;
 #[derive(Default)]
 pub(super) struct Neighbours {
     /// The offset of each item's neighbours, followed by the total length.
-    starts: Vec<usize>,
-    partners: Vec<usize>,
+    offsets: Vec<usize>,
+    adjacent_items: Vec<usize>,
 }
 
 impl Neighbours {
     /// Builds the adjacency lists of `items` items from directed `(from, to)` pairs.
     pub(super) fn new(items: usize, pairs: impl Iterator<Item = (usize, usize)> + Clone) -> Self {
-        let mut starts = vec![0; items + 1];
+        let mut offsets = vec![0; items + 1];
         for (item, _) in pairs.clone() {
-            starts[item + 1] += 1;
+            offsets[item + 1] += 1;
         }
         for item in 0..items {
-            starts[item + 1] += starts[item];
+            offsets[item + 1] += offsets[item];
         }
-        let mut next_slot = starts.clone();
-        let mut partners = vec![0; starts[items]];
+        let mut next_slot = offsets.clone();
+        let mut adjacent_items = vec![0; offsets[items]];
         for (item, partner) in pairs {
-            partners[next_slot[item]] = partner;
+            adjacent_items[next_slot[item]] = partner;
             next_slot[item] += 1;
         }
-        steps::count(items + 2 * partners.len());
-        Self { starts, partners }
+        steps::record(items + 2 * adjacent_items.len());
+        Self {
+            offsets,
+            adjacent_items,
+        }
     }
 
     /// The neighbours of an item.
     pub(super) fn of(&self, item: usize) -> &[usize] {
-        let partners = &self.partners[self.starts[item]..self.starts[item + 1]];
-        steps::count(partners.len() + 1);
-        partners
+        let adjacent_items = &self.adjacent_items[self.offsets[item]..self.offsets[item + 1]];
+        steps::record(adjacent_items.len() + 1);
+        adjacent_items
     }
 
     /// The mean of `value` over an item's neighbours; `None` if it has none.
     pub(super) fn mean(&self, item: usize, value: impl Fn(usize) -> f64) -> Option<f64> {
-        let partners = self.of(item);
-        let sum: f64 = partners.iter().map(|partner| value(*partner)).sum();
-        (!partners.is_empty()).then(|| sum / partners.len() as f64)
+        let adjacent_items = self.of(item);
+        let sum: f64 = adjacent_items.iter().map(|partner| value(*partner)).sum();
+        (!adjacent_items.is_empty()).then(|| sum / adjacent_items.len() as f64)
     }
 }
 

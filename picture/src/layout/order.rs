@@ -10,10 +10,10 @@ use crate::steps;
 const SWEEPS: usize = 8;
 
 /// Orders each layer to reduce edge crossings.
-pub(super) fn order(grid: &mut Grid) {
+pub(super) fn reduce_crossings(grid: &mut Grid) {
     let links = Links::of(grid);
-    let mut positions = positions(grid);
-    let mut best = (links.crossings(&positions), layers(grid));
+    let mut positions = positions_in_layers(grid);
+    let mut best = (links.total_crossings(&positions), layer_orders(grid));
     for sweep in 0..2 * SWEEPS {
         let count = grid.layers.len();
         for step in 0..count {
@@ -24,11 +24,11 @@ pub(super) fn order(grid: &mut Grid) {
             } else {
                 &links.below
             };
-            arrange(grid, layer, neighbours, &mut positions);
+            sort_by_barycenter(grid, layer, neighbours, &mut positions);
         }
-        let crossing_count = links.crossings(&positions);
+        let crossing_count = links.total_crossings(&positions);
         if crossing_count < best.0 {
-            best = (crossing_count, layers(grid));
+            best = (crossing_count, layer_orders(grid));
         }
     }
     for (layer, items) in grid.layers.iter_mut().zip(best.1) {
@@ -36,7 +36,7 @@ pub(super) fn order(grid: &mut Grid) {
     }
 }
 
-fn layers(grid: &Grid) -> Vec<Vec<usize>> {
+fn layer_orders(grid: &Grid) -> Vec<Vec<usize>> {
     grid.layers
         .iter()
         .map(|layer| layer.items.clone())
@@ -44,7 +44,7 @@ fn layers(grid: &Grid) -> Vec<Vec<usize>> {
 }
 
 /// The index of each item in its layer.
-fn positions(grid: &Grid) -> Vec<usize> {
+fn positions_in_layers(grid: &Grid) -> Vec<usize> {
     let mut positions = vec![0; grid.items.len()];
     for layer in &grid.layers {
         record_positions(&layer.items, &mut positions);
@@ -59,7 +59,12 @@ fn record_positions(layer: &[usize], positions: &mut [usize]) {
 }
 
 /// Sorts a layer by the mean index of each item's neighbours in the previous or next layer.
-fn arrange(grid: &mut Grid, layer: usize, neighbours: &Neighbours, positions: &mut [usize]) {
+fn sort_by_barycenter(
+    grid: &mut Grid,
+    layer: usize,
+    neighbours: &Neighbours,
+    positions: &mut [usize],
+) {
     let position_of = |item: usize| positions[item] as f64;
     let key = |item: usize| {
         neighbours
@@ -70,14 +75,14 @@ fn arrange(grid: &mut Grid, layer: usize, neighbours: &Neighbours, positions: &m
     let mut keyed_items: Vec<(f64, usize)> = items.map(|item| (key(*item), *item)).collect();
     sort::by(&mut keyed_items, |a, b| a.0.total_cmp(&b.0));
     let mut sorted: Vec<usize> = keyed_items.into_iter().map(|(_, item)| item).collect();
-    keep_rows(grid, &mut sorted);
+    enforce_row_order(grid, &mut sorted);
     record_positions(&sorted, positions);
-    steps::count(sorted.len());
+    steps::record(sorted.len());
     grid.layers[layer].items = sorted;
 }
 
 /// Reorders the items that have explicit rows among themselves, by row.
-fn keep_rows(grid: &Grid, sorted: &mut [usize]) {
+fn enforce_row_order(grid: &Grid, sorted: &mut [usize]) {
     let slots: Vec<usize> = (0..sorted.len())
         .filter(|slot| grid.items[sorted[*slot]].row.is_some())
         .collect();
@@ -98,39 +103,39 @@ struct Links {
     /// Each item's neighbours in the next layer.
     below: Neighbours,
     /// The connections that start in each layer.
-    leaving: Vec<Vec<(usize, usize)>>,
+    outgoing_by_layer: Vec<Vec<(usize, usize)>>,
 }
 
 impl Links {
     fn of(grid: &Grid) -> Self {
         let links = grid.links.iter();
-        let mut leaving = vec![Vec::new(); grid.layers.len()];
+        let mut outgoing_by_layer = vec![Vec::new(); grid.layers.len()];
         for link in links.clone() {
-            leaving[grid.items[link.0].layer].push(*link);
+            outgoing_by_layer[grid.items[link.0].layer].push(*link);
         }
         Self {
             above: Neighbours::new(grid.items.len(), links.clone().map(|(a, b)| (*b, *a))),
             below: Neighbours::new(grid.items.len(), links.copied()),
-            leaving,
+            outgoing_by_layer,
         }
     }
 
     /// The number of pairs of connections that cross.
-    fn crossings(&self, positions: &[usize]) -> usize {
-        let layers = self.leaving.iter();
-        layers.map(|links| crossings(links, positions)).sum()
+    fn total_crossings(&self, positions: &[usize]) -> usize {
+        let layers = self.outgoing_by_layer.iter();
+        layers.map(|links| count_crossings(links, positions)).sum()
     }
 }
 
 /// Counts the edge crossings between two layers. Two edges cross if their endpoints are in opposite order.
 ///
 /// Barth, Jünger and Mutzel, "Simple and Efficient Bilayer Cross Counting", 2002.
-fn crossings(links: &[(usize, usize)], positions: &[usize]) -> usize {
+fn count_crossings(links: &[(usize, usize)], positions: &[usize]) -> usize {
     let ends = links.iter().map(|(a, b)| (positions[*a], positions[*b]));
     let mut ends: Vec<(usize, usize)> = ends.collect();
     sort::ascending(&mut ends);
     let max_position = ends.iter().map(|end| end.1).max().unwrap_or(0);
-    let mut seen_ends = FenwickTree::of(max_position + 1);
+    let mut seen_ends = FenwickTree::with_size(max_position + 1);
     let mut crossing_count = 0;
     for (earlier_edges, (_, end)) in ends.into_iter().enumerate() {
         crossing_count += earlier_edges - seen_ends.count_up_to(end);
@@ -145,7 +150,7 @@ struct FenwickTree {
 }
 
 impl FenwickTree {
-    fn of(size: usize) -> Self {
+    fn with_size(size: usize) -> Self {
         Self {
             counts: vec![0; size + 1],
         }
@@ -156,7 +161,7 @@ impl FenwickTree {
         while let Some(count) = self.counts.get_mut(index) {
             *count += 1;
             index += index & index.wrapping_neg();
-            steps::count(1);
+            steps::record(1);
         }
     }
 
@@ -166,7 +171,7 @@ impl FenwickTree {
         while index > 0 {
             sum += self.counts[index];
             index &= index - 1;
-            steps::count(1);
+            steps::record(1);
         }
         sum
     }
@@ -179,17 +184,23 @@ mod tests {
     #[test]
     fn crossings_are_pairs_in_opposite_order() {
         let identity_order: Vec<usize> = (0..8).collect();
-        assert_eq!(crossings(&[(0, 4), (1, 5), (2, 6)], &identity_order), 0);
-        assert_eq!(crossings(&[(0, 6), (1, 5), (2, 4)], &identity_order), 3);
-        // Connections with a common end do not cross.
         assert_eq!(
-            crossings(&[(0, 6), (0, 4), (1, 6), (2, 6)], &identity_order),
+            count_crossings(&[(0, 4), (1, 5), (2, 6)], &identity_order),
             0
         );
         assert_eq!(
-            crossings(&[(0, 7), (0, 5), (1, 4), (1, 6)], &identity_order),
+            count_crossings(&[(0, 6), (1, 5), (2, 4)], &identity_order),
             3
         );
-        assert_eq!(crossings(&[], &identity_order), 0);
+        // Connections with a common end do not cross.
+        assert_eq!(
+            count_crossings(&[(0, 6), (0, 4), (1, 6), (2, 6)], &identity_order),
+            0
+        );
+        assert_eq!(
+            count_crossings(&[(0, 7), (0, 5), (1, 4), (1, 6)], &identity_order),
+            3
+        );
+        assert_eq!(count_crossings(&[], &identity_order), 0);
     }
 }

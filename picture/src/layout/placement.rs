@@ -9,7 +9,10 @@ use super::{Direction, NodeBox};
 use crate::geometry::{Point, Rect};
 
 /// The position of each node, in the order of the topology.
-pub(super) fn centers(topology: &Topology, positions: &[(String, [f64; 2])]) -> Vec<Option<Point>> {
+pub(super) fn explicit_centers(
+    topology: &Topology,
+    positions: &[(String, [f64; 2])],
+) -> Vec<Option<Point>> {
     let center = |name: &String| {
         let (_, [x, y]) = positions.iter().find(|(node_name, _)| node_name == name)?;
         (x.is_finite() && y.is_finite()).then_some(Point::new(*x, *y))
@@ -22,7 +25,7 @@ pub(super) fn centers(topology: &Topology, positions: &[(String, [f64; 2])]) -> 
 }
 
 /// Places every box, in breadth-first order starting from the boxes with explicit positions.
-pub(super) fn place(
+pub(super) fn place_boxes(
     boxes: &mut [NodeBox],
     centers: &[Option<Point>],
     calls: &[(usize, usize)],
@@ -73,7 +76,7 @@ pub(super) fn place(
                 .unwrap_or_default(),
         };
         let ideal_rect = Rect::around(ideal_center, node_rect.width, node_rect.height);
-        placed_rects[node] = Some(nearest_free(ideal_rect, &placed_rects, clearance));
+        placed_rects[node] = Some(nearest_free_rect(ideal_rect, &placed_rects, clearance));
         queue.extend(neighbours(node));
     }
     for (node, rect) in boxes
@@ -85,7 +88,7 @@ pub(super) fn place(
 }
 
 /// Slides a rectangle up or down, whichever is shorter, until it is clear of all others.
-fn nearest_free(ideal_rect: Rect, placed_rects: &[Option<Rect>], clearance: f64) -> Rect {
+fn nearest_free_rect(ideal_rect: Rect, placed_rects: &[Option<Rect>], clearance: f64) -> Rect {
     let [above, below] = [true, false].map(|is_up| {
         let mut rect = ideal_rect;
         // The rectangle passes each box at most once.

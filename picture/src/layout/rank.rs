@@ -7,27 +7,27 @@ use super::neighbours::Neighbours;
 
 /// The layer of each node. Layers are numbered consecutively from 0.
 pub(super) fn ranks(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize> {
-    let forward = forward_calls(topology, calls);
-    let depths = depths(topology.nodes.len(), &forward);
-    let depths = pull_towards_callees(topology, &forward, depths);
+    let forward_edges = forward_calls(topology, calls);
+    let depths = longest_path_depths(topology.nodes.len(), &forward_edges);
+    let depths = pull_towards_callees(topology, &forward_edges, depths);
     let columns: Vec<f64> = topology
         .nodes
         .iter()
         .zip(&depths)
-        .map(|(node, depth)| column(node).unwrap_or(*depth as f64))
+        .map(|(node, depth)| explicit_column(node).unwrap_or(*depth as f64))
         .collect();
     dense_ranks(&columns)
 }
 
 /// The column where the author placed a node.
-fn column(node: &NodeShape) -> Option<f64> {
+fn explicit_column(node: &NodeShape) -> Option<f64> {
     node.place
         .map(|place| place.0)
         .filter(|column| column.is_finite())
 }
 
 /// The distinct caller-callee pairs, excluding self-calls and missing nodes.
-pub(super) fn calls(topology: &Topology) -> Vec<(usize, usize)> {
+pub(super) fn call_edges(topology: &Topology) -> Vec<(usize, usize)> {
     let count = topology.nodes.len();
     let mut pairs: Vec<(usize, usize)> = topology
         .routes
@@ -63,21 +63,21 @@ fn topological_order(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize
     let mut walk = DepthFirstSearch {
         callees: &callees,
         seen: vec![false; count],
-        places: vec![0; count],
-        left: count,
+        order_indices: vec![0; count],
+        unnumbered_count: count,
     };
     for node in clients.chain(roots).chain(0..count) {
         walk.visit(node);
     }
-    walk.places
+    walk.order_indices
 }
 
 /// A depth-first search that numbers nodes in reverse postorder.
 struct DepthFirstSearch<'a> {
     callees: &'a Neighbours,
     seen: Vec<bool>,
-    places: Vec<usize>,
-    left: usize,
+    order_indices: Vec<usize>,
+    unnumbered_count: usize,
 }
 
 impl DepthFirstSearch<'_> {
@@ -90,8 +90,8 @@ impl DepthFirstSearch<'_> {
             if let Some(next) = remaining_callees.next() {
                 self.enter(*next, &mut stack);
             } else {
-                self.left -= 1;
-                self.places[node] = self.left;
+                self.unnumbered_count -= 1;
+                self.order_indices[node] = self.unnumbered_count;
                 stack.pop();
             }
         }
@@ -107,7 +107,7 @@ impl<'a> DepthFirstSearch<'a> {
 }
 
 /// The length of the longest path to each node. The calls must be in topological order.
-fn depths(count: usize, forward: &[(usize, usize)]) -> Vec<usize> {
+fn longest_path_depths(count: usize, forward: &[(usize, usize)]) -> Vec<usize> {
     let mut depths = vec![0; count];
     for (from, to) in forward {
         depths[*to] = depths[*to].max(depths[*from] + 1);
@@ -176,34 +176,34 @@ mod tests {
     }
 
     fn ranks(shape: &Topology) -> Vec<usize> {
-        super::ranks(shape, &calls(shape))
+        super::ranks(shape, &call_edges(shape))
     }
 
     #[test]
     fn a_node_is_ranked_by_its_longest_path() {
-        let shape = topology(&["client", "service", "store"], &[(0, 1), (1, 2), (0, 2)]);
-        assert_eq!(ranks(&shape), [0, 1, 2]);
+        let graph = topology(&["client", "service", "store"], &[(0, 1), (1, 2), (0, 2)]);
+        assert_eq!(ranks(&graph), [0, 1, 2]);
     }
 
     #[test]
     fn cycles_are_tolerated() {
-        let shape = topology(
+        let graph = topology(
             &["client", "a", "b"],
             &[(0, 1), (1, 2), (2, 1), (2, 2), (9, 1)],
         );
-        assert_eq!(ranks(&shape), [0, 1, 2]);
+        assert_eq!(ranks(&graph), [0, 1, 2]);
     }
 
     #[test]
     fn an_explicit_column_overrides_the_rank() {
-        let mut shape = topology(&["client", "a", "b"], &[(0, 1), (1, 2)]);
-        shape.nodes[2].place = Some((0.5, 0.0));
-        assert_eq!(ranks(&shape), [0, 2, 1]);
+        let mut graph = topology(&["client", "a", "b"], &[(0, 1), (1, 2)]);
+        graph.nodes[2].place = Some((0.5, 0.0));
+        assert_eq!(ranks(&graph), [0, 2, 1]);
     }
 
     #[test]
     fn a_node_without_callers_is_placed_next_to_its_callee() {
-        let shape = topology(&["client", "a", "b", "cron"], &[(0, 1), (1, 2), (3, 2)]);
-        assert_eq!(ranks(&shape), [0, 1, 2, 1]);
+        let graph = topology(&["client", "a", "b", "cron"], &[(0, 1), (1, 2), (3, 2)]);
+        assert_eq!(ranks(&graph), [0, 1, 2, 1]);
     }
 }

@@ -9,7 +9,7 @@ use std::f64::consts::TAU;
 
 use netsplit_base::topology::{NodeShape, Topology};
 
-use super::measure::{self, Block, RADIUS};
+use super::measure::{self, PROCESS_RADIUS, ZoneBlock};
 use super::{Crowd, Spacing};
 use crate::geometry::{Point, Rect};
 use crate::steps;
@@ -21,7 +21,7 @@ const MAX_PROCESSES: u32 = 9;
 /// Minimum distance between adjacent processes, which leaves room for messages.
 const MIN_DISTANCE: f64 = 44.0;
 /// The aspect ratio of a ring with wide spacing.
-const ASPECT: f64 = 1.35;
+const WIDE_ASPECT_RATIO: f64 = 1.35;
 /// The increment by which a ring grows until its processes fit, in pixels.
 const RADIUS_STEP: f64 = 4.0;
 /// Height of the label below a ring.
@@ -44,11 +44,11 @@ pub(super) fn is_drawn_as_ring(topology: &Topology, node: &NodeShape) -> bool {
 }
 
 /// Positions processes or whole zones around a ring, relative to the corner below the text.
-pub(super) fn crowd(blocks: Vec<Block>, text_width: f64, spacing: Spacing) -> Crowd {
+pub(super) fn arrange_on_ring(blocks: Vec<ZoneBlock>, text_width: f64, spacing: Spacing) -> Crowd {
     let is_single_zone = blocks.len() == 1;
-    let parts: Vec<Block> = if is_single_zone {
+    let parts: Vec<ZoneBlock> = if is_single_zone {
         let members = blocks.into_iter().flat_map(|block| block.members);
-        let single_process_block = |member| Block {
+        let single_process_block = |member| ZoneBlock {
             label: String::new(),
             members: vec![member],
         };
@@ -56,12 +56,12 @@ pub(super) fn crowd(blocks: Vec<Block>, text_width: f64, spacing: Spacing) -> Cr
     } else {
         blocks
     };
-    let pitch = 2.0 * RADIUS + 8.0;
+    let pitch = 2.0 * PROCESS_RADIUS + 8.0;
     let max_width = text_width.max(pitch * f64::from(PROCESSES_PER_ROW));
     let sizes = parts.iter();
     let sizes = sizes.map(|part| measure::block_size(part, pitch, PROCESSES_PER_ROW, max_width));
     let aspect = if spacing == Spacing::Wide {
-        ASPECT
+        WIDE_ASPECT_RATIO
     } else {
         1.0
     };
@@ -95,10 +95,10 @@ pub(super) fn crowd(blocks: Vec<Block>, text_width: f64, spacing: Spacing) -> Cr
 /// if there are only two.
 fn ring_rects(sizes: &[(f64, f64)], aspect: f64) -> Vec<Rect> {
     let count = sizes.len() as f64;
-    let start = if sizes.len() == 2 { 0.5 } else { 0.75 };
+    let start_turn = if sizes.len() == 2 { 0.5 } else { 0.75 };
     let rects_at_radius = |radius: f64| {
         let place = |(index, size): (usize, &(f64, f64))| {
-            let angle = (start + index as f64 / count) * TAU;
+            let angle = (start_turn + index as f64 / count) * TAU;
             let x = radius * aspect * libm::cos(angle);
             Rect::around(Point::new(x, radius * libm::sin(angle)), size.0, size.1)
         };
@@ -107,7 +107,7 @@ fn ring_rects(sizes: &[(f64, f64)], aspect: f64) -> Vec<Rect> {
     let mut radius = RADIUS_STEP;
     loop {
         let ring_rects = rects_at_radius(radius);
-        steps::count(ring_rects.len());
+        steps::record(ring_rects.len());
         let with_margin = |rect: &Rect| rect.grown(MIN_DISTANCE / 2.0);
         let is_too_close = |(index, rect): (usize, &Rect)| {
             let mut later_rects = ring_rects[index + 1..].iter();
@@ -121,7 +121,7 @@ fn ring_rects(sizes: &[(f64, f64)], aspect: f64) -> Vec<Rect> {
 }
 
 /// The line between two processes of a ring.
-pub(crate) fn between(crowd: &Crowd, from: u32, to: u32) -> Option<(Point, Point)> {
+pub(crate) fn link_endpoints(crowd: &Crowd, from: u32, to: u32) -> Option<(Point, Point)> {
     let position = |process: u32| {
         crowd
             .seats

@@ -3,9 +3,9 @@
 use netsplit_base::sort;
 use netsplit_base::topology::{RouteShape, Topology};
 
-use super::gaps::SWING;
+use super::gaps::SAME_LAYER_BULGE;
 use super::wire::MAX_PORT_SPACING;
-use super::{Direction, NodeBox, is_inside};
+use super::{Direction, NodeBox, is_drawn_inside_box};
 use crate::curve::{Curve, bezier};
 use crate::geometry::{Point, Rect};
 
@@ -30,7 +30,7 @@ impl Side {
     }
 
     /// Converts a rectangle to coordinates in which curves leave this side along the x axis.
-    fn turned(self, rect: Rect) -> Rect {
+    fn orient_rect(self, rect: Rect) -> Rect {
         if self.is_horizontal() {
             rect.transposed()
         } else {
@@ -39,26 +39,27 @@ impl Side {
     }
 }
 
-/// One end of a route. Its coordinates are converted by [`Side::turned`].
+/// One end of a route. Its coordinates are converted by [`Side::orient_rect`].
 struct Port {
     route: usize,
     is_callee: bool,
     node: usize,
     side: Side,
     /// The y coordinate of the route's other end. The ports on a side are sorted by it.
-    towards: f64,
+    other_end_y: f64,
     at: Point,
 }
 
 /// The curve of each route, from caller to callee.
-pub(super) fn curves(
+pub(super) fn route_curves(
     topology: &Topology,
     boxes: &[NodeBox],
     direction: Direction,
 ) -> Vec<Option<Curve>> {
     let routes = topology.routes.iter().enumerate();
-    let external_routes = routes.filter(|(_, route)| !is_inside(route, boxes));
-    let pairs = external_routes.filter_map(|(index, route)| ports(index, route, boxes, direction));
+    let external_routes = routes.filter(|(_, route)| !is_drawn_inside_box(route, boxes));
+    let pairs =
+        external_routes.filter_map(|(index, route)| route_ports(index, route, boxes, direction));
     let mut ports: Vec<_> = pairs.flatten().collect();
     spread_ports(&mut ports, boxes);
     sort::by(&mut ports, |a, b| {
@@ -66,18 +67,18 @@ pub(super) fn curves(
     });
     let mut curves = vec![None; topology.routes.len()];
     for pair in ports.chunks(2) {
-        let mut pieces = pieces(&pair[0], &pair[1], boxes);
+        let mut segments = curve_segments(&pair[0], &pair[1], boxes);
         if pair[0].side.is_horizontal() {
-            for point in pieces.iter_mut().flatten() {
+            for point in segments.iter_mut().flatten() {
                 *point = Point::new(point.y, point.x);
             }
         }
-        curves[pair[0].route] = Some(Curve::new(pieces));
+        curves[pair[0].route] = Some(Curve::new(segments));
     }
     curves
 }
 
-fn ports(
+fn route_ports(
     route: usize,
     shape: &RouteShape,
     boxes: &[NodeBox],
@@ -95,7 +96,7 @@ fn ports(
         is_callee: end == 1,
         node: nodes[end],
         side: sides[end],
-        towards: sides[end].turned(rects[1 - end]).center().y,
+        other_end_y: sides[end].orient_rect(rects[1 - end]).center().y,
         at: Point::default(),
     }))
 }
@@ -119,11 +120,11 @@ fn facing_sides(from: Rect, to: Rect, direction: Direction) -> [Side; 2] {
 fn spread_ports(ports: &mut [Port], boxes: &[NodeBox]) {
     sort::by(ports, |a, b| {
         let side = (a.node, a.side).cmp(&(b.node, b.side));
-        side.then(a.towards.total_cmp(&b.towards))
+        side.then(a.other_end_y.total_cmp(&b.other_end_y))
     });
     for group in ports.chunk_by_mut(|a, b| (a.node, a.side) == (b.node, b.side)) {
         let (side, count) = (group[0].side, group.len() as f64);
-        let rect = side.turned(boxes[group[0].node].rect);
+        let rect = side.orient_rect(boxes[group[0].node].rect);
         let spacing = (rect.height / (count + 1.0)).min(MAX_PORT_SPACING);
         let x = match side {
             Side::Left | Side::Top => rect.x,
@@ -137,20 +138,20 @@ fn spread_ports(ports: &mut [Port], boxes: &[NodeBox]) {
 }
 
 /// The segments of a route's curve: a direct S-curve, or a detour if the detour crosses fewer boxes.
-fn pieces(from: &Port, to: &Port, boxes: &[NodeBox]) -> Vec<[Point; 4]> {
+fn curve_segments(from: &Port, to: &Port, boxes: &[NodeBox]) -> Vec<[Point; 4]> {
     let (start, end) = (from.at, to.at);
     if from.node == to.node {
         return vec![[
             start,
-            start.shifted(SWING, 0.0),
-            end.shifted(SWING, 0.0),
+            start.shifted(SAME_LAYER_BULGE, 0.0),
+            end.shifted(SAME_LAYER_BULGE, 0.0),
             end,
         ]];
     }
-    let rects = boxes.iter().map(|node| from.side.turned(node.rect));
+    let rects = boxes.iter().map(|node| from.side.orient_rect(node.rect));
     let is_between = |rect: &Rect| start.x.min(end.x) < rect.x && rect.right() < start.x.max(end.x);
     let obstacles: Vec<_> = rects.filter(is_between).collect();
-    let direct_path = vec![bend(start, end)];
+    let direct_path = vec![s_curve(start, end)];
     let Some(blocked_area) = crossed_obstacles(&direct_path, &obstacles).reduce(Rect::united)
     else {
         return direct_path;
@@ -165,16 +166,20 @@ fn pieces(from: &Port, to: &Port, boxes: &[NodeBox]) -> Vec<[Point; 4]> {
     } else {
         3.0 * CLEARANCE
     };
-    let mut lanes = [
+    let mut detour_ys = [
         blocked_area.y - clearance,
         blocked_area.bottom() + clearance,
     ];
     if f64::midpoint(start.y, end.y) > blocked_area.center().y {
-        lanes.reverse();
+        detour_ys.reverse();
     }
-    let detours = lanes.map(|y| {
+    let detours = detour_ys.map(|y| {
         let (enter, leave) = (Point::new(entry_x, y), Point::new(exit_x, y));
-        vec![bend(start, enter), bend(enter, leave), bend(leave, end)]
+        vec![
+            s_curve(start, enter),
+            s_curve(enter, leave),
+            s_curve(leave, end),
+        ]
     });
     let candidates = [direct_path].into_iter().chain(detours);
     candidates
@@ -182,7 +187,7 @@ fn pieces(from: &Port, to: &Port, boxes: &[NodeBox]) -> Vec<[Point; 4]> {
         .unwrap_or_default()
 }
 
-fn bend(start: Point, end: Point) -> [Point; 4] {
+fn s_curve(start: Point, end: Point) -> [Point; 4] {
     let mid_x = f64::midpoint(start.x, end.x);
     [
         start,

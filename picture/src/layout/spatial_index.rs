@@ -23,12 +23,12 @@ struct Cell {
     /// Points of curves, each with the number of its curve.
     points: Vec<(usize, Point)>,
     /// The boxes and labels that overlap the cell.
-    taken: Vec<Rect>,
+    occupied_rects: Vec<Rect>,
 }
 
 impl SpatialIndex {
     /// An empty index that allows labels within `bounds`.
-    pub(super) fn of(bounds: Rect) -> Self {
+    pub(super) fn with_bounds(bounds: Rect) -> Self {
         Self {
             cells: SortedMap::new(),
             bounds: bounds.grown(0.01),
@@ -38,7 +38,7 @@ impl SpatialIndex {
     /// Inserts the points of a curve.
     pub(super) fn insert_curve(&mut self, curve: usize, points: impl Iterator<Item = Point>) {
         for point in points {
-            let cell = self.cells.entry(cell(point)).or_default();
+            let cell = self.cells.entry(cell_key(point)).or_default();
             if cell.points.len() < MAX_POINTS_PER_CELL {
                 cell.points.push((curve, point));
             }
@@ -48,7 +48,7 @@ impl SpatialIndex {
     /// Marks a rectangle as occupied.
     pub(super) fn mark_occupied(&mut self, rect: Rect) {
         for key in cell_keys(&rect) {
-            self.cells.entry(key).or_default().taken.push(rect);
+            self.cells.entry(key).or_default().occupied_rects.push(rect);
         }
     }
 
@@ -56,14 +56,18 @@ impl SpatialIndex {
     pub(super) fn is_free(&self, rect: &Rect) -> bool {
         let is_in_bounds = self.bounds.holds(Point::new(rect.x, rect.y))
             && self.bounds.holds(Point::new(rect.right(), rect.bottom()));
-        let mut occupied_rects = self.cells(rect).flat_map(|cell| &cell.taken);
+        let mut occupied_rects = self
+            .overlapping_cells(rect)
+            .flat_map(|cell| &cell.occupied_rects);
         is_in_bounds && !occupied_rects.any(|other| other.overlaps(rect))
     }
 
     /// The curves within `margin` of a rectangle, each with its minimum distance.
     pub(super) fn curves_near(&self, rect: &Rect, margin: f64) -> Vec<(usize, f64)> {
         let search_area = rect.grown(margin);
-        let points = self.cells(&search_area).flat_map(|cell| &cell.points);
+        let points = self
+            .overlapping_cells(&search_area)
+            .flat_map(|cell| &cell.points);
         let mut nearby: Vec<(usize, f64)> = Vec::new();
         for (curve, point) in points.filter(|(_, point)| search_area.holds(*point)) {
             // A curve's points are consecutive within a cell, so merging them here shortens the list to sort.
@@ -80,21 +84,21 @@ impl SpatialIndex {
         nearby
     }
 
-    fn cells(&self, rect: &Rect) -> impl Iterator<Item = &Cell> {
+    fn overlapping_cells(&self, rect: &Rect) -> impl Iterator<Item = &Cell> {
         cell_keys(rect).filter_map(|key| self.cells.get(&key))
     }
 }
 
 /// The cell of a point.
-fn cell(point: Point) -> (i32, i32) {
+fn cell_key(point: Point) -> (i32, i32) {
     let cell_index = |coordinate: f64| (coordinate / CELL_SIZE).floor() as i32;
     (cell_index(point.x), cell_index(point.y))
 }
 
 /// The keys of the cells that a rectangle overlaps.
 fn cell_keys(rect: &Rect) -> impl Iterator<Item = (i32, i32)> + use<> {
-    let (left, top) = cell(Point::new(rect.x, rect.y));
-    let (right, bottom) = cell(Point::new(rect.right(), rect.bottom()));
+    let (left, top) = cell_key(Point::new(rect.x, rect.y));
+    let (right, bottom) = cell_key(Point::new(rect.right(), rect.bottom()));
     (left..=right).flat_map(move |x| (top..=bottom).map(move |y| (x, y)))
 }
 
@@ -104,7 +108,7 @@ mod tests {
 
     #[test]
     fn a_query_returns_only_nearby_curves() {
-        let mut index = SpatialIndex::of(Rect::new(0.0, 0.0, 500.0, 500.0));
+        let mut index = SpatialIndex::with_bounds(Rect::new(0.0, 0.0, 500.0, 500.0));
         let row = |y: f64| (0..50).map(move |step| Point::new(f64::from(step) * 10.0, y));
         index.insert_curve(0, row(100.0));
         index.insert_curve(1, row(130.0));
@@ -117,7 +121,7 @@ mod tests {
 
     #[test]
     fn a_rectangle_is_free_if_unoccupied_and_within_bounds() {
-        let mut index = SpatialIndex::of(Rect::new(0.0, 0.0, 500.0, 500.0));
+        let mut index = SpatialIndex::with_bounds(Rect::new(0.0, 0.0, 500.0, 500.0));
         let label = Rect::new(60.0, 60.0, 80.0, 20.0);
         assert!(index.is_free(&label));
         index.mark_occupied(Rect::new(130.0, 70.0, 300.0, 200.0));

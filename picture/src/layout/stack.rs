@@ -7,7 +7,7 @@ use super::grid::Grid;
 const MAX_ITEMS_TO_REORDER: usize = 12;
 
 /// Joins each box to the one below it if either calls the other. Boxes without explicit rows are reordered to make them adjacent.
-pub(super) fn stack(grid: &mut Grid, calls: &[(usize, usize)]) {
+pub(super) fn stack_connected_boxes(grid: &mut Grid, calls: &[(usize, usize)]) {
     if grid.direction == Direction::Down {
         return;
     }
@@ -21,20 +21,21 @@ pub(super) fn stack(grid: &mut Grid, calls: &[(usize, usize)]) {
         if calls.is_empty() || layer.items.len() > MAX_ITEMS_TO_REORDER {
             continue;
         }
-        while !grid.placed
+        while !grid.has_explicit_positions
             && let Some(better_order) = improved_order(&layer.items, calls)
         {
             layer.items = better_order;
         }
         for pair in layer.items.windows(2) {
-            grid.items[pair[0]].below = (score(pair, calls) > 0).then_some(pair[1]);
+            grid.items[pair[0]].stacked_below =
+                (adjacency_score(pair, calls) > 0).then_some(pair[1]);
         }
     }
 }
 
 /// An order with a higher score that differs by moving one item, if there is one.
 fn improved_order(order: &[usize], calls: &[(usize, usize)]) -> Option<Vec<usize>> {
-    let (count, current_score) = (order.len(), score(order, calls));
+    let (count, current_score) = (order.len(), adjacency_score(order, calls));
     let apply_move = |move_index: usize| {
         let mut order = order.to_vec();
         let item = order.remove(move_index / count);
@@ -43,11 +44,11 @@ fn improved_order(order: &[usize], calls: &[(usize, usize)]) -> Option<Vec<usize
     };
     (0..count * count)
         .map(apply_move)
-        .find(|order| score(order, calls) > current_score)
+        .find(|order| adjacency_score(order, calls) > current_score)
 }
 
 /// Scores an order: 3 for each downward call between adjacent items, and 2 for each upward one.
-fn score(order: &[usize], calls: &[(usize, usize)]) -> usize {
+fn adjacency_score(order: &[usize], calls: &[(usize, usize)]) -> usize {
     let is_call = |from, to| usize::from(calls.contains(&(from, to)));
     let pairs = order.windows(2);
     pairs

@@ -33,13 +33,13 @@ pub struct Tag {
 }
 
 /// Turns curves into wires, each with a label area if one fits.
-pub(super) fn tagged(
+pub(super) fn wires_with_labels(
     topology: &Topology,
     curves: Vec<Option<Curve>>,
     boxes: &[Rect],
     bounds: Rect,
 ) -> Vec<Option<Wire>> {
-    let mut obstacles = SpatialIndex::of(bounds);
+    let mut obstacles = SpatialIndex::with_bounds(bounds);
     for (route, curve) in curves.iter().enumerate() {
         obstacles.insert_curve(route, curve.iter().flat_map(Curve::points));
     }
@@ -50,7 +50,7 @@ pub(super) fn tagged(
     let mut wires = Vec::new();
     for (route, curve) in curves.into_iter().enumerate() {
         wires.push(curve.map(|curve| {
-            let tag = place(&obstacles, route, &curve, preferred[route]);
+            let tag = best_label_position(&obstacles, route, &curve, preferred[route]);
             if let Some(tag) = &tag {
                 obstacles.mark_occupied(tag.rect);
             }
@@ -90,13 +90,18 @@ struct Candidate {
 }
 
 /// The free label position that is least ambiguous.
-fn place(obstacles: &SpatialIndex, route: usize, curve: &Curve, preferred: f64) -> Option<Tag> {
+fn best_label_position(
+    obstacles: &SpatialIndex,
+    route: usize,
+    curve: &Curve,
+    preferred: f64,
+) -> Option<Tag> {
     let (mut best, mut min_cost) = (None, f64::INFINITY);
-    for candidate in candidates(curve) {
+    for candidate in candidate_positions(curve) {
         let offset_cost = 10.0 * (candidate.fraction - preferred).abs();
         // The curve lookup is the slowest step and can only raise the cost, so it is done last.
         if offset_cost < min_cost && obstacles.is_free(&candidate.tag.rect) {
-            let cost = offset_cost + cost(obstacles, route, &candidate);
+            let cost = offset_cost + label_penalty(obstacles, route, &candidate);
             if cost < min_cost {
                 (best, min_cost) = (Some(candidate.tag), cost);
             }
@@ -106,7 +111,7 @@ fn place(obstacles: &SpatialIndex, route: usize, curve: &Curve, preferred: f64) 
 }
 
 /// The penalty of a label position for covering curves, and for being closer to another call's curve than to its own.
-fn cost(obstacles: &SpatialIndex, route: usize, candidate: &Candidate) -> f64 {
+fn label_penalty(obstacles: &SpatialIndex, route: usize, candidate: &Candidate) -> f64 {
     let (mut overlap_cost, mut route_distance, mut other_distance) =
         (0.0, ASSOCIATION_RADIUS, f64::INFINITY);
     for (curve_route, distance) in obstacles.curves_near(&candidate.tag.rect, ASSOCIATION_RADIUS) {
@@ -125,25 +130,25 @@ fn cost(obstacles: &SpatialIndex, route: usize, candidate: &Candidate) -> f64 {
 }
 
 /// Candidate label positions along the curve and at both ends.
-fn candidates(curve: &Curve) -> Vec<Candidate> {
+fn candidate_positions(curve: &Curve) -> Vec<Candidate> {
     let mut candidates = Vec::new();
     // Try the left side first. For a curve that runs to the right, this puts the label above it, where readers expect it.
     for side in [-1.0, 1.0] {
         candidates.extend(CANDIDATE_FRACTIONS.map(|fraction| Candidate {
-            tag: beside(curve.at(fraction), curve.direction(fraction), side),
+            tag: label_beside(curve.point_at(fraction), curve.tangent_at(fraction), side),
             fraction,
             at_box: false,
         }));
         candidates.extend(
             [(0.0, -1.0), (1.0, 1.0)].map(|(fraction, outwards)| Candidate {
-                tag: at_end(curve, fraction, outwards, side),
+                tag: label_at_end(curve, fraction, outwards, side),
                 fraction,
                 at_box: true,
             }),
         );
     }
     candidates.extend([-1.0, 1.0, -2.0, 2.0].map(|heights| Candidate {
-        tag: above_or_below(curve, heights),
+        tag: label_above_or_below(curve, heights),
         fraction: 0.5,
         at_box: false,
     }));
@@ -151,8 +156,8 @@ fn candidates(curve: &Curve) -> Vec<Candidate> {
 }
 
 /// A position directly above or below the curve's midpoint. Beside a steep curve between close layers, a label would overlap a box.
-fn above_or_below(curve: &Curve, heights: f64) -> Tag {
-    let middle = curve.at(0.5).shifted(0.0, heights * LABEL_SIZE.1);
+fn label_above_or_below(curve: &Curve, heights: f64) -> Tag {
+    let middle = curve.point_at(0.5).shifted(0.0, heights * LABEL_SIZE.1);
     Tag {
         rect: Rect::around(middle, LABEL_SIZE.0, LABEL_SIZE.1),
         towards: (0.0, -heights.signum()),
@@ -160,13 +165,13 @@ fn above_or_below(curve: &Curve, heights: f64) -> Tag {
 }
 
 /// A label position at the end of a curve, next to the box.
-fn at_end(curve: &Curve, fraction: f64, outwards: f64, side: f64) -> Tag {
-    let (at, direction) = (curve.at(fraction), curve.direction(fraction));
+fn label_at_end(curve: &Curve, fraction: f64, outwards: f64, side: f64) -> Tag {
+    let (at, direction) = (curve.point_at(fraction), curve.tangent_at(fraction));
     let half_extent =
         direction.x.abs() * LABEL_SIZE.0 / 2.0 + direction.y.abs() * LABEL_SIZE.1 / 2.0;
     let offset = -(half_extent + BOX_GAP) * outwards;
     let at = at.shifted(direction.x * offset, direction.y * offset);
-    let mut tag = beside(at, direction, side);
+    let mut tag = label_beside(at, direction, side);
     if direction.x.abs() > direction.y.abs() {
         tag.towards.0 = direction.x.signum() * outwards;
     }
@@ -174,7 +179,7 @@ fn at_end(curve: &Curve, fraction: f64, outwards: f64, side: f64) -> Tag {
 }
 
 /// A label position on one side of the tangent at a point.
-fn beside(at: Point, direction: Point, side: f64) -> Tag {
+fn label_beside(at: Point, direction: Point, side: f64) -> Tag {
     let normal = Point::new(-direction.y * side, direction.x * side);
     let offset =
         normal.x.abs() * LABEL_SIZE.0 / 2.0 + normal.y.abs() * LABEL_SIZE.1 / 2.0 + CLEARANCE;

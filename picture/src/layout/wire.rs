@@ -19,13 +19,13 @@ enum Side {
 }
 
 /// Identifies a port by the traffic that uses it: one call to the next layer, or all calls through one passage (dummy vertex).
-type Exit = (usize, usize);
+type PortId = (usize, usize);
 
 /// Each port's coordinate perpendicular to the flow direction.
-type Ports = SortedMap<(usize, Side, Exit), f64>;
+type Ports = SortedMap<(usize, Side, PortId), f64>;
 
 /// The curve of each route, from caller to callee.
-pub(super) fn curves(topology: &Topology, grid: &Grid) -> Vec<Option<Curve>> {
+pub(super) fn route_curves(topology: &Topology, grid: &Grid) -> Vec<Option<Curve>> {
     let count = topology.nodes.len();
     let ends: Vec<(usize, usize)> = topology
         .routes
@@ -33,57 +33,57 @@ pub(super) fn curves(topology: &Topology, grid: &Grid) -> Vec<Option<Curve>> {
         .map(|route| (route.from as usize, route.to as usize))
         .collect();
     let is_valid = |end: &&(usize, usize)| end.0 < count && end.1 < count;
-    let ports = ports(
+    let ports = assign_ports(
         grid,
         ends.iter()
             .filter(|end| is_valid(end) && !grid.is_stacked(**end)),
     );
     ends.iter()
-        .map(|end| is_valid(&end).then(|| curve(grid, &ports, *end)))
+        .map(|end| is_valid(&end).then(|| call_curve(grid, &ports, *end)))
         .collect()
 }
 
 /// One end of a call: its box, side, exit and destination.
-struct Stub {
+struct CallEnd {
     node: usize,
     side: Side,
-    exit: Exit,
-    towards: f64,
+    port_id: PortId,
+    other_end_center: f64,
 }
 
-fn ports<'a>(grid: &Grid, ends: impl Iterator<Item = &'a (usize, usize)>) -> Ports {
-    let mut stubs: Vec<Stub> = ends.flat_map(|end| stubs(grid, *end)).collect();
-    sort::by(&mut stubs, |a, b| {
+fn assign_ports<'a>(grid: &Grid, ends: impl Iterator<Item = &'a (usize, usize)>) -> Ports {
+    let mut all_call_ends: Vec<CallEnd> = ends.flat_map(|end| call_ends(grid, *end)).collect();
+    sort::by(&mut all_call_ends, |a, b| {
         let side = (a.node, a.side).cmp(&(b.node, b.side));
-        side.then(a.towards.total_cmp(&b.towards))
-            .then(a.exit.cmp(&b.exit))
+        side.then(a.other_end_center.total_cmp(&b.other_end_center))
+            .then(a.port_id.cmp(&b.port_id))
     });
-    stubs.dedup_by_key(|stub| (stub.node, stub.side, stub.exit));
+    all_call_ends.dedup_by_key(|stub| (stub.node, stub.side, stub.port_id));
     let mut ports = Ports::new();
-    for group in stubs.chunk_by(|a, b| (a.node, a.side) == (b.node, b.side)) {
+    for group in all_call_ends.chunk_by(|a, b| (a.node, a.side) == (b.node, b.side)) {
         for (index, stub) in group.iter().enumerate() {
             let item = &grid.items[stub.node];
-            let spacing = (item.cross / (group.len() as f64 + 1.0)).min(MAX_PORT_SPACING);
+            let spacing = (item.cross_size / (group.len() as f64 + 1.0)).min(MAX_PORT_SPACING);
             let middle = (group.len() as f64 - 1.0) / 2.0;
-            let cross = item.middle + (index as f64 - middle) * spacing;
-            ports.insert((stub.node, stub.side, stub.exit), cross);
+            let cross = item.cross_center + (index as f64 - middle) * spacing;
+            ports.insert((stub.node, stub.side, stub.port_id), cross);
         }
     }
     ports
 }
 
-fn stubs(grid: &Grid, (from, to): (usize, usize)) -> [Stub; 2] {
-    let stub = |node: usize, side: Side, exit: Exit, other: usize| Stub {
+fn call_ends(grid: &Grid, (from, to): (usize, usize)) -> [CallEnd; 2] {
+    let call_end = |node: usize, side: Side, exit: PortId, other: usize| CallEnd {
         node,
         side,
-        exit,
-        towards: grid.items[other].middle,
+        port_id: exit,
+        other_end_center: grid.items[other].cross_center,
     };
     let call = (from, to);
     match grid.items[from].layer.cmp(&grid.items[to].layer) {
         std::cmp::Ordering::Equal => [
-            stub(from, Side::Far, call, to),
-            stub(to, Side::Far, arrival_exit(call), from),
+            call_end(from, Side::Far, call, to),
+            call_end(to, Side::Far, arrival_port_id(call), from),
         ],
         order => {
             let (upper, lower) = if order.is_lt() {
@@ -91,20 +91,20 @@ fn stubs(grid: &Grid, (from, to): (usize, usize)) -> [Stub; 2] {
             } else {
                 (to, from)
             };
-            let passages = grid.between(from, to);
+            let passages = grid.passages_between(from, to);
             let first_passage = passages.first().copied();
             let last_passage = passages.last().copied();
             [
-                stub(
+                call_end(
                     upper,
                     Side::Far,
-                    exit(first_passage, call),
+                    port_id_for(first_passage, call),
                     first_passage.unwrap_or(lower),
                 ),
-                stub(
+                call_end(
                     lower,
                     Side::Near,
-                    exit(last_passage, call),
+                    port_id_for(last_passage, call),
                     last_passage.unwrap_or(upper),
                 ),
             ]
@@ -113,29 +113,31 @@ fn stubs(grid: &Grid, (from, to): (usize, usize)) -> [Stub; 2] {
 }
 
 /// The arrival port of a call within a layer. It differs from the departure port even for a self-call.
-fn arrival_exit(call: (usize, usize)) -> Exit {
+fn arrival_port_id(call: (usize, usize)) -> PortId {
     (usize::MAX, call.0)
 }
 
-fn exit(passage: Option<usize>, call: (usize, usize)) -> Exit {
+fn port_id_for(passage: Option<usize>, call: (usize, usize)) -> PortId {
     passage.map_or(call, |passage| (usize::MAX - 1, passage))
 }
 
-fn curve(grid: &Grid, ports: &Ports, call: (usize, usize)) -> Curve {
+fn call_curve(grid: &Grid, ports: &Ports, call: (usize, usize)) -> Curve {
     if grid.is_stacked(call) {
         return straight_line(grid, call);
     }
-    let [start, end] = stubs(grid, call);
-    let port = |stub: &Stub| {
-        let coordinate = ports.get(&(stub.node, stub.side, stub.exit));
-        coordinate.copied().unwrap_or(grid.items[stub.node].middle)
+    let [start, end] = call_ends(grid, call);
+    let port = |stub: &CallEnd| {
+        let coordinate = ports.get(&(stub.node, stub.side, stub.port_id));
+        coordinate
+            .copied()
+            .unwrap_or(grid.items[stub.node].cross_center)
     };
     let (start_port, end_port) = (port(&start), port(&end));
     if end.side == Side::Far {
-        return swing(grid, call, start_port, end_port);
+        return same_layer_curve(grid, call, start_port, end_port);
     }
     let waypoints = waypoints(grid, (start.node, start_port), (end.node, end_port), call);
-    let mut pieces = pieces(grid, &waypoints);
+    let mut pieces = bezier_segments(grid, &waypoints);
     if call.0 != start.node {
         pieces.reverse();
         for piece in &mut pieces {
@@ -154,26 +156,26 @@ fn waypoints(
 ) -> Vec<(f64, f64)> {
     let layer = |item: usize| &grid.layers[grid.items[item].layer];
     let mut waypoints = vec![
-        (grid.ends(upper.0).1, upper.1),
+        (grid.flow_range(upper.0).1, upper.1),
         (layer(upper.0).end, upper.1),
     ];
-    for passage in grid.between(call.0, call.1) {
-        let middle = grid.items[passage].middle;
+    for passage in grid.passages_between(call.0, call.1) {
+        let middle = grid.items[passage].cross_center;
         waypoints.push((layer(passage).start, middle));
         waypoints.push((layer(passage).end, middle));
     }
     waypoints.push((layer(lower.0).start, lower.1));
-    waypoints.push((grid.ends(lower.0).0, lower.1));
+    waypoints.push((grid.flow_range(lower.0).0, lower.1));
     waypoints
 }
 
 /// Bézier segments that are straight within layers and curved between them.
-fn pieces(grid: &Grid, waypoints: &[(f64, f64)]) -> Vec<[Point; 4]> {
+fn bezier_segments(grid: &Grid, waypoints: &[(f64, f64)]) -> Vec<[Point; 4]> {
     let mut pieces = Vec::new();
     for corners in waypoints.windows(2) {
         let ((along, cross), (next_along, next_cross)) = (corners[0], corners[1]);
-        let start = grid.point(along, cross);
-        let end = grid.point(next_along, next_cross);
+        let start = grid.canvas_point(along, cross);
+        let end = grid.canvas_point(next_along, next_cross);
         // Skip the zero-length segments that rounding produces, because they have no direction.
         if start.distance(end) < 0.01 {
             continue;
@@ -184,8 +186,8 @@ fn pieces(grid: &Grid, waypoints: &[(f64, f64)]) -> Vec<[Point; 4]> {
         } else {
             pieces.push([
                 start,
-                grid.point(mid_along, cross),
-                grid.point(mid_along, next_cross),
+                grid.canvas_point(mid_along, cross),
+                grid.canvas_point(mid_along, next_cross),
                 end,
             ]);
         }
@@ -196,33 +198,40 @@ fn pieces(grid: &Grid, waypoints: &[(f64, f64)]) -> Vec<[Point; 4]> {
 /// The line between two vertically adjacent boxes. An upward call is offset, because calls may go both ways.
 fn straight_line(grid: &Grid, call: (usize, usize)) -> Curve {
     let (from, to) = (&grid.items[call.0], &grid.items[call.1]);
-    let (offset, edge_factor) = if from.middle < to.middle {
+    let (offset, edge_factor) = if from.cross_center < to.cross_center {
         (0.0, 0.5)
     } else {
-        (MAX_PORT_SPACING.min(from.along.min(to.along) / 3.0), -0.5)
+        (
+            MAX_PORT_SPACING.min(from.flow_size.min(to.flow_size) / 3.0),
+            -0.5,
+        )
     };
     let layer = &grid.layers[from.layer];
     let along = f64::midpoint(layer.start, layer.end) - offset;
-    let start = grid.point(along, from.middle + edge_factor * from.cross);
-    let end = grid.point(along, to.middle - edge_factor * to.cross);
+    let start = grid.canvas_point(along, from.cross_center + edge_factor * from.cross_size);
+    let end = grid.canvas_point(along, to.cross_center - edge_factor * to.cross_size);
     Curve::new(vec![[start, start, end, end]])
 }
 
 /// The curve of a call within a layer. It loops out on the side facing away from the clients.
-fn swing(grid: &Grid, call: (usize, usize), start_port: f64, end_port: f64) -> Curve {
-    let (from, to) = (grid.ends(call.0).1, grid.ends(call.1).1);
+fn same_layer_curve(grid: &Grid, call: (usize, usize), start_port: f64, end_port: f64) -> Curve {
+    let (from, to) = (grid.flow_range(call.0).1, grid.flow_range(call.1).1);
     // Boxes between the two endpoints may be wider than the endpoints.
     let layer = &grid.layers[grid.items[call.0].layer];
     let layer_edge = if call.0 == call.1 { from } else { layer.end };
-    let outer_edge = layer_edge + grid.gaps.swing + (start_port - end_port).abs().min(120.0) * 0.15;
+    let outer_edge =
+        layer_edge + grid.gaps.same_layer_bulge + (start_port - end_port).abs().min(120.0) * 0.15;
     let control_points = [
         (layer_edge, start_port),
         (outer_edge, start_port),
         (outer_edge, end_port),
         (layer_edge, end_port),
     ];
-    let mut segments = pieces(grid, &[(from, start_port), (layer_edge, start_port)]);
-    segments.push(control_points.map(|(along, cross)| grid.point(along, cross)));
-    segments.extend(pieces(grid, &[(layer_edge, end_port), (to, end_port)]));
+    let mut segments = bezier_segments(grid, &[(from, start_port), (layer_edge, start_port)]);
+    segments.push(control_points.map(|(along, cross)| grid.canvas_point(along, cross)));
+    segments.extend(bezier_segments(
+        grid,
+        &[(layer_edge, end_port), (to, end_port)],
+    ));
     Curve::new(segments)
 }

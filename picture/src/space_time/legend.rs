@@ -3,7 +3,7 @@
 use netsplit_analysis::views::{Fate, SpaceTime};
 use netsplit_base::panel::Tone;
 
-use super::messages::class;
+use super::messages::color_class;
 use crate::geometry::Point;
 use crate::lettering::Face;
 use crate::number::print;
@@ -17,7 +17,7 @@ const SYMBOL_WIDTH: f64 = 18.0;
 const ROW_HEIGHT: f64 = 20.0;
 
 /// The legend, starting at the given baseline, and its number of rows.
-pub(super) fn legend(diagram: &SpaceTime, width: f64, top: f64) -> (Vec<Element>, usize) {
+pub(super) fn draw_legend(diagram: &SpaceTime, width: f64, top: f64) -> (Vec<Element>, usize) {
     let mut at = Point::new(12.0, top);
     let mut elements = Vec::new();
     let entries = entries(diagram);
@@ -52,7 +52,7 @@ fn entries(diagram: &SpaceTime) -> Vec<Entry> {
         }
     }
     for kind in kinds {
-        let class = class(kind);
+        let class = color_class(kind);
         entries.push((kind.to_owned(), Box::new(move |at| message_line(class, at))));
     }
     let is_lost = |fate: &Fate| matches!(fate, Fate::Lost { .. });
@@ -61,7 +61,7 @@ fn entries(diagram: &SpaceTime) -> Vec<Entry> {
         .iter()
         .any(|message| is_lost(&message.fate))
     {
-        entries.push(("lost".to_owned(), Box::new(cross)));
+        entries.push(("lost".to_owned(), Box::new(lost_marker)));
     }
     let tones = [
         (Tone::Plain, "request starts", "p-began"),
@@ -74,7 +74,7 @@ fn entries(diagram: &SpaceTime) -> Vec<Entry> {
         }
     }
     if diagram.events.iter().any(|event| event.tone == Tone::Bad) {
-        entries.push(("fails".to_owned(), Box::new(square)));
+        entries.push(("fails".to_owned(), Box::new(failure_marker)));
     }
     entries
 }
@@ -85,12 +85,12 @@ fn message_line(class: &'static str, at: Point) -> Element {
     Element::line(format!("p-way {class}"), from, to)
 }
 
-fn cross(at: Point) -> Element {
+fn lost_marker(at: Point) -> Element {
     let (x, y) = (print(at.x - 3.5), print(at.y - 3.5));
     Element::path("p-break", format!("M{x} {y}l7 7m0 -7l-7 7"))
 }
 
-fn square(at: Point) -> Element {
+fn failure_marker(at: Point) -> Element {
     let (x, y) = (print(at.x - 4.0), print(at.y - 4.0));
     Element::path("p-went-wrong", format!("M{x} {y}h8v8h-8Z"))
 }

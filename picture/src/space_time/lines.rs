@@ -18,45 +18,50 @@ const MAX_UNFILTERED: usize = 24;
 const MAX_LINES: usize = 60;
 
 /// Position of the line of each process.
-pub(super) struct Lines {
+pub(super) struct Lifelines {
     /// The y coordinate of each process's line, if it has one.
-    places: Vec<Option<f64>>,
+    y_by_process: Vec<Option<f64>>,
     /// Height of all lines together.
     pub(super) height: f64,
 }
 
-impl Lines {
+impl Lifelines {
     pub(super) fn of(topology: &Topology, diagram: &SpaceTime, top: f64) -> Self {
         let processes = &topology.processes;
-        let mut places = vec![None; processes.len()];
+        let mut y_by_process = vec![None; processes.len()];
         let mut y = top;
-        let mut node = None;
+        let mut previous_node = None;
         for process in shown_processes(processes.len(), diagram) {
             let Some(shape) = processes.get(process as usize) else {
                 continue;
             };
-            y += match node {
+            y += match previous_node {
                 None => LINE_GAP * 0.6,
                 Some(node) if node == shape.node => LINE_GAP,
                 Some(_) => LINE_GAP + NODE_GAP,
             };
-            node = Some(shape.node);
-            places[process as usize] = Some(y);
+            previous_node = Some(shape.node);
+            y_by_process[process as usize] = Some(y);
         }
         Self {
-            places,
+            y_by_process,
             height: y - top + LINE_GAP * 0.6,
         }
     }
 
     /// The y coordinate of a process's line.
     pub(super) fn y(&self, process: u32) -> Option<f64> {
-        self.places.get(process as usize).copied().flatten()
+        self.y_by_process.get(process as usize).copied().flatten()
     }
 
     pub(super) fn draw(&self, topology: &Topology, evidence: &[u32], plot: Rect) -> Vec<Element> {
         let mut elements = Vec::new();
-        for (index, (process, line_y)) in topology.processes.iter().zip(&self.places).enumerate() {
+        for (index, (process, line_y)) in topology
+            .processes
+            .iter()
+            .zip(&self.y_by_process)
+            .enumerate()
+        {
             let Some(y) = line_y else { continue };
             let (from, to) = (Point::new(plot.x, *y), Point::new(plot.right(), *y));
             let is_evidence = evidence.contains(&(index as u32));

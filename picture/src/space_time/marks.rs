@@ -16,16 +16,16 @@ const MARKER_RADIUS: f64 = 4.5;
 
 impl Painter<'_> {
     /// Draws a bar on a process's line for each period in which the process was not up.
-    pub(super) fn statuses(&self) -> Vec<Element> {
+    pub(super) fn draw_status_bars(&self) -> Vec<Element> {
         let spans = self.diagram.statuses.iter();
         spans
-            .filter_map(|status| self.status(status))
+            .filter_map(|status| self.draw_status_bar(status))
             .flatten()
             .collect()
     }
 
-    fn status(&self, status: &StatusSpan) -> Option<Vec<Element>> {
-        let y = self.lines.y(status.process)?;
+    fn draw_status_bar(&self, status: &StatusSpan) -> Option<Vec<Element>> {
+        let y = self.lifelines.y(status.process)?;
         let (from, to) = (self.axis.x(status.from), self.axis.x(status.to));
         if self.axis.x_unclamped(status.to) < self.axis.left
             || self.axis.x_unclamped(status.from) > self.axis.right
@@ -62,21 +62,30 @@ impl Painter<'_> {
     }
 
     /// The event markers. State machine events are labelled where there is room.
-    pub(super) fn marks(&self) -> Vec<Element> {
+    pub(super) fn draw_event_markers(&self) -> Vec<Element> {
         let mut occupied_ranges: Vec<(f64, f64, f64)> = Vec::new();
         let mut elements = Vec::new();
         for event in &self.diagram.events {
-            let Some(at) = self.place(event.process, event.at) else {
+            let Some(at) = self.event_position(event.process, event.at) else {
                 continue;
             };
             if !(self.plot.x - 0.5..=self.plot.right() + 0.5).contains(&at.x) {
                 continue;
             }
-            let mut children = vec![Element::circle("p-touch", at, 11.0), mark(event, at)];
+            let mut children = vec![
+                Element::circle("p-touch", at, 11.0),
+                event_marker(event, at),
+            ];
             if event.tone == Tone::Busy {
                 children.extend(self.event_label(event, at, &mut occupied_ranges));
             }
-            elements.push(self.part("p-event", event.number, event.tie, &event.says, children));
+            elements.push(self.selectable_group(
+                "p-event",
+                event.number,
+                event.tie,
+                &event.says,
+                children,
+            ));
         }
         elements
     }
@@ -108,7 +117,7 @@ impl Painter<'_> {
     }
 }
 
-fn mark(event: &Happening, at: Point) -> Element {
+fn event_marker(event: &Happening, at: Point) -> Element {
     match event.tone {
         Tone::Plain => Element::circle("p-began", at, MARKER_RADIUS - 1.0),
         Tone::Good => Element::circle("p-ended", at, MARKER_RADIUS - 1.0),

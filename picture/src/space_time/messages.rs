@@ -16,7 +16,7 @@ const STUB_LENGTH: f64 = 15.0;
 const LOST_GAP: f64 = 9.0;
 
 /// The class that gives a kind of message its colour.
-pub(super) fn class(kind: &str) -> &'static str {
+pub(super) fn color_class(kind: &str) -> &'static str {
     match kind {
         "read" => "p-way-read",
         "write" => "p-way-write",
@@ -30,26 +30,28 @@ pub(super) fn class(kind: &str) -> &'static str {
 
 impl Painter<'_> {
     /// Draws all messages, with those related to the selection in front.
-    pub(super) fn messages(&self) -> Vec<Element> {
+    pub(super) fn draw_messages(&self) -> Vec<Element> {
         let mut messages: Vec<&Arrow> = self.diagram.messages.iter().collect();
         sort::by_key(&mut messages, |message| message.tie as u8);
         messages
             .into_iter()
-            .filter_map(|message| self.message(message))
+            .filter_map(|message| self.draw_message(message))
             .collect()
     }
 
-    fn message(&self, message: &Arrow) -> Option<Element> {
-        let start = self.place(message.from, message.sent)?;
+    fn draw_message(&self, message: &Arrow) -> Option<Element> {
+        let start = self.event_position(message.from, message.sent)?;
         let end = match message.fate {
-            Fate::Received { at } | Fate::Flying { until: at } => self.place(message.to, at)?,
+            Fate::Received { at } | Fate::Flying { until: at } => {
+                self.event_position(message.to, at)?
+            }
             Fate::Lost { at } if at > message.sent => {
-                let end = self.place(message.to, at)?;
+                let end = self.event_position(message.to, at)?;
                 let length = start.distance(end).max(1.0);
                 start.towards(end, 1.0 - (LOST_GAP / length).min(0.5))
             }
             Fate::Lost { .. } => {
-                let is_downward = self.lines.y(message.to)? > start.y;
+                let is_downward = self.lifelines.y(message.to)? > start.y;
                 start.shifted(
                     STUB_LENGTH * 0.5,
                     if is_downward {
@@ -60,23 +62,23 @@ impl Painter<'_> {
                 )
             }
         };
-        let (from, to) = self.clipped(start, end)?;
+        let (from, to) = self.clip_to_plot(start, end)?;
         let dash_class = match message.fate {
             Fate::Flying { .. } => " p-way-open",
             Fate::Received { .. } | Fate::Lost { .. } => "",
         };
-        let line_class = format!("p-way {}{dash_class}", class(&message.kind));
+        let line_class = format!("p-way {}{dash_class}", color_class(&message.kind));
         let mut children = vec![
             Element::line("p-reach", from, to),
             Element::line(line_class, from, to),
         ];
         if (to.x - end.x).abs() < 0.5 {
-            children.extend(tip(message, start, end));
+            children.extend(end_marker(message, start, end));
         }
         let is_evidence = message
             .request
             .is_some_and(|request| self.evidence_requests.contains(&request));
-        Some(self.part(
+        Some(self.selectable_group(
             "p-sent",
             message.number,
             if is_evidence { Tie::Past } else { message.tie },
@@ -86,7 +88,7 @@ impl Painter<'_> {
     }
 
     /// The part of a line that is within the plot.
-    fn clipped(&self, start: Point, end: Point) -> Option<(Point, Point)> {
+    fn clip_to_plot(&self, start: Point, end: Point) -> Option<(Point, Point)> {
         let (left, right) = (self.plot.x, self.plot.right());
         let dx = end.x - start.x;
         if end.x < left || start.x > right {
@@ -114,10 +116,10 @@ impl Painter<'_> {
 }
 
 /// The marker at the end of a message: an arrowhead if it was delivered, or a cross if it was lost.
-fn tip(message: &Arrow, start: Point, end: Point) -> Option<Element> {
+fn end_marker(message: &Arrow, start: Point, end: Point) -> Option<Element> {
     match message.fate {
-        Fate::Received { .. } => Some(arrow_head(class(&message.kind), start, end)),
-        Fate::Lost { .. } => Some(cross(end)),
+        Fate::Received { .. } => Some(arrow_head(color_class(&message.kind), start, end)),
+        Fate::Lost { .. } => Some(lost_marker(end)),
         Fate::Flying { .. } => None,
     }
 }
@@ -142,7 +144,7 @@ fn arrow_head(class: &'static str, start: Point, end: Point) -> Element {
     Element::path(format!("p-tip {class}"), data)
 }
 
-fn cross(at: Point) -> Element {
+fn lost_marker(at: Point) -> Element {
     let (x, y) = (print(at.x - 3.5), print(at.y - 3.5));
     Element::path("p-break", format!("M{x} {y}l7 7m0 -7l-7 7"))
 }

@@ -17,9 +17,9 @@ use netsplit_base::topology::Topology;
 use crate::geometry::{Point, Rect};
 use crate::number::plural;
 use crate::scene::{Element, Scene};
-use crate::stretch::{FOOT, HEAD, StretchOptions};
+use crate::stretch::{FOOTER_HEIGHT, HEADER_HEIGHT, StretchOptions};
 use crate::time_axis::TimeAxis;
-use lines::Lines;
+use lines::Lifelines;
 
 /// The height of one row of the legend.
 const LEGEND_ROW_HEIGHT: f64 = 20.0;
@@ -33,13 +33,14 @@ pub fn draw(
     options: &StretchOptions<'_>,
 ) -> Scene {
     let histogram_height = traffic::height(diagram);
-    let lines = Lines::of(topology, diagram, HEAD + histogram_height);
-    let plot = options.plot(histogram_height + lines.height);
-    let (legend, rows) = legend::legend(diagram, options.width, plot.bottom() + FOOT + 12.0);
-    let height = plot.height + HEAD + FOOT + rows as f64 * LEGEND_ROW_HEIGHT;
+    let lifelines = Lifelines::of(topology, diagram, HEADER_HEIGHT + histogram_height);
+    let plot = options.plot_area(histogram_height + lifelines.height);
+    let (legend, rows) =
+        legend::draw_legend(diagram, options.width, plot.bottom() + FOOTER_HEIGHT + 12.0);
+    let height = plot.height + HEADER_HEIGHT + FOOTER_HEIGHT + rows as f64 * LEGEND_ROW_HEIGHT;
     let mut scene = Scene::new("p-space-time", options.width, height);
     scene.interactive = options.interactive;
-    scene.label = label(diagram);
+    scene.label = accessible_label(diagram);
     let evidence_requests = evidence.map_or(&[][..], |evidence| &evidence.requests);
     // The user's selection takes precedence over a verdict's evidence.
     let evidence_requests = if diagram.chosen.is_some() {
@@ -49,22 +50,26 @@ pub fn draw(
     };
     let painter = Painter {
         diagram,
-        lines: &lines,
+        lifelines: &lifelines,
         axis: options.axis(),
         plot,
         interactive: options.interactive,
         has_highlight: diagram.chosen.is_some() || !evidence_requests.is_empty(),
         evidence_requests,
-        first: tab_stop(diagram),
+        tab_stop: tab_stop(diagram),
     };
     let processes = evidence.map_or(&[][..], |evidence| &evidence.processes);
-    scene.elements.extend(options.background(plot));
-    scene.elements.extend(traffic::bars(diagram, plot));
-    scene.elements.extend(lines.draw(topology, processes, plot));
-    scene.elements.extend(painter.statuses());
-    scene.elements.extend(options.fault_names());
-    scene.elements.extend(painter.messages());
-    scene.elements.extend(painter.marks());
+    scene.elements.extend(options.draw_background(plot));
+    scene
+        .elements
+        .extend(traffic::draw_histogram(diagram, plot));
+    scene
+        .elements
+        .extend(lifelines.draw(topology, processes, plot));
+    scene.elements.extend(painter.draw_status_bars());
+    scene.elements.extend(options.draw_fault_labels());
+    scene.elements.extend(painter.draw_messages());
+    scene.elements.extend(painter.draw_event_markers());
     scene.elements.extend(options.cursor_line(plot));
     scene.elements.extend(legend);
     scene
@@ -72,10 +77,10 @@ pub fn draw(
 
 /// The height of the legend below the time axis, in pixels.
 pub fn legend_height(diagram: &SpaceTime, width: f64) -> f64 {
-    legend::legend(diagram, width, 0.0).1 as f64 * LEGEND_ROW_HEIGHT
+    legend::draw_legend(diagram, width, 0.0).1 as f64 * LEGEND_ROW_HEIGHT
 }
 
-fn label(diagram: &SpaceTime) -> String {
+fn accessible_label(diagram: &SpaceTime) -> String {
     let total: u32 = diagram.traffic.iter().sum();
     let message_count = if total > 0 {
         format!("{} of {total} messages", diagram.messages.len())
@@ -115,7 +120,7 @@ fn tab_stop(diagram: &SpaceTime) -> Option<u32> {
 
 struct Painter<'a> {
     diagram: &'a SpaceTime,
-    lines: &'a Lines,
+    lifelines: &'a Lifelines,
     axis: TimeAxis,
     plot: Rect,
     interactive: bool,
@@ -123,19 +128,19 @@ struct Painter<'a> {
     has_highlight: bool,
     /// The requests that are evidence for a verdict. Their messages are not dimmed.
     evidence_requests: &'a [u32],
-    first: Option<u32>,
+    tab_stop: Option<u32>,
 }
 
 impl Painter<'_> {
     /// The position of an event, if its process has a line.
-    fn place(&self, process: u32, at: f64) -> Option<Point> {
+    fn event_position(&self, process: u32, at: f64) -> Option<Point> {
         Some(Point::new(
             self.axis.x_unclamped(at),
-            self.lines.y(process)?,
+            self.lifelines.y(process)?,
         ))
     }
 
-    fn tie(&self, tie: Tie) -> &'static str {
+    fn causality_class(&self, tie: Tie) -> &'static str {
         match tie {
             Tie::Apart if self.has_highlight => " is-aside",
             Tie::Apart => "",
@@ -146,7 +151,7 @@ impl Painter<'_> {
     }
 
     /// Groups the elements of a message or an event, as a button if the diagram is interactive.
-    fn part(
+    fn selectable_group(
         &self,
         class: &str,
         number: u32,
@@ -154,7 +159,7 @@ impl Painter<'_> {
         description: &str,
         children: Vec<Element>,
     ) -> Element {
-        let tab_index = if self.first == Some(number) { 0 } else { -1 };
+        let tab_index = if self.tab_stop == Some(number) { 0 } else { -1 };
         let group = crate::scene::Group {
             data: Some(("data-event", number.to_string())),
             role: self.interactive.then_some("button"),
@@ -164,7 +169,10 @@ impl Painter<'_> {
             hidden: false,
             children,
         };
-        let element = Element::group(format!("p-press {class}{}", self.tie(tie)), group);
+        let element = Element::group(
+            format!("p-press {class}{}", self.causality_class(tie)),
+            group,
+        );
         element
             .keyed(number.to_string())
             .titled(crate::lettering::shown(description, 240))

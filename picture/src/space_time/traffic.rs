@@ -24,14 +24,14 @@ pub(super) fn height(diagram: &SpaceTime) -> f64 {
 }
 
 /// The histogram at the top of the plot, with its label on the left.
-pub(super) fn bars(diagram: &SpaceTime, plot: Rect) -> Vec<Element> {
+pub(super) fn draw_histogram(diagram: &SpaceTime, plot: Rect) -> Vec<Element> {
     let Some(peak) = diagram.traffic.iter().copied().max() else {
         return Vec::new();
     };
     let total: u32 = diagram.traffic.iter().sum();
     let bin_width = plot.width / diagram.traffic.len() as f64;
     let base = plot.y + BAR_HEIGHT;
-    let mut data = String::new();
+    let mut path_data = String::new();
     for (bin, count) in diagram.traffic.iter().enumerate() {
         let bar_height = (BAR_HEIGHT - 4.0) * f64::from(*count) / f64::from(peak.max(1));
         if *count > 0 {
@@ -40,7 +40,7 @@ pub(super) fn bars(diagram: &SpaceTime, plot: Rect) -> Vec<Element> {
             let bar_width = (bin_width - 0.6).max(0.5);
             let (x, y, bar_height) = (print(x), print(base), print(bar_height));
             let _ = write!(
-                data,
+                path_data,
                 "M{x} {y}v-{bar_height}h{}v{bar_height}Z",
                 print(bar_width)
             );
@@ -56,7 +56,7 @@ pub(super) fn bars(diagram: &SpaceTime, plot: Rect) -> Vec<Element> {
     let at = Point::new(plot.x - 8.0, base - 4.0);
     let (left, right) = (Point::new(plot.x, base), Point::new(plot.right(), base));
     vec![
-        Element::path("p-traffic", data).titled(title),
+        Element::path("p-traffic", path_data).titled(title),
         Element::line("p-grid", left, right),
         Element::words("p-live", Face::Small, at, Anchor::End, label),
     ]

@@ -9,7 +9,7 @@ use std::ops::Range;
 
 use netsplit_base::internal::SortedMap;
 
-use super::element;
+use super::write_element;
 use crate::scene::{Element, Scene, Shape};
 
 const FRAMES_PER_SECOND: f64 = 8.0;
@@ -19,29 +19,29 @@ const PAUSE_FRAMES: usize = 12;
 
 /// A shape that persists over consecutive frames. If it is a group, its children may change from frame to frame.
 struct Track<'a> {
-    start: usize,
+    first_frame: usize,
     markup: String,
     shapes: Vec<&'a Element>,
 }
 
 impl Track<'_> {
-    fn frames(&self) -> Range<usize> {
-        self.start..self.start + self.shapes.len()
+    fn frame_range(&self) -> Range<usize> {
+        self.first_frame..self.first_frame + self.shapes.len()
     }
 }
 
 /// The CSS rules that animate `count` frames.
-pub(super) fn style(count: usize, still: usize) -> String {
-    let total = (count + PAUSE_FRAMES) as f64;
+pub(super) fn css_rules(count: usize, still: usize) -> String {
+    let total_frames = (count + PAUSE_FRAMES) as f64;
     let mut keyframes = String::new();
     for frame in 0..count {
         let _ = write!(
             keyframes,
             "{:.3}%{{--frame:{frame}}}",
-            frame as f64 * 100.0 / total
+            frame as f64 * 100.0 / total_frames
         );
     }
-    let seconds = total / FRAMES_PER_SECOND;
+    let seconds = total_frames / FRAMES_PER_SECOND;
     format!(
         "
 @keyframes p-play {{{keyframes}}}
@@ -53,7 +53,7 @@ pub(super) fn style(count: usize, still: usize) -> String {
 }
 
 /// Writes the shapes of all frames.
-pub(super) fn write(out: &mut String, frames: &[Scene], still: usize) {
+pub(super) fn write_frames(out: &mut String, frames: &[Scene], still: usize) {
     let frames: Vec<_> = frames.iter().map(|scene| &scene.elements[..]).collect();
     out.push_str("<g class=\"p-film\">\n");
     write_siblings(out, &frames, 0, still);
@@ -61,8 +61,10 @@ pub(super) fn write(out: &mut String, frames: &[Scene], still: usize) {
 }
 
 fn write_siblings(out: &mut String, frames: &[&[Element]], start: usize, still: usize) {
-    for concurrent_tracks in tracks(frames, start).chunk_by(|a, b| a.frames() == b.frames()) {
-        let range = concurrent_tracks[0].frames();
+    for concurrent_tracks in
+        merge_into_tracks(frames, start).chunk_by(|a, b| a.frame_range() == b.frame_range())
+    {
+        let range = concurrent_tracks[0].frame_range();
         let is_partial = range.len() < frames.len();
         if is_partial {
             let opacity_attribute = if range.contains(&still) {
@@ -80,7 +82,7 @@ fn write_siblings(out: &mut String, frames: &[&[Element]], start: usize, still: 
             out.push_str(&track.markup);
             if matches!(track.shapes[0].shape, Shape::Group(_)) {
                 let children: Vec<_> = track.shapes.iter().map(|shape| shape.children()).collect();
-                write_siblings(out, &children, track.start, still);
+                write_siblings(out, &children, track.first_frame, still);
                 out.push_str("</g>\n");
             }
         }
@@ -91,12 +93,12 @@ fn write_siblings(out: &mut String, frames: &[&[Element]], start: usize, still: 
 }
 
 /// Merges the sibling elements of all frames into one list of tracks, keeping each frame's painting order.
-fn tracks<'a>(frames: &[&'a [Element]], start: usize) -> Vec<Track<'a>> {
+fn merge_into_tracks<'a>(frames: &[&'a [Element]], start: usize) -> Vec<Track<'a>> {
     let mut merged: Vec<Track<'a>> = Vec::new();
     for (frame, shapes) in (start..).zip(frames) {
         let mut open_tracks: SortedMap<String, Vec<usize>> = SortedMap::new();
         for (index, track) in merged.iter().enumerate() {
-            if track.frames().end == frame {
+            if track.frame_range().end == frame {
                 open_tracks
                     .entry(track.markup.clone())
                     .or_default()
@@ -114,7 +116,7 @@ fn tracks<'a>(frames: &[&'a [Element]], start: usize) -> Vec<Track<'a>> {
                 next = index + 1;
             } else {
                 merged.push(Track {
-                    start: frame,
+                    first_frame: frame,
                     markup,
                     shapes: Vec::new(),
                 });
@@ -132,11 +134,11 @@ fn markup(shape: &Element) -> String {
     let mut out = String::new();
     if let Shape::Group(group) = &shape.shape {
         out.push_str("<g");
-        super::attributes(&mut out, &[("class", shape.class.to_string())]);
-        super::attributes(&mut out, group.data.as_slice());
+        super::write_attributes(&mut out, &[("class", shape.class.to_string())]);
+        super::write_attributes(&mut out, group.data.as_slice());
         out.push('>');
     } else {
-        element(
+        write_element(
             &mut out,
             &Element {
                 title: None,
@@ -160,16 +162,16 @@ mod tests {
                 .collect()
         };
         let frames = ["abc", "axbc", "acb", "aabb", "a", "cab"].map(shapes);
-        let merged = tracks(&frames.each_ref().map(Vec::as_slice), 3);
+        let merged = merge_into_tracks(&frames.each_ref().map(Vec::as_slice), 3);
         for (frame, expected) in (3..).zip(&frames) {
             let visible_tracks = merged
                 .iter()
-                .filter(|track| track.frames().contains(&frame));
+                .filter(|track| track.frame_range().contains(&frame));
             assert!(
                 visible_tracks.map(|track| track.shapes[0]).eq(expected),
                 "frame {frame}"
             );
         }
-        assert!(merged.iter().any(|track| track.frames() == (3..9)));
+        assert!(merged.iter().any(|track| track.frame_range() == (3..9)));
     }
 }

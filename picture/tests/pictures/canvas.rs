@@ -1,6 +1,6 @@
 //! Canvas layouts: positions, fitting and compact nodes.
 
-use crate::samples::system::System;
+use crate::samples::system::SystemBuilder;
 use crate::samples::systems;
 use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::layout::{Direction, Layout};
@@ -9,29 +9,29 @@ use netsplit_picture::svg;
 const CANVAS_SIZE: (f64, f64) = (960.0, 470.0);
 
 /// A tree in which every node calls up to `fan_out` others.
-fn tree(count: u32, fan_out: u32) -> System {
-    let node = |system: System, index| {
-        system.node(
+fn tree_system(count: u32, fan_out: u32) -> SystemBuilder {
+    let node = |system: SystemBuilder, index| {
+        system.with_node(
             &format!("shop-part{index}-service"),
             "service",
             "8 threads",
             2,
         )
     };
-    let nodes = (0..count).fold(System::default(), node);
+    let nodes = (0..count).fold(SystemBuilder::default(), node);
     (1..count).fold(nodes, |system, to| {
-        system.call((to - 1) / fan_out, to, 10.0)
+        system.with_call((to - 1) / fan_out, to, 10.0)
     })
 }
 
-fn layout(system: &System, direction: Direction, positions: &[(usize, [f64; 2])]) -> Layout {
+fn layout(system: &SystemBuilder, direction: Direction, positions: &[(usize, [f64; 2])]) -> Layout {
     let with_node_name =
         |(node, at): &(usize, [f64; 2])| (system.topology.nodes[*node].name.clone(), *at);
     let positions: Vec<_> = positions.iter().map(with_node_name).collect();
     Layout::for_canvas(&system.topology, direction, CANVAS_SIZE, &positions)
 }
 
-fn assert_valid_layout(system: &System, layout: &Layout) {
+fn assert_valid_layout(system: &SystemBuilder, layout: &Layout) {
     for (index, node) in layout.boxes.iter().enumerate() {
         let rect = node.rect;
         assert!(rect.x >= 0.0 && rect.right() <= layout.width);
@@ -55,8 +55,13 @@ fn assert_valid_layout(system: &System, layout: &Layout) {
 
 #[test]
 fn positions_are_exact_and_other_nodes_find_free_spots() {
-    let unconnected = tree(3, 1).node("alone", "store", "", 1);
-    for system in [unconnected, tree(14, 3), tree(40, 2), systems::fifty()] {
+    let unconnected = tree_system(3, 1).with_node("alone", "store", "", 1);
+    for system in [
+        unconnected,
+        tree_system(14, 3),
+        tree_system(40, 2),
+        systems::fifty_nodes(),
+    ] {
         for direction in [Direction::Across, Direction::Down] {
             for [dx, dy] in [[300.0, 0.0], [-310.0, 45.0], [0.0, 200.0], [9.0, -9000.0]] {
                 let layout = layout(
@@ -75,7 +80,7 @@ fn positions_are_exact_and_other_nodes_find_free_spots() {
 #[test]
 fn a_wire_avoids_a_box_between_its_ends_and_has_a_tag() {
     let row = [(0, [0.0, 0.0]), (1, [340.0, 0.0]), (2, [680.0, 0.0])];
-    let layout = layout(&tree(3, 2), Direction::Across, &row);
+    let layout = layout(&tree_system(3, 2), Direction::Across, &row);
     let wire = layout.wires[1].as_ref().unwrap();
     assert!((0..100).all(|step| !layout.boxes[1].rect.holds(wire.at(f64::from(step) / 100.0))));
     assert!(layout.wires.iter().flatten().all(|wire| wire.tag.is_some()));
@@ -84,11 +89,11 @@ fn a_wire_avoids_a_box_between_its_ends_and_has_a_tag() {
 #[test]
 fn large_systems_fit_with_text_of_eleven_pixels() {
     for system in [
-        tree(15, 1),
-        tree(30, 1),
-        tree(30, 3),
-        tree(30, 29),
-        tree(60, 2),
+        tree_system(15, 1),
+        tree_system(30, 1),
+        tree_system(30, 3),
+        tree_system(30, 29),
+        tree_system(60, 2),
     ] {
         let layout = layout(&system, Direction::Across, &[]);
         let scale = (CANVAS_SIZE.0 / layout.width).min(CANVAS_SIZE.1 / layout.height);
@@ -104,7 +109,7 @@ fn large_systems_fit_with_text_of_eleven_pixels() {
 
 #[test]
 fn compact_nodes_keep_their_titles_and_only_failing_calls_have_labels() {
-    let mut system = tree(15, 2);
+    let mut system = tree_system(15, 2);
     system.frame.routes[3].failed = 0.5;
     let layout = layout(&system, Direction::Across, &[]);
     let scene = diagram::draw(&system.topology, &layout, &system.frame, &Marks::default());

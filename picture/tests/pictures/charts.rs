@@ -2,9 +2,9 @@
 
 use crate::samples;
 
-use crate::markup::{NAMES, assert_labels_fit, assert_well_formed, walk};
+use crate::markup::{EDGE_CASE_NAMES, assert_labels_fit, assert_well_formed, visit_elements};
 use crate::samples::series;
-use crate::samples::stretches::stretches;
+use crate::samples::stretches::time_range_scenes;
 use crate::samples::system::Rng;
 use netsplit_core::summary::{Chart, Curve, FaultSpan, Histogram, Line};
 use netsplit_core::unit::Unit;
@@ -16,9 +16,9 @@ use netsplit_picture::timeline::{self, TimelineOptions};
 
 #[test]
 fn every_class_of_a_shape_is_in_the_style_sheet() {
-    let scenes = [samples::diagrams(), samples::charts(), stretches()].concat();
+    let scenes = [samples::diagrams(), samples::charts(), time_range_scenes()].concat();
     for (name, scene) in &scenes {
-        walk(&scene.elements, &mut |element| {
+        visit_elements(&scene.elements, &mut |element| {
             if matches!(element.shape, Shape::Group(_)) {
                 return;
             }
@@ -42,15 +42,15 @@ fn random_chart(seed: u64) -> Chart {
         Unit::Times,
         Unit::Dollars,
     ];
-    let magnitude = libm::pow(10.0, 12.0 * rng.share() - 6.0);
+    let magnitude = libm::pow(10.0, 12.0 * rng.next_fraction() - 6.0);
     let mut line = || Line {
-        name: NAMES[rng.below(8) as usize].to_owned(),
-        values: (0..rng.below(9000))
-            .map(|_| match rng.below(40) {
+        name: EDGE_CASE_NAMES[rng.next_below(8) as usize].to_owned(),
+        values: (0..rng.next_below(9000))
+            .map(|_| match rng.next_below(40) {
                 0 => f64::NAN,
                 1 => f64::INFINITY,
                 2 => -magnitude,
-                _ => magnitude * rng.share(),
+                _ => magnitude * rng.next_fraction(),
             })
             .collect(),
     };
@@ -115,21 +115,21 @@ fn every_chart_is_well_formed_with_labels_in_bounds() {
 
 #[test]
 fn the_model_prediction_is_drawn_beside_a_curve() {
-    let lines = |curve: &Curve| {
+    let line_counts = |curve: &Curve| {
         let svg = svg::to_text(&chart::curve(curve, 390.0, 160.0));
         ["p-trace", "p-baseline"].map(|class| svg.matches(class).count())
     };
-    assert_eq!(lines(&series::curve()), [2, 1]);
+    assert_eq!(line_counts(&series::freshness_curve()), [2, 1]);
     let without_prediction = Curve {
         expected: None,
-        ..series::curve()
+        ..series::freshness_curve()
     };
-    assert_eq!(lines(&without_prediction), [1, 0]);
+    assert_eq!(line_counts(&without_prediction), [1, 0]);
 }
 
 #[test]
 fn distribution_labels_stay_in_bounds() {
-    let (data, marks) = (series::histogram(), series::percentiles());
+    let (data, marks) = (series::histogram(), series::percentile_marks());
     let extreme_curve = Curve {
         x: Unit::Count,
         unit: Unit::PerSecond,
@@ -139,7 +139,7 @@ fn distribution_labels_stay_in_bounds() {
             (1e-9, f64::INFINITY),
             (1e12, -4.0),
         ],
-        ..series::curve()
+        ..series::freshness_curve()
     };
     for width in [140.0, 390.0, 900.0] {
         for scene in [
@@ -149,7 +149,7 @@ fn distribution_labels_stay_in_bounds() {
             chart::cdf(&Histogram::default(), Some(&data), width, 160.0, &marks),
             chart::histogram(&Histogram::default(), None, width, 160.0, &[]),
             chart::cdf(&Histogram::default(), None, width, 160.0, &marks),
-            chart::curve(&series::curve(), width, 160.0),
+            chart::curve(&series::freshness_curve(), width, 160.0),
             chart::curve(&extreme_curve, width, 160.0),
         ] {
             assert_well_formed("distribution", &scene);

@@ -4,8 +4,8 @@ use std::sync::LazyLock;
 
 use crate::samples;
 
-use crate::markup::{NAMES, assert_well_formed, walk};
-use crate::samples::system::{Rng, System};
+use crate::markup::{EDGE_CASE_NAMES, assert_well_formed, visit_elements};
+use crate::samples::system::{Rng, SystemBuilder};
 use crate::samples::systems;
 use netsplit_core::topology::{RouteShape, Topology};
 use netsplit_picture::diagram::{self, Marks};
@@ -18,46 +18,52 @@ use netsplit_picture::svg;
 const KINDS: [&str; 5] = ["client", "balancer", "service", "store", "whatever"];
 
 /// A random system, which may have cycles, self-calls, zones and any number of replicas.
-fn random_system(seed: u64) -> System {
+fn random_system(seed: u64) -> SystemBuilder {
     let mut rng = Rng(seed);
-    let mut system = System::default();
-    let count = 1 + rng.below(if seed.is_multiple_of(5) { 50 } else { 12 });
+    let mut system = SystemBuilder::default();
+    let count = 1 + rng.next_below(if seed.is_multiple_of(5) { 50 } else { 12 });
     for _ in 0..count {
-        let name = NAMES[rng.below(8) as usize];
-        let kind = KINDS[rng.below(5) as usize];
-        let replicas = [0, 1, 1, 2, 3, 5, 12, 13, 64, 200][rng.below(10) as usize];
-        system = system.node(name, kind, NAMES[rng.below(8) as usize], replicas);
+        let name = EDGE_CASE_NAMES[rng.next_below(8) as usize];
+        let kind = KINDS[rng.next_below(5) as usize];
+        let replicas = [0, 1, 1, 2, 3, 5, 12, 13, 64, 200][rng.next_below(10) as usize];
+        system = system.with_node(
+            name,
+            kind,
+            EDGE_CASE_NAMES[rng.next_below(8) as usize],
+            replicas,
+        );
     }
-    for _ in 0..rng.below(2 * count) {
-        let (from, to) = (rng.below(count) as u32, rng.below(count) as u32);
-        system = system.call(from, to, rng.share() * 1e6);
+    for _ in 0..rng.next_below(2 * count) {
+        let (from, to) = (rng.next_below(count) as u32, rng.next_below(count) as u32);
+        system = system.with_call(from, to, rng.next_fraction() * 1e6);
     }
-    if rng.below(3) == 0 {
-        system = system.zones();
+    if rng.next_below(3) == 0 {
+        system = system.with_three_zones();
     }
-    if rng.below(4) == 0 {
+    if rng.next_below(4) == 0 {
         for node in 0..count as usize {
-            let (column, row) = (rng.below(5) as f64, rng.below(9) as f64 / 2.0);
-            system = system.place(node, column, row);
+            let (column, row) = (rng.next_below(5) as f64, rng.next_below(9) as f64 / 2.0);
+            system = system.with_position(node, column, row);
         }
     }
     for process in 0..system.topology.processes.len() {
-        let status = ["up", "up", "paused", "crashed", "host down", "?"][rng.below(6) as usize];
-        system = system.state(process, status);
-        system.frame.processes[process].queued = rng.below(100_000) as u32;
+        let status =
+            ["up", "up", "paused", "crashed", "host down", "?"][rng.next_below(6) as usize];
+        system = system.with_status(process, status);
+        system.frame.processes[process].queued = rng.next_below(100_000) as u32;
     }
     for route in &mut system.frame.routes {
-        route.failed = rng.share();
-        route.cut = rng.share();
+        route.failed = rng.next_fraction();
+        route.cut = rng.next_fraction();
     }
     if system.topology.links.is_empty() {
         return system;
     }
-    system.messages(rng.below(400) as u32)
+    system.with_messages(rng.next_below(400) as u32)
 }
 
 /// Name of a case, its system, and its layout.
-type Case = (String, System, Layout);
+type Case = (String, SystemBuilder, Layout);
 
 /// Random systems, each laid out in both directions.
 static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
@@ -79,7 +85,7 @@ fn cases() -> impl Iterator<Item = &'static Case> {
 /// The calls of a system, each with its wire. Asserts that only peer calls within a node lack a wire.
 fn wired_routes<'a>(
     case: &str,
-    system: &'a System,
+    system: &'a SystemBuilder,
     layout: &'a Layout,
 ) -> Vec<(&'a RouteShape, &'a Wire)> {
     let mut wired_routes = Vec::new();
@@ -96,7 +102,7 @@ fn wired_routes<'a>(
     wired_routes
 }
 
-fn marks() -> Marks {
+fn sample_marks() -> Marks {
     Marks {
         interactive: true,
         evidence_processes: vec![0, 3],
@@ -175,7 +181,7 @@ fn box_contents_stay_inside_and_do_not_overlap() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn calls_run_around_boxes() {
+fn call_curves_avoid_boxes() {
     for (case, system, layout) in cases() {
         let has_explicit_places = system
             .topology
@@ -226,9 +232,9 @@ fn call_labels_overlap_nothing() {
 fn phones_get_narrow_pictures() {
     for system in [
         systems::chain(),
-        systems::trouble(),
+        systems::chain_with_faults(),
         systems::fan_out(),
-        systems::zones(),
+        systems::three_zones(),
     ] {
         let layout = Layout::of(&system.topology, Direction::Down);
         assert!(layout.width <= 400.0, "{}", layout.width);
@@ -239,9 +245,9 @@ fn phones_get_narrow_pictures() {
 #[ignore = "slow: cargo xtask test"]
 fn every_diagram_is_well_formed_markup() {
     for (case, system, layout) in cases() {
-        let scene = diagram::draw(&system.topology, layout, &system.frame, &marks());
+        let scene = diagram::draw(&system.topology, layout, &system.frame, &sample_marks());
         assert_well_formed(case, &scene);
-        let redrawn_scene = diagram::draw(&system.topology, layout, &system.frame, &marks());
+        let redrawn_scene = diagram::draw(&system.topology, layout, &system.frame, &sample_marks());
         assert_eq!(svg::to_text(&scene), svg::to_text(&redrawn_scene), "{case}");
     }
 }
@@ -254,7 +260,7 @@ fn a_frame_of_another_topology_is_tolerated() {
         for topology in [&system.topology, &Topology::default(), &other.topology] {
             assert_well_formed(
                 case,
-                &diagram::draw(topology, layout, &other.frame, &marks()),
+                &diagram::draw(topology, layout, &other.frame, &sample_marks()),
             );
         }
     }
@@ -264,8 +270,8 @@ fn a_frame_of_another_topology_is_tolerated() {
 #[ignore = "slow: cargo xtask test"]
 fn buttons_have_accessible_names_and_are_never_nested() {
     for (case, system, layout) in cases().take(60) {
-        let scene = diagram::draw(&system.topology, layout, &system.frame, &marks());
-        walk(&scene.elements, &mut |element| {
+        let scene = diagram::draw(&system.topology, layout, &system.frame, &sample_marks());
+        visit_elements(&scene.elements, &mut |element| {
             let Shape::Group(group) = &element.shape else {
                 return;
             };
@@ -274,7 +280,7 @@ fn buttons_have_accessible_names_and_are_never_nested() {
                     group.label.as_ref().is_some_and(|label| !label.is_empty()),
                     "{case}"
                 );
-                walk(&group.children, &mut |child| {
+                visit_elements(&group.children, &mut |child| {
                     let is_nested_button =
                         matches!(&child.shape, Shape::Group(group) if group.role.is_some());
                     assert!(!is_nested_button, "{case}: a button in a button");
@@ -286,13 +292,13 @@ fn buttons_have_accessible_names_and_are_never_nested() {
 
 #[test]
 fn drawn_messages_are_capped_and_the_omission_is_noted() {
-    let system = systems::crowd(60);
+    let system = systems::many_replicas(60);
     let layout = Layout::of(&system.topology, Direction::Across);
     let text = svg::to_text(&diagram::draw(
         &system.topology,
         &layout,
         &system.frame,
-        &marks(),
+        &sample_marks(),
     ));
     assert_eq!(text.matches("\"p-message ").count(), 150);
     assert!(text.contains("150 of 300 messages drawn"));

@@ -8,9 +8,9 @@ use netsplit_picture::scene::Scene;
 use netsplit_picture::svg;
 
 /// Diagrams whose SVG is too large to review as a golden file. The property tests cover them.
-const TOO_LARGE: [&str; 4] = ["fifty", "fifty-down", "crowd-60-down", "fan-out-down"];
+const OVERSIZED_DIAGRAMS: [&str; 4] = ["fifty", "fifty-down", "crowd-60-down", "fan-out-down"];
 
-fn check(name: &str, scene: &Scene) -> Result<(), String> {
+fn check_golden_file(name: &str, scene: &Scene) -> Result<(), String> {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR"))
         .join("tests/golden")
         .join(format!("{name}.svg"));
@@ -34,13 +34,13 @@ fn samples_match_their_golden_files() {
     let scenes = [
         samples::diagrams(),
         samples::charts(),
-        samples::stretches::stretches(),
+        samples::stretches::time_range_scenes(),
     ]
     .concat();
     let mismatches: Vec<String> = scenes
         .iter()
-        .filter(|(name, _)| !TOO_LARGE.contains(name))
-        .filter_map(|(name, scene)| check(name, scene).err())
+        .filter(|(name, _)| !OVERSIZED_DIAGRAMS.contains(name))
+        .filter_map(|(name, scene)| check_golden_file(name, scene).err())
         .collect();
     assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
 }

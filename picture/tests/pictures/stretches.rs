@@ -1,6 +1,6 @@
 //! Properties of every picture of a time range, for any content and width.
 
-use crate::markup::{assert_labels_fit, assert_well_formed, walk, words};
+use crate::markup::{assert_labels_fit, assert_well_formed, text_bounds, visit_elements};
 use crate::samples::{series, stretches, systems};
 use netsplit_core::summary::FaultSpan;
 use netsplit_picture::operations::{self, Highlight};
@@ -54,7 +54,7 @@ fn messages_stay_within_the_plot() {
         check_all_sizes(|options| {
             let scene = space_time::draw(&topology, &diagram, Some(&evidence), options);
             let axis = options.axis();
-            walk(&scene.elements, &mut |element| {
+            visit_elements(&scene.elements, &mut |element| {
                 if let (Shape::Line { from, to }, true) =
                     (&element.shape, element.class.starts_with("p-reach"))
                 {
@@ -71,7 +71,7 @@ fn messages_stay_within_the_plot() {
 fn state_timelines_are_well_formed() {
     for width in [150.0, 390.0, 1600.0] {
         let scene = state_timelines::draw(
-            &stretches::states(),
+            &stretches::state_timeline(),
             width,
             30.0,
             &series::faults(),
@@ -79,7 +79,7 @@ fn state_timelines_are_well_formed() {
         );
         assert_well_formed("state_timelines", &scene);
         assert!(
-            words(&scene)
+            text_bounds(&scene)
                 .iter()
                 .all(|(start, end, ..)| *start >= 0.0 && *end <= width)
         );
@@ -105,7 +105,7 @@ fn exactly_one_part_is_a_tab_stop() {
     ] {
         let mut tab_stops = 0;
         let mut parts = 0;
-        walk(&scene.elements, &mut |element| {
+        visit_elements(&scene.elements, &mut |element| {
             if let Shape::Group(group) = &element.shape {
                 parts += usize::from(group.role == Some("button"));
                 tab_stops += usize::from(group.tabindex == Some(0));

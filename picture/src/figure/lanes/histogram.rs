@@ -21,27 +21,27 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64
         .each_ref()
         .map(|text| label(Style::Plain, text));
     let gutter = Rect::new(left, rect.y, rect.x - left - 3.0, rect.height);
-    canvas.name(&name, (gutter, Anchor::Start));
-    let pitch = rect.width / bins.len() as f64;
-    let unit = rect.height / f64::from(peak.max(1)) * if peak < 3 { 0.6 } else { 1.0 };
+    canvas.draw_name(&name, (gutter, Anchor::Start));
+    let bin_width = rect.width / bins.len() as f64;
+    let height_per_count = rect.height / f64::from(peak.max(1)) * if peak < 3 { 0.6 } else { 1.0 };
     let column = |index: usize, below: u32, count: u32| {
         let (x, height) = (
-            rect.x + index as f64 * pitch,
-            (f64::from(count) * unit).max(1.5),
+            rect.x + index as f64 * bin_width,
+            (f64::from(count) * height_per_count).max(1.5),
         );
-        let y = rect.bottom() - f64::from(below) * unit - height;
-        Rect::new(x, y, (pitch * 0.8).clamp(1.5, em * 2.0), height)
+        let y = rect.bottom() - f64::from(below) * height_per_count - height;
+        Rect::new(x, y, (bin_width * 0.8).clamp(1.5, em * 2.0), height)
     };
     let [mut good, mut bad]: [Path; 2] = Default::default();
     for (index, &(succeeded, failed)) in bins.iter().enumerate() {
         for (path, below, count) in [(&mut good, 0, succeeded), (&mut bad, succeeded, failed)] {
             if count > 0 {
-                path.rect(column(index, below, count));
+                path.add_rect(column(index, below, count));
             }
         }
     }
-    canvas.path(Paint::Class("f-solid f-good f-calm"), good);
-    canvas.path(Paint::Solid(Style::Bad), bad);
+    canvas.draw_path(Paint::Class("f-solid f-good f-calm"), good);
+    canvas.draw_path(Paint::Solid(Style::Bad), bad);
     let columns: Vec<_> = bins
         .iter()
         .enumerate()
@@ -49,9 +49,9 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64
         .collect();
     // Labels the first column that has room, among those that `admits` accepts.
     let annotate = |canvas: &mut Canvas, label: &Label, admits: &dyn Fn(&(u32, u32)) -> bool| {
-        let mut admitted = bins.iter().zip(&columns).filter(|(bin, _)| admits(bin));
-        admitted.any(|(_, column)| {
-            canvas.beside(
+        let mut matching_bins = bins.iter().zip(&columns).filter(|(bin, _)| admits(bin));
+        matching_bins.any(|(_, column)| {
+            canvas.try_label_beside(
                 label,
                 Rect {
                     height: em,
@@ -61,7 +61,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64
             )
         });
     };
-    canvas.avoiding(&columns, &|canvas| {
+    canvas.draw_avoiding(&columns, &|canvas| {
         annotate(canvas, &peak_label, &|bin| bin.0 + bin.1 == peak);
         annotate(canvas, &label(Style::Bad, "failed"), &|bin| bin.1 > 0);
     });

@@ -20,11 +20,11 @@ const SIDES: [(f64, f64); 8] = [
     (0.6, 1.0),
 ];
 
-struct Writer<'a> {
+struct LabelWriter<'a> {
     canvas: &'a mut Canvas,
     plot: &'a Plot<'a>,
     sides: Vec<(f64, f64)>,
-    written: Vec<&'a str>,
+    written_texts: Vec<&'a str>,
 }
 
 pub(super) fn draw<'a>(
@@ -36,36 +36,41 @@ pub(super) fn draw<'a>(
 ) {
     let gutter = Rect::new(0.0, whole.y, whole.x - 4.0, whole.height);
     canvas.taken.push(gutter);
-    let is_roomy = plot.pitch > plot.thickness + canvas.em * 1.3;
-    let mut writer = Writer {
+    let is_roomy = plot.lane_spacing > plot.bar_height + canvas.em * 1.3;
+    let mut writer = LabelWriter {
         canvas,
         plot,
         sides: [&SIDES[2 * usize::from(is_roomy)..], &SIDES[..2]].concat(),
-        written: Vec::new(),
+        written_texts: Vec::new(),
     };
-    writer.marks_and_bars(true);
+    writer.label_marks_and_bars(true);
     for band in drawing
         .bands
         .iter()
         .filter(|band| !band.label.text.is_empty())
     {
-        symbols::label_partition(writer.canvas, &[plot.bar(band, whole.center().y).center()]);
+        symbols::label_partition(
+            writer.canvas,
+            &[plot.bar_bounds(band, whole.center().y).center()],
+        );
     }
-    writer.marks_and_bars(false);
+    writer.label_marks_and_bars(false);
     if is_roomy && !tracks.is_empty() || !drawing.quorums.is_empty() {
-        let bars = plot.all(false).map(|(bar, y)| plot.bar(bar, y).grown(-2.0));
+        let bars = plot
+            .bars_or_marks(false)
+            .map(|(bar, y)| plot.bar_bounds(bar, y).grown(-2.0));
         writer.canvas.taken.extend(bars);
     }
     for (bar, ends) in tracks {
-        writer.arrow(&bar.label, *ends);
+        writer.label_arrow(&bar.label, *ends);
     }
 
-    writer.strands();
+    writer.label_parallel_calls();
 }
 
-impl<'a> Writer<'a> {
-    fn times(&self, label: &Label) -> usize {
-        self.written
+impl<'a> LabelWriter<'a> {
+    fn times_written(&self, label: &Label) -> usize {
+        self.written_texts
             .iter()
             .filter(|text| **text == label.text)
             .count()
@@ -79,65 +84,68 @@ impl<'a> Writer<'a> {
         } else {
             2 + usize::from(label.style == Style::Bad)
         };
-        if !label.text.is_empty() && self.times(label) < max_repeats && place(self) {
-            self.written.push(&label.text);
+        if !label.text.is_empty() && self.times_written(label) < max_repeats && place(self) {
+            self.written_texts.push(&label.text);
         }
     }
 
-    fn marks_and_bars(&mut self, is_urgent: bool) {
+    fn label_marks_and_bars(&mut self, is_urgent: bool) {
         let plot = self.plot;
         let is_in_pass = |&(bar, _): &(&Bar, f64)| {
             matches!(bar.label.style, Style::Bad | Style::Waiting | Style::Repeat) == is_urgent
         };
-        for (Bar { from, label, .. }, y) in plot.all(true).rev().filter(is_in_pass) {
-            let (center, size) = (Point::new(plot.x(*from), y), plot.radius * 2.0);
-            let around = Rect::around(center, size, plot.thickness.max(size));
-            self.write(label, |writer| writer.beside(label, around));
+        for (Bar { from, label, .. }, y) in plot.bars_or_marks(true).rev().filter(is_in_pass) {
+            let (center, size) = (Point::new(plot.x(*from), y), plot.mark_radius * 2.0);
+            let around = Rect::around(center, size, plot.bar_height.max(size));
+            self.write(label, |writer| writer.write_beside(label, around));
         }
-        for (bar, y) in plot.all(false).filter(is_in_pass) {
-            let (rect, label) = (plot.bar(bar, y), &bar.label);
+        for (bar, y) in plot.bars_or_marks(false).filter(is_in_pass) {
+            let (rect, label) = (plot.bar_bounds(bar, y), &bar.label);
             let short = Label {
                 style: label.style,
                 text: bar.short.clone(),
             };
             self.write(label, |writer| {
-                writer.inside(label, rect)
-                    || !short.text.is_empty() && writer.inside(&short, rect)
-                    || is_urgent && writer.times(label) == 0 && writer.beside(label, rect)
+                writer.write_inside(label, rect)
+                    || !short.text.is_empty() && writer.write_inside(&short, rect)
+                    || is_urgent
+                        && writer.times_written(label) == 0
+                        && writer.write_beside(label, rect)
             });
         }
     }
 
-    fn beside(&mut self, label: &Label, around: Rect) -> bool {
-        self.canvas.over_lines(None, &mut |canvas| {
-            canvas.beside(label, around, &self.sides)
+    fn write_beside(&mut self, label: &Label, around: Rect) -> bool {
+        self.canvas.place_label_over_lines(None, &mut |canvas| {
+            canvas.try_label_beside(label, around, &self.sides)
         })
     }
 
     /// Writes a label in a bar, as near to its middle as arrows and marks allow.
-    fn inside(&mut self, label: &Label, bar: Rect) -> bool {
+    fn write_inside(&mut self, label: &Label, bar: Rect) -> bool {
         let inner = Rect::around(
             bar.center(),
             bar.width - 4.0,
             bar.height.max(self.canvas.em * 1.2),
         );
-        let slack = (inner.width - self.canvas.font(label.style).width(&label.text)).max(0.0);
+        let slack = (inner.width - self.canvas.label_font(label.style).width(&label.text)).max(0.0);
         let places = [0.0, -0.12, 0.12, -0.24, 0.24, -0.36, 0.36, -0.47, 0.47]
             .map(|shift| (inner.shifted(shift * slack, 0.0), Anchor::Middle));
         let clear = Rect::around(
             inner.center(),
-            inner.width - self.plot.radius * 2.0,
+            inner.width - self.plot.mark_radius * 2.0,
             inner.height,
         );
-        self.canvas.over_lines(Some(label.style), &mut |canvas| {
-            places
-                .iter()
-                .chain(&[(clear, Anchor::Start), (clear, Anchor::End)])
-                .any(|at| canvas.label(label, *at))
-        })
+        self.canvas
+            .place_label_over_lines(Some(label.style), &mut |canvas| {
+                places
+                    .iter()
+                    .chain(&[(clear, Anchor::Start), (clear, Anchor::End)])
+                    .any(|at| canvas.try_draw_label(label, *at))
+            })
     }
 
-    fn arrow(&mut self, label: &'a Label, [from, to]: [Point; 2]) {
+    fn label_arrow(&mut self, label: &'a Label, [from, to]: [Point; 2]) {
         // The width that the arrow covers within the height of a label.
         let slant = ((to.x - from.x).abs() / (to.y - from.y).abs().max(1.0)).min(2.0)
             * self.canvas.em
@@ -147,33 +155,40 @@ impl<'a> Writer<'a> {
             .plot
             .lanes
             .iter()
-            .map(|(_, _, y)| (y + self.plot.pitch / 2.0 - from.y) / (to.y - from.y));
-        let shares = [0.5, 0.25, 0.75, 0.12, 0.88]
+            .map(|(_, _, y)| (y + self.plot.lane_spacing / 2.0 - from.y) / (to.y - from.y));
+        let fractions = [0.5, 0.25, 0.75, 0.12, 0.88]
             .into_iter()
             .chain(gaps.filter(|share: &f64| (0.0..1.0).contains(share)));
-        let places: Vec<Rect> = shares
+        let places: Vec<Rect> = fractions
             .map(|share| Rect::around(from.towards(to, share), slant, 0.0))
             .collect();
         let sides = [(0.0, 0.0), (1.0, 0.0), (-1.0, 0.0)];
         self.write(label, |writer| {
-            writer.canvas.over_lines(None, &mut |canvas| {
-                places.iter().any(|at| canvas.beside(label, *at, &sides))
+            writer.canvas.place_label_over_lines(None, &mut |canvas| {
+                places
+                    .iter()
+                    .any(|at| canvas.try_label_beside(label, *at, &sides))
             })
         });
     }
 
     /// Names the parts of each lane's first parallel call, below the calls if there are several.
-    fn strands(&mut self) {
+    fn label_parallel_calls(&mut self) {
         let plot = self.plot;
         for (_, lane, y) in &plot.lanes {
             let below = f64::from(lane.strands.len() > 1);
             let bars = lane.strands.iter().take(1).flatten();
             for bar in bars.filter(|bar| bar.to - bar.from > 0.04) {
-                let around =
-                    Rect::around(plot.bar(bar, *y).center(), 0.0, plot.pitch * 0.8 * below);
+                let around = Rect::around(
+                    plot.bar_bounds(bar, *y).center(),
+                    0.0,
+                    plot.lane_spacing * 0.8 * below,
+                );
                 self.write(&bar.label, |writer| {
-                    writer.times(&bar.label) == 0
-                        && writer.canvas.beside(&bar.label, around, &[(0.0, below)])
+                    writer.times_written(&bar.label) == 0
+                        && writer
+                            .canvas
+                            .try_label_beside(&bar.label, around, &[(0.0, below)])
                 });
             }
         }

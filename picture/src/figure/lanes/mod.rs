@@ -30,10 +30,10 @@ struct Plot<'a> {
     rect: Rect,
     /// Each lane with its index in the drawing and the y coordinate of its centre.
     lanes: Vec<(u32, &'a Lane, f64)>,
-    pitch: f64,
+    lane_spacing: f64,
     /// The height of a bar, and the radius of a mark.
-    thickness: f64,
-    radius: f64,
+    bar_height: f64,
+    mark_radius: f64,
 }
 
 impl Plot<'_> {
@@ -41,7 +41,7 @@ impl Plot<'_> {
         self.rect.x + position.clamp(0.0, 1.0) * self.rect.width
     }
 
-    fn bar(&self, bar: &Bar, y: f64) -> Rect {
+    fn bar_bounds(&self, bar: &Bar, y: f64) -> Rect {
         let width = (self.x(bar.to) - self.x(bar.from)).max(if bar.label.style == Style::Bad {
             7.0
         } else {
@@ -49,14 +49,14 @@ impl Plot<'_> {
         });
         Rect::new(
             self.x(bar.from),
-            y - self.thickness / 2.0,
+            y - self.bar_height / 2.0,
             width,
-            self.thickness,
+            self.bar_height,
         )
     }
 
     /// The bars, or the marks, of all lanes.
-    fn all(&self, marks: bool) -> impl DoubleEndedIterator<Item = (&Bar, f64)> {
+    fn bars_or_marks(&self, marks: bool) -> impl DoubleEndedIterator<Item = (&Bar, f64)> {
         let bars = self
             .lanes
             .iter()
@@ -70,67 +70,75 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
         return;
     }
     let em = canvas.em;
-    let gutter = gutter(canvas, drawing, area);
-    let whole = Rect::new(
+    let gutter = gutter_width(canvas, drawing, area);
+    let chart_area = Rect::new(
         area.x + gutter,
         area.y,
-        area.width - gutter - em * 0.9 - quorums::width(canvas, &drawing.quorums),
+        area.width - gutter - em * 0.9 - quorums::columns_width(canvas, &drawing.quorums),
         area.height - em * 1.5,
     );
-    let top = if drawing.histogram.is_empty() {
+    let histogram_height = if drawing.histogram.is_empty() {
         0.0
     } else {
-        whole.height * 0.3
+        chart_area.height * 0.3
     };
-    let plot = plot(
+    let plot = lay_out_lanes(
         canvas,
         drawing,
         Rect {
-            y: whole.y + top,
-            height: whole.height - top,
-            ..whole
+            y: chart_area.y + histogram_height,
+            height: chart_area.height - histogram_height,
+            ..chart_area
         },
     );
     for &(_, lane, y) in &plot.lanes {
-        let rect = Rect::new(area.x, y - plot.pitch / 2.0, gutter - em * 0.4, plot.pitch);
-        canvas.name(&lane.name, (rect, Anchor::Start));
+        let rect = Rect::new(
+            area.x,
+            y - plot.lane_spacing / 2.0,
+            gutter - em * 0.4,
+            plot.lane_spacing,
+        );
+        canvas.draw_name(&lane.name, (rect, Anchor::Start));
         if !lane.id.is_empty() {
             canvas
                 .targets
-                .process((&lane.id, &lane.name.text), rect.grown(-1.0), 6.0);
+                .add_process((&lane.id, &lane.name.text), rect.grown(-1.0), 6.0);
         }
     }
-    canvas
-        .taken
-        .push(Rect::new(0.0, whole.bottom() + 3.0, area.right(), em * 2.0));
-    axis(canvas, drawing, &plot, whole);
+    canvas.taken.push(Rect::new(
+        0.0,
+        chart_area.bottom() + 3.0,
+        area.right(),
+        em * 2.0,
+    ));
+    draw_axis(canvas, drawing, &plot, chart_area);
     quorums::draw(canvas, &drawing.quorums, &plot);
-    bars(canvas, &plot);
-    let tracks = arrows(canvas, drawing, &plot);
+    draw_bars(canvas, &plot);
+    let tracks = draw_arrows(canvas, drawing, &plot);
     histogram::draw(
         canvas,
         drawing,
         Rect {
-            y: whole.y + em * 0.9,
-            height: top - em * 1.4,
-            ..whole
+            y: chart_area.y + em * 0.9,
+            height: histogram_height - em * 1.4,
+            ..chart_area
         },
         area.x,
     );
-    marks(canvas, &plot);
-    labels::draw(canvas, drawing, &plot, &tracks, whole);
-    playhead(canvas, drawing, &plot, &tracks, whole);
+    draw_marks(canvas, &plot);
+    labels::draw(canvas, drawing, &plot, &tracks, chart_area);
+    draw_playhead(canvas, drawing, &plot, &tracks, chart_area);
 }
 
 /// The width of the lane names. The column may exceed a fifth of the area slightly if that avoids wrapping.
-fn gutter(canvas: &Canvas, drawing: &Drawing, area: Rect) -> f64 {
+fn gutter_width(canvas: &Canvas, drawing: &Drawing, area: Rect) -> f64 {
     let names = drawing
         .lanes
         .iter()
         .map(|lane| &lane.name.text)
         .chain([&drawing.histogram_labels[0]]);
     let widest = names
-        .map(|name| canvas.bold().width(name))
+        .map(|name| canvas.name_font().width(name))
         .fold(0.0, f64::max);
     let width = if widest < area.width * 0.27 {
         widest
@@ -140,20 +148,21 @@ fn gutter(canvas: &Canvas, drawing: &Drawing, area: Rect) -> f64 {
     width.max(canvas.em * 3.0) + canvas.em * 0.7
 }
 
-fn plot<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<'a> {
+fn lay_out_lanes<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<'a> {
     let em = canvas.em;
-    let mut shown: Vec<_> = (0..).zip(&drawing.lanes).collect();
-    while shown.len() > 1 && shown.len() as f64 * em * 1.15 > rect.height {
-        let last = (0..shown.len()).max_by_key(|index| shown[*index].1.rank);
-        shown.remove(last.unwrap_or(0));
+    let mut visible_lanes: Vec<_> = (0..).zip(&drawing.lanes).collect();
+    while visible_lanes.len() > 1 && visible_lanes.len() as f64 * em * 1.15 > rect.height {
+        let least_important =
+            (0..visible_lanes.len()).max_by_key(|index| visible_lanes[*index].1.rank);
+        visible_lanes.remove(least_important.unwrap_or(0));
     }
-    let pitch = rect.height / shown.len() as f64;
+    let pitch = rect.height / visible_lanes.len() as f64;
     let is_wordy = drawing
         .lanes
         .iter()
         .flat_map(|lane| &lane.bars)
         .any(|bar| bar.to > bar.from && bar.label.text.len() > 11);
-    let max_pitch = if is_wordy && shown.len() <= 3 {
+    let max_pitch = if is_wordy && visible_lanes.len() <= 3 {
         4.4
     } else {
         2.6
@@ -161,20 +170,20 @@ fn plot<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<'a> {
     let thickness = (pitch * 0.46)
         .clamp(em * 1.3, em * max_pitch)
         .min(pitch * 0.84);
-    let lanes = shown
+    let lanes = visible_lanes
         .iter()
         .zip(0..)
         .map(|(&(index, lane), row)| (index, lane, rect.y + (f64::from(row) + 0.5) * pitch));
     Plot {
         lanes: lanes.collect(),
-        radius: (canvas.radius() * 0.85).min(pitch * 0.44),
+        mark_radius: (canvas.token_radius() * 0.85).min(pitch * 0.44),
         rect,
-        pitch,
-        thickness,
+        lane_spacing: pitch,
+        bar_height: thickness,
     }
 }
 
-fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
+fn draw_axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
     canvas.layer = Layer::Wires;
     for band in &drawing.bands {
         let class = if band.label.style == Style::Bad {
@@ -182,8 +191,8 @@ fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
         } else {
             "f-band"
         };
-        let (rect, middle) = (plot.bar(band, 0.0), whole.center().y);
-        canvas.rect(
+        let (rect, middle) = (plot.bar_bounds(band, 0.0), whole.center().y);
+        canvas.draw_rect(
             Paint::Class(class),
             Rect {
                 y: whole.y,
@@ -201,9 +210,9 @@ fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
     }
     let mut lines = Path::default();
     for (_, _, y) in &plot.lanes {
-        lines.lines(&[plot.rect.x, plot.rect.right()].map(|x| Point::new(x, *y)));
+        lines.add_polyline(&[plot.rect.x, plot.rect.right()].map(|x| Point::new(x, *y)));
     }
-    let (font, mut next_free_x) = (canvas.font(Style::Plain), 0.0);
+    let (font, mut next_free_x) = (canvas.label_font(Style::Plain), 0.0);
     canvas.layer = Layer::Labels;
     for (position, text) in &drawing.ticks {
         let (foot, width) = (
@@ -212,8 +221,8 @@ fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
         );
         let x = foot.x.min(canvas.sheet.width - width / 2.0 - 2.0);
         if x - width / 2.0 > next_free_x {
-            lines.lines(&[foot.shifted(0.0, -2.0), foot.shifted(0.0, 3.0)]);
-            canvas.write(
+            lines.add_polyline(&[foot.shifted(0.0, -2.0), foot.shifted(0.0, 3.0)]);
+            canvas.draw_text(
                 font,
                 "p-faint",
                 (Point::new(x, foot.y + canvas.em * 0.95), Anchor::Middle),
@@ -228,13 +237,13 @@ fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
     canvas.layer = Layer::Shapes;
 }
 
-fn bars(canvas: &mut Canvas, plot: &Plot<'_>) {
+fn draw_bars(canvas: &mut Canvas, plot: &Plot<'_>) {
     for style in STYLES {
         let mut path = Path::default();
         for (_, lane, y) in &plot.lanes {
-            let pitch = plot.pitch * 0.86 / lane.strands.len() as f64;
+            let pitch = plot.lane_spacing * 0.86 / lane.strands.len() as f64;
             for (strand, index) in lane.strands.iter().zip(0..) {
-                let middle = y + (f64::from(index) + 0.5) * pitch - plot.pitch * 0.43;
+                let middle = y + (f64::from(index) + 0.5) * pitch - plot.lane_spacing * 0.43;
                 let height = if lane.strands.len() == 1 {
                     2.0
                 } else {
@@ -244,15 +253,15 @@ fn bars(canvas: &mut Canvas, plot: &Plot<'_>) {
                     .iter()
                     .filter(|bar| bar.label.style == style && bar.to - bar.from > 0.001)
                 {
-                    path.rect(Rect {
+                    path.add_rect(Rect {
                         y: middle - height / 2.0,
                         height,
-                        ..plot.bar(bar, 0.0)
+                        ..plot.bar_bounds(bar, 0.0)
                     });
                 }
             }
         }
-        canvas.path(
+        canvas.draw_path(
             if style == Style::Plain {
                 Paint::Class("p-track")
             } else {
@@ -264,28 +273,28 @@ fn bars(canvas: &mut Canvas, plot: &Plot<'_>) {
     let is_thin =
         |&(bar, _): &(&Bar, f64)| bar.label.style == Style::Bad && bar.to - bar.from < 0.02;
     for (bar, y) in plot
-        .all(false)
+        .bars_or_marks(false)
         .filter(|placed_bar| !is_thin(placed_bar))
         .take(200)
-        .chain(plot.all(false).filter(is_thin).take(100))
+        .chain(plot.bars_or_marks(false).filter(is_thin).take(100))
     {
-        let rect = plot.bar(bar, y);
-        let corner = (rect.height * 0.2).min(rect.width / 2.0);
+        let rect = plot.bar_bounds(bar, y);
+        let corner_radius = (rect.height * 0.2).min(rect.width / 2.0);
         if rect.width < canvas.em * 0.8 && bar.label.style != Style::Plain {
-            canvas.rect(Paint::Solid(bar.label.style), rect, corner);
+            canvas.draw_rect(Paint::Solid(bar.label.style), rect, corner_radius);
         } else {
-            canvas.rect(Paint::Class("p-ground"), rect, corner);
-            canvas.rect(Paint::Tint(bar.label.style), rect, corner);
+            canvas.draw_rect(Paint::Class("p-ground"), rect, corner_radius);
+            canvas.draw_rect(Paint::Tint(bar.label.style), rect, corner_radius);
         }
     }
 }
 
 /// Adds a line with an arrowhead at its end.
-pub(super) fn arrow(path: &mut Path, [from, to]: [Point; 2], head: f64) {
+pub(super) fn add_arrow(path: &mut Path, [from, to]: [Point; 2], head: f64) {
     let base = to.towards(from, head / from.distance(to).max(head));
     let (dx, dy) = ((to.y - base.y) / 2.0, (base.x - to.x) / 2.0);
-    path.lines(&[from, to]);
-    path.lines(&[base.shifted(dx, dy), to, base.shifted(-dx, -dy)]);
+    path.add_polyline(&[from, to]);
+    path.add_polyline(&[base.shifted(dx, dy), to, base.shifted(-dx, -dy)]);
 }
 
 /// A message that has no bearing on the outcome is a hairline.
@@ -298,7 +307,7 @@ fn arrow_width(canvas: &Canvas, style: Style) -> f64 {
 }
 
 /// Draws the arrows between lanes that are shown, and returns each with its ends. A lost message ends at a cross.
-fn arrows<'a>(
+fn draw_arrows<'a>(
     canvas: &mut Canvas,
     drawing: &'a Drawing,
     plot: &Plot<'_>,
@@ -311,7 +320,7 @@ fn arrows<'a>(
         else {
             continue;
         };
-        let edge = plot.thickness / 2.0 * (to.2 - from.2).signum();
+        let edge = plot.bar_height / 2.0 * (to.2 - from.2).signum();
         let mut ends = [
             Point::new(plot.x(message.bar.from), from.2 + edge),
             Point::new(plot.x(message.bar.to), to.2 - edge),
@@ -323,59 +332,63 @@ fn arrows<'a>(
         if message.is_lost {
             ends[1] = ends[1].towards(
                 ends[0],
-                (plot.pitch * 0.2 / ends[0].distance(ends[1]).max(1.0)).min(0.4),
+                (plot.lane_spacing * 0.2 / ends[0].distance(ends[1]).max(1.0)).min(0.4),
             );
             canvas.stroke(
                 Paint::Dashed(message.bar.label.style),
-                Path::through(&ends),
+                Path::polyline(&ends),
                 width,
             );
-            symbols::disc(canvas, Style::Bad, ends[1], plot.radius * 0.65);
+            symbols::draw_status_disc(canvas, Style::Bad, ends[1], plot.mark_radius * 0.65);
             canvas
                 .taken
-                .push(Rect::around(ends[1], plot.radius, plot.radius));
+                .push(Rect::around(ends[1], plot.mark_radius, plot.mark_radius));
         } else {
-            arrow(&mut path, ends, canvas.em * 0.55);
+            add_arrow(&mut path, ends, canvas.em * 0.55);
             canvas.stroke(Paint::Line(message.bar.label.style), path, width);
         }
         if let Some(message) = &message.message {
-            canvas.targets.message(message, Path::through(&ends).0);
+            canvas.targets.add_message(message, Path::polyline(&ends).0);
         } else if !from.1.id.is_empty() && !to.1.id.is_empty() {
             let (upper, lower) = if from.0 < to.0 {
                 (from.1, to.1)
             } else {
                 (to.1, from.1)
             };
-            canvas.targets.connection(
+            canvas.targets.add_connection(
                 (&upper.id, &upper.name.text),
                 (&lower.id, &lower.name.text),
-                Path::through(&ends).0,
+                Path::polyline(&ends).0,
             );
         }
-        canvas.keep_clear(ends);
+        canvas.reserve_line(ends);
         tracks.push((&message.bar, ends));
     }
     tracks
 }
 
-fn marks(canvas: &mut Canvas, plot: &Plot<'_>) {
-    let is_crowded = plot.all(true).count() > MAX_MARKS;
+fn draw_marks(canvas: &mut Canvas, plot: &Plot<'_>) {
+    let is_crowded = plot.bars_or_marks(true).count() > MAX_MARKS;
     let mut crosses = Path::default();
-    for (mark, y) in plot.all(true) {
+    for (mark, y) in plot.bars_or_marks(true) {
         let center = Point::new(plot.x(mark.from), y);
         if is_crowded && mark.label.style == Style::Bad {
-            canvas.taken.push(Rect::around(center, 2.0, plot.radius));
-            crosses.cross(
+            canvas
+                .taken
+                .push(Rect::around(center, 2.0, plot.mark_radius));
+            crosses.add_cross(
                 center,
-                (plot.radius * 0.5).min(plot.rect.width / 160.0).max(2.0),
+                (plot.mark_radius * 0.5)
+                    .min(plot.rect.width / 160.0)
+                    .max(2.0),
             );
         } else if mark.label.style != Style::Plain {
-            canvas.circle(Paint::Class("p-ground"), center, plot.radius + 1.5);
-            symbols::disc(canvas, mark.label.style, center, plot.radius);
+            canvas.draw_circle(Paint::Class("p-ground"), center, plot.mark_radius + 1.5);
+            symbols::draw_status_disc(canvas, mark.label.style, center, plot.mark_radius);
             canvas.taken.push(Rect::around(
                 center,
-                plot.radius * 2.0 + 7.0,
-                plot.radius * 1.8,
+                plot.mark_radius * 2.0 + 7.0,
+                plot.mark_radius * 1.8,
             ));
         }
     }
@@ -387,7 +400,7 @@ fn marks(canvas: &mut Canvas, plot: &Plot<'_>) {
 }
 
 /// Dims the time after the cursor and moves the messages. Once the picture is complete, a ring or an underline highlights its last failure.
-fn playhead(
+fn draw_playhead(
     canvas: &mut Canvas,
     drawing: &Drawing,
     plot: &Plot<'_>,
@@ -398,8 +411,8 @@ fn playhead(
     let (now, x) = (drawing.now, plot.x(drawing.now));
     if now >= 1.0 {
         let highlight = plot
-            .all(true)
-            .chain(plot.all(false))
+            .bars_or_marks(true)
+            .chain(plot.bars_or_marks(false))
             .max_by_key(|(bar, _)| {
                 (
                     bar.label.style == Style::Bad,
@@ -410,40 +423,44 @@ fn playhead(
         let Some((bar, y)) = highlight else {
             return;
         };
-        let (phase, rect, mut ring) = ((now * 3.0).fract(), plot.bar(bar, y), Path::default());
+        let (phase, rect, mut ring) = (
+            (now * 3.0).fract(),
+            plot.bar_bounds(bar, y),
+            Path::default(),
+        );
         if bar.from < bar.to {
-            ring.lines(&[rect.x, rect.right()].map(|x| Point::new(x, rect.bottom() + 3.0)));
+            ring.add_polyline(&[rect.x, rect.right()].map(|x| Point::new(x, rect.bottom() + 3.0)));
         } else {
-            ring.arc(
+            ring.add_arc(
                 Point::new(rect.x, y),
-                plot.radius * (1.05 + 0.3 * phase),
+                plot.mark_radius * (1.05 + 0.3 * phase),
                 0.0,
                 1.0,
             );
         }
         return canvas.stroke(Paint::Line(bar.label.style), ring, 3.5 * (1.0 - phase));
     }
-    canvas.rect(
+    canvas.draw_rect(
         Paint::Class("f-veil"),
         Rect::new(
             x,
             whole.y - 2.0,
-            canvas.sheet.width - x - quorums::width(canvas, &drawing.quorums) * 1.1,
+            canvas.sheet.width - x - quorums::columns_width(canvas, &drawing.quorums) * 1.1,
             whole.height + 2.0,
         ),
         0.0,
     );
-    cursor_line(canvas, x, whole);
+    draw_cursor_line(canvas, x, whole);
     let is_now = |bar: &Bar| (bar.from..bar.to).contains(&now);
     for (bar, [from, to]) in tracks.iter().filter(|track| is_now(track.0)) {
-        canvas.circle(
+        canvas.draw_circle(
             Paint::Solid(bar.label.style),
             from.towards(*to, (now - bar.from) / (bar.to - bar.from)),
-            plot.radius * 0.7,
+            plot.mark_radius * 0.7,
         );
     }
     if let Some((bar, y)) = plot
-        .all(false)
+        .bars_or_marks(false)
         .rfind(|&(bar, _)| is_now(bar) && bar.label.style != Style::Bad)
         .filter(|_| tracks.is_empty() && drawing.histogram.is_empty())
     {
@@ -452,13 +469,14 @@ fn playhead(
         } else {
             Style::Active
         };
-        let (center, radius) = symbols::clear_of_text(canvas, Point::new(x, y), plot.radius);
-        canvas.circle(Paint::Solid(style), center, radius);
+        let (center, radius) =
+            symbols::disc_avoiding_text(canvas, Point::new(x, y), plot.mark_radius);
+        canvas.draw_circle(Paint::Solid(style), center, radius);
     }
 }
 
 /// A vertical line that leaves a gap at each label.
-fn cursor_line(canvas: &mut Canvas, x: f64, whole: Rect) {
+fn draw_cursor_line(canvas: &mut Canvas, x: f64, whole: Rect) {
     let (mut path, mut y) = (Path::default(), whole.y);
     while y < whole.bottom() {
         let below = canvas
@@ -468,7 +486,7 @@ fn cursor_line(canvas: &mut Canvas, x: f64, whole: Rect) {
         let next = below.min_by(|left, right| left.y.total_cmp(&right.y));
         let end = next.map_or(whole.bottom(), |rect| rect.y.min(whole.bottom()));
         if y < end {
-            path.lines(&[Point::new(x, y), Point::new(x, end)]);
+            path.add_polyline(&[Point::new(x, y), Point::new(x, end)]);
         }
         y = next.map_or(end, Rect::bottom);
     }

@@ -23,7 +23,7 @@ const NUMERIC_ATTRIBUTES: [&str; 14] = [
 ];
 
 /// Checks that the markup is well-formed and correctly escaped, and that every number is finite with at most two decimals.
-fn check(text: &str) -> Result<(), String> {
+fn check_well_formed(text: &str) -> Result<(), String> {
     if let Some(control_char) = text.chars().find(|c| c.is_control() && *c != '\n') {
         return Err(format!("control character {control_char:?}"));
     }
@@ -31,7 +31,7 @@ fn check(text: &str) -> Result<(), String> {
     let mut rest = text;
     while let Some(start) = rest.find('<') {
         check_entities(&rest[..start])?;
-        let (tag, after) = tag(&rest[start + 1..])?;
+        let (tag, after) = split_tag(&rest[start + 1..])?;
         rest = after;
         if let Some(name) = tag.strip_prefix('/') {
             if open_tags.pop().as_deref() != Some(name) {
@@ -56,7 +56,7 @@ fn check(text: &str) -> Result<(), String> {
 }
 
 /// Splits `text` at the first `>` outside quotes, into the tag's contents and the remaining text.
-fn tag(text: &str) -> Result<(&str, &str), String> {
+fn split_tag(text: &str) -> Result<(&str, &str), String> {
     let mut in_quotes = false;
     for (index, letter) in text.char_indices() {
         match letter {
@@ -124,28 +124,28 @@ fn check_entities(text: &str) -> Result<(), String> {
 
 /// Panics unless both SVG forms of the scene are well-formed, and each element declares all its attribute names.
 pub(crate) fn assert_well_formed(case: &str, scene: &Scene) {
-    walk(&scene.elements, &mut |element| {
+    visit_elements(&scene.elements, &mut |element| {
         for (name, _) in element.attributes() {
             assert!(element.names().contains(&name), "{case}: {name}");
         }
     });
     for text in [svg::to_text(scene), svg::standalone(scene, Theme::Dark)] {
-        if let Err(problem) = check(&text) {
+        if let Err(problem) = check_well_formed(&text) {
             panic!("{case}: {problem}");
         }
     }
 }
 
 /// Visits all elements in preorder.
-pub(crate) fn walk(elements: &[Element], visit: &mut impl FnMut(&Element)) {
+pub(crate) fn visit_elements(elements: &[Element], visit: &mut impl FnMut(&Element)) {
     for element in elements {
         visit(element);
-        walk(element.children(), visit);
+        visit_elements(element.children(), visit);
     }
 }
 
 /// Test names, including long, empty and non-Latin names and markup injection.
-pub(crate) const NAMES: [&str; 8] = [
+pub(crate) const EDGE_CASE_NAMES: [&str; 8] = [
     "app",
     "a-service-with-a-rather-long-name",
     "WWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWW",
@@ -157,9 +157,9 @@ pub(crate) const NAMES: [&str; 8] = [
 ];
 
 /// The texts of a scene, each with its left edge, right edge and baseline.
-pub(crate) fn words(scene: &Scene) -> Vec<(f64, f64, f64, String)> {
+pub(crate) fn text_bounds(scene: &Scene) -> Vec<(f64, f64, f64, String)> {
     let mut texts = Vec::new();
-    walk(&scene.elements, &mut |element| {
+    visit_elements(&scene.elements, &mut |element| {
         if let Shape::Text {
             at,
             anchor,
@@ -181,7 +181,7 @@ pub(crate) fn words(scene: &Scene) -> Vec<(f64, f64, f64, String)> {
 
 /// Asserts that every text is within the scene and overlaps no other.
 pub(crate) fn assert_labels_fit(case: &str, scene: &Scene) {
-    let texts = words(scene);
+    let texts = text_bounds(scene);
     for (index, (start, end, base, content)) in texts.iter().enumerate() {
         assert!(
             *start >= -0.5 && *end <= scene.width + 0.5,

@@ -15,8 +15,14 @@ use netsplit_picture::layout::Direction;
 use netsplit_picture::scene::Scene;
 use netsplit_picture::{sparkline, timeline};
 
-use series::{answers, curve, faults, histogram, latency, options, percentiles};
-use systems::{chain, crowd, cycle, fan_out, fifty, hostile, placed, ring, trouble, zones};
+use series::{
+    chart_options, faults, freshness_curve, histogram, latency_chart, percentile_marks,
+    responses_chart,
+};
+use systems::{
+    chain, chain_with_faults, cycle, explicit_positions, fan_out, fifty_nodes, many_replicas,
+    markup_in_names, ring, three_zones,
+};
 
 /// Every diagram, by name.
 pub(crate) fn diagrams() -> Vec<(&'static str, Scene)> {
@@ -28,36 +34,57 @@ pub(crate) fn diagrams() -> Vec<(&'static str, Scene)> {
     };
     let (across, down) = (Direction::Across, Direction::Down);
     vec![
-        ("chain", chain().drawn(across, &no_marks)),
-        ("chain-down", chain().drawn(down, &no_marks)),
-        ("trouble", trouble().drawn(across, &highlights)),
-        ("trouble-down", trouble().drawn(down, &highlights)),
-        ("fan-out", fan_out().drawn(across, &no_marks)),
-        ("fan-out-down", fan_out().drawn(down, &no_marks)),
-        ("zones", zones().drawn(across, &no_marks)),
-        ("zones-down", zones().drawn(down, &no_marks)),
-        ("ring", ring().drawn(across, &no_marks)),
-        ("ring-zones", ring().zones().drawn(down, &no_marks)),
-        ("cycle", cycle().drawn(across, &no_marks)),
-        ("cycle-down", cycle().drawn(down, &no_marks)),
-        ("placed", placed().drawn(across, &no_marks)),
-        ("hostile", hostile().drawn(across, &no_marks)),
-        ("crowd-60", crowd(60).drawn(across, &no_marks)),
-        ("crowd-60-down", crowd(60).drawn(down, &no_marks)),
-        ("crowd-200", crowd(200).drawn(across, &no_marks)),
-        ("fifty", fifty().drawn(across, &no_marks)),
-        ("fifty-down", fifty().drawn(down, &no_marks)),
+        ("chain", chain().draw_diagram(across, &no_marks)),
+        ("chain-down", chain().draw_diagram(down, &no_marks)),
+        (
+            "trouble",
+            chain_with_faults().draw_diagram(across, &highlights),
+        ),
+        (
+            "trouble-down",
+            chain_with_faults().draw_diagram(down, &highlights),
+        ),
+        ("fan-out", fan_out().draw_diagram(across, &no_marks)),
+        ("fan-out-down", fan_out().draw_diagram(down, &no_marks)),
+        ("zones", three_zones().draw_diagram(across, &no_marks)),
+        ("zones-down", three_zones().draw_diagram(down, &no_marks)),
+        ("ring", ring().draw_diagram(across, &no_marks)),
+        (
+            "ring-zones",
+            ring().with_three_zones().draw_diagram(down, &no_marks),
+        ),
+        ("cycle", cycle().draw_diagram(across, &no_marks)),
+        ("cycle-down", cycle().draw_diagram(down, &no_marks)),
+        (
+            "placed",
+            explicit_positions().draw_diagram(across, &no_marks),
+        ),
+        ("hostile", markup_in_names().draw_diagram(across, &no_marks)),
+        (
+            "crowd-60",
+            many_replicas(60).draw_diagram(across, &no_marks),
+        ),
+        (
+            "crowd-60-down",
+            many_replicas(60).draw_diagram(down, &no_marks),
+        ),
+        (
+            "crowd-200",
+            many_replicas(200).draw_diagram(across, &no_marks),
+        ),
+        ("fifty", fifty_nodes().draw_diagram(across, &no_marks)),
+        ("fifty-down", fifty_nodes().draw_diagram(down, &no_marks)),
     ]
 }
 
 /// Every chart, by name.
 pub(crate) fn charts() -> Vec<(&'static str, Scene)> {
-    [lines(), distributions(), strips()].concat()
+    [line_charts(), distributions(), strips()].concat()
 }
 
-fn lines() -> Vec<(&'static str, Scene)> {
+fn line_charts() -> Vec<(&'static str, Scene)> {
     let faults = faults();
-    let (latency, answers) = (latency(), answers());
+    let (latency, answers) = (latency_chart(), responses_chart());
     let mut slower_run = latency.clone();
     for value in slower_run
         .lines
@@ -66,7 +93,7 @@ fn lines() -> Vec<(&'static str, Scene)> {
     {
         *value *= 1.6;
     }
-    let defaults = options(&faults);
+    let defaults = chart_options(&faults);
     let log = ChartOptions {
         log: true,
         ..defaults
@@ -76,19 +103,19 @@ fn lines() -> Vec<(&'static str, Scene)> {
         baseline: Some(&slower_run),
         ..defaults
     };
-    let areas = ChartOptions {
+    let area_options = ChartOptions {
         style: Style::Area,
         ..defaults
     };
-    let stack = ChartOptions {
+    let stacked_options = ChartOptions {
         style: Style::Stacked,
         ..defaults
     };
-    let wide = ChartOptions {
+    let wide_options = ChartOptions {
         width: 1000.0,
         ..defaults
     };
-    let tiny = ChartOptions {
+    let tiny_options = ChartOptions {
         width: 120.0,
         height: 70.0,
         ..defaults
@@ -98,29 +125,29 @@ fn lines() -> Vec<(&'static str, Scene)> {
         ("lines-log", chart::draw(&latency, &log)),
         ("lines-hidden", chart::draw(&latency, &with_baseline)),
         ("figure", chart::figure(&latency, &defaults)),
-        ("areas", chart::draw(&latency, &areas)),
-        ("stack", chart::draw(&answers, &stack)),
-        ("wide", chart::draw(&answers, &wide)),
-        ("tiny", chart::draw(&answers, &tiny)),
+        ("areas", chart::draw(&latency, &area_options)),
+        ("stack", chart::draw(&answers, &stacked_options)),
+        ("wide", chart::draw(&answers, &wide_options)),
+        ("tiny", chart::draw(&answers, &tiny_options)),
     ]
 }
 
 fn distributions() -> Vec<(&'static str, Scene)> {
-    let (data, marks) = (histogram(), percentiles());
+    let (data, marks) = (histogram(), percentile_marks());
     vec![
         (
             "histogram",
             chart::histogram(&data, None, 380.0, 180.0, &marks),
         ),
         ("cdf", chart::cdf(&data, None, 380.0, 180.0, &marks)),
-        ("curve", chart::curve(&curve(), 380.0, 180.0)),
-        ("sweep", sweep()),
-        ("map", map()),
+        ("curve", chart::curve(&freshness_curve(), 380.0, 180.0)),
+        ("sweep", sweep_chart()),
+        ("map", heat_map()),
     ]
 }
 
 /// A sweep whose latency spans several orders of magnitude, with one unmeasured value.
-fn sweep() -> Scene {
+fn sweep_chart() -> Scene {
     let answers = Answers {
         metrics: Vec::new(),
         holds: vec![("p99 <= 250ms".to_owned(), Holds::Yes)],
@@ -140,7 +167,7 @@ fn sweep() -> Scene {
 }
 
 /// A heat map over two settings, with one unmeasured cell.
-fn map() -> Scene {
+fn heat_map() -> Scene {
     let answers = Answers {
         metrics: Vec::new(),
         holds: vec![("p99 <= 250ms".to_owned(), Holds::Yes)],
@@ -169,7 +196,7 @@ fn map() -> Scene {
 
 fn strips() -> Vec<(&'static str, Scene)> {
     let faults = faults();
-    let values = &latency().lines[2].values;
+    let values = &latency_chart().lines[2].values;
     let spark = sparkline::draw(values, 120.0, 24.0, Some(0.41), &[(0.27, 0.47)]);
     vec![
         ("heat", chart::heat_strip(values, 380.0, 14.0)),

@@ -23,14 +23,14 @@ pub(crate) fn faults() -> Vec<FaultSpan> {
 }
 
 /// Latency over thirty seconds, with a hump and a gap.
-pub(crate) fn latency() -> Chart {
+pub(crate) fn latency_chart() -> Chart {
     let mut rng = Rng(3);
     let mut line = |name: &str, base: f64, hump: f64| {
         let mut values: Vec<f64> = (0..120)
             .map(|bin| {
                 let seconds = f64::from(bin) * 0.25;
                 let is_during_fault = (8.0..14.0).contains(&seconds);
-                base * (1.0 + 0.2 * rng.share()) + if is_during_fault { hump } else { 0.0 }
+                base * (1.0 + 0.2 * rng.next_fraction()) + if is_during_fault { hump } else { 0.0 }
             })
             .collect();
         values[70..76].fill(f64::NAN);
@@ -55,14 +55,15 @@ pub(crate) fn latency() -> Chart {
 }
 
 /// Responses over thirty seconds.
-pub(crate) fn answers() -> Chart {
+pub(crate) fn responses_chart() -> Chart {
     let mut rng = Rng(5);
     let mut line = |name: &str, base: f64, fault_rate: f64| Line {
         name: name.to_owned(),
         values: (0..120)
             .map(|bin| {
                 let is_during_fault = (32..56).contains(&bin);
-                (if is_during_fault { fault_rate } else { base }) * (0.9 + 0.2 * rng.share())
+                (if is_during_fault { fault_rate } else { base })
+                    * (0.9 + 0.2 * rng.next_fraction())
             })
             .collect(),
     };
@@ -97,7 +98,7 @@ pub(crate) fn histogram() -> Histogram {
 }
 
 /// The ratio of fresh reads by age. It includes age zero, which a logarithmic axis cannot show.
-pub(crate) fn curve() -> Curve {
+pub(crate) fn freshness_curve() -> Curve {
     Curve {
         id: "freshness".to_owned(),
         title: "Fresh reads".to_owned(),
@@ -120,7 +121,7 @@ pub(crate) fn curve() -> Curve {
 }
 
 /// Marks for a histogram.
-pub(crate) fn percentiles() -> Vec<(String, f64)> {
+pub(crate) fn percentile_marks() -> Vec<(String, f64)> {
     [
         ("p50", 0.072),
         ("p90", 0.13),
@@ -132,7 +133,7 @@ pub(crate) fn percentiles() -> Vec<(String, f64)> {
 }
 
 /// Options of a chart over thirty seconds.
-pub(crate) fn options(faults: &[FaultSpan]) -> ChartOptions<'_> {
+pub(crate) fn chart_options(faults: &[FaultSpan]) -> ChartOptions<'_> {
     ChartOptions {
         width: 380.0,
         height: 180.0,

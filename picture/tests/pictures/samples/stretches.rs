@@ -25,9 +25,9 @@ pub(crate) fn process_evidence() -> Evidence {
 }
 
 /// Every picture of a time range, by name.
-pub(crate) fn stretches() -> Vec<(&'static str, Scene)> {
+pub(crate) fn time_range_scenes() -> Vec<(&'static str, Scene)> {
     let faults = faults();
-    let wide = StretchOptions {
+    let wide_options = StretchOptions {
         width: 860.0,
         from: 12.4,
         to: 12.6,
@@ -35,10 +35,10 @@ pub(crate) fn stretches() -> Vec<(&'static str, Scene)> {
         faults: &faults,
         interactive: false,
     };
-    let phone = StretchOptions {
+    let phone_options = StretchOptions {
         width: 390.0,
         interactive: true,
-        ..wide
+        ..wide_options
     };
     let (history, evidence_ids) = (operations(), [7, 9]);
     let no_highlight = Highlight::default();
@@ -57,28 +57,34 @@ pub(crate) fn stretches() -> Vec<(&'static str, Scene)> {
     let evidence = process_evidence();
     let draw_space_time =
         |diagram, options| space_time::draw(&topology, diagram, Some(&evidence), options);
-    let states = states();
+    let states = state_timeline();
     let draw_states = |width| state_timelines::draw(&states, width, 30.0, &faults, Some(12.43));
     vec![
         (
             "operations",
-            operations::draw(&history, no_highlight, &wide),
+            operations::draw(&history, no_highlight, &wide_options),
         ),
         (
             "operations-proof",
-            operations::draw(&history, highlight, &wide),
+            operations::draw(&history, highlight, &wide_options),
         ),
         (
             "operations-phone",
-            operations::draw(&history, highlight, &phone),
+            operations::draw(&history, highlight, &phone_options),
         ),
-        ("space-time", draw_space_time(&unselected, &wide)),
-        ("space-time-chosen", draw_space_time(&with_selection, &wide)),
+        ("space-time", draw_space_time(&unselected, &wide_options)),
+        (
+            "space-time-chosen",
+            draw_space_time(&with_selection, &wide_options),
+        ),
         (
             "space-time-counted",
-            draw_space_time(&with_histogram, &wide),
+            draw_space_time(&with_histogram, &wide_options),
         ),
-        ("space-time-phone", draw_space_time(&unselected, &phone)),
+        (
+            "space-time-phone",
+            draw_space_time(&unselected, &phone_options),
+        ),
         ("state_timelines", draw_states(860.0)),
         ("state_timelines-phone", draw_states(390.0)),
     ]
@@ -89,14 +95,14 @@ pub(crate) fn operations() -> Operations {
     let mut rng = Rng(17);
     let mut request = 0;
     let mut lane = |node: &str, user: Option<u32>| {
-        let mut at = 12.38 + 0.02 * rng.share();
+        let mut at = 12.38 + 0.02 * rng.next_fraction();
         let mut bars = Vec::new();
         while at < 12.62 {
             request += 1;
-            let duration = 0.004 + 0.04 * rng.share();
+            let duration = 0.004 + 0.04 * rng.next_fraction();
             let bar = bar(request, at, duration);
             // No operation can follow an incomplete one in its lane.
-            at = bar.to.unwrap_or(f64::INFINITY) + 0.01 * rng.share();
+            at = bar.to.unwrap_or(f64::INFINITY) + 0.01 * rng.next_fraction();
             bars.push(bar);
         }
         let node = node.to_owned();
@@ -161,12 +167,12 @@ pub(crate) fn space_time(has_selection: bool) -> SpaceTime {
     };
     let messages = (0..40).map(|number| {
         let sent = 12.39 + 0.21 * f64::from(number) / 40.0;
-        let at = sent + 0.002 + 0.02 * rng.share();
-        let from = rng.below(6) as u32;
+        let at = sent + 0.002 + 0.02 * rng.next_fraction();
+        let from = rng.next_below(6) as u32;
         Arrow {
             number,
             from,
-            to: (from + 1 + rng.below(4) as u32) % 6,
+            to: (from + 1 + rng.next_below(4) as u32) % 6,
             sent,
             fate: match number % 8 {
                 3 => Fate::Lost { at },
@@ -195,7 +201,7 @@ pub(crate) fn space_time(has_selection: bool) -> SpaceTime {
         messages: messages.collect(),
         traffic: Vec::new(),
         events: events.collect(),
-        statuses: statuses(),
+        statuses: status_spans(),
         chosen: has_selection.then(|| Chosen {
             number: 12,
             at: 12.45,
@@ -207,7 +213,7 @@ pub(crate) fn space_time(has_selection: bool) -> SpaceTime {
 }
 
 /// Three status spans: one that began before the time range, one within it, and one that has ended.
-fn statuses() -> Vec<StatusSpan> {
+fn status_spans() -> Vec<StatusSpan> {
     let status = |process, from, to, status: &str| StatusSpan {
         process,
         from,
@@ -222,7 +228,7 @@ fn statuses() -> Vec<StatusSpan> {
 }
 
 /// A state timeline with three rows, which uses every tone.
-pub(crate) fn states() -> StateTimeline {
+pub(crate) fn state_timeline() -> StateTimeline {
     let tones = [Tone::Plain, Tone::Good, Tone::Busy, Tone::Bad];
     let row = |index: u32| StateTimelineRow {
         label: format!("app/{} to a store with a long name", index + 1),

@@ -22,34 +22,34 @@ impl Rng {
     }
 
     /// A number below a bound.
-    pub(crate) fn below(&mut self, bound: u64) -> u64 {
+    pub(crate) fn next_below(&mut self, bound: u64) -> u64 {
         self.next() % bound.max(1)
     }
 
     /// A number from 0 to 1.
-    pub(crate) fn share(&mut self) -> f64 {
+    pub(crate) fn next_fraction(&mut self) -> f64 {
         (self.next() >> 11) as f64 / (1u64 << 53) as f64
     }
 }
 
 /// Builds a system node by node.
 #[derive(Default)]
-pub(crate) struct System {
+pub(crate) struct SystemBuilder {
     pub(crate) topology: Topology,
     pub(crate) frame: Frame,
 }
 
-impl System {
+impl SystemBuilder {
     /// Adds a node whose processes are up.
-    pub(crate) fn node(mut self, name: &str, kind: &str, detail: &str, replicas: u32) -> Self {
+    pub(crate) fn with_node(mut self, name: &str, kind: &str, detail: &str, replicas: u32) -> Self {
         let index = self.topology.nodes.len() as u32;
-        let first = self.topology.processes.len() as u32;
+        let first_process = self.topology.processes.len() as u32;
         self.topology.nodes.push(NodeShape {
             name: name.to_owned(),
             label: name.to_owned(),
             kind: kind.to_owned(),
             detail: detail.to_owned(),
-            first,
+            first: first_process,
             replicas,
             auxiliaries: Auxiliaries::default(),
             concurrency: (kind != "client").then_some(8),
@@ -62,7 +62,7 @@ impl System {
                 node: index,
                 zone: "eu/a".to_owned(),
             });
-            let busy = (first + replica * 3) % 9;
+            let busy = (first_process + replica * 3) % 9;
             let has_thread_limit = kind != "client" && kind != "balancer";
             self.frame.processes.push(ProcessFrame {
                 status: "up".to_owned(),
@@ -82,7 +82,7 @@ impl System {
     }
 
     /// Adds a call and its links.
-    pub(crate) fn call(mut self, from: u32, to: u32, rate: f64) -> Self {
+    pub(crate) fn with_call(mut self, from: u32, to: u32, rate: f64) -> Self {
         let route = self.topology.routes.len() as u32;
         let name = |index: u32| self.topology.nodes[index as usize].name.clone();
         self.topology.routes.push(RouteShape {
@@ -111,13 +111,13 @@ impl System {
     }
 
     /// Sets the status of a process.
-    pub(crate) fn state(mut self, process: usize, status: &str) -> Self {
+    pub(crate) fn with_status(mut self, process: usize, status: &str) -> Self {
         status.clone_into(&mut self.frame.processes[process].status);
         self
     }
 
     /// Adds an impairment to a process.
-    pub(crate) fn impaired(mut self, process: usize, kind: Kind, says: &str) -> Self {
+    pub(crate) fn with_impairment(mut self, process: usize, kind: Kind, says: &str) -> Self {
         self.frame.processes[process].impairments.push(Impairment {
             kind,
             says: says.to_owned(),
@@ -126,13 +126,13 @@ impl System {
     }
 
     /// Sets a node's column and row.
-    pub(crate) fn place(mut self, node: usize, column: f64, row: f64) -> Self {
+    pub(crate) fn with_position(mut self, node: usize, column: f64, row: f64) -> Self {
         self.topology.nodes[node].place = Some((column, row));
         self
     }
 
     /// Assigns the processes to three zones, round robin.
-    pub(crate) fn zones(mut self) -> Self {
+    pub(crate) fn with_three_zones(mut self) -> Self {
         for (index, process) in self.topology.processes.iter_mut().enumerate() {
             ["eu/a", "eu/b", "us/a"][index % 3].clone_into(&mut process.zone);
         }
@@ -140,18 +140,18 @@ impl System {
     }
 
     /// Puts messages in flight.
-    pub(crate) fn messages(mut self, count: u32) -> Self {
+    pub(crate) fn with_messages(mut self, count: u32) -> Self {
         let mut rng = Rng(7);
         for request in 0..count {
-            let link = rng.below(self.topology.links.len() as u64) as u32;
+            let link = rng.next_below(self.topology.links.len() as u64) as u32;
             let kind = if link.is_multiple_of(2) {
-                ["read", "write", "read"][rng.below(3) as usize]
+                ["read", "write", "read"][rng.next_below(3) as usize]
             } else {
-                ["success", "success", "success", "failure"][rng.below(4) as usize]
+                ["success", "success", "success", "failure"][rng.next_below(4) as usize]
             };
             self.frame.messages.push(Flight {
                 link,
-                progress: rng.share(),
+                progress: rng.next_fraction(),
                 kind: kind.to_owned(),
                 request,
                 attempt: 1,
@@ -162,7 +162,7 @@ impl System {
     }
 
     /// Draws the system's architecture diagram.
-    pub(crate) fn drawn(&self, direction: Direction, marks: &Marks) -> Scene {
+    pub(crate) fn draw_diagram(&self, direction: Direction, marks: &Marks) -> Scene {
         let layout = Layout::of(&self.topology, direction);
         diagram::draw(&self.topology, &layout, &self.frame, marks)
     }
