@@ -35,7 +35,7 @@ use js_sys::futures::spawn_local;
 /// Mounts the page behind the static shell; see [`browser::remove_shell`]. `worker` is an already started worker, if any.
 /// `import` loads optional scripts.
 pub fn open_page(worker: Option<web_sys::Worker>, import: Option<js_sys::Function>) {
-    report_panics();
+    install_panic_hook();
     browser::scripts::set_loader(import);
     let mount_point = browser::document().get_element_by_id("app");
     let mount_point = mount_point.unwrap_or_else(browser::root);
@@ -43,11 +43,11 @@ pub fn open_page(worker: Option<web_sys::Worker>, import: Option<js_sys::Functio
         let props = app::AppProps { opening };
         yew::Renderer::<app::App>::with_root_and_props(mount_point.clone(), props).render();
     };
-    spawn_local(lesson::loading::open_first(worker, show.into()));
+    spawn_local(lesson::loading::open_initial_url(worker, show.into()));
 }
 
 /// Installs a panic hook that shows an error message, so that the page does not freeze silently.
-fn report_panics() {
+fn install_panic_hook() {
     yew::set_custom_panic_hook(Box::new(|panic| {
         let root = browser::root();
         let _ = root.set_attribute("data-state", "error");

@@ -21,11 +21,11 @@ fn a_link_round_trips_through_the_address_bar() {
     let mut link = Link::open("lab=start&seed=7&rate=300/s&t=4.5s", "");
     let before = browser::window().location().search().unwrap_or_default();
     address::replace(&link.address());
-    let again = current_link();
+    let reparsed_link = current_link();
     address::replace(&format!("?{}", before.trim_start_matches('?')));
-    link.problems.clone_from(&again.problems);
-    assert_eq!(again, link);
-    let state = State::open(&Opened::of(&again).expect("a lab"));
+    link.problems.clone_from(&reparsed_link.problems);
+    assert_eq!(reparsed_link, link);
+    let state = State::open(&Opened::of(&reparsed_link).expect("a lab"));
     assert_eq!((state.seed(), state.playback.cursor()), (7, 4.5));
 }
 
@@ -33,15 +33,15 @@ fn a_link_round_trips_through_the_address_bar() {
 async fn the_page_shows_the_title_of_its_lab() {
     // The bare address would open the home page, which has a title of its own.
     address::replace("?lab=start");
-    let place = browser::document().create_element("div").expect("a div");
-    place.set_id("app");
+    let mount_point = browser::document().create_element("div").expect("a div");
+    mount_point.set_id("app");
     let body = browser::document().body().expect("a body");
-    body.append_child(&place).expect("the body takes it");
+    body.append_child(&mount_point).expect("the body takes it");
     netsplit_web::open_page(None, None);
-    while !place.has_child_nodes() {
+    while !mount_point.has_child_nodes() {
         yew::platform::time::sleep(std::time::Duration::from_millis(50)).await;
     }
-    let title = place.query_selector("h1").ok().flatten();
+    let title = mount_point.query_selector("h1").ok().flatten();
     let title = title
         .and_then(|title| title.text_content())
         .unwrap_or_default();

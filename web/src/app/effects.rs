@@ -19,19 +19,20 @@ use crate::evidence::requests::{use_latency_breakdown, use_log, use_state_tables
 use crate::evidence::time_range::zoom_factor;
 use crate::lesson::loading::InitialLink;
 use crate::playback::player::Player;
-use crate::playback::requests::{step, use_figure, use_frames, use_playing};
+use crate::playback::requests::{step_to_event, use_figure, use_frames, use_playing};
 use crate::share::address_bar::use_link;
 use crate::share::files;
 use crate::store::race::Race;
 use crate::store::{
-    Action, Dialog, Dispatch, Entry, Environment, EvidenceAction, Handle, Preferences, State,
+    Action, Dialog, Dispatch, EntryContext, Environment, EvidenceAction, Preferences, State,
+    StateHandle,
 };
 use crate::ui::listener::use_listener;
 use crate::workers::session::{Report, SessionClient};
 
 /// Subscribes to the simulation worker and installs the hooks that send it requests.
 #[hook]
-pub(crate) fn use_session(state: &Handle, client: &SessionClient, is_visible: bool) {
+pub(crate) fn use_session(state: &StateHandle, client: &SessionClient, is_visible: bool) {
     let player = use_mut_ref(|| None::<Player>);
     use_memo((), |()| {
         let (player, dispatch) = (Rc::clone(&player), state.dispatcher());
@@ -57,7 +58,9 @@ fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dis
         Report::Failed(reason) => dispatch.dispatch(Action::WorkerFailed(reason)),
         Report::Update(update) => dispatch.dispatch(Action::Updated(update)),
         Report::Response(response) => match (*response, &*player.borrow()) {
-            (Response::Written { format, text, .. }, _) => files::written(format, text, dispatch),
+            (Response::Written { format, text, .. }, _) => {
+                files::download_export(format, text, dispatch)
+            }
             (response, Some(player)) => player.receive(response),
             (response, None) => dispatch.dispatch(Action::Received(Box::new(response))),
         },
@@ -67,25 +70,28 @@ fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dis
 /// Sends run requests and pending edits to the worker. They are sent during rendering, not in an effect, so that the worker and the page work in
 /// parallel.
 #[hook]
-fn use_runs(state: &Handle, client: &SessionClient) {
+fn use_runs(state: &StateHandle, client: &SessionClient) {
     let last_requested = use_mut_ref(|| 0);
     // Delay the first run until the first lesson step is applied, because the step may change the settings and the playback time.
     let is_opening = state.runs.summary().is_none() && state.edits.is_busy();
-    if !is_opening && last_requested.replace(state.runs.newest()) != state.runs.newest() {
-        let (design, seed) = match state.comparison.pending() {
+    if !is_opening && last_requested.replace(state.runs.newest_id()) != state.runs.newest_id() {
+        let (design, seed) = match state.comparison.pending_reference() {
             Some(reference) => (&reference.design, reference.seed),
             None => (state.design(), state.seed()),
         };
         client.request(Request::Run {
-            run: state.runs.newest(),
+            run: state.runs.newest_id(),
             scenario: design.text().to_owned(),
             seed,
             at: state.playback.cursor(),
         });
     }
     let last_sent_edit = use_mut_ref(|| 0);
-    if last_sent_edit.replace(state.edits.sent()) != state.edits.sent() {
-        match (state.pending_move(), state.edits.request(&state.settings)) {
+    if last_sent_edit.replace(state.edits.sent_count()) != state.edits.sent_count() {
+        match (
+            state.pending_edit_and_run(),
+            state.edits.next_request(&state.settings),
+        ) {
             (Some(request), _) => client.make_move(request),
             (None, Some(request)) => client.request(Request::Read(request)),
             (None, None) => {}
@@ -94,16 +100,16 @@ fn use_runs(state: &Handle, client: &SessionClient) {
 }
 
 /// Requests an export of the displayed run. The file is downloaded when the response arrives.
-pub(crate) fn write(state: &State, client: &SessionClient, format: Format) {
+pub(crate) fn request_export(state: &State, client: &SessionClient, format: Format) {
     client.request(Request::Write {
-        run: state.runs.shown(),
+        run: state.runs.shown_id(),
         format,
     });
 }
 
 /// Installs the keyboard shortcuts.
 #[hook]
-pub(crate) fn use_keys(state: &Handle, client: &SessionClient) {
+pub(crate) fn use_keys(state: &StateHandle, client: &SessionClient) {
     let latest_state = use_mut_ref(|| state.clone());
     latest_state.replace(state.clone());
     let client = client.clone();
@@ -113,15 +119,15 @@ pub(crate) fn use_keys(state: &Handle, client: &SessionClient) {
             .filter(|command| !latest_state.borrow().view.is_embed() || command.works_in_embeds())
         {
             event.prevent_default();
-            execute(command, &latest_state.borrow(), &client);
+            execute_shortcut(command, &latest_state.borrow(), &client);
         }
     });
 }
 
-fn execute(command: Command, state: &Handle, client: &SessionClient) {
+fn execute_shortcut(command: Command, state: &StateHandle, client: &SessionClient) {
     let action = match command {
-        Command::Event { forward } => return step(state, client, forward),
-        Command::Control(number) => return field::focus(number),
+        Command::Event { forward } => return step_to_event(state, client, forward),
+        Command::Control(number) => return field::focus_control(number),
         Command::Play => Action::Play(!state.playback.is_playing()),
         Command::Cue { forward } => Action::Seek(state.playback.next_mark(
             forward,
@@ -157,7 +163,7 @@ fn execute(command: Command, state: &Handle, client: &SessionClient) {
 
 /// Exposes the page's status to style sheets and tests as attributes of the root element.
 #[hook]
-pub(crate) fn use_root(state: &Handle, is_drawn: bool) {
+pub(crate) fn use_root(state: &StateHandle, is_drawn: bool) {
     let status = if state.runs.is_broken() || state.is_stale() {
         "error"
     } else if state.stage().drawn_run() == 0
@@ -169,7 +175,7 @@ pub(crate) fn use_root(state: &Handle, is_drawn: bool) {
             .any(|variant| variant.result.is_none())
     {
         "loading"
-    } else if state.stage().drawn_run() == state.runs.newest() && !state.is_pending() {
+    } else if state.stage().drawn_run() == state.runs.newest_id() && !state.is_pending() {
         "ready"
     } else {
         "running"
@@ -194,7 +200,7 @@ pub(crate) fn use_root(state: &Handle, is_drawn: bool) {
 
 /// Builds the initial state from a link and the reader's preferences.
 pub(crate) fn initial_state(opening: InitialLink) -> State {
-    let entry = Entry {
+    let entry = EntryContext {
         is_home: address::is_home(),
         embeds_steps: crate::embed::wants_steps(),
         step_replaces_settings: crate::embed::step_replaces_settings(),
@@ -206,7 +212,7 @@ pub(crate) fn initial_state(opening: InitialLink) -> State {
             prefers_reduced_motion: browser::matches_media("(prefers-reduced-motion: reduce)"),
         },
         entry,
-        race: Race::read(&browser::host::text("designs").unwrap_or_default()),
+        race: Race::parse_designs(&browser::host::string_property("designs").unwrap_or_default()),
         missing: opening.missing,
     };
     State::start(&opening.link, environment)

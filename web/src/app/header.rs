@@ -59,7 +59,7 @@ fn view_switch(is_simple: bool, dispatch: &Dispatch) -> Html {
 
 #[component]
 pub(crate) fn Header(props: &HeaderProps) -> Html {
-    let send = |action: fn() -> Action| {
+    let dispatch_on_click = |action: fn() -> Action| {
         let dispatch = props.dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
     };
@@ -85,31 +85,31 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
         <header class={classes!("top", menu.then_some("open"))} onkeydown={close_on_escape}>
             <a class="logo" href={base.clone()}>{ logo() }<span>{ "Netsplit" }</span></a>
             <nav class="site" aria-label="Site">
-                <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Labs)))}>{ "Labs" }</button>
-                <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::NewDesign)))}>{ "New design" }</button>
+                <button type="button" class="quiet" aria-haspopup="dialog" onclick={dispatch_on_click(|| Action::ShowDialog(Some(Dialog::Labs)))}>{ "Labs" }</button>
+                <button type="button" class="quiet" aria-haspopup="dialog" onclick={dispatch_on_click(|| Action::ShowDialog(Some(Dialog::NewDesign)))}>{ "New design" }</button>
                 <button type="button" class="quiet square menu" aria-label="Menu" aria-expanded={menu.to_string()} onclick={toggle}>{ Icon::Menu.draw() }</button>
                 <span class="pages" onclick={close}>
-                    <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Designs)))}>{ "My designs" }</button>
+                    <button type="button" class="quiet" aria-haspopup="dialog" onclick={dispatch_on_click(|| Action::ShowDialog(Some(Dialog::Designs)))}>{ "My designs" }</button>
                     { for PAGES.iter().map(|(name, path)| html! { <a href={format!("{base}{path}")}>{ *name }</a> }) }
                 </span>
             </nav>
             <span class="crumb">{ &props.title }</span>
             <span class="gap" />
             { props.status.clone() }
-            { icon_button(Icon::Undo, "Undo", !props.steps.0, send(|| Action::Undo)) }
-            { icon_button(Icon::Redo, "Redo", !props.steps.1, send(|| Action::Redo)) }
+            { icon_button(Icon::Undo, "Undo", !props.steps.0, dispatch_on_click(|| Action::Undo)) }
+            { icon_button(Icon::Redo, "Redo", !props.steps.1, dispatch_on_click(|| Action::Redo)) }
             if let Some(changed) = props.changed {
-                <button type="button" class="quiet optional" disabled={!changed} onclick={send(|| Action::Reset)}>{ "Reset" }</button>
+                <button type="button" class="quiet optional" disabled={!changed} onclick={dispatch_on_click(|| Action::Reset)}>{ "Reset" }</button>
             }
             <span class="seed optional">{ "seed " }<b>{ props.seed }</b></span>
-            { icon_button(Icon::Dice, "New seed", false, send(|| Action::Seed(browser::new_seed()))) }
+            { icon_button(Icon::Dice, "New seed", false, dispatch_on_click(|| Action::Seed(browser::new_seed()))) }
             { props.is_simple.map(|is_simple| view_switch(is_simple, &props.dispatch)).unwrap_or_default() }
-            <button type="button" class="primary" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Share)))}>
+            <button type="button" class="primary" aria-haspopup="dialog" onclick={dispatch_on_click(|| Action::ShowDialog(Some(Dialog::Share)))}>
                 { Icon::Share.draw() }<span>{ "Share" }</span>
             </button>
             <span class="extras">
                 { icon_button(Icon::Theme, "Theme", false, cycle_theme) }
-                { icon_button(Icon::Help, "Help", false, send(|| Action::ShowDialog(Some(Dialog::Help)))) }
+                { icon_button(Icon::Help, "Help", false, dispatch_on_click(|| Action::ShowDialog(Some(Dialog::Help)))) }
             </span>
         </header>
     }

@@ -30,7 +30,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                    architecture diagram to inject a fault. Every change reruns the simulation from the start and updates all \
                    metrics, charts and verdicts. Runs are deterministic: the same link always gives the same results." }
             </p>
-            { crate::workspace::import::import_entry(&props.dispatch) }
+            { crate::workspace::import::import_prompt(&props.dispatch) }
             <p>
                 <button type="button" class="do" onclick={find_cheapest}>{ "Find the cheapest" }</button>
                 { " design that meets the SLOs, for example how many replicas you need. The optimizer, parameter sweeps and the failure search are under Compare and analyse." }

@@ -18,7 +18,7 @@ use crate::controls::{panel, prefetch};
 use crate::embed::{self, use_embed};
 use crate::evidence::change;
 use crate::evidence::notices::{
-    STALE_RESULTS_NOTICE, first_run_placeholder, notices, preview_notice, refused,
+    STALE_RESULTS_NOTICE, first_run_placeholder, notices, preview_notice, validation_errors,
 };
 use crate::evidence::panel::Panel;
 use crate::evidence::pending;
@@ -39,7 +39,7 @@ use crate::share::dialog::Share;
 use crate::share::drop::use_drop;
 use crate::simple;
 use crate::simple::controls::{use_default_curves, use_path_controls};
-use crate::store::{Dialog, Handle};
+use crate::store::{Dialog, StateHandle};
 use crate::studies::StudyCard;
 use crate::ui::first_paint::{PaintStage, use_paint_stage};
 use crate::ui::quantize_cursor;
@@ -86,24 +86,24 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let is_outdated = pending::use_outdated(&state);
     let (outdated_class, label) = (
         (is_outdated || state.is_stale()).then_some("outdated"),
-        pending::label(is_outdated),
+        pending::outdated_label(is_outdated),
     );
     let on_write = {
         let (state, client) = (state.clone(), client.clone());
-        Callback::from(move |format| effects::write(&state, &client, format))
+        Callback::from(move |format| effects::request_export(&state, &client, format))
     };
     let on_step = use_step(&state, client);
     let sheet = sheets::use_sheet(&state);
     use_reveal(&state, is_drawn && !is_simple);
     if is_embed {
-        return html! { <div class={classes!("app", "embed", outdated_class)} ref={node_ref}>{ label }{ simple::draw(&state, embed::lead(&state), paint_stage, &on_step) }</div> };
+        return html! { <div class={classes!("app", "embed", outdated_class)} ref={node_ref}>{ label }{ simple::draw(&state, embed::header_and_step(&state), paint_stage, &on_step) }</div> };
     }
     if is_simple {
         return html! {
             <div class={classes!("app", "page", "is-simple", outdated_class)} ref={node_ref}>
                 <>{ page_header(&state) }{ label }</>
-                <>{ simple::draw(&state, simple::step(&state), paint_stage, &on_step) }</>
-                { dialog(&state, on_write) }
+                <>{ simple::draw(&state, simple::titled_step_card(&state), paint_stage, &on_step) }</>
+                { active_dialog(&state, on_write) }
             </div>
         };
     }
@@ -111,53 +111,53 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let is_editing = state.workspace.is_open();
     let is_covered = !is_editing && (sheet.is_some() || is_selected);
     html! {
-        <div class={classes!("app", "page", outdated_class, is_editing.then_some("editing"), is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::class(&sheet))} ref={node_ref}>
+        <div class={classes!("app", "page", outdated_class, is_editing.then_some("editing"), is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::open_sheet_class(&sheet))} ref={node_ref}>
             <>{ page_header(&state) }{ label }</>
             <>
             { banner::draw(&state) }
-            { lesson(&state, &glossary) }
+            { lesson_panel(&state, &glossary) }
             { main_column(&state, paint_stage) }
             { panel::draw(&state, paint_stage) }
             if let Some(summary) = state.runs.summary().filter(|_| paint_stage >= PaintStage::Timeline) {
-                <Timeline summary={summary.clone()} outline={state.outline().clone()} cursor={state.playback.cursor()} event={state.playback.event().cloned()}
+                <Timeline summary={summary.clone()} outline={state.outline().clone()} cursor={state.playback.cursor()} event={state.playback.stepped_event().cloned()}
                     playing={state.playback.is_playing()} speed={state.playback.speed(state.design())} {on_step} dispatch={state.dispatcher()} />
             }
-            { sheets::buttons(&sheet) }
+            { sheets::toggle_buttons(&sheet) }
             </>
-            { dialog(&state, on_write) }
+            { active_dialog(&state, on_write) }
         </div>
     }
 }
 
 /// A callback that steps to the next or previous event. It is memoised, because a new callback would re-render the timeline.
 #[hook]
-fn use_step(state: &Handle, client: SessionClient) -> Callback<bool> {
+fn use_step(state: &StateHandle, client: SessionClient) -> Callback<bool> {
     let view = (
         state.view.is_simple(),
         state.stage().drawn_figure().is_some(),
     );
     let (dependencies, state) = (
-        (state.runs.shown(), state.playback.cursor(), view),
+        (state.runs.shown_id(), state.playback.cursor(), view),
         state.clone(),
     );
     use_callback(dependencies, move |forward, _| {
-        requests::step(&state, &client, forward);
+        requests::step_to_event(&state, &client, forward);
     })
 }
 
-fn lesson(state: &Handle, glossary: &Shared<Vec<Term>>) -> Html {
+fn lesson_panel(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
     let story = || html! { if !state.workspace.is_open() { { story::draw(state, glossary) } } };
     challenge::draw(state).unwrap_or_else(story)
 }
 
-fn page_header(state: &Handle) -> Html {
+fn page_header(state: &StateHandle) -> Html {
     html! {
         <Header title={state.outline().title.clone()} seed={state.seed()} steps={(state.settings.can_undo(), state.settings.can_redo())}
-            changed={(state.settings.is_challenge() || !state.is_user_design()).then(|| state.settings.is_changed())} theme={state.view.theme()} is_simple={(!state.settings.is_challenge() && !state.workspace.is_open()).then_some(state.view.is_simple())} status={designs::autosave(state)} dispatch={state.dispatcher()} />
+            changed={(state.settings.is_challenge() || !state.is_user_design()).then(|| state.settings.is_changed())} theme={state.view.theme()} is_simple={(!state.settings.is_challenge() && !state.workspace.is_open()).then_some(state.view.is_simple())} status={designs::autosave_element(state)} dispatch={state.dispatcher()} />
     }
 }
 
-fn main_column(state: &Handle, paint_stage: PaintStage) -> Html {
+fn main_column(state: &StateHandle, paint_stage: PaintStage) -> Html {
     let Some(summary) = state.runs.summary().cloned() else {
         return html! {
             <main class="main">
@@ -167,17 +167,17 @@ fn main_column(state: &Handle, paint_stage: PaintStage) -> Html {
     };
     let cursor = quantize_cursor(state.playback.cursor(), summary.duration);
     let dispatch = state.dispatcher();
-    let why = state.panel.breakdown(state.runs.shown()).cloned();
+    let latency_breakdown = state.panel.breakdown(state.runs.shown_id()).cloned();
     let is_guided = !state.outline().tries.is_empty() && !state.workspace.is_open();
     let has_panel = paint_stage >= PaintStage::Panel;
     let reference = state
         .comparison
-        .reference()
+        .reference_run()
         .filter(|reference_run| {
-            state.comparison.baseline().is_some() || reference_run.run != state.runs.shown()
+            state.comparison.baseline().is_some() || reference_run.run != state.runs.shown_id()
         })
         .cloned();
-    let earlier = reference
+    let reference_summary = reference
         .as_ref()
         .map(|reference_run| reference_run.summary.clone());
     let results = html! {
@@ -185,14 +185,14 @@ fn main_column(state: &Handle, paint_stage: PaintStage) -> Html {
             { preview_notice(state) }
             if let Some(baseline) = state.comparison.baseline() {
                 <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
-                    names={state.comparison.names().clone()} dispatch={dispatch.clone()} />
+                    names={state.comparison.run_names().clone()} dispatch={dispatch.clone()} />
             }
             <Verdicts highlighted={(**state.lesson.highlighted()).clone()} is_dragging={state.settings.is_dragging() && state.sliders.active().is_some()}
                 assumed={state.design().assumed_slos().to_vec()}
                 is_stale={state.is_stale()} summary={summary.clone()} baseline={state.comparison.baseline().cloned()} proof={state.panel.evidence().proof.clone()}
-                entries={state.panel.evidence().proof.as_ref().filter(|_| state.settings.original().locks().is_none()).map(|_| state.edits.entries().clone())} dispatch={dispatch.clone()} />
+                entries={state.panel.evidence().proof.as_ref().filter(|_| state.settings.original().locks().is_none()).map(|_| state.edits.field_inputs().clone())} dispatch={dispatch.clone()} />
             <Tiles featured={state.outline().tiles.clone()} summary={summary.clone()} baseline={state.comparison.baseline().cloned()} highlighted={state.lesson.highlighted().clone()}
-                earlier={earlier.filter(|_| state.comparison.baseline().is_none())} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
+                earlier={reference_summary.filter(|_| state.comparison.baseline().is_none())} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
             { change::draw(state, html! { "Change a setting to see what it does, and why." }) }
         </>
     };
@@ -201,7 +201,7 @@ fn main_column(state: &Handle, paint_stage: PaintStage) -> Html {
             if state.workspace.is_open() {
                 { workspace::draw(state, results) }
             } else {
-                { refused(state, STALE_RESULTS_NOTICE) }
+                { validation_errors(state, STALE_RESULTS_NOTICE) }
                 { results }
                 if paint_stage >= PaintStage::Diagram { { stage::draw(state) } }
             }
@@ -211,14 +211,14 @@ fn main_column(state: &Handle, paint_stage: PaintStage) -> Html {
             }
             if has_panel {
                 <Panel {summary} baseline={reference} cursor={state.playback.cursor()} tab={state.panel.tab()} log={state.panel.log().clone()} sought={state.panel.log_filter().clone()}
-                    chart={state.panel.chart().map(str::to_owned).filter(|_| paint_stage == PaintStage::Complete)} evidence_view={state.panel.evidence().clone()} stretch={state.panel.time_range()} {why} requests={state.panel.requests()}
+                    chart={state.panel.linked_chart().map(str::to_owned).filter(|_| paint_stage == PaintStage::Complete)} evidence_view={state.panel.evidence().clone()} stretch={state.panel.time_range()} why={latency_breakdown} requests={state.panel.traced_requests()}
                     is_sliding={state.settings.is_dragging() && state.sliders.active().is_some()} {dispatch} />
             }
         </main>
     }
 }
 
-fn dialog(state: &Handle, on_write: Callback<Format>) -> Html {
+fn active_dialog(state: &StateHandle, on_write: Callback<Format>) -> Html {
     let dispatch = state.dispatcher();
     match state.view.dialog() {
         None => Html::default(),

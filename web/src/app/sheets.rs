@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use crate::browser;
-use crate::store::{Handle, Reveal, Tab};
+use crate::store::{Reveal, StateHandle, Tab};
 use crate::ui::is_phone;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -27,7 +27,7 @@ pub(crate) type SheetHandle = UseStateHandle<Option<Sheet>>;
 
 /// Tracks the open sheet. Navigating to a tab or to evidence opens the charts sheet.
 #[hook]
-pub(crate) fn use_sheet(state: &Handle) -> SheetHandle {
+pub(crate) fn use_sheet(state: &StateHandle) -> SheetHandle {
     let sheet = use_state_eq(|| None);
     let (setter, selection) = (sheet.setter(), state.inspector.selection().cloned());
     use_effect_with(selection, move |selection| {
@@ -53,7 +53,7 @@ pub(crate) fn use_sheet(state: &Handle) -> SheetHandle {
         .filter(|proof| proof.evidence.is_some());
     let requested_view = evidence
         .map(|proof| proof.badge.clone())
-        .or(state.panel.chart().map(str::to_owned));
+        .or(state.panel.linked_chart().map(str::to_owned));
     use_effect_with(
         (state.panel.tab(), requested_view),
         move |(tab, requested_view)| {
@@ -63,7 +63,7 @@ pub(crate) fn use_sheet(state: &Handle) -> SheetHandle {
         },
     );
     let setter = sheet.setter();
-    use_effect_with(state.lesson.reveal(), move |reveal| match reveal {
+    use_effect_with(state.lesson.scroll_request(), move |reveal| match reveal {
         // A lesson step may request the tab that is already selected, which does not trigger the effect above.
         (_, Reveal::Panel) => setter.set(Some(Sheet::Charts)),
         (1.., Reveal::Results) => setter.set(None),
@@ -90,7 +90,7 @@ fn reveal_related_content(sheet: Sheet) {
 }
 
 /// The page's CSS class for the open sheet.
-pub(crate) fn class(open_sheet: &SheetHandle) -> Option<&'static str> {
+pub(crate) fn open_sheet_class(open_sheet: &SheetHandle) -> Option<&'static str> {
     let entry = SHEETS
         .iter()
         .find(|(sheet, ..)| Some(*sheet) == **open_sheet);
@@ -98,7 +98,7 @@ pub(crate) fn class(open_sheet: &SheetHandle) -> Option<&'static str> {
 }
 
 /// The buttons that toggle the sheets.
-pub(crate) fn buttons(open: &SheetHandle) -> Html {
+pub(crate) fn toggle_buttons(open: &SheetHandle) -> Html {
     let button = |(sheet, name, class): (Sheet, &'static str, &'static str)| {
         let (is_open, open) = (**open == Some(sheet), open.clone());
         let toggle = move |_: MouseEvent| open.set((!is_open).then_some(sheet));

@@ -48,7 +48,7 @@ impl Command {
     /// True if an embed handles this command. It leaves other keys to the host page, which may be a slide deck that needs the arrow keys.
     pub(crate) fn works_in_embeds(self) -> bool {
         let is_standalone =
-            !crate::browser::host::get("inElement").is_some_and(|flag| flag.is_truthy());
+            !crate::browser::host::property("inElement").is_some_and(|flag| flag.is_truthy());
         match self {
             Self::Play | Self::Cue { .. } | Self::Control(_) | Self::Undo | Self::Redo => true,
             Self::Share | Self::Labs | Self::Help | Self::Remove => false,
@@ -82,47 +82,55 @@ pub(crate) const BINDINGS: &[Binding] = &[
     Binding {
         keys: "Space",
         description: "Play or pause",
-        matcher: |press| press.without_modifiers(" ", Command::Play),
+        matcher: |press| press.match_plain_key(" ", Command::Play),
     },
     Binding {
         keys: "Left, Right",
         description: "Go to the previous or next message, or event in Explore",
-        matcher: |press| press.arrow(false).map(|forward| Command::Event { forward }),
+        matcher: |press| {
+            press
+                .arrow_direction(false)
+                .map(|forward| Command::Event { forward })
+        },
     },
     Binding {
         keys: "Shift + Left, Right",
         description: "Go to the previous or next fault or cue (a notable moment, marked by a diamond on the timeline)",
-        matcher: |press| press.arrow(true).map(|forward| Command::Cue { forward }),
+        matcher: |press| {
+            press
+                .arrow_direction(true)
+                .map(|forward| Command::Cue { forward })
+        },
     },
     Binding {
         keys: "Home",
         description: "Go to the start of the run",
-        matcher: |press| press.without_modifiers("Home", Command::Start),
+        matcher: |press| press.match_plain_key("Home", Command::Start),
     },
     Binding {
         keys: "End",
         description: "Go to the end of the run",
-        matcher: |press| press.without_modifiers("End", Command::End),
+        matcher: |press| press.match_plain_key("End", Command::End),
     },
     Binding {
         keys: "1 to 9",
         description: "Focus the lab's first to ninth control, according to the digit pressed",
-        matcher: |press| press.number().map(Command::Control),
+        matcher: |press| press.digit_index().map(Command::Control),
     },
     Binding {
         keys: "C",
         description: "Pin this run for comparison, or unpin it",
-        matcher: |press| press.without_modifiers("c", Command::Pin),
+        matcher: |press| press.match_plain_key("c", Command::Pin),
     },
     Binding {
         keys: "S",
         description: "Open the Share dialog",
-        matcher: |press| press.without_modifiers("s", Command::Share),
+        matcher: |press| press.match_plain_key("s", Command::Share),
     },
     Binding {
         keys: "G",
         description: "Open the list of labs",
-        matcher: |press| press.without_modifiers("g", Command::Labs),
+        matcher: |press| press.match_plain_key("g", Command::Labs),
     },
     Binding {
         keys: "?",
@@ -132,37 +140,45 @@ pub(crate) const BINDINGS: &[Binding] = &[
     Binding {
         keys: "Esc",
         description: "Close the dialog or clear the selection",
-        matcher: |press| press.without_modifiers("Escape", Command::Deselect),
+        matcher: |press| press.match_plain_key("Escape", Command::Deselect),
     },
     Binding {
         keys: "Delete",
         description: "In the workspace: remove the selected node or call",
-        matcher: |press| press.without_modifiers("Delete", Command::Remove),
+        matcher: |press| press.match_plain_key("Delete", Command::Remove),
     },
     Binding {
         keys: "+, \u{2212}",
         description: "Operations and Space-time tabs: zoom in or out",
-        matcher: |press| press.zoom().map(|zoom_in| Command::Zoom { zoom_in }),
+        matcher: |press| {
+            press
+                .zoom_direction()
+                .map(|zoom_in| Command::Zoom { zoom_in })
+        },
     },
     Binding {
         keys: "Comma, period",
         description: "Operations and Space-time tabs: pan earlier or later",
-        matcher: |press| press.pan().map(|forward| Command::Pan { forward }),
+        matcher: |press| {
+            press
+                .pan_direction()
+                .map(|forward| Command::Pan { forward })
+        },
     },
     Binding {
         keys: "0",
         description: "Operations and Space-time tabs: show the whole run",
-        matcher: |press| press.without_modifiers("0", Command::Whole),
+        matcher: |press| press.match_plain_key("0", Command::Whole),
     },
     Binding {
         keys: "Ctrl + Z",
         description: "Undo",
-        matcher: |press| press.undo(false).then_some(Command::Undo),
+        matcher: |press| press.is_undo_key(false).then_some(Command::Undo),
     },
     Binding {
         keys: "Ctrl + Shift + Z",
         description: "Redo",
-        matcher: |press| press.undo(true).then_some(Command::Redo),
+        matcher: |press| press.is_undo_key(true).then_some(Command::Redo),
     },
 ];
 
@@ -178,18 +194,18 @@ impl KeyPress {
                 .and_then(|target| target.closest(selector).ok());
             ancestor.flatten().is_some()
         };
-        let control = event.ctrl_key() || event.meta_key();
+        let has_ctrl_or_meta = event.ctrl_key() || event.meta_key();
         // Ctrl + Z still applies in sliders, checkboxes and menus, because only text fields have their own undo.
         let is_typing = is_inside(
             "dialog, textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio])",
-        ) || !control && is_inside("input, select");
+        ) || !has_ctrl_or_meta && is_inside("input, select");
         let activates_button = event.key() == " " && is_inside("button, a, summary, [role=button]");
         let is_handled =
             event.default_prevented() || event.alt_key() || is_typing || activates_button;
         (!is_handled).then(|| Self {
             key: event.key(),
             shift: event.shift_key(),
-            control,
+            control: has_ctrl_or_meta,
         })
     }
 
@@ -197,11 +213,11 @@ impl KeyPress {
         BINDINGS.iter().find_map(|binding| (binding.matcher)(self))
     }
 
-    fn without_modifiers(&self, key: &str, command: Command) -> Option<Command> {
+    fn match_plain_key(&self, key: &str, command: Command) -> Option<Command> {
         (self.key == key && !self.shift && !self.control).then_some(command)
     }
 
-    fn arrow(&self, shift: bool) -> Option<bool> {
+    fn arrow_direction(&self, shift: bool) -> Option<bool> {
         let forward = match self.key.as_str() {
             "ArrowRight" => true,
             "ArrowLeft" => false,
@@ -210,13 +226,13 @@ impl KeyPress {
         (self.shift == shift && !self.control).then_some(forward)
     }
 
-    fn number(&self) -> Option<u32> {
+    fn digit_index(&self) -> Option<u32> {
         let digit = self.key.parse::<u32>().ok().filter(|_| !self.control)?;
         (1..=9).contains(&digit).then(|| digit - 1)
     }
 
     /// Matches a zoom key: true to zoom in, false to zoom out. Shift is ignored, because some keyboard layouts need it for `+`.
-    fn zoom(&self) -> Option<bool> {
+    fn zoom_direction(&self) -> Option<bool> {
         let zoom_in = match self.key.as_str() {
             "+" | "=" => true,
             "-" => false,
@@ -225,7 +241,7 @@ impl KeyPress {
         (!self.control).then_some(zoom_in)
     }
 
-    fn pan(&self) -> Option<bool> {
+    fn pan_direction(&self) -> Option<bool> {
         let forward = match self.key.as_str() {
             "." => true,
             "," => false,
@@ -234,7 +250,7 @@ impl KeyPress {
         (!self.shift && !self.control).then_some(forward)
     }
 
-    fn undo(&self, shift: bool) -> bool {
+    fn is_undo_key(&self, shift: bool) -> bool {
         self.control && self.shift == shift && self.key.eq_ignore_ascii_case("z")
     }
 }
@@ -243,7 +259,7 @@ impl KeyPress {
 mod tests {
     use super::*;
 
-    fn press(key: &str, shift: bool, control: bool) -> Option<Command> {
+    fn command_for_key(key: &str, shift: bool, control: bool) -> Option<Command> {
         let key = key.to_owned();
         KeyPress {
             key,
@@ -255,37 +271,40 @@ mod tests {
 
     #[test]
     fn shortcuts_map_to_their_documented_commands() {
-        assert_eq!(press(" ", false, false), Some(Command::Play));
+        assert_eq!(command_for_key(" ", false, false), Some(Command::Play));
         assert_eq!(
-            press("ArrowLeft", false, false),
+            command_for_key("ArrowLeft", false, false),
             Some(Command::Event { forward: false })
         );
         assert_eq!(
-            press("ArrowRight", true, false),
+            command_for_key("ArrowRight", true, false),
             Some(Command::Cue { forward: true })
         );
-        assert_eq!(press("3", false, false), Some(Command::Control(2)));
-        assert_eq!(press("z", false, true), Some(Command::Undo));
-        assert_eq!(press("Z", true, true), Some(Command::Redo));
-        assert_eq!(press("?", true, false), Some(Command::Help));
         assert_eq!(
-            press("+", true, false),
+            command_for_key("3", false, false),
+            Some(Command::Control(2))
+        );
+        assert_eq!(command_for_key("z", false, true), Some(Command::Undo));
+        assert_eq!(command_for_key("Z", true, true), Some(Command::Redo));
+        assert_eq!(command_for_key("?", true, false), Some(Command::Help));
+        assert_eq!(
+            command_for_key("+", true, false),
             Some(Command::Zoom { zoom_in: true })
         );
         assert_eq!(
-            press(",", false, false),
+            command_for_key(",", false, false),
             Some(Command::Pan { forward: false })
         );
-        assert_eq!(press("0", false, false), Some(Command::Whole));
+        assert_eq!(command_for_key("0", false, false), Some(Command::Whole));
     }
 
     #[test]
     fn browser_shortcuts_are_not_intercepted() {
         for key in ["s", "c", "g", "1", "ArrowLeft", "Home"] {
-            assert_eq!(press(key, false, true), None, "Ctrl + {key}");
+            assert_eq!(command_for_key(key, false, true), None, "Ctrl + {key}");
         }
-        assert_eq!(press("0", false, true), None);
-        assert_eq!(press("+", false, true), None);
-        assert_eq!(press("Tab", false, false), None);
+        assert_eq!(command_for_key("0", false, true), None);
+        assert_eq!(command_for_key("+", false, true), None);
+        assert_eq!(command_for_key("Tab", false, false), None);
     }
 }

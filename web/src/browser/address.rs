@@ -15,7 +15,7 @@ pub const TOO_LONG: usize = 8_000;
 
 /// Returns the query and the fragment. If they name no scenario, the lab comes from `data-lab`.
 pub fn parts() -> (String, String) {
-    if let Some(parts) = host::text("query").zip(host::text("fragment")) {
+    if let Some(parts) = host::string_property("query").zip(host::string_property("fragment")) {
         return parts;
     }
     let location = window().location();
@@ -57,7 +57,7 @@ fn location_part(
 
 /// The site's base URL, which is available even in a sandboxed frame.
 pub fn base() -> String {
-    if let Some(home) = host::text("home") {
+    if let Some(home) = host::string_property("home") {
         return home;
     }
     let base = browser::document().base_uri().ok().flatten();

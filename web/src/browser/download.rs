@@ -10,7 +10,7 @@ use super::address;
 ///
 /// # Errors
 /// The reason why it could not be fetched.
-pub(crate) async fn read(address: &str) -> Result<Option<String>, String> {
+pub(crate) async fn fetch_text(address: &str) -> Result<Option<String>, String> {
     const NOT_FOUND: u16 = 404;
     let error_message = |cause: JsValue| {
         let cause = cause.dyn_into::<js_sys::Error>();
@@ -49,18 +49,18 @@ async fn fetch(address: &str) -> Result<Response, JsValue> {
 }
 
 /// Explains why a feature that needs the tools binary is unavailable. The message has no trailing period.
-pub(crate) async fn explain_failure(feature: &str) -> String {
+pub(crate) async fn explain_tools_failure(feature: &str) -> String {
     // `cargo xtask serve` builds the tools binary after the page.
     if super::root().has_attribute("data-building") {
         return format!(
             "{feature} cannot load yet, because the tools are still building. Reload the page when the terminal says that they are ready"
         );
     }
-    explain_missing(feature).await
+    explain_missing_file(feature).await
 }
 
 /// Explains why one of the page's own files could not be loaded. The message has no trailing period.
-pub(crate) async fn explain_missing(feature: &str) -> String {
+pub(crate) async fn explain_missing_file(feature: &str) -> String {
     let reason = if is_redeployed().await == Some(true) {
         "cannot load, because Netsplit was updated after this tab was opened. Reload the page, which keeps your design and settings"
     } else {
@@ -73,7 +73,7 @@ pub(crate) async fn explain_missing(feature: &str) -> String {
 async fn is_redeployed() -> Option<bool> {
     let script = super::find("script[data-page-js]")?;
     // The query string bypasses HTTP caches.
-    let page = read(&format!(
+    let page = fetch_text(&format!(
         "{}index.html?{}",
         address::base(),
         js_sys::Date::now()

@@ -59,8 +59,8 @@ pub fn now() -> f64 {
 
 /// True if a media query matches.
 pub fn matches_media(query: &str) -> bool {
-    let list = window().match_media(query).ok().flatten();
-    list.is_some_and(|list| list.matches())
+    let media_query = window().match_media(query).ok().flatten();
+    media_query.is_some_and(|list| list.matches())
 }
 
 /// The first element that matches a selector.
@@ -105,7 +105,7 @@ pub async fn yield_now() {
 
 /// Downloads text as a file.
 pub fn save(name: &str, mime_type: &str, text: &str) {
-    if let Some(blob) = blob(text, mime_type) {
+    if let Some(blob) = text_blob(text, mime_type) {
         download(name, &blob);
     }
 }
@@ -127,10 +127,10 @@ pub fn with_object_url<T>(
     mime_type: &str,
     work: impl FnOnce(&str) -> Option<T>,
 ) -> Option<T> {
-    with_blob_url(&blob(text, mime_type)?, work)
+    with_blob_url(&text_blob(text, mime_type)?, work)
 }
 
-fn blob(text: &str, mime_type: &str) -> Option<Blob> {
+fn text_blob(text: &str, mime_type: &str) -> Option<Blob> {
     let options = BlobPropertyBag::new();
     options.set_type(mime_type);
     let parts = js_sys::Array::of1(&text.into());

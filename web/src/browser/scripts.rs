@@ -17,8 +17,8 @@ pub fn set_loader(import: Option<Function>) {
 
 /// Loads a script and returns its module; `None` if that fails.
 pub(crate) async fn import(script: &str) -> Option<JsValue> {
-    let import = SCRIPT_LOADER.with_borrow(Clone::clone)?;
-    let module = import.call1(&JsValue::NULL, &script.into()).ok()?;
+    let loader = SCRIPT_LOADER.with_borrow(Clone::clone)?;
+    let module = loader.call1(&JsValue::NULL, &script.into()).ok()?;
     module.dyn_into::<Promise>().ok()?.await.ok()
 }
 
@@ -45,7 +45,7 @@ pub(crate) async fn call(script: &str, name: &str, argument: &JsValue) -> Result
         Ok(text) => Ok(text.as_string().unwrap_or_default()),
         Err(error) => Err(match error.as_string() {
             Some(sentence) => sentence,
-            None => super::download::explain_failure("This feature").await + ".",
+            None => super::download::explain_tools_failure("This feature").await + ".",
         }),
     }
 }

@@ -70,14 +70,14 @@ pub(crate) fn Analysis(props: &AnalysisProps) -> Html {
             <button type="button" aria-expanded={is_open.to_string()} onclick={set_open.reform(move |_| !is_open)}>
                 { Icon::Swap.draw() }{ "Compare and analyse" }
             </button>
-            if is_open { { items(props, set_open) } }
+            if is_open { { menu_items(props, set_open) } }
         </div>
     }
 }
 
-fn items(props: &AnalysisProps, set_open: Callback<bool>) -> Html {
+fn menu_items(props: &AnalysisProps, set_open: Callback<bool>) -> Html {
     let dispatch = props.dispatch.clone();
-    let choose = Callback::from(move |action| {
+    let on_choose = Callback::from(move |action| {
         set_open.emit(false);
         dispatch.dispatch(action);
     });
@@ -89,9 +89,9 @@ fn items(props: &AnalysisProps, set_open: Callback<bool>) -> Html {
     };
     html! {
         <ul>
-            { for baseline_items.iter().chain(&STUDY_ITEMS).map(|&(label, action)| item(label, choose.reform(move |_| action()))) }
+            { for baseline_items.iter().chain(&STUDY_ITEMS).map(|&(label, action)| item(label, on_choose.reform(move |_| action()))) }
             if let Some(want) = props.violated.clone() {
-                { item("When was failure inevitable?", choose.reform(move |_| Action::Study(Some(Topic::Inevitable(want.clone()))))) }
+                { item("When was failure inevitable?", on_choose.reform(move |_| Action::Study(Some(Topic::Inevitable(want.clone()))))) }
             }
         </ul>
     }

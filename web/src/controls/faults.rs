@@ -22,14 +22,14 @@ pub(crate) struct FaultsProps {
 
 #[component]
 pub(crate) fn Faults(props: &FaultsProps) -> Html {
-    let count = props.design.faults;
-    let list = use_memo(props.design.clone(), |design| FaultList::of(design));
+    let fault_count = props.design.faults;
+    let fault_list = use_memo(props.design.clone(), |design| FaultList::of(design));
     let expanded_index = use_state(|| None::<u32>);
-    let previous_count = use_mut_ref(|| count);
+    let previous_count = use_mut_ref(|| fault_count);
     {
         let expanded_index = expanded_index.clone();
-        let is_from_slider = list.ends_with_slider();
-        use_effect_with(count, move |count| {
+        let is_from_slider = fault_list.ends_with_slider();
+        use_effect_with(fault_count, move |count| {
             let previous_count = previous_count.replace(*count);
             // Expand a new fault. Collapse after a removal, which shifts the indices.
             if *count != previous_count {
@@ -37,19 +37,19 @@ pub(crate) fn Faults(props: &FaultsProps) -> Html {
             }
         });
     }
-    if count == 0 {
+    if fault_count == 0 {
         return Html::default();
     }
     html! {
         <section class="faults">
             <h2>{ "Faults" }</h2>
-            <ul>{ for (0..count).map(|index| entry(props, &list, index, &expanded_index)) }</ul>
+            <ul>{ for (0..fault_count).map(|index| fault_row(props, &fault_list, index, &expanded_index)) }</ul>
         </section>
     }
 }
 
 /// The row of one declared fault, which also represents any faults derived from it.
-fn entry(
+fn fault_row(
     props: &FaultsProps,
     list: &FaultList,
     index: u32,

@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 use crate::store::{Action, ActiveSlider, Dispatch, FieldInput};
-use crate::ui::typed;
+use crate::ui::input_value;
 use netsplit_session::internal::Scale;
 
 /// Maximum number of options shown as buttons instead of a drop-down list.
@@ -36,30 +36,30 @@ pub(crate) struct ControlProps {
 }
 
 impl ControlProps {
-    fn problem(&self) -> Option<&str> {
+    fn input_error(&self) -> Option<&str> {
         self.entry.as_ref()?.problem.as_deref()
     }
 
     /// The pending value, or else the current one.
-    fn text(&self) -> &str {
+    fn displayed_text(&self) -> &str {
         let pending_input = self.entry.as_ref().filter(|entry| entry.problem.is_none());
         pending_input.map_or(&self.control.text, |entry| &entry.text)
     }
 
     /// Converts a typed label to its value. Other text is treated as a value.
-    fn value_of(&self, input_text: String) -> String {
+    fn value_for_label(&self, input_text: String) -> String {
         let matching_label = self
             .control
             .labels
             .iter()
             .find(|(_, label)| label == input_text.trim());
         matching_label.map_or_else(
-            || with_unit(&self.control, input_text),
+            || with_percent_sign(&self.control, input_text),
             |(value, _)| value.clone(),
         )
     }
 
-    fn set(&self, text: String, dragging: bool) {
+    fn set_value(&self, text: String, dragging: bool) {
         self.dispatch.dispatch(Action::Set {
             name: self.control.name.clone(),
             text,
@@ -68,7 +68,7 @@ impl ControlProps {
     }
 
     /// A callback that sets a value.
-    fn setter(&self, text: String) -> Callback<MouseEvent> {
+    fn set_on_click(&self, text: String) -> Callback<MouseEvent> {
         let (name, dispatch) = (self.control.name.clone(), self.dispatch.clone());
         Callback::from(move |_| {
             dispatch.dispatch(Action::Set {
@@ -80,7 +80,7 @@ impl ControlProps {
     }
 
     /// An element id for ARIA references, with unsafe characters replaced.
-    fn id(&self, part: &str) -> String {
+    fn element_id(&self, part: &str) -> String {
         let sanitize = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
         let name: String = self.control.name.chars().map(sanitize).collect();
         let prefix = if self.in_step { "step" } else { "c" };
@@ -89,7 +89,7 @@ impl ControlProps {
 }
 
 /// Appends `%` to a bare number typed in a percentage field. Without it, the number would be parsed as a ratio, as in files and links.
-pub(crate) fn with_unit(control: &ControlState, typed: String) -> String {
+pub(crate) fn with_percent_sign(control: &ControlState, typed: String) -> String {
     let is_percentage = matches!(
         control.editor,
         Editor::Slider {
@@ -111,7 +111,7 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
     let (is_changed, original) = (control.is_changed(), control.label_of(&control.original));
     let field = match &control.editor {
         Editor::Slider { .. } | Editor::Text => html! { <ValueField ..props.clone() /> },
-        Editor::Flag => flag(props),
+        Editor::Flag => flag_switch(props),
         Editor::Choice { .. } | Editor::Several { .. } | Editor::Part => Html::default(),
     };
     let lower_editor = match &control.editor {
@@ -130,7 +130,7 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
                 .map_or_else(fine_scale, |(scale, _)| scale.clone());
             html! { <Slider scale={scale} kind={*kind} magnitude={*magnitude} control={props.clone()} /> }
         }
-        Editor::Choice { options } => choice(props, options),
+        Editor::Choice { options } => choice_field(props, options),
         Editor::Several { options } => multi_select(props, options),
         Editor::Flag | Editor::Text | Editor::Part => Html::default(),
     };
@@ -138,9 +138,9 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
         <div class={classes!("field", is_changed.then_some("changed"), props.target.is_some().then_some("wanted"))} data-control={(!props.in_step).then(|| control.name.clone())}
             data-step-control={props.in_step.then(|| control.name.clone())}>
             <div class="row">
-                <span class="label" id={props.id("label")} title={control.help.clone()}>{ &control.label }</span>
+                <span class="label" id={props.element_id("label")} title={control.help.clone()}>{ &control.label }</span>
                 if is_changed {
-                    <button type="button" class="reset" onclick={props.setter(control.original.clone())}
+                    <button type="button" class="reset" onclick={props.set_on_click(control.original.clone())}
                         title={format!("Reset to {original}")} aria-label={format!("Reset {} to {original}", control.label)} />
                 }
                 <span class="gap" />
@@ -148,8 +148,8 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
             </div>
             { lower_editor }
             <p class="help">{ &control.help }</p>
-            if let Some(problem) = props.problem() {
-                <p class="refusal" id={props.id("problem")} role="status">{ problem }</p>
+            if let Some(problem) = props.input_error() {
+                <p class="refusal" id={props.element_id("problem")} role="status">{ problem }</p>
             }
         </div>
     }
@@ -169,13 +169,13 @@ fn ValueField(props: &ControlProps) -> Html {
     let size = (label != text).then(|| label.chars().count());
     let oninput = {
         let draft = draft.clone();
-        Callback::from(move |event: InputEvent| draft.set(Some(typed(&event))))
+        Callback::from(move |event: InputEvent| draft.set(Some(input_value(&event))))
     };
     let commit = {
         let (draft, props) = (draft.clone(), props.clone());
         Callback::from(move |_: Event| {
             if let Some(text) = (*draft).clone() {
-                props.set(props.value_of(text), false);
+                props.set_value(props.value_for_label(text), false);
                 draft.set(None);
             }
         })
@@ -186,13 +186,13 @@ fn ValueField(props: &ControlProps) -> Html {
         }
     });
     let is_wide = matches!(props.control.editor, Editor::Text);
-    let is_invalid = props.problem().is_some();
+    let is_invalid = props.input_error().is_some();
     html! {
         <input type="text" class={classes!("num", is_wide.then_some("wide"), size.map(|_| "word"))} {value} {oninput} onchange={commit} onkeydown={discard_on_escape}
             spellcheck="false" autocomplete="off" size={size.unwrap_or(8).to_string()}
-            aria-labelledby={props.id("label")}
+            aria-labelledby={props.element_id("label")}
             aria-invalid={is_invalid.then_some("true")}
-            aria-describedby={is_invalid.then(|| props.id("problem"))} />
+            aria-describedby={is_invalid.then(|| props.element_id("problem"))} />
     }
 }
 
@@ -221,10 +221,10 @@ fn Slider(props: &SliderProps) -> Html {
     // Keep the thumb at the dragged position until the worker responds.
     let dragged_to = use_mut_ref(|| None::<u32>);
     let is_pending = |dragged_to: &u32| {
-        control.entry.is_some() && kind.print(scale.value(*dragged_to)) == control.text()
+        control.entry.is_some() && kind.print(scale.value(*dragged_to)) == control.displayed_text()
     };
     let position = dragged_to.borrow().filter(is_pending).unwrap_or(position);
-    let enter = {
+    let activate_slider = {
         let (scale, kind, control) = (scale.clone(), *kind, control.clone());
         move |to: u32| {
             control.dispatch.dispatch(Action::EnterSlider(ActiveSlider {
@@ -236,25 +236,32 @@ fn Slider(props: &SliderProps) -> Html {
             }));
         }
     };
-    let slide = {
-        let (scale, kind, control, enter) = (scale.clone(), *kind, control.clone(), enter.clone());
+    let move_slider = {
+        let (scale, kind, control, enter) = (
+            scale.clone(),
+            *kind,
+            control.clone(),
+            activate_slider.clone(),
+        );
         move |position: u32, dragging| {
             dragged_to.replace(Some(position));
-            control.set(kind.print(scale.value(position)), dragging);
+            control.set_value(kind.print(scale.value(position)), dragging);
             enter(position);
         }
     };
-    let enter = Callback::from(move |()| enter(position));
+    let enter = Callback::from(move |()| activate_slider(position));
     let leave = use_leave(control);
     let oninput = {
-        let slide = slide.clone();
-        Callback::from(move |event: InputEvent| slide(typed(&event).parse().unwrap_or(0), true))
+        let slide = move_slider.clone();
+        Callback::from(move |event: InputEvent| {
+            slide(input_value(&event).parse().unwrap_or(0), true)
+        })
     };
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
-        if let Some(step) = step_of(&event.key()) {
+        if let Some(step) = steps_for_key(&event.key()) {
             event.prevent_default();
             let next = (i64::from(position) + step).clamp(0, i64::from(last_position));
-            slide(next as u32, false);
+            move_slider(next as u32, false);
         }
     });
     let end_gesture = {
@@ -269,8 +276,8 @@ fn Slider(props: &SliderProps) -> Html {
             <input type="range" min="0" max={last_position.to_string()} step="1" value={position.to_string()}
                 onpointerenter={enter.reform(|_: PointerEvent| ())} onfocus={enter.reform(|_: FocusEvent| ())}
                 onpointerleave={leave.reform(|event: PointerEvent| target_matches(&event, ":focus"))} onblur={leave.reform(|event: FocusEvent| target_matches(&event, ":hover"))}
-                {oninput} {onkeydown} onchange={end_gesture} ondblclick={control.setter(control.control.original.clone())}
-                aria-labelledby={control.id("label")} aria-valuetext={control.control.label_of(control.text()).to_owned()} />
+                {oninput} {onkeydown} onchange={end_gesture} ondblclick={control.set_on_click(control.control.original.clone())}
+                aria-labelledby={control.element_id("label")} aria-valuetext={control.control.label_of(control.displayed_text()).to_owned()} />
           </div>
             if has_none_button(control) {
                 { none_button(control, *kind, scale) }
@@ -297,16 +304,16 @@ fn target_mark(control: &ControlProps, kind: Kind, scale: &Scale) -> Html {
 #[hook]
 fn use_leave(control: &ControlProps) -> Callback<bool> {
     let (name, dispatch) = (control.control.name.clone(), control.dispatch.clone());
-    let leave = Callback::from(move |is_in_use: bool| {
+    let on_leave = Callback::from(move |is_in_use: bool| {
         if !is_in_use {
             dispatch.dispatch(Action::LeaveSlider(name.clone()));
         }
     });
-    let on_removal = leave.clone();
+    let on_removal = on_leave.clone();
     use_effect_with(control.control.name.clone(), move |_| {
         move || on_removal.emit(false)
     });
-    leave
+    on_leave
 }
 
 /// True if the target of an event matches a selector.
@@ -316,7 +323,7 @@ fn target_matches(event: &Event, selector: &str) -> bool {
 }
 
 /// Returns the number of steps by which a key press moves a slider.
-fn step_of(key: &str) -> Option<i64> {
+fn steps_for_key(key: &str) -> Option<i64> {
     match key {
         "ArrowRight" | "ArrowUp" => Some(1),
         "ArrowLeft" | "ArrowDown" => Some(-1),
@@ -339,52 +346,55 @@ fn has_none_button(props: &ControlProps) -> bool {
 
 /// A button that sets or clears an optional value.
 fn none_button(props: &ControlProps, kind: Kind, scale: &Scale) -> Html {
-    let (is_unset, label) = (props.text() == "none", props.control.label_of("none"));
+    let (is_unset, label) = (
+        props.displayed_text() == "none",
+        props.control.label_of("none"),
+    );
     let toggled_value = if is_unset {
         kind.print(scale.value(scale.last() / 2))
     } else {
         "none".to_owned()
     };
     html! {
-        <button type="button" class="none" aria-pressed={is_unset.to_string()} onclick={props.setter(toggled_value)}
+        <button type="button" class="none" aria-pressed={is_unset.to_string()} onclick={props.set_on_click(toggled_value)}
             aria-label={format!("{}: {label}", props.control.label)}>{ label }</button>
     }
 }
 
-fn flag(props: &ControlProps) -> Html {
-    let is_on = props.text() == "true";
+fn flag_switch(props: &ControlProps) -> Html {
+    let is_on = props.displayed_text() == "true";
     html! {
         <button type="button" class="switch" role="switch" aria-checked={is_on.to_string()}
-            aria-labelledby={props.id("label")} onclick={props.setter((!is_on).to_string())}>
+            aria-labelledby={props.element_id("label")} onclick={props.set_on_click((!is_on).to_string())}>
             <span class="knob" />
         </button>
     }
 }
 
-fn choice(props: &ControlProps, options: &[String]) -> Html {
+fn choice_field(props: &ControlProps, options: &[String]) -> Html {
     let label_length: usize = options
         .iter()
         .map(|option| props.control.label_of(option).len())
         .sum();
     if options.len() > MAX_BUTTONS || label_length > MAX_BUTTON_CHARS {
-        return select(props, options);
+        return dropdown_field(props, options);
     }
     let button = |option: &String| {
-        let is_selected = *option == props.text();
+        let is_selected = *option == props.displayed_text();
         html! {
-            <button key={option.clone()} type="button" class={(props.target.as_ref() == Some(option)).then_some("goal")} aria-pressed={is_selected.to_string()} onclick={props.setter(option.clone())}>
+            <button key={option.clone()} type="button" class={(props.target.as_ref() == Some(option)).then_some("goal")} aria-pressed={is_selected.to_string()} onclick={props.set_on_click(option.clone())}>
                 { props.control.label_of(option) }
             </button>
         }
     };
     html! {
-        <div class="seg" role="group" aria-labelledby={props.id("label")}>{ for options.iter().map(button) }</div>
+        <div class="seg" role="group" aria-labelledby={props.element_id("label")}>{ for options.iter().map(button) }</div>
     }
 }
 
 /// One independent toggle button per option.
 fn multi_select(props: &ControlProps, options: &[String]) -> Html {
-    let selected_options: Vec<&str> = props.text().split(", ").collect();
+    let selected_options: Vec<&str> = props.displayed_text().split(", ").collect();
     let button = |option: &String| {
         let is_on = selected_options.contains(&option.as_str());
         let all_options = options.iter().map(String::as_str);
@@ -392,24 +402,24 @@ fn multi_select(props: &ControlProps, options: &[String]) -> Html {
             .filter(|candidate| (*candidate == option) != selected_options.contains(candidate));
         let text = toggled_selection.collect::<Vec<_>>().join(", ");
         html! {
-            <button key={option.clone()} type="button" aria-pressed={is_on.to_string()} onclick={props.setter(text)}>{ props.control.label_of(option) }</button>
+            <button key={option.clone()} type="button" aria-pressed={is_on.to_string()} onclick={props.set_on_click(text)}>{ props.control.label_of(option) }</button>
         }
     };
     html! {
-        <div class="words" role="group" aria-labelledby={props.id("label")}>{ for options.iter().map(button) }</div>
+        <div class="words" role="group" aria-labelledby={props.element_id("label")}>{ for options.iter().map(button) }</div>
     }
 }
 
-fn select(props: &ControlProps, options: &[String]) -> Html {
+fn dropdown_field(props: &ControlProps, options: &[String]) -> Html {
     let on_select = {
         let props = props.clone();
-        Callback::from(move |event: Event| props.set(crate::ui::chosen(&event), false))
+        Callback::from(move |event: Event| props.set_value(crate::ui::select_value(&event), false))
     };
-    let text = &props.text().to_owned();
+    let text = &props.displayed_text().to_owned();
     // Editing the scenario directly can produce a value outside the options.
     let custom_value = (!options.contains(text)).then(|| text.clone());
     html! {
-        <select aria-labelledby={props.id("label")} onchange={on_select}>
+        <select aria-labelledby={props.element_id("label")} onchange={on_select}>
             { for custom_value.iter().chain(options).map(|option| html! {
                 <option key={option.clone()} value={option.clone()} selected={option == text}>{ props.control.label_of(option) }</option>
             }) }
@@ -418,7 +428,7 @@ fn select(props: &ControlProps, options: &[String]) -> Html {
 }
 
 /// Focuses the control with this zero-based index.
-pub(crate) fn focus(index: u32) {
+pub(crate) fn focus_control(index: u32) {
     let fields = crate::browser::document().query_selector_all(".controls [data-control]");
     let field = fields.ok().and_then(|fields| fields.item(index));
     let field = field.and_then(|field| field.dyn_into::<web_sys::Element>().ok());

@@ -19,7 +19,7 @@ const MIN_POINTS: usize = 5;
 
 impl ActiveSlider {
     /// Creates a stationary slider for a control, or returns `None` if the control has no slider.
-    fn of(control: &ControlState) -> Option<Self> {
+    fn for_control(control: &ControlState) -> Option<Self> {
         let Editor::Slider {
             kind,
             min,
@@ -42,8 +42,8 @@ impl ActiveSlider {
     }
 
     /// Returns up to `count` moves to nearby positions, most likely first.
-    fn changes(&self, count: usize) -> Vec<Intention> {
-        let positions = neighbours(self.position, self.scale.last(), self.last_move);
+    fn likely_moves(&self, count: usize) -> Vec<Intention> {
+        let positions = positions_by_likelihood(self.position, self.scale.last(), self.last_move);
         let text = |position| self.kind.print(self.scale.value(position));
         let change = |position| Intention::Set(self.name.clone(), text(position));
         positions.take(count).map(change).collect()
@@ -54,20 +54,20 @@ impl ActiveSlider {
 ///
 /// For a stationary slider, the two directions alternate. After a move, the same move comes first, followed by three positions ahead for each one
 /// behind.
-fn neighbours(position: u32, last: u32, last_move: i64) -> impl Iterator<Item = u32> {
+fn positions_by_likelihood(position: u32, last: u32, last_move: i64) -> impl Iterator<Item = u32> {
     let (direction, steps_ahead) = if last_move == 0 {
         (1, 1)
     } else {
         (last_move.signum(), 3)
     };
-    let rounds = (0..i64::from(last)).flat_map(move |round| {
+    let outward_offsets = (0..i64::from(last)).flat_map(move |round| {
         let forwards = (1..=steps_ahead).map(move |step| (round * steps_ahead + step) * direction);
         forwards.chain([-(round + 1) * direction])
     });
-    let repetition = (last_move != 0).then_some(last_move);
-    let offsets = repetition
+    let repeated_move = (last_move != 0).then_some(last_move);
+    let offsets = repeated_move
         .into_iter()
-        .chain(rounds.filter(move |offset| *offset != last_move));
+        .chain(outward_offsets.filter(move |offset| *offset != last_move));
     offsets
         .filter_map(move |offset| u32::try_from(i64::from(position) + offset).ok())
         .filter(move |neighbour| *neighbour <= last)
@@ -75,7 +75,7 @@ fn neighbours(position: u32, last: u32, last_move: i64) -> impl Iterator<Item = 
 
 /// Builds the worker's prefetch hint, with at most `limit` positions. Prefetches nothing if the page is off screen, the scenario is expensive, or the
 /// Explore view is playing.
-pub(crate) fn hint(state: &State, is_visible: bool, limit: usize) -> Hint {
+pub(crate) fn prefetch_hint(state: &State, is_visible: bool, limit: usize) -> Hint {
     let mut hint = Hint::default();
     hint.at = state.playback.result_time(&state.view);
     hint.wants_early_frame = is_visible
@@ -89,7 +89,12 @@ pub(crate) fn hint(state: &State, is_visible: bool, limit: usize) -> Hint {
         };
         changes.truncate(limit);
         let changes = changes.into_iter();
-        let resolved = changes.map(|change| state.settings.resolve(&change).unwrap_or(change));
+        let resolved = changes.map(|change| {
+            state
+                .settings
+                .resolve_fault_slider(&change)
+                .unwrap_or(change)
+        });
         hint.changes = resolved.collect();
         state.design().text().clone_into(&mut hint.scenario);
         hint.seed = state.seed();
@@ -134,9 +139,11 @@ fn curve_changes(state: &State) -> Vec<Intention> {
     let mut near_changes = state
         .sliders
         .active()
-        .map_or_else(Vec::new, |slider| slider.changes(points_per_curve));
+        .map_or_else(Vec::new, |slider| slider.likely_moves(points_per_curve));
     let far_changes = near_changes.split_off(near_changes.len().min(3));
-    if let Some(Target::Control(control)) = state.target().filter(|_| state.view.has_acted()) {
+    if let Some(Target::Control(control)) =
+        state.pending_target().filter(|_| state.view.has_acted())
+    {
         near_changes.push(Intention::Set(control.name, control.text));
     }
     near_changes
@@ -150,23 +157,31 @@ fn curve_changes(state: &State) -> Vec<Intention> {
 /// runs also make the browser optimise the WebAssembly code.
 fn likely_changes(state: &State, limit: usize) -> Vec<Intention> {
     if let Some(slider) = state.sliders.active() {
-        return slider.changes(limit);
+        return slider.likely_moves(limit);
     }
     // Stop after the initial runs. A comparison link starts with two runs instead of one.
-    if state.runs.newest() > state.runs.first() + u32::from(state.comparison.baseline().is_some()) {
+    if state.runs.newest_id()
+        > state.runs.first_id() + u32::from(state.comparison.baseline().is_some())
+    {
         return Vec::new();
     }
     let sliders_of = |controls: &[ControlState]| -> Vec<_> {
-        controls.iter().filter_map(ActiveSlider::of).collect()
+        controls
+            .iter()
+            .filter_map(ActiveSlider::for_control)
+            .collect()
     };
     let mut sliders = sliders_of(&state.design().controls);
     if sliders.is_empty() {
         sliders = sliders_of(&state.design().standard);
     }
-    let count = limit.div_ceil(sliders.len().max(1));
-    let lists: Vec<_> = sliders.iter().map(|slider| slider.changes(count)).collect();
-    let interleaved_changes =
-        (0..count).flat_map(|rank| lists.iter().filter_map(move |list| list.get(rank)));
+    let moves_per_slider = limit.div_ceil(sliders.len().max(1));
+    let slider_moves: Vec<_> = sliders
+        .iter()
+        .map(|slider| slider.likely_moves(moves_per_slider))
+        .collect();
+    let interleaved_changes = (0..moves_per_slider)
+        .flat_map(|rank| slider_moves.iter().filter_map(move |list| list.get(rank)));
     interleaved_changes.take(limit).cloned().collect()
 }
 
@@ -175,7 +190,9 @@ mod tests {
     use super::*;
 
     fn first_neighbours(position: u32, last_move: i64) -> Vec<u32> {
-        neighbours(position, 100, last_move).take(6).collect()
+        positions_by_likelihood(position, 100, last_move)
+            .take(6)
+            .collect()
     }
 
     #[test]
@@ -195,7 +212,8 @@ mod tests {
     fn every_other_position_comes_once() {
         for position in 0..=7 {
             for last_move in -7..=7 {
-                let mut positions: Vec<_> = neighbours(position, 7, last_move).collect();
+                let mut positions: Vec<_> =
+                    positions_by_likelihood(position, 7, last_move).collect();
                 positions.push(position);
                 positions.sort_unstable();
                 assert_eq!(

@@ -21,7 +21,7 @@ use crate::store::{Action, Dispatch, FaultList, FieldInput, PART_SLIDERS, Select
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::lock;
 use crate::ui::shared::Shared;
-use crate::workers::reader::hook::{Answer, use_query};
+use crate::workers::reader::hook::{QueryResult, use_query};
 use crate::workers::reader::queries::{self, FaultOption};
 
 #[derive(Properties, PartialEq)]
@@ -49,7 +49,7 @@ type Row = (String, String);
 
 #[component]
 pub(crate) fn Inspector(props: &InspectorProps) -> Html {
-    let duration = use_state(|| fault_buttons::DEFAULT_DURATION);
+    let duration = use_state(|| fault_buttons::DEFAULT_DURATION_INDEX);
     let node_ref = use_node_ref();
     let fault_options = use_fault_options(props);
     let faults = use_memo(props.design.clone(), |design| FaultList::of(design));
@@ -60,7 +60,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
     use_scroll_into_view(props);
     let (presets, load_defaults) = use_product_defaults(props);
     let is_challenge = props.original.locks().is_some();
-    let sliders = (!is_challenge).then(|| sliders(props, &fault_options.value, &faults));
+    let sliders = (!is_challenge).then(|| fault_sliders(props, &fault_options.value, &faults));
     let name = props.selection.name();
     let close = {
         let dispatch = props.dispatch.clone();
@@ -84,7 +84,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
             // Outside the workspace, users mostly inject failures, so the failure sliders come first.
             if !props.editing { { for sliders.clone() } }
             <Parameters key={name.to_owned()} paths={props.selection.paths()} design={props.design.clone()} original={props.original.clone()}
-                entries={props.entries.clone()} editing={props.editing && !is_challenge} {presets} calls={calls_of(props)} dispatch={props.dispatch.clone()}>
+                entries={props.entries.clone()} editing={props.editing && !is_challenge} {presets} calls={selected_node_calls(props)} dispatch={props.dispatch.clone()}>
                 { fault_injection_buttons(props, &fault_options, &duration) }
                 if props.editing { { for sliders } }
                 if rows.is_empty() {
@@ -106,7 +106,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
 }
 
 /// Returns the name and label of the selected node's inbound calls, followed by its outbound calls.
-fn calls_of(props: &InspectorProps) -> Vec<(String, String)> {
+fn selected_node_calls(props: &InspectorProps) -> Vec<(String, String)> {
     let (topology, name) = (&props.summary.topology, props.selection.node_or_call());
     let is_selected = |node: u32| topology.nodes[node as usize].name == name;
     let calls = || {
@@ -124,16 +124,20 @@ fn calls_of(props: &InspectorProps) -> Vec<(String, String)> {
 
 /// Queries the faults that apply to the selection. The result depends only on the nodes, so parameter changes need no new query.
 #[hook]
-fn use_fault_options(props: &InspectorProps) -> Answer<Vec<FaultOption>> {
+fn use_fault_options(props: &InspectorProps) -> QueryResult<Vec<FaultOption>> {
     let part = (props.selection.clone(), props.original.clone());
     let query = use_memo(part, |(part, _)| {
-        fault_buttons::query(part.name(), &props.design)
+        fault_buttons::options_query(part.name(), &props.design)
     });
     use_query(Some((*query).clone()))
 }
 
 /// The latency slider of the selected part, and its error rate or packet loss slider.
-fn sliders(props: &InspectorProps, fault_options: &[FaultOption], faults: &FaultList) -> Html {
+fn fault_sliders(
+    props: &InspectorProps,
+    fault_options: &[FaultOption],
+    faults: &FaultList,
+) -> Html {
     let is_possible = |kind: &str| fault_options.iter().any(|option| option.kind == kind);
     let available_sliders = PART_SLIDERS
         .iter()
@@ -209,8 +213,11 @@ fn node_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     };
     let mut rows = vec![row(&node.kind, node.detail.clone())];
     let first_process = node.first as usize;
-    let shapes = topology.processes.iter().zip(&frame.processes);
-    for (shape, process) in shapes.skip(first_process).take(node.replicas as usize) {
+    let process_snapshots = topology.processes.iter().zip(&frame.processes);
+    for (shape, process) in process_snapshots
+        .skip(first_process)
+        .take(node.replicas as usize)
+    {
         let status = format!(
             "{}, {} busy, {} queued",
             process.status, process.busy, process.queued
@@ -242,8 +249,11 @@ fn node_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
 fn process_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     let InspectorProps { summary, frame, .. } = props;
     let name = props.selection.name();
-    let shapes = summary.topology.processes.iter().zip(&frame.processes);
-    let Some((shape, process)) = shapes.into_iter().find(|(shape, _)| shape.name == name) else {
+    let process_snapshots = summary.topology.processes.iter().zip(&frame.processes);
+    let Some((shape, process)) = process_snapshots
+        .into_iter()
+        .find(|(shape, _)| shape.name == name)
+    else {
         return (None, Vec::new());
     };
     let mut rows = vec![
@@ -262,17 +272,20 @@ fn call_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     let name = props.selection.name();
     let mut rows = Vec::new();
     let mut label = None;
-    let shapes = summary.topology.routes.iter().zip(&frame.routes);
-    let counts = summary.routes.iter().find(|summary| summary.route == name);
-    let messages = counts.and_then(|counts| counts.messages);
+    let route_snapshots = summary.topology.routes.iter().zip(&frame.routes);
+    let route_summary = summary.routes.iter().find(|summary| summary.route == name);
+    let messages = route_summary.and_then(|counts| counts.messages);
     let count_label = messages.map_or("attempts", |_| "messages");
-    if let Some((shape, route)) = shapes.into_iter().find(|(shape, _)| shape.name == name) {
+    if let Some((shape, route)) = route_snapshots
+        .into_iter()
+        .find(|(shape, _)| shape.name == name)
+    {
         label = Some(shape.label.replace("->", " \u{2192} "));
         rows.push(row(count_label, Unit::PerSecond.print(route.rate)));
         rows.push(row("failed", Unit::Share.print(route.failed)));
         rows.push(row("partitioned links", Unit::Share.print(route.cut)));
     }
-    if let Some(summary) = counts {
+    if let Some(summary) = route_summary {
         rows.push(row(
             &format!("total {count_label}"),
             Unit::Count.print(messages.unwrap_or(summary.attempts) as f64),
@@ -292,7 +305,7 @@ fn call_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
 /// The buttons that inject a fault into the selected part at the cursor.
 fn fault_injection_buttons(
     props: &InspectorProps,
-    fault_options: &Answer<Vec<FaultOption>>,
+    fault_options: &QueryResult<Vec<FaultOption>>,
     duration: &UseStateHandle<usize>,
 ) -> Html {
     let dispatch = props.dispatch.clone();
@@ -301,7 +314,7 @@ fn fault_injection_buttons(
     html! {
         <details class="break" open={!props.editing}>
             <summary id="break">{ "Inject a fault at the current time" }</summary>
-            { lock::guard(&props.original, "faults", fault_buttons::draw(&options, fault_options.is_current, duration, &on_action)) }
+            { lock::disable_if_locked(&props.original, "faults", fault_buttons::draw(&options, fault_options.is_current, duration, &on_action)) }
         </details>
     }
 }
@@ -333,7 +346,8 @@ fn use_product_defaults(props: &InspectorProps) -> (Shared<Vec<ProductDefault>>,
                     setter.set(Some(Shared::new(loaded)));
                 } else {
                     let message =
-                        crate::browser::download::explain_failure("Product defaults").await + ".";
+                        crate::browser::download::explain_tools_failure("Product defaults").await
+                            + ".";
                     dispatch.dispatch(Action::Problem(message));
                 }
             });

@@ -52,12 +52,12 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
         scenario: props.design.text().to_owned(),
         original: props.original.text().to_owned(),
     }));
-    let form = Form {
+    let form = FormContext {
         props,
         entries: use_entries(&props.entries, listing.is_current),
-        controls: &listing.value.controls,
+        control_paths: &listing.value.controls,
         provenance: &listing.value.provenance,
-        inactive: &listing.value.inactive,
+        inactive_reasons: &listing.value.inactive,
     };
     if props.original.locks().is_some() {
         return challenge_form(&form, &listing.value);
@@ -70,7 +70,7 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
     html! {
         <>
         <div class={classes!("primary-fields", shows_help.then_some("explained"))}>
-            { for listing.value.primary.iter().map(|state| parameter(&form, state)) }
+            { for listing.value.primary.iter().map(|state| parameter_field(&form, state)) }
         </div>
         { props.children.clone() }
         if !parameter_groups.is_empty() {
@@ -88,7 +88,7 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
 }
 
 /// Renders the form for a challenge: editable parameters first, then locked ones.
-fn challenge_form(form: &Form<'_>, listing: &queries::Listing) -> Html {
+fn challenge_form(form: &FormContext<'_>, listing: &queries::Listing) -> Html {
     let parameters = || {
         listing
             .primary
@@ -106,9 +106,9 @@ fn challenge_form(form: &Form<'_>, listing: &queries::Listing) -> Html {
     html! {
         <>
         <div class="parameters explained">
-            { group(form, &editable) }
+            { parameter_list(form, &editable) }
             if !locked.is_empty() {
-                <details class="part"><summary>{ "Locked settings" }</summary>{ lock::locked(group(form, &locked)) }</details>
+                <details class="part"><summary>{ "Locked settings" }</summary>{ lock::locked_fieldset(parameter_list(form, &locked)) }</details>
             }
         </div>
         { form.props.children.clone() }
@@ -117,14 +117,14 @@ fn challenge_form(form: &Form<'_>, listing: &queries::Listing) -> Html {
 }
 
 /// Data shared by all fields.
-struct Form<'a> {
+struct FormContext<'a> {
     props: &'a ParametersProps,
     entries: Vec<FieldInput>,
     /// Paths of the parameters that are controls.
-    controls: &'a [String],
+    control_paths: &'a [String],
     provenance: &'a [(String, String)],
     /// The path of each parameter that has no effect now, with the reason.
-    inactive: &'a [(String, String)],
+    inactive_reasons: &'a [(String, String)],
 }
 
 /// Retains accepted inputs until the listing is refreshed, so that a slider does not jump back.
@@ -142,7 +142,7 @@ fn use_entries(entries: &[FieldInput], is_listing_current: bool) -> Vec<FieldInp
 }
 
 /// The parameters under one path. Later sections use the path's first segment as a heading.
-fn path_section(form: &Form<'_>, index: usize, states: &[ControlState]) -> Html {
+fn path_section(form: &FormContext<'_>, index: usize, states: &[ControlState]) -> Html {
     let heading = states
         .first()
         .and_then(|state| state.name.split('.').next());
@@ -151,13 +151,13 @@ fn path_section(form: &Form<'_>, index: usize, states: &[ControlState]) -> Html 
             if index > 0 {
                 <h4>{ heading.unwrap_or_default() }</h4>
             }
-            { group(form, states) }
+            { parameter_list(form, states) }
         </div>
     }
 }
 
 /// Renders parameters in order, followed by the optional groups.
-fn group(form: &Form<'_>, mut states: &[ControlState]) -> Html {
+fn parameter_list(form: &FormContext<'_>, mut states: &[ControlState]) -> Html {
     let (mut required_fields, mut optional_groups) = (Vec::new(), Vec::new());
     while let Some((first, rest)) = states.split_first() {
         let child_prefix = format!("{}.", first.name);
@@ -165,19 +165,19 @@ fn group(form: &Form<'_>, mut states: &[ControlState]) -> Html {
         let child_count = rest.iter().position(is_outside).unwrap_or(rest.len());
         states = &rest[child_count..];
         if first.editor != Editor::Part {
-            required_fields.push(parameter(form, first));
+            required_fields.push(parameter_field(form, first));
         } else if first.text == "none" {
             optional_groups.push(add_group_button(form, first));
         } else if first.optional {
-            optional_groups.push(part(form, first, &rest[..child_count]));
+            optional_groups.push(group_section(form, first, &rest[..child_count]));
         } else if child_count > 0 {
-            required_fields.push(part(form, first, &rest[..child_count]));
+            required_fields.push(group_section(form, first, &rest[..child_count]));
         }
     }
     html! { <>{ for required_fields }{ for optional_groups }</> }
 }
 
-fn parameter(form: &Form<'_>, state: &ControlState) -> Html {
+fn parameter_field(form: &FormContext<'_>, state: &ControlState) -> Html {
     let entry = FieldInput::find(&form.entries, &state.name);
     let inactive_reason = inactive_reason(form, state);
     html! {
@@ -185,20 +185,23 @@ fn parameter(form: &Form<'_>, state: &ControlState) -> Html {
             if form.props.editing { { pin_button(form, state) } }
             <Control control={state.clone()} {entry} dispatch={form.props.dispatch.clone()} />
             { for inactive_reason }
-            <div class="usual">{ provenance(form, state) }{ presets(form, state) }{ preset_descriptions(form, state) }</div>
+            <div class="usual">{ provenance_badge(form, state) }{ defaults_dropdown(form, state) }{ preset_descriptions(form, state) }</div>
             { latency_import(form, state) }
         </div>
     }
 }
 
 /// Explains why a parameter has no effect. It stays editable, because the user may enable its prerequisite next.
-fn inactive_reason(form: &Form<'_>, state: &ControlState) -> Option<Html> {
-    let (_, reason) = form.inactive.iter().find(|(path, _)| *path == state.name)?;
+fn inactive_reason(form: &FormContext<'_>, state: &ControlState) -> Option<Html> {
+    let (_, reason) = form
+        .inactive_reasons
+        .iter()
+        .find(|(path, _)| *path == state.name)?;
     Some(html! { <p class="hint need">{ reason.replace('`', "") }</p> })
 }
 
 /// Renders a badge that says whether an imported value was measured, declared or assumed.
-fn provenance(form: &Form<'_>, state: &ControlState) -> Html {
+fn provenance_badge(form: &FormContext<'_>, state: &ControlState) -> Html {
     let Some((path, mark)) = form.provenance.iter().find(|(path, _)| *path == state.name) else {
         return Html::default();
     };
@@ -207,7 +210,7 @@ fn provenance(form: &Form<'_>, state: &ControlState) -> Html {
 
 /// Renders the importer of measured latencies below a distribution field. Its custom element, from `static/products.js`, loads when the user expands
 /// it.
-fn latency_import(form: &Form<'_>, state: &ControlState) -> Html {
+fn latency_import(form: &FormContext<'_>, state: &ControlState) -> Html {
     if state.editor != Editor::Text || state.text.parse::<Distribution>().is_err() {
         return Html::default();
     }
@@ -232,8 +235,8 @@ fn latency_import(form: &Form<'_>, state: &ControlState) -> Html {
 }
 
 /// A button that adds a parameter to the controls or removes it.
-fn pin_button(form: &Form<'_>, state: &ControlState) -> Html {
-    let is_pinned = form.controls.contains(&state.name);
+fn pin_button(form: &FormContext<'_>, state: &ControlState) -> Html {
+    let is_pinned = form.control_paths.contains(&state.name);
     let (path, dispatch) = (state.name.clone(), form.props.dispatch.clone());
     let toggle = move |_: MouseEvent| dispatch.dispatch(Action::Edit(Edit::Control(path.clone())));
     html! {
@@ -243,7 +246,7 @@ fn pin_button(form: &Form<'_>, state: &ControlState) -> Html {
 }
 
 /// The product defaults for a parameter or group.
-fn available_defaults(form: &Form<'_>, state: &ControlState) -> Vec<ProductDefault> {
+fn available_defaults(form: &FormContext<'_>, state: &ControlState) -> Vec<ProductDefault> {
     let has_path = |preset: &&ProductDefault| preset.path == state.name;
     let with_applied_text = |preset: &ProductDefault| ProductDefault {
         text: preset.applied_to(&state.text),
@@ -258,7 +261,7 @@ fn available_defaults(form: &Form<'_>, state: &ControlState) -> Vec<ProductDefau
 }
 
 /// A drop-down list of product defaults, if there are any.
-fn presets(form: &Form<'_>, state: &ControlState) -> Html {
+fn defaults_dropdown(form: &FormContext<'_>, state: &ControlState) -> Html {
     let available_defaults = available_defaults(form, state);
     if available_defaults.is_empty() {
         return Html::default();
@@ -275,7 +278,7 @@ fn presets(form: &Form<'_>, state: &ControlState) -> Html {
     let choose = move |event: Event| {
         dispatch.dispatch(Action::Change(vec![(
             path.clone(),
-            crate::ui::chosen(&event),
+            crate::ui::select_value(&event),
         )]));
     };
     html! {
@@ -287,7 +290,7 @@ fn presets(form: &Form<'_>, state: &ControlState) -> Html {
 }
 
 /// Describes the product defaults that match the current value.
-fn preset_descriptions(form: &Form<'_>, state: &ControlState) -> Html {
+fn preset_descriptions(form: &FormContext<'_>, state: &ControlState) -> Html {
     let available_defaults = available_defaults(form, state).into_iter();
     let matching_presets = available_defaults.filter(|preset| preset.text == state.text);
     matching_presets
@@ -296,7 +299,11 @@ fn preset_descriptions(form: &Form<'_>, state: &ControlState) -> Html {
 }
 
 /// Returns a click handler that sets a whole group to `text`.
-fn setter(form: &Form<'_>, state: &ControlState, text: &'static str) -> Callback<MouseEvent> {
+fn set_group_on_click(
+    form: &FormContext<'_>,
+    state: &ControlState,
+    text: &'static str,
+) -> Callback<MouseEvent> {
     let (name, dispatch) = (state.name.clone(), form.props.dispatch.clone());
     Callback::from(move |_| {
         dispatch.dispatch(Action::Set {
@@ -308,37 +315,37 @@ fn setter(form: &Form<'_>, state: &ControlState, text: &'static str) -> Callback
 }
 
 /// Renders an existing group. Required groups start collapsed, except for node groups in a challenge, which have few settings.
-fn part(form: &Form<'_>, state: &ControlState, members: &[ControlState]) -> Html {
+fn group_section(form: &FormContext<'_>, state: &ControlState, members: &[ControlState]) -> Html {
     html! {
         <details key={state.name.clone()} class="part" data-part={state.name.clone()} open={state.optional || form.props.original.locks().is_some() && state.name.starts_with("nodes.")}>
             <summary>{ &state.label }</summary>
             <div class="row usual">
-                { presets(form, state) }
+                { defaults_dropdown(form, state) }
                 <span class="gap" />
                 if state.optional {
                     <button type="button" class="tiny" aria-label={format!("Remove {}", state.label)}
-                        onclick={setter(form, state, "none")}>{ "Remove" }</button>
+                        onclick={set_group_on_click(form, state, "none")}>{ "Remove" }</button>
                 }
             </div>
             <div class="usual">{ preset_descriptions(form, state) }</div>
             <p class="help">{ &state.help }</p>
             { for inactive_reason(form, state) }
             { error_message(form, state) }
-            { group(form, members) }
+            { parameter_list(form, members) }
         </details>
     }
 }
 
 /// A button that adds an optional group.
-fn add_group_button(form: &Form<'_>, state: &ControlState) -> Html {
+fn add_group_button(form: &FormContext<'_>, state: &ControlState) -> Html {
     html! {
         <div key={state.name.clone()} class="offer">
             <div class="row usual">
-                <button type="button" data-add={state.name.clone()} onclick={setter(form, state, "default")}>
+                <button type="button" data-add={state.name.clone()} onclick={set_group_on_click(form, state, "default")}>
                     { Icon::ZoomIn.draw() }{ &state.label }
                 </button>
                 <span class="gap" />
-                { presets(form, state) }
+                { defaults_dropdown(form, state) }
             </div>
             <p>{ &state.help }</p>
             { error_message(form, state) }
@@ -346,7 +353,7 @@ fn add_group_button(form: &Form<'_>, state: &ControlState) -> Html {
     }
 }
 
-fn error_message(form: &Form<'_>, state: &ControlState) -> Html {
+fn error_message(form: &FormContext<'_>, state: &ControlState) -> Html {
     let Some(problem) =
         FieldInput::find(&form.entries, &state.name).and_then(|entry| entry.problem)
     else {

@@ -4,7 +4,7 @@ use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
 use super::hint;
-use crate::store::Handle;
+use crate::store::StateHandle;
 use crate::workers::session::SessionClient;
 
 /// The number of positions to prefetch while a slider moves. More would compete with rendering for the CPU.
@@ -18,7 +18,7 @@ const IDLE_MS: u32 = 200;
 
 /// Sends the worker a new prefetch hint whenever the hint's inputs change.
 #[hook]
-pub(crate) fn use_hint(state: &Handle, client: &SessionClient, is_visible: bool) {
+pub(crate) fn use_hint(state: &StateHandle, client: &SessionClient, is_visible: bool) {
     // The time and figure are dependencies because cached frames are specific to both, but only while a slider is active, so scrubbing alone
     // prefetches nothing. The slider's position is not a dependency: a move sends one hint, when its result arrives.
     let slider = state
@@ -33,10 +33,10 @@ pub(crate) fn use_hint(state: &Handle, client: &SessionClient, is_visible: bool)
             state.playback.clip().focus,
         )
     });
-    let curves = state.view.is_simple().then(|| {
+    let curve_inputs = state.view.is_simple().then(|| {
         (
             state.view.has_acted(),
-            state.settings.position().step,
+            state.settings.lesson_position().step,
             state.runs.summary().is_some(),
         )
     });
@@ -44,18 +44,22 @@ pub(crate) fn use_hint(state: &Handle, client: &SessionClient, is_visible: bool)
         (
             is_visible,
             state.playback.is_playing(),
-            state.runs.newest(),
+            state.runs.newest_id(),
             slider,
-            curves,
+            curve_inputs,
         ),
         |_| {
-            let curve_run = state.view.is_simple().then_some(state.runs.newest());
-            let mut hint = hint::hint(state, is_visible, POSITIONS_WHILE_DRAGGING);
+            let curve_run = state.view.is_simple().then_some(state.runs.newest_id());
+            let mut hint = hint::prefetch_hint(state, is_visible, POSITIONS_WHILE_DRAGGING);
             hint.expects_move = !hint.changes.is_empty();
             client.hint(&hint, curve_run);
             let (state, client) = (state.clone(), client.clone());
-            let send_all =
-                move || client.hint(&hint::hint(&state, is_visible, MAX_POSITIONS), curve_run);
+            let send_all = move || {
+                client.hint(
+                    &hint::prefetch_hint(&state, is_visible, MAX_POSITIONS),
+                    curve_run,
+                )
+            };
             hint.expects_move.then(|| Timeout::new(IDLE_MS, send_all))
         },
     );

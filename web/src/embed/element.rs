@@ -13,15 +13,15 @@ use yew::prelude::*;
 
 use crate::browser::host;
 use crate::browser::theme::Theme;
-use crate::store::{Action, Handle, State, Step};
+use crate::store::{Action, State, StateHandle, Step};
 
 /// Applies attribute changes from the host element and reports each final result to it. Does nothing without a host.
 #[hook]
-pub(super) fn use_element(state: &Handle) {
+pub(super) fn use_element(state: &StateHandle) {
     let dispatch = state.dispatcher();
     use_effect_with((), move |()| {
         let apply = move |name: String, value: String| {
-            let action = action(name, value);
+            let action = action_for_param(name, value);
             action.map(|action| dispatch.dispatch(action)).is_some()
         };
         let apply = Closure::<dyn Fn(String, String) -> bool>::new(apply);
@@ -33,10 +33,13 @@ pub(super) fn use_element(state: &Handle) {
         && !state.runs.is_preview()
         && !state.race.is_pending(&state.settings);
     if let Some(summary) = state.runs.summary().filter(|_| is_final)
-        && last_reported_run.replace(state.runs.shown()) != state.runs.shown()
+        && last_reported_run.replace(state.runs.shown_id()) != state.runs.shown_id()
         && host::is_present()
     {
-        host::call("report", &detail(state, summary).to_string().into());
+        host::call(
+            "report",
+            &result_event_detail(state, summary).to_string().into(),
+        );
     }
 }
 
@@ -47,19 +50,19 @@ fn is_setting(name: &str) -> bool {
 /// Whether the element sets a lesson step or a setting by attribute. If so, the initial step replaces the settings, just as a step assigned later
 /// would.
 pub(crate) fn step_replaces_settings() -> bool {
-    let names = host::text("attributes").unwrap_or_default();
+    let names = host::string_property("attributes").unwrap_or_default();
     names
         .split_whitespace()
         .any(|name| name == "step" || is_setting(name))
 }
 
 /// Returns the action that changes a link parameter. Returns `None` if the link must be reopened instead; reopening also reports invalid values.
-fn action(name: String, text: String) -> Option<Action> {
+fn action_for_param(name: String, text: String) -> Option<Action> {
     Some(match name.as_str() {
         "theme" => Action::Theme(Theme::named(&text)?),
         "seed" => Action::Seed(text.parse().ok()?),
         "t" => Action::Seek(text.parse::<Span>().ok()?.as_secs()),
-        "step" => Action::Step(Step::numbered(&text)?),
+        "step" => Action::Step(Step::parse_number(&text)?),
         "autoplay" if text == "0" || text == "1" => Action::Play(text == "1"),
         other if !is_setting(other) => return None,
         _ => Action::Set {
@@ -72,23 +75,23 @@ fn action(name: String, text: String) -> Option<Action> {
 
 /// Builds the `detail` of the `result` event. If several designs are compared, the top level describes the first design and `designs` describes all of
 /// them.
-fn detail(state: &State, summary: &Summary) -> Value {
+fn result_event_detail(state: &State, summary: &Summary) -> Value {
     let (mut first_result, mut designs) = (None, serde_json::Map::new());
     for variant in state.race.variants() {
         let variant_result = variant
             .run()
-            .map(|run| result(state, &run.design, &run.summary));
+            .map(|run| result_json(state, &run.design, &run.summary));
         first_result.get_or_insert_with(|| variant_result.clone());
         designs.insert(variant.name.clone(), variant_result.unwrap_or_default());
     }
     let mut detail = first_result
         .flatten()
-        .unwrap_or_else(|| result(state, state.design(), summary));
+        .unwrap_or_else(|| result_json(state, state.design(), summary));
     detail["designs"] = designs.into();
     detail
 }
 
-fn result(state: &State, design: &Design, summary: &Summary) -> Value {
+fn result_json(state: &State, design: &Design, summary: &Summary) -> Value {
     let mut result = Value::Null;
     for key in ["metrics", "verdicts", "objectives", "warnings", "controls"] {
         result[key] = Value::Object(serde_json::Map::new());
@@ -114,7 +117,7 @@ fn result(state: &State, design: &Design, summary: &Summary) -> Value {
     }
     result["seed"] = state.seed().into();
     result["truncated"] = summary.truncated.clone().into();
-    let missing_message = state.errors.missing().map(|missing| &missing.message);
+    let missing_message = state.errors.load_error().map(|missing| &missing.message);
     result["problems"] = state
         .errors
         .problems()

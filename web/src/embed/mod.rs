@@ -8,14 +8,14 @@ use yew::prelude::*;
 
 use crate::browser::{address, host};
 use crate::lesson::steps;
-use crate::store::{Action, Handle};
+use crate::store::{Action, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 pub(crate) use element::step_replaces_settings;
 pub(crate) use height::DEFAULT_HEIGHT;
 
 /// Renders the header, followed by the current lesson step or the lab's question.
-pub(crate) fn lead(state: &Handle) -> Html {
+pub(crate) fn header_and_step(state: &StateHandle) -> Html {
     let question = question(state.design());
     html! {
         <>
@@ -23,7 +23,7 @@ pub(crate) fn lead(state: &Handle) -> Html {
             if !state.outline().tries.is_empty() && wants_steps() {
                 { steps::draw(state, &Shared::default(), Html::default()) }
             } else if !question.is_empty() && state.view.options().is_unchanged() && !state.race.is_active() {
-                <p class="c-question">{ steps::if_applicable(state, html! { { question } }) }</p>
+                <p class="c-question">{ steps::question_for_run(state, html! { { question } }) }</p>
             }
         </>
     }
@@ -31,12 +31,12 @@ pub(crate) fn lead(state: &Handle) -> Html {
 
 /// True if the hosting element asks for the story's steps.
 pub(crate) fn wants_steps() -> bool {
-    host::get("steps").is_some_and(|steps| steps.is_truthy())
+    host::property("steps").is_some_and(|steps| steps.is_truthy())
 }
 
-fn header(state: &Handle) -> Html {
-    let site = host::text("site").unwrap_or_else(address::base);
-    let link = state.links().address_bar();
+fn header(state: &StateHandle) -> Html {
+    let site = host::string_property("site").unwrap_or_else(address::base);
+    let link = state.links().address_bar_url();
     let dispatch = state.dispatcher();
     let undo = Callback::from(move |_| dispatch.dispatch(Action::Undo));
     html! {
@@ -52,7 +52,7 @@ fn header(state: &Handle) -> Html {
 
 /// Connects to the element that hosts the embed, and reports the preferred height to the parent page.
 #[hook]
-pub(crate) fn use_embed(state: &Handle, height: f64) {
+pub(crate) fn use_embed(state: &StateHandle, height: f64) {
     element::use_element(state);
     let should_post = state.view.is_embed() && height > 0.0;
     use_effect_with((should_post, height.to_bits()), move |(should_post, _)| {

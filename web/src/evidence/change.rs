@@ -5,7 +5,7 @@ use gloo_timers::callback::Timeout;
 use netsplit_session::internal::{Check, checks};
 use yew::prelude::*;
 
-use crate::store::{Handle, State, finding};
+use crate::store::{State, StateHandle, finding};
 use crate::ui::fitted::Fitted;
 use crate::workers::session::SessionClient;
 
@@ -14,9 +14,9 @@ const DEBOUNCE_MS: u32 = 120;
 
 /// Requests the run's explanation from the worker. When designs run side by side (a race), one design's own worker computes it instead.
 #[hook]
-pub(crate) fn use_explanation(state: &Handle, client: &SessionClient) {
+pub(crate) fn use_explanation(state: &StateHandle, client: &SessionClient) {
     use_memo(
-        finding::wanted(state).filter(|key| key.variant.is_none()),
+        finding::wanted_key(state).filter(|key| key.variant.is_none()),
         |key| {
             let (request, client) = (finding::request(state, key.clone()?), client.clone());
             let delay = if state.settings.is_dragging() {
@@ -32,13 +32,14 @@ pub(crate) fn use_explanation(state: &Handle, client: &SessionClient) {
 /// Returns the explanation of the last change, and whether the change is an improvement; `None` while the explanation is being computed.
 fn explanation(state: &State) -> Option<(&str, Option<bool>)> {
     let is_final = state.runs.is_current() && !state.edits.is_busy() && !state.runs.is_preview();
-    let baseline = finding::compared(state).filter(|_| is_final)?;
-    if let Some(reason) = finding::incomparable(state) {
+    let baseline = finding::comparison_run(state).filter(|_| is_final)?;
+    if let Some(reason) = finding::incomparable_reason(state) {
         return Some((reason, None));
     }
-    let result = state
-        .findings
-        .of(Some(baseline.run), state.runs.shown(), &state.settings)?;
+    let result =
+        state
+            .findings
+            .for_runs(Some(baseline.run), state.runs.shown_id(), &state.settings)?;
     Some((&result.says, result.is_better))
 }
 
@@ -46,8 +47,8 @@ fn explanation(state: &State) -> Option<(&str, Option<bool>)> {
 pub(crate) fn draw(state: &State, fallback: Html) -> Html {
     let has_change = state
         .comparison
-        .reference()
-        .is_some_and(|baseline| baseline.run != state.runs.newest())
+        .reference_run()
+        .is_some_and(|baseline| baseline.run != state.runs.newest_id())
         || state.edits.queued_value().is_some();
     let change = explanation(state);
     let all_checks_pass = || {

@@ -54,7 +54,7 @@ pub(crate) fn Charts(props: &ChartsProps) -> Html {
     };
     html! {
         <>
-            if state_timelines::drawn(summary).next().is_some() {
+            if state_timelines::visible_timelines(summary).next().is_some() {
                 <StateTimelines summary={summary.clone()} cursor={props.cursor} />
             }
             <div class="charts">
@@ -105,8 +105,8 @@ struct TimeSeriesProps {
 
 #[derive(Clone, PartialEq, Default)]
 struct ChartSettings {
-    log: bool,
-    table: bool,
+    is_log_scale: bool,
+    shows_table: bool,
 }
 
 /// One chart with its legend.
@@ -155,7 +155,7 @@ fn TimeSeries(props: &TimeSeriesProps) -> Html {
         let id = chart.id.clone();
         Callback::from(move |()| address::current_with("chart", &id))
     };
-    let drawn = deferred.is_some();
+    let is_drawn = deferred.is_some();
     let series = deferred.unwrap_or_else(|| props.clone());
     html! {
         <figure class="chart" data-chart={chart.id.clone()} ref={node_ref}>
@@ -166,15 +166,15 @@ fn TimeSeries(props: &TimeSeriesProps) -> Html {
                     if chart.id == "latency" {
                         <button type="button" class="tiny" aria-label={format!("{}: why were requests slow at the selected time?", chart.title)} onclick={explain_latency}>{ "why?" }</button>
                     }
-                    <button type="button" class="tiny" aria-pressed={settings.log.to_string()} aria-label={format!("{}: log axis", chart.title)}
-                        onclick={toggle(|settings| settings.log = !settings.log)}>{ "log" }</button>
-                    <button type="button" class="tiny" aria-pressed={settings.table.to_string()} aria-label={format!("{}: as a table", chart.title)}
-                        onclick={toggle(|settings| settings.table = !settings.table)}>{ "table" }</button>
+                    <button type="button" class="tiny" aria-pressed={settings.is_log_scale.to_string()} aria-label={format!("{}: log axis", chart.title)}
+                        onclick={toggle(|settings| settings.is_log_scale = !settings.is_log_scale)}>{ "log" }</button>
+                    <button type="button" class="tiny" aria-pressed={settings.shows_table.to_string()} aria-label={format!("{}: as a table", chart.title)}
+                        onclick={toggle(|settings| settings.shows_table = !settings.shows_table)}>{ "table" }</button>
                     <button type="button" class="tiny" aria-label={format!("{}: download CSV", chart.title)} onclick={download_csv}>{ "csv" }</button>
                     <Copy label="link" name={format!("{}: copy link", chart.title)} text={chart_link} class="tiny" />
                 </span>
             </figcaption>
-            <Lines {series} settings={(*settings).clone()} {drawn} />
+            <Lines {series} settings={(*settings).clone()} drawn={is_drawn} />
         </figure>
     }
 }
@@ -191,7 +191,7 @@ struct LinesProps {
 #[component]
 fn Lines(props: &LinesProps) -> Html {
     let (node_ref, (width, _)) = use_size();
-    let hidden = use_state(Vec::<usize>::new);
+    let hidden_lines = use_state(Vec::<usize>::new);
     let series = &props.series;
     let Some(chart) = series.summary.charts.get(series.index) else {
         return Html::default();
@@ -200,18 +200,18 @@ fn Lines(props: &LinesProps) -> Html {
         let (dispatch, duration) = (series.dispatch.clone(), series.summary.duration);
         Callback::from(move |event: PointerEvent| {
             if event.buttons() == 1 {
-                seek_to(&event, duration, &dispatch);
+                seek_to_pointer(&event, duration, &dispatch);
             }
         })
     };
     html! {
         <>
-            { legend(chart, series.cursor, &hidden) }
+            { legend(chart, series.cursor, &hidden_lines) }
             <div class="plot" ref={node_ref} onpointerdown={seek.clone()} onpointermove={seek}>
-                if props.settings.table {
-                    { as_table(chart) }
+                if props.settings.shows_table {
+                    { data_table(chart) }
                 } else if props.drawn && width > 0.0 {
-                    { plot(series, chart, width, &hidden, props.settings.log) }
+                    { plot(series, chart, width, &hidden_lines, props.settings.is_log_scale) }
                 }
             </div>
         </>
@@ -219,8 +219,8 @@ fn Lines(props: &LinesProps) -> Html {
 }
 
 /// Moves the cursor to the pointer.
-fn seek_to(event: &PointerEvent, duration: f64, dispatch: &Dispatch) {
-    if let Some((x, width)) = pointer::across(event, ".plot") {
+fn seek_to_pointer(event: &PointerEvent, duration: f64, dispatch: &Dispatch) {
+    if let Some((x, width)) = pointer::x_and_width(event, ".plot") {
         let at = TimeAxis::new(width, duration).seconds(x);
         dispatch.dispatch(Action::Seek(round_time(at, duration)));
     }
@@ -277,7 +277,7 @@ fn plot(props: &TimeSeriesProps, chart: &Chart, width: f64, hidden: &[usize], lo
     scene::draw(&chart::draw(chart, &options), Vec::new())
 }
 
-fn as_table(chart: &Chart) -> Html {
+fn data_table(chart: &Chart) -> Html {
     let rows = chart::table(chart);
     let Some((head, rows)) = rows.split_first() else {
         return Html::default();
@@ -325,7 +325,7 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
     let trace_column = {
         let (summary, dispatch) = (summary.clone(), props.dispatch.clone());
         move |event: &Event| {
-            if let Some(requests) = column(event, &summary.latencies) {
+            if let Some(requests) = requests_in_column(event, &summary.latencies) {
                 dispatch.dispatch(Action::TraceRequests(requests));
             }
         }
@@ -360,8 +360,8 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
 }
 
 /// Selects the requests in the histogram column that a DOM event targets.
-fn column(event: &Event, latencies: &Histogram) -> Option<WantedRequests> {
-    let column = pointer::part(event, "[data-column]")?;
+fn requests_in_column(event: &Event, latencies: &Histogram) -> Option<WantedRequests> {
+    let column = pointer::closest_element(event, "[data-column]")?;
     let index: usize = column.get_attribute("data-column")?.parse().ok()?;
     let from = *latencies.bounds.get(index)?;
     let to = *latencies.bounds.get(index + 1)?;

@@ -12,7 +12,7 @@ use crate::browser;
 use crate::store::{Action, Dispatch, Topic};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
-use crate::ui::{moment, scene};
+use crate::ui::{format_time, scene};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct LatencyBreakdownProps {
@@ -52,7 +52,7 @@ pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
             if let Some(why) = breakdown.filter(|_| width > 0.0) {
                 <p aria-live="polite">{ &why.says }</p>
                 { scene::draw(&why::bars(why, width), Vec::new()) }
-                { requests(why, &selected_index, props.wanted, &props.dispatch) }
+                { request_selector(why, &selected_index, props.wanted, &props.dispatch) }
                 if let Some(request) = why.shown.get(*selected_index).or(why.shown.first()) {
                     <p class="hint">{ &request.says }{ " " }{ inevitability_button(why, request, &props.dispatch) }</p>
                     { scene::draw(&why::waterfall(request, width), Vec::new()) }
@@ -66,15 +66,15 @@ pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
                 <p class="nothing">{ if props.why.is_some() { "This run has no completed requests to analyse." } else { "Rerunning the simulation to trace its requests\u{2026}" } }</p>
             }
             if let Some(why) = &props.why {
-                { failures(&why.failures, &props.dispatch) }
-                { for why.events.iter().map(events) }
+                { failure_causes_section(&why.failures, &props.dispatch) }
+                { for why.events.iter().map(event_delay_section) }
             }
         </div>
     }
 }
 
 /// Failure causes, each with a link to an example. Empty if no request failed.
-fn failures(failures: &views::Failures, dispatch: &Dispatch) -> Html {
+fn failure_causes_section(failures: &views::Failures, dispatch: &Dispatch) -> Html {
     let row = |cause: &views::FailureCause| {
         let (dispatch, example) = (dispatch.clone(), cause.example);
         let onclick = move |_: MouseEvent| {
@@ -97,7 +97,7 @@ fn failures(failures: &views::Failures, dispatch: &Dispatch) -> Html {
 }
 
 /// Renders the breakdown of event delay by stage.
-fn events(events: &views::EventDelays) -> Html {
+fn event_delay_section(events: &views::EventDelays) -> Html {
     let row = |part: &views::EventPart| {
         let [slow, typical] = [part.slow, part.usual].map(|seconds| Unit::Seconds.print(seconds));
         html! { <tr><th scope="row">{ &part.says }</th><td>{ slow }</td><td>{ typical }</td></tr> }
@@ -128,7 +128,7 @@ fn section(heading: &str, summary: &str, columns: [&str; 3], rows: Vec<Html>) ->
 }
 
 /// The request selector. Selecting a request shows its waterfall and seeks to its start.
-fn requests(
+fn request_selector(
     breakdown: &views::Why,
     selected_index: &UseStateHandle<usize>,
     selection: WantedRequests,
@@ -145,7 +145,7 @@ fn requests(
         let latency = Unit::Seconds.print(request.since(request.to));
         html! {
             <button key={request.request} type="button" class="tiny" aria-pressed={is_selected.to_string()} onclick={choose}>
-                { format!("{latency} at {}", moment(from)) }
+                { format!("{latency} at {}", format_time(from)) }
             </button>
         }
     };
@@ -176,10 +176,16 @@ fn inevitability_button(why: &views::Why, trace: &Waterfall, dispatch: &Dispatch
         return Html::default();
     }
     let threshold_micros = (latency.midpoint(why.usual.mean) * 1e6) as u64;
-    let within = (!trace.failed).then_some(Span(threshold_micros * 1_000));
+    let latency_limit = (!trace.failed).then_some(Span(threshold_micros * 1_000));
     let (request, dispatch) = (trace.request, dispatch.clone());
     let onclick = move |_: MouseEvent| {
-        let topic = Topic::Inevitable(RequestGoal { request, within }.text());
+        let topic = Topic::Inevitable(
+            RequestGoal {
+                request,
+                within: latency_limit,
+            }
+            .text(),
+        );
         dispatch.dispatch(Action::Study(Some(topic)));
     };
     html! { <button type="button" class="link" {onclick}>{ "When did this outcome become inevitable?" }</button> }

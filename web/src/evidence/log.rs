@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::store::{Action, Dispatch};
 use crate::ui::shared::Shared;
-use crate::ui::{chosen, moment, typed};
+use crate::ui::{format_time, input_value, select_value};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct LogProps {
@@ -45,7 +45,7 @@ pub(crate) fn Log(props: &LogProps) -> Html {
     html! {
         <>
         { run_summary(props) }
-        { search(props) }
+        { filter_controls(props) }
         if props.lines.is_empty() {
             <p class="nothing" role="status">{ empty_message }</p>
         }
@@ -54,7 +54,7 @@ pub(crate) fn Log(props: &LogProps) -> Html {
                 <thead class="unseen">
                     <tr><th scope="col">{ "Time" }</th><th scope="col">{ "Instance" }</th><th scope="col">{ "Event" }</th></tr>
                 </thead>
-                <tbody>{ for props.lines.iter().enumerate().map(|(index, line)| draw(line, current == Some(index), index, props)) }</tbody>
+                <tbody>{ for props.lines.iter().enumerate().map(|(index, line)| draw_line(line, current == Some(index), index, props)) }</tbody>
             </table>
         </div>
         </>
@@ -66,7 +66,7 @@ fn run_summary(props: &LogProps) -> Html {
     let line = |(index, (at, text)): (usize, (f64, String))| {
         let dispatch = props.dispatch.clone();
         let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
-        html! { <li key={index}><button type="button" class="link" onclick={seek}>{ moment(at) }</button>{ " " }{ text }</li> }
+        html! { <li key={index}><button type="button" class="link" onclick={seek}>{ format_time(at) }</button>{ " " }{ text }</li> }
     };
     let summary_lines = account(&props.summary);
     html! {
@@ -78,7 +78,7 @@ fn run_summary(props: &LogProps) -> Html {
 }
 
 /// The filter controls: text, node and event kind.
-fn search(props: &LogProps) -> Html {
+fn filter_controls(props: &LogProps) -> Html {
     let update_filter = |change: fn(&mut Sought, &str)| {
         let (dispatch, filter) = (props.dispatch.clone(), props.sought.clone());
         move |text: String| {
@@ -107,12 +107,12 @@ fn search(props: &LogProps) -> Html {
     };
     html! {
         <div class="row sought">
-            <label class="search">{ "Find " }<input type="search" value={props.sought.text.clone()} oninput={move |event: InputEvent| set_text(typed(&event))} /></label>
-            <label>{ "Node " }<select onchange={move |event: Event| set_node(chosen(&event))}>
+            <label class="search">{ "Find " }<input type="search" value={props.sought.text.clone()} oninput={move |event: InputEvent| set_text(input_value(&event))} /></label>
+            <label>{ "Node " }<select onchange={move |event: Event| set_node(select_value(&event))}>
                 <option value="" selected={props.sought.node.is_none()}>{ "all nodes" }</option>
                 { for nodes.map(node) }
             </select></label>
-            <label>{ "Show " }<select onchange={move |event: Event| set_kind(chosen(&event))}>{ for EventKind::ALL.iter().enumerate().map(kind) }</select></label>
+            <label>{ "Show " }<select onchange={move |event: Event| set_kind(select_value(&event))}>{ for EventKind::ALL.iter().enumerate().map(kind) }</select></label>
         </div>
     }
 }
@@ -127,7 +127,7 @@ fn scroll_to_current(list_ref: &NodeRef) {
     }
 }
 
-fn draw(line: &LogLine, current: bool, index: usize, props: &LogProps) -> Html {
+fn draw_line(line: &LogLine, current: bool, index: usize, props: &LogProps) -> Html {
     let (at, dispatch) = (line.at, props.dispatch.clone());
     let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
     let trace_request = |request: u32| {
@@ -136,7 +136,7 @@ fn draw(line: &LogLine, current: bool, index: usize, props: &LogProps) -> Html {
     };
     html! {
         <tr key={index} class={classes!(line.bad.then_some("bad"), current.then_some("here"))} aria-current={current.then_some("time")}>
-            <td><button type="button" class="link" onclick={seek}>{ moment(line.at) }</button></td>
+            <td><button type="button" class="link" onclick={seek}>{ format_time(line.at) }</button></td>
             <td>{ &line.place }</td>
             <td>
                 { &line.says }

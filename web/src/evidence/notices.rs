@@ -22,7 +22,7 @@ pub(crate) fn first_run_placeholder(state: &State) -> Html {
         };
         return html! { <p class="nothing" role="status">{ message }</p> };
     }
-    refused(state, "This scenario is invalid.")
+    validation_errors(state, "This scenario is invalid.")
 }
 
 /// Formats a validation error, using the standard key names in its path.
@@ -35,7 +35,7 @@ pub(crate) fn issue_text(issue: &Issue) -> String {
 }
 
 /// Lists the validation errors, if any.
-pub(crate) fn refused(state: &State, heading: &str) -> Html {
+pub(crate) fn validation_errors(state: &State, heading: &str) -> Html {
     if !state.is_stale() {
         return Html::default();
     }
@@ -74,7 +74,7 @@ pub(crate) fn notices(state: &State) -> Html {
     }
     let (visible, collapsed) = messages.split_at(messages.len().min(VISIBLE_NOTICES));
     let list = |text: &[String]| {
-        html! { <ul>{ for text.iter().map(|text| html! { <li key={text.clone()}>{ crate::ui::notice(text) }</li> }) }</ul> }
+        html! { <ul>{ for text.iter().map(|text| html! { <li key={text.clone()}>{ crate::ui::format_notice(text) }</li> }) }</ul> }
     };
     html! {
         <div class="notices" role="status">

@@ -5,7 +5,7 @@ use netsplit_picture::operations::{self, Highlight};
 use netsplit_picture::stretch::StretchOptions;
 use yew::prelude::*;
 
-use super::time_range::{TimeRangeView, ViewProps, tools};
+use super::time_range::{TimeRangeView, ViewProps, zoom_toolbar};
 use crate::browser::address;
 use crate::store::{Action, Dispatch, EvidenceAction, EvidenceView};
 use crate::ui::copy::Copy;
@@ -56,21 +56,21 @@ pub(crate) fn Operations(props: &ViewProps) -> Html {
     html! {
         <div class="view" ref={node_ref}>
             <div class="tools">
-                { sources(props) }
-                { key_button(props) }
-                { tools(props.stretch, &props.dispatch) }
+                { source_switch(props) }
+                { key_filter_button(props) }
+                { zoom_toolbar(props.stretch, &props.dispatch) }
             </div>
-            { proof(&props.evidence_view, &props.dispatch) }
+            { verdict_evidence(&props.evidence_view, &props.dispatch) }
             if let Some((picture, stretch)) = (*picture).clone().zip(props.stretch).filter(|_| width > 0.0) {
                 <TimeRangeView summary={props.summary.clone()} {picture} {stretch} cursor={props.cursor} {choose} dispatch={props.dispatch.clone()} />
             }
-            { details(props) }
+            { selection_details(props) }
         </div>
     }
 }
 
 /// The evidence of the open verdict, with buttons to close it and to copy its link.
-pub(crate) fn proof(evidence_view: &EvidenceView, dispatch: &Dispatch) -> Html {
+pub(crate) fn verdict_evidence(evidence_view: &EvidenceView, dispatch: &Dispatch) -> Html {
     let Some(evidence) = evidence_view.evidence() else {
         return Html::default();
     };
@@ -87,7 +87,7 @@ pub(crate) fn proof(evidence_view: &EvidenceView, dispatch: &Dispatch) -> Html {
 }
 
 /// Switches between client requests and the calls to a store.
-fn sources(props: &ViewProps) -> Html {
+fn source_switch(props: &ViewProps) -> Html {
     let Some(data) = props
         .evidence_view
         .operations
@@ -120,7 +120,7 @@ fn highlighted_bar<'a>(data: &'a Seen, evidence_view: &EvidenceView) -> Option<&
 }
 
 /// Toggles filtering by the selected operation's key.
-fn key_button(props: &ViewProps) -> Html {
+fn key_filter_button(props: &ViewProps) -> Html {
     let Some(data) = &props.evidence_view.operations else {
         return Html::default();
     };
@@ -141,7 +141,7 @@ fn key_button(props: &ViewProps) -> Html {
 }
 
 /// Describes the selection and any omitted data.
-fn details(props: &ViewProps) -> Html {
+fn selection_details(props: &ViewProps) -> Html {
     let data = props.evidence_view.operations.as_ref();
     let selected_bar = props
         .evidence_view

@@ -76,7 +76,7 @@ pub(crate) fn Panel(props: &PanelProps) -> Html {
             <div class="tabs" role="tablist" aria-label="Charts and log" onkeydown={arrow_key_handler(props)}>
                 { for TABS.iter().map(|(tab, name, id)| tab_button(props, *tab, name, id)) }
             </div>
-            <div class="tab-body" role="tabpanel" id="tab-body" aria-labelledby={id} ref={body_ref}>{ body(props, chart_summary) }</div>
+            <div class="tab-body" role="tabpanel" id="tab-body" aria-labelledby={id} ref={body_ref}>{ tab_content(props, chart_summary) }</div>
         </section>
     }
 }
@@ -92,7 +92,7 @@ fn use_chart_summary(body: &NodeRef, props: &PanelProps) -> Shared<Summary> {
     chart_summary.borrow().clone()
 }
 
-fn body(props: &PanelProps, chart_summary: Shared<Summary>) -> Html {
+fn tab_content(props: &PanelProps, chart_summary: Shared<Summary>) -> Html {
     let (summary, dispatch) = (props.summary.clone(), props.dispatch.clone());
     let (evidence_view, stretch, cursor) =
         (props.evidence_view.clone(), props.stretch, props.cursor);

@@ -5,7 +5,7 @@ use std::cell::Cell;
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::store::Handle;
+use crate::store::StateHandle;
 
 /// The delay, in milliseconds, before results are marked as out of date. Cached results arrive sooner, so dragging a slider over cached values does
 /// not flicker.
@@ -13,8 +13,8 @@ const GRACE_MS: u32 = 100;
 
 /// True if the results should be marked as out of date. That happens immediately if the picture is already newer, and otherwise after `GRACE_MS`.
 #[hook]
-pub(crate) fn use_outdated(state: &Handle) -> bool {
-    let outdated_run = state.is_pending().then_some(state.runs.shown());
+pub(crate) fn use_outdated(state: &StateHandle) -> bool {
+    let outdated_run = state.is_pending().then_some(state.runs.shown_id());
     // Each pending update gets a new flag, which its timer sets when the grace period ends.
     let overdue_flag = use_memo(outdated_run, |_| Cell::new(false));
     let update = use_force_update();
@@ -31,7 +31,7 @@ pub(crate) fn use_outdated(state: &Handle) -> bool {
 }
 
 /// The text that explains the dimmed results.
-pub(crate) fn label(is_outdated: bool) -> Html {
+pub(crate) fn outdated_label(is_outdated: bool) -> Html {
     html! {
         if is_outdated {
             <p class="updating">{ "Updating: dimmed results are out of date" }</p>

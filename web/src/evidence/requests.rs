@@ -3,7 +3,7 @@
 use netsplit_session::session::Request;
 use yew::prelude::*;
 
-use crate::store::{Handle, Tab};
+use crate::store::{StateHandle, Tab};
 use crate::workers::session::SessionClient;
 
 /// The number of log lines to request around the cursor.
@@ -11,21 +11,21 @@ const LOG_LINES: u32 = 60;
 
 /// Requests the log around the cursor while its tab is open.
 #[hook]
-pub(crate) fn use_log(state: &Handle, client: &SessionClient) {
+pub(crate) fn use_log(state: &StateHandle, client: &SessionClient) {
     let (state, client) = (state.clone(), client.clone());
-    let is_visible = state.panel.tab() == Tab::Log && state.runs.shown() > 0;
+    let is_visible = state.panel.tab() == Tab::Log && state.runs.shown_id() > 0;
     let filter = state.panel.log_filter().clone();
     use_effect_with(
         (
             is_visible,
             state.playback.cursor(),
-            state.runs.shown(),
+            state.runs.shown_id(),
             filter,
         ),
         move |_| {
             if is_visible {
                 client.request(Request::Log {
-                    run: state.runs.shown(),
+                    run: state.runs.shown_id(),
                     at: state.playback.cursor(),
                     lines: LOG_LINES,
                     sought: state.panel.log_filter().clone(),
@@ -37,8 +37,8 @@ pub(crate) fn use_log(state: &Handle, client: &SessionClient) {
 
 /// Requests the operations or messages in the time range while their tab is open.
 #[hook]
-pub(crate) fn use_time_range(state: &Handle, client: &SessionClient) {
-    let run = state.runs.shown();
+pub(crate) fn use_time_range(state: &StateHandle, client: &SessionClient) {
+    let run = state.runs.shown_id();
     let run_if_open = |tab| (state.panel.tab() == tab && run > 0).then_some(run);
     {
         let (state, client) = (state.clone(), client.clone());
@@ -62,14 +62,14 @@ pub(crate) fn use_time_range(state: &Handle, client: &SessionClient) {
 
 /// Requests the selected node's state tables at the cursor.
 #[hook]
-pub(crate) fn use_state_tables(state: &Handle, client: &SessionClient) {
+pub(crate) fn use_state_tables(state: &StateHandle, client: &SessionClient) {
     let (state, client) = (state.clone(), client.clone());
     let node = state
         .inspector
-        .node(&state.runs)
-        .filter(|_| state.runs.shown() > 0);
+        .selected_node_index(&state.runs)
+        .filter(|_| state.runs.shown_id() > 0);
     use_effect_with(
-        (node, state.playback.cursor(), state.runs.shown()),
+        (node, state.playback.cursor(), state.runs.shown_id()),
         move |(node, at, run)| {
             if let Some(node) = *node {
                 client.request(Request::Inspect {
@@ -84,12 +84,16 @@ pub(crate) fn use_state_tables(state: &Handle, client: &SessionClient) {
 
 /// Requests the latency breakdown while its tab is open. The breakdown reruns the simulation, so it is not requested during a slider drag.
 #[hook]
-pub(crate) fn use_latency_breakdown(state: &Handle, client: &SessionClient) {
+pub(crate) fn use_latency_breakdown(state: &StateHandle, client: &SessionClient) {
     let client = client.clone();
     let is_visible = state.panel.tab() == Tab::Latencies
-        && state.runs.shown() > 0
+        && state.runs.shown_id() > 0
         && !state.settings.is_dragging();
-    let dependencies = (is_visible, state.runs.shown(), state.panel.requests());
+    let dependencies = (
+        is_visible,
+        state.runs.shown_id(),
+        state.panel.traced_requests(),
+    );
     use_effect_with(dependencies, move |(is_visible, run, wanted)| {
         if *is_visible {
             let (run, wanted) = (*run, *wanted);

@@ -4,8 +4,8 @@ use netsplit_picture::space_time;
 use netsplit_picture::stretch::StretchOptions;
 use yew::prelude::*;
 
-use super::operations::proof;
-use super::time_range::{TimeRangeView, ViewProps, tools};
+use super::operations::verdict_evidence;
+use super::time_range::{TimeRangeView, ViewProps, zoom_toolbar};
 use crate::store::{Action, EvidenceAction};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
@@ -51,21 +51,21 @@ pub(crate) fn SpaceTime(props: &ViewProps) -> Html {
         })
     };
     let data = props.evidence_view.space_time.as_ref();
-    let below = data.map_or(0.0, |data| space_time::legend_height(data, width));
+    let legend_height = data.map_or(0.0, |data| space_time::legend_height(data, width));
     html! {
         <div class="view" ref={node_ref}>
-            <div class="tools">{ tools(props.stretch, &props.dispatch) }</div>
-            { proof(&props.evidence_view, &props.dispatch) }
+            <div class="tools">{ zoom_toolbar(props.stretch, &props.dispatch) }</div>
+            { verdict_evidence(&props.evidence_view, &props.dispatch) }
             if let Some((picture, stretch)) = (*picture).clone().zip(props.stretch).filter(|_| width > 0.0) {
-                <TimeRangeView summary={props.summary.clone()} {picture} {stretch} {below} cursor={props.cursor} {choose} dispatch={props.dispatch.clone()} />
+                <TimeRangeView summary={props.summary.clone()} {picture} {stretch} below={legend_height} cursor={props.cursor} {choose} dispatch={props.dispatch.clone()} />
             }
-            { details(props) }
+            { selection_details(props) }
         </div>
     }
 }
 
 /// Describes the selection and any omitted data.
-fn details(props: &ViewProps) -> Html {
+fn selection_details(props: &ViewProps) -> Html {
     let Some(data) = &props.evidence_view.space_time else {
         return Html::default();
     };

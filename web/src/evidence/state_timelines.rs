@@ -18,7 +18,7 @@ pub(crate) struct StateTimelinesProps {
 }
 
 /// The state timelines to draw. Excludes the narration, which the playback timeline shows.
-pub(super) fn drawn(summary: &Summary) -> impl Iterator<Item = &StateTimeline> {
+pub(super) fn visible_timelines(summary: &Summary) -> impl Iterator<Item = &StateTimeline> {
     let timelines = summary.state_timelines.iter();
     timelines.filter(|timeline| timeline.id != narration::ID)
 }
@@ -39,7 +39,7 @@ pub(crate) fn StateTimelines(props: &StateTimelinesProps) -> Html {
     };
     html! {
         <div class="state-timelines" ref={node_ref}>
-            { for drawn(summary).filter(|_| width > 0.0).map(|state_timeline| html! {
+            { for visible_timelines(summary).filter(|_| width > 0.0).map(|state_timeline| html! {
                 <figure key={state_timeline.id.clone()} data-timeline={state_timeline.id.clone()}>
                     <figcaption><h3>{ &state_timeline.title }</h3><p class="hint">{ &state_timeline.definition }</p></figcaption>
                     { scene::draw(&draw(state_timeline), Vec::new()) }

@@ -40,7 +40,7 @@ const SPARKLINE_HEIGHT: f64 = 22.0;
 pub(crate) fn Tiles(props: &TilesProps) -> Html {
     let shows_all = use_state(|| false);
     let metrics = &props.summary.metrics;
-    let order = order(metrics, &props.featured, &props.highlighted);
+    let order = initial_tile_indices(metrics, &props.featured, &props.highlighted);
     let hidden_count = metrics.len() - order.len();
     let mut visible_indices = order;
     if *shows_all {
@@ -69,7 +69,11 @@ pub(crate) fn Tiles(props: &TilesProps) -> Html {
 }
 
 /// Returns the indices of the initially visible tiles: the story's metrics (or the defaults), plus the metrics that the current step highlights.
-fn order(metrics: &[Metric], featured: &[String], highlighted: &[String]) -> Vec<usize> {
+fn initial_tile_indices(
+    metrics: &[Metric],
+    featured: &[String],
+    highlighted: &[String],
+) -> Vec<usize> {
     let index_of = |id: &String| metrics.iter().position(|metric| metric.id == *id);
     let mut candidates: Vec<_> = featured.iter().filter_map(index_of).collect();
     if candidates.is_empty() {
@@ -127,9 +131,9 @@ fn Tile(props: &TileProps) -> Html {
     html! {
         <div class={classes!("tile", props.highlighted.then_some("pointed"))} data-metric={metric.id.clone()}>
             <button type="button" class="name" aria-describedby={id.clone()}>{ &metric.name }</button>
-            <p class="value">{ old_and_new(metric, props.earlier.as_deref(), metric.value) }</p>
+            <p class="value">{ value_with_previous(metric, props.earlier.as_deref(), metric.value) }</p>
             <div class="trend"><div class="course" ref={node_ref}>{ draw_sparkline(props, width) }</div>{ breakdown_link(props) }</div>
-            { difference(props) }
+            { baseline_difference(props) }
             <div class="tip" role="tooltip" {id}>
                 <b>{ &metric.name }</b>
                 <p>{ &metric.definition }</p>
@@ -140,7 +144,11 @@ fn Tile(props: &TileProps) -> Html {
 }
 
 /// Renders a metric's value `now`, preceded by its value in the earlier run if there is one: `92.9 → 100 %`.
-pub(crate) fn old_and_new(metric: &Metric, before: Option<&Summary>, now: Option<f64>) -> Html {
+pub(crate) fn value_with_previous(
+    metric: &Metric,
+    before: Option<&Summary>,
+    now: Option<f64>,
+) -> Html {
     let unit = metric.unit;
     // A truncated run covers another time range, so its values are not comparable.
     let before = before.filter(|run| run.truncated.is_none());
@@ -208,7 +216,7 @@ fn draw_sparkline(props: &TileProps, width: f64) -> Html {
 }
 
 /// The difference from the baseline. It is not coloured, because one seed cannot show significance.
-fn difference(props: &TileProps) -> Html {
+fn baseline_difference(props: &TileProps) -> Html {
     let metric = &props.metric;
     let baseline_result = props
         .baseline
@@ -218,7 +226,7 @@ fn difference(props: &TileProps) -> Html {
         return Html::default();
     };
     let change = now - baseline_value;
-    let size = magnitude(metric.unit, change.abs());
+    let size = format_difference(metric.unit, change.abs());
     if change == 0.0 || size.starts_with("0 ") || size == "0" {
         return html! { <p class="d">{ "same as A" }</p> };
     }
@@ -228,7 +236,7 @@ fn difference(props: &TileProps) -> Html {
 }
 
 /// Formats a difference. Ratios use percentage points.
-pub(crate) fn magnitude(unit: Unit, size: f64) -> String {
+pub(crate) fn format_difference(unit: Unit, size: f64) -> String {
     match unit {
         Unit::Share => format!("{:.2} pts", size * 100.0),
         Unit::Seconds | Unit::PerSecond | Unit::Count | Unit::Times | Unit::Dollars => {
@@ -254,12 +262,18 @@ mod tests {
                 .map(|index| metrics[*index].id.clone())
                 .collect()
         };
-        assert_eq!(order(&metrics, &[], &[]), [0, 1, 2, 3, 4, 5]);
-        assert_eq!(order(&metrics, &ids(&[7, 2]), &[]), [7, 2]);
-        assert_eq!(order(&metrics, &ids(&[7, 2]), &ids(&[2, 0])), [7, 2, 0]);
-        assert_eq!(order(&metrics, &[], &ids(&[7, 5])), [0, 1, 2, 3, 5, 7]);
+        assert_eq!(initial_tile_indices(&metrics, &[], &[]), [0, 1, 2, 3, 4, 5]);
+        assert_eq!(initial_tile_indices(&metrics, &ids(&[7, 2]), &[]), [7, 2]);
         assert_eq!(
-            order(&metrics, &["unknown".to_owned()], &[]).len(),
+            initial_tile_indices(&metrics, &ids(&[7, 2]), &ids(&[2, 0])),
+            [7, 2, 0]
+        );
+        assert_eq!(
+            initial_tile_indices(&metrics, &[], &ids(&[7, 5])),
+            [0, 1, 2, 3, 5, 7]
+        );
+        assert_eq!(
+            initial_tile_indices(&metrics, &["unknown".to_owned()], &[]).len(),
             DEFAULT_TILES
         );
     }

@@ -67,8 +67,8 @@ struct Drag {
     /// The id, anchor time and x position of each active pointer.
     pointers: Vec<(i32, f64, f64)>,
     /// Initial x position of the first pointer.
-    start: f64,
-    dragged: bool,
+    start_x: f64,
+    has_moved: bool,
 }
 
 /// Factor by which one step of zooming changes the length of the time range.
@@ -77,8 +77,8 @@ pub(crate) fn zoom_factor(zooms_in: bool) -> f64 {
 }
 
 /// The toolbar: the current time range, and the zoom and pan buttons.
-pub(crate) fn tools(stretch: Option<(f64, f64)>, dispatch: &Dispatch) -> Html {
-    let send = |view_action: EvidenceAction| {
+pub(crate) fn zoom_toolbar(stretch: Option<(f64, f64)>, dispatch: &Dispatch) -> Html {
+    let dispatch_on_click = |view_action: EvidenceAction| {
         let dispatch = dispatch.clone();
         Callback::from(move |_: MouseEvent| {
             dispatch.dispatch(Action::Evidence(view_action.clone()));
@@ -92,12 +92,12 @@ pub(crate) fn tools(stretch: Option<(f64, f64)>, dispatch: &Dispatch) -> Html {
         <>
             <span class="says">{ message }</span>
             <span class="gap" />
-            { icon_button(Icon::Earlier, "Pan earlier", false, send(EvidenceAction::Pan(-0.5))) }
-            { icon_button(Icon::Later, "Pan later", false, send(EvidenceAction::Pan(0.5))) }
-            { icon_button(Icon::ZoomIn, "Zoom in", false, send(EvidenceAction::Zoom(zoom_factor(true), None))) }
-            { icon_button(Icon::ZoomOut, "Zoom out", false, send(EvidenceAction::Zoom(zoom_factor(false), None))) }
-            { icon_button(Icon::Here, "Centre on the current time", false, send(EvidenceAction::AtCursor)) }
-            { icon_button(Icon::Whole, "Show the whole run", false, send(EvidenceAction::FullRun)) }
+            { icon_button(Icon::Earlier, "Pan earlier", false, dispatch_on_click(EvidenceAction::Pan(-0.5))) }
+            { icon_button(Icon::Later, "Pan later", false, dispatch_on_click(EvidenceAction::Pan(0.5))) }
+            { icon_button(Icon::ZoomIn, "Zoom in", false, dispatch_on_click(EvidenceAction::Zoom(zoom_factor(true), None))) }
+            { icon_button(Icon::ZoomOut, "Zoom out", false, dispatch_on_click(EvidenceAction::Zoom(zoom_factor(false), None))) }
+            { icon_button(Icon::Here, "Centre on the current time", false, dispatch_on_click(EvidenceAction::AtCursor)) }
+            { icon_button(Icon::Whole, "Show the whole run", false, dispatch_on_click(EvidenceAction::FullRun)) }
         </>
     }
 }
@@ -121,7 +121,9 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
     };
     let on_move = {
         let (drag_state, dispatch) = (Rc::clone(&drag_state), props.dispatch.clone());
-        Callback::from(move |event: PointerEvent| drag(&drag_state, &event, axis, &dispatch))
+        Callback::from(move |event: PointerEvent| {
+            pan_or_pinch(&drag_state, &event, axis, &dispatch)
+        })
     };
     let on_up = {
         let drag_state = Rc::clone(&drag_state);
@@ -137,12 +139,12 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
         let (dispatch, choose) = (props.dispatch.clone(), props.choose.clone());
         let duration = props.summary.duration;
         Callback::from(move |event: MouseEvent| {
-            let was_dragged = std::mem::take(&mut drag_state.borrow_mut().dragged);
-            match part(event.target()) {
+            let was_dragged = std::mem::take(&mut drag_state.borrow_mut().has_moved);
+            match target_id(event.target()) {
                 _ if was_dragged => {}
                 Some(number) => choose.emit(number),
                 None => {
-                    let at = axis.moment(&event);
+                    let at = axis.time_at_pointer(&event);
                     dispatch.dispatch(Action::Seek(round_time(at, duration)));
                 }
             }
@@ -152,7 +154,7 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
         let choose = props.choose.clone();
         Callback::from(move |event: KeyboardEvent| match event.key().as_str() {
             "Enter" | " " => {
-                if let Some(number) = part(event.target()) {
+                if let Some(number) = target_id(event.target()) {
                     event.prevent_default();
                     choose.emit(number);
                 }
@@ -164,7 +166,7 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
         <div class="stretch" data-stretch="" data-from={format!("{:.6}", axis.from)} data-to={format!("{:.6}", axis.to)} ref={node_ref}
             onpointerdown={on_down} onpointermove={on_move} onpointerup={on_up.clone()} onpointercancel={on_up} onclick={on_click} onkeydown={on_key}>
             <Picture picture={props.picture.clone()} />
-            { cursor(props) }
+            { cursor_overlay(props) }
         </div>
     }
 }
@@ -180,7 +182,7 @@ fn Picture(props: &PictureProps) -> Html {
     scene::draw(&props.picture, Vec::new())
 }
 
-fn cursor(props: &TimeRangeViewProps) -> Html {
+fn cursor_overlay(props: &TimeRangeViewProps) -> Html {
     let options = StretchOptions {
         width: props.picture.width,
         from: props.stretch.0,
@@ -213,14 +215,14 @@ impl Axis {
     }
 
     /// Seconds per pixel.
-    fn scale(self) -> f64 {
+    fn seconds_per_pixel(self) -> f64 {
         let axis = self.options().axis();
         axis.duration / (axis.right - axis.left)
     }
 
     /// The time under a pointer.
-    fn moment(self, event: &MouseEvent) -> f64 {
-        self.options().axis().seconds(x_of(event))
+    fn time_at_pointer(self, event: &MouseEvent) -> f64 {
+        self.options().axis().seconds(pointer_x(event))
     }
 
     /// The time range that places `moment` at `x`, with `scale` seconds per pixel.
@@ -232,12 +234,12 @@ impl Axis {
 }
 
 /// Horizontal position of a pointer in the view, in pixels.
-fn x_of(event: &MouseEvent) -> f64 {
-    pointer::across(event, VIEW_SELECTOR).map_or(0.0, |(x, _)| x)
+fn pointer_x(event: &MouseEvent) -> f64 {
+    pointer::x_and_width(event, VIEW_SELECTOR).map_or(0.0, |(x, _)| x)
 }
 
 /// The request or event id of the target element.
-fn part(target: Option<web_sys::EventTarget>) -> Option<u32> {
+fn target_id(target: Option<web_sys::EventTarget>) -> Option<u32> {
     let part = target?
         .dyn_into::<Element>()
         .ok()?
@@ -250,19 +252,19 @@ fn part(target: Option<web_sys::EventTarget>) -> Option<u32> {
 
 fn start_drag(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis) {
     let mut drag_state = drag_state.borrow_mut();
-    let (x, moment) = (x_of(event), axis.moment(event));
+    let (x, moment) = (pointer_x(event), axis.time_at_pointer(event));
     if drag_state.pointers.is_empty() {
-        drag_state.start = x;
-        drag_state.dragged = false;
+        drag_state.start_x = x;
+        drag_state.has_moved = false;
     }
     drag_state.pointers.push((event.pointer_id(), moment, x));
 }
 
 /// Pans with one pointer and zooms with two. Each pointer stays over its anchor time.
-fn drag(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis, dispatch: &Dispatch) {
+fn pan_or_pinch(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis, dispatch: &Dispatch) {
     let mut drag_state = drag_state.borrow_mut();
-    let (id, x) = (event.pointer_id(), x_of(event));
-    let start = drag_state.start;
+    let (id, x) = (event.pointer_id(), pointer_x(event));
+    let start = drag_state.start_x;
     let Some(moved_pointer) = drag_state.pointers.iter_mut().find(|entry| entry.0 == id) else {
         return;
     };
@@ -272,11 +274,12 @@ fn drag(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis, dispatch: 
         drag_state.pointers.retain(|entry| entry.0 != id);
         return;
     }
-    if !drag_state.dragged && drag_state.pointers.len() < 2 && (x - start).abs() < DRAG_THRESHOLD {
+    if !drag_state.has_moved && drag_state.pointers.len() < 2 && (x - start).abs() < DRAG_THRESHOLD
+    {
         return;
     }
-    if !drag_state.dragged {
-        drag_state.dragged = true;
+    if !drag_state.has_moved {
+        drag_state.has_moved = true;
         pointer::capture(event, VIEW_SELECTOR);
     }
     let (from, to) = match drag_state.pointers.as_slice() {
@@ -284,7 +287,7 @@ fn drag(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis, dispatch: 
             let scale = ((second.1 - first.1) / (second.2 - first.2)).abs();
             axis.range_anchored_at(first.1, first.2, scale)
         }
-        [pointer, ..] => axis.range_anchored_at(pointer.1, pointer.2, axis.scale()),
+        [pointer, ..] => axis.range_anchored_at(pointer.1, pointer.2, axis.seconds_per_pixel()),
         [] => return,
     };
     dispatch.dispatch(Action::Evidence(EvidenceAction::Between(from, to)));
@@ -330,7 +333,10 @@ fn wheel_action(event: &WheelEvent, axis: Axis) -> Option<EvidenceAction> {
     let (delta_x, delta_y) = (event.delta_x(), event.delta_y());
     if event.ctrl_key() || event.meta_key() {
         let factor = libm::pow(zoom_factor(false), (delta_y / WHEEL_STEP).clamp(-3.0, 3.0));
-        return Some(EvidenceAction::Zoom(factor, Some(axis.moment(event))));
+        return Some(EvidenceAction::Zoom(
+            factor,
+            Some(axis.time_at_pointer(event)),
+        ));
     }
     let pan_delta = if event.shift_key() && delta_x == 0.0 {
         delta_y

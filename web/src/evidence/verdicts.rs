@@ -11,8 +11,8 @@ use crate::store::{
     Action, Baseline, Dispatch, EvidenceAction, FieldInput, OpenVerdict, SLO_KEY_PREFIX,
     plain_control,
 };
+use crate::ui::format_time;
 use crate::ui::icon::Icon;
-use crate::ui::moment;
 use crate::ui::shared::Shared;
 
 #[derive(Properties, PartialEq)]
@@ -41,30 +41,30 @@ pub(crate) struct VerdictsProps {
 struct Badge<'a> {
     key: String,
     name: String,
-    holds: Holds,
-    outcome: &'static str,
+    status: Holds,
+    status_label: &'static str,
     warnings: Vec<Caveat>,
     /// The baseline's outcome, if it differs.
-    before: Option<Holds>,
+    baseline_status: Option<Holds>,
     is_highlighted: bool,
-    says: &'a str,
+    explanation: &'a str,
     evidence: Option<&'a Evidence>,
 }
 
 impl Badge<'_> {
     /// True if the check passed without a warning, is not highlighted and does not differ from the baseline.
-    fn is_quiet(&self) -> bool {
-        self.holds == Holds::Yes
+    fn is_collapsible(&self) -> bool {
+        self.status == Holds::Yes
             && self.warnings.is_empty()
-            && self.before.is_none()
+            && self.baseline_status.is_none()
             && !self.is_highlighted
     }
 
     /// Records the baseline's outcome, if it differs.
-    fn compare(mut self, baseline_badges: &[Badge<'_>]) -> Self {
+    fn with_baseline_status(mut self, baseline_badges: &[Badge<'_>]) -> Self {
         let baseline_badge = baseline_badges.iter().find(|badge| badge.key == self.key);
-        let baseline_outcome = baseline_badge.map(|badge| badge.holds);
-        self.before = baseline_outcome.filter(|outcome| *outcome != self.holds);
+        let baseline_outcome = baseline_badge.map(|badge| badge.status);
+        self.baseline_status = baseline_outcome.filter(|outcome| *outcome != self.status);
         self
     }
 }
@@ -74,7 +74,7 @@ const BADGES_PER_LINE: usize = 2;
 
 /// Returns the keys of the badges to collapse. Passed checks are collapsed, except for the first SLOs if there is room for them.
 fn collapsed_keys<'a>(badges: &'a [Badge<'_>]) -> Vec<&'a str> {
-    let quiet_badges = badges.iter().filter(|badge| badge.is_quiet());
+    let quiet_badges = badges.iter().filter(|badge| badge.is_collapsible());
     let mut keys: Vec<_> = quiet_badges.map(|badge| badge.key.as_str()).collect();
     let free_slots = BADGES_PER_LINE.saturating_sub(badges.len() - keys.len());
     let leading_slos = keys
@@ -87,7 +87,7 @@ fn collapsed_keys<'a>(badges: &'a [Badge<'_>]) -> Vec<&'a str> {
 fn sorted_badges(props: &VerdictsProps) -> Vec<Badge<'_>> {
     let baseline = props.baseline.as_ref();
     let baseline_badges = baseline.map_or_else(Vec::new, |pinned| badges(&pinned.summary));
-    let rank = |badge: &Badge<'_>| (!badge.is_highlighted, badge.holds != Holds::No);
+    let rank = |badge: &Badge<'_>| (!badge.is_highlighted, badge.status != Holds::No);
     let mut result = Vec::new();
     for mut badge in badges(&props.summary) {
         let id = badge.key.strip_prefix(SLO_KEY_PREFIX).unwrap_or(&badge.key);
@@ -99,7 +99,7 @@ fn sorted_badges(props: &VerdictsProps) -> Vec<Badge<'_>> {
             badge.name += " (assumed)";
         }
         let index = result.partition_point(|other| rank(other) <= rank(&badge));
-        result.insert(index, badge.compare(&baseline_badges));
+        result.insert(index, badge.with_baseline_status(&baseline_badges));
     }
     result
 }
@@ -131,7 +131,7 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     } else if badges
         .iter()
         .filter(is_visible)
-        .all(|badge| badge.holds != Holds::Yes)
+        .all(|badge| badge.status != Holds::Yes)
     {
         format!("{collapsed_count} passed")
     } else {
@@ -147,7 +147,7 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     html! {
         <section class="verdicts" aria-label="Verdicts">
             <ul class="badges" style={(*height).clone()} ref={list}>
-                { for badges.iter().filter(is_visible).map(|badge| draw(badge, open_key, props)) }
+                { for badges.iter().filter(is_visible).map(|badge| draw_badge(badge, open_key, props)) }
                 if collapsed_count > 1 {
                     <li key="quiet">
                         <button type="button" class="badge ok" aria-pressed={shows_all.to_string()} onclick={toggle}>
@@ -157,7 +157,7 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
                 }
             </ul>
             if let Some(badge) = open_badge {
-                { details(badge, props) }
+                { badge_details(badge, props) }
             }
         </section>
     }
@@ -181,13 +181,13 @@ fn stale_badges(badges: &[Badge<'_>]) -> Html {
 }
 
 /// The explanation of an open badge, with the editor of an SLO.
-fn details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
+fn badge_details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
     html! {
         <div class="evidence">
             <div role="status">
-                <p><b>{ &badge.name }{ ": " }{ badge.outcome }{ ". " }</b>{ badge.says }</p>
-                { warnings(&badge.warnings) }
-                if let Some(evidence) = badge.evidence.filter(|evidence| !badge.says.contains(&evidence.says)) {
+                <p><b>{ &badge.name }{ ": " }{ badge.status_label }{ ". " }</b>{ badge.explanation }</p>
+                { warning_list(&badge.warnings) }
+                if let Some(evidence) = badge.evidence.filter(|evidence| !badge.explanation.contains(&evidence.says)) {
                     <p>{ &evidence.says }</p>
                 }
             </div>
@@ -197,8 +197,8 @@ fn details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
 }
 
 /// The warnings of an SLO, to show below its result.
-pub(crate) fn warnings(caveats: &[Caveat]) -> Html {
-    html! { { for caveats.iter().map(|caveat| html! { <p class="caution">{ crate::ui::notice(&caveat.text) }</p> }) } }
+pub(crate) fn warning_list(caveats: &[Caveat]) -> Html {
+    html! { { for caveats.iter().map(|caveat| html! { <p class="caution">{ crate::ui::format_notice(&caveat.text) }</p> }) } }
 }
 
 fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
@@ -226,8 +226,8 @@ pub(crate) fn slo_badge_name(summary: &Summary, slo_text: &str) -> Option<String
     Some(badge.name)
 }
 
-fn draw(badge: &Badge<'_>, open_key: Option<&str>, props: &VerdictsProps) -> Html {
-    let (class, icon) = match badge.holds {
+fn draw_badge(badge: &Badge<'_>, open_key: Option<&str>, props: &VerdictsProps) -> Html {
+    let (class, icon) = match badge.status {
         Holds::Yes if badge.warnings.is_empty() => ("badge ok", Icon::Good),
         Holds::No => ("badge bad", Icon::Bad),
         Holds::Yes | Holds::Undecided => ("badge warn", Icon::Unknown),
@@ -235,11 +235,11 @@ fn draw(badge: &Badge<'_>, open_key: Option<&str>, props: &VerdictsProps) -> Htm
     let expanded = open_key == Some(badge.key.as_str());
     let toggle_evidence = {
         let dispatch = props.dispatch.clone();
-        let proof = OpenVerdict {
+        let open_verdict = OpenVerdict {
             badge: badge.key.clone(),
             evidence: badge.evidence.cloned(),
         };
-        let proof = (!expanded).then_some(proof);
+        let proof = (!expanded).then_some(open_verdict);
         move |_: MouseEvent| {
             dispatch.dispatch(Action::Evidence(EvidenceAction::Verdict(proof.clone())));
         }
@@ -249,12 +249,12 @@ fn draw(badge: &Badge<'_>, open_key: Option<&str>, props: &VerdictsProps) -> Htm
             <button type="button" class={classes!(class, badge.is_highlighted.then_some("pointed"))} aria-expanded={expanded.to_string()} onclick={toggle_evidence}>
                 { icon.draw() }
                 <span>
-                    { &badge.name }{ ": " }{ badge.outcome }
-                    if let Some(evidence) = badge.evidence.filter(|_| badge.holds == Holds::No) {
-                        { " " }<u>{ "at " }{ moment(evidence.at) }</u>
+                    { &badge.name }{ ": " }{ badge.status_label }
+                    if let Some(evidence) = badge.evidence.filter(|_| badge.status == Holds::No) {
+                        { " " }<u>{ "at " }{ format_time(evidence.at) }</u>
                     }
                 </span>
-                if let Some(before) = badge.before {
+                if let Some(before) = badge.baseline_status {
                     <small>{ format!("(A: {})", outcome_word(before)) }</small>
                 }
             </button>
@@ -269,13 +269,13 @@ fn badges(summary: &Summary) -> Vec<Badge<'_>> {
         } else {
             check.id.to_owned()
         },
-        outcome: check.outcome(),
+        status_label: check.outcome(),
         warnings: check.warnings,
         name: check.name,
-        holds: check.holds,
-        before: None,
+        status: check.holds,
+        baseline_status: None,
         is_highlighted: false,
-        says: check.says,
+        explanation: check.says,
         evidence: check.evidence,
     });
     badges.collect()

@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::loading;
-use crate::store::{Action, Dispatch, Handle, HistoryMode, LoadError};
+use crate::store::{Action, Dispatch, HistoryMode, LoadError, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 
@@ -24,7 +24,7 @@ fn Banner(props: &BannerProps) -> Html {
     if props.problems.is_empty() && props.missing.is_none() && !props.broken {
         return Html::default();
     }
-    let send = |action: fn() -> Action| {
+    let dispatch_on_click = |action: fn() -> Action| {
         let dispatch = props.dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
     };
@@ -41,9 +41,9 @@ fn Banner(props: &BannerProps) -> Html {
                 <button type="button" onclick={retry_callback(missing, &props.dispatch)}>{ "Try again" }</button>
             }
             if props.broken {
-                <button type="button" onclick={send(|| Action::Rerun)}>{ "Run again" }</button>
+                <button type="button" onclick={dispatch_on_click(|| Action::Rerun)}>{ "Run again" }</button>
             }
-            { icon_button(Icon::Close, "Dismiss", false, send(|| Action::Dismiss)) }
+            { icon_button(Icon::Close, "Dismiss", false, dispatch_on_click(|| Action::Dismiss)) }
         </div>
     }
 }
@@ -54,11 +54,11 @@ fn retry_callback(error: LoadError, dispatch: &Dispatch) -> Callback<MouseEvent>
         let LoadError {
             query, fragment, ..
         } = error.clone();
-        loading::visit(query, fragment, HistoryMode::Push, dispatch.clone());
+        loading::fetch_and_open(query, fragment, HistoryMode::Push, dispatch.clone());
     })
 }
 
-pub(crate) fn draw(state: &Handle) -> Html {
+pub(crate) fn draw(state: &StateHandle) -> Html {
     let errors = &state.errors;
-    html! { <Banner problems={errors.problems().clone()} missing={errors.missing().cloned()} broken={state.runs.is_broken()} dispatch={state.dispatcher()} /> }
+    html! { <Banner problems={errors.problems().clone()} missing={errors.load_error().cloned()} broken={state.runs.is_broken()} dispatch={state.dispatcher()} /> }
 }

@@ -7,32 +7,32 @@ use netsplit_session::session::{Design, Source};
 use serde_json::Value;
 use yew::prelude::*;
 
-use super::path::{href, opens};
+use super::path::{lab_url, open_lab_on_click};
 use super::progress;
 use crate::browser::scripts;
 use crate::evidence::verdicts::slo_badge_name;
-use crate::store::{Action, Dispatch, Handle, HistoryMode};
+use crate::store::{Action, Dispatch, HistoryMode, StateHandle};
 use crate::ui::script::{LoadFailure, use_script};
 use crate::ui::setting_name::setting_name;
 use crate::ui::shared::Shared;
 
 /// The panel, if the scenario is a challenge.
-pub(crate) fn draw(state: &Handle) -> Option<Html> {
+pub(crate) fn draw(state: &StateHandle) -> Option<Html> {
     state.settings.is_challenge().then_some(())?;
     let link = state
         .links()
         .are_current()
-        .then(|| state.links().embedded(false, &[]));
+        .then(|| state.links().embed_url(false, &[]));
     Some(html! {
-        <Panel key={state.settings.origin().number} original={state.settings.original().clone()} design={state.design().clone()}
+        <Panel key={state.settings.origin().serial_number} original={state.settings.original().clone()} design={state.design().clone()}
             summary={state.runs.summary().cloned()} {link} is_start={state.settings.lab().is_some() && !state.settings.is_changed()} dispatch={state.dispatcher()} />
     })
 }
 
 /// The challenges of a learning path, for the gallery.
-pub(super) fn list(path: &LearningPath, dispatch: &Dispatch) -> Html {
+pub(super) fn gallery_list(path: &LearningPath, dispatch: &Dispatch) -> Html {
     let item = |(id, title): &(&str, &str)| {
-        html! { <li><a href={href(id)} onclick={opens(id, dispatch)}>{ *title }{ progress::mark(id) }</a></li> }
+        html! { <li><a href={lab_url(id)} onclick={open_lab_on_click(id, dispatch)}>{ *title }{ progress::completion_mark(id) }</a></li> }
     };
     html! { <><h4>{ "Challenges" }</h4><ol class="g-challenges">{ for path.challenges.iter().map(item) }</ol></> }
 }
@@ -53,7 +53,7 @@ struct PanelProps {
 #[component]
 fn Panel(props: &PanelProps) -> Html {
     let has_failed = use_script("challenge");
-    let position = *use_memo((), |()| position(&props.original));
+    let position = *use_memo((), |()| position_in_path(&props.original));
     let is_replay = *use_memo((), |()| !props.is_start);
     let locks = props.original.locks();
     let dispatch = props.dispatch.clone();
@@ -72,7 +72,9 @@ fn Panel(props: &PanelProps) -> Html {
         redraw.force_update();
     };
     let next = position.and_then(|(path, index)| next_destination(path, index));
-    let rules = use_memo(props.design.clone(), |design| rule_names(design));
+    let rules = use_memo(props.design.clone(), |design| {
+        editable_settings_json(design)
+    });
     html! {
         <aside class="story challenge" aria-label="Challenge">
             <div class="intro">
@@ -83,8 +85,8 @@ fn Panel(props: &PanelProps) -> Html {
                     <LoadFailure feature="The challenge" />
                 }
                 <netsplit-challenge challenge={locks.map(|_| props.original.text().to_owned())} solution={props.design.text().to_owned()}
-                    labels={props.summary.as_deref().map(labels)} link={props.link.clone()} replay={is_replay.then_some("")}
-                    start={id.map(href)} rules={(*rules).clone()} next={next.as_ref().map(|(id, _)| href(id))} next-label={next.map(|(_, label)| label)} {onchange} />
+                    labels={props.summary.as_deref().map(slo_labels_json)} link={props.link.clone()} replay={is_replay.then_some("")}
+                    start={id.map(lab_url)} rules={(*rules).clone()} next={next.as_ref().map(|(id, _)| lab_url(id))} next-label={next.map(|(_, label)| label)} {onchange} />
             </div>
         </aside>
     }
@@ -92,7 +94,7 @@ fn Panel(props: &PanelProps) -> Html {
 
 /// The learning path of a built-in challenge, and the challenge's index in that path. The id is read from the scenario, because a link that encodes a
 /// whole scenario has no lab id.
-fn position(challenge: &Design) -> Option<(&'static LearningPath, usize)> {
+fn position_in_path(challenge: &Design) -> Option<(&'static LearningPath, usize)> {
     let scenario = read_json(challenge.locks().and(Some(challenge.text()))?.as_bytes()).ok()?;
     LEARNING_PATHS.iter().find_map(|path| {
         let index = path
@@ -119,7 +121,7 @@ fn next_destination(path: &LearningPath, index: usize) -> Option<(&'static str, 
 }
 
 /// The name of each setting that a solution may change, as a JSON array.
-fn rule_names(design: &Design) -> String {
+fn editable_settings_json(design: &Design) -> String {
     let scenario = read_json(design.text().as_bytes()).unwrap_or_default();
     let rules = scenario["challenge"]["editable"]
         .as_array()
@@ -141,8 +143,8 @@ fn navigation(position: Option<(&LearningPath, usize)>, dispatch: &Dispatch) -> 
             if is_solved { ", solved" } else { "" }
         );
         html! {
-            <a href={href(id)} class={is_solved.then_some("done")} title={label.clone()} aria-label={label}
-                aria-current={(index == current).then_some("page")} onclick={opens(id, dispatch)}>{ index + 1 }</a>
+            <a href={lab_url(id)} class={is_solved.then_some("done")} title={label.clone()} aria-label={label}
+                aria-current={(index == current).then_some("page")} onclick={open_lab_on_click(id, dispatch)}>{ index + 1 }</a>
         }
     };
     html! {
@@ -154,7 +156,7 @@ fn navigation(position: Option<(&LearningPath, usize)>, dispatch: &Dispatch) -> 
 }
 
 /// A JSON object that maps each SLO's text to its display label.
-fn labels(summary: &Summary) -> String {
+fn slo_labels_json(summary: &Summary) -> String {
     let mut labels = Value::Null;
     for slo in &summary.objectives {
         labels[&slo.want] = slo_badge_name(summary, &slo.want)
@@ -168,7 +170,7 @@ fn labels(summary: &Summary) -> String {
 fn handle_command(event: &Event, id: Option<&str>, dispatch: &Dispatch) {
     let command = scripts::texts_of(event, "command");
     match command.as_slice() {
-        [name] if name == "solved" => id.into_iter().for_each(progress::complete),
+        [name] if name == "solved" => id.into_iter().for_each(progress::mark_complete),
         [name, seed] if name == "seed" => {
             dispatch.dispatch(Action::Seed(seed.parse().unwrap_or(1)));
         }

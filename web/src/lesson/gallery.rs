@@ -6,7 +6,7 @@ use netsplit_model::presets::{
 };
 use yew::prelude::*;
 
-use super::path::opens;
+use super::path::open_lab_on_click;
 use super::{loading, progress};
 use crate::browser::{address, theme};
 use crate::store::{Action, Dialog, Dispatch};
@@ -24,7 +24,7 @@ pub(crate) struct GalleryProps {
 enum IndexState {
     Loading,
     Failed(String),
-    Loaded(loading::Index),
+    Loaded(loading::LabIndex),
 }
 
 #[component]
@@ -44,7 +44,7 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
     let search = {
         let query = query.clone();
         Callback::from(move |event: InputEvent| {
-            query.set(crate::ui::typed(&event).to_ascii_lowercase());
+            query.set(crate::ui::input_value(&event).to_ascii_lowercase());
         })
     };
     html! {
@@ -63,7 +63,7 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
                         <button type="button" onclick={retry}>{ "Try again" }</button>
                     </div>
                 },
-                IndexState::Loaded(index) => families(index, &query, props),
+                IndexState::Loaded(index) => lab_listing(index, &query, props),
             } }
             <p class="hint elsewhere">
                 <button type="button" class="link" onclick={new_design}>{ "New design" }</button>
@@ -83,27 +83,27 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
 /// Fetches the lab index on mount. Returns the loading state and a callback that retries the fetch.
 #[hook]
 fn use_lab_index() -> (UseStateHandle<IndexState>, Callback<MouseEvent>) {
-    let list = use_state(|| IndexState::Loading);
+    let index_state = use_state(|| IndexState::Loading);
     let attempt = use_state(|| 0_u32);
-    let setter = list.setter();
+    let setter = index_state.setter();
     use_effect_with(*attempt, move |_| {
         spawn_local(async move {
-            let result = loading::index(&address::base()).await;
+            let result = loading::fetch_index(&address::base()).await;
             setter.set(result.map_or_else(IndexState::Failed, IndexState::Loaded));
         });
     });
     let retry = {
-        let list = list.setter();
+        let list = index_state.setter();
         Callback::from(move |_| {
             list.set(IndexState::Loading);
             attempt.set(*attempt + 1);
         })
     };
-    (list, retry)
+    (index_state, retry)
 }
 
 /// Ranked search results, or all labs by family if the query is empty.
-fn families(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
+fn lab_listing(index: &loading::LabIndex, query: &str, props: &GalleryProps) -> Html {
     // A search for "challenge" shows the whole gallery, because the challenges are listed in its learning paths.
     if !query.trim().is_empty() && !query.trim().starts_with("chall") {
         return search_results(index, query, props);
@@ -113,7 +113,7 @@ fn families(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
     families.dedup();
     let family = |name: &str| {
         let labs = all_labs.iter().filter(|lab| lab.family == name).collect();
-        html! { <div key={name}>{ group(family_title(name), labs, props) }</div> }
+        html! { <div key={name}>{ lab_section(family_title(name), labs, props) }</div> }
     };
     html! {
         <>
@@ -125,7 +125,7 @@ fn families(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
             <details class="family questions">
                 <summary>{ "Find a lab by question" }</summary>
                 <ul>{ for QUESTIONS.iter().map(|(question, id)| html! {
-                    <li key={*id}><a href={format!("?lab={id}")} onclick={opens(id, &props.dispatch)}>{ *question }</a></li>
+                    <li key={*id}><a href={format!("?lab={id}")} onclick={open_lab_on_click(id, &props.dispatch)}>{ *question }</a></li>
                 }) }</ul>
             </details>
             { for families.into_iter().map(family) }
@@ -137,7 +137,7 @@ fn families(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
 fn featured_lab((id, question): &(String, String), dispatch: &Dispatch) -> Html {
     html! {
         <li>
-            <a href={format!("?lab={id}")} onclick={opens(id, dispatch)}>
+            <a href={format!("?lab={id}")} onclick={open_lab_on_click(id, dispatch)}>
                 { question }
                 <netsplit-poster><img src={format!("./posters/{id}.svg#still")} alt="" /></netsplit-poster>
             </a>
@@ -150,7 +150,7 @@ fn featured_lab((id, question): &(String, String), dispatch: &Dispatch) -> Html 
 fn learning_path(path: &LearningPath, all_labs: &[Listed], props: &GalleryProps) -> Html {
     let step = |id: &&str| {
         let lab = all_labs.iter().find(|lab| lab.id == *id)?;
-        let current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
+        let aria_current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
         let short_title = lab.title.split(':').next();
         let shares_short_title = |other: &Listed| {
             other.id != lab.id
@@ -161,7 +161,7 @@ fn learning_path(path: &LearningPath, all_labs: &[Listed], props: &GalleryProps)
             .filter(|_| !all_labs.iter().any(shares_short_title))
             .unwrap_or(&lab.title);
         Some(html! {
-            <li><a href={format!("?lab={id}")} title={lab.title.clone()} aria-current={current} onclick={opens(id, &props.dispatch)}>{ name }{ progress::mark(id) }</a></li>
+            <li><a href={format!("?lab={id}")} title={lab.title.clone()} aria-current={aria_current} onclick={open_lab_on_click(id, &props.dispatch)}>{ name }{ progress::completion_mark(id) }</a></li>
         })
     };
     let ids = path
@@ -173,12 +173,12 @@ fn learning_path(path: &LearningPath, all_labs: &[Listed], props: &GalleryProps)
         <div>
             <b>{ path.title }<small>{ format!("{completed_count} of {} done", ids.count()) }</small></b>
             <ol>{ for path.labs.iter().filter_map(step) }</ol>
-            { super::challenge::list(path, &props.dispatch) }
+            { super::challenge::gallery_list(path, &props.dispatch) }
         </div>
     }
 }
 
-fn search_results(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
+fn search_results(index: &loading::LabIndex, query: &str, props: &GalleryProps) -> Html {
     let (matching_labs, is_approximate) = search_with_keywords(&index.labs, &index.keywords, query);
     if matching_labs.is_empty() {
         return html! { <p class="nothing">{ "No lab matches your search." }</p> };
@@ -188,27 +188,27 @@ fn search_results(index: &loading::Index, query: &str, props: &GalleryProps) -> 
             if is_approximate {
                 <p class="nothing">{ "No lab matches your search exactly. The labs below match words spelled similarly to your search terms." }</p>
             }
-            { group("Results".to_owned(), matching_labs, props) }
+            { lab_section("Results".to_owned(), matching_labs, props) }
         </>
     }
 }
 
-fn group(title: String, labs: Vec<&Listed>, props: &GalleryProps) -> Html {
+fn lab_section(title: String, labs: Vec<&Listed>, props: &GalleryProps) -> Html {
     html! {
         <section class="family">
             <h3>{ title }{ " " }<small>{ labs.len() }</small></h3>
-            <ul class="cards">{ for labs.into_iter().map(|lab| card(lab, props)) }</ul>
+            <ul class="cards">{ for labs.into_iter().map(|lab| lab_card(lab, props)) }</ul>
         </section>
     }
 }
 
-fn card(lab: &Listed, props: &GalleryProps) -> Html {
-    let current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
+fn lab_card(lab: &Listed, props: &GalleryProps) -> Html {
+    let aria_current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
     html! {
         <li key={lab.id.clone()}>
-            <a class="card" href={format!("?lab={}", lab.id)} aria-current={current} onclick={opens(&lab.id, &props.dispatch)}>
+            <a class="card" href={format!("?lab={}", lab.id)} aria-current={aria_current} onclick={open_lab_on_click(&lab.id, &props.dispatch)}>
                 <img src={format!("./labs/{}.svg{}", lab.id, theme::image_fragment())} alt="" loading="lazy" />
-                <b>{ &lab.title }{ progress::mark(&lab.id) }</b>
+                <b>{ &lab.title }{ progress::completion_mark(&lab.id) }</b>
                 <span>{ &lab.claim }</span>
             </a>
         </li>

@@ -23,7 +23,7 @@ pub(crate) struct Term {
 /// Fetches the site's glossary. If the fetch fails, the glossary is empty and texts have no tooltips.
 pub(crate) fn fetch(on_loaded: impl FnOnce(Vec<Term>) + 'static) {
     spawn_local(async move {
-        let text = download::read(&format!("{}glossary/terms.json", address::base())).await;
+        let text = download::fetch_text(&format!("{}glossary/terms.json", address::base())).await;
         let text = text.ok().flatten().unwrap_or_default();
         on_loaded(serde_json::from_str(&text).unwrap_or_default());
     });

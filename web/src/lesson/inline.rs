@@ -15,7 +15,7 @@ enum Span<'a> {
 
 /// Renders the markup in `text`. If there is no markup, calls `draw_plain` instead.
 pub(crate) fn draw(text: &str, draw_plain: impl FnOnce(&str) -> Html) -> Html {
-    match spans(text).as_slice() {
+    match parse_spans(text).as_slice() {
         [] | [Span::Text(_)] if !text.contains('\\') => draw_plain(text),
         _ => draw_spans(text, 0),
     }
@@ -35,15 +35,15 @@ fn draw_spans(text: &str, depth: u32) -> Html {
             html! { <a href={address.to_owned()} target="_blank" rel="noopener noreferrer">{ draw_spans(text, depth + 1) }</a> }
         }
     };
-    spans(text).into_iter().map(draw).collect()
+    parse_spans(text).into_iter().map(draw).collect()
 }
 
-fn spans(text: &str) -> Vec<Span<'_>> {
+fn parse_spans(text: &str) -> Vec<Span<'_>> {
     let (mut parsed, mut start, mut at) = (Vec::new(), 0, 0);
     while let Some(offset) = text[at..].find(['*', '_', '`', '[', '\\']) {
         at += offset;
         let follows_word = text[..at].ends_with(continues_word);
-        if let Some((span, length)) = span_at(&text[at..], follows_word) {
+        if let Some((span, length)) = parse_leading_span(&text[at..], follows_word) {
             parsed.extend((start < at).then(|| Span::Text(&text[start..at])));
             parsed.push(span);
             start = at + length;
@@ -65,7 +65,7 @@ fn continues_word(letter: char) -> bool {
 
 /// Parses the span at the start of `text`, and returns it with its length in bytes. Delimiters inside a word, as in `hit_ratio` or `2*3*4`, are
 /// literal text.
-fn span_at(text: &str, follows_word: bool) -> Option<(Span<'_>, usize)> {
+fn parse_leading_span(text: &str, follows_word: bool) -> Option<(Span<'_>, usize)> {
     if let Some(rest) = text.strip_prefix('\\') {
         return rest
             .starts_with(['*', '_', '`', '[', '\\'])
@@ -77,7 +77,7 @@ fn span_at(text: &str, follows_word: bool) -> Option<(Span<'_>, usize)> {
     }
     if let Some(rest) = text.strip_prefix('[') {
         let (text, rest) = rest.split_once(']')?;
-        let address = address(rest.strip_prefix('(')?)?;
+        let address = parse_link_url(rest.strip_prefix('(')?)?;
         return Some((Span::Link { text, address }, text.len() + address.len() + 4));
     }
     let delimiter_len = text
@@ -117,7 +117,7 @@ fn span_at(text: &str, follows_word: bool) -> Option<(Span<'_>, usize)> {
 }
 
 /// Parses a link's URL up to the closing parenthesis. The URL may contain balanced parentheses, as Wikipedia URLs do.
-fn address(text: &str) -> Option<&str> {
+fn parse_link_url(text: &str) -> Option<&str> {
     if !text.starts_with("https://") && !text.starts_with("http://") {
         return None;
     }
@@ -137,7 +137,7 @@ mod tests {
     #[test]
     fn markup_is_found() {
         assert_eq!(
-            spans("**a *b***, _é_ `*x*`"),
+            parse_spans("**a *b***, _é_ `*x*`"),
             [
                 Bold("a *b*"),
                 Text(", "),
@@ -147,16 +147,16 @@ mod tests {
             ]
         );
         assert_eq!(
-            spans("これは**重要**です"),
+            parse_spans("これは**重要**です"),
             [Text("これは"), Bold("重要"), Text("です")]
         );
         assert_eq!(
-            spans("Netsplit**の票**3つ"),
+            parse_spans("Netsplit**の票**3つ"),
             [Text("Netsplit"), Bold("の票"), Text("3つ")]
         );
-        assert_eq!(spans("*a **b** c*"), [Italic("a **b** c")]);
+        assert_eq!(parse_spans("*a **b** c*"), [Italic("a **b** c")]);
         assert_eq!(
-            spans("[A](https://a.org/B_(c))."),
+            parse_spans("[A](https://a.org/B_(c))."),
             [
                 Link {
                     text: "A",
@@ -165,7 +165,7 @@ mod tests {
                 Text(".")
             ]
         );
-        assert_eq!(spans("\\*a*"), [Text("*"), Text("a*")]);
+        assert_eq!(parse_spans("\\*a*"), [Text("*"), Text("a*")]);
     }
 
     #[test]
@@ -180,7 +180,7 @@ mod tests {
             "**",
             "[a](https://a b)",
         ] {
-            assert_eq!(spans(text), [Text(text)]);
+            assert_eq!(parse_spans(text), [Text(text)]);
         }
     }
 }

@@ -11,7 +11,7 @@ use web_sys::Worker;
 use yew::Callback;
 
 use crate::browser::address;
-use crate::browser::download::read;
+use crate::browser::download::fetch_text;
 use crate::store::{Action, Dispatch, HistoryMode, LoadError};
 use crate::ui::shared::Shared;
 use crate::workers::session::{Report, SessionClient};
@@ -33,7 +33,7 @@ thread_local! {
 }
 
 /// Opens the current URL, falling back to the default lab, and passes the result to `show`.
-pub(crate) async fn open_first(worker: Option<Worker>, show: Callback<InitialLink>) {
+pub(crate) async fn open_initial_url(worker: Option<Worker>, show: Callback<InitialLink>) {
     let (query, fragment) = address::parts();
     let source = fetch_source(query, fragment).await;
     open_source(
@@ -48,7 +48,7 @@ fn open_source(
     source: Result<Source, LoadError>,
     show: Callback<InitialLink>,
 ) {
-    let missing = source.as_ref().err().cloned();
+    let load_error = source.as_ref().err().cloned();
     let source = source.unwrap_or(Source::Link {
         query: String::new(),
         fragment: String::new(),
@@ -58,7 +58,7 @@ fn open_source(
     client.set_listener(Callback::from(move |report| match edit_result(report) {
         Some(Amended::Opened(link)) => show.emit(InitialLink {
             link: Shared::new(*link),
-            missing: missing.clone(),
+            missing: load_error.clone(),
             client: listener_client.clone(),
         }),
         Some(Amended::Refused(issues)) => {
@@ -91,7 +91,12 @@ fn edit_result(report: Report) -> Option<Amended> {
 }
 
 /// Fetches a link's lab and opens it. A failed download adds no browser history entry.
-pub(crate) fn visit(query: String, fragment: String, mode: HistoryMode, dispatch: Dispatch) {
+pub(crate) fn fetch_and_open(
+    query: String,
+    fragment: String,
+    mode: HistoryMode,
+    dispatch: Dispatch,
+) {
     let navigation_id = NAVIGATION_COUNT.get() + 1;
     NAVIGATION_COUNT.set(navigation_id);
     spawn_local(async move {
@@ -124,7 +129,7 @@ async fn fetch_source(query: String, fragment: String) -> Result<Source, LoadErr
             Err(cause) => return Err(load_error(load_failure_message(&id, &cause))),
         },
     };
-    let revisions = revisions(&query, &fragment, &base_url)
+    let revisions = fetch_revisions(&query, &fragment, &base_url)
         .await
         .map_err(load_error)?;
     if revisions.is_empty() || matches!(lab, Some(Err(_))) {
@@ -147,7 +152,7 @@ async fn fetch_source(query: String, fragment: String) -> Result<Source, LoadErr
 ///
 /// # Errors
 /// If a revision could not be fetched.
-pub(crate) async fn revisions(
+pub(crate) async fn fetch_revisions(
     query: &str,
     fragment: &str,
     base_url: &str,
@@ -155,7 +160,7 @@ pub(crate) async fn revisions(
     let mut texts = Vec::new();
     for revision in Link::revisions_of(query, fragment) {
         let file = revision.file_name();
-        let text = read(&format!("{base_url}labs/{file}")).await;
+        let text = fetch_text(&format!("{base_url}labs/{file}")).await;
         let text =
             text.and_then(|text| text.ok_or_else(|| format!("{file} was not found on the server")));
         let text = text.map_err(|cause| load_failure_message(revision.lab, &cause))?;
@@ -169,7 +174,7 @@ async fn fetch_lab(id: &str, base_url: &str) -> Result<Option<String>, String> {
     if !is_valid_lab_id(id) {
         return Ok(None);
     }
-    read(&format!("{base_url}labs/{id}.json")).await
+    fetch_text(&format!("{base_url}labs/{id}.json")).await
 }
 
 fn load_failure_message(id: &str, cause: &str) -> String {
@@ -178,14 +183,14 @@ fn load_failure_message(id: &str, cause: &str) -> String {
 
 /// The labs of a site, and the search terms of each.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Index {
+pub(crate) struct LabIndex {
     pub(crate) labs: Vec<Listed>,
     pub(crate) keywords: Vec<Vec<String>>,
     /// The id and question of each lab that is featured at the top of the gallery.
     pub(crate) featured: Vec<(String, String)>,
 }
 
-pub(crate) async fn index(base_url: &str) -> Result<Index, String> {
+pub(crate) async fn fetch_index(base_url: &str) -> Result<LabIndex, String> {
     #[derive(serde::Deserialize)]
     struct Entry {
         #[serde(default)]
@@ -193,12 +198,12 @@ pub(crate) async fn index(base_url: &str) -> Result<Index, String> {
         id: String,
         featured: Option<String>,
     }
-    let text = read(&format!("{base_url}labs/index.json")).await?;
+    let text = fetch_text(&format!("{base_url}labs/index.json")).await?;
     let text = text.ok_or("labs/index.json was not found on the server")?;
     let parse_error = |cause: serde_json::Error| format!("labs/index.json is invalid: {cause}");
     let entries: Vec<Entry> = serde_json::from_str(&text).map_err(parse_error)?;
     let featured_entry = |entry: &Entry| Some((entry.id.clone(), entry.featured.clone()?));
-    Ok(Index {
+    Ok(LabIndex {
         featured: entries.iter().filter_map(featured_entry).collect(),
         labs: serde_json::from_str(&text).map_err(parse_error)?,
         keywords: entries.into_iter().map(|entry| entry.keywords).collect(),

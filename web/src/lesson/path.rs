@@ -9,7 +9,7 @@ use crate::browser::address;
 use crate::store::{Action, Dialog, Dispatch, HistoryMode};
 
 /// The path that contains a lab, and the lab's index on it.
-fn find(lab: &str) -> Option<(&'static LearningPath, usize)> {
+fn locate_lab(lab: &str) -> Option<(&'static LearningPath, usize)> {
     LEARNING_PATHS.iter().find_map(|path| {
         let index = path.labs.iter().position(|id| *id == lab)?;
         Some((path, index))
@@ -17,12 +17,12 @@ fn find(lab: &str) -> Option<(&'static LearningPath, usize)> {
 }
 
 /// A click handler that opens a lab without reloading the page. Clicks with a modifier key are left to the browser.
-pub(crate) fn opens(id: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
+pub(crate) fn open_lab_on_click(id: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
     let (query, dispatch) = (format!("lab={id}"), dispatch.clone());
     Callback::from(move |event: MouseEvent| {
         if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
             event.prevent_default();
-            loading::visit(
+            loading::fetch_and_open(
                 query.clone(),
                 String::new(),
                 HistoryMode::Push,
@@ -32,13 +32,13 @@ pub(crate) fn opens(id: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
     })
 }
 
-pub(super) fn href(id: &str) -> String {
+pub(super) fn lab_url(id: &str) -> String {
     format!("{}?lab={id}", address::base())
 }
 
 /// The position of a lab on its path, with a link to each lab of the path.
 pub(crate) fn navigation(lab: &str, dispatch: &Dispatch) -> Option<Html> {
-    let (path, current_index) = find(lab)?;
+    let (path, current_index) = locate_lab(lab)?;
     let link = |(index, id): (usize, &&str)| {
         let is_complete = progress::is_complete(id);
         let label = format!(
@@ -48,8 +48,8 @@ pub(crate) fn navigation(lab: &str, dispatch: &Dispatch) -> Option<Html> {
             if is_complete { ", completed" } else { "" }
         );
         html! {
-            <a href={href(id)} class={is_complete.then_some("done")} title={label.clone()} aria-label={label}
-                aria-current={(index == current_index).then_some("page")} onclick={opens(id, dispatch)}>{ index + 1 }</a>
+            <a href={lab_url(id)} class={is_complete.then_some("done")} title={label.clone()} aria-label={label}
+                aria-current={(index == current_index).then_some("page")} onclick={open_lab_on_click(id, dispatch)}>{ index + 1 }</a>
         }
     };
     Some(html! {
@@ -61,8 +61,8 @@ pub(crate) fn navigation(lab: &str, dispatch: &Dispatch) -> Option<Html> {
 }
 
 /// The link after a lab's last step: the path's next lab or first challenge, or else the gallery. The first lab leads to the first path.
-pub(crate) fn onward(lab: &str, dispatch: &Dispatch) -> Html {
-    let next_lab = match find(lab) {
+pub(crate) fn continue_link(lab: &str, dispatch: &Dispatch) -> Html {
+    let next_lab = match locate_lab(lab) {
         Some((path, index)) => path.labs.get(index + 1),
         None => LEARNING_PATHS[0]
             .labs
@@ -70,10 +70,10 @@ pub(crate) fn onward(lab: &str, dispatch: &Dispatch) -> Html {
             .filter(|_| lab == DEFAULT_LAB),
     };
     if let Some(id) = next_lab {
-        return html! { <a class="onward" href={href(id)} onclick={opens(id, dispatch)}>{ "Next lab" }</a> };
+        return html! { <a class="onward" href={lab_url(id)} onclick={open_lab_on_click(id, dispatch)}>{ "Next lab" }</a> };
     }
-    if let Some((id, _)) = find(lab).and_then(|(path, _)| path.challenges.first()) {
-        return html! { <a class="onward" href={href(id)} onclick={opens(id, dispatch)}>{ "Challenge" }</a> };
+    if let Some((id, _)) = locate_lab(lab).and_then(|(path, _)| path.challenges.first()) {
+        return html! { <a class="onward" href={lab_url(id)} onclick={open_lab_on_click(id, dispatch)}>{ "Challenge" }</a> };
     }
     let dispatch = dispatch.clone();
     let onclick = move |_: MouseEvent| dispatch.dispatch(Action::ShowDialog(Some(Dialog::Labs)));

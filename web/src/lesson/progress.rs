@@ -17,13 +17,13 @@ pub(crate) fn is_complete(id: &str) -> bool {
 }
 
 /// Records a lab or challenge as completed, if local storage is available.
-pub(crate) fn complete(id: &str) {
+pub(crate) fn mark_complete(id: &str) {
     if let Some(storage) = browser::storage().filter(|_| !is_complete(id)) {
         let _ = storage.set_item(STORAGE_KEY, format!("{} {id}", completed_ids()).trim());
     }
 }
 
 /// Renders a check mark if the lab or challenge is completed.
-pub(crate) fn mark(id: &str) -> Html {
+pub(crate) fn completion_mark(id: &str) -> Html {
     html! { if is_complete(id) { <i class="completed" role="img" aria-label="completed" /> } }
 }

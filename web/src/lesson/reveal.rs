@@ -11,7 +11,7 @@ use crate::ui::is_phone;
 /// Scrolls once for each reveal request. It waits for the target's content, so that the target has its final height.
 #[hook]
 pub(crate) fn use_reveal(state: &State, is_shown: bool) {
-    let (request, target) = state.lesson.reveal();
+    let (request, target) = state.lesson.scroll_request();
     let has_content = match (target, state.panel.tab()) {
         (Reveal::Panel, Tab::Operations) => state.panel.evidence().operations.is_some(),
         (Reveal::Panel, Tab::SpaceTime) => state.panel.evidence().space_time.is_some(),
@@ -19,7 +19,7 @@ pub(crate) fn use_reveal(state: &State, is_shown: bool) {
     };
     let is_ready =
         is_shown && has_content && state.runs.is_current() && state.stage().drawn_run() > 0;
-    let is_stepping = state.settings.position().step != Step::Introduction(0);
+    let is_stepping = state.settings.lesson_position().step != Step::Introduction(0);
     let last_handled = use_mut_ref(|| 0);
     use_effect_with((request, is_ready), move |_| {
         if is_ready && last_handled.replace(request) != request {

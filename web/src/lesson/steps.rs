@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::glossary::{Explained, Term};
 use super::{path, step_controls};
-use crate::store::{Action, Handle, State, Step};
+use crate::store::{Action, State, StateHandle, Step};
 use crate::ui::icon::Icon;
 use crate::ui::shared::Shared;
 
@@ -22,26 +22,26 @@ fn opening_pages(state: &State) -> Vec<&str> {
 }
 
 /// The contents of the card. Every card has the same elements, so Back and Next keep the keyboard focus.
-struct Card {
+struct StepCard {
     title: String,
     text: Html,
     percent_done: u32,
-    back: Option<Callback<MouseEvent>>,
-    forward: Html,
+    on_back: Option<Callback<MouseEvent>>,
+    forward_button: Html,
     details: Html,
 }
 
 /// Renders the card of the current step. `heading` is placed before the step's title.
-pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, heading: Html) -> Html {
-    let number = state.settings.try_index().map_or(0, |index| index + 1);
+pub(crate) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>, heading: Html) -> Html {
+    let number = state.settings.step_index().map_or(0, |index| index + 1);
     let card = introduction_card(state).unwrap_or_else(|| step_card(state, glossary, number));
     html! {
         <section class="step" aria-label="Steps" data-step={number.to_string()} style={format!("--progress:{}%", card.percent_done)}>
             <div class="step-bar">
                 <button type="button" class="square" data-go="back" aria-label="Back" title="Back"
-                    aria-disabled={card.back.is_none().then_some("true")} onclick={card.back.clone()}>{ Icon::Earlier.draw() }</button>
+                    aria-disabled={card.on_back.is_none().then_some("true")} onclick={card.on_back.clone()}>{ Icon::Earlier.draw() }</button>
                 <div class="step-title">{ heading }<span>{ card.title }</span></div>
-                { card.forward }
+                { card.forward_button }
             </div>
             <p class="step-text" aria-live="polite" aria-atomic="true">{ card.text }</p>
             if !state.view.is_simple() { { step_controls::draw(state) } }
@@ -50,15 +50,18 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, heading: Html) 
     }
 }
 
-fn introduction_card(state: &Handle) -> Option<Card> {
-    let (page, pages) = (state.playback.page()?, state.introduction());
+fn introduction_card(state: &StateHandle) -> Option<StepCard> {
+    let (page, pages) = (
+        state.playback.introduction_page()?,
+        state.introduction_pages(),
+    );
     let (text, _) = pages.get(page)?;
-    Some(Card {
+    Some(StepCard {
         title: "How it works".to_owned(),
         text: html! { { text.clone() } },
         percent_done: 0,
-        back: page.checked_sub(1).map(|page| go_to_page(state, page)),
-        forward: html! { <button type="button" class="onward" data-go="next" onclick={go_to_page(state, page + 1)}>{ "Next" }</button> },
+        on_back: page.checked_sub(1).map(|page| go_to_page(state, page)),
+        forward_button: html! { <button type="button" class="onward" data-go="next" onclick={go_to_page(state, page + 1)}>{ "Next" }</button> },
         details: html! {
             <div class="step-details">
                 <button type="button" class="link" data-go="skip" aria-label="Skip the introduction" onclick={go_to_page(state, pages.len())}>{ "Skip" }</button>
@@ -67,7 +70,7 @@ fn introduction_card(state: &Handle) -> Option<Card> {
     })
 }
 
-fn go_to_page(state: &Handle, page: usize) -> Callback<MouseEvent> {
+fn go_to_page(state: &StateHandle, page: usize) -> Callback<MouseEvent> {
     let dispatch = state.dispatcher();
     Callback::from(move |_| {
         // The clicked button (Skip, or Back on the first page) may be removed, which would lose the keyboard focus.
@@ -76,10 +79,10 @@ fn go_to_page(state: &Handle, page: usize) -> Callback<MouseEvent> {
     })
 }
 
-fn step_card(state: &Handle, glossary: &Shared<Vec<Term>>, number: u32) -> Card {
+fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> StepCard {
     let pages = opening_pages(state);
     let (page_count, step_count) = (pages.len() as u32, state.outline().tries.len() as u32);
-    let (index, title) = match state.settings.position().step {
+    let (index, title) = match state.settings.lesson_position().step {
         Step::Introduction(page) => (
             page,
             if state.view.is_simple() {
@@ -104,7 +107,7 @@ fn step_card(state: &Handle, glossary: &Shared<Vec<Term>>, number: u32) -> Card 
         u32::from(pages == [""] && !Step::Try(0).has_settings(state.design()) && step_count > 0);
     let previous_step = (index > first_index).then(|| step_at(index - 1));
     let next_step = (index + 1 < page_count + step_count).then(|| step_at(index + 1));
-    let text = match state.settings.current_try() {
+    let text = match state.settings.current_step() {
         Some(step) => &step.says,
         None => pages.get(index as usize).copied().unwrap_or_default(),
     };
@@ -115,32 +118,32 @@ fn step_card(state: &Handle, glossary: &Shared<Vec<Term>>, number: u32) -> Card 
         .map_or_else(Vec::new, |figure| colored_names(&figure));
     let mut text = html! { <Explained text={text.to_owned()} place="step" glossary={glossary.clone()} {names} /> };
     if number == 0 && !question(state.design()).is_empty() {
-        text = if_applicable(state, text);
+        text = question_for_run(state, text);
     }
-    let last_page = state.introduction().len().checked_sub(1);
-    Card {
+    let last_page = state.introduction_pages().len().checked_sub(1);
+    StepCard {
         title,
         text,
         percent_done: 100 * (index + 1).saturating_sub(first_index) / card_count,
-        back: match previous_step {
+        on_back: match previous_step {
             Some(_) => Some(step_callback(state, previous_step, Action::Approach)),
             None => last_page.map(|page| go_to_page(state, page)),
         },
-        forward: forward(state, next_step),
-        details: details(state, number),
+        forward_button: forward_button(state, next_step),
+        details: answer_and_links(state, number),
     }
 }
 
 /// Shows the scenario's question if the current run is the run that it asks about, and a generated question otherwise. The replaced question still
 /// takes up its space, so the layout does not shift during a drag.
-pub(crate) fn if_applicable(state: &State, question: Html) -> Html {
+pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
     let settings = &state.settings;
     let mut changed_controls = all_controls(state.design());
     changed_controls.retain(|control| control.is_changed());
     // An injected fault alone does not make this another run if the step asks for one, as on the home page. A link with a whole scenario may show
     // another run even though no control differs, because the sender's change is part of that scenario.
     let is_other_run = !settings.has_step_settings()
-        && (settings.position().prepared.is_none() || !changed_controls.is_empty())
+        && (settings.lesson_position().prepared.is_none() || !changed_controls.is_empty())
         || settings.lab().is_none() && state.view.options().shows_change;
     if !is_other_run {
         return question;
@@ -160,7 +163,7 @@ pub(crate) fn if_applicable(state: &State, question: Html) -> Html {
 }
 
 fn step_callback(
-    state: &Handle,
+    state: &StateHandle,
     step: Option<Step>,
     action: fn(Step) -> Action,
 ) -> Callback<MouseEvent> {
@@ -174,20 +177,24 @@ fn step_callback(
 
 /// The Next button, or the link after the last step. While a step waits for the user's change, the same button makes that change, so the keyboard
 /// focus is kept.
-fn forward(state: &Handle, next: Option<Step>) -> Html {
-    let is_waiting = state.settings.is_waiting();
+fn forward_button(state: &StateHandle, next: Option<Step>) -> Html {
+    let is_waiting = state.settings.awaits_target_change();
     if let Some(lab) = state
         .settings
         .lab()
         .filter(|_| next.is_none() && !is_waiting && !state.view.is_embed())
     {
-        return path::onward(lab, &state.dispatcher());
+        return path::continue_link(lab, &state.dispatcher());
     }
     let (name, label, onclick) = if is_waiting {
         (
             "do",
             "Do it for me",
-            step_callback(state, Some(state.settings.position().step), Action::Step),
+            step_callback(
+                state,
+                Some(state.settings.lesson_position().step),
+                Action::Step,
+            ),
         )
     } else {
         ("next", "Next", step_callback(state, next, Action::Approach))
@@ -197,8 +204,8 @@ fn forward(state: &Handle, next: Option<Step>) -> Html {
 
 /// The step's answer, and links to views that would push the figure off screen if they opened automatically. An answer quotes the results of one run,
 /// so it is shown only with that run.
-fn details(state: &Handle, number: u32) -> Html {
-    let (answer, shows) = match state.settings.current_try() {
+fn answer_and_links(state: &StateHandle, number: u32) -> Html {
+    let (answer, shows) = match state.settings.current_step() {
         Some(step) => (step.answer.as_str(), &step.shows[..]),
         None if question(state.design()).is_empty() => return Html::default(),
         None => (state.outline().claim.as_str(), &[][..]),
@@ -222,7 +229,7 @@ fn details(state: &Handle, number: u32) -> Html {
     };
     let is_untouched = state
         .settings
-        .position()
+        .lesson_position()
         .prepared
         .as_ref()
         .is_some_and(|prepared| **prepared == **state.design());
@@ -241,8 +248,8 @@ fn details(state: &Handle, number: u32) -> Html {
 }
 
 /// The prompt that replaces the answer after the user has changed the run. Its button restores the step's settings.
-fn restore_prompt(state: &Handle) -> Html {
-    let (step, dispatch) = (state.settings.position().step, state.dispatcher());
+fn restore_prompt(state: &StateHandle) -> Html {
+    let (step, dispatch) = (state.settings.lesson_position().step, state.dispatcher());
     let seed = state.settings.lab().map_or(state.seed(), |_| DEFAULT_SEED);
     let onclick = move |_: MouseEvent| {
         dispatch.dispatch(Action::Seed(seed));

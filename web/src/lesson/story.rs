@@ -7,15 +7,15 @@ use yew::prelude::*;
 
 use super::glossary::{self, Explained, Term};
 use super::{path, progress, steps};
-use crate::store::{Action, Dispatch, Handle, State, Step};
+use crate::store::{Action, Dispatch, State, StateHandle, Step};
 use crate::ui::shared::Shared;
 
-pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>) -> Html {
+pub(crate) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
     let (story, dispatch) = (state.outline(), state.dispatcher());
     html! {
         <aside class="story" aria-label="About this lab">
             <div class="intro">
-                <Kicker lab={state.settings.lab().map(str::to_owned)} family={story.family.clone()} is_finished={state.settings.is_finished()} dispatch={dispatch.clone()} />
+                <Kicker lab={state.settings.lab().map(str::to_owned)} family={story.family.clone()} is_finished={state.settings.is_lesson_finished()} dispatch={dispatch.clone()} />
                 <h1>{ &story.title }</h1>
                 if story.tries.is_empty() {
                     <p class="claim"><Explained text={story.claim.clone()} place="claim" glossary={glossary.clone()} /></p>
@@ -23,7 +23,7 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>) -> Html {
                     { steps::draw(state, glossary, Html::default()) }
                 }
             </div>
-            <Notes outline={story.clone()} glossary={glossary.clone()} current={state.settings.try_index()} {dispatch} />
+            <Notes outline={story.clone()} glossary={glossary.clone()} current={state.settings.step_index()} {dispatch} />
         </aside>
     }
 }
@@ -36,8 +36,8 @@ pub(crate) fn use_progress(state: &State) {
             .settings
             .lab()
             .map(str::to_owned)
-            .filter(|_| state.settings.is_finished() && !state.view.is_embed()),
-        |lab| lab.as_deref().map(progress::complete),
+            .filter(|_| state.settings.is_lesson_finished() && !state.view.is_embed()),
+        |lab| lab.as_deref().map(progress::mark_complete),
     );
 }
 
@@ -58,7 +58,7 @@ fn Kicker(props: &KickerProps) -> Html {
         return html! { <p class="welcome">{ WELCOME }</p> };
     }
     lab.and_then(|lab| path::navigation(lab, &props.dispatch))
-        .unwrap_or_else(|| html! { <p class="kicker">{ &props.family }{ lab.map(progress::mark).unwrap_or_default() }</p> })
+        .unwrap_or_else(|| html! { <p class="kicker">{ &props.family }{ lab.map(progress::completion_mark).unwrap_or_default() }</p> })
 }
 
 #[derive(Properties, PartialEq)]
@@ -88,17 +88,17 @@ fn Notes(props: &NotesProps) -> Html {
         .map(|limitation| html! { <li>{ limitation }</li> });
     html! {
         <div class="notes">
-            { section("All steps", story.tries.len(), all_steps(props)) }
-            { section("About this lab", story.claim.len() + story.watch.len() + story.source.len(), about) }
-            { section("Published and simulated results", story.rows.len(), comparison_table(story)) }
-            { section("Key moments", story.cues.len(), cues(props)) }
-            { section("Not modelled", story.not_modelled.len(), html! { <ul class="limits">{ for limitations }</ul> }) }
+            { collapsed_section("All steps", story.tries.len(), all_steps(props)) }
+            { collapsed_section("About this lab", story.claim.len() + story.watch.len() + story.source.len(), about) }
+            { collapsed_section("Published and simulated results", story.rows.len(), comparison_table(story)) }
+            { collapsed_section("Key moments", story.cues.len(), cue_list(props)) }
+            { collapsed_section("Not modelled", story.not_modelled.len(), html! { <ul class="limits">{ for limitations }</ul> }) }
         </div>
     }
 }
 
 /// Renders a collapsed section, or nothing if `length` is zero.
-fn section(title: &'static str, length: usize, content: Html) -> Html {
+fn collapsed_section(title: &'static str, length: usize, content: Html) -> Html {
     html! { if length > 0 { <details><summary>{ title }</summary>{ content }</details> } }
 }
 
@@ -106,8 +106,8 @@ fn all_steps(props: &NotesProps) -> Html {
     let item = |(index, step): (u32, &Offer)| {
         let dispatch = props.dispatch.clone();
         let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Step(Step::Try(index)));
-        let current = (props.current == Some(index)).then_some("step");
-        html! { <li><button type="button" class="do" data-try={index.to_string()} aria-current={current} {onclick}>{ &step.says }</button></li> }
+        let aria_current = (props.current == Some(index)).then_some("step");
+        html! { <li><button type="button" class="do" data-try={index.to_string()} aria-current={aria_current} {onclick}>{ &step.says }</button></li> }
     };
     html! { <ol>{ for (0..).zip(&props.outline.tries).map(item) }</ol> }
 }
@@ -142,7 +142,7 @@ pub(crate) fn use_glossary(is_drawn: bool) -> Shared<Vec<Term>> {
     (*glossary).clone()
 }
 
-fn cues(props: &NotesProps) -> Html {
+fn cue_list(props: &NotesProps) -> Html {
     let cues = &props.outline.cues;
     let cue = |index: usize, (at, description): &(f64, String)| {
         let (at, dispatch) = (*at, props.dispatch.clone());

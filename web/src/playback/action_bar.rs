@@ -4,17 +4,18 @@
 use netsplit_model::internal::drawing::{self, Message};
 use yew::prelude::*;
 
-use crate::store::options::Pictures;
-use crate::store::{Action, FaultList, Handle, State};
+use crate::store::options::PictureLayout;
+use crate::store::{Action, FaultList, State, StateHandle};
 use crate::ui::fitted::Fitted;
 use crate::ui::icon::Icon;
 
 /// Renders the bar. `on_step` receives true to step forward and false to step back.
-pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
+pub(crate) fn draw(state: &StateHandle, on_step: &Callback<bool>) -> Html {
     let (settings, playback) = (&state.settings, &state.playback);
-    let shows_buttons = !playback.is_playing() || settings.can_undo() || playback.fault().is_some();
+    let shows_buttons =
+        !playback.is_playing() || settings.can_undo() || playback.injected_fault().is_some();
     if !shows_buttons || state.runs.summary().is_none() {
-        return html! { <div class="c-actions is-hint"><div><p>{ hint(state) }</p></div></div> };
+        return html! { <div class="c-actions is-hint"><div><p>{ click_hint(state) }</p></div></div> };
     }
     let figure = state.stage().drawn_figure();
     let step_button = |forward: bool, icon, name| {
@@ -29,7 +30,7 @@ pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
             has_step.then(|| on_step.reform(move |_| forward)),
         )
     };
-    let send = |action: fn(&State) -> Action| {
+    let dispatch_on_click = |action: fn(&State) -> Action| {
         let state = state.clone();
         Callback::from(move |_| state.dispatch(action(&state)))
     };
@@ -38,16 +39,19 @@ pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
     } else {
         ["Previous event", "Next event"]
     };
-    let (sentence, can_clear) = (sentence(state), !effective_faults(state).is_empty());
+    let (sentence, can_clear) = (
+        describe_current_event(state),
+        !effective_faults(state).is_empty(),
+    );
     let can_reset = settings.can_undo() || settings.is_changed() && !state.view.is_embed();
     html! {
         <div class="c-actions" role="group" aria-label="Step and undo">
             { step_button(false, Some(Icon::Previous), back_label) }
             { step_button(true, Some(Icon::Next), forward_label) }
-            <div aria-live="polite"><Fitted class={classes!(sentence.is_some().then_some("is-message"))}>{ sentence.as_deref().unwrap_or(hint(state)) }</Fitted></div>
-            { button(Some(Icon::Undo), "Undo", settings.can_undo().then(|| send(|_| Action::Undo))) }
-            { button(None, "Reset", can_reset.then(|| send(|_| Action::ResetStep))) }
-            { button(None, "Clear faults", can_clear.then(|| send(clear_faults))) }
+            <div aria-live="polite"><Fitted class={classes!(sentence.is_some().then_some("is-message"))}>{ sentence.as_deref().unwrap_or(click_hint(state)) }</Fitted></div>
+            { button(Some(Icon::Undo), "Undo", settings.can_undo().then(|| dispatch_on_click(|_| Action::Undo))) }
+            { button(None, "Reset", can_reset.then(|| dispatch_on_click(|_| Action::ResetStep))) }
+            { button(None, "Clear faults", can_clear.then(|| dispatch_on_click(clear_faults))) }
         </div>
     }
 }
@@ -60,10 +64,10 @@ fn button(icon: Option<Icon>, name: &'static str, onclick: Option<Callback<Mouse
 }
 
 /// The hint that says which parts can be clicked. It does not depend on the playback cursor, so that it does not flicker.
-fn hint(state: &State) -> &'static str {
+fn click_hint(state: &State) -> &'static str {
     let figure = state.stage().drawn_figure();
     match figure.as_deref().map(drawing::of) {
-        _ if state.view.options().pictures == Pictures::Charts => "",
+        _ if state.view.options().pictures == PictureLayout::Charts => "",
         Some(drawing)
             if drawing.is_cluster || drawing.arrows.iter().any(|arrow| arrow.message.is_some()) =>
         {
@@ -78,7 +82,7 @@ fn hint(state: &State) -> &'static str {
 }
 
 /// Describes the message or event that the reader has stepped to.
-fn sentence(state: &State) -> Option<String> {
+fn describe_current_event(state: &State) -> Option<String> {
     let cursor = state.playback.cursor();
     match state.stage().drawn_figure() {
         _ if state.playback.is_playing() => None,
@@ -87,7 +91,7 @@ fn sentence(state: &State) -> Option<String> {
             .map(Message::sentence),
         None => state
             .playback
-            .event()
+            .stepped_event()
             .filter(|(at, _)| (at - cursor).abs() < 1e-9)
             .map(|(_, description)| description.clone()),
     }

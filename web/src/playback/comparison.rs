@@ -7,10 +7,10 @@ use yew::prelude::*;
 use super::diagram::Diagram;
 use super::rerun::use_rerun;
 use crate::store::{Action, Baseline, Dispatch, Selection};
+use crate::ui::input_value;
 use crate::ui::setting_name::setting_name;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
-use crate::ui::typed;
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries;
 
@@ -83,10 +83,10 @@ fn Pinned(props: &PinnedProps) -> Html {
         }
     });
     use_effect_with((cursor, rerun.is_done), move |_| {
-        rerun.request(vec![cursor]);
+        rerun.request_frames(vec![cursor]);
     });
     html! {
-        <Diagram topology={baseline.summary.topology.clone()} evidence={crate::playback::diagram::evidence(&baseline.summary, frame.at)}
+        <Diagram topology={baseline.summary.topology.clone()} evidence={crate::playback::diagram::evidence_processes_at(&baseline.summary, frame.at)}
             frame={(*frame).clone()} selection={props.selection.clone()}
             positions={baseline.design.positions().to_vec()} current=true dispatch={props.dispatch.clone()} />
     }
@@ -106,7 +106,7 @@ pub(crate) struct DifferencesProps {
 }
 
 /// The maximum number of differences that are listed by name. The rest are shown as a count.
-const MAX_LISTED: usize = 4;
+const MAX_LISTED_DIFFERENCES: usize = 4;
 
 /// The differences between A and B, in a line.
 #[component]
@@ -119,9 +119,9 @@ pub(crate) fn Differences(props: &DifferencesProps) -> Html {
     if differences.is_empty() {
         return html! { <p class="between">{ "This run is pinned as baseline A. Change a setting to see how the metrics and charts differ from the baseline on the same seed." }</p> };
     }
-    let unlisted_count = differences.len().saturating_sub(MAX_LISTED);
+    let unlisted_count = differences.len().saturating_sub(MAX_LISTED_DIFFERENCES);
     let describe_side = |side: usize| {
-        let listed_differences = differences.iter().take(MAX_LISTED);
+        let listed_differences = differences.iter().take(MAX_LISTED_DIFFERENCES);
         let list = listed_differences.map(|(label, values)| format!("{label} {}", values[side]));
         let mut list = list.collect::<Vec<_>>().join(", ");
         if unlisted_count > 0 {
@@ -137,7 +137,7 @@ fn name_field(props: &DifferencesProps, side: usize) -> Html {
     let letter = ["A", "B"][side];
     let name = props.names[side].clone();
     let dispatch = props.dispatch.clone();
-    let onchange = move |event: Event| dispatch.dispatch(Action::Name(side, typed(&event)));
+    let onchange = move |event: Event| dispatch.dispatch(Action::Name(side, input_value(&event)));
     let size = name.chars().count().max(4).to_string();
     html! {
         <label>

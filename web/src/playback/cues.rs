@@ -9,7 +9,11 @@ const MIN_CUE_FRACTION: f64 = 0.04;
 
 /// The time and text of the latest event at or before the cursor. While one of the story's cues applies, it takes precedence over the generated
 /// events.
-pub(super) fn narrated(outline: &Outline, summary: &Summary, cursor: f64) -> Option<(f64, String)> {
+pub(super) fn latest_narration(
+    outline: &Outline,
+    summary: &Summary,
+    cursor: f64,
+) -> Option<(f64, String)> {
     story_cue(outline, summary, cursor).cloned().or_else(|| {
         let event = narration::events(summary)
             .iter()
@@ -65,7 +69,9 @@ mod tests {
             frame: Frame::default(),
         };
         let state = std::rc::Rc::new(state).reduce(Action::Received(Box::new(response)));
-        narrated(state.outline(), &run.summary, cursor).unwrap().1
+        latest_narration(state.outline(), &run.summary, cursor)
+            .unwrap()
+            .1
     }
 
     #[test]

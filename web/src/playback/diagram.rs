@@ -18,13 +18,13 @@ use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 
 /// The centres of the nodes that the user has placed, by name.
-pub(crate) type Positions = Vec<(String, [f64; 2])>;
+pub(crate) type NodePositions = Vec<(String, [f64; 2])>;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct DiagramProps {
     /// The nodes and calls to draw.
     pub topology: Topology,
-    pub positions: Positions,
+    pub positions: NodePositions,
     /// The state of the system at the playback cursor.
     pub frame: Shared<Frame>,
     /// The processes to mark as evidence of a verdict.
@@ -47,7 +47,7 @@ const MAX_SCALE: f64 = 1.15;
 const MIN_SCALE: f64 = 0.7;
 
 /// Containers narrower than this, in pixels, use a vertical layout.
-pub(crate) const NARROW: f64 = 560.0;
+pub(crate) const NARROW_BREAKPOINT: f64 = 560.0;
 
 /// The layout width for all narrow containers, in pixels.
 const PHONE_WIDTH: f64 = 364.0;
@@ -70,14 +70,14 @@ const MARGIN: f64 = 14.0;
 #[component]
 pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     let (node_ref, (width, _)) = use_size();
-    let is_narrow = width < NARROW;
+    let is_narrow = width < NARROW_BREAKPOINT;
     let layout = use_layout(props, width);
     let show_all = use_state_eq(|| None);
     let screen_height = use_memo(width, |_| available_height());
     let fit = if props.fits_screen && !is_narrow {
-        Fit::within(&layout, (width, *screen_height), *show_all)
+        DiagramFit::for_container(&layout, (width, *screen_height), *show_all)
     } else {
-        Fit::of(&layout, width, *show_all, props.narrow_height)
+        DiagramFit::for_width(&layout, width, *show_all, props.narrow_height)
     };
     let focused_node = use_focus(props);
     use_scroll_to_node(&node_ref, &layout, &fit, focused_node);
@@ -85,7 +85,7 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
         let dispatch = props.dispatch.clone();
         let topology = props.topology.clone();
         move |target: Option<EventTarget>| {
-            dispatch.dispatch(Action::Select(chosen(target, &topology)));
+            dispatch.dispatch(Action::Select(selection_at_target(target, &topology)));
         }
     };
     let onclick = {
@@ -108,16 +108,16 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
         fit.height
     };
     previous_size.replace(((*show_all, width), height));
-    let max_height = fit.part.then(|| format!("max-height:{height:.0}px"));
+    let max_height = fit.is_clipped.then(|| format!("max-height:{height:.0}px"));
     html! {
         <div class="diagram-place">
             if fit.too_small {
-                { size_button(&show_all, fit.part, is_narrow) }
+                { size_button(&show_all, fit.is_clipped, is_narrow) }
             }
-            <div class={classes!("stage", (!props.current).then_some("stale"), is_narrow.then_some("narrow"), fit.part.then_some("in-part"))}
+            <div class={classes!("stage", (!props.current).then_some("stale"), is_narrow.then_some("narrow"), fit.is_clipped.then_some("in-part"))}
                 style={format!("min-height:{height:.0}px;{}", max_height.unwrap_or_default())} ref={node_ref} {onclick} {onkeydown}>
                 if width > 0.0 {
-                    { picture(props, &layout, fit.scale) }
+                    { draw_svg(props, &layout, fit.scale) }
                 }
             </div>
         </div>
@@ -136,7 +136,7 @@ fn available_height() -> f64 {
 /// The memoized layout of the topology.
 #[hook]
 fn use_layout(props: &DiagramProps, width: f64) -> Rc<Layout> {
-    let (direction, width) = if width < NARROW {
+    let (direction, width) = if width < NARROW_BREAKPOINT {
         (Direction::Down, PHONE_WIDTH)
     } else {
         (Direction::Across, width)
@@ -152,7 +152,7 @@ pub(crate) fn layout(
     topology: &Topology,
     direction: Direction,
     width: f64,
-    positions: &Positions,
+    positions: &NodePositions,
 ) -> Layout {
     if positions.is_empty() && topology.nodes.len() <= MAX_DETAILED_NODES {
         Layout::within(topology, direction, width)
@@ -167,7 +167,7 @@ fn use_focus(props: &DiagramProps) -> usize {
     let topology = &props.topology;
     let last_broken = use_mut_ref(|| None);
     if props.selection.is_none()
-        && let Some(node) = broken_node(topology, &props.frame)
+        && let Some(node) = first_faulty_node(topology, &props.frame)
     {
         last_broken.replace(Some(node));
     }
@@ -177,7 +177,7 @@ fn use_focus(props: &DiagramProps) -> usize {
 }
 
 /// The first node with an instance that is down or impaired, or else the callee of a partitioned or impaired call.
-fn broken_node(topology: &Topology, frame: &Frame) -> Option<usize> {
+fn first_faulty_node(topology: &Topology, frame: &Frame) -> Option<usize> {
     let mut processes = topology.processes.iter().zip(&frame.processes);
     let process = processes.find(|(_, snapshot)| {
         snapshot.status != "absent" && (snapshot.status != "up" || !snapshot.impairments.is_empty())
@@ -194,10 +194,10 @@ fn broken_node(topology: &Topology, frame: &Frame) -> Option<usize> {
 
 /// Centres a scrollable diagram on a node.
 #[hook]
-fn use_scroll_to_node(node_ref: &NodeRef, layout: &Rc<Layout>, fit: &Fit, node: usize) {
+fn use_scroll_to_node(node_ref: &NodeRef, layout: &Rc<Layout>, fit: &DiagramFit, node: usize) {
     let node_ref = node_ref.clone();
     let middle = layout.boxes.get(node).map(|node| node.rect.center());
-    let scroll_center = middle.filter(|_| fit.part).map(|middle| {
+    let scroll_center = middle.filter(|_| fit.is_clipped).map(|middle| {
         let pixels = |coordinate: f64| (coordinate * fit.scale) as i32;
         (pixels(middle.x), pixels(middle.y))
     });
@@ -222,7 +222,7 @@ fn size_button(show_all: &UseStateHandle<Option<bool>>, is_clipped: bool, is_nar
 }
 
 #[derive(Clone, Copy, PartialEq)]
-struct Fit {
+struct DiagramFit {
     /// CSS pixels per diagram unit.
     scale: f64,
     /// Container height in pixels.
@@ -230,12 +230,12 @@ struct Fit {
     /// True if the diagram does not fit at its natural size.
     too_small: bool,
     /// True if the diagram is clipped and scrolls.
-    part: bool,
+    is_clipped: bool,
 }
 
-impl Fit {
+impl DiagramFit {
     /// Scales a diagram to fit a container. If the diagram would become unreadable, it scrolls instead.
-    fn within(layout: &Layout, (width, height): (f64, f64), show_all: Option<bool>) -> Self {
+    fn for_container(layout: &Layout, (width, height): (f64, f64), show_all: Option<bool>) -> Self {
         let fit_scale = (width / layout.width).min((height - MARGIN) / layout.height);
         let too_small = fit_scale < 0.98;
         let is_clipped = too_small && !show_all.unwrap_or(fit_scale >= MIN_SCALE);
@@ -250,11 +250,16 @@ impl Fit {
                 .max(HEIGHT_RANGE.0)
                 .min(height),
             too_small,
-            part: is_clipped,
+            is_clipped,
         }
     }
 
-    fn of(layout: &Layout, width: f64, show_all: Option<bool>, narrow_height: Option<f64>) -> Self {
+    fn for_width(
+        layout: &Layout,
+        width: f64,
+        show_all: Option<bool>,
+        narrow_height: Option<f64>,
+    ) -> Self {
         let height_at = |scale: f64| layout.height * scale + 2.0 * MARGIN;
         let max_height = match layout.direction {
             Direction::Across => height_at(1.0).ceil().clamp(HEIGHT_RANGE.1, MAX_WIDE_HEIGHT),
@@ -278,7 +283,7 @@ impl Fit {
                     height_at(whole_scale)
                 },
                 too_small: true,
-                part: is_clipped,
+                is_clipped,
             };
         }
         // Shrinking by up to 2 % is not noticeable.
@@ -298,17 +303,17 @@ impl Fit {
             scale,
             height,
             too_small,
-            part: is_clipped,
+            is_clipped,
         }
     }
 }
 
-fn picture(props: &DiagramProps, layout: &Layout, scale: f64) -> Html {
+fn draw_svg(props: &DiagramProps, layout: &Layout, scale: f64) -> Html {
     let marks = Marks {
         selected: props
             .selection
             .as_ref()
-            .and_then(|selection| mark(selection, &props.topology)),
+            .and_then(|selection| selection_highlight(selection, &props.topology)),
         evidence_processes: props.evidence.clone(),
         interactive: true,
     };
@@ -322,7 +327,7 @@ fn picture(props: &DiagramProps, layout: &Layout, scale: f64) -> Html {
 }
 
 /// The processes involved in any verdict's evidence at time `at`.
-pub(crate) fn evidence(summary: &Summary, at: f64) -> Vec<u32> {
+pub(crate) fn evidence_processes_at(summary: &Summary, at: f64) -> Vec<u32> {
     const TOLERANCE_SECONDS: f64 = 1e-3;
     let violations = summary
         .verdicts
@@ -335,7 +340,7 @@ pub(crate) fn evidence(summary: &Summary, at: f64) -> Vec<u32> {
 }
 
 /// Converts a selection to its diagram highlight.
-pub(crate) fn mark(selection: &Selection, topology: &Topology) -> Option<Selected> {
+pub(crate) fn selection_highlight(selection: &Selection, topology: &Topology) -> Option<Selected> {
     match selection {
         Selection::Node(name) => Some(Selected::Node(name.clone())),
         Selection::Call(name) => Some(Selected::Route(name.clone())),
@@ -348,7 +353,10 @@ pub(crate) fn mark(selection: &Selection, topology: &Topology) -> Option<Selecte
 }
 
 /// The process, node or call that a DOM event targets.
-pub(crate) fn chosen(target: Option<EventTarget>, topology: &Topology) -> Option<Selection> {
+pub(crate) fn selection_at_target(
+    target: Option<EventTarget>,
+    topology: &Topology,
+) -> Option<Selection> {
     let target = target?.dyn_into::<Element>().ok()?;
     let part = target
         .closest("[data-process], [data-node], [data-call]")

@@ -14,7 +14,7 @@ const DURATIONS: [(&str, Option<&str>); 4] = [
     ("until end", None),
 ];
 
-pub(crate) const DEFAULT_DURATION: usize = 1;
+pub(crate) const DEFAULT_DURATION_INDEX: usize = 1;
 
 /// The scenario value of the duration with this index; `None` is the rest of the run.
 pub(super) fn duration_value(index: usize) -> Option<&'static str> {
@@ -22,7 +22,7 @@ pub(super) fn duration_value(index: usize) -> Option<&'static str> {
 }
 
 /// The query for the faults that can be injected into a node, process or connection.
-pub(crate) fn query(part: &str, design: &Design) -> FaultOptions {
+pub(crate) fn options_query(part: &str, design: &Design) -> FaultOptions {
     FaultOptions {
         part: part.to_owned(),
         durations: DURATIONS.map(|(_, value)| value.map(str::to_owned)).into(),

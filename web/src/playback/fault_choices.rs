@@ -5,7 +5,7 @@ use netsplit_model::internal::drawing::{self, Delivery, Message};
 use netsplit_session::session::Intention;
 use serde_json::{Value, json};
 
-use super::fault_menu::Run;
+use super::fault_menu::DisplayedRun;
 use crate::store::{FaultList, Intervention};
 
 /// The maximum number of buttons in a row.
@@ -13,14 +13,14 @@ const MAX_BUTTONS: usize = 6;
 
 /// A row of the menu: a leading label, buttons and a trailing note.
 #[derive(Default)]
-pub(super) struct Row {
+pub(super) struct MenuRow {
     pub lead: &'static str,
     pub buttons: Vec<(String, Intervention)>,
     pub note: String,
 }
 
-impl Row {
-    fn single(label: &str, intervention: Intervention, note: &str) -> Self {
+impl MenuRow {
+    fn with_one_button(label: &str, intervention: Intervention, note: &str) -> Self {
         Self {
             lead: "",
             buttons: vec![(label.to_owned(), intervention)],
@@ -30,37 +30,37 @@ impl Row {
 }
 
 /// An intervention that injects `fault` at time `at`, and moves the cursor to an instant at which `message` is in flight.
-fn on_message(message: &Message, fault: String, at: f64) -> Intervention {
+fn message_intervention(message: &Message, fault: String, at: f64) -> Intervention {
     Intervention {
         edit: Intention::Intervene(fault, at),
         cursor: message.stop().as_secs(),
-        request: message.request,
+        request_to_trace: message.request,
     }
 }
 
-fn before_arrival(message: &Message, fault: &str) -> Intervention {
-    on_message(message, fault.to_owned(), message.stop().as_secs())
+fn inject_before_arrival(message: &Message, fault: &str) -> Intervention {
+    message_intervention(message, fault.to_owned(), message.stop().as_secs())
 }
 
-fn partition(from: &[&str], to: &[&str], duration: Option<&str>) -> Value {
+fn partition_fault(from: &[&str], to: &[&str], duration: Option<&str>) -> Value {
     json!({ "fault": "cut", "lasts": duration, "from": from, "to": to })
 }
 
 /// The menu rows for a message. `crash` is the fault that crashes the receiver; it is `None` if the receiver is a client.
-pub(super) fn of_message(
-    run: &Run,
+pub(super) fn message_rows(
+    run: &DisplayedRun,
     message: &Message,
     crash: Option<&str>,
     duration: Option<&str>,
-) -> Vec<Row> {
+) -> Vec<MenuRow> {
     let [from, to] = message.ends.map(|process| run.process_name(process));
     let (at, length) = message.loss();
-    let mut loss = partition(&[from], &[to], Some(&length.to_string()));
+    let mut loss = partition_fault(&[from], &[to], Some(&length.to_string()));
     loss["one_way"] = true.into();
     let loss_row = |note| {
-        Row::single(
+        MenuRow::with_one_button(
             "Lose this message",
-            on_message(message, loss.to_string(), at.as_secs()),
+            message_intervention(message, loss.to_string(), at.as_secs()),
             note,
         )
     };
@@ -68,21 +68,25 @@ pub(super) fn of_message(
         Delivery::Datagram => loss_row("It never arrives."),
         Delivery::Stream => loss_row("TCP resends it, so it is only delayed."),
         Delivery::Replication => loss_row("The connection breaks and reopens."),
-        Delivery::Lost => Row {
+        Delivery::Lost => MenuRow {
             lead: "This message does not arrive.",
-            ..Row::default()
+            ..MenuRow::default()
         },
-        Delivery::Untraced => Row::default(),
+        Delivery::Untraced => MenuRow::default(),
     }];
     let label = format!("Crash {}", message.labels[1]);
-    rows.extend(
-        crash.map(|crash| Row::single(&label, before_arrival(message, crash), "before it arrives")),
-    );
+    rows.extend(crash.map(|crash| {
+        MenuRow::with_one_button(
+            &label,
+            inject_before_arrival(message, crash),
+            "before it arrives",
+        )
+    }));
     if from != to {
-        let fault = partition(&[from], &[to], duration).to_string();
-        rows.push(Row::single(
+        let fault = partition_fault(&[from], &[to], duration).to_string();
+        rows.push(MenuRow::with_one_button(
             "Partition",
-            before_arrival(message, &fault),
+            inject_before_arrival(message, &fault),
             "cuts this link both ways",
         ));
     }
@@ -90,10 +94,10 @@ pub(super) fn of_message(
 }
 
 /// Buttons that crash a process just before it receives a message: one button for the first message of each kind in the sequence diagram.
-pub(super) fn timed_crashes(run: &Run, part: &str, crash: &str) -> Option<Row> {
-    let mut row = Row {
+pub(super) fn timed_crash_row(run: &DisplayedRun, part: &str, crash: &str) -> Option<MenuRow> {
+    let mut row = MenuRow {
         lead: "Crash just before",
-        ..Row::default()
+        ..MenuRow::default()
     };
     let arrows = &drawing::of(run.figure.as_ref()?).arrows;
     for message in arrows.iter().filter_map(|arrow| arrow.message.as_ref()) {
@@ -104,14 +108,18 @@ pub(super) fn timed_crashes(run: &Run, part: &str, crash: &str) -> Option<Row> {
             && row.buttons.iter().all(|(name, _)| *name != message.name)
         {
             row.buttons
-                .push((message.name.clone(), before_arrival(message, crash)));
+                .push((message.name.clone(), inject_before_arrival(message, crash)));
         }
     }
     (!row.buttons.is_empty()).then_some(row)
 }
 
 /// Buttons that each partition a replica and one of its peers from the other replicas. Clients still reach both sides.
-pub(super) fn pairs(run: &Run, part: &str, duration: Option<&str>) -> Option<Row> {
+pub(super) fn pair_partition_row(
+    run: &DisplayedRun,
+    part: &str,
+    duration: Option<&str>,
+) -> Option<MenuRow> {
     let topology = &run.summary.topology;
     let (mut peers, mut labels) = (Vec::new(), Vec::new());
     for link in &topology.links {
@@ -127,8 +135,8 @@ pub(super) fn pairs(run: &Run, part: &str, duration: Option<&str>) -> Option<Row
     let button = |(index, label): (usize, String)| {
         let mut other_peers = peers.clone();
         let pair = [part, other_peers.remove(index)];
-        let fault = partition(&pair, &other_peers, duration).to_string();
-        (label, Intervention::fault(fault, run.cursor))
+        let fault = partition_fault(&pair, &other_peers, duration).to_string();
+        (label, Intervention::start_fault(fault, run.cursor))
     };
     let buttons = labels
         .into_iter()
@@ -136,7 +144,7 @@ pub(super) fn pairs(run: &Run, part: &str, duration: Option<&str>) -> Option<Row
         .take(MAX_BUTTONS)
         .map(button)
         .collect();
-    (peers.len() > 2).then_some(Row {
+    (peers.len() > 2).then_some(MenuRow {
         lead: "Cut off from the other replicas, together with",
         buttons,
         note: String::new(),
@@ -145,13 +153,13 @@ pub(super) fn pairs(run: &Run, part: &str, duration: Option<&str>) -> Option<Row
 
 /// Rows that end each active fault of `part`, and one row that ends all network partitions. They shorten the existing faults, because a new fault
 /// cannot undo another fault.
-pub(super) fn recoveries(run: &Run, part: &str) -> Vec<Row> {
+pub(super) fn recovery_rows(run: &DisplayedRun, part: &str) -> Vec<MenuRow> {
     let faults = FaultList::of(&run.design);
-    let is_up = run.status(part) == Some("up") || part.contains("->");
+    let is_up = run.process_status(part) == Some("up") || part.contains("->");
     let end_faults = |settings| Intervention {
         edit: Intention::Change(settings),
         cursor: run.cursor,
-        request: None,
+        request_to_trace: None,
     };
     let (mut rows, mut partitions) = (Vec::new(), Vec::new());
     let now = Span::from_secs(run.cursor).as_secs();
@@ -176,14 +184,14 @@ pub(super) fn recoveries(run: &Run, part: &str) -> Vec<Row> {
             Some("latency" | "loss") => "Repair",
             _ => continue,
         };
-        rows.push(Row::single(
+        rows.push(MenuRow::with_one_button(
             verb,
             end_faults(vec![setting]),
             &format!("ends \u{201c}{}\u{201d}", span.label),
         ));
     }
     if !partitions.is_empty() {
-        rows.push(Row::single(
+        rows.push(MenuRow::with_one_button(
             "Heal",
             end_faults(partitions),
             "ends every network partition",

@@ -9,8 +9,8 @@ use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
 use super::fault_buttons;
-use super::fault_choices::{self, Row};
-use crate::store::{Action, Dispatch, Handle, Intervention};
+use super::fault_choices::{self, MenuRow};
+use crate::store::{Action, Dispatch, Intervention, StateHandle};
 use crate::ui::shared::Shared;
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries::FaultOption;
@@ -21,7 +21,7 @@ const CONNECTION_FAULTS: &[&str] = &["cut", "latency"];
 
 /// The part of a figure that the user chose.
 #[derive(Clone, PartialEq)]
-pub(crate) struct Target {
+pub(crate) struct MenuTarget {
     /// The name of a node or process, or of a connection as `from->to`. Empty for a message.
     pub part: String,
     pub message: Option<Message>,
@@ -32,7 +32,7 @@ pub(crate) struct Target {
 
 /// The displayed run and its state at the playback cursor.
 #[derive(Clone, PartialEq)]
-pub(crate) struct Run {
+pub(crate) struct DisplayedRun {
     pub design: Shared<Design>,
     pub summary: Shared<Summary>,
     pub frame: Shared<Frame>,
@@ -45,8 +45,8 @@ pub(crate) struct Run {
 /// Returns a callback that opens the menu, and the rendered menu. Playback pauses while the menu is open, so the fault starts at the instant that the
 /// user saw.
 #[hook]
-pub(crate) fn use_fault_menu(run: Option<Run>) -> (Callback<Target>, Html) {
-    let menu_state = use_state(|| None::<(Target, bool)>);
+pub(crate) fn use_fault_menu(run: Option<DisplayedRun>) -> (Callback<MenuTarget>, Html) {
+    let menu_state = use_state(|| None::<(MenuTarget, bool)>);
     let setter = menu_state.setter();
     let player = run
         .as_ref()
@@ -78,8 +78,8 @@ pub(crate) fn use_fault_menu(run: Option<Run>) -> (Callback<Target>, Html) {
 
 #[derive(Properties, PartialEq)]
 struct FaultMenuProps {
-    pub target: Target,
-    pub run: Run,
+    pub target: MenuTarget,
+    pub run: DisplayedRun,
     /// Receives the chosen action, or `None` if the menu is dismissed.
     pub on_close: Callback<Option<Action>>,
 }
@@ -87,12 +87,12 @@ struct FaultMenuProps {
 #[component]
 fn FaultMenu(props: &FaultMenuProps) -> Html {
     let FaultMenuProps { target, run, .. } = props;
-    let duration = use_state(|| fault_buttons::DEFAULT_DURATION);
+    let duration = use_state(|| fault_buttons::DEFAULT_DURATION_INDEX);
     let receiver = target
         .message
         .as_ref()
         .map(|message| run.process_name(message.ends[1]));
-    let fault_options = use_query(Some(fault_buttons::query(
+    let fault_options = use_query(Some(fault_buttons::options_query(
         receiver.unwrap_or(&target.part),
         &run.design,
     )));
@@ -131,14 +131,14 @@ fn FaultMenu(props: &FaultMenuProps) -> Html {
             onclick={move |event| on_backdrop.emit(event).unwrap_or_default()} oncancel={close.reform(|_| None)}>
             <div>
                 <p><b>{ &target.label }</b>{ format!(" at {at:.3} s") }</p>
-                { crate::ui::lock::guard(&run.design, "faults", choices(props, &fault_options.value, &duration, &on_action)) }
+                { crate::ui::lock::disable_if_locked(&run.design, "faults", menu_contents(props, &fault_options.value, &duration, &on_action)) }
             </div>
         </dialog>
     }
 }
 
-impl Run {
-    pub(crate) fn of(state: &Handle) -> Option<Self> {
+impl DisplayedRun {
+    pub(crate) fn of(state: &StateHandle) -> Option<Self> {
         Some(Self {
             design: state.design().clone(),
             summary: state.runs.summary()?.clone(),
@@ -160,7 +160,7 @@ impl Run {
     }
 
     /// The status of a process; `None` for other parts.
-    pub(super) fn status(&self, part: &str) -> Option<&str> {
+    pub(super) fn process_status(&self, part: &str) -> Option<&str> {
         let mut processes = self
             .summary
             .topology
@@ -172,7 +172,7 @@ impl Run {
     }
 }
 
-fn choices(
+fn menu_contents(
     FaultMenuProps { target, run, .. }: &FaultMenuProps,
     fault_options: &[FaultOption],
     duration: &UseStateHandle<usize>,
@@ -186,15 +186,15 @@ fn choices(
         .iter()
         .find(|option| option.kind == "crash")
         .map(|option| option.faults[**duration].as_str());
-    let draw = |rows: Vec<Row>| {
+    let draw = |rows: Vec<MenuRow>| {
         rows.into_iter()
             .map(|row| draw_row(row, on_action))
             .collect::<Html>()
     };
     if let Some(message) = &target.message {
-        return html! { <>{ draw(fault_choices::of_message(run, message, crash, fault_duration)) }{ fault_buttons::draw(&[], true, duration, on_action) }</> };
+        return html! { <>{ draw(fault_choices::message_rows(run, message, crash, fault_duration)) }{ fault_buttons::draw(&[], true, duration, on_action) }</> };
     }
-    let kinds = match run.status(part) {
+    let kinds = match run.process_status(part) {
         _ if part.contains("->") => CONNECTION_FAULTS,
         None | Some("up" | "paused") => PROCESS_FAULTS,
         Some(_) => &["cut"],
@@ -203,21 +203,21 @@ fn choices(
         .iter()
         .filter(|option| kinds.contains(&option.kind.as_str()))
         .collect();
-    let crash_row = crash.and_then(|crash| fault_choices::timed_crashes(run, part, crash));
+    let crash_row = crash.and_then(|crash| fault_choices::timed_crash_row(run, part, crash));
     html! {
         <>
-            if run.design.locks().is_none() { { draw(fault_choices::recoveries(run, part)) } }
+            if run.design.locks().is_none() { { draw(fault_choices::recovery_rows(run, part)) } }
             if options.is_empty() {
                 <p>{ "No fault applies here." }</p>
             } else {
                 { fault_buttons::draw(&options, true, duration, on_action) }
-                { draw(crash_row.into_iter().chain(fault_choices::pairs(run, part, fault_duration)).collect()) }
+                { draw(crash_row.into_iter().chain(fault_choices::pair_partition_row(run, part, fault_duration)).collect()) }
             }
         </>
     }
 }
 
-fn draw_row(row: Row, on_action: &Callback<Action>) -> Html {
+fn draw_row(row: MenuRow, on_action: &Callback<Action>) -> Html {
     let button = |(label, intervention): (String, Intervention)| {
         let onclick = on_action.reform(move |_| Action::Intervene(intervention.clone()));
         html! { <button type="button" {onclick}>{ label }</button> }

@@ -5,9 +5,9 @@ use netsplit_model::internal::drawing::{self, Message};
 use netsplit_picture::{figure, scene as picture};
 use yew::prelude::*;
 
-use super::fault_menu::{Run, Target, use_fault_menu};
+use super::fault_menu::{DisplayedRun, MenuTarget, use_fault_menu};
 use crate::store::target::Target as StepTarget;
-use crate::store::{Action, Dispatch, Handle, Step};
+use crate::store::{Action, Dispatch, StateHandle, Step};
 use crate::ui::focus::move_focus;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
@@ -19,7 +19,7 @@ const BUTTON_SELECTOR: &str = ".figure :is([data-part], [data-message])";
 const MAX_LAG: f64 = 0.75;
 
 /// The class that dims a picture of another run or of a distant time. A drag is exempt, because the picture would flicker.
-pub(crate) fn lag_class(state: &Handle) -> Option<&'static str> {
+pub(crate) fn lag_class(state: &StateHandle) -> Option<&'static str> {
     let (view, playback) = (state.stage(), &state.playback);
     if view.has_early_frame() || state.settings.is_dragging() {
         return None;
@@ -28,24 +28,24 @@ pub(crate) fn lag_class(state: &Handle) -> Option<&'static str> {
     let at = figure_time.or(state.runs.frame().map(|frame| frame.at))?;
     let (cursor, profile) = (playback.cursor(), playback.clip().speed(state.outline()));
     let lag = profile.distance(at.min(cursor), at.max(cursor)) / playback.speed(state.design());
-    let is_other_run = state.is_pending() || view.drawn_run() < state.runs.shown();
+    let is_other_run = state.is_pending() || view.drawn_run() < state.runs.shown_id();
     (is_other_run || lag > MAX_LAG).then_some("is-lagging")
 }
 
 /// Fills its parent with the figure, whose processes, connections and messages open the fault menu.
-pub(crate) fn interactive(state: &Handle, figure: Shared<Figure>) -> Html {
-    let run = Run::of(state);
-    let goal = match state.target() {
-        Some(StepTarget::Part(part)) => Some((part, state.settings.position().step)),
+pub(crate) fn draw_interactive_figure(state: &StateHandle, figure: Shared<Figure>) -> Html {
+    let run = DisplayedRun::of(state);
+    let step_target = match state.pending_target() {
+        Some(StepTarget::Part(part)) => Some((part, state.settings.lesson_position().step)),
         _ => None,
     };
-    html! { <InteractiveFigure {figure} {run} {goal} dispatch={state.dispatcher()} /> }
+    html! { <InteractiveFigure {figure} {run} goal={step_target} dispatch={state.dispatcher()} /> }
 }
 
 #[derive(Properties, PartialEq)]
 struct InteractiveProps {
     figure: Shared<Figure>,
-    run: Option<Run>,
+    run: Option<DisplayedRun>,
     /// The part that the step asks the reader to click, and that step.
     goal: Option<(String, Step)>,
     dispatch: Dispatch,
@@ -57,7 +57,7 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
     let dispatch = props.dispatch.clone();
     let on_pick = use_callback(
         (open_menu, props.goal.clone()),
-        move |target: Target, (open_menu, goal)| match goal {
+        move |target: MenuTarget, (open_menu, goal)| match goal {
             Some((part, step)) if is_within(&target.part, part) => {
                 dispatch.dispatch(Action::Step(*step));
             }
@@ -75,7 +75,7 @@ struct FigureProps {
     figure: Shared<Figure>,
     /// The part to highlight as the lesson step's click target.
     goal: Option<String>,
-    on_pick: Callback<Target>,
+    on_pick: Callback<MenuTarget>,
 }
 
 /// Renders the figure as an SVG element, whose label is the figure's text alternative.
@@ -98,7 +98,7 @@ fn FigureView(props: &FigureProps) -> Html {
     let pressed_target = use_mut_ref(|| None);
     let onpointerdown = {
         let (figure, pressed_target) = (props.figure.clone(), pressed_target.clone());
-        move |event: PointerEvent| drop(pressed_target.replace(target(&event, &figure)))
+        move |event: PointerEvent| drop(pressed_target.replace(menu_target(&event, &figure)))
     };
     let (figure, on_pick) = (props.figure.clone(), props.on_pick.clone());
     let onclick = move |event: MouseEvent| {
@@ -106,7 +106,7 @@ fn FigureView(props: &FigureProps) -> Html {
         if let Some(mut target) = pressed_target
             .take()
             .filter(|_| has_pointer)
-            .or_else(|| target(&event, &figure))
+            .or_else(|| menu_target(&event, &figure))
         {
             if has_pointer {
                 target.anchor = (event.client_x().into(), event.client_y().into());
@@ -118,7 +118,7 @@ fn FigureView(props: &FigureProps) -> Html {
     let onkeydown = move |event: KeyboardEvent| {
         if !["Enter", " "].contains(&event.key().as_str()) {
             move_focus(&event, BUTTON_SELECTOR);
-        } else if let Some(target) = target(&event, &figure) {
+        } else if let Some(target) = menu_target(&event, &figure) {
             event.prevent_default();
             on_pick.emit(target);
         }
@@ -131,8 +131,8 @@ fn FigureView(props: &FigureProps) -> Html {
 }
 
 /// The part or message that a DOM event targets, with the menu anchored below it.
-fn target(event: &Event, figure: &Figure) -> Option<Target> {
-    let button = pointer::part(event, BUTTON_SELECTOR)?;
+fn menu_target(event: &Event, figure: &Figure) -> Option<MenuTarget> {
+    let button = pointer::closest_element(event, BUTTON_SELECTOR)?;
     let (rect, key) = (
         button.get_bounding_client_rect(),
         button.get_attribute("data-message"),
@@ -140,7 +140,7 @@ fn target(event: &Event, figure: &Figure) -> Option<Target> {
     let message = drawing::of(figure)
         .all_messages()
         .find(|message| Some(message.key()) == key);
-    Some(Target {
+    Some(MenuTarget {
         part: button
             .get_attribute("data-part")
             .or(message.map(|_| String::new()))?,

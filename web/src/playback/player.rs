@@ -31,7 +31,7 @@ const MAX_CATCH_UP: f64 = 0.15;
 
 /// Playback parameters.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Playback {
+pub(crate) struct PlaybackParams {
     /// Number of the run.
     pub run: u32,
     /// Start time in seconds.
@@ -41,13 +41,13 @@ pub(crate) struct Playback {
     /// Simulated seconds per second of playback.
     pub speed: f64,
     /// The time ranges that play in slow motion.
-    pub(crate) profile: SpeedProfile,
+    pub(crate) speed_profile: SpeedProfile,
 }
 
 /// Drives playback with a timer. Dropping the player stops playback.
 pub(crate) struct Player {
     buffer: Rc<RefCell<FrameBuffer>>,
-    figure: Rc<HeldFigure>,
+    held_figure: Rc<HeldFigure>,
     _timer: Interval,
 }
 
@@ -67,21 +67,21 @@ impl HeldFigure {
 
 /// Frames ahead of the cursor.
 struct FrameBuffer {
-    playback: Playback,
+    playback: PlaybackParams,
     interval: f64,
     frames: VecDeque<Frame>,
     /// The time of the last frame that was requested.
     requested_until: f64,
     /// True while a request is in flight.
-    waiting: bool,
+    is_request_in_flight: bool,
     cursor: f64,
-    shown: f64,
+    last_shown_ms: f64,
 }
 
 impl Player {
     /// Starts to play. Its ticks are ignored once the seek count differs from `seeks`.
     pub(crate) fn start(
-        playback: Playback,
+        playback: PlaybackParams,
         seeks: u32,
         client: SessionClient,
         dispatch: UseReducerDispatcher<State>,
@@ -95,9 +95,9 @@ impl Player {
             },
             frames: VecDeque::new(),
             requested_until: playback.from,
-            waiting: false,
+            is_request_in_flight: false,
             cursor: playback.from,
-            shown: now(),
+            last_shown_ms: now(),
             playback,
         }));
         let loop_buffer = Rc::clone(&buffer);
@@ -118,7 +118,7 @@ impl Player {
         });
         Self {
             buffer,
-            figure,
+            held_figure: figure,
             _timer: timer,
         }
     }
@@ -126,44 +126,45 @@ impl Player {
     /// Buffers frames and figures, and dispatches any other response.
     pub(crate) fn receive(&self, response: Response) {
         if let Response::Frames { run, frames } = response {
-            return self.buffer.borrow_mut().load(run, frames);
+            return self.buffer.borrow_mut().push_frames(run, frames);
         }
         // Dispatch any held figure first, so that responses stay in order.
-        self.figure.flush();
+        self.held_figure.flush();
         let playing_run = self.buffer.borrow().playback.run;
         let should_hold = matches!(response, Response::Figure { run, .. } if run == playing_run);
-        self.figure.response.set(Some(Box::new(response)));
+        self.held_figure.response.set(Some(Box::new(response)));
         if !should_hold {
-            self.figure.flush();
+            self.held_figure.flush();
         }
     }
 }
 
 impl Drop for Player {
     fn drop(&mut self) {
-        self.figure.flush();
+        self.held_figure.flush();
     }
 }
 
 impl FrameBuffer {
     /// Buffers the frames of the latest request. Frames requested before a seek are ignored, because they would block the queue.
-    fn load(&mut self, run: u32, frames: Vec<Frame>) {
+    fn push_frames(&mut self, run: u32, frames: Vec<Frame>) {
         if run == self.playback.run
             && frames
                 .last()
                 .is_some_and(|last| (last.at - self.requested_until).abs() < 1e-9)
         {
-            self.waiting = false;
+            self.is_request_in_flight = false;
             self.frames.extend(frames);
         }
     }
 
     /// Returns the frame to show now and the request for more frames, if either is needed.
     fn tick(&mut self, now: f64) -> (Option<Frame>, Option<Request>) {
-        let elapsed_secs = ((now - self.shown) / 1000.0).min(self.interval.max(MAX_CATCH_UP));
+        let elapsed_secs =
+            ((now - self.last_shown_ms) / 1000.0).min(self.interval.max(MAX_CATCH_UP));
         // Half an interval of tolerance keeps timer jitter from skipping frames.
         let distance = (elapsed_secs + self.interval / 2.0) * self.playback.speed;
-        let target_time = self.playback.profile.advance(self.cursor, distance);
+        let target_time = self.playback.speed_profile.advance(self.cursor, distance);
         let mut frame = None;
         while self
             .frames
@@ -174,32 +175,38 @@ impl FrameBuffer {
         }
         if let Some(frame) = &frame {
             self.cursor = frame.at;
-            self.shown = now;
+            self.last_shown_ms = now;
         }
         (frame, self.next_request())
     }
 
     fn next_request(&mut self) -> Option<Request> {
-        let Playback {
+        let PlaybackParams {
             run,
             duration,
             speed,
             ..
         } = self.playback;
-        if self.waiting || self.frames.len() > LOW_WATERMARK || self.requested_until >= duration {
+        if self.is_request_in_flight
+            || self.frames.len() > LOW_WATERMARK
+            || self.requested_until >= duration
+        {
             return None;
         }
-        self.waiting = true;
-        let mut at = Vec::with_capacity(FRAMES_PER_REQUEST);
-        while at.len() < FRAMES_PER_REQUEST && self.requested_until < duration {
+        self.is_request_in_flight = true;
+        let mut frame_times = Vec::with_capacity(FRAMES_PER_REQUEST);
+        while frame_times.len() < FRAMES_PER_REQUEST && self.requested_until < duration {
             let next_time = self
                 .playback
-                .profile
+                .speed_profile
                 .advance(self.requested_until, self.interval * speed);
             self.requested_until = next_time.min(duration);
-            at.push(self.requested_until);
+            frame_times.push(self.requested_until);
         }
-        Some(Request::Frames { run, at })
+        Some(Request::Frames {
+            run,
+            at: frame_times,
+        })
     }
 }
 
@@ -209,19 +216,19 @@ mod tests {
 
     fn buffer(speed: f64) -> FrameBuffer {
         FrameBuffer {
-            playback: Playback {
+            playback: PlaybackParams {
                 run: 1,
                 from: 0.0,
                 duration: 1.0,
                 speed,
-                profile: SpeedProfile::default(),
+                speed_profile: SpeedProfile::default(),
             },
             interval: FRAME_INTERVAL,
             frames: VecDeque::new(),
             requested_until: 0.0,
-            waiting: false,
+            is_request_in_flight: false,
             cursor: 0.0,
-            shown: 0.0,
+            last_shown_ms: 0.0,
         }
     }
 
@@ -240,7 +247,7 @@ mod tests {
         };
         assert_eq!(at.len(), 4);
         assert_eq!(at.last(), Some(&1.0));
-        buffer.waiting = false;
+        buffer.is_request_in_flight = false;
         assert_eq!(buffer.next_request(), None);
     }
 
@@ -249,12 +256,12 @@ mod tests {
         for (interval, expected) in [(FRAME_INTERVAL, 96), (REDUCED_MOTION_INTERVAL, 8)] {
             let mut buffer = buffer(0.05);
             buffer.interval = interval;
-            buffer.playback.profile =
+            buffer.playback.speed_profile =
                 SpeedProfile::new(1.0, &[(0.5, String::new())], &[(0.5, 0.005)]);
             let mut event_frames = 0_usize;
             while let Some(Request::Frames { at, .. }) = buffer.next_request() {
                 event_frames += at.iter().filter(|at| (0.5..0.505).contains(*at)).count();
-                buffer.waiting = false;
+                buffer.is_request_in_flight = false;
             }
             assert!(
                 event_frames.abs_diff(expected) <= 1,
@@ -269,8 +276,8 @@ mod tests {
         let Some(Request::Frames { at, .. }) = buffer.next_request() else {
             panic!("nothing is requested");
         };
-        buffer.load(1, vec![frame(0.9)]);
-        buffer.load(1, at.into_iter().map(frame).collect());
+        buffer.push_frames(1, vec![frame(0.9)]);
+        buffer.push_frames(1, at.into_iter().map(frame).collect());
         assert_eq!(
             buffer.tick(FRAME_INTERVAL * 1000.0).0.map(|frame| frame.at),
             Some(FRAME_INTERVAL)

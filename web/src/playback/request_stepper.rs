@@ -4,8 +4,8 @@ use netsplit_model::figures::{Body, Figure};
 use yew::prelude::*;
 
 use crate::store::{Action, Dispatch};
-use crate::ui::chosen;
 use crate::ui::icon::{Icon, icon_button};
+use crate::ui::select_value;
 
 /// Renders the stepper if the figure has several example requests. Stepping wraps around, because a disabled button would lose the focus.
 pub(super) fn draw(figure: &Figure, dispatch: &Dispatch) -> Html {
@@ -25,7 +25,7 @@ pub(super) fn draw(figure: &Figure, dispatch: &Dispatch) -> Html {
     };
     let previous = button(Icon::Earlier, "Previous request", count - 1);
     let next = button(Icon::Later, "Next request", 1);
-    let onchange = move |event: Event| seek(chosen(&event).parse().unwrap_or(0.0));
+    let onchange = move |event: Event| seek(select_value(&event).parse().unwrap_or(0.0));
     // After the user chooses an option, the browser ignores its `selected` attribute. The key therefore changes with the position, which recreates the
     // options.
     let option = |(index, (at, text)): (usize, &(f64, String))| {

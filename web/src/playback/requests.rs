@@ -7,39 +7,42 @@ use netsplit_model::figures::DIAGRAM;
 use netsplit_session::session::Request;
 use yew::prelude::*;
 
-use super::player::{Playback, Player};
-use crate::store::{Action, Handle};
+use super::player::{PlaybackParams, Player};
+use crate::store::{Action, StateHandle};
 use crate::workers::session::SessionClient;
 
 /// Requests the frame at the cursor after a seek.
 #[hook]
-pub(crate) fn use_frames(state: &Handle, client: &SessionClient) {
+pub(crate) fn use_frames(state: &StateHandle, client: &SessionClient) {
     let (state, client) = (state.clone(), client.clone());
-    use_effect_with((state.playback.seeks(), state.runs.shown()), move |_| {
-        let has_frame = state
-            .runs
-            .frame()
-            .is_some_and(|frame| (frame.at - state.playback.cursor()).abs() < 1e-9);
-        if state.runs.shown() > 0 && !state.playback.is_playing() && !has_frame {
-            client.request(Request::Frames {
-                run: state.runs.shown(),
-                at: vec![state.playback.cursor()],
-            });
-        }
-    });
+    use_effect_with(
+        (state.playback.seek_count(), state.runs.shown_id()),
+        move |_| {
+            let has_frame = state
+                .runs
+                .frame()
+                .is_some_and(|frame| (frame.at - state.playback.cursor()).abs() < 1e-9);
+            if state.runs.shown_id() > 0 && !state.playback.is_playing() && !has_frame {
+                client.request(Request::Frames {
+                    run: state.runs.shown_id(),
+                    at: vec![state.playback.cursor()],
+                });
+            }
+        },
+    );
 }
 
 /// Requests the figure whenever the cursor moves. The request is sent before the page renders, so that the worker and the page work in parallel.
 #[hook]
-pub(crate) fn use_figure(state: &Handle, client: &SessionClient) {
-    let (run, id) = (state.runs.shown(), state.stage().wanted_figure());
+pub(crate) fn use_figure(state: &StateHandle, client: &SessionClient) {
+    let (run, id) = (state.runs.shown_id(), state.stage().wanted_figure());
     // The architecture diagram needs only the list of figures, which can wait for the end of a drag.
     let at = (id != DIAGRAM).then_some(state.playback.cursor());
     let is_needed = run > 0 && (at.is_some() || !state.settings.is_dragging());
     let last_request = use_mut_ref(|| None);
-    let id = state.playback.query(id, &state.view);
+    let id = state.playback.figure_query(id, &state.view);
     // Request the figure again when the run's finding arrives, because only then can the figure name a cause.
-    let request_key = Some((run, at, id.clone(), state.findings.covers(run)));
+    let request_key = Some((run, at, id.clone(), state.findings.has_finding_for(run)));
     if is_needed && *last_request.borrow() != request_key {
         let is_new_run = last_request
             .replace(request_key)
@@ -57,33 +60,33 @@ pub(crate) fn use_figure(state: &Handle, client: &SessionClient) {
 /// simple view, it also pauses while a result is pending, so that the worker is free to compute the result.
 #[hook]
 pub(crate) fn use_playing(
-    state: &Handle,
+    state: &StateHandle,
     client: &SessionClient,
     player: Rc<RefCell<Option<Player>>>,
     is_visible: bool,
 ) {
     let (state, client) = (state.clone(), client.clone());
     // After a fault is injected, wait until its slow-motion range is known. At the default speed, the fault's effect could be over before then.
-    let awaits_slow_motion = state.playback.awaits_consequence() && !state.runs.is_heavy();
+    let awaits_slow_motion = state.playback.awaits_fault_loop() && !state.runs.is_heavy();
     let should_wait = state.view.is_simple()
         && (awaits_slow_motion
             || state.edits.is_busy()
             || !state.runs.is_current()
             || state.view.dialog().is_some());
     let dependencies = (
-        state.playback.is_playing() && is_visible && !should_wait && state.runs.shown() > 0,
+        state.playback.is_playing() && is_visible && !should_wait && state.runs.shown_id() > 0,
         state.playback.speed(state.design()),
-        state.runs.shown(),
-        state.playback.seeks(),
+        state.runs.shown_id(),
+        state.playback.seek_count(),
         state.playback.clip().clone(),
     );
     use_effect_with(dependencies, move |(playing, speed, run, seeks, clip)| {
-        let playback = Playback {
+        let playback = PlaybackParams {
             run: *run,
             from: state.playback.cursor(),
             duration: state.settings.duration(),
             speed: *speed,
-            profile: clip.speed(state.outline()),
+            speed_profile: clip.speed(state.outline()),
         };
         let new_player =
             playing.then(|| Player::start(playback, *seeks, client, state.dispatcher()));
@@ -93,12 +96,12 @@ pub(crate) fn use_playing(
 }
 
 /// Steps to the next or previous event. If the simple view shows a figure, steps to the next or previous message instead.
-pub(crate) fn step(state: &Handle, client: &SessionClient, forward: bool) {
+pub(crate) fn step_to_event(state: &StateHandle, client: &SessionClient, forward: bool) {
     if state.view.is_simple() && state.stage().drawn_figure().is_some() {
         state.dispatch(Action::StepMessage(forward));
-    } else if state.runs.shown() > 0 {
+    } else if state.runs.shown_id() > 0 {
         client.request(Request::Step {
-            run: state.runs.shown(),
+            run: state.runs.shown_id(),
             at: state.playback.cursor(),
             forward,
         });

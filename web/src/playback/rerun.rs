@@ -18,7 +18,7 @@ pub(crate) struct Rerun {
 
 impl Rerun {
     /// Requests frames at these times, in seconds.
-    pub(crate) fn request(&self, at: Vec<f64>) {
+    pub(crate) fn request_frames(&self, at: Vec<f64>) {
         if self.is_done {
             self.client.request(Request::Frames { run: RUN_ID, at });
         }

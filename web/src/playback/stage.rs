@@ -4,16 +4,16 @@ use netsplit_model::figures::{DIAGRAM, FigureName};
 use yew::prelude::*;
 
 use super::comparison::SideBySide;
-use super::diagram::{Diagram, RESERVED_HEIGHT, evidence};
-use super::figure::{interactive, lag_class};
-use crate::store::{Action, Dispatch, Handle};
-use crate::ui::chosen;
+use super::diagram::{Diagram, RESERVED_HEIGHT, evidence_processes_at};
+use super::figure::{draw_interactive_figure, lag_class};
+use crate::store::{Action, Dispatch, StateHandle};
+use crate::ui::select_value;
 use crate::ui::shared::Shared;
 
 /// The visible height of the diagram on a phone, in pixels.
 const PHONE_DIAGRAM_HEIGHT: f64 = 264.0;
 
-pub(crate) fn draw(state: &Handle) -> Html {
+pub(crate) fn draw(state: &StateHandle) -> Html {
     let (shows_figure, dispatch) = (state.stage().shows_figure(), state.dispatcher());
     let find = |id: &str| state.figures.names().iter().find(|name| name.matches(id));
     let featured = find(state.stage().wanted_figure()).or_else(|| find(&state.outline().figure));
@@ -21,26 +21,26 @@ pub(crate) fn draw(state: &Handle) -> Html {
     html! {
         <section class="card diagram" aria-label="Figure and architecture diagram">
             <Switcher figures={state.figures.names().clone()} {featured} {shows_figure} {dispatch} />
-            if shows_figure { { figure(state) } } else { { diagrams(state) } }
+            if shows_figure { { figure_container(state) } } else { { diagrams(state) } }
         </section>
     }
 }
 
 /// Renders the figure's container, which keeps its height while the figure loads.
-fn figure(state: &Handle) -> Html {
+fn figure_container(state: &StateHandle) -> Html {
     let is_stale = state.is_stale();
     let figure = state.stage().drawn_figure();
     html! {
         <figure class={classes!("mechanism", is_stale.then_some("stale").or_else(|| lag_class(state)))}>
             <div class="canvas" style={format!("--reserved-height:{RESERVED_HEIGHT}px")}>
-                if let Some(figure) = figure { { interactive(state, figure) } }
+                if let Some(figure) = figure { { draw_interactive_figure(state, figure) } }
             </div>
         </figure>
     }
 }
 
 /// Renders the current run's diagram, beside the baseline's diagram if a run is pinned.
-fn diagrams(state: &Handle) -> Html {
+fn diagrams(state: &StateHandle) -> Html {
     let Some((topology, frame)) = state.stage().drawn_frame() else {
         return Html::default();
     };
@@ -49,7 +49,8 @@ fn diagrams(state: &Handle) -> Html {
         .runs
         .summary()
         .filter(|_| !state.stage().has_early_frame());
-    let evidence = summary.map_or_else(Vec::new, |summary| evidence(summary, frame.at));
+    let evidence =
+        summary.map_or_else(Vec::new, |summary| evidence_processes_at(summary, frame.at));
     let diagram = html! {
         <Diagram key={state.settings.lab().map(str::to_owned).unwrap_or_default()} {topology} {frame} {evidence} selection={selection.clone()}
             current={!state.is_stale()} positions={state.design().positions().to_vec()} narrow_height={PHONE_DIAGRAM_HEIGHT}
@@ -57,7 +58,7 @@ fn diagrams(state: &Handle) -> Html {
     };
     match state.comparison.baseline().cloned() {
         Some(baseline) => {
-            html! { <SideBySide {baseline} names={state.comparison.names().clone()} cursor={state.playback.cursor()} {selection} {dispatch}>{ diagram }</SideBySide> }
+            html! { <SideBySide {baseline} names={state.comparison.run_names().clone()} cursor={state.playback.cursor()} {selection} {dispatch}>{ diagram }</SideBySide> }
         }
         None => diagram,
     }
@@ -99,7 +100,7 @@ fn Switcher(props: &SwitcherProps) -> Html {
 fn other_figures(props: &SwitcherProps) -> Html {
     let dispatch = props.dispatch.clone();
     let onchange = Callback::from(move |event: Event| {
-        dispatch.dispatch(Action::Figure(chosen(&event)));
+        dispatch.dispatch(Action::Figure(select_value(&event)));
         // Reset the dropdown to its prompt, because the button beside it shows the chosen figure.
         if let Some(list) = event.target_dyn_into::<web_sys::HtmlSelectElement>() {
             list.set_selected_index(0);

@@ -8,12 +8,12 @@ use netsplit_picture::timeline::{self, TimelineOptions};
 use netsplit_session::session::{Outline, SpeedProfile};
 use yew::prelude::*;
 
-use super::cues::narrated;
+use super::cues::latest_narration;
 use crate::store::{Action, Dispatch, MAX_SPEED, MIN_SPEED};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
-use crate::ui::{moment, pointer, round_time, scene, typed};
+use crate::ui::{format_time, input_value, pointer, round_time, scene};
 
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct TimelineProps {
@@ -58,12 +58,12 @@ pub(crate) fn Timeline(props: &TimelineProps) -> Html {
     let profile = SpeedProfile::of(&props.outline);
     html! {
         <section class="time t-bar" aria-label="Timeline">
-            { narration(props, &profile) }
+            { narration_line(props, &profile) }
             <div class="transport">
                 { icon_button(Icon::Previous, "Previous event", false, step(false)) }
-                { play(props.playing, &props.dispatch) }
+                { play_button(props.playing, &props.dispatch) }
                 { icon_button(Icon::Next, "Next event", false, step(true)) }
-                { speed(props) }
+                { speed_slider(props) }
             </div>
             <Track summary={props.summary.clone()} outline={props.outline.clone()} cursor={props.cursor} dispatch={props.dispatch.clone()} />
             { clock(props, &profile) }
@@ -72,7 +72,7 @@ pub(crate) fn Timeline(props: &TimelineProps) -> Html {
 }
 
 /// The button that plays or pauses.
-pub(crate) fn play(playing: bool, dispatch: &Dispatch) -> Html {
+pub(crate) fn play_button(playing: bool, dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Play(!playing));
     let (icon, name) = if playing {
@@ -84,10 +84,11 @@ pub(crate) fn play(playing: bool, dispatch: &Dispatch) -> Html {
 }
 
 /// The line that narrates the run, with a button that jumps to the next cue, or from the last cue to the first.
-fn narration(props: &TimelineProps, profile: &SpeedProfile) -> Html {
+fn narration_line(props: &TimelineProps, profile: &SpeedProfile) -> Html {
     let cursor = props.cursor;
     let stepped_event = props.event.clone().filter(|(at, _)| *at == cursor);
-    let narrated_event = stepped_event.or_else(|| narrated(&props.outline, &props.summary, cursor));
+    let narrated_event =
+        stepped_event.or_else(|| latest_narration(&props.outline, &props.summary, cursor));
     let cues = props.outline.cues.iter().map(|(at, _)| *at);
     let later_cues = cues.clone().filter(|at| *at > cursor + 1e-9);
     let next_cue = later_cues
@@ -118,14 +119,14 @@ fn clock(props: &TimelineProps, profile: &SpeedProfile) -> Html {
     let cursor = props.cursor;
     let Some((from, to)) = profile.event(cursor) else {
         return html! {
-            <div class="t-clock"><b>{ moment(cursor) }</b><span>{ format!("of {} s", props.summary.duration) }</span></div>
+            <div class="t-clock"><b>{ format_time(cursor) }</b><span>{ format!("of {} s", props.summary.duration) }</span></div>
         };
     };
     let step = (to - from) / EVENT_STEPS;
     let time = format!("{cursor:.*} s", if step < 1e-3 { 5 } else { 3 });
     let dispatch = props.dispatch.clone();
     let oninput = Callback::from(move |event: InputEvent| {
-        let position = typed(&event).parse::<u32>().map_or(0.0, f64::from);
+        let position = input_value(&event).parse::<u32>().map_or(0.0, f64::from);
         dispatch.dispatch(Action::Seek((from + position * step).min(to)));
     });
     html! {
@@ -154,16 +155,16 @@ pub(crate) fn Track(props: &TrackProps) -> Html {
     let (node_ref, (width, height)) = use_size();
     let summary = &props.summary;
     let (cursor, duration) = (props.cursor, summary.duration);
-    let drag_state = use_mut_ref(|| None::<Drag>);
+    let drag_state = use_mut_ref(|| None::<FaultDrag>);
     let time_at_pointer = move |event: &PointerEvent| {
-        let (x, width) = pointer::across(event, TRACK_SELECTOR)?;
+        let (x, width) = pointer::x_and_width(event, TRACK_SELECTOR)?;
         Some(TimeAxis::new(width, duration).seconds(x))
     };
     let onpointerdown = {
         let (drag_state, props) = (drag_state.clone(), props.clone());
         Callback::from(move |event: PointerEvent| {
             if let Some(at) = time_at_pointer(&event).filter(|_| event.button() == 0) {
-                drag_state.replace(Drag::from_event(&event, &props.summary, at));
+                drag_state.replace(FaultDrag::from_event(&event, &props.summary, at));
                 pointer::capture(&event, TRACK_SELECTOR);
                 seek(&props, drag_state.borrow().as_ref(), at, width);
             }
@@ -200,43 +201,45 @@ pub(crate) fn Track(props: &TrackProps) -> Html {
     html! {
         <div class="track" ref={node_ref} data-timeline="" role="slider" tabindex="0" aria-label="Simulated time"
             aria-valuemin="0" aria-valuemax={format!("{duration}")} aria-valuenow={format!("{cursor:.6}")}
-            aria-valuetext={format!("{} of {duration} s", moment(cursor))}
+            aria-valuetext={format!("{} of {duration} s", format_time(cursor))}
             {onpointerdown} {onpointermove} {onpointerup} {onkeydown}>
             if let Some(chart) = &props.chart {
                 { chart.clone() }
             } else if width > 0.0 {
-                { picture(props, width, height) }
+                { draw_track(props, width, height) }
             }
         </div>
     }
 }
 
 /// A fault that is being dragged to another start time.
-struct Drag {
+struct FaultDrag {
     /// Index of the fault in the scenario.
-    fault: u32,
+    index: u32,
     /// Its original start time.
-    from: f64,
+    original_start: f64,
     /// The time under the pointer when the drag began.
     grabbed_at: f64,
 }
 
-impl Drag {
+impl FaultDrag {
     fn from_event(event: &PointerEvent, summary: &Summary, grabbed_at: f64) -> Option<Self> {
-        let fault = pointer::on(event, "data-fault")?.parse().ok()?;
+        let fault = pointer::closest_attribute(event, "data-fault")?
+            .parse()
+            .ok()?;
         let mut faults = summary.faults.iter();
         let from = faults.find(|span| span.origin == fault)?.from;
         Some(Self {
-            fault,
-            from,
+            index: fault,
+            original_start: from,
             grabbed_at,
         })
     }
 
     /// The fault's new start time if it is dropped at time `at`.
-    fn start(&self, at: f64, duration: f64) -> f64 {
+    fn new_start(&self, at: f64, duration: f64) -> f64 {
         round_time(
-            (self.from + at - self.grabbed_at).clamp(0.0, duration),
+            (self.original_start + at - self.grabbed_at).clamp(0.0, duration),
             duration,
         )
     }
@@ -244,14 +247,14 @@ impl Drag {
     /// The setting that moves the fault; `None` below the drag threshold.
     fn move_setting(&self, at: f64, duration: f64) -> Option<(String, String)> {
         const MIN_DRAG_FRACTION: f64 = 0.005;
-        let start = Span::from_secs(self.start(at, duration));
+        let start = Span::from_secs(self.new_start(at, duration));
         let is_moved = (at - self.grabbed_at).abs() > MIN_DRAG_FRACTION * duration;
-        is_moved.then(|| (format!("faults.{}.at", self.fault), start.to_string()))
+        is_moved.then(|| (format!("faults.{}.at", self.index), start.to_string()))
     }
 }
 
 /// Seeks to the pointer, a nearby cue, or the new start of the dragged fault.
-fn seek(props: &TrackProps, drag_state: Option<&Drag>, at: f64, width: f64) {
+fn seek(props: &TrackProps, drag_state: Option<&FaultDrag>, at: f64, width: f64) {
     let duration = props.summary.duration;
     let (mut target, mut snap_distance) = (
         round_time(at, duration),
@@ -272,13 +275,13 @@ fn seek(props: &TrackProps, drag_state: Option<&Drag>, at: f64, width: f64) {
         }
     }
     let at = match drag_state {
-        Some(drag_state) => drag_state.start(at, duration),
+        Some(drag_state) => drag_state.new_start(at, duration),
         None => target,
     };
     props.dispatch.dispatch(Action::Seek(at));
 }
 
-fn picture(props: &TrackProps, width: f64, height: f64) -> Html {
+fn draw_track(props: &TrackProps, width: f64, height: f64) -> Html {
     let summary = &props.summary;
     let evidence = summary
         .verdicts
@@ -317,13 +320,13 @@ fn cursor_after_key(event: &KeyboardEvent, cursor: f64, duration: f64) -> Option
 }
 
 /// The logarithmic speed slider.
-fn speed(props: &TimelineProps) -> Html {
+fn speed_slider(props: &TimelineProps) -> Html {
     let log_range = libm::log(MAX_SPEED / MIN_SPEED);
     let position = (SPEED_STEPS * libm::log(props.speed / MIN_SPEED) / log_range).round();
     let oninput = {
         let dispatch = props.dispatch.clone();
         Callback::from(move |event: InputEvent| {
-            let fraction = typed(&event).parse::<u32>().map_or(0.0, f64::from) / SPEED_STEPS;
+            let fraction = input_value(&event).parse::<u32>().map_or(0.0, f64::from) / SPEED_STEPS;
             dispatch.dispatch(Action::Speed(MIN_SPEED * libm::exp(log_range * fraction)));
         })
     };

@@ -24,18 +24,18 @@ pub(crate) enum Picture {
 
 /// The state of a variant's worker. The worker has one job at a time, so every response belongs to the current job.
 #[derive(Default)]
-struct Worker {
+struct WorkerState {
     /// The shared design and seed of the job in progress.
-    job: Option<(Shared<Design>, u32)>,
+    current_job: Option<(Shared<Design>, u32)>,
     /// The shared design and seed of the last finished job.
-    done: Option<(Shared<Design>, u32)>,
+    finished_job: Option<(Shared<Design>, u32)>,
     /// The job's design with the variant's settings applied. It moves to `running` when its run starts.
-    design: Option<Shared<Design>>,
-    running: Option<Shared<Design>>,
+    variant_design: Option<Shared<Design>>,
+    running_design: Option<Shared<Design>>,
     /// The number of the last run that was requested.
-    run: u32,
+    last_requested_run: u32,
     /// The last completed run, and its figures once they are known.
-    completed: Option<Shared<Baseline>>,
+    completed_run: Option<Shared<Baseline>>,
     figures: Option<Vec<FigureName>>,
 }
 
@@ -50,7 +50,7 @@ pub(crate) fn use_variant(
     dispatch: &Dispatch,
 ) -> Option<Picture> {
     let (worker, picture, refresh) = (
-        use_mut_ref(Worker::default),
+        use_mut_ref(WorkerState::default),
         use_state(|| None),
         use_force_update(),
     );
@@ -60,7 +60,7 @@ pub(crate) fn use_variant(
             if let Report::Update(update) = report {
                 return dispatch.dispatch(Action::Updated(update));
             }
-            let (result, new_picture) = receive(&worker, report);
+            let (result, new_picture) = handle_report(&worker, report);
             if let Some(result) = result {
                 dispatch.dispatch(Action::Raced(index, Shared::new(result)));
             }
@@ -93,27 +93,32 @@ pub(crate) fn use_variant(
 }
 
 /// Handles a worker report. Returns the variant's result if the job has finished, and the report's picture if it has one.
-fn receive(worker: &RefCell<Worker>, report: Report) -> (Option<VariantResult>, Option<Picture>) {
+fn handle_report(
+    worker: &RefCell<WorkerState>,
+    report: Report,
+) -> (Option<VariantResult>, Option<Picture>) {
     let mut worker = worker.borrow_mut();
     let response = match report {
         Report::Response(response) => *response,
-        Report::Failed(reason) => return (worker.finish(Err(reason)), None),
+        Report::Failed(reason) => return (worker.finish_job(Err(reason)), None),
         Report::Update(_) => return (None, None),
     };
     match response {
-        Response::Amended(Amended::Changed(design)) => worker.design = Some(design.into()),
+        Response::Amended(Amended::Changed(design)) => worker.variant_design = Some(design.into()),
         Response::Amended(Amended::Refused(issues)) | Response::Refused { issues, .. } => {
-            return (worker.finish(Err(issues.to_string())), None);
+            return (worker.finish_job(Err(issues.to_string())), None);
         }
         Response::Ran {
             run,
             summary,
             frame,
         } => {
-            if let Some(((_, seed), design)) = worker.job.clone().zip(worker.running.take()) {
+            if let Some(((_, seed), design)) =
+                worker.current_job.clone().zip(worker.running_design.take())
+            {
                 let (summary, frame) = (Shared::new(*summary), Shared::new(frame));
                 return (
-                    worker.finish(Ok(Shared::new(Baseline {
+                    worker.finish_job(Ok(Shared::new(Baseline {
                         run,
                         summary,
                         frame,
@@ -133,7 +138,7 @@ fn receive(worker: &RefCell<Worker>, report: Report) -> (Option<VariantResult>, 
         }
         Response::Frames { run, mut frames } => {
             let finished_run = worker
-                .completed
+                .completed_run
                 .clone()
                 .filter(|completed| completed.run == run);
             return (
@@ -148,31 +153,32 @@ fn receive(worker: &RefCell<Worker>, report: Report) -> (Option<VariantResult>, 
     (None, None)
 }
 
-impl Worker {
+impl WorkerState {
     /// The next request to send, if the variant's result is outdated: first a request to apply its settings, then a request to run the design.
     fn next_request(
         &mut self,
         variant: &Variant,
         shared: &(Shared<Design>, u32),
     ) -> Option<Request> {
-        if let Some((design, (_, seed))) = self.design.take().zip(self.job.as_ref()) {
-            self.run += 1;
-            let scenario = self.running.insert(design).text().to_owned();
+        if let Some((design, (_, seed))) = self.variant_design.take().zip(self.current_job.as_ref())
+        {
+            self.last_requested_run += 1;
+            let scenario = self.running_design.insert(design).text().to_owned();
             return Some(Request::Run {
-                run: self.run,
+                run: self.last_requested_run,
                 scenario,
                 seed: *seed,
                 at: 0.0,
             });
         }
         let is_done = self
-            .done
+            .finished_job
             .as_ref()
             .is_some_and(|(design, seed)| **design == *shared.0 && *seed == shared.1);
-        if self.job.is_some() || is_done {
+        if self.current_job.is_some() || is_done {
             return None;
         }
-        self.job = Some(shared.clone());
+        self.current_job = Some(shared.clone());
         Some(Request::Read(Reading::Amend {
             intention: Intention::Change(variant.settings.clone()),
             scenario: shared.0.text().to_owned(),
@@ -183,7 +189,7 @@ impl Worker {
 
     /// The request for the picture at time `at`. If the design lacks `figure`, its first (most specific) figure is used instead.
     fn picture_request(&self, at: f64, figure: Option<&str>) -> Option<Request> {
-        let run = self.completed.as_ref()?.run;
+        let run = self.completed_run.as_ref()?.run;
         let id = figure
             .filter(|id| *id != DIAGRAM)
             .and_then(|id| match &self.figures {
@@ -204,9 +210,10 @@ impl Worker {
         })
     }
 
-    fn finish(&mut self, run: Result<Shared<Baseline>, String>) -> Option<VariantResult> {
-        let shared = self.job.take()?;
-        (self.done, self.completed, self.figures) = (Some(shared.clone()), run.clone().ok(), None);
+    fn finish_job(&mut self, run: Result<Shared<Baseline>, String>) -> Option<VariantResult> {
+        let shared = self.current_job.take()?;
+        (self.finished_job, self.completed_run, self.figures) =
+            (Some(shared.clone()), run.clone().ok(), None);
         Some(VariantResult { shared, run })
     }
 }

@@ -6,21 +6,21 @@ use yew::prelude::*;
 
 use crate::browser::address;
 use crate::lesson::loading;
-use crate::store::{DEBOUNCE_MS, Handle, HistoryMode};
+use crate::store::{DEBOUNCE_MS, HistoryMode, StateHandle};
 use crate::ui::listener::use_listener;
 use crate::workers::session::SessionClient;
 
 /// Requests the link for the current settings. The request is debounced during a drag.
 #[hook]
-pub(crate) fn use_link(state: &Handle, client: &SessionClient) {
+pub(crate) fn use_link(state: &StateHandle, client: &SessionClient) {
     let settings = (
-        state.runs.newest(),
-        state.comparison.reference().cloned(),
+        state.runs.newest_id(),
+        state.comparison.reference_run().cloned(),
         state.settings.is_dragging(),
     );
     use_memo(settings, |(.., is_dragging)| {
         let (state, client) = (state.clone(), client.clone());
-        let request_link = move || client.request(Request::Read(state.links().request()));
+        let request_link = move || client.request(Request::Read(state.links().encode_request()));
         if *is_dragging {
             return Some(Timeout::new(DEBOUNCE_MS, request_link));
         }
@@ -31,20 +31,25 @@ pub(crate) fn use_link(state: &Handle, client: &SessionClient) {
 
 /// Synchronizes the URL with the view, and handles Back and Forward.
 #[hook]
-pub(crate) fn use_address(state: &Handle) {
+pub(crate) fn use_address(state: &StateHandle) {
     // Push the history entry during rendering, so that it exists before autosave attaches a version to it.
-    use_memo(state.address.visited().cloned(), |visited| {
+    use_memo(state.address.history_url().cloned(), |visited| {
         if let Some(visited) = visited {
             address::push(visited);
         }
     });
     // Leave the URL alone in an embed, which has no address bar, and on the home page until the user changes something.
-    let is_home = state.settings.try_index().is_none()
-        && state.settings.position().prepared.as_ref() == Some(state.design());
-    let should_sync =
-        !state.view.is_embed() && !is_home && state.runs.shown() > 0 && state.links().are_current();
+    let is_home = state.settings.step_index().is_none()
+        && state.settings.lesson_position().prepared.as_ref() == Some(state.design());
+    let should_sync = !state.view.is_embed()
+        && !is_home
+        && state.runs.shown_id() > 0
+        && state.links().are_current();
     let recorded_step = use_mut_ref(|| None);
-    let step = (state.settings.origin().number, state.settings.try_index());
+    let step = (
+        state.settings.origin().serial_number,
+        state.settings.step_index(),
+    );
     if !state.edits.is_busy()
         && recorded_step
             .borrow()
@@ -56,7 +61,7 @@ pub(crate) fn use_address(state: &Handle) {
     let update_url = {
         let state = state.clone();
         move || {
-            let link = state.links().address_bar();
+            let link = state.links().address_bar_url();
             if recorded_step.replace(Some(step)) == Some(step) || state.is_user_design() {
                 address::replace(&link);
             } else {
@@ -66,7 +71,7 @@ pub(crate) fn use_address(state: &Handle) {
     };
     let settings = (
         state.address.clone(),
-        state.comparison.names().clone(),
+        state.comparison.run_names().clone(),
         step,
         should_sync,
     );
@@ -80,7 +85,7 @@ pub(crate) fn use_address(state: &Handle) {
         state
             .links()
             .include_time()
-            .then_some(state.playback.seeks()),
+            .then_some(state.playback.seek_count()),
         state.playback.is_playing(),
         state.links().view_params(),
     );
@@ -91,6 +96,6 @@ pub(crate) fn use_address(state: &Handle) {
     let dispatch = state.dispatcher();
     use_listener("popstate", move |_: &web_sys::Event| {
         let (query, fragment) = address::parts();
-        loading::visit(query, fragment, HistoryMode::Replace, dispatch.clone());
+        loading::fetch_and_open(query, fragment, HistoryMode::Replace, dispatch.clone());
     });
 }

@@ -79,7 +79,7 @@ enum ExportStatus {
 struct ExportJob {
     props: AnimationProps,
     client: SessionClient,
-    instants: Vec<f64>,
+    frame_times: Vec<f64>,
     scenes: RefCell<Vec<Scene>>,
     status: UseStateSetter<ExportStatus>,
     cancelled: Cell<bool>,
@@ -112,7 +112,7 @@ pub(crate) fn Animation(props: &AnimationProps) -> Html {
 }
 
 /// Returns the simulation time of each frame, in seconds.
-fn instants(props: &AnimationProps) -> Vec<f64> {
+fn frame_times(props: &AnimationProps) -> Vec<f64> {
     let count = if props.format == Format::Gif {
         FRAME_COUNT
     } else {
@@ -125,7 +125,7 @@ impl ExportJob {
     fn start(props: AnimationProps, status: UseStateSetter<ExportStatus>) -> Rc<Self> {
         let job = Rc::new(Self {
             client: SessionClient::start(None, Callback::noop()),
-            instants: instants(&props),
+            frame_times: frame_times(&props),
             scenes: RefCell::default(),
             cancelled: Cell::new(false),
             props,
@@ -136,7 +136,7 @@ impl ExportJob {
             .set_listener(Callback::from(move |report| match report {
                 Report::Failed(why) => listening_job.status.set(ExportStatus::Failed(why)),
                 Report::Response(response) => listening_job.receive(*response),
-                Report::Update(Update::Found(_)) => listening_job.proceed(Vec::new()),
+                Report::Update(Update::Found(_)) => listening_job.request_next_or_save(Vec::new()),
                 Report::Update(_) => {}
             }));
         job.client.request(Request::Run {
@@ -186,12 +186,12 @@ impl ExportJob {
                 ));
             }
         }
-        self.proceed(scenes);
+        self.request_next_or_save(scenes);
     }
 
     /// Requests the next scene, or saves the file.
-    fn proceed(self: &Rc<Self>, scenes: Vec<Scene>) {
-        let Some(&at) = self.instants.get(scenes.len()) else {
+    fn request_next_or_save(self: &Rc<Self>, scenes: Vec<Scene>) {
+        let Some(&at) = self.frame_times.get(scenes.len()) else {
             let job = Rc::clone(self);
             return spawn_local(async move {
                 let render_failure = || {
@@ -208,11 +208,11 @@ impl ExportJob {
             Some(id) => Request::Figure {
                 run: RUN_ID,
                 at,
-                id: self.props.clip.query(&id, at, self.instants.len() > 1),
+                id: self.props.clip.query(&id, at, self.frame_times.len() > 1),
             },
             None => Request::Frames {
                 run: RUN_ID,
-                at: self.instants.clone(),
+                at: self.frame_times.clone(),
             },
         });
     }
@@ -220,10 +220,10 @@ impl ExportJob {
     /// Saves the file. Returns `None` if rendering fails or the export is cancelled.
     async fn save(&self, scenes: Vec<Scene>) -> Option<ExportStatus> {
         let (props, first_scene) = (&self.props, scenes.first()?);
-        let colours = images::colours(props.theme);
+        let colours = images::resolve_theme(props.theme);
         if props.format != Format::Gif {
             let text = svg::standalone(first_scene, colours);
-            images::save(
+            images::save_svg_or_png(
                 &props.title,
                 text,
                 (first_scene.width, first_scene.height),
@@ -237,12 +237,12 @@ impl ExportJob {
             (first_scene.height + FOOTER_HEIGHT) * scale,
         );
         let mut writer = GifWriter::new(size.0.round() as u16, size.1.round() as u16).ok()?;
-        for (index, (scene, at)) in scenes.into_iter().zip(&self.instants).enumerate() {
+        for (index, (scene, at)) in scenes.into_iter().zip(&self.frame_times).enumerate() {
             let text = svg::standalone(&with_timestamp(scene, *at), colours);
-            let pixels = images::pixels(&images::rasterize(&text, size).await?)?;
+            let pixels = images::read_pixels(&images::rasterize(&text, size).await?)?;
             let is_last = index + 1 == FRAME_COUNT;
             writer
-                .add(
+                .add_frame(
                     pixels,
                     if is_last {
                         LAST_FRAME_DELAY

@@ -52,12 +52,12 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
     let link = state
         .links()
         .are_current()
-        .then(|| state.links().shared(*moment));
-    let choice = |(name, mode): (&'static str, ShareMode)| {
+        .then(|| state.links().share_url(*moment));
+    let mode_button = |(name, mode): (&'static str, ShareMode)| {
         let setter = form.setter();
         html! { <button type="button" aria-pressed={(*form == mode).to_string()} onclick={move |_| setter.set(mode)}>{ name }</button> }
     };
-    let forms = [
+    let share_modes = [
         ("Link", ShareMode::Link),
         ("Embed", ShareMode::Embed),
         ("Picture", ShareMode::Picture),
@@ -81,22 +81,22 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
             } else {
                 <div><p class="preview hint" role="status">{ "Preparing the link…" }</p></div>
             }
-            <div class="seg share-forms" role="group" aria-label="Share as">{ for forms.map(choice) }</div>
+            <div class="seg share-forms" role="group" aria-label="Share as">{ for share_modes.map(mode_button) }</div>
             <div>{ match (*form, &link) {
                 (ShareMode::Link | ShareMode::Embed, None) => Html::default(),
-                (ShareMode::Link, Some(link)) => links(state, link),
+                (ShareMode::Link, Some(link)) => link_section(state, link),
                 (ShareMode::Embed, Some(_)) => html! { <Embedding state={state.clone()} settings={(*settings).clone()} moment={*moment} /> },
                 (ShareMode::Picture, _) => html! { <Export state={state.clone()} /> },
             } }</div>
             <details class="share-more">
                 <summary>{ "More" }</summary>
-                { moment_checkbox(state, &moment) }
-                { embed_code::options(state, &settings) }
+                { include_view_checkbox(state, &moment) }
+                { embed_code::options_section(state, &settings) }
                 if link.is_some() && !address::is_local() {
                     <h3>{ "Offline copy" }</h3>
                     <HtmlFile state={state.clone()} moment={*moment} />
                 }
-                { downloads(props, link.as_deref()) }
+                { download_section(props, link.as_deref()) }
             </details>
         </Modal>
     }
@@ -110,7 +110,7 @@ fn stale_warning(state: &State) -> &'static str {
     }
 }
 
-fn links(state: &State, link: &str) -> Html {
+fn link_section(state: &State, link: &str) -> Html {
     let (length, title) = (
         link.chars().count(),
         run_export::markdown_text(&state.outline().title),
@@ -128,40 +128,40 @@ fn links(state: &State, link: &str) -> Html {
     }
 }
 
-fn moment_checkbox(state: &State, moment: &UseStateHandle<bool>) -> Html {
+fn include_view_checkbox(state: &State, moment: &UseStateHandle<bool>) -> Html {
     let (checked, setter) = (**moment, moment.setter());
     html! {
         <label class="check">
             <input type="checkbox" {checked} onchange={move |_| setter.set(!checked)} />
             { "Link to the current view" }
-            if state.links().include_time() { { format!(" and time ({})", crate::ui::moment(state.playback.cursor())) } }
+            if state.links().include_time() { { format!(" and time ({})", crate::ui::format_time(state.playback.cursor())) } }
         </label>
     }
 }
 
-fn downloads(props: &ShareProps, link: Option<&str>) -> Html {
+fn download_section(props: &ShareProps, link: Option<&str>) -> Html {
     html! {
         <>
             <h3>{ "Scenario file" }</h3>
             <div class="buttons">
-                if props.state.source().is_some() {
-                    <button type="button" onclick={save_text(props)}>{ "Save your text" }</button>
+                if props.state.editor_text().is_some() {
+                    <button type="button" onclick={save_text_on_click(props)}>{ "Save your text" }</button>
                 }
-                <button type="button" onclick={save(props)}>{ "Save as .json" }</button>
-                { open(props) }
+                <button type="button" onclick={save_json_on_click(props)}>{ "Save as .json" }</button>
+                { open_file_button(props) }
             </div>
             <p class="source">{ "You can also drop a scenario file anywhere on the page." }</p>
             <h3>{ "Export the run" }</h3>
             <div class="buttons">{ for FORMATS.iter().map(|(name, format)| html! {
                 <button key={*name} type="button" onclick={props.on_write.reform(|_| *format)}>{ *name }</button>
             }) }
-                <button type="button" disabled={link.is_none()} onclick={link.map(|link| report(props, link))}>{ "Report (Markdown)" }</button>
+                <button type="button" disabled={link.is_none()} onclick={link.map(|link| save_report_on_click(props, link))}>{ "Report (Markdown)" }</button>
             </div>
         </>
     }
 }
 
-fn save(props: &ShareProps) -> Callback<MouseEvent> {
+fn save_json_on_click(props: &ShareProps) -> Callback<MouseEvent> {
     let state = Rc::clone(&props.state);
     Callback::from(move |_| {
         let name = format!("{}.json", state.settings.lab().unwrap_or("scenario"));
@@ -171,11 +171,11 @@ fn save(props: &ShareProps) -> Callback<MouseEvent> {
 }
 
 /// Saves the scenario in the user's format, with its comments.
-fn save_text(props: &ShareProps) -> Callback<MouseEvent> {
+fn save_text_on_click(props: &ShareProps) -> Callback<MouseEvent> {
     let (state, dispatch) = (Rc::clone(&props.state), props.dispatch.clone());
     Callback::from(move |_| {
         let (content, dispatch, state) = (
-            state.content().to_string(),
+            state.content_json().to_string(),
             dispatch.clone(),
             Rc::clone(&state),
         );
@@ -185,7 +185,7 @@ fn save_text(props: &ShareProps) -> Callback<MouseEvent> {
                 browser::save(
                     "scenario.txt",
                     "text/plain",
-                    state.source().unwrap_or_default().0,
+                    state.editor_text().unwrap_or_default().0,
                 );
                 dispatch.dispatch(Action::Problem(format!(
                     "The file has your text as last typed, without later changes. {problem}"
@@ -196,7 +196,7 @@ fn save_text(props: &ShareProps) -> Callback<MouseEvent> {
 }
 
 /// Downloads a Markdown report with a link to the run.
-fn report(props: &ShareProps, link: &str) -> Callback<MouseEvent> {
+fn save_report_on_click(props: &ShareProps, link: &str) -> Callback<MouseEvent> {
     let (state, link) = (Rc::clone(&props.state), link.to_owned());
     Callback::from(move |_| {
         if let Some(summary) = state.runs.summary() {
@@ -211,7 +211,7 @@ fn report(props: &ShareProps, link: &str) -> Callback<MouseEvent> {
     })
 }
 
-fn open(props: &ShareProps) -> Html {
+fn open_file_button(props: &ShareProps) -> Html {
     let dispatch = props.dispatch.clone();
     let on_file_selected = Callback::from(move |event: Event| {
         let input = event

@@ -8,14 +8,14 @@ use yew::prelude::*;
 
 use super::files;
 use crate::browser::{self, scripts};
-use crate::store::{Action, Dialog, Handle, State};
+use crate::store::{Action, Dialog, State, StateHandle};
 use crate::ui::listener::use_listener;
 
 /// The number of leading bytes read to detect a file's type.
 const SNIFF_BYTES: i32 = 65_536;
 
 /// Keys of trace formats, Kubernetes manifests and Compose files that no scenario has.
-const SYSTEM_FILE_MARKERS: [&str; 8] = [
+const IMPORT_FILE_MARKERS: [&str; 8] = [
     "\"traceId\"",
     "\"traceID\"",
     "\"resourceSpans\"",
@@ -28,7 +28,7 @@ const SYSTEM_FILE_MARKERS: [&str; 8] = [
 
 /// Opens files that are dropped anywhere on the page, or a scenario that is pasted outside a text field.
 #[hook]
-pub(crate) fn use_drop(state: &Handle, can_import: bool) {
+pub(crate) fn use_drop(state: &StateHandle, can_import: bool) {
     // Cannot fail: the attribute name is valid.
     let set_drop_highlight =
         |is_active| drop(browser::root().toggle_attribute_with_force("data-drop", is_active));
@@ -44,7 +44,7 @@ pub(crate) fn use_drop(state: &Handle, can_import: bool) {
         event.prevent_default();
         set_drop_highlight(false);
         if let Some(data) = event.data_transfer() {
-            open(&data, can_import, dispatch.clone());
+            open_dropped_files(&data, can_import, dispatch.clone());
         }
     });
     let dispatch = state.dispatcher();
@@ -53,24 +53,28 @@ pub(crate) fn use_drop(state: &Handle, can_import: bool) {
         let focused_field = browser::document()
             .query_selector("input:read-write:focus, textarea:focus, [contenteditable]:focus");
         if let (Ok(None), Ok(data)) = (focused_field, data.dyn_into::<web_sys::DataTransfer>()) {
-            files::paste(data.get_data("text").unwrap_or_default(), dispatch.clone());
+            files::open_pasted_text(data.get_data("text").unwrap_or_default(), dispatch.clone());
         }
     });
 }
 
 /// Opens dropped files. Call it during the event: the browser empties `data` afterwards.
-fn open(data: &DataTransfer, can_import: bool, dispatch: UseReducerDispatcher<State>) {
+fn open_dropped_files(
+    data: &DataTransfer,
+    can_import: bool,
+    dispatch: UseReducerDispatcher<State>,
+) {
     let files = data
         .files()
         .map(|files| Array::from(&files))
         .unwrap_or_default();
-    let entries = entries(data).unwrap_or_default();
+    let entries = file_system_entries(data).unwrap_or_default();
     let is_folder = |entry: JsValue| {
         Reflect::get(&entry, &"isDirectory".into()).is_ok_and(|value| value.is_truthy())
     };
     let has_folder = entries.iter().any(is_folder);
     spawn_local(async move {
-        if can_import && (has_folder || has_system_file(&files).await) {
+        if can_import && (has_folder || has_importable_file(&files).await) {
             let sources = if has_folder { entries } else { files };
             dispatch.dispatch(
                 match scripts::call("system", "importDropped", &sources).await {
@@ -85,7 +89,7 @@ fn open(data: &DataTransfer, can_import: bool, dispatch: UseReducerDispatcher<St
 }
 
 /// Returns the dropped items as file system entries, which, unlike files, can list a folder's contents.
-fn entries(data: &DataTransfer) -> Result<Array, JsValue> {
+fn file_system_entries(data: &DataTransfer) -> Result<Array, JsValue> {
     let items = Array::from(&Reflect::get(data, &"items".into())?);
     let entry = |item: JsValue| {
         let get_as_entry = Reflect::get(&item, &"webkitGetAsEntry".into())?;
@@ -94,7 +98,7 @@ fn entries(data: &DataTransfer) -> Result<Array, JsValue> {
     items.iter().map(entry).collect()
 }
 
-async fn has_system_file(files: &Array) -> bool {
+async fn has_importable_file(files: &Array) -> bool {
     for file in files.to_vec() {
         let Ok(head) = file
             .unchecked_ref::<File>()
@@ -103,7 +107,7 @@ async fn has_system_file(files: &Array) -> bool {
             continue;
         };
         let head = head.text().await.ok().and_then(|text| text.as_string());
-        if is_system_file(&head.unwrap_or_default()) {
+        if is_importable_file(&head.unwrap_or_default()) {
             return true;
         }
     }
@@ -112,13 +116,13 @@ async fn has_system_file(files: &Array) -> bool {
 
 /// Whether `head` is the start of a trace, a manifest or a gzip file. It was decoded as UTF-8, so gzip's second byte appears as a replacement
 /// character, and UTF-16 text contains NULs.
-fn is_system_file(head: &str) -> bool {
+fn is_importable_file(head: &str) -> bool {
     let is_text = |c: &char| !matches!(*c, '\0' | char::REPLACEMENT_CHARACTER);
     let text: String = std::iter::once('\n')
         .chain(head.chars().filter(is_text))
         .collect();
     head.starts_with("\u{1f}\u{fffd}")
-        || SYSTEM_FILE_MARKERS
+        || IMPORT_FILE_MARKERS
             .iter()
             .any(|marker| text.contains(marker))
 }
@@ -135,14 +139,14 @@ mod tests {
             "apiVersion: v1",
             "# x\nservices:\n",
         ] {
-            assert!(is_system_file(head), "{head}");
+            assert!(is_importable_file(head), "{head}");
         }
         for head in [
             "",
             r#"{"v":1,"title":"A \"traceId\" lab"}"#,
             "v: 1\nnodes:\n  services:\n",
         ] {
-            assert!(!is_system_file(head), "{head}");
+            assert!(!is_importable_file(head), "{head}");
         }
     }
 }

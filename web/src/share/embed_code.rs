@@ -7,9 +7,9 @@ use yew::prelude::*;
 
 use crate::browser::address;
 use crate::store::State;
-use crate::store::options::Options;
-use crate::ui::chosen;
+use crate::store::options::ViewOptions;
 use crate::ui::copy::Snippet;
+use crate::ui::select_value;
 use crate::workers::block_text;
 
 #[derive(Properties, PartialEq)]
@@ -39,20 +39,20 @@ const OFFERED_METRICS: usize = 6;
 
 #[derive(Clone, PartialEq)]
 pub(super) struct EmbedSettings {
-    pictures: usize,
-    theme: usize,
+    view_index: usize,
+    theme_index: usize,
     height: u32,
-    plays: bool,
+    autoplay: bool,
     /// Names of the controls that are shown.
     controls: Vec<String>,
     /// Ids of the metrics that are shown.
-    tiles: Vec<String>,
+    metric_ids: Vec<String>,
 }
 
 impl EmbedSettings {
     /// Returns the default settings, which need no link parameters.
     pub(super) fn initial(state: &State) -> Self {
-        let embed = Options::of(state.design());
+        let embed = ViewOptions::for_design(state.design());
         let controls = embed.shown_controls(
             state.design(),
             Vec::new(),
@@ -62,15 +62,15 @@ impl EmbedSettings {
         let summary = state.runs.summary();
         let metrics = summary.map(|summary| embed.shown_metrics(summary, &state.outline().tiles));
         Self {
-            pictures: 0,
-            theme: 0,
+            view_index: 0,
+            theme_index: 0,
             height: HEIGHTS[1],
-            plays: !state.links().include_time(),
+            autoplay: !state.links().include_time(),
             controls: controls
                 .iter()
                 .map(|control| control.name.clone())
                 .collect(),
-            tiles: metrics
+            metric_ids: metrics
                 .iter()
                 .flatten()
                 .map(|metric| metric.id.clone())
@@ -83,16 +83,16 @@ impl EmbedSettings {
 #[component]
 pub(super) fn Embedding(props: &EmbeddingProps) -> Html {
     let (state, settings) = (&props.state, &props.settings);
-    let view = view(settings, state, props.moment);
+    let view = view_params(settings, state, props.moment);
     let [frame, element] = snippets(
         state,
         settings,
-        &state.links().embedded(props.moment, &view),
+        &state.links().embed_url(props.moment, &view),
         &embed_url(state, settings, props.moment),
     );
     html! {
         <>
-            <Snippet name="Block" is_code=true text={block(state, settings, props.moment, view)} />
+            <Snippet name="Block" is_code=true text={markdown_block(state, settings, props.moment, view)} />
             <p class="source">
                 { "Paste it into Markdown. Your site needs " }<a href={format!("{}docs/embedding/", address::base())} target="_blank">{ "one script" }</a>{ "." }
             </p>
@@ -109,27 +109,27 @@ pub(super) fn preview(state: &State, settings: &EmbedSettings, include_view: boo
     html! { <div><iframe class="preview" key={link.clone()} src={link.clone()} title="Preview" /></div> }
 }
 
-pub(super) fn options(state: &State, settings: &UseStateHandle<EmbedSettings>) -> Html {
+pub(super) fn options_section(state: &State, settings: &UseStateHandle<EmbedSettings>) -> Html {
     html! {
         <>
             <h3>{ "Embed options" }</h3>
-            { choices(settings) }
-            { controls(state, settings) }
-            { checkboxes("Metrics", &tiles(state, settings), settings, |settings| &mut settings.tiles) }
+            { option_dropdowns(settings) }
+            { control_checkboxes(state, settings) }
+            { checkboxes("Metrics", &tiles(state, settings), settings, |settings| &mut settings.metric_ids) }
         </>
     }
 }
 
 fn embed_url(state: &State, settings: &EmbedSettings, include_view: bool) -> String {
     let embed = vec![("embed", "1".to_owned())];
-    state.links().embedded(
+    state.links().embed_url(
         include_view,
-        &[embed, view(settings, state, include_view)].concat(),
+        &[embed, view_params(settings, state, include_view)].concat(),
     )
 }
 
 /// Builds the fenced Markdown block. The fence is longer than any run of backticks in the content.
-fn block(
+fn markdown_block(
     state: &State,
     settings: &EmbedSettings,
     include_view: bool,
@@ -153,7 +153,7 @@ fn block(
         .into_iter()
         .filter(|_| include_view);
     let text = block_text(
-        &state.links().with_baseline(),
+        &state.links().baseline_link_request(),
         state.seed(),
         view.chain(current_view)
             .chain(state.comparison.link_params()),
@@ -166,28 +166,28 @@ fn block(
 }
 
 /// The link parameters for settings that differ from the defaults.
-fn view(
+fn view_params(
     settings: &EmbedSettings,
     state: &State,
     include_view: bool,
 ) -> Vec<(&'static str, String)> {
     let mut view = Vec::new();
-    if settings.pictures > 0 {
-        view.push(("view", VIEWS[settings.pictures].1.to_owned()));
+    if settings.view_index > 0 {
+        view.push(("view", VIEWS[settings.view_index].1.to_owned()));
     }
-    if settings.theme > 0 {
-        view.push(("theme", THEMES[settings.theme].1.to_owned()));
+    if settings.theme_index > 0 {
+        view.push(("theme", THEMES[settings.theme_index].1.to_owned()));
     }
     // By default, an embed plays unless its link has a time.
-    if settings.plays == (include_view && state.links().include_time()) {
-        view.push(("autoplay", u8::from(settings.plays).to_string()));
+    if settings.autoplay == (include_view && state.links().include_time()) {
+        view.push(("autoplay", u8::from(settings.autoplay).to_string()));
     }
     let initial = EmbedSettings::initial(state);
     if settings.controls != initial.controls {
         view.push(("controls", settings.controls.join(",")));
     }
-    if settings.tiles != initial.tiles {
-        view.push(("tiles", settings.tiles.join(",")));
+    if settings.metric_ids != initial.metric_ids {
+        view.push(("tiles", settings.metric_ids.join(",")));
     }
     view
 }
@@ -205,13 +205,13 @@ fn update_callback<E>(
     })
 }
 
-fn choices(settings: &UseStateHandle<EmbedSettings>) -> Html {
+fn option_dropdowns(settings: &UseStateHandle<EmbedSettings>) -> Html {
     let dropdown = |label: &'static str,
                     names: Vec<String>,
                     selected_index: usize,
                     set: fn(&mut EmbedSettings, usize)| {
         let onchange = update_callback(settings, move |settings, event: Event| {
-            set(settings, chosen(&event).parse().unwrap_or(0));
+            set(settings, select_value(&event).parse().unwrap_or(0));
         });
         html! {
             <label>{ label }{ " " }<select {onchange}>{ for names.iter().enumerate().map(|(index, name)| html! {
@@ -224,20 +224,20 @@ fn choices(settings: &UseStateHandle<EmbedSettings>) -> Html {
     let heights = HEIGHTS.iter().map(|height| format!("{height} px"));
     let height = HEIGHTS.iter().position(|height| *height == settings.height);
     let toggle_autoplay = update_callback(settings, |settings, _: Event| {
-        settings.plays = !settings.plays;
+        settings.autoplay = !settings.autoplay;
     });
     html! {
         <div class="tools">
-            { dropdown("View", names(&VIEWS), settings.pictures, |settings, index| settings.pictures = index) }
-            { dropdown("Theme", names(&THEMES), settings.theme, |settings, index| settings.theme = index) }
+            { dropdown("View", names(&VIEWS), settings.view_index, |settings, index| settings.view_index = index) }
+            { dropdown("Theme", names(&THEMES), settings.theme_index, |settings, index| settings.theme_index = index) }
             { dropdown("Height", heights.collect(), height.unwrap_or(0), |settings, index| settings.height = HEIGHTS[index]) }
-            <label class="check"><input type="checkbox" checked={settings.plays} onchange={toggle_autoplay} />{ "Autoplay" }</label>
+            <label class="check"><input type="checkbox" checked={settings.autoplay} onchange={toggle_autoplay} />{ "Autoplay" }</label>
         </div>
     }
 }
 
 /// The checkboxes that select the embed's controls.
-fn controls(state: &State, settings: &UseStateHandle<EmbedSettings>) -> Html {
+fn control_checkboxes(state: &State, settings: &UseStateHandle<EmbedSettings>) -> Html {
     let controls = netsplit_session::internal::all_controls(state.design()).into_iter();
     let controls: Vec<_> = controls
         .map(|control| (&*control.name, &*control.label))
@@ -254,7 +254,7 @@ fn tiles<'a>(state: &'a State, settings: &EmbedSettings) -> Vec<(&'a str, &'a st
         .summary()
         .into_iter()
         .flat_map(|summary| &summary.metrics);
-    let is_named = |id| state.outline().tiles.contains(id) || settings.tiles.contains(id);
+    let is_named = |id| state.outline().tiles.contains(id) || settings.metric_ids.contains(id);
     let selectable_metrics = metrics
         .enumerate()
         .filter(|(index, metric)| *index < OFFERED_METRICS || is_named(&metric.id));
@@ -300,7 +300,7 @@ fn snippets(
         address::base(),
         settings.height,
     );
-    let frame = format!(
+    let iframe = format!(
         "<iframe src=\"{}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" frameBorder=\"0\"></iframe>",
         escape_html(embed_url)
     );
@@ -311,13 +311,13 @@ fn snippets(
          <netsplit-lab link=\"{}\" title=\"{title}\" height=\"{height}\"><a href=\"{}\">{}</a></netsplit-lab>",
         escape_html(&format!("?{query}")),
         escape_html(page_url),
-        fallback(state, &title),
+        no_script_fallback(state, &title),
     );
-    [frame, element]
+    [iframe, element]
 }
 
 /// The fallback where scripts do not run: the poster of an unchanged lab, or else the title.
-fn fallback(state: &State, title: &str) -> String {
+fn no_script_fallback(state: &State, title: &str) -> String {
     let Some(lab) = state.settings.unchanged_lab(&state.runs) else {
         return title.to_owned();
     };

@@ -4,9 +4,9 @@ use netsplit_picture::number::trimmed;
 use yew::prelude::*;
 
 use super::animation::{Animation, AnimationProps};
-use super::images::{self, DIAGRAM, Format, Picture};
+use super::images::{self, DIAGRAM_TITLE, Format, Picture};
 use crate::store::State;
-use crate::ui::{choice, typed};
+use crate::ui::{input_value, labelled_dropdown};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ExportProps {
@@ -23,22 +23,22 @@ struct ExportTarget {
     /// The figure's id; `None` for other pictures.
     figure: Option<String>,
     /// The picture on the page, if it is exported as displayed.
-    drawn: Option<Picture>,
+    page_picture: Option<Picture>,
 }
 
 /// Lists the exportable pictures, starting with the displayed figure or diagram.
 fn export_targets(state: &State) -> Vec<ExportTarget> {
-    let subject = |title: &str, figure, drawn| ExportTarget {
+    let new_target = |title: &str, figure, drawn| ExportTarget {
         title: title.to_owned(),
         figure,
-        drawn,
+        page_picture: drawn,
     };
-    let (pictures, mut targets) = (images::all(), Vec::new());
+    let (pictures, mut targets) = (images::exportable_pictures(), Vec::new());
     if !pictures.iter().any(Picture::is_diagram) {
-        targets.push(subject(DIAGRAM, None, None));
+        targets.push(new_target(DIAGRAM_TITLE, None, None));
     }
     for picture in &pictures {
-        targets.push(subject(&picture.name, None, Some(picture.clone())));
+        targets.push(new_target(&picture.name, None, Some(picture.clone())));
     }
     for name in state.figures.names().iter() {
         let is_shown = state
@@ -46,7 +46,7 @@ fn export_targets(state: &State) -> Vec<ExportTarget> {
             .current()
             .is_some_and(|figure| figure.name == *name);
         let index = if is_shown { 0 } else { targets.len() };
-        targets.insert(index, subject(&name.title, Some(name.id.clone()), None));
+        targets.insert(index, new_target(&name.title, Some(name.id.clone()), None));
     }
     targets
 }
@@ -67,10 +67,14 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
     let [from, to] = *time_range;
     let is_valid_range =
         from >= 0.0 && to <= duration && to - from > duration * MIN_ANIMATION_FRACTION;
-    let can_run = state.runs.is_current() && subject.drawn.as_ref().is_none_or(Picture::is_diagram);
+    let can_run = state.runs.is_current()
+        && subject
+            .page_picture
+            .as_ref()
+            .is_none_or(Picture::is_diagram);
     let button = |label: &'static str, format| {
         let is_gif = format == Format::Gif;
-        let page_picture = subject.drawn.clone().filter(|_| !is_gif);
+        let page_picture = subject.page_picture.clone().filter(|_| !is_gif);
         let enabled = page_picture.is_some() || can_run && (is_valid_range || !is_gif);
         let job = AnimationProps {
             design: state.design().clone(),
@@ -101,7 +105,7 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
     html! {
         <>
             <div class="buttons film">
-                { choice("Picture", &index.to_string(), names.collect(), &choose) }
+                { labelled_dropdown("Picture", &index.to_string(), names.collect(), &choose) }
                 { button("SVG", Format::Svg) }
                 { button("PNG", Format::Png) }
             </div>
@@ -125,7 +129,7 @@ fn time_field(
     let value = trimmed(&format!("{:.3}", time_range[bound_index])).to_owned();
     let time_range = time_range.clone();
     let oninput = Callback::from(move |event: InputEvent| {
-        if let Ok(seconds) = typed(&event).parse::<f64>() {
+        if let Ok(seconds) = input_value(&event).parse::<f64>() {
             let mut next = *time_range;
             next[bound_index] = seconds;
             time_range.set(next);

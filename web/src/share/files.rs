@@ -23,7 +23,7 @@ pub(crate) fn open(file: &File, opens_workspace: bool, dispatch: UseReducerDispa
     let (text_promise, file) = (blob.text(), JsValue::from(file));
     spawn_local(async move {
         let text = text_promise.await.ok().and_then(|text| text.as_string());
-        load(
+        decode_and_open(
             &name,
             text.unwrap_or_default(),
             &file,
@@ -35,15 +35,17 @@ pub(crate) fn open(file: &File, opens_workspace: bool, dispatch: UseReducerDispa
 }
 
 /// Opens pasted text, if it looks like a scenario.
-pub(crate) fn paste(text: String, dispatch: UseReducerDispatcher<State>) {
+pub(crate) fn open_pasted_text(text: String, dispatch: UseReducerDispatcher<State>) {
     if text.contains("nodes\":") || text.contains("nodes:") {
         let source = JsValue::from(&text);
-        spawn_local(async move { load("Clipboard", text, &source, false, &dispatch).await });
+        spawn_local(
+            async move { decode_and_open("Clipboard", text, &source, false, &dispatch).await },
+        );
     }
 }
 
 /// Opens `source`, a file or a string, whose `text` was read as UTF-8. Other encodings and YAML need the tools binary.
-async fn load(
+async fn decode_and_open(
     name: &str,
     text: String,
     source: &JsValue,
@@ -65,7 +67,7 @@ async fn load(
                 opens_workspace,
                 version: None,
             };
-            show(name, &json, ownership, dispatch);
+            open_own_design(name, &json, ownership, dispatch);
         }
         Err(problem) => report_error(name, &problem, dispatch),
     }
@@ -86,7 +88,7 @@ fn report_error(name: &str, problem: &str, dispatch: &UseReducerDispatcher<State
 }
 
 /// Opens scenario JSON as the user's own design.
-pub(crate) fn show(
+pub(crate) fn open_own_design(
     name: &str,
     text: &str,
     ownership: Ownership,
@@ -98,7 +100,7 @@ pub(crate) fn show(
 }
 
 /// Downloads an exported run, or reports the error.
-pub(crate) fn written(
+pub(crate) fn download_export(
     format: Format,
     text: Result<String, String>,
     dispatch: &UseReducerDispatcher<State>,

@@ -11,7 +11,7 @@ const BYTES_PER_PIXEL: usize = 4;
 const MAX_COLOURS: usize = 255;
 
 /// Palette index of the transparent entry.
-const TRANSPARENT: u8 = 255;
+const TRANSPARENT_INDEX: u8 = 255;
 
 /// Red, green and blue.
 type Colour = [u8; 3];
@@ -22,7 +22,7 @@ type Region = [(usize, usize); 2];
 /// A GIF encoder that stores only the changed pixels of each frame.
 pub(crate) struct GifWriter {
     encoder: Encoder<Vec<u8>>,
-    before: Vec<u8>,
+    previous_pixels: Vec<u8>,
     width: usize,
 }
 
@@ -36,7 +36,7 @@ impl GifWriter {
         encoder.set_repeat(Repeat::Infinite)?;
         Ok(Self {
             encoder,
-            before: Vec::new(),
+            previous_pixels: Vec::new(),
             width: width.into(),
         })
     }
@@ -45,12 +45,12 @@ impl GifWriter {
     ///
     /// # Errors
     /// Propagates encoder errors.
-    pub(crate) fn add(
+    pub(crate) fn add_frame(
         &mut self,
         pixels: Vec<u8>,
         delay_centiseconds: u16,
     ) -> Result<(), EncodingError> {
-        let [columns, rows] = self.changed(&pixels);
+        let [columns, rows] = self.changed_region(&pixels);
         let coordinates = (rows.0..rows.1)
             .flat_map(|row| (columns.0..columns.1).map(move |column| (row, column)));
         let offsets =
@@ -58,7 +58,7 @@ impl GifWriter {
         // Unchanged pixels are transparent, so that the previous frame shows through.
         let changed_colours = offsets.map(|offset| {
             let pixel = &pixels[offset..offset + BYTES_PER_PIXEL];
-            let is_same = self.before.get(offset..offset + BYTES_PER_PIXEL) == Some(pixel);
+            let is_same = self.previous_pixels.get(offset..offset + BYTES_PER_PIXEL) == Some(pixel);
             (!is_same).then(|| [pixel[0], pixel[1], pixel[2]])
         });
         let (buffer, palette) = quantize(&changed_colours.collect::<Vec<_>>());
@@ -69,25 +69,25 @@ impl GifWriter {
             height: (rows.1 - rows.0) as u16,
             delay: delay_centiseconds,
             dispose: DisposalMethod::Keep,
-            transparent: Some(TRANSPARENT),
+            transparent: Some(TRANSPARENT_INDEX),
             palette: Some(palette),
             buffer: buffer.into(),
             ..Frame::default()
         })?;
-        self.before = pixels;
+        self.previous_pixels = pixels;
         Ok(())
     }
 
     /// The bounding box of the changed pixels; a single pixel if none changed.
-    fn changed(&self, pixels: &[u8]) -> Region {
-        if self.before.is_empty() {
+    fn changed_region(&self, pixels: &[u8]) -> Region {
+        if self.previous_pixels.is_empty() {
             let height = pixels.len() / BYTES_PER_PIXEL / self.width;
             return [(0, self.width), (0, height)];
         }
         let row_bytes = self.width * BYTES_PER_PIXEL;
         let rows = pixels
             .chunks_exact(row_bytes)
-            .zip(self.before.chunks_exact(row_bytes));
+            .zip(self.previous_pixels.chunks_exact(row_bytes));
         // Most rows are unchanged, and comparing a whole row is much faster.
         let rows = rows
             .enumerate()
@@ -148,7 +148,7 @@ fn quantize(pixels: &[Option<Colour>]) -> (Vec<u8>, Vec<u8>) {
         .filter_map(|colour| Some((*colour, nearest(*colour)?.1)))
         .collect();
     let palette_index =
-        |pixel: &Option<Colour>| pixel.map_or(TRANSPARENT, |colour| index_by_colour[&colour]);
+        |pixel: &Option<Colour>| pixel.map_or(TRANSPARENT_INDEX, |colour| index_by_colour[&colour]);
     let mut palette = frequent_colours
         .iter()
         .flat_map(|(colour, _)| *colour)
@@ -164,7 +164,7 @@ mod tests {
     const SIZE: (usize, usize) = (5, 4);
 
     /// A white picture with a red pixel.
-    fn picture(at: (usize, usize)) -> Vec<u8> {
+    fn red_pixel_frame(at: (usize, usize)) -> Vec<u8> {
         let mut pixels = vec![255; SIZE.0 * SIZE.1 * BYTES_PER_PIXEL];
         let offset = (at.1 * SIZE.0 + at.0) * BYTES_PER_PIXEL;
         pixels[offset..offset + BYTES_PER_PIXEL].copy_from_slice(&[200, 10, 10, 255]);
@@ -173,10 +173,16 @@ mod tests {
 
     #[test]
     fn gif_frames_round_trip() {
-        let frames = [picture((1, 1)), picture((3, 2)), picture((3, 2))];
+        let frames = [
+            red_pixel_frame((1, 1)),
+            red_pixel_frame((3, 2)),
+            red_pixel_frame((3, 2)),
+        ];
         let mut writer = GifWriter::new(SIZE.0 as u16, SIZE.1 as u16).expect("it is in memory");
         for pixels in &frames {
-            writer.add(pixels.clone(), 10).expect("it is in memory");
+            writer
+                .add_frame(pixels.clone(), 10)
+                .expect("it is in memory");
         }
         let file = writer.finish().expect("it is in memory");
         let mut options = gif::DecodeOptions::new();

@@ -44,7 +44,7 @@ pub(super) fn HtmlFile(props: &HtmlFileProps) -> Html {
             ("controls", names.join(",")),
         ];
 
-        let link = state.links().standalone(moment, &view);
+        let link = state.links().standalone_url(moment, &view);
         let name = format!("{}.html", file_stem(&state));
         let set_status = set_status.clone();
         set_status.set(Some("Preparing the file\u{2026}".to_owned()));

@@ -16,7 +16,7 @@ use crate::browser::theme::Theme;
 const PNG_SCALE: f64 = 2.0;
 
 /// The name of the architecture diagram among the pictures.
-pub(crate) const DIAGRAM: &str = "Diagram";
+pub(crate) const DIAGRAM_TITLE: &str = "Diagram";
 
 /// The file format of an exported picture.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -30,13 +30,13 @@ pub(crate) enum Format {
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Picture {
     pub name: String,
-    drawn: Element,
+    svg_element: Element,
 }
 
 impl Picture {
     /// True for the architecture diagram.
     pub(crate) fn is_diagram(&self) -> bool {
-        is_diagram(&self.drawn)
+        is_diagram(&self.svg_element)
     }
 }
 
@@ -45,7 +45,7 @@ fn is_diagram(element: &Element) -> bool {
 }
 
 /// Resolves a theme to light or dark.
-pub(crate) fn colours(page_theme: Theme) -> theme::Theme {
+pub(crate) fn resolve_theme(page_theme: Theme) -> theme::Theme {
     let is_dark = match page_theme {
         Theme::Auto => browser::matches_media("(prefers-color-scheme: dark)"),
         Theme::Light => false,
@@ -59,7 +59,7 @@ pub(crate) fn colours(page_theme: Theme) -> theme::Theme {
 }
 
 /// All exportable drawings on the page.
-pub(crate) fn all() -> Vec<Picture> {
+pub(crate) fn exportable_pictures() -> Vec<Picture> {
     /// Excludes small drawings such as sparklines.
     const EXPORTABLE_SELECTOR: &str = "svg[data-diagram], .panel svg.p-scene, .study svg.p-scene";
     let Ok(list) = browser::document().query_selector_all(EXPORTABLE_SELECTOR) else {
@@ -79,7 +79,10 @@ pub(crate) fn all() -> Vec<Picture> {
         } else {
             format!("{name} {}", same_name_count + 1)
         };
-        pictures.push(Picture { name, drawn });
+        pictures.push(Picture {
+            name,
+            svg_element: drawn,
+        });
     }
     pictures
 }
@@ -87,7 +90,7 @@ pub(crate) fn all() -> Vec<Picture> {
 /// The picture's heading, or else the name of its tab.
 fn title(element: &Element) -> String {
     if is_diagram(element) {
-        return DIAGRAM.to_owned();
+        return DIAGRAM_TITLE.to_owned();
     }
     let figure = element.closest("figure, .study").ok().flatten();
     let heading = figure.and_then(|figure| figure.query_selector("h2, h3").ok()?);
@@ -101,13 +104,13 @@ fn title(element: &Element) -> String {
 
 impl Picture {
     /// Serializes the picture as SVG with embedded styles.
-    fn standalone(&self, page_theme: Theme) -> Option<String> {
+    fn standalone_svg(&self, page_theme: Theme) -> Option<String> {
         let text = XmlSerializer::new()
             .ok()?
-            .serialize_to_string(&self.drawn)
+            .serialize_to_string(&self.svg_element)
             .ok()?;
         let (head, shapes) = text.split_once('>')?;
-        let colours = colours(page_theme);
+        let colours = resolve_theme(page_theme);
         let background = "<rect class=\"p-ground\" width=\"100%\" height=\"100%\"/>";
         let style = theme::resolved(colours);
         Some(format!("{head}><style>{style}</style>{background}{shapes}"))
@@ -115,15 +118,20 @@ impl Picture {
 
     /// Saves the picture as SVG or PNG.
     pub(crate) fn save(&self, theme: Theme, format: Format) {
-        let bounds = self.drawn.get_bounding_client_rect();
-        if let Some(text) = self.standalone(theme) {
-            save(&self.name, text, (bounds.width(), bounds.height()), format);
+        let bounds = self.svg_element.get_bounding_client_rect();
+        if let Some(text) = self.standalone_svg(theme) {
+            save_svg_or_png(&self.name, text, (bounds.width(), bounds.height()), format);
         }
     }
 }
 
 /// Saves SVG text as it is, or as a PNG.
-pub(crate) fn save(title: &str, text: String, (width, height): (f64, f64), format: Format) {
+pub(crate) fn save_svg_or_png(
+    title: &str,
+    text: String,
+    (width, height): (f64, f64),
+    format: Format,
+) {
     let name = file_stem(title);
     if format == Format::Svg {
         return browser::save(&format!("{name}.svg"), "image/svg+xml", &text);
@@ -168,7 +176,7 @@ pub(crate) async fn rasterize(
     let canvas: HtmlCanvasElement = canvas.unchecked_into();
     canvas.set_width(width.round() as u32);
     canvas.set_height(height.round() as u32);
-    let context = context(&canvas)?;
+    let context = context_2d(&canvas)?;
     let (width, height) = (canvas.width().into(), canvas.height().into());
     context
         .draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)
@@ -177,14 +185,14 @@ pub(crate) async fn rasterize(
 }
 
 /// The canvas's RGBA pixels in row-major order.
-pub(crate) fn pixels(canvas: &HtmlCanvasElement) -> Option<Vec<u8>> {
+pub(crate) fn read_pixels(canvas: &HtmlCanvasElement) -> Option<Vec<u8>> {
     let (width, height) = (canvas.width().into(), canvas.height().into());
-    let data = context(canvas)?
+    let data = context_2d(canvas)?
         .get_image_data(0.0, 0.0, width, height)
         .ok()?;
     Some(data.data().0)
 }
 
-fn context(canvas: &HtmlCanvasElement) -> Option<CanvasRenderingContext2d> {
+fn context_2d(canvas: &HtmlCanvasElement) -> Option<CanvasRenderingContext2d> {
     canvas.get_context("2d").ok()??.dyn_into().ok()
 }

@@ -7,21 +7,21 @@ use netsplit_session::internal::{Curve, coarse_scale, is_immune};
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
-use super::curve::{self, Samples};
+use super::curve::{self, SliderSamples};
 use crate::browser::{address, download};
 use crate::controls::field::Control;
 use crate::store::sliders::Sliders;
 use crate::store::target::Target;
-use crate::store::{Action, Dispatch, FieldInput, Handle};
+use crate::store::{Action, Dispatch, FieldInput, StateHandle};
 use crate::ui::lock;
 use crate::ui::setting_name::setting_name;
 use crate::ui::shared::Shared;
 use crate::workers::reader::{self, queries::PathControls};
 
-pub(super) fn draw(state: &Handle) -> Html {
+pub(super) fn draw(state: &StateHandle) -> Html {
     html! {
-        <Controls controls={state.shown_controls()} original={state.settings.original().clone()} entries={state.edits.entries().clone()} target={state.target()}
-            curves={[state.sliders.curves().clone(), state.sliders.ghosts().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} is_race={state.race.is_active()}
+        <Controls controls={state.shown_controls()} original={state.settings.original().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
+            curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} is_race={state.race.is_active()}
             dispatch={state.dispatcher()} />
     }
 }
@@ -50,7 +50,7 @@ fn Controls(props: &ControlsProps) -> Html {
                 return (scale, html! { <div class="c-curve"><div class="c-track" /></div> });
             }
             let curve_index = |curves: &'_ [Curve]| curves.iter().position(|curve| curve.control == control.name);
-            let [current, previous] = props.curves.each_ref().map(|curves| Samples::of(curve_index(curves).map(|index| &curves[index]), kind, &scale));
+            let [current, previous] = props.curves.each_ref().map(|curves| SliderSamples::of(curve_index(curves).map(|index| &curves[index]), kind, &scale));
             let position = match control.editor {
                 Editor::Slider { magnitude: Some(value), .. } => scale.position(value),
                 _ => scale.last(),
@@ -62,7 +62,7 @@ fn Controls(props: &ControlsProps) -> Html {
         let field = html! {
             <Control control={control.clone()} entry={FieldInput::find(&props.entries, &control.name)} {target} {curve} dispatch={props.dispatch.clone()} />
         };
-        html! { <div key={control.name.clone()}>{ lock::guard(&props.original, &control.name, field) }</div> }
+        html! { <div key={control.name.clone()}>{ lock::disable_if_locked(&props.original, &control.name, field) }</div> }
     });
     let fields: Vec<_> = fields.collect();
     html! { if !fields.is_empty() { <section class="controls c-controls" aria-label="Controls">{ for fields }</section> } }
@@ -70,8 +70,8 @@ fn Controls(props: &ControlsProps) -> Html {
 
 /// Fetches the controls of the parameters that the view names by path. Nothing is fetched during a drag, when the reducer updates their values.
 #[hook]
-pub(crate) fn use_path_controls(state: &Handle) {
-    let paths = state.wanted_paths();
+pub(crate) fn use_path_controls(state: &StateHandle) {
+    let paths = state.extra_parameter_paths();
     let should_fetch = !paths.is_empty() && state.view.is_simple() && !state.settings.is_dragging();
     let state = state.clone();
     use_effect_with(
@@ -98,9 +98,9 @@ pub(crate) fn use_path_controls(state: &Handle) {
 /// Fetches the precomputed curves of a lab or the home page whenever its default run is shown. If they are unavailable, the worker computes the curves
 /// after the user's first action.
 #[hook]
-pub(crate) fn use_default_curves(state: &Handle) {
+pub(crate) fn use_default_curves(state: &StateHandle) {
     let (lab, dispatch) = (
-        Sliders::precomputed(&state.settings, &state.runs)
+        Sliders::precomputed_curves_name(&state.settings, &state.runs)
             .filter(|_| state.view.is_simple() && !state.race.is_active()),
         state.dispatcher(),
     );
@@ -111,7 +111,7 @@ pub(crate) fn use_default_curves(state: &Handle) {
             .zip(Some(address::base()).filter(|url| !url.is_empty()))
         {
             spawn_local(async move {
-                let text = download::read(&format!("{base_url}labs/{lab}.curves.json")).await;
+                let text = download::fetch_text(&format!("{base_url}labs/{lab}.curves.json")).await;
                 if let Some(curves) = text
                     .ok()
                     .flatten()

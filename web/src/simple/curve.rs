@@ -5,15 +5,15 @@ use netsplit_base::summary::Metric;
 use netsplit_session::internal::{Curve, Point, Scale, is_clear_change};
 use yew::prelude::*;
 
-use super::plot::{self, Range, Series};
+use super::plot::{self, Series, ValueRange};
 use crate::ui::fitted::Fitted;
 
 /// The positions of a slider that have been run, in ascending order.
-pub(super) struct Samples<'a> {
+pub(super) struct SliderSamples<'a> {
     points: Vec<(u32, &'a str, &'a Point)>,
-    last: u32,
+    last_position: u32,
     /// The slider's lowest and highest value.
-    ends: [String; 2],
+    end_labels: [String; 2],
 }
 
 /// A slider position at which a check starts or stops failing.
@@ -22,13 +22,13 @@ struct FailureBoundary<'a> {
     check: &'a str,
     /// The position on the failing side of the boundary.
     position: u32,
-    text: &'a str,
+    value_text: &'a str,
     /// The label's prefix: `From` if the check also fails at all higher positions, `Up to` if it also fails at all lower positions, and otherwise
     /// `At`.
-    extent: &'static str,
+    label_prefix: &'static str,
 }
 
-impl<'a> Samples<'a> {
+impl<'a> SliderSamples<'a> {
     pub(super) fn of(curve: Option<&'a Curve>, kind: Kind, scale: &Scale) -> Self {
         let point = |position| {
             let text = kind.print(scale.value(position));
@@ -37,19 +37,19 @@ impl<'a> Samples<'a> {
         };
         Self {
             points: (0..=scale.last()).filter_map(point).collect(),
-            last: scale.last(),
-            ends: [0, scale.last()].map(|position| kind.print(scale.value(position))),
+            last_position: scale.last(),
+            end_labels: [0, scale.last()].map(|position| kind.print(scale.value(position))),
         }
     }
 
-    fn x(&self, position: f64) -> f64 {
-        position / f64::from(self.last.max(1))
+    fn track_fraction(&self, position: f64) -> f64 {
+        position / f64::from(self.last_position.max(1))
     }
 
     fn series(&self, metric: &Metric) -> Series {
         let values = self.points.iter().filter_map(|(position, _, point)| {
             Some((
-                self.x((*position).into()),
+                self.track_fraction((*position).into()),
                 point.metric(&metric.id)?.unwrap_or(f64::NAN),
             ))
         });
@@ -77,8 +77,8 @@ impl<'a> Samples<'a> {
                     boundaries.push(FailureBoundary {
                         check,
                         position,
-                        text,
-                        extent: if fails_beyond { extent } else { "At" },
+                        value_text: text,
+                        label_prefix: if fails_beyond { extent } else { "At" },
                     });
                 }
             }
@@ -87,7 +87,7 @@ impl<'a> Samples<'a> {
     }
 
     /// Colours the track's segments by whether their checks pass. Positions without a result stay neutral.
-    fn track(&self) -> Html {
+    fn draw_track(&self) -> Html {
         let css_class = |point: &Point| {
             if point.passes {
                 "c-passes"
@@ -105,7 +105,7 @@ impl<'a> Samples<'a> {
                 f64::from(segment[0].0) - 0.5,
                 f64::from(segment[segment.len() - 1].0) + 0.5,
             );
-            html! { <i class={css_class(segment[0].2)} style={plot::between(self.x(from), self.x(to))} /> }
+            html! { <i class={css_class(segment[0].2)} style={plot::span_style(self.track_fraction(from), self.track_fraction(to))} /> }
         };
         segments.map(draw_segment).collect()
     }
@@ -134,29 +134,35 @@ impl<'a> Samples<'a> {
 }
 
 /// The label of the failure boundary nearest to `position`, and its offset on the track.
-fn note(current: &Samples<'_>, previous: &Samples<'_>, position: u32) -> Option<(String, f64)> {
+fn nearest_boundary_label(
+    current: &SliderSamples<'_>,
+    previous: &SliderSamples<'_>,
+    position: u32,
+) -> Option<(String, f64)> {
     let boundary = current
         .failure_boundaries()
         .into_iter()
         .min_by_key(|boundary| boundary.position.abs_diff(position))?;
     let mut old_boundaries = previous.failure_boundaries().into_iter();
     let old_boundary = old_boundaries.find(|other| {
-        other.check == boundary.check && other.extent == boundary.extent && boundary.extent != "At"
+        other.check == boundary.check
+            && other.label_prefix == boundary.label_prefix
+            && boundary.label_prefix != "At"
     });
     let old_value_note = old_boundary
-        .filter(|other| other.text != boundary.text)
-        .map_or_else(String::new, |other| format!(" (was {})", other.text));
+        .filter(|other| other.value_text != boundary.value_text)
+        .map_or_else(String::new, |other| format!(" (was {})", other.value_text));
     Some((
         format!(
             "{} {}{old_value_note}: {}",
-            boundary.extent, boundary.text, boundary.check
+            boundary.label_prefix, boundary.value_text, boundary.check
         ),
-        current.x(boundary.position.into()),
+        current.track_fraction(boundary.position.into()),
     ))
 }
 
 /// The index of the first metric whose values clearly vary across the current and previous curves.
-fn first_varying_metric(curves: [&Samples<'_>; 2], metrics: &[Metric]) -> Option<usize> {
+fn first_varying_metric(curves: [&SliderSamples<'_>; 2], metrics: &[Metric]) -> Option<usize> {
     metrics.iter().position(|metric| {
         let (mut min, mut max) = (f64::NAN, f64::NAN);
         for (_, value) in curves.map(|curve| curve.series(metric)).concat() {
@@ -169,7 +175,7 @@ fn first_varying_metric(curves: [&Samples<'_>; 2], metrics: &[Metric]) -> Option
 /// Renders the plot, track and note of a slider at `position`. `previous_metric` is the index of the metric that the previous slider plots; it avoids
 /// repeating the headline metric's name.
 pub(super) fn draw(
-    [samples, old_samples]: [&Samples<'_>; 2],
+    [samples, old_samples]: [&SliderSamples<'_>; 2],
     metrics: &[Metric],
     position: u32,
     is_immune: bool,
@@ -180,30 +186,31 @@ pub(super) fn draw(
     let shows_legend = previous_metric.replace(index) != Some(index) || index > 0;
     let plot = metrics.get(index).map(|metric| {
         let (current, earlier) = (samples.series(metric), old_samples.series(metric));
-        let range = Range::over(metric.unit, metric.better, [&current, &earlier]);
+        let range = ValueRange::covering(metric.unit, metric.better, [&current, &earlier]);
         let has_points = !current.is_empty() || !earlier.is_empty();
         html! {
             <>
                 { plot::draw(&current, &earlier, range) }
-                if has_points { { range.draw(metric.unit) } }
+                if has_points { { range.draw_labels(metric.unit) } }
                 if has_points && shows_legend { <span class={classes!("c-legend", (index == 0).then_some("is-headline"))} aria-hidden="true">{ &metric.name }</span> }
                 <span class="unseen">{ samples.describe(metric) }</span>
             </>
         }
     });
-    let (note, at) = note(samples, old_samples, position).unzip();
-    let is_flat =
-        is_immune && varying_index.is_none() && samples.points.len() > samples.last as usize;
+    let (note, at) = nearest_boundary_label(samples, old_samples, position).unzip();
+    let is_flat = is_immune
+        && varying_index.is_none()
+        && samples.points.len() > samples.last_position as usize;
     let note = note.or_else(|| is_flat.then(|| "Has almost no effect here".to_owned()));
     html! {
         <div class="c-curve" data-points={samples.points.len().to_string()}>
             { plot.unwrap_or_default() }
             <div class="c-track">
-                { samples.track() }
+                { samples.draw_track() }
                 if let Some(at) = at { <b style={format!("--at:{at:.4}")} /> }
             </div>
             if let Some(note) = note { <Fitted class="c-note">{ note }</Fitted> }
-            <p class="c-ends" aria-hidden="true"><span>{ &samples.ends[0] }</span><span>{ &samples.ends[1] }</span></p>
+            <p class="c-ends" aria-hidden="true"><span>{ &samples.end_labels[0] }</span><span>{ &samples.end_labels[1] }</span></p>
         </div>
     }
 }
@@ -213,7 +220,7 @@ mod tests {
     use super::*;
 
     /// Builds a curve with one character of `pattern` for each value, starting at 1: `x` fails a check, and `?` has not been simulated.
-    fn curve(pattern: &str) -> Curve {
+    fn curve_from_pattern(pattern: &str) -> Curve {
         let point = |(index, letter): (usize, char)| {
             let failed = (letter == 'x')
                 .then(|| "Stale reads".to_owned())
@@ -237,11 +244,11 @@ mod tests {
 
     fn note_text(pattern: &str, old_pattern: &str, position: u32) -> Option<String> {
         let scale = Scale::new(Kind::Count, (1.0, 5.0), false, None);
-        let curves = [pattern, old_pattern].map(curve);
+        let curves = [pattern, old_pattern].map(curve_from_pattern);
         let [samples, old_samples] = curves
             .each_ref()
-            .map(|curve| Samples::of(Some(curve), Kind::Count, &scale));
-        note(&samples, &old_samples, position).map(|(text, _)| text)
+            .map(|curve| SliderSamples::of(Some(curve), Kind::Count, &scale));
+        nearest_boundary_label(&samples, &old_samples, position).map(|(text, _)| text)
     }
 
     #[test]

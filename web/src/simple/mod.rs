@@ -18,13 +18,13 @@ use crate::lesson::banner;
 use crate::lesson::steps;
 use crate::playback::action_bar;
 use crate::playback::comparison::Differences;
-use crate::store::{Handle, State};
+use crate::store::{State, StateHandle};
 use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
 
 /// Renders the view below `lead`: the step card, or an embed's header.
 pub(crate) fn draw(
-    state: &Handle,
+    state: &StateHandle,
     lead: Html,
     paint_stage: PaintStage,
     on_step: &Callback<bool>,
@@ -34,13 +34,13 @@ pub(crate) fn draw(
             { lead }
             <div class="c-card">
                 if !state.race.is_active() { { results::draw(state) } }
-                <div class="c-alerts">{ banner::draw(state) }{ errors(state) }{ preview_notice(state) }</div>
+                <div class="c-alerts">{ banner::draw(state) }{ error_list(state) }{ preview_notice(state) }</div>
                 if state.race.is_active() { { race::draw(state) } } else { { stage::draw(state, paint_stage) }{ action_bar::draw(state, on_step) } }
                 { timeline::draw(state) }
             </div>
             if let Some(baseline) = state.comparison.baseline() {
                 <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
-                    names={state.comparison.names().clone()} dispatch={state.dispatcher()} />
+                    names={state.comparison.run_names().clone()} dispatch={state.dispatcher()} />
             }
             { controls::draw(state) }
         </main>
@@ -48,10 +48,10 @@ pub(crate) fn draw(
 }
 
 /// The step card with the lab's title. If the lab has a question, the part of the title after the colon is visually hidden.
-pub(crate) fn step(state: &Handle) -> Html {
+pub(crate) fn titled_step_card(state: &StateHandle) -> Html {
     let title = state.outline().title.as_str();
-    let is_welcome =
-        state.settings.try_index().is_none() && state.settings.position().prepared.is_some();
+    let is_welcome = state.settings.step_index().is_none()
+        && state.settings.lesson_position().prepared.is_some();
     let visible_len = title
         .find(':')
         .filter(|_| !question(state.design()).is_empty())
@@ -65,7 +65,7 @@ pub(crate) fn step(state: &Handle) -> Html {
 }
 
 /// Lists the errors for invalid settings, a truncated run, and unknown metrics in the link.
-fn errors(state: &State) -> Html {
+fn error_list(state: &State) -> Html {
     let mut lines: Vec<_> = state
         .runs
         .issues()
@@ -82,7 +82,7 @@ fn errors(state: &State) -> Html {
     }
     // An embed's attribute can set a hidden control, which has no field to show its error.
     let shown_controls = state.shown_controls();
-    for entry in state.edits.entries().iter() {
+    for entry in state.edits.field_inputs().iter() {
         if let Some(problem) = &entry.problem
             && shown_controls
                 .iter()

@@ -15,12 +15,12 @@ const AXIS_MANTISSAS: [f64; 7] = [1.0, 2.0, 3.0, 4.0, 5.0, 6.0, 8.0];
 
 /// The values at the bottom and at the top of a plot.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct Range(pub(super) f64, pub(super) f64);
+pub(super) struct ValueRange(pub(super) f64, pub(super) f64);
 
-impl Range {
+impl ValueRange {
     /// A range with round ends that covers both series. It normally starts at zero. For a ratio such as availability, it ends at 100 % instead, so
     /// that small drops are visible.
-    pub(super) fn over(unit: Unit, better: Better, series: [&Series; 2]) -> Self {
+    pub(super) fn covering(unit: Unit, better: Better, series: [&Series; 2]) -> Self {
         let values = || series.into_iter().flatten().map(|(_, value)| *value);
         if unit == Unit::Share && better == Better::Higher {
             let max_drop = 1.0 - values().fold(0.99, f64::min);
@@ -31,12 +31,12 @@ impl Range {
     }
 
     /// Renders the labels of the range's maximum and minimum.
-    pub(super) fn draw(self, unit: Unit) -> Html {
-        html! { <div class="c-scale" aria-hidden="true"><span>{ label(unit, self.1) }</span><span>{ label(unit, self.0) }</span></div> }
+    pub(super) fn draw_labels(self, unit: Unit) -> Html {
+        html! { <div class="c-scale" aria-hidden="true"><span>{ format_axis_value(unit, self.1) }</span><span>{ format_axis_value(unit, self.0) }</span></div> }
     }
 
     /// The distance of a value from the top, from 0 to 1.
-    pub(super) fn depth(self, value: f64) -> f64 {
+    pub(super) fn fraction_from_top(self, value: f64) -> f64 {
         ((self.1 - value) / (self.1 - self.0)).clamp(0.0, 1.0)
     }
 }
@@ -56,7 +56,7 @@ pub(super) fn round_up(value: f64, digits: &[f64]) -> f64 {
 }
 
 /// Formats a round value compactly, as in `60k /s`.
-pub(super) fn label(unit: Unit, value: f64) -> String {
+pub(super) fn format_axis_value(unit: Unit, value: f64) -> String {
     if value == 0.0 {
         return "0".to_owned();
     }
@@ -73,7 +73,7 @@ pub(super) fn label(unit: Unit, value: f64) -> String {
 }
 
 /// The SVG path data of a series, including the area below the line if `is_filled`.
-fn path(series: &Series, range: Range, is_filled: bool) -> String {
+fn svg_path_data(series: &Series, range: ValueRange, is_filled: bool) -> String {
     let mut data = String::new();
     for piece in series
         .split(|(_, value)| value.is_nan())
@@ -85,7 +85,7 @@ fn path(series: &Series, range: Range, is_filled: bool) -> String {
                 "{}{:.0} {:.0}",
                 if index == 0 { 'M' } else { 'L' },
                 x * 1e3,
-                range.depth(*value) * 1e3
+                range.fraction_from_top(*value) * 1e3
             );
         }
         // The zero-length segment `h0` makes an isolated point visible as a dot.
@@ -99,18 +99,18 @@ fn path(series: &Series, range: Range, is_filled: bool) -> String {
 }
 
 /// Draws the current series over the previous run's series.
-pub(super) fn draw(current: &Series, previous: &Series, range: Range) -> Html {
+pub(super) fn draw(current: &Series, previous: &Series, range: ValueRange) -> Html {
     html! {
         <svg class="c-plot" viewBox="0 0 1000 1000" preserveAspectRatio="none" aria-hidden="true">
-            <path class="c-area" d={path(current, range, true)} />
-            <path class="c-ghost" d={path(previous, range, false)} />
-            <path class="c-line" d={path(current, range, false)} />
+            <path class="c-area" d={svg_path_data(current, range, true)} />
+            <path class="c-ghost" d={svg_path_data(previous, range, false)} />
+            <path class="c-line" d={svg_path_data(current, range, false)} />
         </svg>
     }
 }
 
 /// The inline CSS for an element that spans `from` to `to`, both fractions of the plot's width.
-pub(super) fn between(from: f64, to: f64) -> String {
+pub(super) fn span_style(from: f64, to: f64) -> String {
     format!("--from:{:.4};--to:{:.4}", from.max(0.0), to.min(1.0))
 }
 
@@ -128,15 +128,21 @@ mod tests {
             (Unit::Seconds, Better::Lower, 0.9, ["0", "1 s"]),
             (Unit::PerSecond, Better::Lower, 50_350.0, ["0", "60k /s"]),
         ] {
-            let range = Range::over(unit, better, [&vec![(0.0, value)], &Series::new()]);
-            assert_eq!([range.0, range.1].map(|end| label(unit, end)), ends);
+            let range = ValueRange::covering(unit, better, [&vec![(0.0, value)], &Series::new()]);
+            assert_eq!(
+                [range.0, range.1].map(|end| format_axis_value(unit, end)),
+                ends
+            );
         }
     }
 
     #[test]
     fn a_missing_value_leaves_a_gap() {
         let series = vec![(0.0, 1.0), (0.25, 2.0), (0.5, f64::NAN), (1.0, 4.0)];
-        let range = Range::over(Unit::Count, Better::Lower, [&series, &Series::new()]);
-        assert_eq!(path(&series, range, false), "M0 750L250 500h0M1000 0h0");
+        let range = ValueRange::covering(Unit::Count, Better::Lower, [&series, &Series::new()]);
+        assert_eq!(
+            svg_path_data(&series, range, false),
+            "M0 750L250 500h0M1000 0h0"
+        );
     }
 }

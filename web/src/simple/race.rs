@@ -9,28 +9,28 @@ use yew::prelude::*;
 
 use super::results;
 use super::stage::{FittedChart, FittedDiagram};
-use crate::evidence::tiles::old_and_new;
+use crate::evidence::tiles::value_with_previous;
 use crate::playback::variant::{Picture, use_variant};
-use crate::store::options::Pictures;
+use crate::store::options::PictureLayout;
 use crate::store::race::Variant;
-use crate::store::{Dispatch, Handle, State, finding};
+use crate::store::{Dispatch, State, StateHandle, finding};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::{quantize_cursor, scene};
 
-pub(super) fn draw(state: &Handle) -> Html {
+pub(super) fn draw(state: &StateHandle) -> Html {
     // Render nothing until the link's lesson step has applied its settings.
     if state.runs.summary().is_none() && state.edits.is_busy() {
         return html! { <div class="c-race" /> };
     }
     let options = state.view.options();
-    let shows_chart = options.pictures == Pictures::Charts;
+    let shows_chart = options.pictures == PictureLayout::Charts;
     let figure = options.allows_figure().then(|| {
         state
             .playback
-            .query(state.stage().wanted_figure(), &state.view)
+            .figure_query(state.stage().wanted_figure(), &state.view)
     });
-    let key = finding::wanted(state).filter(|_| !state.settings.is_dragging());
+    let key = finding::wanted_key(state).filter(|_| !state.settings.is_dragging());
     let panel = |(index, variant): (usize, &Variant)| {
         let summary = variant.run().map(|run| &*run.summary);
         html! {
@@ -38,10 +38,10 @@ pub(super) fn draw(state: &Handle) -> Html {
                 <div class="c-results">
                     <h2><i class={format!("swatch s{}", index + 1)} />{ &variant.name }</h2>
                     { for summary.map(|summary| metric_tiles(state, summary)) }
-                    { for summary.map(|summary| results::outcome(state, summary, None, false)) }
+                    { for summary.map(|summary| results::check_summary(state, summary, None, false)) }
                 </div>
                 <Pane {index} variant={variant.clone()} shared={(state.design().clone(), state.seed())} cursor={state.playback.cursor()}
-                    figure={figure.clone()} finding={key.clone().filter(|key| key.variant == Some(index as u32))} chart={shows_chart.then(|| state.panel.chart().map(str::to_owned))} dispatch={state.dispatcher()} />
+                    figure={figure.clone()} finding={key.clone().filter(|key| key.variant == Some(index as u32))} chart={shows_chart.then(|| state.panel.linked_chart().map(str::to_owned))} dispatch={state.dispatcher()} />
             </section>
         }
     };
@@ -68,7 +68,11 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
         let is_failing = failed_checks
             .iter()
             .any(|check| check.subject() == metric.id);
-        results::number(metric, old_and_new(metric, None, metric.value), is_failing)
+        results::metric_tile(
+            metric,
+            value_with_previous(metric, None, metric.value),
+            is_failing,
+        )
     });
     html! { <div class="c-numbers">{ for tiles }</div> }
 }

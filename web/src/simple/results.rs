@@ -8,8 +8,8 @@ use netsplit_session::internal::{Check, Point, checks};
 use yew::prelude::*;
 
 use crate::evidence::change;
-use crate::evidence::tiles::old_and_new;
-use crate::evidence::verdicts::warnings;
+use crate::evidence::tiles::value_with_previous;
+use crate::evidence::verdicts::warning_list;
 use crate::playback::cues::story_cue;
 use crate::store::target::Target;
 use crate::store::{State, Tab};
@@ -30,8 +30,8 @@ pub(super) fn draw(state: &State) -> Html {
     html! {
         <section class="c-results" aria-label="Results">
             { metric_tiles(state, summary) }
-            { change::draw(state, prompt(state)) }
-            { outcome(state, summary, baseline, is_open) }
+            { change::draw(state, initial_prompt(state)) }
+            { check_summary(state, summary, baseline, is_open) }
         </section>
     }
 }
@@ -43,8 +43,8 @@ fn pending_point(state: &State) -> Option<&Point> {
     } else {
         let control = state
             .sliders
-            .moved()
-            .filter(|_| state.runs.shown() != state.runs.newest() && !state.is_stale())?;
+            .last_moved()
+            .filter(|_| state.runs.shown_id() != state.runs.newest_id() && !state.is_stale())?;
         (control, state.design().control(control)?.text.as_str())
     };
     state.sliders.point(control, text)
@@ -61,10 +61,9 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
         && state.runs.is_current()
         && !state.settings.is_dragging()
         && state.comparison.baseline().is_none();
-    let reference = state
-        .comparison
-        .reference()
-        .filter(|reference_run| preview_point.is_some() || reference_run.run != state.runs.shown());
+    let reference = state.comparison.reference_run().filter(|reference_run| {
+        preview_point.is_some() || reference_run.run != state.runs.shown_id()
+    });
     let old_summary = if begins_gesture {
         Some(summary)
     } else {
@@ -82,12 +81,16 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
         let is_failing = checks.iter().any(|check| {
             check.subject() == metric.id && fails(check) && !is_decided_later(state, summary, check)
         });
-        number(metric, old_and_new(metric, old_summary, value), is_failing)
+        metric_tile(
+            metric,
+            value_with_previous(metric, old_summary, value),
+            is_failing,
+        )
     });
     html! { <div class={classes!("c-numbers", state.view.options().tiles.is_none().then_some("is-default"), preview_point.is_some().then_some("is-ahead"))}>{ for tiles }</div> }
 }
 
-pub(super) fn number(metric: &Metric, value: Html, is_failing: bool) -> Html {
+pub(super) fn metric_tile(metric: &Metric, value: Html, is_failing: bool) -> Html {
     html! {
         <p class={classes!("c-number", is_failing.then_some("is-failing"))} data-metric={metric.id.clone()} title={format!("{}: {}", metric.name, metric.definition)}>
             <span>{ &metric.name }</span><b>{ value }</b>
@@ -97,7 +100,7 @@ pub(super) fn number(metric: &Metric, value: Html, is_failing: bool) -> Html {
 
 /// True if an embed's step shows a time at which the check is not decided yet. A check is decided at its violation, or else at the first fault.
 pub(super) fn is_decided_later(state: &State, summary: &Summary, check: &Check<'_>) -> bool {
-    let Some(at) = state.settings.current_try().and_then(|step| step.at) else {
+    let Some(at) = state.settings.current_step().and_then(|step| step.at) else {
         return false;
     };
     let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
@@ -115,8 +118,8 @@ pub(super) fn is_decided_later(state: &State, summary: &Summary, check: &Check<'
 
 /// The sentence to show before the user changes anything. In order of preference: the step's instruction, the run's finding, the story's cue at the
 /// cursor, or a prompt to change a setting.
-fn prompt(state: &State) -> Html {
-    match state.target() {
+fn initial_prompt(state: &State) -> Html {
+    match state.pending_target() {
         Some(Target::Control(control)) => {
             let (label, value) = (&control.label, control.label_of(&control.text));
             match control.editor {
@@ -141,11 +144,15 @@ fn prompt(state: &State) -> Html {
                 .map_or(node, |(_, label)| label);
             html! { <>{ "Your turn: click " }<b>{ format!("{label} {instance}").trim_end() }</b>{ " to make it fail." }</> }
         }
-        None if state.playback.page().is_some() => {
+        None if state.playback.introduction_page().is_some() => {
             html! { "First, see it work. The numbers cover the whole run." }
         }
         None => {
-            let Some(finding) = state.findings.of(None, state.runs.shown(), &state.settings) else {
+            let Some(finding) =
+                state
+                    .findings
+                    .for_runs(None, state.runs.shown_id(), &state.settings)
+            else {
                 return Html::default();
             };
             if !finding.says.is_empty() {
@@ -167,7 +174,7 @@ fn prompt(state: &State) -> Html {
 }
 
 /// Renders the worst check outcome, which expands to the list of all checks and notices.
-pub(super) fn outcome(
+pub(super) fn check_summary(
     state: &State,
     summary: &Summary,
     baseline: Option<&Summary>,
@@ -215,14 +222,14 @@ pub(super) fn outcome(
             .iter()
             .find(|pinned| pinned.name == check.name);
         let baseline_note = baseline_check.map(|pinned| format!(" (A: {})", pinned.outcome()));
-        html! { <li><b>{ format!("{}: {}", check.name, check.outcome()) }{ baseline_note }</b>{ check.says }{ warnings(&check.warnings) }</li> }
+        html! { <li><b>{ format!("{}: {}", check.name, check.outcome()) }{ baseline_note }</b>{ check.says }{ warning_list(&check.warnings) }</li> }
     };
     html! {
         <details class="c-checks" open={is_open}>
             <summary {class}>{ icon.draw() }<span><b>{ count_label }</b>{ " " }<span>{ text }</span>{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for current_checks.iter().map(line) }
-                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::notice(&notice.text) }</li> }) }
+                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::format_notice(&notice.text) }</li> }) }
             </ul>
         </details>
     }

@@ -9,18 +9,18 @@ use netsplit_picture::internal::FittedDiagram as Fitted;
 use yew::prelude::*;
 
 use crate::evidence::panel::Panel;
-use crate::playback::diagram::{Positions, chosen, mark};
-use crate::playback::fault_menu::{Run, Target, use_fault_menu};
-use crate::playback::figure::{interactive, lag_class};
-use crate::store::options::Pictures;
-use crate::store::{Baseline, Handle, Selection, Tab};
+use crate::playback::diagram::{NodePositions, selection_at_target, selection_highlight};
+use crate::playback::fault_menu::{DisplayedRun, MenuTarget, use_fault_menu};
+use crate::playback::figure::{draw_interactive_figure, lag_class};
+use crate::store::options::PictureLayout;
+use crate::store::{Baseline, Selection, StateHandle, Tab};
 use crate::ui::first_paint::PaintStage;
 use crate::ui::focus::move_focus;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
-use crate::ui::{choice, pointer, quantize_cursor, scene};
+use crate::ui::{labelled_dropdown, pointer, quantize_cursor, scene};
 
-pub(super) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
+pub(super) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
     let Some((summary, (topology, frame))) = state
         .runs
         .summary()
@@ -29,50 +29,51 @@ pub(super) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
     else {
         return html! { <div class="c-stage" /> };
     };
-    let is_detail_requested = state.panel.tab() != Tab::Charts || state.panel.chart().is_some();
+    let is_detail_requested =
+        state.panel.tab() != Tab::Charts || state.panel.linked_chart().is_some();
     let has_detail = match state.view.options().pictures {
-        Pictures::Figure => is_detail_requested,
-        Pictures::Diagram => false,
-        Pictures::Both | Pictures::Charts => true,
+        PictureLayout::Figure => is_detail_requested,
+        PictureLayout::Diagram => false,
+        PictureLayout::Both | PictureLayout::Charts => true,
     };
     html! {
         <div class={classes!("c-stage", (!state.runs.issues().0.is_empty()).then_some("c-stale"))}>
-            if state.view.options().pictures != Pictures::Charts {
-                <div class={classes!("c-pane", lag_class(state))}>{ picture(state, topology, frame) }</div>
+            if state.view.options().pictures != PictureLayout::Charts {
+                <div class={classes!("c-pane", lag_class(state))}>{ figure_or_diagram(state, topology, frame) }</div>
             }
             if has_detail && paint_stage >= PaintStage::Panel {
-                <div class="c-pane c-detail">{ detail(state, summary) }</div>
+                <div class="c-pane c-detail">{ chart_or_tab(state, summary) }</div>
             }
         </div>
     }
 }
 
-fn picture(state: &Handle, topology: Topology, frame: Shared<Frame>) -> Html {
+fn figure_or_diagram(state: &StateHandle, topology: Topology, frame: Shared<Frame>) -> Html {
     match state
         .stage()
         .drawn_figure()
         .filter(|_| state.view.options().allows_figure())
     {
-        Some(figure) => interactive(state, figure),
+        Some(figure) => draw_interactive_figure(state, figure),
         None => {
-            html! { <FittedDiagram positions={state.design().positions().to_vec()} {topology} {frame} selection={state.inspector.selection().cloned()} run={Run::of(state)} /> }
+            html! { <FittedDiagram positions={state.design().positions().to_vec()} {topology} {frame} selection={state.inspector.selection().cloned()} run={DisplayedRun::of(state)} /> }
         }
     }
 }
 
 /// Renders one chart, or the tab that the link or its lesson step opens.
-fn detail(state: &Handle, summary: Shared<Summary>) -> Html {
-    let baseline = state.comparison.reference().cloned();
+fn chart_or_tab(state: &StateHandle, summary: Shared<Summary>) -> Html {
+    let baseline = state.comparison.reference_run().cloned();
     if state.panel.tab() == Tab::Charts {
         let cursor = quantize_cursor(state.playback.cursor(), summary.duration);
-        return html! { <FittedChart {summary} {baseline} {cursor} wanted={state.panel.chart().map(str::to_owned)} /> };
+        return html! { <FittedChart {summary} {baseline} {cursor} wanted={state.panel.linked_chart().map(str::to_owned)} /> };
     }
-    let why = state.panel.breakdown(state.runs.shown()).cloned();
+    let latency_breakdown = state.panel.breakdown(state.runs.shown_id()).cloned();
     html! {
         <div class="c-scroll" tabindex="0">
             <Panel {summary} {baseline} cursor={state.playback.cursor()} tab={state.panel.tab()} log={state.panel.log().clone()} sought={state.panel.log_filter().clone()}
-                chart={None::<String>} evidence_view={state.panel.evidence().clone()} stretch={state.panel.time_range()} {why}
-                requests={state.panel.requests()} dispatch={state.dispatcher()} />
+                chart={None::<String>} evidence_view={state.panel.evidence().clone()} stretch={state.panel.time_range()} why={latency_breakdown}
+                requests={state.panel.traced_requests()} dispatch={state.dispatcher()} />
         </div>
     }
 }
@@ -80,12 +81,12 @@ fn detail(state: &Handle, summary: Shared<Summary>) -> Html {
 #[derive(Properties, PartialEq)]
 pub(super) struct FittedDiagramProps {
     pub topology: Topology,
-    pub positions: Positions,
+    pub positions: NodePositions,
     pub frame: Shared<Frame>,
     pub selection: Option<Selection>,
     /// The run that a click acts on; `None` in a race.
     #[prop_or_default]
-    pub run: Option<Run>,
+    pub run: Option<DisplayedRun>,
 }
 
 /// The architecture diagram, with compact nodes if detailed ones would be illegible.
@@ -99,7 +100,7 @@ pub(super) fn FittedDiagram(props: &FittedDiagramProps) -> Html {
     );
     let selected = props.selection.as_ref();
     let marks = Marks {
-        selected: selected.and_then(|selection| mark(selection, topology)),
+        selected: selected.and_then(|selection| selection_highlight(selection, topology)),
         interactive: props.run.is_some(),
         ..Marks::default()
     };
@@ -111,7 +112,7 @@ pub(super) fn FittedDiagram(props: &FittedDiagramProps) -> Html {
     let (open_menu, menu) = use_fault_menu(props.run.clone());
     let topology = topology.clone();
     let on_pick = Callback::from(move |event: Event| {
-        if let Some(target) = target(&event, &topology) {
+        if let Some(target) = menu_target(&event, &topology) {
             event.prevent_default();
             open_menu.emit(target);
         }
@@ -125,8 +126,10 @@ pub(super) fn FittedDiagram(props: &FittedDiagramProps) -> Html {
 }
 
 /// The node, process or call in the diagram that a DOM event targets.
-fn target(event: &Event, topology: &Topology) -> Option<Target> {
-    let part = chosen(event.target(), topology)?.name().to_owned();
+fn menu_target(event: &Event, topology: &Topology) -> Option<MenuTarget> {
+    let part = selection_at_target(event.target(), topology)?
+        .name()
+        .to_owned();
     let label = |name: &str| {
         let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
         let processes = topology
@@ -138,8 +141,8 @@ fn target(event: &Event, topology: &Topology) -> Option<Target> {
             .find(|(id, _)| *id == name)
             .map(|(_, label)| label.as_str())
     };
-    let rect = pointer::part(event, "g")?.get_bounding_client_rect();
-    Some(Target {
+    let rect = pointer::closest_element(event, "g")?.get_bounding_client_rect();
+    Some(MenuTarget {
         label: part
             .split("->")
             .filter_map(label)
@@ -197,7 +200,7 @@ pub(super) fn FittedChart(props: &FittedChartProps) -> Html {
     html! {
         <div class="c-chart" data-chart={shown_chart.id.clone()}>
             <div class="c-chart-legend">
-                { choice("Chart", &shown_chart.id, names.collect(), &Callback::from(move |id| selected_id.set(Some(id)))) }
+                { labelled_dropdown("Chart", &shown_chart.id, names.collect(), &Callback::from(move |id| selected_id.set(Some(id)))) }
                 { for shown_chart.lines.iter().enumerate().map(|(index, line)| html! {
                     <span><i class={format!("swatch s{}", index % 6 + 1)} />{ &line.name }</span>
                 }) }

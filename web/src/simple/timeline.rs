@@ -5,9 +5,9 @@ use netsplit_base::unit::Unit;
 use netsplit_picture::number::trimmed;
 use yew::prelude::*;
 
-use super::plot::{self, Range, Series};
-use crate::playback::timeline::{Track, play};
-use crate::store::Handle;
+use super::plot::{self, Series, ValueRange};
+use crate::playback::timeline::{Track, play_button};
+use crate::store::StateHandle;
 use crate::ui::shared::Shared;
 
 /// The maximum number of faults that are shaded on the timeline.
@@ -17,7 +17,7 @@ const MAX_FAULTS: usize = 60;
 const MAX_TICKS: u32 = 8;
 
 /// A line is not named after a metric that exceeds all plotted values by this factor.
-const MAX_EXCESS: f64 = 1.25;
+const MAX_METRIC_TO_PEAK_RATIO: f64 = 1.25;
 
 /// Finds the first of `metrics` that has a time series, falling back to availability. Returns the metric with its chart and line.
 fn find_time_series<'a>(
@@ -41,7 +41,7 @@ fn find_time_series<'a>(
 fn caption<'a>(metric: &'a Metric, chart: &'a Chart) -> &'a str {
     // A line is a moving average, which stays below a peak.
     let mut values = chart.lines.iter().flat_map(|line| &line.values);
-    let is_reached = values.any(|value| Some(value * MAX_EXCESS) >= metric.value);
+    let is_reached = values.any(|value| Some(value * MAX_METRIC_TO_PEAK_RATIO) >= metric.value);
     let plots_metric = chart.unit == metric.unit && metric.unit != Unit::Count && is_reached;
     if plots_metric && chart.lines.len() > 1 {
         &metric.name
@@ -50,7 +50,7 @@ fn caption<'a>(metric: &'a Metric, chart: &'a Chart) -> &'a str {
     }
 }
 
-pub(super) fn draw(state: &Handle) -> Html {
+pub(super) fn draw(state: &StateHandle) -> Html {
     let Some(summary) = state.runs.summary() else {
         return html! { <section class="c-time" /> };
     };
@@ -58,10 +58,10 @@ pub(super) fn draw(state: &Handle) -> Html {
     let runs: Vec<_> = state.shown_summaries().into_iter().cloned().collect();
     let time_series = find_time_series(runs.first().unwrap_or(summary), &state.shown_metrics());
     let metric = time_series.map(|(metric, ..)| metric);
-    let earlier = state
+    let reference_summary = state
         .comparison
-        .reference()
-        .filter(|reference| reference.run != state.runs.shown() && !state.race.is_active())
+        .reference_run()
+        .filter(|reference| reference.run != state.runs.shown_id() && !state.race.is_active())
         .map(|reference| reference.summary.clone());
     // There is room for one label, so name the latest fault that is active at the cursor.
     let faults = runs
@@ -77,7 +77,7 @@ pub(super) fn draw(state: &Handle) -> Html {
     let chart = html! {
         <>
             <div class="c-course">
-                <TimelinePlot runs={runs.clone()} {duration} {earlier} metric={metric.cloned()} />
+                <TimelinePlot runs={runs.clone()} {duration} earlier={reference_summary} metric={metric.cloned()} />
                 <i class="c-cursor" style={format!("--at:{:.4}", cursor / duration)} />
             </div>
             <div class="c-axis">
@@ -89,7 +89,7 @@ pub(super) fn draw(state: &Handle) -> Html {
     };
     html! {
         <section class="c-time" aria-label="Timeline">
-            { play(state.playback.is_playing(), &state.dispatcher()) }
+            { play_button(state.playback.is_playing(), &state.dispatcher()) }
             <Track summary={summary.clone()} outline={state.outline().clone()} {cursor} chart={Some(chart)} dispatch={state.dispatcher()} />
         </section>
     }
@@ -131,21 +131,22 @@ fn TimelinePlot(props: &TimelinePlotProps) -> Html {
         let series = |run: &Shared<Summary>| series(run).unwrap_or_default();
         let run_series: Vec<_> = props.runs.iter().map(series).collect();
         let earlier_series = props.earlier.as_ref().map(series).unwrap_or_default();
-        let range = Range::over(unit, metric.better, [&run_series.concat(), &earlier_series]);
+        let range =
+            ValueRange::covering(unit, metric.better, [&run_series.concat(), &earlier_series]);
         let plots = run_series
             .iter()
             .map(|points| plot::draw(points, &earlier_series, range));
-        Some(plots.chain([range.draw(unit)]).collect::<Html>())
+        Some(plots.chain([range.draw_labels(unit)]).collect::<Html>())
     });
     let step = plot::round_up(duration / f64::from(MAX_TICKS), &[1.0, 2.0, 5.0]);
     let ticks = (0..MAX_TICKS)
         .map(|index| f64::from(index) * step)
         .filter(|at| *at < 0.98 * duration);
-    let tick = |at: f64| html! { <span class="c-tick" aria-hidden="true" style={format!("--at:{:.4}", at / duration)}>{ plot::label(Unit::Seconds, at) }</span> };
+    let tick = |at: f64| html! { <span class="c-tick" aria-hidden="true" style={format!("--at:{:.4}", at / duration)}>{ plot::format_axis_value(Unit::Seconds, at) }</span> };
     let faults = active_faults(&props.runs).into_iter();
     html! {
         <>
-            <>{ for faults.map(|fault| html! { <i class="c-span" title={fault.label.clone()} style={plot::between(fault.from / duration, fault.to / duration)} /> }) }</>
+            <>{ for faults.map(|fault| html! { <i class="c-span" title={fault.label.clone()} style={plot::span_style(fault.from / duration, fault.to / duration)} /> }) }</>
             { lines.unwrap_or_default() }
             { ticks.map(tick).collect::<Html>() }
         </>

@@ -23,16 +23,16 @@ pub struct Intervention {
     /// The time from which playback continues, in seconds.
     pub(crate) cursor: f64,
     /// The request to trace afterwards, if it differs from the request that the figure shows now.
-    pub(crate) request: Option<Focus>,
+    pub(crate) request_to_trace: Option<Focus>,
 }
 
 impl Intervention {
     /// Starts a fault, given as JSON without `at`.
-    pub(crate) fn fault(fault: String, cursor: f64) -> Self {
+    pub(crate) fn start_fault(fault: String, cursor: f64) -> Self {
         Self {
             edit: Intention::Intervene(fault, cursor),
             cursor,
-            request: None,
+            request_to_trace: None,
         }
     }
 }

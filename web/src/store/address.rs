@@ -12,15 +12,15 @@ use crate::ui::shared::Shared;
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Address {
     /// The link prefix that encodes the current settings.
-    stem: Shared<Stem>,
+    link_prefix: Shared<Stem>,
     /// The number of the run that `stem` encodes.
-    run: u32,
+    encoded_run: u32,
     /// The run that the encoded settings are compared with.
     reference: Option<Shared<Baseline>>,
     /// `reference`, encoded as a link parameter.
     encoded_reference: Shared<Option<String>>,
     /// The address that goes into the browser history, if the scenario was opened from within the page.
-    visited: Option<Shared<String>>,
+    history_url: Option<Shared<String>>,
 }
 
 pub(super) enum AddressMessage {
@@ -29,9 +29,9 @@ pub(super) enum AddressMessage {
 }
 
 impl Address {
-    pub(super) fn reopened(link: &Opened, mode: HistoryMode) -> Self {
+    pub(super) fn for_opened_link(link: &Opened, mode: HistoryMode) -> Self {
         Self {
-            visited: (mode == HistoryMode::Push).then(|| Shared::new(link.address.clone())),
+            history_url: (mode == HistoryMode::Push).then(|| Shared::new(link.address.clone())),
             ..Self::default()
         }
     }
@@ -39,16 +39,16 @@ impl Address {
     pub(super) fn update(&mut self, message: AddressMessage, comparison: &Comparison) {
         let AddressMessage::Encoded(run, mut stem) = message;
         self.encoded_reference = Shared::new(take_baseline(&mut stem));
-        (self.run, self.stem) = (run, Shared::new(stem));
-        self.reference = comparison.reference().cloned();
+        (self.encoded_run, self.link_prefix) = (run, Shared::new(stem));
+        self.reference = comparison.reference_run().cloned();
     }
 
-    pub(crate) fn stem(&self) -> &Shared<Stem> {
-        &self.stem
+    pub(crate) fn link_prefix(&self) -> &Shared<Stem> {
+        &self.link_prefix
     }
 
-    pub(crate) fn visited(&self) -> Option<&Shared<String>> {
-        self.visited.as_ref()
+    pub(crate) fn history_url(&self) -> Option<&Shared<String>> {
+        self.history_url.as_ref()
     }
 
     pub(super) fn encoded_reference(&self) -> Option<&str> {
@@ -56,8 +56,8 @@ impl Address {
     }
 
     pub(super) fn is_current(&self, runs: &Runs, comparison: &Comparison) -> bool {
-        self.run == runs.newest()
-            && self.reference.as_ref() == comparison.reference()
-            && comparison.pending().is_none()
+        self.encoded_run == runs.newest_id()
+            && self.reference.as_ref() == comparison.reference_run()
+            && comparison.pending_reference().is_none()
     }
 }

@@ -3,7 +3,7 @@
 use netsplit_session::editor::Edit;
 use netsplit_session::session::{Amended, Design, Intention};
 
-use super::target::preparation;
+use super::target::preparation_edit;
 use super::{Ownership, Step, Topic};
 use crate::ui::shared::Shared;
 
@@ -59,7 +59,7 @@ impl PendingChange {
     }
 
     /// The change that goes to a step and applies its settings. Only a step with settings needs the worker.
-    pub(super) fn step(step: Step, design: &Design) -> Self {
+    pub(super) fn go_to_step(step: Step, design: &Design) -> Self {
         match step {
             Step::Try(index) if step.has_settings(design) => {
                 Self::Amend(Intention::Try(index), HistoryMode::Push)
@@ -72,7 +72,7 @@ impl PendingChange {
     pub(super) fn after_approach(index: u32, result: Amended) -> Self {
         let step = Step::Try(index);
         if let Amended::Changed(step_design) = result
-            && let Some(intention) = preparation(&step_design, step)
+            && let Some(intention) = preparation_edit(&step_design, step)
         {
             return Self::Prepare(step, step_design.into(), intention);
         }
@@ -81,14 +81,14 @@ impl PendingChange {
 
     /// True if this change would be lost when the user fixes an invalid draft in the text editor.
     pub(super) fn conflicts_with_draft(&self) -> bool {
-        !self.opens()
+        !self.opens_scenario()
             && matches!(
                 self,
                 Self::Amend(..) | Self::Reset | Self::Step(_) | Self::Approach(_) | Self::Swap
             )
     }
 
-    pub(super) fn opens(&self) -> bool {
+    pub(super) fn opens_scenario(&self) -> bool {
         matches!(
             self,
             Self::Amend(Intention::Open(_), _) | Self::SetOwnership(_)
@@ -104,7 +104,7 @@ impl PendingChange {
     }
 
     /// Name of the gesture that this change belongs to.
-    pub(super) fn gesture(&self) -> Option<&str> {
+    pub(super) fn gesture_name(&self) -> Option<&str> {
         match self {
             Self::Amend(Intention::Set(name, _), HistoryMode::Replace) => Some(name),
             Self::Write(..) => Some(TYPING_GESTURE),
@@ -117,12 +117,12 @@ impl PendingChange {
 pub(super) const TYPING_GESTURE: &str = "";
 
 /// A rename of a node's key from `old` to `new`.
-pub(super) struct Rename {
+pub(super) struct NodeRename {
     pub old: String,
     pub new: String,
 }
 
-impl Rename {
+impl NodeRename {
     /// Updates the name of a node or a call.
     pub(super) fn apply(&self, name: &mut String) {
         let ends = name.split("->");

@@ -34,9 +34,9 @@ pub struct Baseline {
 
 impl Baseline {
     /// Captures the displayed run, whose settings are `design` and `seed`; `None` if it is not the newest run.
-    fn shown(runs: &Runs, design: &Shared<Design>, seed: u32) -> Option<Shared<Self>> {
+    fn capture_displayed(runs: &Runs, design: &Shared<Design>, seed: u32) -> Option<Shared<Self>> {
         Some(Shared::new(Self {
-            run: runs.is_current().then_some(runs.shown())?,
+            run: runs.is_current().then_some(runs.shown_id())?,
             summary: runs.summary()?.clone(),
             frame: runs.frame()?.clone(),
             design: design.clone(),
@@ -47,7 +47,7 @@ impl Baseline {
 
 /// The settings of a comparison run that has not been simulated yet.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Reference {
+pub(crate) struct PendingReference {
     pub design: Shared<Design>,
     pub seed: u32,
     /// True if the run will be the pinned baseline; false if it will be the run before the last change.
@@ -63,11 +63,11 @@ pub(crate) struct Comparison {
     /// The pinned run, A.
     baseline: Option<Shared<Baseline>>,
     /// The user's names for A and B; empty if unnamed.
-    names: Shared<[String; 2]>,
+    run_names: Shared<[String; 2]>,
     /// The comparison run that the worker is simulating. The current settings run after it.
-    pending: Option<Reference>,
+    pending_reference: Option<PendingReference>,
     /// The run that was shown when the last gesture began.
-    earlier: Option<Shared<Baseline>>,
+    run_before_gesture: Option<Shared<Baseline>>,
 }
 
 pub(super) enum ComparisonMessage {
@@ -80,7 +80,7 @@ pub(super) enum ComparisonMessage {
     /// Makes the first design the baseline of the second.
     Compare(Shared<Design>, Shared<Design>),
     /// Simulates a comparison run in the background, unless its results are already available. A change to the settings cancels it.
-    Fetch(Reference),
+    Fetch(PendingReference),
     /// The reader has completed a step. This edit of the base design gives the run to compare with.
     StepDone(Intention),
     Fetched(Result<(Shared<Summary>, Shared<Frame>), Issues>),
@@ -96,11 +96,11 @@ fn run_name(text: &str) -> String {
 }
 
 impl Comparison {
-    pub(super) fn of(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &Opened) -> Self {
         let name = |param| run_name(view_param(link, param).unwrap_or_default());
         Self {
-            names: Shared::new(NAME_PARAMS.map(name)),
-            pending: link.second.is_some().then(|| Reference {
+            run_names: Shared::new(NAME_PARAMS.map(name)),
+            pending_reference: link.second.is_some().then(|| PendingReference {
                 design: link.first.0.clone().into(),
                 seed: link.first.1,
                 is_pinned: view_param(link, "baseline").is_some(),
@@ -121,26 +121,26 @@ impl Comparison {
                 self.pin(settings, runs);
                 return effects![FiguresMessage::Reset, ViewMessage::RequireExplore];
             }
-            ComparisonMessage::Unpin => (self.baseline, self.names) = (None, Shared::default()),
+            ComparisonMessage::Unpin => (self.baseline, self.run_names) = (None, Shared::default()),
             ComparisonMessage::Swap => {
                 if let Some(old_baseline) = self.baseline.clone() {
                     self.pin(settings, runs);
-                    self.names.change().reverse();
+                    self.run_names.change().reverse();
                     return effects![SettingsMessage::Replace(
                         old_baseline.design.clone(),
                         old_baseline.seed
                     )];
                 }
             }
-            ComparisonMessage::Name(run, name) => self.names.change()[run] = run_name(&name),
+            ComparisonMessage::Name(run, name) => self.run_names.change()[run] = run_name(&name),
             ComparisonMessage::Compare(a, b) => {
-                self.names = Shared::default();
+                self.run_names = Shared::default();
                 return effects![
                     ViewMessage::ShowDialog(None),
                     ViewMessage::RequireExplore,
                     FiguresMessage::Reset,
                     SettingsMessage::Replace(b, settings.seed()),
-                    ComparisonMessage::Fetch(Reference {
+                    ComparisonMessage::Fetch(PendingReference {
                         design: a,
                         seed: settings.seed(),
                         is_pinned: true
@@ -148,39 +148,41 @@ impl Comparison {
                 ];
             }
             ComparisonMessage::StepDone(reference_edit) => {
-                if self.baseline.is_none() && self.pending.is_none() && !race.is_active() {
+                if self.baseline.is_none() && self.pending_reference.is_none() && !race.is_active()
+                {
                     return effects![EditsMessage::Prepend(PendingChange::CompareWith(
                         reference_edit
                     ))];
                 }
             }
-            ComparisonMessage::Fetch(reference) => return self.fetch(reference),
+            ComparisonMessage::Fetch(reference) => return self.request_reference(reference),
             ComparisonMessage::Fetched(result) => {
-                return self.receive(result, settings, runs.newest());
+                return self.receive_reference(result, settings, runs.newest_id());
             }
             ComparisonMessage::SettingsChanged { gesture_start } => {
-                self.pending = None;
+                self.pending_reference = None;
                 if let Some((design, seed)) = gesture_start.filter(|_| !runs.is_preview()) {
-                    self.earlier = Baseline::shown(runs, &design, seed).or(self.earlier.take());
+                    self.run_before_gesture = Baseline::capture_displayed(runs, &design, seed)
+                        .or(self.run_before_gesture.take());
                 }
             }
-            ComparisonMessage::ForgetEarlier => self.earlier = None,
+            ComparisonMessage::ForgetEarlier => self.run_before_gesture = None,
         }
         Effects::new()
     }
 
-    fn fetch(&mut self, reference: Reference) -> Effects {
+    fn request_reference(&mut self, reference: PendingReference) -> Effects {
         let is_same =
             |run: &Shared<Baseline>| *run.design == *reference.design && run.seed == reference.seed;
-        if let Some(run) = self.earlier.clone().filter(is_same) {
-            self.keep(run, reference.is_pinned);
+        if let Some(run) = self.run_before_gesture.clone().filter(is_same) {
+            self.store_reference(run, reference.is_pinned);
             return Effects::new();
         }
-        (self.pending, self.earlier) = (Some(reference), None);
+        (self.pending_reference, self.run_before_gesture) = (Some(reference), None);
         effects![RunsMessage::Start]
     }
 
-    fn receive(
+    fn receive_reference(
         &mut self,
         result: Result<(Shared<Summary>, Shared<Frame>), Issues>,
         settings: &Settings,
@@ -188,9 +190,9 @@ impl Comparison {
     ) -> Effects {
         // Queue the rerun instead of starting it, because a change in flight may have claimed the next run number.
         let mut effects = effects![EditsMessage::Enqueue(PendingChange::Rerun)];
-        match (self.pending.take(), result) {
+        match (self.pending_reference.take(), result) {
             (
-                Some(Reference {
+                Some(PendingReference {
                     design,
                     seed,
                     is_pinned,
@@ -200,7 +202,7 @@ impl Comparison {
                 if *design == **settings.design() && seed == settings.seed() {
                     effects = effects![RunsMessage::Completed(run, summary.clone(), frame.clone())];
                 }
-                self.keep(
+                self.store_reference(
                     Shared::new(Baseline {
                         run,
                         summary,
@@ -212,7 +214,7 @@ impl Comparison {
                 );
             }
             (
-                Some(Reference {
+                Some(PendingReference {
                     is_pinned: true, ..
                 }),
                 Err(issues),
@@ -226,34 +228,34 @@ impl Comparison {
         effects
     }
 
-    fn keep(&mut self, run: Shared<Baseline>, is_pinned: bool) {
+    fn store_reference(&mut self, run: Shared<Baseline>, is_pinned: bool) {
         if is_pinned {
             self.baseline = Some(run);
         } else {
-            self.earlier = Some(run);
+            self.run_before_gesture = Some(run);
         }
     }
 
     fn pin(&mut self, settings: &Settings, runs: &Runs) {
-        self.baseline =
-            Baseline::shown(runs, settings.design(), settings.seed()).or(self.baseline.take());
+        self.baseline = Baseline::capture_displayed(runs, settings.design(), settings.seed())
+            .or(self.baseline.take());
     }
 
     pub(crate) fn baseline(&self) -> Option<&Shared<Baseline>> {
         self.baseline.as_ref()
     }
 
-    pub(crate) fn names(&self) -> &Shared<[String; 2]> {
-        &self.names
+    pub(crate) fn run_names(&self) -> &Shared<[String; 2]> {
+        &self.run_names
     }
 
-    pub(crate) fn pending(&self) -> Option<&Reference> {
-        self.pending.as_ref()
+    pub(crate) fn pending_reference(&self) -> Option<&PendingReference> {
+        self.pending_reference.as_ref()
     }
 
     /// True if a run is pinned, or is about to be.
     pub(super) fn is_pinned(&self) -> bool {
-        self.baseline.is_some() || self.pending().is_some_and(|run| run.is_pinned)
+        self.baseline.is_some() || self.pending_reference().is_some_and(|run| run.is_pinned)
     }
 
     /// The scenario of the pinned baseline (A).
@@ -262,13 +264,13 @@ impl Comparison {
     }
 
     /// The run that metrics, dashed lines and the explanation compare with: the pinned baseline, or else the run before the last gesture.
-    pub(crate) fn reference(&self) -> Option<&Shared<Baseline>> {
-        self.baseline().or(self.earlier.as_ref())
+    pub(crate) fn reference_run(&self) -> Option<&Shared<Baseline>> {
+        self.baseline().or(self.run_before_gesture.as_ref())
     }
 
     /// The names of A and B as link parameters.
     pub(crate) fn link_params(&self) -> impl Iterator<Item = (String, String)> {
-        let names = NAME_PARAMS.into_iter().zip(self.names.iter());
+        let names = NAME_PARAMS.into_iter().zip(self.run_names.iter());
         let custom_names = names.filter(|(_, name)| self.baseline.is_some() && !name.is_empty());
         custom_names.map(|(param, name)| (param.to_owned(), name.clone()))
     }

@@ -5,14 +5,14 @@ use netsplit_session::editor::Edit;
 use netsplit_session::internal::NAMED;
 use netsplit_session::session::{Amended, Design, Intention, Reading, Source};
 
-use super::change::{PendingChange, Rename};
-use super::comparison::Reference;
+use super::change::{NodeRename, PendingChange};
+use super::comparison::PendingReference;
 use super::message::{
     ComparisonMessage, Effects, ErrorsMessage, InspectorMessage, LessonMessage, Message,
     RunsMessage, SettingsMessage, SlidersMessage, StudiesMessage, ViewMessage, WorkspaceMessage,
     effects,
 };
-use super::settings::{Input, Settings};
+use super::settings::{EditInput, Settings};
 use super::{LoadError, Selection, Step};
 use crate::ui::shared::Shared;
 
@@ -36,13 +36,13 @@ impl FieldInput {
 
 /// The changes that the worker has not applied yet.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Edits {
+pub(crate) struct PendingEdits {
     /// The queued changes. The worker is processing the change at the front.
     queue: Vec<Shared<PendingChange>>,
     /// Number of changes sent to the worker.
-    sent: u32,
+    sent_count: u32,
     /// Field values that are pending or were rejected.
-    entries: Shared<Vec<FieldInput>>,
+    field_inputs: Shared<Vec<FieldInput>>,
 }
 
 pub(super) enum EditsMessage {
@@ -57,10 +57,10 @@ pub(super) enum EditsMessage {
     ClearInputs,
 }
 
-impl Edits {
+impl PendingEdits {
     pub(super) fn reopened(&self) -> Self {
         Self {
-            entries: Shared::default(),
+            field_inputs: Shared::default(),
             ..self.clone()
         }
     }
@@ -69,32 +69,32 @@ impl Edits {
         match message {
             EditsMessage::Enqueue(change) => {
                 if let [_, .., last_change] = self.queue.as_slice()
-                    && change.gesture().is_some()
-                    && last_change.gesture() == change.gesture()
+                    && change.gesture_name().is_some()
+                    && last_change.gesture_name() == change.gesture_name()
                 {
                     self.queue.pop();
                 }
                 self.queue.push(Shared::new(change));
                 if self.queue.len() == 1 {
-                    return self.advance(settings);
+                    return self.start_next_change(settings);
                 }
                 self.sync_inputs();
             }
             EditsMessage::Prepend(change) => self.queue.insert(0, Shared::new(change)),
-            EditsMessage::Advance => return self.advance(settings),
+            EditsMessage::Advance => return self.start_next_change(settings),
             EditsMessage::Amended(_) if self.queue.is_empty() => {}
             EditsMessage::Amended(amended) => {
                 let change = self.queue.remove(0);
-                let mut effects = self.complete(&change, amended, settings);
+                let mut effects = self.complete_change(&change, amended, settings);
                 effects.push(EditsMessage::Advance.into());
                 return effects;
             }
-            EditsMessage::ClearInputs => self.entries = Shared::default(),
+            EditsMessage::ClearInputs => self.field_inputs = Shared::default(),
         }
         Effects::new()
     }
 
-    fn advance(&mut self, settings: &Settings) -> Effects {
+    fn start_next_change(&mut self, settings: &Settings) -> Effects {
         self.sync_inputs();
         let Some(change) = self.queue.first() else {
             return Effects::new();
@@ -109,7 +109,7 @@ impl Edits {
             | PendingChange::CompareWith(_)
             | PendingChange::Prepare(..)
             | PendingChange::Write(_, Ok(_)) => {
-                self.sent += 1;
+                self.sent_count += 1;
                 return Effects::new();
             }
             PendingChange::Write(text, Err(error)) => {
@@ -137,7 +137,7 @@ impl Edits {
         vec![message, EditsMessage::Advance.into()]
     }
 
-    fn complete(
+    fn complete_change(
         &mut self,
         change: &PendingChange,
         amended: Amended,
@@ -155,7 +155,7 @@ impl Edits {
                 if let Some((name, text)) = change.setting() {
                     effects.push(SlidersMessage::Assigned(name.to_owned(), text.to_owned()).into());
                 }
-                effects.extend(self.accept(change, intention, amended));
+                effects.extend(self.accept_change(change, intention, amended));
                 effects
             }
             (PendingChange::Write(text, _), Amended::Changed(design)) => {
@@ -181,7 +181,7 @@ impl Edits {
                 self.report_refusal(&Intention::Try(*index), &issues)
             }
             (PendingChange::CompareWith(_), Amended::Changed(design)) => {
-                let reference = Reference {
+                let reference = PendingReference {
                     design: design.into(),
                     seed: settings.seed(),
                     is_pinned: false,
@@ -190,21 +190,21 @@ impl Edits {
             }
             // The step's other settings may be invalid without its main change, so apply the whole step.
             (PendingChange::Prepare(step, ..), _) => effects![EditsMessage::Prepend(
-                PendingChange::step(*step, settings.design())
+                PendingChange::go_to_step(*step, settings.design())
             )],
             _ => Effects::new(),
         }
     }
 
-    fn accept(
+    fn accept_change(
         &mut self,
         change: &PendingChange,
         intention: &Intention,
         amended: Amended,
     ) -> Effects {
-        let input = Input {
+        let input = EditInput {
             control: change.setting().map(|(name, _)| name.to_owned()),
-            gesture: change.gesture().map(str::to_owned),
+            gesture: change.gesture_name().map(str::to_owned),
         };
         match (amended, intention) {
             (Amended::Compared(a, b), _) => {
@@ -249,7 +249,7 @@ impl Edits {
         let Some((old, new)) = setting.split('.').nth(1).map(str::to_owned).zip(new_key) else {
             return Effects::new();
         };
-        let rename = Rename { old, new };
+        let rename = NodeRename { old, new };
         for change in &mut self.queue {
             if let PendingChange::Amend(intention, mode) = &**change {
                 *change = Shared::new(PendingChange::Amend(
@@ -258,7 +258,7 @@ impl Edits {
                 ));
             }
         }
-        let input = Input {
+        let input = EditInput {
             control: None,
             gesture: setting.strip_suffix(NAMED).map(str::to_owned),
         };
@@ -305,7 +305,7 @@ impl Edits {
 
     /// Shows queued values in their fields, so that a slider does not jump back while it waits for the worker.
     fn sync_inputs(&mut self) {
-        self.entries
+        self.field_inputs
             .change()
             .retain(|entry| entry.problem.is_some());
         for change in self.queue.clone() {
@@ -316,7 +316,7 @@ impl Edits {
     }
 
     fn record_input(&mut self, name: &str, text: &str, problem: Option<String>) {
-        let entries = self.entries.change();
+        let entries = self.field_inputs.change();
         entries.retain(|entry| entry.name != name);
         entries.push(FieldInput {
             name: name.to_owned(),
@@ -325,19 +325,19 @@ impl Edits {
         });
     }
 
-    pub(crate) fn sent(&self) -> u32 {
-        self.sent
+    pub(crate) fn sent_count(&self) -> u32 {
+        self.sent_count
     }
 
-    pub(crate) fn entries(&self) -> &Shared<Vec<FieldInput>> {
-        &self.entries
+    pub(crate) fn field_inputs(&self) -> &Shared<Vec<FieldInput>> {
+        &self.field_inputs
     }
 
     /// The worker request for the first queued change. It must be sent whenever `Edits::sent` increases.
-    pub(crate) fn request(&self, settings: &Settings) -> Option<Reading> {
+    pub(crate) fn next_request(&self, settings: &Settings) -> Option<Reading> {
         let intention = match &**self.queue.first()? {
             PendingChange::Amend(intention, _) => settings
-                .resolve(intention)
+                .resolve_fault_slider(intention)
                 .unwrap_or_else(|| intention.clone()),
             PendingChange::Write(_, Ok(json)) => Intention::Write(json.clone()),
             PendingChange::Approach(index) | PendingChange::Resume(index) => Intention::Try(*index),
@@ -346,7 +346,7 @@ impl Edits {
             }
             _ => return None,
         };
-        let base = &settings.position().base;
+        let base = &settings.lesson_position().base;
         let (scenario, original) = match (&*self.queue[0], &intention) {
             (PendingChange::Prepare(..) | PendingChange::CompareWith(_), _) => (base, base),
             (_, Intention::Try(_)) => (settings.design(), base),
@@ -384,7 +384,7 @@ impl Edits {
 
     /// True until all changes that open a design are applied.
     pub(crate) fn is_opening(&self) -> bool {
-        self.queue.iter().any(|change| change.opens())
+        self.queue.iter().any(|change| change.opens_scenario())
     }
 
     /// The last typed text that the worker has not checked yet.

@@ -33,7 +33,7 @@ impl LoadError {
 pub(crate) struct Errors {
     problems: Shared<Vec<String>>,
     /// The lab that could not be fetched.
-    missing: Option<LoadError>,
+    load_error: Option<LoadError>,
 }
 
 pub(super) enum ErrorsMessage {
@@ -46,10 +46,10 @@ pub(super) enum ErrorsMessage {
 }
 
 impl Errors {
-    pub(super) fn of(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &Opened) -> Self {
         Self {
             problems: Shared::new(link.problems.clone()),
-            missing: None,
+            load_error: None,
         }
     }
 
@@ -63,7 +63,7 @@ impl Errors {
                     .retain(|existing| existing != problem);
             }
             ErrorsMessage::LoadFailed(error) => {
-                self.missing = Some(error);
+                self.load_error = Some(error);
                 return effects![ViewMessage::ShowDialog(None)];
             }
             ErrorsMessage::Dismiss => *self = Self::default(),
@@ -75,7 +75,7 @@ impl Errors {
         &self.problems
     }
 
-    pub(crate) fn missing(&self) -> Option<&LoadError> {
-        self.missing.as_ref()
+    pub(crate) fn load_error(&self) -> Option<&LoadError> {
+        self.load_error.as_ref()
     }
 }

@@ -96,7 +96,7 @@ impl OpenVerdict {
     }
 
     /// Looks up this verdict in the summary of a new run. An SLO is matched by its index, so that it stays open when its text is edited.
-    pub(crate) fn renewed(&self, previous: Option<&Summary>, summary: &Summary) -> Self {
+    pub(crate) fn for_new_run(&self, previous: Option<&Summary>, summary: &Summary) -> Self {
         let new_slo_key = || {
             let slo_text = self.badge.strip_prefix(SLO_KEY_PREFIX)?;
             let index = previous?
@@ -131,7 +131,7 @@ impl Default for Window {
 }
 
 impl Window {
-    fn stretch(&self, approximate_count: u32) -> Stretch {
+    fn time_range_query(&self, approximate_count: u32) -> Stretch {
         match self {
             Self::Around(at) => Stretch::Around {
                 at: *at,
@@ -163,7 +163,7 @@ impl EvidenceView {
     pub fn wanted_operations(&self) -> WantedOperations {
         let (bars, rows) = MAX_BARS_AND_ROWS;
         WantedOperations {
-            stretch: self.window.stretch(INITIAL_OPERATIONS),
+            stretch: self.window.time_range_query(INITIAL_OPERATIONS),
             store: self.store,
             key: self.key,
             key_of: self.key_of,
@@ -176,7 +176,7 @@ impl EvidenceView {
     /// The worker query for the Space-time tab.
     pub fn wanted_space_time(&self) -> WantedSpaceTime {
         WantedSpaceTime {
-            stretch: self.window.stretch(INITIAL_MESSAGES),
+            stretch: self.window.time_range_query(INITIAL_MESSAGES),
             chosen: self.event,
             messages: MAX_ARROWS,
             events: MAX_ARROWS,
@@ -189,7 +189,7 @@ impl EvidenceView {
     }
 
     /// The view for a new run: without a selection, and with the open verdict looked up in the new results.
-    pub(super) fn renewed(
+    pub(super) fn for_new_run(
         self,
         previous: Option<&Summary>,
         summary: &Summary,
@@ -197,8 +197,8 @@ impl EvidenceView {
     ) -> Self {
         // Also keep the view if there is no previous run, because a link may have set it.
         let keeps_view = previous.is_none_or(|old| old.topology == summary.topology);
-        let proof = self.proof.map(|proof| proof.renewed(previous, summary));
-        let requests = proof.as_ref().and_then(OpenVerdict::requests);
+        let open_verdict = self.proof.map(|proof| proof.for_new_run(previous, summary));
+        let requests = open_verdict.as_ref().and_then(OpenVerdict::requests);
         let key_of = requests
             .as_ref()
             .and_then(|requests| requests.first().copied());
@@ -210,7 +210,7 @@ impl EvidenceView {
         Self {
             window,
             key_of: self.key_of.and(key_of),
-            proof: proof.map(Shared::new),
+            proof: open_verdict.map(Shared::new),
             store: self.store.filter(|_| keeps_view),
             operations: self.operations.filter(|_| keeps_view),
             space_time: self.space_time.filter(|_| keeps_view),

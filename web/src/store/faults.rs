@@ -78,7 +78,7 @@ impl FaultList {
         name.is_some_and(|name| name.starts_with(SLIDER_PREFIX))
     }
 
-    fn position(&self, name: &str) -> Option<usize> {
+    fn index_of(&self, name: &str) -> Option<usize> {
         self.0.iter().position(|fault| fault["name"] == name)
     }
 }
@@ -126,7 +126,7 @@ const SLIDER_MAX: f64 = 0.5;
 
 impl PartSlider {
     /// Parses a control name such as `latency@app` into its slider and its part.
-    pub(crate) fn named(name: &str) -> Option<(&'static Self, &str)> {
+    pub(crate) fn parse_control_name(name: &str) -> Option<(&'static Self, &str)> {
         let (fault, part) = name.split_once('@')?;
         let slider = PART_SLIDERS.iter().find(|slider| slider.fault == fault)?;
         Some((slider, part))
@@ -146,7 +146,7 @@ impl PartSlider {
 
     /// The slider of a part with its current value.
     pub fn control(&self, part: &str, faults: &FaultList) -> ControlState {
-        let index = faults.position(&self.fault_name(part));
+        let index = faults.index_of(&self.fault_name(part));
         let enabled_index = index.filter(|index| faults.is_enabled(*index));
         let value = enabled_index.and_then(|index| self.kind.magnitude(&faults.0[index][self.key]));
         let value = value.unwrap_or(0.0);
@@ -167,10 +167,10 @@ impl PartSlider {
     }
 
     /// The change that gives the slider a value: it adds, edits or removes the fault.
-    pub(crate) fn intention(&self, part: &str, text: &str, faults: &FaultList) -> Intention {
+    pub(crate) fn edit_for_value(&self, part: &str, text: &str, faults: &FaultList) -> Intention {
         let name = self.fault_name(part);
         let magnitude = self.kind.parse(text);
-        match (faults.position(&name), magnitude == Ok(0.0)) {
+        match (faults.index_of(&name), magnitude == Ok(0.0)) {
             (None, true) => Intention::Change(Vec::new()),
             (Some(index), true) => Intention::Remove(index as u32),
             (Some(index), false) => {

@@ -19,7 +19,7 @@ use crate::ui::shared::Shared;
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Figures {
     /// The figure that the user or a link chose instead of the story's.
-    chosen: Option<String>,
+    chosen_id: Option<String>,
     /// True if `chosen` comes from the link. Only then is an unknown figure an error, because a step may choose a figure that exists only after the
     /// step's change.
     is_linked: bool,
@@ -35,7 +35,7 @@ pub(crate) struct Figures {
 #[derive(Clone, Copy)]
 pub(super) struct FigureRules<'a> {
     /// The story's figure, or the architecture diagram in a comparison.
-    default: &'a str,
+    default_figure: &'a str,
     /// True while the workspace is open, which always shows the architecture diagram.
     is_editing: bool,
 }
@@ -52,13 +52,13 @@ impl<'a> FigureRules<'a> {
             DIAGRAM
         } else if view.is_simple() {
             findings
-                .figure(settings)
+                .suggested_figure(settings)
                 .unwrap_or(simple_figure(settings.design()))
         } else {
             &settings.design().outline.figure
         };
         Self {
-            default,
+            default_figure: default,
             is_editing: workspace.is_open(),
         }
     }
@@ -78,10 +78,10 @@ pub(super) enum FiguresMessage {
 }
 
 impl Figures {
-    pub(super) fn of(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &Opened) -> Self {
         let implied_figure = view_param(link, "select").and(Some(DIAGRAM));
         Self {
-            chosen: view_param(link, "figure")
+            chosen_id: view_param(link, "figure")
                 .or(implied_figure)
                 .map(str::to_owned),
             is_linked: true,
@@ -96,17 +96,19 @@ impl Figures {
         runs: &Runs,
     ) -> Effects {
         match message {
-            FiguresMessage::Suggest(_) if self.chosen.is_some() => {}
+            FiguresMessage::Suggest(_) if self.chosen_id.is_some() => {}
             FiguresMessage::Choose(id) | FiguresMessage::Suggest(id) => {
                 let is_default = self
                     .find(self.default_id(rules))
                     .is_some_and(|name| name.id == id);
-                (self.chosen, self.is_linked) = ((!is_default).then_some(id), false);
+                (self.chosen_id, self.is_linked) = ((!is_default).then_some(id), false);
             }
-            FiguresMessage::Reset => self.chosen = None,
-            FiguresMessage::ResetIfAmong(ids) => drop(self.chosen.take_if(|id| ids.contains(id))),
+            FiguresMessage::Reset => self.chosen_id = None,
+            FiguresMessage::ResetIfAmong(ids) => {
+                drop(self.chosen_id.take_if(|id| ids.contains(id)))
+            }
             FiguresMessage::Received(run, names, figure) => {
-                if self.accepts(run, figure.as_deref(), rules, runs) {
+                if self.accepts_response(run, figure.as_deref(), rules, runs) {
                     if *self.names != names {
                         self.names = Shared::new(names);
                     }
@@ -122,7 +124,7 @@ impl Figures {
 
     /// True if a figure response should be shown. During a drag, a figure may arrive after the next run's result. It is still accepted, because
     /// otherwise the figure would freeze.
-    fn accepts(
+    fn accepts_response(
         &self,
         run: u32,
         figure: Option<&Figure>,
@@ -130,25 +132,27 @@ impl Figures {
         runs: &Runs,
     ) -> bool {
         // The worker sends the last requested figure before a run's result, but the user may have chosen another figure since.
-        let is_wanted = |figure: &Figure| self.run > 0 && figure.name.matches(self.wanted(rules));
-        run >= runs.first().max(self.run) && (run <= runs.shown() || figure.is_some_and(is_wanted))
+        let is_wanted =
+            |figure: &Figure| self.run > 0 && figure.name.matches(self.wanted_id(rules));
+        run >= runs.first_id().max(self.run)
+            && (run <= runs.shown_id() || figure.is_some_and(is_wanted))
     }
 
     /// Reports a figure that a link names and the run does not offer.
     fn check_linked_figure(&mut self) -> Effects {
-        let Some(id) = self.chosen.as_ref().filter(|id| !self.offers(id)) else {
+        let Some(id) = self.chosen_id.as_ref().filter(|id| !self.may_offer(id)) else {
             return Effects::new();
         };
         let mut known_ids = vec![DIAGRAM];
         known_ids.extend(self.names.iter().map(|name| name.id.as_str()));
         let (expected, found) = (listed(known_ids), shorten(id));
         let problem = format!("figure: expected one of {expected}, found \"{found}\"");
-        self.chosen = None;
+        self.chosen_id = None;
         effects![ErrorsMessage::Report(problem)]
     }
 
-    pub(super) fn chosen(&self) -> Option<&str> {
-        self.chosen.as_deref()
+    pub(super) fn chosen_id(&self) -> Option<&str> {
+        self.chosen_id.as_deref()
     }
 
     pub(crate) fn names(&self) -> &Shared<Vec<FigureName>> {
@@ -168,21 +172,21 @@ impl Figures {
     }
 
     /// True unless the run is known to lack this figure.
-    pub(super) fn offers(&self, id: &str) -> bool {
+    pub(super) fn may_offer(&self, id: &str) -> bool {
         id == DIAGRAM || self.run == 0 || self.find(id).is_some()
     }
 
     /// True while it is unknown whether the run offers the figure that a step has chosen.
     pub(super) fn is_tentative(&self) -> bool {
-        self.run == 0 && self.chosen.is_some() && !self.is_linked
+        self.run == 0 && self.chosen_id.is_some() && !self.is_linked
     }
 
     /// Id or family of the figure to show.
-    pub(super) fn wanted<'a>(&'a self, rules: FigureRules<'a>) -> &'a str {
+    pub(super) fn wanted_id<'a>(&'a self, rules: FigureRules<'a>) -> &'a str {
         if rules.is_editing {
             return DIAGRAM;
         }
-        let chosen = self.chosen.as_deref().filter(|id| self.offers(id));
+        let chosen = self.chosen_id.as_deref().filter(|id| self.may_offer(id));
         chosen.unwrap_or_else(|| self.default_id(rules))
     }
 
@@ -190,8 +194,8 @@ impl Figures {
     /// specific) figure.
     pub(super) fn default_id<'a>(&'a self, rules: FigureRules<'a>) -> &'a str {
         match self.names.first() {
-            Some(fallback) if !self.offers(rules.default) => &fallback.id,
-            _ => rules.default,
+            Some(fallback) if !self.may_offer(rules.default_figure) => &fallback.id,
+            _ => rules.default_figure,
         }
     }
 }

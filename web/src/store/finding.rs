@@ -20,9 +20,9 @@ pub(crate) struct Findings {
     /// The most recent finding from the worker. During a drag, only its sentence is shown.
     latest: Option<KeyedFinding>,
     /// The finding whose metrics and playback loop are on screen.
-    adopted: Option<KeyedFinding>,
+    displayed: Option<KeyedFinding>,
     /// The step's first finding. Its metrics, figure and slider stay after the reader fixes the failure.
-    opening: Option<KeyedFinding>,
+    first_of_step: Option<KeyedFinding>,
 }
 
 pub(super) enum FindingsMessage {
@@ -39,11 +39,11 @@ impl Findings {
     pub(super) fn update(&mut self, message: FindingsMessage, settings: &Settings) -> Effects {
         match message {
             FindingsMessage::Received(answer) => self.latest = Some(answer),
-            FindingsMessage::Forget => (self.adopted, self.opening) = (None, None),
+            FindingsMessage::Forget => (self.displayed, self.first_of_step) = (None, None),
             FindingsMessage::Adopt { moves_cursor } => {
-                self.adopted.clone_from(&self.latest);
-                if self.opening(settings).is_none() {
-                    self.opening.clone_from(&self.latest);
+                self.displayed.clone_from(&self.latest);
+                if self.first_of_step(settings).is_none() {
+                    self.first_of_step.clone_from(&self.latest);
                 }
                 if let Some(answer) = &self.latest {
                     return effects![PlaybackMessage::Loop {
@@ -56,21 +56,21 @@ impl Findings {
         Effects::new()
     }
 
-    fn opening(&self, settings: &Settings) -> Option<&KeyedFinding> {
-        self.opening
+    fn first_of_step(&self, settings: &Settings) -> Option<&KeyedFinding> {
+        self.first_of_step
             .as_ref()
             .filter(|answer| is_for_current_step(answer, settings))
     }
 
     /// The figure that the finding chose for a custom design.
-    pub(super) fn figure(&self, settings: &Settings) -> Option<&str> {
-        let (key, finding) = &**self.opening(settings)?;
+    pub(super) fn suggested_figure(&self, settings: &Settings) -> Option<&str> {
+        let (key, finding) = &**self.first_of_step(settings)?;
         (key.brief.figure.is_none() && settings.lab().is_none()).then_some(&finding.figure)
     }
 
     /// The path of the setting closest to the cause, for a design without controls.
-    pub(super) fn setting(&self, settings: &Settings) -> Option<&String> {
-        self.opening(settings)?
+    pub(super) fn cause_setting_path(&self, settings: &Settings) -> Option<&String> {
+        self.first_of_step(settings)?
             .1
             .setting
             .as_ref()
@@ -78,14 +78,14 @@ impl Findings {
     }
 
     /// True once a finding for this run has arrived.
-    pub(crate) fn covers(&self, run: u32) -> bool {
+    pub(crate) fn has_finding_for(&self, run: u32) -> bool {
         self.latest
             .as_ref()
             .is_some_and(|answer| answer.0.run == run)
     }
 
     /// The finding for these runs, once it has arrived.
-    pub(crate) fn of(
+    pub(crate) fn for_runs(
         &self,
         before: Option<u32>,
         run: u32,
@@ -100,14 +100,14 @@ impl Findings {
 }
 
 fn is_for_current_step(answer: &KeyedFinding, settings: &Settings) -> bool {
-    answer.0.brief.step == settings.position().step.try_index()
+    answer.0.brief.step == settings.lesson_position().step.step_index()
 }
 
 /// Warnings about unset defaults in the run on screen. They come from the run's finding, so the list is empty until that arrives.
 pub(crate) fn caveats(state: &State) -> Vec<Caveat> {
     let latest = state.findings.latest.as_deref();
     let current_finding =
-        latest.filter(|(key, _)| key.run == state.runs.shown() && key.variant.is_none());
+        latest.filter(|(key, _)| key.run == state.runs.shown_id() && key.variant.is_none());
     let texts = current_finding
         .into_iter()
         .flat_map(|(_, finding)| &finding.defaults);
@@ -126,14 +126,14 @@ fn may_have_caveats(state: &State) -> bool {
 }
 
 /// The run to compare with, unless it is the run on screen or a race is active.
-pub(crate) fn compared(state: &State) -> Option<&Baseline> {
-    let reference = state.comparison.reference()?;
-    (reference.run != state.runs.shown() && !state.race.is_active()).then_some(reference)
+pub(crate) fn comparison_run(state: &State) -> Option<&Baseline> {
+    let reference = state.comparison.reference_run()?;
+    (reference.run != state.runs.shown_id() && !state.race.is_active()).then_some(reference)
 }
 
 /// The sentence that replaces the comparison if either run was truncated, or if only the seed differs.
-pub(crate) fn incomparable(state: &State) -> Option<&'static str> {
-    let reference = compared(state)?;
+pub(crate) fn incomparable_reason(state: &State) -> Option<&'static str> {
+    let reference = comparison_run(state)?;
     if reference.summary.truncated.is_some() || state.runs.summary()?.truncated.is_some() {
         Some("A run was cut short, so the two runs cannot be compared.")
     } else if reference.seed != state.seed() && *reference.design == **state.design() {
@@ -145,12 +145,12 @@ pub(crate) fn incomparable(state: &State) -> Option<&'static str> {
 
 /// The ids of the metrics that were shown when the current step began.
 fn initial_metrics(state: &State) -> Vec<String> {
-    if let Some(answer) = state.findings.opening(&state.settings) {
+    if let Some(answer) = state.findings.first_of_step(&state.settings) {
         return answer.0.brief.metrics.clone();
     }
     // Prefer the comparison run, so that a link to a repaired design shows the SLO that failed before the repair.
-    let reference_summary = compared(state).map(|reference| &reference.summary);
-    let step = state.settings.position().step.try_index();
+    let reference_summary = comparison_run(state).map(|reference| &reference.summary);
+    let step = state.settings.lesson_position().step.step_index();
     reference_summary
         .or(state.runs.summary())
         .map_or_else(Vec::new, |summary| {
@@ -159,22 +159,22 @@ fn initial_metrics(state: &State) -> Vec<String> {
 }
 
 /// The ids of the metrics to show by default, starting with the headline metric.
-pub(super) fn metrics(state: &State) -> Vec<String> {
+pub(super) fn default_metric_ids(state: &State) -> Vec<String> {
     if state.race.is_active() {
         return [
             &state.lesson.highlighted()[..],
-            state.race.metric(),
+            state.race.headline_metric(),
             &state.outline().tiles,
         ]
         .concat();
     }
-    let adopted = state.findings.adopted.as_ref();
+    let adopted = state.findings.displayed.as_ref();
     let adopted = adopted.filter(|answer| is_for_current_step(answer, &state.settings));
     adopted.map_or_else(|| initial_metrics(state), |answer| answer.1.metrics.clone())
 }
 
 /// The key of the finding that the page needs, once its runs are complete. In a race, the finding is for the design with the worst headline metric.
-pub(crate) fn wanted(state: &State) -> Option<FindingKey> {
+pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
     let State {
         findings,
         race,
@@ -182,18 +182,19 @@ pub(crate) fn wanted(state: &State) -> Option<FindingKey> {
         settings,
         ..
     } = state;
-    let reference = compared(state).filter(|_| incomparable(state).is_none());
+    let reference = comparison_run(state).filter(|_| incomparable_reason(state).is_none());
     let is_final = runs.is_current()
         && !runs.is_preview()
         && !state.edits.is_busy()
         && !race.is_pending(settings);
-    let is_in_step = settings.position().step.try_index().is_some() && !state.workspace.is_open();
+    let is_in_step =
+        settings.lesson_position().step.step_index().is_some() && !state.workspace.is_open();
     let is_needed =
         reference.is_some() || is_in_step || state.view.is_simple() || state.stage().shows_figure();
     if !is_final || !(is_needed || may_have_caveats(state)) {
         return None;
     }
-    let (mut run, mut variant) = (runs.shown(), None);
+    let (mut run, mut variant) = (runs.shown_id(), None);
     let mut metrics = state
         .view
         .options()
@@ -215,16 +216,18 @@ pub(crate) fn wanted(state: &State) -> Option<FindingKey> {
         (run, variant) = (results[index].run, Some(index as u32));
     }
     let is_later_run = findings
-        .opening(settings)
+        .first_of_step(settings)
         .is_some_and(|answer| answer.0.run != run);
     let figure = state
         .figures
-        .chosen()
-        .or(findings.figure(settings).filter(|_| is_later_run));
+        .chosen_id()
+        .or(findings.suggested_figure(settings).filter(|_| is_later_run));
     let brief = Brief {
         metrics,
         figure: figure.map(str::to_owned),
-        ..state.playback.brief(settings.position().step)
+        ..state
+            .playback
+            .finding_constraints(settings.lesson_position().step)
     };
     Some(FindingKey {
         run,
@@ -240,22 +243,22 @@ pub(crate) fn request(state: &State, key: FindingKey) -> FindingRequest {
         run: (state.design().text().to_owned(), state.seed()),
         before: key
             .before
-            .and(compared(state))
+            .and(comparison_run(state))
             .map(|reference| (reference.design.text().to_owned(), reference.seed)),
         key,
     }
 }
 
 /// The message to send to the findings after an action, if any. No finding is adopted during a drag, because that could change the layout.
-pub(super) fn due(state: &State) -> Option<FindingsMessage> {
+pub(super) fn follow_up_message(state: &State) -> Option<FindingsMessage> {
     let findings = &state.findings;
     if state.workspace.is_open() {
         return findings
-            .opening
+            .first_of_step
             .is_some()
             .then_some(FindingsMessage::Forget);
     }
-    let is_new = findings.latest != findings.adopted || state.playback.is_provisional();
+    let is_new = findings.latest != findings.displayed || state.playback.is_loop_provisional();
     let (key, finding) = &**findings
         .latest
         .as_ref()
@@ -264,5 +267,5 @@ pub(super) fn due(state: &State) -> Option<FindingsMessage> {
     let is_on_screen = key.brief.step.is_some()
         || finding.clip.has_slow_motion() && state.stage().wanted_figure() == finding.figure;
     let moves_cursor = state.view.is_simple() || is_on_screen && !state.needs_panel();
-    (wanted(state)? == *key).then_some(FindingsMessage::Adopt { moves_cursor })
+    (wanted_key(state)? == *key).then_some(FindingsMessage::Adopt { moves_cursor })
 }

@@ -3,7 +3,7 @@
 use netsplit_base::panel::StateTable;
 use netsplit_session::session::Opened;
 
-use super::change::Rename;
+use super::change::NodeRename;
 use super::opening::view_param;
 use super::runs::Runs;
 use crate::ui::shared::Shared;
@@ -69,11 +69,11 @@ pub(crate) struct Inspector {
 pub(super) enum InspectorMessage {
     Select(Option<Selection>),
     Tables(u32, Vec<StateTable>),
-    Rename(Rename),
+    Rename(NodeRename),
 }
 
 impl Inspector {
-    pub(super) fn of(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &Opened) -> Self {
         Self {
             selection: view_param(link, "select").map(Selection::named),
             state_tables: None,
@@ -102,7 +102,7 @@ impl Inspector {
     }
 
     /// Index of the node that is selected, or that the selected process belongs to.
-    pub(crate) fn node(&self, runs: &Runs) -> Option<u32> {
+    pub(crate) fn selected_node_index(&self, runs: &Runs) -> Option<u32> {
         let topology = &runs.summary()?.topology;
         match self.selection.as_ref()? {
             Selection::Node(name) => {

@@ -10,14 +10,14 @@ use super::{State, Step};
 
 impl State {
     /// The pages of the introduction, if the screen can show them.
-    pub(crate) fn introduction(&self) -> &[(String, Clip)] {
+    pub(crate) fn introduction_pages(&self) -> &[(String, Clip)] {
         let (settings, view) = (&self.settings, &self.view);
         let applies = settings.lab().is_some()
-            && settings.position().step == Step::Introduction(0)
+            && settings.lesson_position().step == Step::Introduction(0)
             && view.is_simple()
             && !view.is_embed()
-            && self.figures.chosen().is_none()
-            && self.playback.fault().is_none()
+            && self.figures.chosen_id().is_none()
+            && self.playback.injected_fault().is_none()
             && self.seed() == DEFAULT_SEED
             && !settings.is_changed();
         if applies {
@@ -29,20 +29,20 @@ impl State {
 }
 
 fn page_at_cursor(state: &State) -> Option<usize> {
-    let mut pages = state.introduction().iter();
+    let mut pages = state.introduction_pages().iter();
     pages.position(|(_, clip)| (clip.range.0..clip.range.1).contains(&state.playback.cursor()))
 }
 
 /// The message that opens the introduction for a link. A link that names only a lab opens the first page; a link with a playback time opens the page
 /// that covers that time.
-pub(super) fn opening(state: &State, link: &Opened) -> Option<PlaybackMessage> {
+pub(super) fn opening_message(state: &State, link: &Opened) -> Option<PlaybackMessage> {
     let has_default_view = link.second.is_none()
         && link.window.is_none()
         && link
             .view
             .iter()
             .all(|(name, _)| name == FOLLOW || name == "theme");
-    if !has_default_view || state.introduction().is_empty() {
+    if !has_default_view || state.introduction_pages().is_empty() {
         return None;
     }
     Some(match link.at {
@@ -52,7 +52,7 @@ pub(super) fn opening(state: &State, link: &Opened) -> Option<PlaybackMessage> {
 }
 
 /// Turns the page if an action has moved the cursor, and ends the introduction if no page applies.
-pub(super) fn due(state: &State) -> Option<PlaybackMessage> {
-    let (shown_page, cursor_page) = (state.playback.page()?, page_at_cursor(state));
+pub(super) fn page_turn_message(state: &State) -> Option<PlaybackMessage> {
+    let (shown_page, cursor_page) = (state.playback.introduction_page()?, page_at_cursor(state));
     (cursor_page != Some(shown_page)).then_some(PlaybackMessage::Page(cursor_page))
 }

@@ -14,10 +14,10 @@ use super::message::{
 };
 use super::opening::{linked_run, view_param};
 use super::panel::Panel;
-use super::position::Position;
+use super::position::LessonPosition;
 use super::runs::Runs;
 use super::settings::Settings;
-use super::target::{asks_for_click, preparation};
+use super::target::{asks_for_click, preparation_edit};
 use super::view::View;
 use super::{HistoryMode, Playback, Selection, Step, Tab};
 use crate::ui::shared::Shared;
@@ -36,7 +36,7 @@ pub enum Reveal {
 
 /// How the reader opened the scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Entry {
+pub(crate) struct EntryContext {
     /// True on the home page, whose URL names no scenario.
     pub is_home: bool,
     /// True in an embed that shows the story's steps.
@@ -53,14 +53,14 @@ pub(crate) struct Lesson {
     /// Ids of the metrics and verdicts that the current step highlights.
     highlighted: Shared<Vec<String>>,
     /// A counter of scroll requests, and the part of the page that the latest request scrolls to.
-    reveal: (u32, Reveal),
+    scroll_request: (u32, Reveal),
     /// The step that the link names, until it is entered.
-    linked: Option<Step>,
+    linked_step: Option<Step>,
 }
 
 pub(super) enum LessonMessage {
     /// Queues the first step of a scenario that has just opened.
-    Begin(Entry),
+    Begin(EntryContext),
     /// Goes to a step, but leaves its main change for the user to make. An embed does so only if that change is a click in the figure.
     Approach(Step),
     /// Enters a step with this design. If the step waits for the user's change, the last field is the design after that change.
@@ -79,24 +79,24 @@ pub(super) enum LessonMessage {
 }
 
 impl Lesson {
-    pub(super) fn of(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &Opened) -> Self {
         Self {
             outline: linked_run(link).0.outline.clone().into(),
             highlighted: Shared::default(),
             // The Charts tab needs no scroll request, because a linked chart scrolls itself into view.
-            reveal: match Panel::linked_tab(link) {
+            scroll_request: match Panel::linked_tab(link) {
                 Tab::Charts => (0, Reveal::Results),
                 _ => (1, Reveal::Panel),
             },
-            linked: view_param(link, "step")
+            linked_step: view_param(link, "step")
                 .or(view_param(link, IN_STEP))
-                .and_then(Step::numbered),
+                .and_then(Step::parse_number),
         }
     }
 
     pub(super) fn reopened(&self, link: &Opened) -> Self {
-        let mut lesson = Self::of(link);
-        lesson.reveal.0 = self.reveal.0 + 1;
+        let mut lesson = Self::for_link(link);
+        lesson.scroll_request.0 = self.scroll_request.0 + 1;
         lesson
     }
 
@@ -121,16 +121,18 @@ impl Lesson {
                 };
                 effects![EditsMessage::Enqueue(match step {
                     Step::Try(index) if waits_for_user => PendingChange::Approach(index),
-                    _ => PendingChange::step(step, settings.design()),
+                    _ => PendingChange::go_to_step(step, settings.design()),
                 })]
             }
             LessonMessage::Enter(step, design, goal) => {
-                let position = settings.position().entering(step, &design, goal);
-                self.enter(position, design, playback, view)
+                let position = settings.lesson_position().entering(step, &design, goal);
+                self.enter_step(position, design, playback, view)
             }
             LessonMessage::Resume(step, step_design) => {
                 let (design, has_sender_change) = (settings.design(), view.options().shows_change);
-                let mut position = settings.position().entering(step, &step_design, None);
+                let mut position = settings
+                    .lesson_position()
+                    .entering(step, &step_design, None);
                 // The sender's step began with the link's settings, unless the sender has changed something since.
                 let start_design = if has_sender_change {
                     &position.base
@@ -139,22 +141,22 @@ impl Lesson {
                 };
                 position.prepared =
                     (!view.is_embed() && **design != *step_design).then(|| start_design.clone());
-                self.enter(position, design.clone(), playback, view)
+                self.enter_step(position, design.clone(), playback, view)
             }
-            LessonMessage::EnterDefault(step) => match (settings.position().step, step) {
+            LessonMessage::EnterDefault(step) => match (settings.lesson_position().step, step) {
                 (Step::Introduction(from), Step::Introduction(to)) if from != to => effects![
                     SettingsMessage::TurnPage(step),
                     LessonMessage::Reveal(Reveal::Results)
                 ],
                 _ => effects![LessonMessage::Enter(
                     step,
-                    settings.position().base.clone(),
+                    settings.lesson_position().base.clone(),
                     None
                 )],
             },
-            LessonMessage::Show(shown) => show(shown),
+            LessonMessage::Show(shown) => effects_to_show(shown),
             LessonMessage::Refresh => {
-                self.refresh(settings);
+                self.refresh_outline(settings);
                 effects![PanelMessage::AwaitVerdict(None)]
             }
             LessonMessage::RunArrived => {
@@ -162,7 +164,7 @@ impl Lesson {
                 Effects::new()
             }
             LessonMessage::Reveal(target) => {
-                self.reveal = (self.reveal.0 + 1, target);
+                self.scroll_request = (self.scroll_request.0 + 1, target);
                 Effects::new()
             }
         }
@@ -170,11 +172,11 @@ impl Lesson {
 
     fn first_change(
         &mut self,
-        entry: Entry,
+        entry: EntryContext,
         settings: &Settings,
         view: &View,
     ) -> Option<PendingChange> {
-        if let Some(Step::Try(index)) = self.linked {
+        if let Some(Step::Try(index)) = self.linked_step {
             return Some(
                 if entry.step_replaces_settings && view.options().tried.is_some() {
                     PendingChange::Amend(Intention::Try(index), HistoryMode::Push)
@@ -191,33 +193,33 @@ impl Lesson {
             && !self.outline.tries.is_empty()
             && !settings.is_changed()
         {
-            self.linked = Some(Step::Try(0));
-            return Some(PendingChange::step(Step::Try(0), settings.design()));
+            self.linked_step = Some(Step::Try(0));
+            return Some(PendingChange::go_to_step(Step::Try(0), settings.design()));
         }
         // The home page is the first lab without its first fault, which the reader then causes.
-        let base = settings.position().base.clone();
+        let base = settings.lesson_position().base.clone();
         (entry.is_home && view.is_simple() && settings.lab() == Some(DEFAULT_LAB)).then_some(
             PendingChange::Prepare(Step::Introduction(0), base, Intention::Remove(0)),
         )
     }
 
     /// Enters a step, and applies its playback time and views. A time or view that the link specifies takes precedence.
-    fn enter(
+    fn enter_step(
         &mut self,
-        position: Position,
+        position: LessonPosition,
         design: Shared<Design>,
         playback: &Playback,
         view: &View,
     ) -> Effects {
-        let (entered_step, is_linked) = (position.step, self.linked.take().is_some());
-        let index = position.step.try_index();
+        let (entered_step, is_linked) = (position.step, self.linked_step.take().is_some());
+        let index = position.step.step_index();
         let step = index
             .and_then(|index| self.outline.tries.get(index as usize))
             .cloned();
-        self.highlight(step.as_ref());
+        self.set_highlights(step.as_ref());
         let has_no_settings = index.is_some() && !position.step.has_settings(&design);
         let reference_edit =
-            preparation(&design, position.step).filter(|_| *design == *position.described);
+            preparation_edit(&design, position.step).filter(|_| *design == *position.described);
         let mut effects = effects![SettingsMessage::EnterStep(position, design)];
         effects.extend(reference_edit.map(|edit| ComparisonMessage::StepDone(edit).into()));
         // A step without settings restores the defaults. That change is not the step's subject, so do not compare with the previous run.
@@ -227,7 +229,7 @@ impl Lesson {
         if !is_linked {
             effects.extend(self.close_views(view));
         }
-        if !is_linked || self.reveal.1 == Reveal::Results {
+        if !is_linked || self.scroll_request.1 == Reveal::Results {
             effects.push(LessonMessage::Reveal(Reveal::Results).into());
         }
         let views = step.map_or_else(Effects::new, |step| open_views(step, view));
@@ -254,7 +256,7 @@ impl Lesson {
         ]
     }
 
-    fn highlight(&mut self, step: Option<&Offer>) {
+    fn set_highlights(&mut self, step: Option<&Offer>) {
         let mut ids = Vec::new();
         for shown in step.iter().flat_map(|step| &step.shows) {
             if let Shown::Metric(id) | Shown::Verdict(id) = shown {
@@ -267,12 +269,12 @@ impl Lesson {
     }
 
     /// Copies the outline from the design, but keeps the old cues, because the previous run is still on screen.
-    fn refresh(&mut self, settings: &Settings) {
+    fn refresh_outline(&mut self, settings: &Settings) {
         let mut outline = (*settings.design().outline).clone();
         outline.cues.clone_from(&self.outline.cues);
         outline.slow_motion.clone_from(&self.outline.slow_motion);
         self.set_outline(outline);
-        self.highlight(settings.current_try());
+        self.set_highlights(settings.current_step());
     }
 
     /// Updates the cues for a run that has just arrived.
@@ -307,13 +309,13 @@ impl Lesson {
         &self.highlighted
     }
 
-    pub(crate) fn reveal(&self) -> (u32, Reveal) {
-        self.reveal
+    pub(crate) fn scroll_request(&self) -> (u32, Reveal) {
+        self.scroll_request
     }
 
     /// True while the step that the link names is pending.
-    pub(super) fn is_linked(&self) -> bool {
-        self.linked.is_some()
+    pub(super) fn has_linked_step(&self) -> bool {
+        self.linked_step.is_some()
     }
 }
 
@@ -336,11 +338,11 @@ fn open_views(step: Offer, view: &View) -> Effects {
     let figure = step.figure.map(|id| figure_message(id).into());
     figure
         .into_iter()
-        .chain(other_views.into_iter().flat_map(show))
+        .chain(other_views.into_iter().flat_map(effects_to_show))
         .collect()
 }
 
-fn show(shown: Shown) -> Effects {
+fn effects_to_show(shown: Shown) -> Effects {
     match shown {
         Shown::Metric(_) => Effects::new(),
         Shown::Verdict(id) => effects![PanelMessage::AwaitVerdict(Some(id))],

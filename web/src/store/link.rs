@@ -33,21 +33,21 @@ impl<'a> Links<'a> {
     }
 
     /// The relative URL for the address bar, which restores the page after a reload.
-    pub(crate) fn address_bar(self) -> String {
+    pub(crate) fn address_bar_url(self) -> String {
         let mut params = self.view_params();
         params.extend(self.step_param());
         params.extend(self.comparison_params(true));
-        self.relative(true, &params)
+        self.relative_url(true, &params)
     }
 
     /// The absolute URL for another reader. If `has_view` is true, it includes the view and the cursor.
-    pub(crate) fn shared(self, has_view: bool) -> String {
-        address::absolute(&self.shared_relative(has_view))
+    pub(crate) fn share_url(self, has_view: bool) -> String {
+        address::absolute(&self.relative_share_url(has_view))
     }
 
     /// The relative URL for another reader. It opens in the simple view, unless the sender has chosen Explore or is using a feature that needs
     /// Explore.
-    pub(crate) fn shared_relative(self, has_view: bool) -> String {
+    pub(crate) fn relative_share_url(self, has_view: bool) -> String {
         let State {
             view,
             panel,
@@ -71,25 +71,25 @@ impl<'a> Links<'a> {
         }
         params.extend(self.step_param());
         params.extend(self.comparison_params(keeps_pin));
-        self.relative(has_view, &params)
+        self.relative_url(has_view, &params)
     }
 
     /// The absolute URL of an embed with these options. As in an embedded block, a comparison is included only if its run is pinned.
-    pub(crate) fn embedded(self, has_view: bool, options: &[(&str, String)]) -> String {
+    pub(crate) fn embed_url(self, has_view: bool, options: &[(&str, String)]) -> String {
         let mut params = self.embed_params(has_view, options);
         params.extend(self.step_param().filter(|_| options.is_empty()));
         if self.state.comparison.is_pinned() {
             params.extend(self.comparison_params(true));
         }
-        address::absolute(&self.relative(has_view, &params))
+        address::absolute(&self.relative_url(has_view, &params))
     }
 
     /// The absolute URL inside a downloaded file: an embed with the step and the comparison.
-    pub(crate) fn standalone(self, has_view: bool, options: &[(&str, String)]) -> String {
+    pub(crate) fn standalone_url(self, has_view: bool, options: &[(&str, String)]) -> String {
         let mut params = self.embed_params(has_view, options);
         params.extend(self.step_param());
         params.extend(self.comparison_params(true));
-        address::absolute(&self.relative(has_view, &params))
+        address::absolute(&self.relative_url(has_view, &params))
     }
 
     fn embed_params(self, has_view: bool, options: &[(&str, String)]) -> Vec<Param> {
@@ -104,22 +104,22 @@ impl<'a> Links<'a> {
             .collect()
     }
 
-    fn relative(self, has_time: bool, params: &[Param]) -> String {
+    fn relative_url(self, has_time: bool, params: &[Param]) -> String {
         // Round up, so that the link includes the event at the cursor.
         let at = (self.state.playback.cursor() * 1e6 - 1e-4).ceil() / 1e6;
         let at = (has_time && self.include_time()).then_some(at);
         let (playback, mut params) = (&self.state.playback, params.to_vec());
         let fault = playback
-            .fault()
+            .injected_fault()
             .filter(|_| has_time && self.state.view.is_simple());
         params.extend(fault.map(|fault| param(ACTED, &write_acted(fault))));
         params.extend(
-            at.and(playback.followed())
+            at.and(playback.followed_request())
                 .map(|request| param(FOLLOW, &write_follow(request))),
         );
         self.state
             .address
-            .stem()
+            .link_prefix()
             .address(self.state.seed(), at, &params)
     }
 
@@ -128,7 +128,7 @@ impl<'a> Links<'a> {
         let state = self.state;
         let Some((run, encoded)) = state
             .comparison
-            .reference()
+            .reference_run()
             .zip(state.address.encoded_reference())
         else {
             return Vec::new();
@@ -149,27 +149,28 @@ impl<'a> Links<'a> {
     /// True if links should include the playback time: the user has paused, or evidence has moved the cursor in Explore.
     pub(crate) fn include_time(self) -> bool {
         let State { playback, view, .. } = self.state;
-        let shows_evidence = !view.is_simple() && playback.seeks() > 0 && self.state.needs_panel();
+        let shows_evidence =
+            !view.is_simple() && playback.seek_count() > 0 && self.state.needs_panel();
         !playback.is_playing() && (playback.is_held() || shows_evidence)
     }
 
     /// The worker request that encodes the current settings.
-    pub(crate) fn request(self) -> Reading {
+    pub(crate) fn encode_request(self) -> Reading {
         Reading::Link {
-            run: self.state.runs.newest(),
-            wanted: self.compared_with(self.state.comparison.reference()),
+            run: self.state.runs.newest_id(),
+            wanted: self.link_request(self.state.comparison.reference_run()),
         }
     }
 
     /// A link request for the current design and its pinned baseline.
-    pub(crate) fn with_baseline(self) -> WantedLink {
-        self.compared_with(self.state.comparison.baseline())
+    pub(crate) fn baseline_link_request(self) -> WantedLink {
+        self.link_request(self.state.comparison.baseline())
     }
 
-    fn compared_with(self, baseline: Option<&Shared<Baseline>>) -> WantedLink {
+    fn link_request(self, baseline: Option<&Shared<Baseline>>) -> WantedLink {
         WantedLink {
             baseline: baseline.map(|run| (run.design.text().to_owned(), run.seed)),
-            ..self.state.settings.wanted_link()
+            ..self.state.settings.link_request()
         }
     }
 
@@ -177,7 +178,7 @@ impl<'a> Links<'a> {
     fn step_param(self) -> Option<Param> {
         let settings = &self.state.settings;
         let is_applied = settings.lab().is_some() && settings.has_step_settings();
-        let number = (settings.try_index()? + 1).to_string();
+        let number = (settings.step_index()? + 1).to_string();
         Some(param(if is_applied { "step" } else { IN_STEP }, &number))
     }
 
@@ -192,7 +193,7 @@ impl<'a> Links<'a> {
         let step_figure = self
             .state
             .settings
-            .current_try()
+            .current_step()
             .and_then(|step| step.figure.as_deref());
         let figure = match selection {
             Some(_) => stage.linked_figure(Some(DIAGRAM)),
@@ -214,7 +215,7 @@ impl<'a> Links<'a> {
             ("select", selection.map(Selection::name)),
             ("proof", verdict.map(|verdict| verdict.id())),
             ("stretch", range.as_deref()),
-            ("chart", panel.chart().filter(|_| shows_charts)),
+            ("chart", panel.linked_chart().filter(|_| shows_charts)),
             ("figure", figure),
         ];
         params

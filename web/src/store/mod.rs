@@ -49,7 +49,7 @@ pub use errors::LoadError;
 pub use evidence::{EvidenceAction, EvidenceView, OpenVerdict, SLO_KEY_PREFIX, Window};
 pub use faults::{FaultList, PART_SLIDERS, plain_control};
 pub use inspector::Selection;
-pub(crate) use lesson::Entry;
+pub(crate) use lesson::EntryContext;
 pub use lesson::Reveal;
 pub(crate) use opening::Environment;
 pub use playback::Playback;
@@ -64,7 +64,7 @@ pub(crate) use view::Preferences;
 pub(crate) type Dispatch = yew::UseReducerDispatcher<State>;
 
 /// The state with its dispatcher.
-pub(crate) type Handle = yew::UseReducerHandle<State>;
+pub(crate) type StateHandle = yew::UseReducerHandle<State>;
 
 /// Milliseconds after the last move at which a slider or the cursor counts as settled.
 pub(crate) const DEBOUNCE_MS: u32 = 250;
@@ -76,7 +76,7 @@ pub struct State {
     pub playback: Playback,
     pub(crate) address: address::Address,
     pub(crate) comparison: comparison::Comparison,
-    pub(crate) edits: edits::Edits,
+    pub(crate) edits: edits::PendingEdits,
     pub(crate) errors: errors::Errors,
     pub(crate) figures: figure::Figures,
     pub(crate) findings: finding::Findings,

@@ -6,7 +6,7 @@ use netsplit_session::session::{Design, Opened};
 
 use super::address::Address;
 use super::comparison::Comparison;
-use super::edits::Edits;
+use super::edits::PendingEdits;
 use super::errors::Errors;
 use super::figure::Figures;
 use super::finding::Findings;
@@ -23,13 +23,13 @@ use super::sliders::Sliders;
 use super::study::Studies;
 use super::view::View;
 use super::workspace::Workspace;
-use super::{Entry, HistoryMode, LoadError, Playback, Preferences, State};
+use super::{EntryContext, HistoryMode, LoadError, Playback, Preferences, State};
 
 /// The facts that the browser and the hosting page supply at start-up.
 #[derive(Default)]
 pub(crate) struct Environment {
     pub preferences: Preferences,
-    pub entry: Entry,
+    pub entry: EntryContext,
     pub race: Race,
     /// The lab that could not be fetched.
     pub missing: Option<LoadError>,
@@ -57,7 +57,7 @@ impl State {
             race: environment.race,
             ..Self::new(link, environment.preferences)
         };
-        let mut effects = state.begin(link, environment.entry);
+        let mut effects = state.start_features(link, environment.entry);
         effects.extend(
             environment
                 .missing
@@ -65,7 +65,7 @@ impl State {
         );
         effects.push(EditsMessage::Advance.into());
         for effect in effects {
-            state.send(effect);
+            state.deliver_with_effects(effect);
         }
         state
     }
@@ -73,30 +73,30 @@ impl State {
     fn new(link: &Opened, preferences: Preferences) -> Self {
         Self {
             address: Address::default(),
-            comparison: Comparison::of(link),
-            edits: Edits::default(),
-            errors: Errors::of(link),
-            figures: Figures::of(link),
+            comparison: Comparison::for_link(link),
+            edits: PendingEdits::default(),
+            errors: Errors::for_link(link),
+            figures: Figures::for_link(link),
             findings: Findings::default(),
-            inspector: Inspector::of(link),
-            lesson: Lesson::of(link),
-            panel: Panel::of(link),
-            playback: Playback::of(link),
+            inspector: Inspector::for_link(link),
+            lesson: Lesson::for_link(link),
+            panel: Panel::for_link(link),
+            playback: Playback::for_link(link),
             race: Race::default(),
             runs: Runs::starting_at(1),
-            settings: Settings::of(link, 0),
+            settings: Settings::for_link(link, 0),
             sliders: Sliders::default(),
             studies: Studies::default(),
-            view: View::of(link, preferences),
+            view: View::for_link(link, preferences),
             workspace: Workspace::default(),
         }
     }
 
     /// Opens another scenario. Each feature decides what it keeps.
     pub(super) fn reopen(&mut self, link: &Opened, mode: HistoryMode) -> Effects {
-        let first_run = self.runs.newest() + 1;
+        let first_run = self.runs.newest_id() + 1;
         *self = Self {
-            address: Address::reopened(link, mode),
+            address: Address::for_opened_link(link, mode),
             edits: self.edits.reopened(),
             lesson: self.lesson.reopened(link),
             playback: self.playback.reopened(link),
@@ -107,20 +107,20 @@ impl State {
             workspace: self.workspace.reopened(link),
             ..Self::new(link, Preferences::default())
         };
-        self.begin(link, Entry::default())
+        self.start_features(link, EntryContext::default())
     }
 
     /// Chooses between the simple view and Explore, and then returns the start-up effects, which depend on that choice.
-    fn begin(&mut self, link: &Opened, entry: Entry) -> Effects {
+    fn start_features(&mut self, link: &Opened, entry: EntryContext) -> Effects {
         let needs_panel = self.needs_panel();
         let needs_explore =
             needs_panel || view_param(link, "tab").is_some() || self.comparison.is_pinned();
-        self.send(ViewMessage::Begin { needs_explore }.into());
+        self.deliver_with_effects(ViewMessage::Begin { needs_explore }.into());
         let mut effects = effects![
             PlaybackMessage::Begin { needs_panel },
             LessonMessage::Begin(entry)
         ];
-        effects.extend(super::introduction::opening(self, link).map(Into::into));
+        effects.extend(super::introduction::opening_message(self, link).map(Into::into));
         effects
     }
 }

@@ -16,11 +16,11 @@ const MAX_SCENARIO_CONTROLS: usize = 3;
 
 /// The view options of a link.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Options {
+pub(crate) struct ViewOptions {
     /// True in an embed, which has no header and no Explore.
     pub is_embed: bool,
     /// Which of the figure, diagram and charts are shown.
-    pub pictures: Pictures,
+    pub pictures: PictureLayout,
     /// Ids of the metrics to show; `None` for the defaults.
     pub tiles: Option<Vec<String>>,
     /// The index of the lesson step to apply on load.
@@ -36,13 +36,13 @@ pub(crate) struct Options {
     /// True if the link carries the run before the sender's last change.
     pub shows_change: bool,
     /// Names of the controls that the link sets.
-    changed: Vec<String>,
+    changed_controls: Vec<String>,
     /// True if the link has a `figure`.
     names_figure: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) enum Pictures {
+pub(crate) enum PictureLayout {
     /// The figure, or the diagram where the scenario has none.
     #[default]
     Figure,
@@ -52,51 +52,51 @@ pub(crate) enum Pictures {
     Charts,
 }
 
-impl Options {
+impl ViewOptions {
     /// Reads the options from a link's view parameters.
     pub(crate) fn read(link: &Opened) -> Self {
         let value = |name| view_param(link, name);
-        let list = |names: &str| {
+        let parse_names = |names: &str| {
             let names = names.split(',').filter(|name| !name.is_empty());
             names.map(ToOwned::to_owned).collect()
         };
         Self {
             is_embed: value("embed") == Some("1"),
             pictures: match value("view") {
-                Some("diagram") => Pictures::Diagram,
-                Some("charts") => Pictures::Charts,
-                Some("both") => Pictures::Both,
-                _ => Pictures::Figure,
+                Some("diagram") => PictureLayout::Diagram,
+                Some("charts") => PictureLayout::Charts,
+                Some("both") => PictureLayout::Both,
+                _ => PictureLayout::Figure,
             },
-            tiles: value("tiles").map(list),
+            tiles: value("tiles").map(parse_names),
             tried: value("step").and_then(|number| number.parse::<u32>().ok()?.checked_sub(1)),
-            controls: value("controls").map(list),
+            controls: value("controls").map(parse_names),
             theme: value("theme").and_then(Theme::named),
             autoplay: value("autoplay").map(|word| word == "1"),
             window: link.window,
             shows_change: value(CHANGED_FROM).is_some(),
-            changed: changed_controls(&linked_run(link).0),
+            changed_controls: changed_controls(&linked_run(link).0),
             names_figure: value("figure").is_some(),
         }
     }
 
     /// The options for embedding a design whose link has no view settings.
-    pub(crate) fn of(design: &Design) -> Self {
+    pub(crate) fn for_design(design: &Design) -> Self {
         Self {
             is_embed: true,
-            changed: changed_controls(design),
+            changed_controls: changed_controls(design),
             ..Self::default()
         }
     }
 
     /// True if the link sets no control and no step, so that the scenario's question applies.
     pub(crate) fn is_unchanged(&self) -> bool {
-        self.changed.is_empty() && self.tried.is_none()
+        self.changed_controls.is_empty() && self.tried.is_none()
     }
 
     /// False if the link asks for the architecture diagram.
     pub(crate) fn allows_figure(&self) -> bool {
-        self.pictures != Pictures::Diagram || self.names_figure
+        self.pictures != PictureLayout::Diagram || self.names_figure
     }
 
     /// The controls to show: the step's controls in `shown`, followed by the controls that the link lists. If the link has no list, the controls that
@@ -130,7 +130,7 @@ impl Options {
         // An embedded custom design shows more of its own controls, because its author chose them for the reader.
         let is_custom_embed = self.is_embed && !is_lab;
         if shown.is_empty() || is_custom_embed {
-            let link_controls = named_controls(design, &self.changed);
+            let link_controls = named_controls(design, &self.changed_controls);
             let mut initial_controls = opening_controls(
                 design,
                 if is_custom_embed {
@@ -188,7 +188,8 @@ mod tests {
 
     fn shown_controls(query: &str) -> Vec<String> {
         let link = Opened::of(&Link::open(&format!("lab=start&{query}"), "")).unwrap();
-        let controls = Options::read(&link).shown_controls(&link.first.0, Vec::new(), &[], true);
+        let controls =
+            ViewOptions::read(&link).shown_controls(&link.first.0, Vec::new(), &[], true);
         controls
             .iter()
             .map(|control| control.name.clone())
@@ -230,9 +231,9 @@ mod tests {
             "lab=start&embed=1&view=charts&controls=rate,latency&theme=dark&from=10s&tiles=p99&step=2",
             "",
         );
-        let embed = Options::read(&Opened::of(&link).unwrap());
+        let embed = ViewOptions::read(&Opened::of(&link).unwrap());
         assert!(embed.is_embed && embed.autoplay.is_none());
-        assert_eq!(embed.pictures, Pictures::Charts);
+        assert_eq!(embed.pictures, PictureLayout::Charts);
         assert_eq!(embed.theme, Some(Theme::Dark));
         assert_eq!(embed.window, Some((10.0, f64::INFINITY)));
         assert_eq!(

@@ -27,7 +27,7 @@ pub(crate) struct Panel {
     /// The active tab.
     tab: Tab,
     /// Id of the chart that the link points to.
-    chart: Option<String>,
+    linked_chart: Option<String>,
     /// The event log lines around the playback cursor.
     log: Shared<Vec<LogLine>>,
     log_filter: Sought,
@@ -37,7 +37,7 @@ pub(crate) struct Panel {
     /// The latency breakdown, with its run number.
     breakdown: Option<(u32, Shared<Explanation>)>,
     /// Selects the requests that are shown as waterfalls.
-    requests: WantedRequests,
+    traced_requests: WantedRequests,
 }
 
 /// The run and the cursor that the tabs show.
@@ -76,11 +76,11 @@ pub(super) enum PanelMessage {
 }
 
 impl Panel {
-    pub(super) fn of(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &Opened) -> Self {
         let window = link.stretch.map(|(from, to)| Window::Between(from, to));
         Self {
             tab: Self::linked_tab(link),
-            chart: view_param(link, "chart").map(str::to_owned),
+            linked_chart: view_param(link, "chart").map(str::to_owned),
             log: Shared::default(),
             log_filter: Sought::default(),
             evidence: EvidenceView {
@@ -89,7 +89,7 @@ impl Panel {
             },
             pending_verdict: view_param(link, "proof").map(str::to_owned),
             breakdown: None,
-            requests: WantedRequests::default(),
+            traced_requests: WantedRequests::default(),
         }
     }
 
@@ -113,10 +113,10 @@ impl Panel {
                 self.tab = Tab::Charts;
                 return self.open_verdict(None);
             }
-            PanelMessage::ForgetChart => self.chart = None,
+            PanelMessage::ForgetChart => self.linked_chart = None,
             PanelMessage::FilterLog(filter) => self.log_filter = filter,
             PanelMessage::TraceRequests(requests) => {
-                (self.requests, self.tab) = (requests, Tab::Latencies);
+                (self.traced_requests, self.tab) = (requests, Tab::Latencies);
             }
             PanelMessage::Evidence(action) => {
                 return self.apply_evidence_action(action, cursor, context.duration);
@@ -136,12 +136,12 @@ impl Panel {
             }
             PanelMessage::OpenPending => {
                 let mut effects = self.open_pending_verdict(context);
-                effects.extend(self.check_chart(context.runs));
+                effects.extend(self.check_linked_chart(context.runs));
                 return effects;
             }
             PanelMessage::RunArrived { previous } => {
                 if let Some(summary) = context.runs.summary() {
-                    self.evidence = std::mem::take(&mut self.evidence).renewed(
+                    self.evidence = std::mem::take(&mut self.evidence).for_new_run(
                         previous.as_deref(),
                         summary,
                         cursor,
@@ -282,10 +282,10 @@ impl Panel {
     }
 
     /// Reports a chart that the link names and the run lacks.
-    fn check_chart(&mut self, runs: &Runs) -> Option<Message> {
+    fn check_linked_chart(&mut self, runs: &Runs) -> Option<Message> {
         let charts = &runs.summary()?.charts;
         let id = self
-            .chart
+            .linked_chart
             .take_if(|id| charts.iter().all(|chart| chart.id != *id))?;
         let id = shorten(&id);
         let problem =
@@ -297,8 +297,8 @@ impl Panel {
         self.tab
     }
 
-    pub(crate) fn chart(&self) -> Option<&str> {
-        self.chart.as_deref()
+    pub(crate) fn linked_chart(&self) -> Option<&str> {
+        self.linked_chart.as_deref()
     }
 
     pub(crate) fn log(&self) -> &Shared<Vec<LogLine>> {
@@ -313,8 +313,8 @@ impl Panel {
         &self.evidence
     }
 
-    pub(crate) fn requests(&self) -> WantedRequests {
-        self.requests
+    pub(crate) fn traced_requests(&self) -> WantedRequests {
+        self.traced_requests
     }
 
     /// The latency breakdown of a run, once it has arrived.
@@ -326,7 +326,7 @@ impl Panel {
     /// True if a tab, a chart or a verdict was chosen.
     pub(super) fn is_in_use(&self) -> bool {
         self.tab != Tab::Charts
-            || self.chart.is_some()
+            || self.linked_chart.is_some()
             || self.pending_verdict.is_some()
             || self.evidence.proof.is_some()
     }
@@ -349,7 +349,7 @@ impl Panel {
     }
 
     /// The id of an SLO or verdict that the run violates. The open verdict is preferred; otherwise this is the first violation.
-    pub(crate) fn violated(&self, runs: &Runs) -> Option<String> {
+    pub(crate) fn failed_check_id(&self, runs: &Runs) -> Option<String> {
         let violated_ids: Vec<_> = runs.summary()?.violated().collect();
         let open_id = self.evidence.proof.as_ref().map(|proof| proof.id());
         let violated_open_id = open_id.filter(|id| violated_ids.contains(id));

@@ -13,7 +13,7 @@ use super::{MAX_SPEED, MIN_SPEED, Step};
 use crate::ui::shared::Shared;
 
 /// The time of the last fault that the reader injected, and the request that the figure showed at that time.
-type ReaderFault = Option<(f64, Option<Focus>)>;
+type InjectedFault = Option<(f64, Option<Focus>)>;
 
 /// The state of playback. Times are simulated seconds.
 #[derive(Clone, PartialEq, Debug)]
@@ -21,11 +21,11 @@ pub struct Playback {
     /// The displayed time.
     cursor: f64,
     /// The time and description of the event last stepped to.
-    event: Option<(f64, String)>,
+    stepped_event: Option<(f64, String)>,
     /// Number of seeks. Each one restarts the player.
-    seeks: u32,
+    seek_count: u32,
     /// The part of the run that is played, if the link limits it.
-    window: Option<(f64, f64)>,
+    play_range: Option<(f64, f64)>,
     is_playing: bool,
     /// The user's playback speed, in simulated seconds per second.
     chosen_speed: Option<f64>,
@@ -33,14 +33,14 @@ pub struct Playback {
     clip: Shared<Clip>,
     /// The lesson step that the loop belongs to.
     step: Step,
-    progress: LoopState,
+    loop_state: LoopState,
     /// The page of the lab's introduction that `clip` belongs to.
-    page: Option<usize>,
-    fault: ReaderFault,
+    introduction_page: Option<usize>,
+    injected_fault: InjectedFault,
     /// The value of `fault` for each earlier list of faults, for undo and redo.
-    earlier_faults: Shared<Vec<(String, ReaderFault)>>,
+    earlier_faults: Shared<Vec<(String, InjectedFault)>>,
     /// The request that stays in the figure until the next seek, or until a finding's loop plays.
-    followed: Option<Focus>,
+    followed_request: Option<Focus>,
     /// The value of `seeks` when a paused view opened. Until the next seek, a finding may move the cursor to its evidence.
     seeks_at_rest: u32,
     /// True if the reader or the link has stopped playback at the cursor. Only then does a link include the time.
@@ -105,7 +105,7 @@ pub(super) enum PlaybackMessage {
 }
 
 impl Playback {
-    pub(super) fn of(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &Opened) -> Self {
         let fault = view_param(link, ACTED).and_then(read_acted);
         let (fault_time, drawn_request) = fault.filter(|_| link.at.is_none()).unzip();
         let brief = Brief {
@@ -115,18 +115,18 @@ impl Playback {
         };
         Self {
             cursor: link.at.or(fault_time).unwrap_or(link.first_moment),
-            event: None,
-            seeks: u32::from(link.at.is_some()),
-            window: link.window,
+            stepped_event: None,
+            seek_count: u32::from(link.at.is_some()),
+            play_range: link.window,
             is_playing: false,
             chosen_speed: None,
             clip: Shared::new(Clip::provisional(&linked_run(link).0, &brief)),
             step: Step::Introduction(0),
-            progress: LoopState::Provisional,
-            page: None,
-            fault,
+            loop_state: LoopState::Provisional,
+            introduction_page: None,
+            injected_fault: fault,
             earlier_faults: Shared::default(),
-            followed: view_param(link, FOLLOW)
+            followed_request: view_param(link, FOLLOW)
                 .and_then(read_follow)
                 .or(drawn_request.flatten()),
             seeks_at_rest: 0,
@@ -138,7 +138,7 @@ impl Playback {
     pub(super) fn reopened(&self, link: &Opened) -> Self {
         Self {
             chosen_speed: self.chosen_speed,
-            ..Self::of(link)
+            ..Self::for_link(link)
         }
     }
 
@@ -152,32 +152,40 @@ impl Playback {
         match message {
             PlaybackMessage::Begin { needs_panel } => return self.begin(needs_panel, design, view),
             // Keep the fault from a link when the link's step opens, because `present` would clear it.
-            PlaybackMessage::Present(step) if self.fault.is_some() && runs.summary().is_none() => {
+            PlaybackMessage::Present(step)
+                if self.injected_fault.is_some() && runs.summary().is_none() =>
+            {
                 self.step = step;
             }
-            PlaybackMessage::Present(step) => return self.present(step, design, view),
-            PlaybackMessage::Introduce(page) => return self.introduce(page, design, view),
+            PlaybackMessage::Present(step) => return self.present_step(step, design, view),
+            PlaybackMessage::Introduce(page) => {
+                return self.show_introduction_page(page, design, view);
+            }
             PlaybackMessage::Page(page) => self.set_page(page, design),
-            PlaybackMessage::Loop { .. } if self.page.is_some() => self.progress = LoopState::Found,
+            PlaybackMessage::Loop { .. } if self.introduction_page.is_some() => {
+                self.loop_state = LoopState::Found
+            }
             PlaybackMessage::Loop { clip, moves_cursor } => {
                 return self.adopt_loop(clip, moves_cursor, design, view);
             }
             PlaybackMessage::Fault(at, request) => return self.start_fault(at, request, design),
             PlaybackMessage::RecallFault => self.recall_fault(design),
-            PlaybackMessage::Follow(request) => self.followed = request,
-            PlaybackMessage::ForgetFault => self.fault = None,
+            PlaybackMessage::Follow(request) => self.followed_request = request,
+            PlaybackMessage::ForgetFault => self.injected_fault = None,
             PlaybackMessage::Seek(at) => return self.seek(at, design),
             PlaybackMessage::Scrub(at) => {
                 self.is_held = !self.is_playing;
                 return self.seek(at, design);
             }
-            PlaybackMessage::Play(should_play) => return self.play(should_play, design, runs),
+            PlaybackMessage::Play(should_play) => {
+                return self.set_playing(should_play, design, runs);
+            }
             PlaybackMessage::Stop => self.is_playing = false,
             PlaybackMessage::Speed(speed) => {
                 self.chosen_speed = Some(speed.clamp(MIN_SPEED, MAX_SPEED));
             }
             // A player runs until an effect replaces it, and must not undo a seek in the meantime.
-            PlaybackMessage::Tick(_, seeks) if seeks != self.seeks => {}
+            PlaybackMessage::Tick(_, seeks) if seeks != self.seek_count => {}
             PlaybackMessage::Tick(frame, _) => return self.tick(frame, design, runs, view),
             PlaybackMessage::Frames(mut frames) => {
                 // During playback, the player schedules the frames.
@@ -186,14 +194,14 @@ impl Playback {
                 }
             }
             PlaybackMessage::Stepped(frame, description) => {
-                self.followed = None;
-                self.event = description.map(|text| (frame.at, text));
+                self.followed_request = None;
+                self.stepped_event = description.map(|text| (frame.at, text));
                 (self.cursor, self.is_playing, self.is_held) = (frame.at, false, true);
                 return effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
             }
             PlaybackMessage::ViewChanged => {
                 self.is_playing = view.autoplays() && !self.is_held;
-                self.release_request();
+                self.unfollow_request();
             }
             PlaybackMessage::FollowResult(follows) => self.follows_result = follows,
             PlaybackMessage::RunArrived { at, duration } => {
@@ -215,42 +223,45 @@ impl Playback {
         if self.is_held {
             // A link with a time opens paused, unless it sets autoplay.
             self.is_playing = view.options().autoplay == Some(true) && view.autoplays();
-        } else if self.fault.is_some() {
+        } else if self.injected_fault.is_some() {
             self.is_playing = view.autoplays() && !needs_panel;
         } else if view.autoplays() && !needs_panel {
-            return self.present(self.step, design, view);
+            return self.present_step(self.step, design, view);
         }
         Effects::new()
     }
 
-    fn present(&mut self, step: Step, design: &Design, view: &View) -> Effects {
-        let start = self.first_time(step, design, view);
-        (self.clip, self.page) = (self.clip_of(step, design), None);
-        (self.step, self.fault, self.progress) = (step, None, LoopState::Provisional);
+    fn present_step(&mut self, step: Step, design: &Design, view: &View) -> Effects {
+        let start = self.step_start_time(step, design, view);
+        (self.clip, self.introduction_page) = (self.initial_clip(step, design), None);
+        (self.step, self.injected_fault, self.loop_state) = (step, None, LoopState::Provisional);
         (self.is_held, self.is_playing, self.seeks_at_rest) =
-            (false, view.autoplays(), self.seeks + 1);
+            (false, view.autoplays(), self.seek_count + 1);
         self.seek(start, design)
     }
 
     fn start_fault(&mut self, at: f64, drawn_request: Option<Focus>, design: &Design) -> Effects {
         let effects = self.seek(at, design);
-        (self.fault, self.followed, self.progress) = (
+        (self.injected_fault, self.followed_request, self.loop_state) = (
             Some((at, drawn_request)),
             drawn_request,
             LoopState::Provisional,
         );
         self.is_held = !self.is_playing;
         if drawn_request.is_none() || drawn_request != self.clip.focus {
-            self.clip = Shared::new(Clip::provisional(design, &self.brief(self.step)));
+            self.clip = Shared::new(Clip::provisional(
+                design,
+                &self.finding_constraints(self.step),
+            ));
         }
         effects
     }
 
-    fn play(&mut self, should_play: bool, design: &Design, runs: &Runs) -> Effects {
+    fn set_playing(&mut self, should_play: bool, design: &Design, runs: &Runs) -> Effects {
         self.is_playing = should_play && runs.summary().is_some();
         self.is_held = !self.is_playing;
-        self.release_request();
-        if self.is_playing && self.cursor >= self.end(design) {
+        self.unfollow_request();
+        if self.is_playing && self.cursor >= self.end_time(design) {
             return self.seek(self.bounds().0, design);
         }
         Effects::new()
@@ -261,24 +272,27 @@ impl Playback {
             .earlier_faults
             .iter()
             .find(|(list, _)| *list == design.fault_list);
-        self.fault = entry.and_then(|(_, fault)| *fault);
+        self.injected_fault = entry.and_then(|(_, fault)| *fault);
     }
 
     fn remember_fault(&mut self, design: &Design) {
         let history = self.earlier_faults.change();
         history.retain(|(list, _)| *list != design.fault_list);
-        history.extend(self.fault.map(|_| (design.fault_list.clone(), self.fault)));
+        history.extend(
+            self.injected_fault
+                .map(|_| (design.fault_list.clone(), self.injected_fault)),
+        );
     }
 
     /// Stops following a fixed request once the loop plays, so that the loop chooses the request to show.
-    fn release_request(&mut self) {
-        if self.is_playing && !self.awaits_consequence() {
-            self.followed = None;
+    fn unfollow_request(&mut self) {
+        if self.is_playing && !self.awaits_fault_loop() {
+            self.followed_request = None;
         }
     }
 
-    fn introduce(&mut self, page: usize, design: &Design, view: &View) -> Effects {
-        let effects = self.present(Step::Introduction(0), design, view);
+    fn show_introduction_page(&mut self, page: usize, design: &Design, view: &View) -> Effects {
+        let effects = self.present_step(Step::Introduction(0), design, view);
         if page < introduction(design).len() {
             self.set_page(Some(page), design);
             self.cursor = if self.is_playing {
@@ -292,7 +306,7 @@ impl Playback {
 
     /// Switches to an introduction page and its loop. `None` ends the introduction, whose last loop continues until the finding replaces it.
     fn set_page(&mut self, page: Option<usize>, design: &Design) {
-        (self.page, self.progress) = (page, LoopState::Provisional);
+        (self.introduction_page, self.loop_state) = (page, LoopState::Provisional);
         if let Some((_, clip)) = page.and_then(|page| introduction(design).get(page)) {
             self.clip = Shared::new(clip.clone());
         }
@@ -308,11 +322,12 @@ impl Playback {
     ) -> Effects {
         let ((from, to), still_time) = (clip.range, clip.still);
         let can_continue = !clip.has_slow_motion() || clip.focus == self.clip.focus;
-        (self.clip, self.progress) = (Shared::new(clip), LoopState::Found);
-        self.release_request();
-        let is_untouched_pause =
-            !self.is_playing && self.seeks_at_rest == self.seeks && self.followed.is_none();
-        if self.is_held || self.fault.is_some() || !moves_cursor {
+        (self.clip, self.loop_state) = (Shared::new(clip), LoopState::Found);
+        self.unfollow_request();
+        let is_untouched_pause = !self.is_playing
+            && self.seeks_at_rest == self.seek_count
+            && self.followed_request.is_none();
+        if self.is_held || self.injected_fault.is_some() || !moves_cursor {
             Effects::new()
         } else if self.is_looping(view) && !(can_continue && (from..to).contains(&self.cursor)) {
             self.seek(from, design)
@@ -326,8 +341,8 @@ impl Playback {
 
     fn seek(&mut self, at: f64, design: &Design) -> Effects {
         self.cursor = at.clamp(0.0, design.outline.duration);
-        self.seeks += 1;
-        self.followed = None;
+        self.seek_count += 1;
+        self.followed_request = None;
         effects![PanelMessage::FollowCursor]
     }
 
@@ -336,7 +351,7 @@ impl Playback {
             return Effects::new();
         }
         let previous_cursor = std::mem::replace(&mut self.cursor, frame.at);
-        let has_ended = self.cursor >= self.end(design);
+        let has_ended = self.cursor >= self.end_time(design);
         let mut effects = effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
         if !view.is_simple() {
             self.is_playing = !has_ended;
@@ -345,7 +360,7 @@ impl Playback {
         // After a seek beyond the loop, the run plays to its end.
         let (from, to) = (self.clip.range.0, self.loop_end(runs));
         if previous_cursor < to && self.cursor >= to || has_ended {
-            self.is_playing = from < to.min(self.end(design));
+            self.is_playing = from < to.min(self.end_time(design));
             effects.push(PlaybackMessage::Seek(from).into());
         }
         effects
@@ -357,23 +372,23 @@ impl Playback {
         let newest_fault = runs
             .summary()
             .and_then(|summary| summary.faults.iter().max_by_key(|span| span.origin));
-        match self.fault.zip(newest_fault) {
+        match self.injected_fault.zip(newest_fault) {
             Some(((at, _), span)) if !self.clip.follows_until(span.to.max(at)) => f64::INFINITY,
             _ => self.clip.range.1,
         }
     }
 
-    pub(crate) fn fault(&self) -> ReaderFault {
-        self.fault
+    pub(crate) fn injected_fault(&self) -> InjectedFault {
+        self.injected_fault
     }
 
-    pub(super) fn followed(&self) -> Option<Focus> {
-        self.followed
+    pub(super) fn followed_request(&self) -> Option<Focus> {
+        self.followed_request
     }
 
     /// True if the reader has injected a fault, and the loop that shows its effect is not known yet.
-    pub(crate) fn awaits_consequence(&self) -> bool {
-        self.fault.is_some() && self.is_provisional()
+    pub(crate) fn awaits_fault_loop(&self) -> bool {
+        self.injected_fault.is_some() && self.is_loop_provisional()
     }
 
     /// The displayed time.
@@ -381,16 +396,16 @@ impl Playback {
         self.cursor
     }
 
-    pub(crate) fn event(&self) -> Option<&(f64, String)> {
-        self.event.as_ref()
+    pub(crate) fn stepped_event(&self) -> Option<&(f64, String)> {
+        self.stepped_event.as_ref()
     }
 
-    pub(crate) fn page(&self) -> Option<usize> {
-        self.page
+    pub(crate) fn introduction_page(&self) -> Option<usize> {
+        self.introduction_page
     }
 
-    pub(crate) fn seeks(&self) -> u32 {
-        self.seeks
+    pub(crate) fn seek_count(&self) -> u32 {
+        self.seek_count
     }
 
     pub(crate) fn is_playing(&self) -> bool {
@@ -405,18 +420,18 @@ impl Playback {
         &self.clip
     }
 
-    pub(super) fn is_provisional(&self) -> bool {
-        self.progress == LoopState::Provisional
+    pub(super) fn is_loop_provisional(&self) -> bool {
+        self.loop_state == LoopState::Provisional
     }
 
     /// The query for a figure at the cursor. Explore traces the finding's example request only if the loop has slow motion, so that its cached figures
     /// otherwise stay valid.
-    pub(crate) fn query(&self, figure: &str, view: &View) -> String {
-        if self.followed.is_some() || !view.is_simple() && !self.clip.has_slow_motion() {
+    pub(crate) fn figure_query(&self, figure: &str, view: &View) -> String {
+        if self.followed_request.is_some() || !view.is_simple() && !self.clip.has_slow_motion() {
             return Query {
                 id: figure,
                 is_playing: self.is_playing,
-                focus: self.followed,
+                focus: self.followed_request,
             }
             .to_string();
         }
@@ -424,11 +439,11 @@ impl Playback {
     }
 
     /// The constraints on a step's finding: the playback range and the reader's fault.
-    pub(super) fn brief(&self, step: Step) -> Brief {
+    pub(super) fn finding_constraints(&self, step: Step) -> Brief {
         Brief {
-            step: step.try_index(),
-            window: self.window,
-            fault: self.fault,
+            step: step.step_index(),
+            window: self.play_range,
+            fault: self.injected_fault,
             ..Brief::default()
         }
     }
@@ -440,11 +455,11 @@ impl Playback {
     }
 
     fn bounds(&self) -> (f64, f64) {
-        self.window.unwrap_or((0.0, f64::INFINITY))
+        self.play_range.unwrap_or((0.0, f64::INFINITY))
     }
 
     /// The time at which playing ends.
-    pub(crate) fn end(&self, design: &Design) -> f64 {
+    pub(crate) fn end_time(&self, design: &Design) -> f64 {
         self.bounds().1.min(design.outline.duration)
     }
 
@@ -467,8 +482,8 @@ impl Playback {
     }
 
     /// The time at which [`PlaybackMessage::Present`] begins.
-    pub(super) fn first_time(&self, step: Step, design: &Design, view: &View) -> f64 {
-        let clip = self.clip_of(step, design);
+    pub(super) fn step_start_time(&self, step: Step, design: &Design, view: &View) -> f64 {
+        let clip = self.initial_clip(step, design);
         if view.autoplays() {
             clip.range.0
         } else {
@@ -477,15 +492,15 @@ impl Playback {
     }
 
     /// The initial loop of a step. The current loop is kept when the reader makes the change that the step asks for.
-    fn clip_of(&self, step: Step, design: &Design) -> Shared<Clip> {
-        if step == self.step && step.try_index().is_some() && self.fault.is_none() {
+    fn initial_clip(&self, step: Step, design: &Design) -> Shared<Clip> {
+        if step == self.step && step.step_index().is_some() && self.injected_fault.is_none() {
             return self.clip.clone();
         }
         Shared::new(Clip::provisional(
             design,
             &Brief {
                 fault: None,
-                ..self.brief(step)
+                ..self.finding_constraints(step)
             },
         ))
     }

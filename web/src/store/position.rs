@@ -15,7 +15,7 @@ pub enum Step {
 
 impl Step {
     /// The step's index in `story.tries`; `None` for the introduction.
-    pub(crate) fn try_index(self) -> Option<u32> {
+    pub(crate) fn step_index(self) -> Option<u32> {
         match self {
             Self::Introduction(_) => None,
             Self::Try(index) => Some(index),
@@ -23,7 +23,7 @@ impl Step {
     }
 
     /// Parses a step number from a link or an attribute. Steps count from 1.
-    pub(crate) fn numbered(number: &str) -> Option<Self> {
+    pub(crate) fn parse_number(number: &str) -> Option<Self> {
         Some(Self::Try(number.parse::<u32>().ok()?.checked_sub(1)?))
     }
 
@@ -34,7 +34,7 @@ impl Step {
 
 /// The current step. It is part of the undo history.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Position {
+pub(crate) struct LessonPosition {
     pub step: Step,
     /// The design that the step's text describes.
     pub described: Shared<Design>,
@@ -44,7 +44,7 @@ pub(crate) struct Position {
     pub prepared: Option<Shared<Design>>,
 }
 
-impl Position {
+impl LessonPosition {
     pub(crate) fn start(base: &Shared<Design>) -> Self {
         Self {
             step: Step::Introduction(0),

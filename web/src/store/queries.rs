@@ -44,18 +44,18 @@ impl State {
         let shows_details = matches!(
             self.panel.tab(),
             Tab::Log | Tab::Operations | Tab::SpaceTime
-        ) || self.inspector.node(runs).is_some();
+        ) || self.inspector.selected_node_index(runs).is_some();
         let is_behind = self.edits.is_busy()
-            || runs.shown() != runs.newest()
+            || runs.shown_id() != runs.newest_id()
             || self.race.is_pending(&self.settings)
             || shows_details && !runs.has_details();
         is_behind && runs.summary().is_some() && runs.issues().0.is_empty() && !runs.is_broken()
     }
 
     /// The combined edit-and-run request for the first queued change; `None` if the change should not start a run itself.
-    pub(crate) fn pending_move(&self) -> Option<Move> {
+    pub(crate) fn pending_edit_and_run(&self) -> Option<Move> {
         let (change, playback) = (self.edits.in_flight()?, &self.playback);
-        let start_of = |step| playback.first_time(step, self.design(), &self.view);
+        let start_of = |step| playback.step_start_time(step, self.design(), &self.view);
         let at = match change {
             PendingChange::Approach(_)
             | PendingChange::Resume(_)
@@ -63,18 +63,18 @@ impl State {
             | PendingChange::Amend(Intention::Open(_) | Intention::Compare(..), _) => return None,
             PendingChange::Prepare(step, ..) => start_of(*step),
             PendingChange::Amend(Intention::Try(index), _)
-                if !(self.lesson.is_linked() && playback.is_held()) =>
+                if !(self.lesson.has_linked_step() && playback.is_held()) =>
             {
                 start_of(Step::Try(*index))
             }
             PendingChange::Amend(Intention::Set(..), _) => playback.result_time(&self.view),
             _ => playback.cursor(),
         };
-        let is_drag = change.setting().and(change.gesture()).is_some();
+        let is_drag = change.setting().and(change.gesture_name()).is_some();
         Some(Move {
-            edit: self.edits.request(&self.settings)?,
+            edit: self.edits.next_request(&self.settings)?,
             current: self.design().text().to_owned(),
-            run: self.runs.newest() + 1,
+            run: self.runs.newest_id() + 1,
             at,
             takes_any_picture: self.view.is_simple() && change.setting().is_some(),
             preview: self.runs.preview_ratio(&self.settings).filter(|_| is_drag),
@@ -91,18 +91,18 @@ impl State {
     }
 
     /// The action that the step asks for. An embed's steps ask only for clicks.
-    pub(crate) fn target(&self) -> Option<Target> {
+    pub(crate) fn pending_target(&self) -> Option<Target> {
         self.settings
-            .target()
-            .filter(|_| !self.view.is_embed() || self.settings.is_waiting())
+            .pending_target()
+            .filter(|_| !self.view.is_embed() || self.settings.awaits_target_change())
     }
 
     /// The parameters that the simple view shows although the design has no control for them.
-    pub(crate) fn wanted_paths(&self) -> Vec<String> {
+    pub(crate) fn extra_parameter_paths(&self) -> Vec<String> {
         let listed_names = self.view.options().controls.as_ref();
         let suggested_path = self
             .findings
-            .setting(&self.settings)
+            .cause_setting_path(&self.settings)
             .filter(|_| listed_names.is_none() && !self.race.is_active());
         listed_names
             .into_iter()
@@ -125,7 +125,7 @@ impl State {
         );
         controls
             .into_iter()
-            .filter(|control| !self.race.fixes(control))
+            .filter(|control| !self.race.overrides_control(control))
             .cloned()
             .collect()
     }
@@ -149,12 +149,12 @@ impl State {
     }
 
     pub(crate) fn metrics_of<'a>(&self, summary: &'a Summary) -> Vec<&'a Metric> {
-        let preferred = super::finding::metrics(self);
+        let preferred = super::finding::default_metric_ids(self);
         self.view.options().shown_metrics(summary, &preferred)
     }
 
     /// The last typed text, and whether it is a draft: invalid, or not checked yet.
-    pub(crate) fn source(&self) -> Option<(&str, bool)> {
+    pub(crate) fn editor_text(&self) -> Option<(&str, bool)> {
         Some(match self.edits.unchecked_text() {
             Some(text) => (text, true),
             None => (
@@ -165,16 +165,16 @@ impl State {
     }
 
     /// The design as a `Content` of `web/workspace/versions.js`.
-    pub(crate) fn content(&self) -> Value {
+    pub(crate) fn content_json(&self) -> Value {
         let draft = self
-            .source()
+            .editor_text()
             .and_then(|(text, is_draft)| is_draft.then_some(text));
         json!({ "title": self.outline().title, "scenario": self.design().text(), "text": self.settings.valid_text(), "draft": draft })
     }
 
     /// True if the design belongs in "My designs". Opening a link or moving its sliders saves nothing.
     pub(crate) fn is_user_design(&self) -> bool {
-        self.settings.origin().is_user_design.get() || self.source().is_some()
+        self.settings.origin().is_user_design.get() || self.editor_text().is_some()
     }
 
     /// The errors in the text editor's draft if it is invalid, or else the errors in the settings.

@@ -41,7 +41,7 @@ impl Variant {
 pub(crate) struct Race {
     variants: Shared<Vec<Variant>>,
     /// The id of the metric that tells the designs apart.
-    metric: Option<String>,
+    headline_metric: Option<String>,
 }
 
 pub(super) enum RaceMessage {
@@ -51,7 +51,7 @@ pub(super) enum RaceMessage {
 
 impl Race {
     /// Reads the `designs` of `web/element/protocol.d.ts`.
-    pub(crate) fn read(json: &str) -> Self {
+    pub(crate) fn parse_designs(json: &str) -> Self {
         let designs: Vec<_> = serde_json::from_str(json).unwrap_or_default();
         let variant = |(name, settings, fixed)| Variant {
             name,
@@ -61,7 +61,7 @@ impl Race {
         };
         Self {
             variants: Shared::new(designs.into_iter().map(variant).collect()),
-            metric: None,
+            headline_metric: None,
         }
     }
 
@@ -72,15 +72,15 @@ impl Race {
         if !self.is_pending(settings) && !settings.is_dragging() {
             let runs = self.variants.iter().filter_map(Variant::run);
             let summaries: Vec<_> = runs.map(|run| &*run.summary).collect();
-            let preferred = [self.metric(), &lesson.outline().tiles].concat();
+            let preferred = [self.headline_metric(), &lesson.outline().tiles].concat();
             let differing_id =
                 differing_metric(&summaries, &preferred).map(|metric| metric.id.clone());
-            self.metric = differing_id.or(self.metric.take());
+            self.headline_metric = differing_id.or(self.headline_metric.take());
         }
     }
 
-    pub(super) fn metric(&self) -> &[String] {
-        self.metric.as_slice()
+    pub(super) fn headline_metric(&self) -> &[String] {
+        self.headline_metric.as_slice()
     }
 
     pub(crate) fn variants(&self) -> &[Variant] {
@@ -102,7 +102,7 @@ impl Race {
     }
 
     /// True if a design overrides this control.
-    pub(super) fn fixes(&self, control: &ControlState) -> bool {
+    pub(super) fn overrides_control(&self, control: &ControlState) -> bool {
         self.variants
             .iter()
             .any(|variant| variant.fixed.contains(&control.name))

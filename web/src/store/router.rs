@@ -23,22 +23,22 @@ impl yew::Reducible for State {
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut state = (*self).clone();
         if action.discards_edits(self.settings.can_redo()) {
-            state.send(WorkspaceMessage::Checkpoint.into());
+            state.deliver_with_effects(WorkspaceMessage::Checkpoint.into());
         }
         if action.is_experiment() {
-            state.send(ViewMessage::Acted.into());
+            state.deliver_with_effects(ViewMessage::Acted.into());
         }
         for message in self.messages_for(action) {
-            state.send(message);
+            state.deliver_with_effects(message);
         }
         if state.needs_panel() {
-            state.send(ViewMessage::RequireExplore.into());
+            state.deliver_with_effects(ViewMessage::RequireExplore.into());
         }
-        if let Some(message) = super::introduction::due(&state) {
-            state.send(message.into());
+        if let Some(message) = super::introduction::page_turn_message(&state) {
+            state.deliver_with_effects(message.into());
         }
-        if let Some(message) = super::finding::due(&state) {
-            state.send(message.into());
+        if let Some(message) = super::finding::follow_up_message(&state) {
+            state.deliver_with_effects(message.into());
         }
         Rc::new(state)
     }
@@ -46,9 +46,9 @@ impl yew::Reducible for State {
 
 impl State {
     /// Delivers a message, and then its effects, depth first.
-    pub(super) fn send(&mut self, message: Message) {
+    pub(super) fn deliver_with_effects(&mut self, message: Message) {
         for effect in self.deliver(message) {
-            self.send(effect);
+            self.deliver_with_effects(effect);
         }
     }
 
@@ -114,40 +114,40 @@ impl State {
 
     fn messages_for(&self, action: Action) -> Effects {
         let cursor = self.playback.cursor();
-        let queue = |change| effects![EditsMessage::Enqueue(change)];
-        let amend = |intention| queue(PendingChange::Amend(intention, HistoryMode::Push));
+        let enqueue = |change| effects![EditsMessage::Enqueue(change)];
+        let amend = |intention| enqueue(PendingChange::Amend(intention, HistoryMode::Push));
         match action {
             Action::Open(source, mode) => {
-                queue(PendingChange::Amend(Intention::Open(source), mode))
+                enqueue(PendingChange::Amend(Intention::Open(source), mode))
             }
             Action::LoadFailed(error) => effects![ErrorsMessage::LoadFailed(error)],
             Action::Set {
                 name,
                 text,
                 dragging,
-            } => queue(PendingChange::set(name, text, dragging)),
+            } => enqueue(PendingChange::set(name, text, dragging)),
             Action::Change(settings) => amend(Intention::Change(settings)),
-            Action::EndGesture => queue(PendingChange::EndGesture),
+            Action::EndGesture => enqueue(PendingChange::EndGesture),
             Action::EnterSlider(slider) => effects![SlidersMessage::Enter(slider)],
             Action::LeaveSlider(name) => effects![SlidersMessage::Leave(name)],
             Action::Editor(is_open) => effects![WorkspaceMessage::Toggle(is_open)],
             Action::ShowText(is_shown) => effects![WorkspaceMessage::ShowText(is_shown)],
             Action::Edit(edit) => amend(Intention::Edit(edit)),
-            Action::Write(text, json) => queue(PendingChange::Write(text, json)),
-            Action::SetOwnership(ownership) => queue(PendingChange::SetOwnership(ownership)),
-            Action::Step(step) => queue(PendingChange::step(step, self.design())),
+            Action::Write(text, json) => enqueue(PendingChange::Write(text, json)),
+            Action::SetOwnership(ownership) => enqueue(PendingChange::SetOwnership(ownership)),
+            Action::Step(step) => enqueue(PendingChange::go_to_step(step, self.design())),
             Action::Approach(step) => effects![LessonMessage::Approach(step)],
             Action::Introduce(page) => effects![PlaybackMessage::Introduce(page)],
             Action::Show(shown) => effects![LessonMessage::Show(shown)],
             Action::Explore(is_open) => effects![ViewMessage::Explore(is_open)],
-            Action::InjectFault(fault) => self.intervene(Intervention::fault(fault, cursor)),
+            Action::InjectFault(fault) => self.intervene(Intervention::start_fault(fault, cursor)),
             Action::Intervene(intervention) => self.intervene(intervention),
             Action::RemoveFault(index) => amend(Intention::Remove(index)),
-            Action::Seed(seed) => queue(PendingChange::Seed(seed)),
-            Action::Reset => revert(PendingChange::Reset),
+            Action::Seed(seed) => enqueue(PendingChange::Seed(seed)),
+            Action::Reset => enqueue_revert(PendingChange::Reset),
             Action::ResetStep => self.reset_step(),
-            Action::Undo => queue(PendingChange::Undo),
-            Action::Redo => queue(PendingChange::Redo),
+            Action::Undo => enqueue(PendingChange::Undo),
+            Action::Redo => enqueue(PendingChange::Redo),
             Action::Received(response) => self.messages_for_response(*response),
             Action::Updated(update) => effects![update],
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
@@ -155,11 +155,11 @@ impl State {
                 effects![SlidersMessage::Paths(design, controls)]
             }
             Action::WorkerFailed(reason) => effects![RunsMessage::WorkerFailed(reason)],
-            Action::Rerun => queue(PendingChange::Rerun),
+            Action::Rerun => enqueue(PendingChange::Rerun),
             Action::Seek(at) => effects![PlaybackMessage::Scrub(at)],
             Action::Tick(frame, seeks) => effects![PlaybackMessage::Tick(frame, seeks)],
-            Action::StepMessage(forward) => self.step_message(forward),
-            Action::Play(should_play) => self.play(should_play),
+            Action::StepMessage(forward) => self.step_to_message(forward),
+            Action::Play(should_play) => self.playback_effects(should_play),
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],
             Action::Select(selection) => effects![InspectorMessage::Select(selection)],
             Action::Figure(id) => effects![FiguresMessage::Choose(id)],
@@ -172,10 +172,10 @@ impl State {
             Action::Pin => effects![ComparisonMessage::Pin],
             Action::Unpin => effects![ComparisonMessage::Unpin],
             Action::Name(run, name) => effects![ComparisonMessage::Name(run, name)],
-            Action::Swap => queue(PendingChange::Swap),
+            Action::Swap => enqueue(PendingChange::Swap),
             Action::Compare(a, b) => amend(Intention::Compare(a, b)),
             Action::Raced(index, result) => effects![RaceMessage::Finished(index, result)],
-            Action::Study(topic) => queue(PendingChange::Study(topic)),
+            Action::Study(topic) => enqueue(PendingChange::Study(topic)),
             Action::Problem(problem) => effects![ErrorsMessage::Report(problem)],
             Action::Dismiss => effects![ErrorsMessage::Dismiss],
             Action::Theme(theme) => effects![ViewMessage::Theme(theme)],
@@ -185,14 +185,16 @@ impl State {
     /// Restarts the current step. An embed returns to its author's settings, which may differ from the lab's.
     fn reset_step(&self) -> Effects {
         if !self.view.is_embed() {
-            return effects![LessonMessage::Approach(self.settings.position().step)];
+            return effects![LessonMessage::Approach(
+                self.settings.lesson_position().step
+            )];
         }
         let restore_edit = Intention::Write(self.settings.step_start().text().to_owned());
-        revert(PendingChange::Amend(restore_edit, HistoryMode::Push))
+        enqueue_revert(PendingChange::Amend(restore_edit, HistoryMode::Push))
     }
 
     /// Starts or pauses playback. Pausing in the simple view keeps the figure on its current request.
-    fn play(&self, should_play: bool) -> Effects {
+    fn playback_effects(&self, should_play: bool) -> Effects {
         let mut effects = effects![PlaybackMessage::Play(should_play)];
         if !should_play && self.view.is_simple() {
             let drawn_request = self.drawing().and_then(|drawing| drawing.focus);
@@ -210,7 +212,7 @@ impl State {
         let Intervention {
             edit,
             cursor,
-            request,
+            request_to_trace: request,
         } = intervention;
         let is_affected = |drawing: &&Drawing| drawing.now < 1.0 || cursor < self.playback.cursor();
         let drawn_request = request.or_else(|| self.drawing().filter(is_affected)?.focus);
@@ -220,7 +222,7 @@ impl State {
         ]
     }
 
-    fn step_message(&self, forward: bool) -> Effects {
+    fn step_to_message(&self, forward: bool) -> Effects {
         let step = self.drawing().and_then(|drawing| {
             let cursor = self.playback.cursor();
             let request = drawing
@@ -237,7 +239,8 @@ impl State {
 
     /// Converts a worker response to messages. The result of a pending comparison run is stored for the comparison, and is never drawn.
     fn messages_for_response(&self, response: Response) -> Effects {
-        let is_reference = |run| self.comparison.pending().is_some() && run == self.runs.newest();
+        let is_reference =
+            |run| self.comparison.pending_reference().is_some() && run == self.runs.newest_id();
         match response {
             Response::Ran {
                 run,
@@ -258,7 +261,7 @@ impl State {
 
     /// Converts all other responses to messages, dropping frames and details that do not belong to the displayed run.
     fn messages_for_shown_run(&self, response: Response) -> Effects {
-        let shown_run = self.runs.shown();
+        let shown_run = self.runs.shown_id();
         let detail_effects = |run, message: Message| {
             let mut effects = effects![RunsMessage::DetailsArrived(run)];
             effects.extend((run == shown_run).then_some(message));
@@ -317,7 +320,7 @@ impl State {
 }
 
 /// Queues a change that discards the reader's faults.
-fn revert(change: PendingChange) -> Effects {
+fn enqueue_revert(change: PendingChange) -> Effects {
     effects![PlaybackMessage::ForgetFault, EditsMessage::Enqueue(change)]
 }
 

@@ -23,19 +23,19 @@ const PREVIEW_EVENTS: f64 = 100_000.0;
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Runs {
     /// The run of the current settings.
-    newest: u32,
+    newest_id: u32,
     /// The run whose results are shown.
-    shown: u32,
+    shown_id: u32,
     /// The first run of this lab. Responses about earlier runs belong to another lab.
-    first: u32,
+    first_id: u32,
     /// The last run whose log, state tables, operations or messages have arrived.
-    details: u32,
+    details_run_id: u32,
     /// The last shortened run.
-    preview: u32,
+    preview_id: u32,
     /// The number of events in the last full-length run.
     full_events: u64,
     /// The picture of a run that is still in progress.
-    early: Option<Shared<EarlyPicture>>,
+    early_picture: Option<Shared<EarlyPicture>>,
     /// Results of the run that is shown.
     summary: Option<Shared<Summary>>,
     /// State of the system at the cursor, in the run that is shown.
@@ -76,8 +76,8 @@ pub(super) enum RunsMessage {
 impl Runs {
     pub(super) fn starting_at(first: u32) -> Self {
         Self {
-            newest: first,
-            first,
+            newest_id: first,
+            first_id: first,
             ..Self::default()
         }
     }
@@ -86,25 +86,27 @@ impl Runs {
         match message {
             RunsMessage::CompletePreview if !self.is_preview() => {}
             RunsMessage::Start | RunsMessage::CompletePreview => {
-                self.newest += 1;
+                self.newest_id += 1;
                 self.is_broken = false;
                 if settings.is_dragging()
                     && !settings.is_typing()
                     && self.preview_ratio(settings).is_some()
                 {
-                    self.preview = self.newest;
+                    self.preview_id = self.newest_id;
                 }
             }
-            RunsMessage::ScenarioReplaced => self.first = self.newest,
+            RunsMessage::ScenarioReplaced => self.first_id = self.newest_id,
             RunsMessage::EarlyFrame(early) => {
-                self.early = Some(Shared::new(EarlyPicture {
+                self.early_picture = Some(Shared::new(EarlyPicture {
                     run: early.run,
                     topology: early.topology,
                     frame: Shared::new(early.frame),
                     figure: early.figure.map(Shared::new),
                 }));
             }
-            RunsMessage::Completed(run, summary, frame) => return self.show(run, summary, frame),
+            RunsMessage::Completed(run, summary, frame) => {
+                return self.show_results(run, summary, frame);
+            }
             RunsMessage::Refused(issues) => {
                 self.issues = Shared::new(issues);
                 return effects![PlaybackMessage::RunRefused];
@@ -114,18 +116,23 @@ impl Runs {
                 return effects![PlaybackMessage::Stop, ErrorsMessage::Report(reason)];
             }
             RunsMessage::ShowFrame(frame) => self.frame = Some(frame),
-            RunsMessage::DetailsArrived(run) => self.details = run,
+            RunsMessage::DetailsArrived(run) => self.details_run_id = run,
         }
         Effects::new()
     }
 
-    fn show(&mut self, run: u32, summary: Shared<Summary>, frame: Shared<Frame>) -> Effects {
-        if run > self.preview {
+    fn show_results(
+        &mut self,
+        run: u32,
+        summary: Shared<Summary>,
+        frame: Shared<Frame>,
+    ) -> Effects {
+        if run > self.preview_id {
             self.full_events = summary.events;
         }
         let (at, duration) = (frame.at, summary.duration);
         let previous = self.summary.replace(summary);
-        (self.shown, self.frame, self.issues) = (run, Some(frame), Shared::default());
+        (self.shown_id, self.frame, self.issues) = (run, Some(frame), Shared::default());
         effects![
             PlaybackMessage::RunArrived { at, duration },
             PanelMessage::RunArrived { previous },
@@ -134,16 +141,16 @@ impl Runs {
         ]
     }
 
-    pub(crate) fn newest(&self) -> u32 {
-        self.newest
+    pub(crate) fn newest_id(&self) -> u32 {
+        self.newest_id
     }
 
-    pub(crate) fn shown(&self) -> u32 {
-        self.shown
+    pub(crate) fn shown_id(&self) -> u32 {
+        self.shown_id
     }
 
-    pub(crate) fn first(&self) -> u32 {
-        self.first
+    pub(crate) fn first_id(&self) -> u32 {
+        self.first_id
     }
 
     pub(crate) fn full_events(&self) -> u64 {
@@ -168,12 +175,12 @@ impl Runs {
 
     /// True if the displayed results belong to the current settings.
     pub(crate) fn is_current(&self) -> bool {
-        self.shown == self.newest && self.issues.0.is_empty()
+        self.shown_id == self.newest_id && self.issues.0.is_empty()
     }
 
     /// True if the newest run is shortened.
     pub(crate) fn is_preview(&self) -> bool {
-        self.preview == self.newest
+        self.preview_id == self.newest_id
     }
 
     pub(crate) fn is_heavy(&self) -> bool {
@@ -181,14 +188,14 @@ impl Runs {
     }
 
     pub(super) fn has_details(&self) -> bool {
-        self.details == self.shown
+        self.details_run_id == self.shown_id
     }
 
     /// The picture of a run in progress that is newer than the results.
-    pub(super) fn early(&self) -> Option<&EarlyPicture> {
-        self.early
+    pub(super) fn early_picture(&self) -> Option<&EarlyPicture> {
+        self.early_picture
             .as_deref()
-            .filter(|early| early.run > self.shown && early.run >= self.first)
+            .filter(|early| early.run > self.shown_id && early.run >= self.first_id)
     }
 
     /// The fraction of the measurement window to simulate during a drag, if the scenario is heavy. Labs always run in full, because their stories

@@ -6,13 +6,13 @@ use netsplit_session::session::{Design, Intention, Offer, Opened, WantedLink};
 
 use super::change::TYPING_GESTURE;
 use super::faults::PartSlider;
-use super::history::{History, Origin, Snapshot};
+use super::history::{DesignOrigin, Snapshot, UndoHistory};
 use super::message::{
     ComparisonMessage, EditsMessage, Effects, FiguresMessage, InspectorMessage, LessonMessage,
     PlaybackMessage, RunsMessage, SlidersMessage, StudiesMessage, WorkspaceMessage, effects,
 };
 use super::opening::linked_run;
-use super::position::Position;
+use super::position::LessonPosition;
 use super::runs::Runs;
 use super::workspace::Workspace;
 use super::{FaultList, HistoryMode, Ownership, SourceText, Step};
@@ -20,12 +20,12 @@ use crate::ui::shared::Shared;
 
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Settings {
-    history: History,
+    history: UndoHistory,
 }
 
 /// The user input behind an edit.
 #[derive(Default)]
-pub(super) struct Input {
+pub(super) struct EditInput {
     /// The name of the control, if the edit sets exactly one control.
     pub control: Option<String>,
     /// Edits of the same gesture share one undo step.
@@ -33,11 +33,11 @@ pub(super) struct Input {
 }
 
 pub(super) enum SettingsMessage {
-    Edit(Shared<Design>, Input),
+    Edit(Shared<Design>, EditInput),
     /// Sets the design and the seed.
     Replace(Shared<Design>, u32),
     /// Goes to a step with its design, as one undo step.
-    EnterStep(Position, Shared<Design>),
+    EnterStep(LessonPosition, Shared<Design>),
     /// Goes to another page of the introduction, without an undo step.
     TurnPage(Step),
     /// Records typed text. An invalid draft keeps the last valid design.
@@ -54,38 +54,38 @@ pub(super) enum SettingsMessage {
 
 impl Settings {
     /// The initial settings for a link. `number` distinguishes this scenario from the other scenarios that the page has opened.
-    pub(super) fn of(link: &Opened, number: u32) -> Self {
-        let origin = Origin {
+    pub(super) fn for_link(link: &Opened, number: u32) -> Self {
+        let origin = DesignOrigin {
             lab: link.lab.clone(),
             original: link.original.clone().into(),
             is_user_design: false.into(),
             version: None.into(),
-            number,
+            serial_number: number,
         };
         let (design, seed) = linked_run(link).clone();
         Self {
-            history: History::new(design.into(), seed, origin),
+            history: UndoHistory::new(design.into(), seed, origin),
         }
     }
 
     pub(super) fn reopened(&self, link: &Opened, number: u32, mode: HistoryMode) -> Self {
-        let new_settings = Self::of(link, number);
+        let new_settings = Self::for_link(link, number);
         if mode != HistoryMode::Undoable {
             return new_settings;
         }
         let mut history = self.history.clone();
-        history.edit(new_settings.history.now().clone(), None);
+        history.record_edit(new_settings.history.current().clone(), None);
         Self { history }
     }
 
     pub(super) fn update(&mut self, message: SettingsMessage, workspace: &Workspace) -> Effects {
-        let mut next = self.history.now().clone();
-        let (mut input, mut effects) = (Input::default(), Effects::new());
+        let mut next = self.history.current().clone();
+        let (mut input, mut effects) = (EditInput::default(), Effects::new());
         match message {
             SettingsMessage::Edit(design, cause) => (next.design, input) = (design, cause),
             SettingsMessage::Replace(design, seed) => (next.design, next.seed) = (design, seed),
             SettingsMessage::EnterStep(position, design) => {
-                (next.position, next.design) = (position, design);
+                (next.lesson_position, next.design) = (position, design);
             }
             SettingsMessage::Write(text, validation) => {
                 let is_valid = validation.is_ok();
@@ -95,15 +95,15 @@ impl Settings {
             }
             SettingsMessage::Reset => {
                 next.design = self.original().clone();
-                next.position = Position::start(&next.design);
+                next.lesson_position = LessonPosition::start(&next.design);
                 effects.push(LessonMessage::Refresh.into());
             }
             SettingsMessage::TurnPage(step) => {
-                self.history.now_mut().position.step = step;
+                self.history.current_mut().lesson_position.step = step;
                 return self.effects_since(&next, None, false);
             }
-            SettingsMessage::Undo => return self.step_history(History::undo),
-            SettingsMessage::Redo => return self.step_history(History::redo),
+            SettingsMessage::Undo => return self.step_history(UndoHistory::undo),
+            SettingsMessage::Redo => return self.step_history(UndoHistory::redo),
             SettingsMessage::EndGesture => {
                 self.history.end_gesture();
                 return effects![RunsMessage::CompletePreview];
@@ -120,30 +120,30 @@ impl Settings {
         if workspace.is_open()
             && (self.lab().is_none() || next.design.outline.tries != self.original().outline.tries)
         {
-            next.position = Position::start(&next.design);
+            next.lesson_position = LessonPosition::start(&next.design);
         }
-        effects.extend(self.record(next, input));
+        effects.extend(self.record_snapshot(next, input));
         effects
     }
 
     /// Adds a snapshot to the history, unless it changes nothing.
-    fn record(&mut self, next: Snapshot, input: Input) -> Effects {
-        let (before, is_new_gesture) = (self.history.now().clone(), !self.is_dragging());
-        if !next.runs_as(&before)
-            || next.position.step != before.position.step
-            || next.position.prepared.is_some() != before.position.prepared.is_some()
+    fn record_snapshot(&mut self, next: Snapshot, input: EditInput) -> Effects {
+        let (before, is_new_gesture) = (self.history.current().clone(), !self.is_dragging());
+        if !next.is_same_run(&before)
+            || next.lesson_position.step != before.lesson_position.step
+            || next.lesson_position.prepared.is_some() != before.lesson_position.prepared.is_some()
             || next.source != before.source
         {
-            self.history.edit(next, input.gesture.as_deref());
+            self.history.record_edit(next, input.gesture.as_deref());
         }
         self.effects_since(&before, input.control, is_new_gesture)
     }
 
-    fn step_history(&mut self, undo_or_redo: fn(&mut History)) -> Effects {
-        let (before, is_new_gesture) = (self.history.now().clone(), !self.is_dragging());
+    fn step_history(&mut self, undo_or_redo: fn(&mut UndoHistory)) -> Effects {
+        let (before, is_new_gesture) = (self.history.current().clone(), !self.is_dragging());
         undo_or_redo(&mut self.history);
         let mut effects = self.effects_since(&before, None, is_new_gesture);
-        if self.history.now().origin != before.origin {
+        if self.history.current().origin != before.origin {
             effects.extend(effects![
                 RunsMessage::ScenarioReplaced,
                 InspectorMessage::Select(None),
@@ -166,8 +166,8 @@ impl Settings {
         moved_control: Option<String>,
         is_new_gesture: bool,
     ) -> Effects {
-        let current = self.history.now();
-        let is_changed = !current.runs_as(before);
+        let current = self.history.current();
+        let is_changed = !current.is_same_run(before);
         let mut effects = Effects::new();
         if is_changed {
             let gesture_start = is_new_gesture.then(|| (before.design.clone(), before.seed));
@@ -183,10 +183,12 @@ impl Settings {
                 },
             ];
         }
-        let is_new_step = current.position.step != before.position.step
-            || current.position.prepared != before.position.prepared;
+        let is_new_step = current.lesson_position.step != before.lesson_position.step
+            || current.lesson_position.prepared != before.lesson_position.prepared;
         // Settings that a step prepares are not the reader's change, so they start no comparison.
-        if current.origin != before.origin || is_new_step && (!is_changed || self.is_waiting()) {
+        if current.origin != before.origin
+            || is_new_step && (!is_changed || self.awaits_target_change())
+        {
             effects.extend(effects![
                 ComparisonMessage::ForgetEarlier,
                 SlidersMessage::ClearGhosts
@@ -221,12 +223,12 @@ impl Settings {
                 issues,
                 last_valid,
             })),
-            ..self.history.now().clone()
+            ..self.history.current().clone()
         }
     }
 
     fn set_ownership(&mut self, ownership: Ownership) -> Effects {
-        let current = self.history.now_mut();
+        let current = self.history.current_mut();
         let source = |text: String| SourceText {
             last_valid: Some(text.clone()),
             text,
@@ -243,15 +245,15 @@ impl Settings {
     }
 
     pub(super) fn design(&self) -> &Shared<Design> {
-        &self.history.now().design
+        &self.history.current().design
     }
 
     pub(super) fn seed(&self) -> u32 {
-        self.history.now().seed
+        self.history.current().seed
     }
 
-    pub(crate) fn origin(&self) -> &Origin {
-        &self.history.now().origin
+    pub(crate) fn origin(&self) -> &DesignOrigin {
+        &self.history.current().origin
     }
 
     /// The lab that the design started from.
@@ -306,35 +308,35 @@ impl Settings {
         self.original().locks().or(self.design().locks()).is_some()
     }
 
-    pub(crate) fn position(&self) -> &Position {
-        &self.history.now().position
+    pub(crate) fn lesson_position(&self) -> &LessonPosition {
+        &self.history.current().lesson_position
     }
 
     /// The index of the current lesson step; `None` during the introduction.
-    pub(crate) fn try_index(&self) -> Option<u32> {
-        self.position().step.try_index()
+    pub(crate) fn step_index(&self) -> Option<u32> {
+        self.lesson_position().step.step_index()
     }
 
-    pub(crate) fn current_try(&self) -> Option<&Offer> {
-        self.design().outline.tries.get(self.try_index()? as usize)
+    pub(crate) fn current_step(&self) -> Option<&Offer> {
+        self.design().outline.tries.get(self.step_index()? as usize)
     }
 
     /// True if the current design is the one that the step describes.
     pub(crate) fn has_step_settings(&self) -> bool {
-        **self.design() == *self.position().described
+        **self.design() == *self.lesson_position().described
     }
 
     /// True once the reader has done the last step.
-    pub(crate) fn is_finished(&self) -> bool {
+    pub(crate) fn is_lesson_finished(&self) -> bool {
         let step_count = self.design().outline.tries.len();
-        self.try_index()
+        self.step_index()
             .is_some_and(|index| index as usize + 1 == step_count)
-            && !self.is_waiting()
+            && !self.awaits_target_change()
     }
 
     /// The last typed text that the worker has checked.
     pub(super) fn source(&self) -> Option<&SourceText> {
-        self.history.now().source.as_deref()
+        self.history.current().source.as_deref()
     }
 
     pub(super) fn valid_text(&self) -> Option<&str> {
@@ -346,16 +348,16 @@ impl Settings {
     }
 
     /// Translates a value for the slider of a node or call into an edit of that slider's fault; `None` for any other command.
-    pub(crate) fn resolve(&self, intention: &Intention) -> Option<Intention> {
+    pub(crate) fn resolve_fault_slider(&self, intention: &Intention) -> Option<Intention> {
         let Intention::Set(name, text) = intention else {
             return None;
         };
-        let (slider, part) = PartSlider::named(name)?;
-        Some(slider.intention(part, text, &FaultList::of(self.design())))
+        let (slider, part) = PartSlider::parse_control_name(name)?;
+        Some(slider.edit_for_value(part, text, &FaultList::of(self.design())))
     }
 
     /// The link request for the design, without a baseline.
-    pub(super) fn wanted_link(&self) -> WantedLink {
+    pub(super) fn link_request(&self) -> WantedLink {
         WantedLink {
             lab: self.origin().lab.clone(),
             original: self.original().text().to_owned(),

@@ -17,13 +17,13 @@ pub(crate) struct Sliders {
     /// The curves of the current settings.
     curves: Shared<Vec<Curve>>,
     /// The curves before the last gesture.
-    ghosts: Shared<Vec<Curve>>,
+    previous_curves: Shared<Vec<Curve>>,
     /// The controls of the parameters that are shown by their paths.
     by_path: Shared<Vec<ControlState>>,
     /// The first run with the current settings.
-    since: u32,
+    first_valid_run: u32,
     /// The control that changed last, and the number of the first run since which no other setting has changed.
-    moved: Option<(String, u32)>,
+    last_moved: Option<(String, u32)>,
 }
 
 pub(super) enum SlidersMessage {
@@ -49,7 +49,7 @@ impl Sliders {
     /// Creates the state with no curves. Points from runs before `first_run` will be ignored.
     pub(super) fn starting_at(first_run: u32) -> Self {
         Self {
-            since: first_run,
+            first_valid_run: first_run,
             ..Self::default()
         }
     }
@@ -61,7 +61,7 @@ impl Sliders {
             SlidersMessage::Outdate {
                 moved,
                 is_new_gesture,
-            } => self.invalidate_curves(runs.newest(), moved.as_deref(), is_new_gesture),
+            } => self.invalidate_curves(runs.newest_id(), moved.as_deref(), is_new_gesture),
             SlidersMessage::Paths(design, controls) => {
                 if design == *settings.design() {
                     self.by_path = Shared::new(controls);
@@ -72,14 +72,15 @@ impl Sliders {
                     self.by_path.change()[index] = with_value(&self.by_path[index], text);
                 }
             }
-            SlidersMessage::ClearGhosts => self.ghosts = Shared::default(),
-            SlidersMessage::Points(run, curve) => self.add(run, curve),
+            SlidersMessage::ClearGhosts => self.previous_curves = Shared::default(),
+            SlidersMessage::Points(run, curve) => self.add_points(run, curve),
             SlidersMessage::LabCurves(lab, curves) => {
                 let events = runs.summary().map(|summary| summary.events);
-                if Self::precomputed(settings, runs) == Some(&lab) && events == Some(curves.events)
+                if Self::precomputed_curves_name(settings, runs) == Some(&lab)
+                    && events == Some(curves.events)
                 {
                     for curve in curves.curves {
-                        self.add(runs.newest(), curve);
+                        self.add_points(runs.newest_id(), curve);
                     }
                 }
             }
@@ -87,10 +88,13 @@ impl Sliders {
     }
 
     /// The name of the precomputed curves file for the displayed run, if the site has such a file.
-    pub(crate) fn precomputed<'a>(settings: &'a Settings, runs: &Runs) -> Option<&'a str> {
+    pub(crate) fn precomputed_curves_name<'a>(
+        settings: &'a Settings,
+        runs: &Runs,
+    ) -> Option<&'a str> {
         let is_home = settings.lab() == Some(DEFAULT_LAB)
-            && settings.try_index().is_none()
-            && settings.position().prepared.as_ref() == Some(settings.design());
+            && settings.step_index().is_none()
+            && settings.lesson_position().prepared.as_ref() == Some(settings.design());
         if is_home && runs.is_current() && settings.seed() == DEFAULT_SEED {
             return Some(HOME_CURVES);
         }
@@ -105,8 +109,8 @@ impl Sliders {
         &self.curves
     }
 
-    pub(crate) fn ghosts(&self) -> &Shared<Vec<Curve>> {
-        &self.ghosts
+    pub(crate) fn previous_curves(&self) -> &Shared<Vec<Curve>> {
+        &self.previous_curves
     }
 
     pub(crate) fn by_path(&self) -> &[ControlState] {
@@ -119,23 +123,23 @@ impl Sliders {
         let (valid_curves, stale_curves): (Vec<_>, Vec<_>) =
             self.curves.iter().cloned().partition(is_moved);
         if is_new_gesture {
-            self.ghosts = Shared::new(stale_curves);
+            self.previous_curves = Shared::new(stale_curves);
         }
         if valid_curves.len() != self.curves.len() {
             self.curves = Shared::new(valid_curves);
         }
-        self.moved = moved.map(|name| (name.to_owned(), self.valid_since(name)));
-        self.since = run;
+        self.last_moved = moved.map(|name| (name.to_owned(), self.valid_since(name)));
+        self.first_valid_run = run;
     }
 
     fn valid_since(&self, control: &str) -> u32 {
-        let moved = self.moved.as_ref().filter(|(name, _)| name == control);
-        moved.map_or(self.since, |(_, since)| *since)
+        let moved = self.last_moved.as_ref().filter(|(name, _)| name == control);
+        moved.map_or(self.first_valid_run, |(_, since)| *since)
     }
 
     /// The control that changed last, if nothing else changed with it.
-    pub(crate) fn moved(&self) -> Option<&str> {
-        self.moved.as_ref().map(|(name, _)| name.as_str())
+    pub(crate) fn last_moved(&self) -> Option<&str> {
+        self.last_moved.as_ref().map(|(name, _)| name.as_str())
     }
 
     pub(crate) fn point(&self, control: &str, text: &str) -> Option<&Point> {
@@ -146,7 +150,7 @@ impl Sliders {
     }
 
     /// Adds points that were computed from the settings of `run`, unless those settings are outdated.
-    fn add(&mut self, run: u32, mut new_curve: Curve) {
+    fn add_points(&mut self, run: u32, mut new_curve: Curve) {
         let control = new_curve.control.clone();
         let is_known = |(text, point): &(String, Point)| {
             self.point(&control, text)

@@ -39,13 +39,13 @@ impl<'a> Stage<'a> {
 
     /// Id or family of the figure to show.
     pub(crate) fn wanted_figure(self) -> &'a str {
-        self.figures.wanted(self.rules)
+        self.figures.wanted_id(self.rules)
     }
 
     /// True if a figure takes the place of the architecture diagram, even if the figure is still loading.
     pub(crate) fn shows_figure(self) -> bool {
         let figure_id = self.wanted_figure();
-        figure_id != DIAGRAM && self.figures.offers(figure_id)
+        figure_id != DIAGRAM && self.figures.may_offer(figure_id)
     }
 
     /// True if the wanted figure at this time has arrived with its run.
@@ -54,20 +54,21 @@ impl<'a> Stage<'a> {
         let is_current = |figure: &Shared<Figure>| {
             wanted_name == Some(&figure.name) && (figure.at - at).abs() < 1e-9
         };
-        self.figures.run() == self.runs.shown() && self.figures.current().is_some_and(is_current)
+        self.figures.run() == self.runs.shown_id() && self.figures.current().is_some_and(is_current)
     }
 
     /// The value of a link's `figure` parameter; `None` if the link opens this figure anyway. `implied` is the figure that the rest of the link
     /// selects, if it is not the default.
     pub(super) fn linked_figure(self, implied: Option<&str>) -> Option<&'a str> {
         let implied = implied.unwrap_or_else(|| self.figures.default_id(self.rules));
-        Some(self.wanted_figure())
-            .filter(|id| *id != implied && self.figures.offers(id) && !self.figures.is_tentative())
+        Some(self.wanted_figure()).filter(|id| {
+            *id != implied && self.figures.may_offer(id) && !self.figures.is_tentative()
+        })
     }
 
     /// The early picture, if it shows the wanted figure at the wanted time.
     fn early_picture(self) -> Option<&'a EarlyPicture> {
-        let early = self.runs.early()?;
+        let early = self.runs.early_picture()?;
         let is_wanted = |figure: &Shared<Figure>| figure.name.matches(self.wanted_figure());
         let is_usable = (early.frame.at - self.early_time?).abs() < 1e-9
             && (!self.shows_figure() || early.figure.as_ref().is_some_and(is_wanted));
@@ -77,9 +78,9 @@ impl<'a> Stage<'a> {
     /// The number of the finished run that the figure or diagram shows; 0 until a run has finished.
     pub(crate) fn drawn_run(self) -> u32 {
         if self.shows_figure() {
-            self.figures.run().min(self.runs.shown())
+            self.figures.run().min(self.runs.shown_id())
         } else {
-            self.runs.shown()
+            self.runs.shown_id()
         }
     }
 

@@ -101,7 +101,7 @@ impl Studies {
                 number: self.current().map_or(0, |study| study.number) + 1,
                 design: settings.design().clone(),
                 baseline: comparison.pinned_design(),
-                link: settings.wanted_link(),
+                link: settings.link_request(),
                 seed: settings.seed(),
                 violated: violated.map(str::to_owned).collect(),
             })),
@@ -120,7 +120,7 @@ impl Topic {
             return None;
         };
         if let Some(Ok(goal)) = RequestGoal::parse(check) {
-            let mut traces = panel.breakdown(runs.shown())?.latency.shown.iter();
+            let mut traces = panel.breakdown(runs.shown_id())?.latency.shown.iter();
             let trace = traces.find(|trace| trace.request == goal.request)?;
             return Some([trace.from, trace.to]);
         }

@@ -27,7 +27,7 @@ impl Target {
 }
 
 /// Finds a control by its name, or by the path of a parameter that a lesson step has changed.
-pub(crate) fn find<'a>(design: &'a Design, name: &str) -> Option<&'a ControlState> {
+pub(crate) fn find_control<'a>(design: &'a Design, name: &str) -> Option<&'a ControlState> {
     let setting = || {
         design
             .try_settings()
@@ -72,13 +72,13 @@ fn target_setting(step_design: &Design, step: Step) -> Option<(&TrySetting, Targ
     if let Some(part) = clicked_part(setting) {
         return Some((setting, Target::Part(part)));
     }
-    let control = find(step_design, &setting.name)
+    let control = find_control(step_design, &setting.name)
         .filter(|control| control.is_changed() || setting.from.is_some())?;
     Some((setting, Target::Control(Box::new(control.clone()))))
 }
 
 /// The edit that applies all of a step's settings except its target, which gives the run to compare the step with. `None` if the step has no target.
-pub(crate) fn preparation(step_design: &Design, step: Step) -> Option<Intention> {
+pub(crate) fn preparation_edit(step_design: &Design, step: Step) -> Option<Intention> {
     let (target, _) = target_setting(step_design, step)?;
     let other_settings = settings(step_design, step).filter(|setting| setting.name != target.name);
     Some(Intention::Change(
@@ -96,7 +96,7 @@ pub(crate) fn preparation(step_design: &Design, step: Step) -> Option<Intention>
 
 /// Returns `control` with its value in `design`. A design lists only changed parameters, so an unlisted control gets its original value.
 fn with_current_value(design: &Design, control: &ControlState) -> ControlState {
-    find(design, &control.name)
+    find_control(design, &control.name)
         .cloned()
         .unwrap_or_else(|| super::sliders::with_value(control, control.original.clone()))
 }
@@ -104,7 +104,7 @@ fn with_current_value(design: &Design, control: &ControlState) -> ControlState {
 impl Settings {
     /// The target of the current step. On the home page, it is the lab's first fault.
     fn step_target(&self) -> Option<Target> {
-        let position = self.position();
+        let position = self.lesson_position();
         match position.step {
             Step::Try(_) => Some(target_setting(&position.described, position.step)?.1),
             Step::Introduction(_) => position.prepared.as_ref().and(
@@ -127,24 +127,28 @@ impl Settings {
     }
 
     /// The target to highlight; `None` once the reader has made that change.
-    pub(super) fn target(&self) -> Option<Target> {
-        let is_pending =
-            |target: &Target| !self.has_same_target_value(target, &self.position().described);
+    pub(super) fn pending_target(&self) -> Option<Target> {
+        let is_pending = |target: &Target| {
+            !self.has_same_target_value(target, &self.lesson_position().described)
+        };
         self.step_target().filter(is_pending)
     }
 
     /// True until the reader has changed the target of a prepared step.
-    pub(crate) fn is_waiting(&self) -> bool {
-        let prepared = self.position().prepared.as_ref();
+    pub(crate) fn awaits_target_change(&self) -> bool {
+        let prepared = self.lesson_position().prepared.as_ref();
         prepared.is_some_and(|prepared| {
-            self.target()
+            self.pending_target()
                 .is_some_and(|target| self.has_same_target_value(&target, prepared))
         })
     }
 
     /// Up to `count` controls that the step changes, with their current values, starting with the step's target.
     pub(crate) fn step_controls(&self, count: usize, view: &View) -> Vec<ControlState> {
-        let (design, step) = (&self.position().described, self.position().step);
+        let (design, step) = (
+            &self.lesson_position().described,
+            self.lesson_position().step,
+        );
         let target = target_setting(design, step).map(|(setting, _)| setting);
         let keeps_all = settings(design, step).all(|setting| setting.is_kept);
         let other_settings = settings(design, step)
@@ -152,7 +156,7 @@ impl Settings {
         let controls = target
             .into_iter()
             .chain(other_settings)
-            .filter_map(|setting| find(design, &setting.name));
+            .filter_map(|setting| find_control(design, &setting.name));
         // The page's simple view hides the control for a fault's target, because the reader clicks the process in the figure instead.
         let controls = controls.filter(|control| {
             !control.name.ends_with(".target") || view.is_embed() || !view.is_simple()

@@ -6,7 +6,7 @@ use super::message::{
     Effects, InspectorMessage, PanelMessage, PlaybackMessage, StudiesMessage, WorkspaceMessage,
     effects,
 };
-use super::options::Options;
+use super::options::ViewOptions;
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
 
@@ -49,7 +49,7 @@ pub(crate) struct View {
     has_acted: bool,
     dialog: Option<Dialog>,
     preferences: Preferences,
-    options: Shared<Options>,
+    options: Shared<ViewOptions>,
 }
 
 #[derive(Clone, Copy)]
@@ -68,8 +68,8 @@ pub(super) enum ViewMessage {
 }
 
 impl View {
-    pub(super) fn of(link: &Opened, mut preferences: Preferences) -> Self {
-        let options = Shared::new(Options::read(link));
+    pub(super) fn for_link(link: &Opened, mut preferences: Preferences) -> Self {
+        let options = Shared::new(ViewOptions::read(link));
         preferences.theme = options.theme.unwrap_or(preferences.theme);
         Self {
             is_simple: options.is_embed,
@@ -82,7 +82,7 @@ impl View {
 
     /// Keeps the preferences, and an embed's options.
     pub(super) fn reopened(&self, link: &Opened) -> Self {
-        let mut view = Self::of(link, self.preferences);
+        let mut view = Self::for_link(link, self.preferences);
         view.preferences = self.preferences;
         if self.is_embed() {
             view.options = self.options.clone();
@@ -134,7 +134,7 @@ impl View {
         self.dialog
     }
 
-    pub(crate) fn options(&self) -> &Options {
+    pub(crate) fn options(&self) -> &ViewOptions {
         &self.options
     }
 

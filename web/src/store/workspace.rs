@@ -14,7 +14,7 @@ pub(crate) struct Workspace {
     /// Notes about the last diagram edit; `None` while the workspace is closed.
     notes: Option<Shared<Vec<String>>>,
     /// The number of actions so far that discarded edits. Autosave keeps the version from before each such action.
-    checkpoints: u32,
+    checkpoint_count: u32,
     /// True if the text is shown beside the canvas.
     shows_text: bool,
 }
@@ -53,7 +53,7 @@ impl Workspace {
             }
             WorkspaceMessage::Leave => self.notes = None,
             WorkspaceMessage::ShowText(is_shown) => self.shows_text = is_shown,
-            WorkspaceMessage::Checkpoint => self.checkpoints += 1,
+            WorkspaceMessage::Checkpoint => self.checkpoint_count += 1,
             WorkspaceMessage::Edited(dropped) => {
                 let list = dropped.join(", ");
                 let note = (!dropped.is_empty())
@@ -89,8 +89,8 @@ impl Workspace {
         self.notes.as_ref()
     }
 
-    pub(crate) fn checkpoints(&self) -> u32 {
-        self.checkpoints
+    pub(crate) fn checkpoint_count(&self) -> u32 {
+        self.checkpoint_count
     }
 
     pub(crate) fn shows_text(&self) -> bool {

@@ -6,53 +6,55 @@ use netsplit_base::unit::Unit;
 use yew::prelude::*;
 
 use super::samples::Samples;
-use super::sweep::truncations;
+use super::sweep::truncation_warning;
 use super::{
-    StudyCardProps, is_zero, margin, progress, quoted, use_links, use_scroll_into_view, use_task,
+    StudyCardProps, format_margin, is_zero, shell_quote, status_with_button, use_links,
+    use_scroll_into_view, use_task,
 };
-use crate::evidence::tiles::magnitude;
+use crate::evidence::tiles::format_difference;
 use crate::ui::copy::Snippet;
 
 /// The number of seeds on which each design runs.
-const SEEDS: u32 = 30;
+const SEED_COUNT: u32 = 30;
 
 #[component]
 pub(crate) fn Check(props: &StudyCardProps) -> Html {
     let study = &props.study;
     let links = use_links(study);
-    let is_current = study.is_of(&props.design, props.baseline.as_ref());
-    let work = use_task(
+    let is_current = study.was_started_with(&props.design, props.baseline.as_ref());
+    let task_handle = use_task(
         study.number,
-        || Samples::new(study.designs(), SEEDS),
+        || Samples::new(study.designs(), SEED_COUNT),
         is_current,
     );
-    let samples = work.task.borrow();
-    let results = samples.paired();
+    let samples = task_handle.task.borrow();
+    let results = samples.paired_results();
     let has_results = results.first().is_some_and(|runs| !runs.is_empty());
     let node_ref = use_scroll_into_view(study.number, has_results);
     html! {
         <div ref={node_ref}>
-            { progress(props, &work, is_current) }
-            { refusals(&samples) }
-            { truncations(&samples) }
+            { status_with_button(props, &task_handle, is_current) }
+            { validation_errors(&samples) }
+            { truncation_warning(&samples) }
             if has_results {
-                { table(&results) }
+                { results_table(&results) }
             }
             if let [a, b] = links.as_slice() {
-                <Snippet name="CLI command" text={format!("netsplit compare {} {} --seeds {SEEDS}", quoted(a), quoted(b))} />
+                <Snippet name="CLI command" text={format!("netsplit compare {} {} --seeds {SEED_COUNT}", shell_quote(a), shell_quote(b))} />
             }
         </div>
     }
 }
 
-fn refusals(samples: &Samples) -> Html {
-    let names: &[&str] = if samples.designs() == 2 {
+fn validation_errors(samples: &Samples) -> Html {
+    let names: &[&str] = if samples.design_count() == 2 {
         &["A", "B"]
     } else {
         &["This design"]
     };
     let designs = names.iter().enumerate();
-    let errors = designs.filter_map(|(design, name)| Some((name, samples.refusal(design)?)));
+    let errors =
+        designs.filter_map(|(design, name)| Some((name, samples.validation_error(design)?)));
     html! {
         { for errors.map(|(name, message)| html! {
             <p key={*name} class="refused" role="alert">{ format!("{name} is invalid. {message}") }</p>
@@ -61,7 +63,7 @@ fn refusals(samples: &Samples) -> Html {
 }
 
 /// Renders the results table for one or two designs: SLOs and verdicts first, then metrics.
-fn table(answers: &[Vec<Answers>]) -> Html {
+fn results_table(answers: &[Vec<Answers>]) -> Html {
     let (Some(a), Some(b)) = (answers.first(), answers.last()) else {
         return Html::default();
     };
@@ -94,7 +96,7 @@ fn table(answers: &[Vec<Answers>]) -> Html {
                 </tbody>
                 <tbody>
                     { heading("Means", has_baseline) }
-                    { for seeds::compare(a, b).iter().map(|row| metric(row, has_baseline)) }
+                    { for seeds::compare(a, b).iter().map(|row| metric_row(row, has_baseline)) }
                 </tbody>
             </table>
         </>
@@ -105,41 +107,41 @@ fn heading(title: &'static str, has_baseline: bool) -> Html {
     html! { <tr><th scope="rowgroup" colspan={if has_baseline { "4" } else { "2" }}>{ title }</th></tr> }
 }
 
-fn metric(row: &Compared, has_baseline: bool) -> Html {
+fn metric_row(row: &Compared, has_baseline: bool) -> Html {
     html! {
         <tr key={row.id.clone()} data-compared={row.id.clone()}>
             <th scope="row">{ &row.name }</th>
             if has_baseline {
-                { mean(row, row.a) }
+                { mean_cell(row, row.a) }
             }
-            { mean(row, row.b) }
+            { mean_cell(row, row.b) }
             if has_baseline {
-                { difference(row) }
+                { difference_cell(row) }
             }
         </tr>
     }
 }
 
-fn mean(row: &Compared, estimate: Estimate) -> Html {
-    let uncertainty = uncertainty(row.unit, row.domain(), estimate);
+fn mean_cell(row: &Compared, estimate: Estimate) -> Html {
+    let uncertainty = format_uncertainty(row.unit, row.domain(), estimate);
     html! { <td>{ row.unit.print(estimate.mean) }{ " " }<small>{ uncertainty }</small></td> }
 }
 
 /// Formats the margin of error, or the interval if the margin would exceed the metric's valid range.
-fn uncertainty(unit: Unit, domain: Domain, estimate: Estimate) -> String {
+fn format_uncertainty(unit: Unit, domain: Domain, estimate: Estimate) -> String {
     let print = |value| match domain {
-        Domain::RatioDifference => magnitude(unit, value),
+        Domain::RatioDifference => format_difference(unit, value),
         _ => unit.print(value),
     };
     match estimate.clipped(domain) {
         Some((low, high)) => format!("({} to {})", print(low), print(high)),
-        None => margin(unit, estimate.margin),
+        None => format_margin(unit, estimate.margin),
     }
 }
 
-fn difference(row: &Compared) -> Html {
+fn difference_cell(row: &Compared) -> Html {
     let difference = row.difference;
-    let size = magnitude(row.unit, difference.mean.abs());
+    let size = format_difference(row.unit, difference.mean.abs());
     // Treat a difference that rounds to zero as no difference.
     if is_zero(&size) {
         return html! { <td class="chance">{ "same" }</td> };
@@ -152,7 +154,7 @@ fn difference(row: &Compared) -> Html {
     let rating = row.word();
     html! {
         <td class={if rating.is_empty() { "chance" } else { rating }}>
-            { format!("{sign}{size} ") }<small>{ uncertainty(row.unit, row.domain().difference(), difference) }</small>
+            { format!("{sign}{size} ") }<small>{ format_uncertainty(row.unit, row.domain().difference(), difference) }</small>
             if !rating.is_empty() {
                 { " " }<b>{ rating }</b>
             }

@@ -5,15 +5,16 @@ use netsplit_base::unit::Unit;
 use netsplit_picture::chart;
 use yew::prelude::*;
 
-use super::search::notes;
+use super::search::titled_list;
 use super::trials::Trials;
 use super::{
-    StudyCardProps, progress, quoted, selection_handlers, use_links, use_scroll_into_view, use_task,
+    StudyCardProps, selection_handlers, shell_quote, status_with_button, use_links,
+    use_scroll_into_view, use_task,
 };
 use crate::store::{Action, Tab, Topic};
 use crate::ui::copy::Snippet;
 use crate::ui::size::use_size;
-use crate::ui::{choice, scene};
+use crate::ui::{labelled_dropdown, scene};
 use crate::workers::experiment::ExperimentKind;
 
 /// Height of the chart in pixels.
@@ -30,8 +31,8 @@ pub(crate) fn Inevitable(props: &StudyCardProps) -> Html {
     let is_current = *study.design == *props.design;
     let new_trials =
         || Trials::new(study.spec(ExperimentKind::Inevitability(check.clone(), study.shown)));
-    let work = use_task(study.number, new_trials, is_current);
-    let trials = work.task.borrow();
+    let task_handle = use_task(study.number, new_trials, is_current);
+    let trials = task_handle.task.borrow();
     let moments = &trials.report.moments;
     let node_ref = use_scroll_into_view(study.number, !moments.is_empty());
     let dispatch = props.dispatch.clone();
@@ -40,17 +41,17 @@ pub(crate) fn Inevitable(props: &StudyCardProps) -> Html {
     let request_goal = Some(&check).filter(|want| !study.violated.contains(want));
     html! {
         <div ref={node_ref}>
-            { choice("Failed check", &check, study.violated.iter().chain(request_goal).map(|want| (want.clone(), want.clone())).collect(), &select_check) }
+            { labelled_dropdown("Failed check", &check, study.violated.iter().chain(request_goal).map(|want| (want.clone(), want.clone())).collect(), &select_check) }
             <p class="hint">
                 { "Netsplit replays the run up to a given time (a branch point), then continues from there with different random seeds. The failure becomes inevitable at the earliest branch point from which the run fails with every seed." }
             </p>
-            { progress(props, &work, is_current) }
-            { notes("Inconclusive runs, not counted", &trials.report.inconclusive) }
+            { status_with_button(props, &task_handle, is_current) }
+            { titled_list("Inconclusive runs, not counted", &trials.report.inconclusive) }
             if !moments.is_empty() {
                 <ProbabilityChart moments={moments.clone()} dispatch={props.dispatch.clone()} />
             }
             if let Some(link) = links.last() {
-                <Snippet name="CLI command" text={format!("netsplit inevitable {} --for {}", quoted(link), quoted(&check))} />
+                <Snippet name="CLI command" text={format!("netsplit inevitable {} --for {}", shell_quote(link), shell_quote(&check))} />
             }
         </div>
     }

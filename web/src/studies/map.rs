@@ -7,14 +7,16 @@ use netsplit_picture::chart;
 use yew::prelude::*;
 
 use super::samples::Samples;
-use super::sweep::{controls, means, metrics, truncations, use_sweep};
-use super::{StudyCardProps, progress, selection_handlers, use_is_current, use_scroll_into_view};
+use super::sweep::{means, metric_options, slider_options, truncation_warning, use_sweep};
+use super::{
+    StudyCardProps, selection_handlers, status_with_button, use_is_current, use_scroll_into_view,
+};
 use crate::store::{Action, Topic};
 use crate::ui::size::use_size;
-use crate::ui::{choice, scene};
+use crate::ui::{labelled_dropdown, scene};
 
 /// The number of seeds for each pair of values.
-const SEEDS: u32 = 3;
+const SEEDS_PER_CELL: u32 = 3;
 
 /// Height of the map in pixels.
 const HEIGHT: f64 = 300.0;
@@ -23,7 +25,7 @@ const HEIGHT: f64 = 300.0;
 pub(crate) fn Map(props: &StudyCardProps) -> Html {
     let study = &props.study;
     let pairs = use_memo(study.number, |_| match &study.topic {
-        Topic::Map(names) => crate::studies::state::Pairs::new(&study.design, names),
+        Topic::Map(names) => crate::studies::state::HeatmapAxes::new(&study.design, names),
         _ => None,
     });
     let pairs = (*pairs).as_ref();
@@ -31,16 +33,16 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
     let is_current = use_is_current(props, &sweeps);
     let new_samples = || {
         let designs = pairs.map(|pairs| pairs.designs(&study.design));
-        Samples::new(designs.unwrap_or_default(), SEEDS)
+        Samples::new(designs.unwrap_or_default(), SEEDS_PER_CELL)
     };
     let (work, choose_metric) = use_sweep(study.number, new_samples, is_current);
     let samples = work.task.borrow();
-    let first_run = samples.first();
+    let first_run = samples.first_result();
     let card_ref = use_scroll_into_view(study.number, first_run.is_some());
     let Some(pairs) = pairs else {
         return html! { <p class="hint" ref={card_ref}>{ "A two-parameter sweep needs two different parameters that have sliders in the Controls panel." }</p> };
     };
-    let metric = samples.metric();
+    let metric = samples.selected_metric();
     let names = [&pairs.across, &pairs.up].map(|sweep| sweep.control.name.clone());
     let select_parameter = |axis: usize| {
         let (dispatch, names) = (props.dispatch.clone(), names.clone());
@@ -53,17 +55,17 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
     html! {
         <div ref={card_ref}>
             <div class="tools">
-                { choice("X axis", &names[0], controls(props), &select_parameter(0)) }
-                { choice("Y axis", &names[1], controls(props), &select_parameter(1)) }
+                { labelled_dropdown("X axis", &names[0], slider_options(props), &select_parameter(0)) }
+                { labelled_dropdown("Y axis", &names[1], slider_options(props), &select_parameter(1)) }
                 if let Some((first_run, metric)) = first_run.zip(metric) {
-                    { choice("Metric", &metric.id, metrics(first_run), &choose_metric) }
+                    { labelled_dropdown("Metric", &metric.id, metric_options(first_run), &choose_metric) }
                 }
             </div>
-            { progress(props, &work, is_current) }
-            { truncations(&samples) }
+            { status_with_button(props, &work, is_current) }
+            { truncation_warning(&samples) }
             if let Some((first_run, metric)) = first_run.zip(metric) {
                 <Heatmap pairs={pairs.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
-                    limits={Limit::on(&metric.id, first_run)} here={pairs.place(&props.design)} dispatch={props.dispatch.clone()} />
+                    limits={Limit::on(&metric.id, first_run)} here={pairs.fractional_indices(&props.design)} dispatch={props.dispatch.clone()} />
             }
         </div>
     }
@@ -71,7 +73,7 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct HeatmapProps {
-    pairs: crate::studies::state::Pairs,
+    pairs: crate::studies::state::HeatmapAxes,
     metric: Metric,
     means: Vec<Option<Estimate>>,
     limits: Vec<Limit>,
@@ -118,7 +120,7 @@ fn Heatmap(props: &HeatmapProps) -> Html {
             if !slo_names.is_empty() {
                 <p class="tips">{ format!("Crossed-out cells fail an SLO: {slo_names}.") }</p>
             }
-            <p class="hint">{ format!("Each cell shows the mean of {SEEDS} runs with different seeds. Select a cell to apply its two parameter values to the scenario.") }</p>
+            <p class="hint">{ format!("Each cell shows the mean of {SEEDS_PER_CELL} runs with different seeds. Select a cell to apply its two parameter values to the scenario.") }</p>
         </>
     }
 }

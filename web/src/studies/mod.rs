@@ -20,7 +20,7 @@ use web_sys::{Element, EventTarget, HtmlElement, ScrollIntoViewOptions, ScrollLo
 use yew::prelude::*;
 
 use crate::browser::address;
-use crate::evidence::tiles::magnitude;
+use crate::evidence::tiles::format_difference;
 use crate::store::{Action, Dispatch, Study, Topic};
 use crate::ui::focus::move_focus;
 use crate::ui::icon::{Icon, icon_button};
@@ -84,7 +84,7 @@ pub(crate) fn StudyCard(props: &StudyCardProps) -> Html {
 /// Returns the links to the baseline, if any, and to the study's design. Empty until the worker has computed them.
 #[hook]
 fn use_links(study: &Study) -> Rc<Vec<String>> {
-    let links = use_query(Some(study.addresses()));
+    let links = use_query(Some(study.links_query()));
     if links.is_current {
         links.value
     } else {
@@ -102,7 +102,7 @@ fn use_is_current(props: &StudyCardProps, sweeps: &[&Sweep]) -> bool {
 /// Like [`use_is_current`], but ignores the parameters in `varied`. Each must be paired with a valid value.
 #[hook]
 fn use_is_current_except(props: &StudyCardProps, varied: Vec<(String, String)>) -> bool {
-    let equal_except = use_query(Some(props.study.equal_except(&props.design, varied)));
+    let equal_except = use_query(Some(props.study.equal_except_query(&props.design, varied)));
     let last_result = use_mut_ref(|| true);
     let is_same = *props.study.design == *props.design;
     if is_same || equal_except.is_current {
@@ -179,7 +179,11 @@ fn use_task<T: Task + 'static>(
 }
 
 /// The task's status, with a button to cancel or repeat it.
-fn progress<T: Task>(props: &StudyCardProps, work: &TaskHandle<T>, is_current: bool) -> Html {
+fn status_with_button<T: Task>(
+    props: &StudyCardProps,
+    work: &TaskHandle<T>,
+    is_current: bool,
+) -> Html {
     let is_over = work.task.borrow().is_over();
     let (cancel, dispatch) = (work.cancel.clone(), props.dispatch.clone());
     let topic = props.study.topic.clone();
@@ -193,13 +197,13 @@ fn progress<T: Task>(props: &StudyCardProps, work: &TaskHandle<T>, is_current: b
     html! {
         <div class="tools">
             <button type="button" onclick={cancel_or_rerun}>{ if is_over { "Run again" } else { "Cancel" } }</button>
-            { status(work, is_current) }
+            { progress_status(work, is_current) }
         </div>
     }
 }
 
 /// The task's progress bar and status message.
-fn status<T: Task>(work: &TaskHandle<T>, is_current: bool) -> Html {
+fn progress_status<T: Task>(work: &TaskHandle<T>, is_current: bool) -> Html {
     let task = work.task.borrow();
     let (done, total) = task.runs();
     let message = if work.is_loading && !task.is_over() {
@@ -218,7 +222,7 @@ fn status<T: Task>(work: &TaskHandle<T>, is_current: bool) -> Html {
 }
 
 /// Quotes text as a single POSIX shell argument.
-fn quoted(text: &str) -> String {
+fn shell_quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
 
@@ -243,7 +247,7 @@ fn selection_handlers(
     choose: impl Fn(String) + 'static,
 ) -> (Callback<MouseEvent>, Callback<KeyboardEvent>) {
     let choose = Rc::new(move |target: Option<EventTarget>| {
-        if let Some(value) = value(target) {
+        if let Some(value) = target_data_value(target) {
             choose(value);
         }
     });
@@ -260,15 +264,15 @@ fn selection_handlers(
 }
 
 /// The `data-value` attribute of an event's target or its nearest ancestor that has one.
-fn value(target: Option<EventTarget>) -> Option<String> {
+fn target_data_value(target: Option<EventTarget>) -> Option<String> {
     let element = target?.dyn_into::<Element>().ok()?;
     let value = element.closest("[data-value]").ok()??;
     value.get_attribute("data-value")
 }
 
 /// Formats a margin of error; empty if it rounds to zero. Ratios use percentage points.
-fn margin(unit: Unit, margin: Option<f64>) -> String {
-    let size = margin.map(|margin| magnitude(unit, margin));
+fn format_margin(unit: Unit, margin: Option<f64>) -> String {
+    let size = margin.map(|margin| format_difference(unit, margin));
     let size = size.filter(|size| !is_zero(size));
     size.map_or_else(String::new, |size| format!("\u{b1} {size}"))
 }

@@ -12,20 +12,20 @@ use crate::workers::sampler::{DesignVariant, RunId, SamplerRequest, SamplerRespo
 pub(crate) struct Samples {
     designs: Vec<DesignVariant>,
     /// The runs not yet assigned to a worker, in reverse order.
-    waiting: Vec<RunId>,
+    queued_runs: Vec<RunId>,
     /// Results, indexed by design and then by seed.
-    answers: Vec<Vec<Option<Answers>>>,
+    results: Vec<Vec<Option<Answers>>>,
     /// The validation error of each design, if any.
-    refusals: Vec<Option<String>>,
+    validation_errors: Vec<Option<String>>,
     /// Number of runs that have ended.
-    done: usize,
+    finished_runs: usize,
     /// The worker failure that stopped the task.
-    broken: Option<String>,
+    worker_error: Option<String>,
     cancelled: bool,
-    /// If true, only the first seed computes every metric; later seeds compute only [`Self::metric`].
+    /// If true, only the first seed computes every metric; later seeds compute only [`Self::selected_metric`].
     is_for_one_metric: bool,
     /// Id of the metric that the user has selected.
-    chosen: Option<String>,
+    selected_metric_id: Option<String>,
 }
 
 impl Samples {
@@ -34,8 +34,8 @@ impl Samples {
         let count = designs.len();
         let mut samples = Self {
             designs,
-            answers: vec![vec![None; seeds as usize]; count],
-            refusals: vec![None; count],
+            results: vec![vec![None; seeds as usize]; count],
+            validation_errors: vec![None; count],
             ..Self::default()
         };
         samples.queue_missing_runs();
@@ -44,32 +44,32 @@ impl Samples {
 
     /// Queues every run that has no result yet.
     fn queue_missing_runs(&mut self) {
-        let seeds = self.answers.first().map_or(0, Vec::len) as u32;
-        let designs = 0..self.designs() as u32;
-        let run_ids =
-            (1..=seeds).flat_map(|seed| designs.clone().map(move |design| RunId { design, seed }));
+        let seed_count = self.results.first().map_or(0, Vec::len) as u32;
+        let designs = 0..self.design_count() as u32;
+        let run_ids = (1..=seed_count)
+            .flat_map(|seed| designs.clone().map(move |design| RunId { design, seed }));
         let is_missing = |run_id: &RunId| {
-            self.answers[run_id.design as usize][run_id.seed as usize - 1].is_none()
+            self.results[run_id.design as usize][run_id.seed as usize - 1].is_none()
         };
-        self.waiting = run_ids.rev().filter(is_missing).collect();
-        self.done = self.all() - self.waiting.len();
+        self.queued_runs = run_ids.rev().filter(is_missing).collect();
+        self.finished_runs = self.total_runs() - self.queued_runs.len();
     }
 
-    /// Makes the runs after the first seed compute only one metric: `metric_id`, or else the default of [`Self::metric`].
+    /// Makes the runs after the first seed compute only one metric: `metric_id`, or else the default of [`Self::selected_metric`].
     #[must_use]
     pub(crate) fn for_one_metric(self, metric_id: Option<String>) -> Self {
         Self {
             is_for_one_metric: true,
-            chosen: metric_id,
+            selected_metric_id: metric_id,
             ..self
         }
     }
 
     /// Selects another metric. Runs that did not compute it, and runs in flight, are queued again.
     pub(crate) fn choose_metric(&mut self, id: &str) {
-        self.chosen = Some(id.to_owned());
+        self.selected_metric_id = Some(id.to_owned());
         for answers in self
-            .answers
+            .results
             .iter_mut()
             .flat_map(|seeds| seeds.iter_mut().skip(1))
         {
@@ -79,63 +79,63 @@ impl Samples {
     }
 
     /// The seed 1 result of the first design that has one. This result contains every metric.
-    pub(crate) fn first(&self) -> Option<&Answers> {
-        self.answers
+    pub(crate) fn first_result(&self) -> Option<&Answers> {
+        self.results
             .iter()
             .find_map(|seeds| seeds.first()?.as_ref())
     }
 
     /// The selected metric. Defaults to the first metric with an SLO, or else the first metric.
-    pub(crate) fn metric(&self) -> Option<&Metric> {
-        let answers = self.first()?;
+    pub(crate) fn selected_metric(&self) -> Option<&Metric> {
+        let answers = self.first_result()?;
         let find = |predicate: &dyn Fn(&Metric) -> bool| {
             answers.metrics.iter().find(|metric| predicate(metric))
         };
-        let selected_metric = find(&|metric| Some(&metric.id) == self.chosen.as_ref());
+        let selected_metric = find(&|metric| Some(&metric.id) == self.selected_metric_id.as_ref());
         let first_with_slo = || find(&|metric| !Limit::on(&metric.id, answers).is_empty());
         selected_metric
             .or_else(first_with_slo)
             .or(answers.metrics.first())
     }
 
-    pub(crate) fn designs(&self) -> usize {
-        self.answers.len()
+    pub(crate) fn design_count(&self) -> usize {
+        self.results.len()
     }
 
     /// Total number of runs.
-    fn all(&self) -> usize {
-        self.answers.iter().map(Vec::len).sum()
+    fn total_runs(&self) -> usize {
+        self.results.iter().map(Vec::len).sum()
     }
 
     /// The validation error of a design.
-    pub(crate) fn refusal(&self, design: usize) -> Option<&str> {
-        self.refusals.get(design)?.as_deref()
+    pub(crate) fn validation_error(&self, design: usize) -> Option<&str> {
+        self.validation_errors.get(design)?.as_deref()
     }
 
     /// The results received so far for a design.
-    pub(crate) fn of(&self, design: usize) -> impl Iterator<Item = &Answers> {
-        self.answers[design].iter().flatten()
+    pub(crate) fn results_for(&self, design: usize) -> impl Iterator<Item = &Answers> {
+        self.results[design].iter().flatten()
     }
 
     /// The number of runs that a resource limit truncated.
-    pub(crate) fn truncated(&self) -> usize {
-        let results = self.answers.iter().flatten().flatten();
+    pub(crate) fn truncated_count(&self) -> usize {
+        let results = self.results.iter().flatten().flatten();
         results.filter(|answers| answers.is_truncated()).count()
     }
 
     /// Each design's results on the seeds that all designs have completed.
-    pub(crate) fn paired(&self) -> Vec<Vec<Answers>> {
-        let seeds = self.answers.first().map_or(0, Vec::len);
+    pub(crate) fn paired_results(&self) -> Vec<Vec<Answers>> {
+        let seed_count = self.results.first().map_or(0, Vec::len);
         let is_complete =
-            |seed: &usize| self.answers.iter().all(|answers| answers[*seed].is_some());
-        let complete_seeds: Vec<_> = (0..seeds).filter(is_complete).collect();
+            |seed: &usize| self.results.iter().all(|answers| answers[*seed].is_some());
+        let complete_seeds: Vec<_> = (0..seed_count).filter(is_complete).collect();
         let paired_results = |answers: &Vec<Option<Answers>>| {
             let results = complete_seeds
                 .iter()
                 .filter_map(|seed| answers[*seed].clone());
             results.collect()
         };
-        self.answers.iter().map(paired_results).collect()
+        self.results.iter().map(paired_results).collect()
     }
 }
 
@@ -145,8 +145,8 @@ impl Task for Samples {
     }
 
     fn next(&mut self, _: bool) -> Option<SamplerRequest> {
-        let run_id = self.waiting.pop()?;
-        let metric = (self.is_for_one_metric && run_id.seed > 1).then(|| self.metric());
+        let run_id = self.queued_runs.pop()?;
+        let metric = (self.is_for_one_metric && run_id.seed > 1).then(|| self.selected_metric());
         Some(SamplerRequest::Run(
             run_id,
             metric.flatten().map(|metric| metric.id.clone()),
@@ -158,15 +158,15 @@ impl Task for Samples {
             return;
         };
         let (design, seed) = (sample.run_id.design as usize, sample.run_id.seed as usize);
-        self.done += 1;
+        self.finished_runs += 1;
         match sample.answers {
-            Ok(answers) => self.answers[design][seed - 1] = Some(answers),
-            Err(refusal) => self.refusals[design] = Some(refusal),
+            Ok(answers) => self.results[design][seed - 1] = Some(answers),
+            Err(refusal) => self.validation_errors[design] = Some(refusal),
         }
     }
 
     fn fail(&mut self, reason: &str) {
-        self.broken = Some(reason.to_owned());
+        self.worker_error = Some(reason.to_owned());
     }
 
     fn cancel(&mut self) {
@@ -174,18 +174,18 @@ impl Task for Samples {
     }
 
     fn is_over(&self) -> bool {
-        self.cancelled || self.broken.is_some() || self.done == self.all()
+        self.cancelled || self.worker_error.is_some() || self.finished_runs == self.total_runs()
     }
 
     fn status(&self, is_current: bool) -> String {
-        let total = self.all();
+        let total = self.total_runs();
         let noun = if total == 1 { "run" } else { "runs" };
-        let progress = if self.done < total {
-            format!(" after {} of {total} {noun}", self.done)
+        let progress = if self.finished_runs < total {
+            format!(" after {} of {total} {noun}", self.finished_runs)
         } else {
             String::new()
         };
-        match &self.broken {
+        match &self.worker_error {
             Some(why) => format!("The simulation stopped{progress}: {why}."),
             None if !is_current => {
                 format!(
@@ -199,7 +199,7 @@ impl Task for Samples {
     }
 
     fn runs(&self) -> (usize, usize) {
-        (self.done, self.all())
+        (self.finished_runs, self.total_runs())
     }
 }
 
@@ -233,11 +233,11 @@ mod tests {
         for (design, seed) in [(0, 2), (1, 3), (0, 1), (1, 1)] {
             samples.take(response(design, seed, None));
         }
-        let paired = samples.paired();
+        let paired = samples.paired_results();
         assert_eq!(paired[0].len(), 1);
         assert_eq!(paired[0], paired[1]);
         assert_eq!(paired[0][0].holds[0].0, "1");
-        assert_eq!(samples.of(0).count(), 2);
+        assert_eq!(samples.results_for(0).count(), 2);
         assert!(samples.status(true).contains("in progress"));
         samples.cancel();
         assert!(samples.is_over());
@@ -265,7 +265,10 @@ mod tests {
             set: vec![("rate".to_owned(), "20/s".to_owned())],
         }];
         let values = |samples: &Samples, id: &str| -> Vec<_> {
-            samples.of(0).map(|answers| answers.value(id)).collect()
+            samples
+                .results_for(0)
+                .map(|answers| answers.value(id))
+                .collect()
         };
         let mut unfiltered = Samples::new(designs.clone(), 3);
         let mut sweep = Samples::new(designs, 3).for_one_metric(Some("p50".to_owned()));
@@ -285,8 +288,8 @@ mod tests {
         let mut samples = Samples::new(vec![variant()], 2);
         samples.take(response(0, 1, Some("rate: found \"fast\"")));
         samples.take(response(0, 2, Some("rate: found \"fast\"")));
-        assert!(samples.is_over() && samples.of(0).next().is_none());
-        assert_eq!(samples.refusal(0), Some("rate: found \"fast\""));
+        assert!(samples.is_over() && samples.results_for(0).next().is_none());
+        assert_eq!(samples.validation_error(0), Some("rate: found \"fast\""));
         samples.cancel();
         assert!(!samples.cancelled, "there was nothing left to wait for");
     }

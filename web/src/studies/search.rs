@@ -3,7 +3,9 @@
 use yew::prelude::*;
 
 use super::trials::Trials;
-use super::{StudyCardProps, progress, quoted, use_links, use_scroll_into_view, use_task};
+use super::{
+    StudyCardProps, shell_quote, status_with_button, use_links, use_scroll_into_view, use_task,
+};
 use crate::store::{Action, HistoryMode, Topic};
 use crate::ui::copy::Snippet;
 use crate::workers::experiment::{ExperimentKind, Found};
@@ -18,8 +20,8 @@ pub(crate) fn Search(props: &StudyCardProps) -> Html {
     };
     let is_current = *study.design == *props.design;
     let new_trials = || Trials::new(study.spec(ExperimentKind::Failure(check)));
-    let work = use_task(study.number, new_trials, is_current);
-    let trials = work.task.borrow();
+    let task_handle = use_task(study.number, new_trials, is_current);
+    let trials = task_handle.task.borrow();
     let finding = trials.report.found.as_ref();
     let node_ref = use_scroll_into_view(study.number, finding.is_some());
     html! {
@@ -27,22 +29,22 @@ pub(crate) fn Search(props: &StudyCardProps) -> Html {
             <p class="hint">
                 { "The search tries different seeds with up to three random faults per run: crashes, network partitions, pauses, slowdowns, packet loss, clock skew, outages longer than the design's timeouts, zone loss and permanent loss of a replica. When the injected faults break a check that normally passes, the search shrinks the set of faults to a minimal failing scenario." }
             </p>
-            { progress(props, &work, is_current) }
-            { notes("Inconclusive runs, not counted as passing", &trials.report.inconclusive) }
+            { status_with_button(props, &task_handle, is_current) }
+            { titled_list("Inconclusive runs, not counted as passing", &trials.report.inconclusive) }
             if let Some(finding) = finding {
                 { failure_details(props, finding) }
             } else {
-                { notes("Fault space searched (other faults were not tested)", &trials.report.space) }
+                { titled_list("Fault space searched (other faults were not tested)", &trials.report.space) }
             }
             if let Some(link) = links.last() {
-                <Snippet name="CLI command" text={format!("netsplit search {}", quoted(link))} />
+                <Snippet name="CLI command" text={format!("netsplit search {}", shell_quote(link))} />
             }
         </div>
     }
 }
 
 /// A list under a heading; nothing if it is empty.
-pub(crate) fn notes(heading: &str, lines: &[String]) -> Html {
+pub(crate) fn titled_list(heading: &str, lines: &[String]) -> Html {
     html! {
         if !lines.is_empty() {
             <div class="found">

@@ -26,7 +26,7 @@ impl Study {
     }
 
     /// Builds the worker query for the links to the study's designs.
-    pub(crate) fn addresses(&self) -> Addresses {
+    pub(crate) fn links_query(&self) -> Addresses {
         let link = |variant: DesignVariant| WantedLink {
             scenario: variant.scenario,
             ..self.link.clone()
@@ -47,7 +47,7 @@ impl Study {
     }
 
     /// Builds a query that compares `design` with the study's design, ignoring the parameters in `except`. Each must be paired with a valid value.
-    pub(crate) fn equal_except(
+    pub(crate) fn equal_except_query(
         &self,
         design: &Design,
         except: Vec<(String, String)>,
@@ -59,7 +59,11 @@ impl Study {
     }
 
     /// True if the study was started with this design and baseline.
-    pub(crate) fn is_of(&self, design: &Design, baseline: Option<&Shared<Design>>) -> bool {
+    pub(crate) fn was_started_with(
+        &self,
+        design: &Design,
+        baseline: Option<&Shared<Design>>,
+    ) -> bool {
         *self.design == *design && self.baseline.as_deref() == baseline.map(|baseline| &**baseline)
     }
 }
@@ -91,10 +95,10 @@ pub(crate) struct Sweep {
 impl Sweep {
     /// Picks evenly spaced positions on the slider that `range` names, or on the first slider. Returns `None` if there is no such slider.
     pub(crate) fn new(design: &Design, range: &Range) -> Option<Self> {
-        Self::of(design, range, MAX_SWEEP_VALUES)
+        Self::with_max_values(design, range, MAX_SWEEP_VALUES)
     }
 
-    fn of(design: &Design, range: &Range, max_values: u32) -> Option<Self> {
+    fn with_max_values(design: &Design, range: &Range, max_values: u32) -> Option<Self> {
         let name = range.control.as_deref();
         let mut candidates = sliders(design).into_iter();
         let control = candidates.find(|control| name.is_none_or(|name| control.name == name))?;
@@ -135,7 +139,7 @@ impl Sweep {
     ///
     /// # Errors
     /// The value cannot be parsed or is outside the slider's range.
-    pub(crate) fn check(&self, text: &str) -> Result<(), String> {
+    pub(crate) fn validate_bound(&self, text: &str) -> Result<(), String> {
         let Editor::Slider { kind, min, max, .. } = self.control.editor else {
             return Ok(());
         };
@@ -158,7 +162,7 @@ impl Sweep {
     }
 
     /// Fractional index of the design's value: 1.5 is midway between the second and third values.
-    pub(crate) fn place(&self, design: &Design) -> Option<f64> {
+    pub(crate) fn fractional_index(&self, design: &Design) -> Option<f64> {
         let mut candidates = sliders(design).into_iter();
         let control = candidates.find(|control| control.name == self.control.name)?;
         let Editor::Slider { magnitude, .. } = control.editor else {
@@ -176,23 +180,26 @@ impl Sweep {
 
 /// The two sweeps that form the axes of a heatmap.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Pairs {
+pub(crate) struct HeatmapAxes {
     /// The x axis.
     pub across: Sweep,
     /// The y axis.
     pub up: Sweep,
 }
 
-impl Pairs {
+impl HeatmapAxes {
     /// Returns `None` unless both sliders exist.
     pub(crate) fn new(design: &Design, names: &[String; 2]) -> Option<Self> {
         let [x_range, y_range] = names.clone().map(|name| Range {
             control: Some(name),
             ..Range::default()
         });
-        let up = Sweep::of(design, &y_range, MAX_AXIS_VALUES)?;
-        let across = Sweep::of(design, &x_range, MAX_AXIS_VALUES)?;
-        Some(Self { across, up })
+        let y_sweep = Sweep::with_max_values(design, &y_range, MAX_AXIS_VALUES)?;
+        let x_sweep = Sweep::with_max_values(design, &x_range, MAX_AXIS_VALUES)?;
+        Some(Self {
+            across: x_sweep,
+            up: y_sweep,
+        })
     }
 
     /// Returns one variant of the design for each pair of values, row by row.
@@ -210,7 +217,10 @@ impl Pairs {
     }
 
     /// Fractional indices of the design's values on both axes.
-    pub(crate) fn place(&self, design: &Design) -> (Option<f64>, Option<f64>) {
-        (self.across.place(design), self.up.place(design))
+    pub(crate) fn fractional_indices(&self, design: &Design) -> (Option<f64>, Option<f64>) {
+        (
+            self.across.fractional_index(design),
+            self.up.fractional_index(design),
+        )
     }
 }

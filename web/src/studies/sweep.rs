@@ -9,14 +9,14 @@ use yew::prelude::*;
 use super::samples::Samples;
 use super::state::sliders;
 use super::{
-    StudyCardProps, TaskHandle, progress, quoted, selection_handlers, use_is_current, use_links,
-    use_scroll_into_view, use_task,
+    StudyCardProps, TaskHandle, selection_handlers, shell_quote, status_with_button,
+    use_is_current, use_links, use_scroll_into_view, use_task,
 };
-use crate::controls::field::with_unit;
+use crate::controls::field::with_percent_sign;
 use crate::store::{self, Action, Range, Topic};
 use crate::ui::copy::Snippet;
 use crate::ui::size::use_size;
-use crate::ui::{choice, scene, typed};
+use crate::ui::{input_value, labelled_dropdown, scene};
 
 /// Numbers of seeds to choose from.
 const SEED_OPTIONS: [u32; 4] = [store::SEEDS, 30, 100, 300];
@@ -44,38 +44,38 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
     };
     let (work, choose_metric) = use_sweep(study.number, new_samples, is_current);
     let samples = work.task.borrow();
-    let first_run = samples.first();
+    let first_run = samples.first_result();
     let card_ref = use_scroll_into_view(study.number, first_run.is_some());
     let Some(swept) = &*swept else {
         return html! { <p class="hint" ref={card_ref}>{ "A sweep varies a parameter that has a slider, but this scenario has no sliders. Select a node or call in the diagram to edit its parameters." }</p> };
     };
-    let metric = samples.metric();
+    let metric = samples.selected_metric();
     html! {
         <div ref={card_ref}>
             <div class="tools">
-                { choice("Control", &swept.control.name, controls(props), &{
+                { labelled_dropdown("Control", &swept.control.name, slider_options(props), &{
                     let dispatch = props.dispatch.clone();
                     Callback::from(move |name| {
                         let range = Range { control: Some(name), ..Range::default() };
                         dispatch.dispatch(Action::Study(Some(Topic::Sweep(range))));
                     })
                 }) }
-                { second_control(props, &swept.control.name) }
+                { second_control_picker(props, &swept.control.name) }
                 <RangeFields range={range.clone()} swept={swept.clone()} dispatch={props.dispatch.clone()} />
                 if let Some((first_run, metric)) = first_run.zip(metric) {
-                    { choice("Metric", &metric.id, metrics(first_run), &choose_metric) }
+                    { labelled_dropdown("Metric", &metric.id, metric_options(first_run), &choose_metric) }
                 }
             </div>
-            { progress(props, &work, is_current) }
-            { refusals(swept, &samples) }
-            { truncations(&samples) }
+            { status_with_button(props, &work, is_current) }
+            { validation_errors(swept, &samples) }
+            { truncation_warning(&samples) }
             if let Some((first_run, metric)) = first_run.zip(metric) {
                 <SweepChart swept={swept.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
-                    findings={findings(&samples, &swept.values, &metric.id, &Limit::on(&metric.id, first_run))}
-                    limits={Limit::on(&metric.id, first_run)} here={swept.place(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
+                    findings={describe_passing_values(&samples, &swept.values, &metric.id, &Limit::on(&metric.id, first_run))}
+                    limits={Limit::on(&metric.id, first_run)} here={swept.fractional_index(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
             }
             if let (Some(link), Some(metric)) = (links.last(), metric) {
-                <Snippet name="CLI command" text={command(link, swept, metric, range.seeds())} />
+                <Snippet name="CLI command" text={cli_command(link, swept, metric, range.seeds())} />
             }
         </div>
     }
@@ -90,28 +90,28 @@ pub(crate) fn use_sweep(
 ) -> (TaskHandle<Samples>, Callback<String>) {
     let selected_metric = use_mut_ref(|| None::<String>);
     let metric = selected_metric.borrow().clone();
-    let work = use_task(
+    let task_handle = use_task(
         number,
         move || new_samples().for_one_metric(metric),
         is_current,
     );
-    let (samples, restart) = (work.task.clone(), work.restart.clone());
+    let (samples, restart) = (task_handle.task.clone(), task_handle.restart.clone());
     let choose = Callback::from(move |id: String| {
         samples.borrow_mut().choose_metric(&id);
         selected_metric.replace(Some(id));
         restart.emit(());
     });
-    (work, choose)
+    (task_handle, choose)
 }
 
-pub(crate) fn metrics(answers: &Answers) -> Vec<(String, String)> {
+pub(crate) fn metric_options(answers: &Answers) -> Vec<(String, String)> {
     let metrics = answers.metrics.iter();
     metrics
         .map(|metric| (metric.id.clone(), metric.name.clone()))
         .collect()
 }
 
-pub(crate) fn controls(props: &StudyCardProps) -> Vec<(String, String)> {
+pub(crate) fn slider_options(props: &StudyCardProps) -> Vec<(String, String)> {
     let controls = sliders(&props.design).into_iter();
     controls
         .map(|control| (control.name, control.label))
@@ -120,11 +120,18 @@ pub(crate) fn controls(props: &StudyCardProps) -> Vec<(String, String)> {
 
 /// Returns one sentence per SLO that states the values at which it passes. A mean within the threshold does not count as a pass if any of its runs is
 /// inconclusive.
-fn findings(samples: &Samples, values: &[String], id: &str, limits: &[Limit]) -> Vec<String> {
+fn describe_passing_values(
+    samples: &Samples,
+    values: &[String],
+    id: &str,
+    limits: &[Limit],
+) -> Vec<String> {
     let describe = |limit: &Limit| {
         let mut means = means(samples, id);
         for (design, mean) in means.iter_mut().enumerate() {
-            let is_inconclusive = samples.of(design).any(|run| limit.is_inconclusive(run));
+            let is_inconclusive = samples
+                .results_for(design)
+                .any(|run| limit.is_inconclusive(run));
             mean.take_if(|estimate| is_inconclusive && limit.holds(estimate.mean));
         }
         limit.says(values, &means)
@@ -133,8 +140,8 @@ fn findings(samples: &Samples, values: &[String], id: &str, limits: &[Limit]) ->
 }
 
 pub(crate) fn means(samples: &Samples, id: &str) -> Vec<Option<Estimate>> {
-    let mean = |design| Estimate::of_metric(id, samples.of(design));
-    (0..samples.designs()).map(mean).collect()
+    let mean = |design| Estimate::of_metric(id, samples.results_for(design));
+    (0..samples.design_count()).map(mean).collect()
 }
 
 #[derive(Properties, PartialEq)]
@@ -162,8 +169,8 @@ fn RangeFields(props: &RangeFieldsProps) -> Html {
         let (start_sweep, error) = (start_sweep.clone(), error.clone());
         let (range, sweep) = (props.range.clone(), props.swept.clone());
         let onchange = move |event: Event| {
-            let text = with_unit(&sweep.control, typed(&event));
-            let problem = sweep.check(&text).err();
+            let text = with_percent_sign(&sweep.control, input_value(&event));
+            let problem = sweep.validate_bound(&text).err();
             if problem.is_none() {
                 let mut range = range.clone();
                 range.control = Some(sweep.control.name.clone());
@@ -189,7 +196,7 @@ fn RangeFields(props: &RangeFieldsProps) -> Html {
         <>
             { bound_field(0, "from") }
             { bound_field(1, "to") }
-            { choice("Seeds", &props.range.seeds().to_string(), seed_options.into(), &set_seeds) }
+            { labelled_dropdown("Seeds", &props.range.seeds().to_string(), seed_options.into(), &set_seeds) }
             if let Some(problem) = &*error {
                 <p class="refused" role="alert">{ problem }</p>
             }
@@ -198,8 +205,8 @@ fn RangeFields(props: &RangeFieldsProps) -> Html {
 }
 
 /// Selects a second control for a two-parameter sweep.
-fn second_control(props: &StudyCardProps, first_control: &str) -> Html {
-    let mut options = controls(props);
+fn second_control_picker(props: &StudyCardProps, first_control: &str) -> Html {
+    let mut options = slider_options(props);
     options.retain(|(name, _)| name != first_control);
     if options.is_empty() {
         return Html::default();
@@ -210,12 +217,13 @@ fn second_control(props: &StudyCardProps, first_control: &str) -> Html {
         let names = [first_control.clone(), name];
         dispatch.dispatch(Action::Study(Some(Topic::Map(names))));
     });
-    choice("Second control", "", options, &choose)
+    labelled_dropdown("Second control", "", options, &choose)
 }
 
-fn refusals(sweep: &crate::studies::state::Sweep, samples: &Samples) -> Html {
+fn validation_errors(sweep: &crate::studies::state::Sweep, samples: &Samples) -> Html {
     let values = sweep.values.iter().enumerate();
-    let errors = values.filter_map(|(design, value)| Some((value, samples.refusal(design)?)));
+    let errors =
+        values.filter_map(|(design, value)| Some((value, samples.validation_error(design)?)));
     html! {
         { for errors.map(|(value, message)| html! {
             <p key={value.clone()} class="refused" role="alert">{ format!("The scenario is invalid when the swept parameter is set to {value}. {message}") }</p>
@@ -224,8 +232,8 @@ fn refusals(sweep: &crate::studies::state::Sweep, samples: &Samples) -> Html {
 }
 
 /// Renders a warning if any runs were truncated, because the affected designs have no means.
-pub(crate) fn truncations(samples: &Samples) -> Html {
-    let count = samples.truncated();
+pub(crate) fn truncation_warning(samples: &Samples) -> Html {
+    let count = samples.truncated_count();
     html! {
         if count > 0 {
             <p class="refused" role="alert">
@@ -235,7 +243,7 @@ pub(crate) fn truncations(samples: &Samples) -> Html {
     }
 }
 
-fn command(
+fn cli_command(
     link: &str,
     sweep: &crate::studies::state::Sweep,
     metric: &Metric,
@@ -244,9 +252,9 @@ fn command(
     let (name, values) = (&sweep.control.name, sweep.values.join(","));
     format!(
         "netsplit sweep {} --over {} --metric {} --seeds {seeds}",
-        quoted(link),
-        quoted(&format!("{name}={values}")),
-        quoted(&metric.id)
+        shell_quote(link),
+        shell_quote(&format!("{name}={values}")),
+        shell_quote(&metric.id)
     )
 }
 

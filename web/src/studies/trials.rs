@@ -18,11 +18,11 @@ pub(crate) struct Trials {
     /// The specification, until it is sent to the coordinator.
     spec: Option<ExperimentSpec>,
     /// The trials not yet assigned to a sampler.
-    waiting: VecDeque<(TrialNumber, Packed)>,
+    queued: VecDeque<(TrialNumber, Packed)>,
     /// Results not yet sent to the coordinator.
-    answers: Vec<(TrialNumber, Packed)>,
-    refusal: Option<String>,
-    broken: Option<String>,
+    unsent_results: Vec<(TrialNumber, Packed)>,
+    start_error: Option<String>,
+    worker_error: Option<String>,
     cancelled: bool,
 }
 
@@ -42,8 +42,8 @@ impl Trials {
     }
 
     /// Why the experiment could not begin.
-    pub(crate) fn refusal(&self) -> Option<&str> {
-        self.refusal.as_deref()
+    pub(crate) fn start_error(&self) -> Option<&str> {
+        self.start_error.as_deref()
     }
 
     /// Builds the next request to the coordinator. It always asks for at least one trial, because the trial's number shows whether a new round has
@@ -53,19 +53,19 @@ impl Trials {
             return Some(SamplerRequest::Begin(Box::new(spec)));
         }
         let trial_count = TRIAL_BACKLOG
-            .saturating_sub(self.waiting.len() as u32)
+            .saturating_sub(self.queued.len() as u32)
             .max(1);
-        (!self.answers.is_empty())
-            .then(|| SamplerRequest::Advance(take(&mut self.answers), trial_count))
+        (!self.unsent_results.is_empty())
+            .then(|| SamplerRequest::Advance(take(&mut self.unsent_results), trial_count))
     }
 
     fn receive_report(&mut self, mut report: Report) {
         // Discard queued trials from earlier rounds.
         if let Some((latest, _)) = report.trials.last() {
-            self.waiting
+            self.queued
                 .retain(|(number, _)| number.round == latest.round);
         }
-        self.waiting.extend(take(&mut report.trials));
+        self.queued.extend(take(&mut report.trials));
         self.report = report;
     }
 }
@@ -79,21 +79,21 @@ impl Task for Trials {
         if is_first && let Some(coordinator_request) = self.coordinator_request() {
             return Some(coordinator_request);
         }
-        let (number, trial) = self.waiting.pop_front()?;
+        let (number, trial) = self.queued.pop_front()?;
         Some(SamplerRequest::Trial(number, trial))
     }
 
     fn take(&mut self, response: SamplerResponse) {
         match response {
-            SamplerResponse::Trial(number, result) => self.answers.push((number, result)),
+            SamplerResponse::Trial(number, result) => self.unsent_results.push((number, result)),
             SamplerResponse::Progress(Ok(report)) => self.receive_report(*report),
-            SamplerResponse::Progress(Err(refusal)) => self.refusal = Some(refusal),
+            SamplerResponse::Progress(Err(refusal)) => self.start_error = Some(refusal),
             SamplerResponse::Sample(_) => {}
         }
     }
 
     fn fail(&mut self, reason: &str) {
-        self.broken = Some(reason.to_owned());
+        self.worker_error = Some(reason.to_owned());
     }
 
     fn cancel(&mut self) {
@@ -101,15 +101,18 @@ impl Task for Trials {
     }
 
     fn is_over(&self) -> bool {
-        self.cancelled || self.broken.is_some() || self.refusal.is_some() || self.report.is_over
+        self.cancelled
+            || self.worker_error.is_some()
+            || self.start_error.is_some()
+            || self.report.is_over
     }
 
     fn status(&self, is_current: bool) -> String {
-        if let Some(refusal) = &self.refusal {
+        if let Some(refusal) = &self.start_error {
             return refusal.clone();
         }
         let stage = &self.report.stage;
-        match &self.broken {
+        match &self.worker_error {
             Some(why) => format!("The simulation stopped: {why}. {stage}."),
             None if !is_current => {
                 format!(

@@ -3,7 +3,7 @@
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
-pub(crate) const REASON: &str = "Locked, so that only a better design solves the challenge. Its Rules list the settings that you may change.";
+pub(crate) const LOCKED_TOOLTIP: &str = "Locked, so that only a better design solves the challenge. Its Rules list the settings that you may change.";
 
 /// True if `original` is a challenge that locks this control or path.
 pub(crate) fn is_locked(original: &Design, name: &str) -> bool {
@@ -11,17 +11,17 @@ pub(crate) fn is_locked(original: &Design, name: &str) -> bool {
 }
 
 /// Returns `fields`, disabled if the challenge locks the control or path `name`.
-pub(crate) fn guard(original: &Design, name: &str, fields: Html) -> Html {
+pub(crate) fn disable_if_locked(original: &Design, name: &str, fields: Html) -> Html {
     if is_locked(original, name) {
-        locked(fields)
+        locked_fieldset(fields)
     } else {
         fields
     }
 }
 
-pub(crate) fn locked(fields: Html) -> Html {
+pub(crate) fn locked_fieldset(fields: Html) -> Html {
     html! {
-        <fieldset class="locked" disabled=true title={REASON}>
+        <fieldset class="locked" disabled=true title={LOCKED_TOOLTIP}>
             <legend>{ "Locked by the challenge" }</legend>
             { fields }
         </fieldset>

@@ -24,7 +24,7 @@ use yew::prelude::*;
 use crate::browser;
 
 /// The value of the event's `input` element.
-pub(crate) fn typed(event: &Event) -> String {
+pub(crate) fn input_value(event: &Event) -> String {
     let input = event
         .target()
         .and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
@@ -32,13 +32,13 @@ pub(crate) fn typed(event: &Event) -> String {
 }
 
 /// The value of the event's `select` element.
-pub(crate) fn chosen(event: &Event) -> String {
+pub(crate) fn select_value(event: &Event) -> String {
     let list = event.target_dyn_into::<HtmlSelectElement>();
     list.map_or_else(String::new, |list| list.value())
 }
 
 /// Rewrites a run notice to refer to a fault by name instead of by scenario path.
-pub(crate) fn notice(text: &str) -> String {
+pub(crate) fn format_notice(text: &str) -> String {
     let path = text.strip_prefix("faults.");
     match path.and_then(|rest| rest.split_once(": the fault ")) {
         Some((index, rest)) if index.parse::<u32>().is_ok() => format!("A fault {rest}"),
@@ -48,7 +48,7 @@ pub(crate) fn notice(text: &str) -> String {
 }
 
 /// Formats a time in seconds with millisecond precision.
-pub(crate) fn moment(seconds: f64) -> String {
+pub(crate) fn format_time(seconds: f64) -> String {
     format!("{seconds:.3} s")
 }
 
@@ -65,13 +65,13 @@ pub(crate) fn round_time(seconds: f64, duration: f64) -> f64 {
 }
 
 /// A labelled drop-down list of `(value, label)` options.
-pub(crate) fn choice(
+pub(crate) fn labelled_dropdown(
     label: &'static str,
     chosen: &str,
     options: Vec<(String, String)>,
     choose: &Callback<String>,
 ) -> Html {
-    let onchange = choose.reform(|event: Event| self::chosen(&event));
+    let onchange = choose.reform(|event: Event| self::select_value(&event));
     html! {
         <label>
             { label }{ " " }
@@ -91,13 +91,13 @@ pub(crate) fn is_phone() -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::notice;
+    use super::format_notice;
 
     #[test]
     fn a_notice_names_a_fault_without_its_path() {
-        let named = notice("faults.outage: the fault targets db/5");
+        let named = format_notice("faults.outage: the fault targets db/5");
         assert_eq!(named, "The fault \"outage\" targets db/5");
-        assert_eq!(notice("faults.0: the fault ends"), "A fault ends");
-        assert_eq!(notice("app: no traffic"), "app: no traffic");
+        assert_eq!(format_notice("faults.0: the fault ends"), "A fault ends");
+        assert_eq!(format_notice("app: no traffic"), "app: no traffic");
     }
 }

@@ -9,12 +9,15 @@ pub(crate) fn draw(scene: &Scene, extra_attributes: Vec<(&'static str, String)>)
     for (name, value) in scene.attributes().into_iter().chain(extra_attributes) {
         svg.add_attribute(name, value);
     }
-    svg.add_children(shapes(&scene.elements));
+    svg.add_children(render_siblings(&scene.elements));
     svg.into()
 }
 
-fn shapes(siblings: &[Element]) -> impl Iterator<Item = VNode> {
-    siblings.iter().zip(keys(siblings)).map(shape)
+fn render_siblings(siblings: &[Element]) -> impl Iterator<Item = VNode> {
+    siblings
+        .iter()
+        .zip(sibling_keys(siblings))
+        .map(render_element)
 }
 
 /// Returns a key for each sibling. An element without an explicit key gets one from its tag, its first class, and its position among siblings that
@@ -22,7 +25,7 @@ fn shapes(siblings: &[Element]) -> impl Iterator<Item = VNode> {
 ///
 /// Yew matches a list by position unless every item has a key. Inserting one element would then replace all the labels next to it, and force the
 /// browser to lay out their text again.
-fn keys(siblings: &[Element]) -> impl Iterator<Item = Key> {
+fn sibling_keys(siblings: &[Element]) -> impl Iterator<Item = Key> {
     let mut counts: Vec<((&str, &str), u32)> = Vec::new();
     siblings.iter().map(move |element| {
         if let Some(key) = &element.key {
@@ -40,7 +43,7 @@ fn keys(siblings: &[Element]) -> impl Iterator<Item = Key> {
     })
 }
 
-fn shape((element, key): (&Element, Key)) -> VNode {
+fn render_element((element, key): (&Element, Key)) -> VNode {
     let mut tag = VTag::new(element.tag());
     tag.attributes = attributes(element);
     tag.key = Some(key);
@@ -52,7 +55,7 @@ fn shape((element, key): (&Element, Key)) -> VNode {
     if let Some(text) = element.text() {
         tag.add_child(VText::new(text.to_owned()).into());
     }
-    tag.add_children(shapes(element.children()));
+    tag.add_children(render_siblings(element.children()));
     tag.into()
 }
 
@@ -81,7 +84,7 @@ mod tests {
     #[test]
     fn an_added_dot_changes_no_other_key() {
         let dot = |class| Element::circle(class, Point::new(0.0, 0.0), 1.0);
-        let collect_keys = |elements: &[Element]| keys(elements).collect::<Vec<_>>();
+        let collect_keys = |elements: &[Element]| sibling_keys(elements).collect::<Vec<_>>();
         let before = collect_keys(&[dot("p-dot"), dot("p-node"), dot("p-node").keyed("db")]);
         let after = collect_keys(&[
             dot("p-dot p-failed"),

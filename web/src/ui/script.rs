@@ -28,7 +28,9 @@ pub(crate) fn LoadFailure(props: &LoadFailureProps) -> Html {
     let reason = use_state_eq(|| None::<String>);
     let setter = reason.setter();
     use_effect_with(props.feature, |&feature| {
-        spawn_local(async move { setter.set(Some(download::explain_failure(feature).await)) });
+        spawn_local(
+            async move { setter.set(Some(download::explain_tools_failure(feature).await)) },
+        );
     });
     html! { if let Some(reason) = &*reason { <p class="refused" role="alert">{ reason }{ "." }</p> } }
 }

@@ -62,7 +62,7 @@ impl Failure {
     /// Like [`Self::describe`], but also diagnoses why the code for `feature` failed to load.
     pub(crate) async fn explain(&self, feature: &str) -> String {
         match self {
-            Self::NotLoaded => crate::browser::download::explain_failure(feature).await,
+            Self::NotLoaded => crate::browser::download::explain_tools_failure(feature).await,
             other => other.describe(),
         }
     }
@@ -95,7 +95,7 @@ impl<S: Service> Client<S> {
         });
         let connection = Rc::new(Connection {
             worker: RefCell::default(),
-            program: S::program(),
+            boot_message: S::program(),
             backlog: RefCell::new(Some(Vec::new())),
             silent_ticks: Cell::default(),
             has_retried: Cell::default(),
@@ -104,7 +104,7 @@ impl<S: Service> Client<S> {
         connection.attach(worker);
         let watched_connection = Rc::clone(&connection);
         Self {
-            _watchdog: Interval::new(1000, move || watched_connection.check()),
+            _watchdog: Interval::new(1000, move || watched_connection.watchdog_tick()),
             connection,
             service: PhantomData,
         }
@@ -120,7 +120,7 @@ impl<S: Service> Client<S> {
     }
 
     /// Sets whether a response is expected. If so, a silent worker times out.
-    pub(crate) fn watch(&self, expects_response: bool) {
+    pub(crate) fn set_expects_response(&self, expects_response: bool) {
         let silent_ticks = &self.connection.silent_ticks;
         silent_ticks.set(expects_response.then(|| silent_ticks.get().unwrap_or(0)));
     }
@@ -135,7 +135,7 @@ impl<S> Drop for Client<S> {
 /// The non-generic part of a client, kept separate so that it is not compiled once per service.
 struct Connection {
     worker: RefCell<Option<Worker>>,
-    program: JsValue,
+    boot_message: JsValue,
     /// The requests that wait for the worker to start; `None` once it is ready.
     backlog: RefCell<Option<Vec<JsValue>>>,
     /// The number of watchdog ticks since the last message, or `None` if no response is expected. Unlike a clock, ticks stop while the browser is
@@ -163,7 +163,7 @@ impl Connection {
         worker.set_onmessage(Some(listener.unchecked_ref()));
         worker.set_onerror(Some(listener.unchecked_ref()));
         // Cannot fail: a compiled module may be posted to a worker from the same site.
-        let _ = worker.post_message(&self.program);
+        let _ = worker.post_message(&self.boot_message);
         self.worker.replace(Some(worker));
     }
 
@@ -196,7 +196,7 @@ impl Connection {
         }
     }
 
-    fn check(self: &Rc<Self>) {
+    fn watchdog_tick(self: &Rc<Self>) {
         // `web/element/frame/index.js` sets the attribute.
         if self.silent_ticks.get().is_none() && crate::browser::root().has_attribute("data-far") {
             return (self.notify)(Event::Unneeded);

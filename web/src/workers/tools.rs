@@ -34,13 +34,13 @@ impl Service for Tools {
 struct PendingRequest {
     resolve: Function,
     reject: Function,
-    progress: Option<Function>,
+    on_progress: Option<Function>,
 }
 
 #[derive(Default)]
 struct Requests {
     client: Option<Client<Tools>>,
-    open: VecDeque<PendingRequest>,
+    pending: VecDeque<PendingRequest>,
 }
 
 /// A worker that starts with its first request, and again after a failure or a cancellation.
@@ -71,10 +71,10 @@ impl ToolsClient {
         requests.client.get_or_insert_with(start).request(request);
         Promise::new(&mut |resolve, reject| {
             let progress = progress.take();
-            requests.open.push_back(PendingRequest {
+            requests.pending.push_back(PendingRequest {
                 resolve,
                 reject,
-                progress,
+                on_progress: progress,
             });
         })
     }
@@ -92,17 +92,17 @@ fn receive(requests: &RefCell<Requests>, name: &str, event: Event<JsValue>) {
         Event::Progress(value) => {
             let progress = requests
                 .borrow()
-                .open
+                .pending
                 .front()
-                .and_then(|request| request.progress.clone());
+                .and_then(|request| request.on_progress.clone());
             progress.inspect(|progress| call(progress, &value));
         }
         Event::Response(value) => {
-            let oldest = requests.borrow_mut().open.pop_front();
+            let oldest = requests.borrow_mut().pending.pop_front();
             oldest.inspect(|oldest| call(&oldest.resolve, &value));
         }
         Event::Failed(failure) => {
-            let (name, pending_requests) = (name.to_owned(), requests.take().open);
+            let (name, pending_requests) = (name.to_owned(), requests.take().pending);
             js_sys::futures::spawn_local(async move {
                 let reason = failure.explain(&name).await;
                 let message = JsValue::from(match failure {

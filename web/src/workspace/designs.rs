@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::browser::{address, scripts};
 use crate::share::files;
-use crate::store::{Action, Dispatch, Handle, HistoryMode, Ownership, State};
+use crate::store::{Action, Dispatch, HistoryMode, Ownership, State, StateHandle};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
 
@@ -17,13 +17,13 @@ use crate::ui::script::{LoadFailure, use_script};
 const MAX_LINK_BYTES: usize = 1_000_000;
 
 /// Renders the autosave element. It is mounted as soon as the workspace opens, so that the first edit is saved immediately.
-pub(crate) fn autosave(state: &State) -> Html {
+pub(crate) fn autosave_element(state: &State) -> Html {
     let origin = state.settings.origin();
     // Opening a design takes several steps, so do not save it until they have all finished.
     let is_loaded = !state.edits.is_opening();
     let design = (is_loaded && state.is_user_design()).then(|| {
-        let (version, checkpoints) = (origin.version.borrow().clone(), state.workspace.checkpoints());
-        json!({ "opening": origin.number, "version": version, "checkpoints": checkpoints, "isEditing": state.workspace.is_open(), "content": state.content() }).to_string()
+        let (version, checkpoints) = (origin.version.borrow().clone(), state.workspace.checkpoint_count());
+        json!({ "opening": origin.serial_number, "version": version, "checkpoints": checkpoints, "isEditing": state.workspace.is_open(), "content": state.content_json() }).to_string()
     });
     html! { if design.is_some() || state.workspace.is_open() { <Autosave {design} /> } }
 }
@@ -47,10 +47,10 @@ fn Autosave(props: &AutosaveProps) -> Html {
 
 /// Restores the source text and the latest edits after a reload or history navigation, because the URL does not contain them.
 #[hook]
-pub(crate) fn use_resume(state: &Handle, is_enabled: bool) {
+pub(crate) fn use_resume(state: &StateHandle, is_enabled: bool) {
     let latest_state = use_mut_ref(|| state.clone());
     latest_state.replace(state.clone());
-    let (state, number) = (state.clone(), state.settings.origin().number);
+    let (state, number) = (state.clone(), state.settings.origin().serial_number);
     use_effect_with(number, move |_| {
         let entry = address::entry_state();
         if !is_enabled || state.is_user_design() || !entry.is_object() {
@@ -67,7 +67,7 @@ pub(crate) fn use_resume(state: &Handle, is_enabled: bool) {
             };
             // The user may have opened or edited something during the download.
             let state = latest_state.borrow().clone();
-            let is_untouched = state.settings.origin().number == number
+            let is_untouched = state.settings.origin().serial_number == number
                 && !state.is_user_design()
                 && !state.edits.is_busy();
             if let Some(saved) = saved.filter(|_| is_untouched) {
@@ -85,7 +85,7 @@ struct SavedDesign {
     scenario: String,
     ownership: Ownership,
     /// The action that restores the saved draft.
-    draft: Option<Action>,
+    restore_draft: Option<Action>,
 }
 
 impl SavedDesign {
@@ -100,7 +100,7 @@ impl SavedDesign {
                 version: field("id"),
                 opens_workspace: version["isEditing"] != false,
             },
-            draft: match field("draft") {
+            restore_draft: match field("draft") {
                 Some(draft) => Some(Action::Write(draft.clone(), files::to_json(&draft).await)),
                 None => None,
             },
@@ -110,10 +110,10 @@ impl SavedDesign {
     /// Opens the saved design. `mode` is `None` if its scenario is already open, so only its ownership and draft are restored.
     fn open(self, mode: Option<HistoryMode>, dispatch: &Dispatch) {
         if let Some(mode) = mode {
-            dispatch.dispatch(Action::Open(source(self.scenario), mode));
+            dispatch.dispatch(Action::Open(link_or_file_source(self.scenario), mode));
         }
         dispatch.dispatch(Action::SetOwnership(self.ownership));
-        if let Some(draft) = self.draft {
+        if let Some(draft) = self.restore_draft {
             dispatch.dispatch(draft);
             dispatch.dispatch(Action::EndGesture);
         }
@@ -121,7 +121,7 @@ impl SavedDesign {
 }
 
 /// Wraps scenario text as a link if it fits, or else as a file. A link is preferred because it opens even if its settings conflict.
-fn source(text: String) -> Source {
+fn link_or_file_source(text: String) -> Source {
     match read_json(text.as_bytes()) {
         Ok(value) if text.len() <= MAX_LINK_BYTES => Source::Link {
             query: String::new(),

@@ -28,7 +28,7 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
     let choose = Callback::from(move |event: Event| open_chosen(&event, &dispatch));
     let dispatch = props.dispatch.clone();
     let open_blank = move |_: MouseEvent| {
-        files::show(
+        files::open_own_design(
             "New design",
             &palette().blank.to_string(),
             Ownership::in_workspace(),
@@ -42,7 +42,7 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
             } else if let Some(design) = &props.design {
                 <netsplit-advice scenario={design.text().to_owned()} onchange={choose} />
             } else {
-                { crate::workspace::import::import_entry(&props.dispatch) }
+                { crate::workspace::import::import_prompt(&props.dispatch) }
                 <p><button type="button" class="do" onclick={open_blank}>{ "Start with a blank diagram" }</button>{ ". The diagram starts with one client and one service; add more nodes in the workspace." }</p>
                 <netsplit-beginning onchange={choose} />
             }
@@ -54,7 +54,9 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
 fn open_chosen(event: &Event, dispatch: &Dispatch) {
     let texts = scripts::texts_of(event, "scenarios");
     match texts.as_slice() {
-        [design] => files::show("New design", design, Ownership::in_workspace(), dispatch),
+        [design] => {
+            files::open_own_design("New design", design, Ownership::in_workspace(), dispatch)
+        }
         [before, after] => dispatch.dispatch(Action::Compare(before.clone(), after.clone())),
         _ => {}
     }

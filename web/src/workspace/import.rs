@@ -58,7 +58,7 @@ fn open_chosen(event: &Event, dispatch: &Dispatch) {
 }
 
 /// Renders a paragraph with a button that opens the import dialog.
-pub(crate) fn import_entry(dispatch: &Dispatch) -> Html {
+pub(crate) fn import_prompt(dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let onclick = move |_: MouseEvent| dispatch.dispatch(Action::ShowDialog(Some(Dialog::Import)));
     html! {

@@ -5,7 +5,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::store::{Action, Dispatch};
-use crate::ui::typed;
+use crate::ui::input_value;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(super) struct InlineFieldProps {
@@ -51,8 +51,8 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
     );
     let (input_props, setter, original_text) = (props.clone(), texts.setter(), original.clone());
     let oninput = move |event: InputEvent| {
-        setter.set(Some((original_text.clone(), typed(&event))));
-        input_props.set(typed(&event));
+        setter.set(Some((original_text.clone(), input_value(&event))));
+        input_props.set(input_value(&event));
     };
     let (keydown_props, is_changed) = (props.clone(), original != value);
     let onkeydown = move |event: KeyboardEvent| {

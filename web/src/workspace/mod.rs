@@ -16,16 +16,16 @@ use netsplit_session::editor::Edit;
 use yew::prelude::*;
 
 use crate::browser;
-use crate::evidence::notices::{STALE_RESULTS_NOTICE, refused};
-use crate::store::{Action, Dispatch, Handle};
+use crate::evidence::notices::{STALE_RESULTS_NOTICE, validation_errors};
+use crate::store::{Action, Dispatch, StateHandle};
 use inline_field::InlineField;
 use palette::Palette;
 
 /// The workspace, with the SLOs and metrics in `results` below its canvas.
-pub(crate) fn draw(state: &Handle, results: Html) -> Html {
+pub(crate) fn draw(state: &StateHandle, results: Html) -> Html {
     let dispatch = state.dispatcher();
-    let failed_fields = state.edits.entries().iter().filter(|entry| {
-        ["title", "claim", "label", "positions", slos::NEW]
+    let failed_fields = state.edits.field_inputs().iter().filter(|entry| {
+        ["title", "claim", "label", "positions", slos::NEW_SLO_PATH]
             .iter()
             .any(|key| entry.name.ends_with(key))
     });
@@ -46,7 +46,7 @@ pub(crate) fn draw(state: &Handle, results: Html) -> Html {
                 <div class="canvas-pane">
                     { canvas::draw(state) }
                     <div class="messages">
-                        if !state.workspace.shows_text() { { refused(state, STALE_RESULTS_NOTICE) } }
+                        if !state.workspace.shows_text() { { validation_errors(state, STALE_RESULTS_NOTICE) } }
                         if !messages.is_empty() {
                             <ul class="caution" role="status">{ for messages.into_iter().map(|message| html! { <li>{ message }</li> }) }</ul>
                         }
@@ -59,7 +59,7 @@ pub(crate) fn draw(state: &Handle, results: Html) -> Html {
     }
 }
 
-fn heading(state: &Handle) -> Html {
+fn heading(state: &StateHandle) -> Html {
     let (dispatch, shows_text) = (state.dispatcher(), state.workspace.shows_text());
     let send = Callback::from(move |action| dispatch.dispatch(action));
     let show_charts = |_: MouseEvent| {
@@ -77,7 +77,7 @@ fn heading(state: &Handle) -> Html {
     }
 }
 
-fn on_click(dispatch: &Dispatch, edit: Edit) -> Callback<MouseEvent> {
+fn edit_on_click(dispatch: &Dispatch, edit: Edit) -> Callback<MouseEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |_| dispatch.dispatch(Action::Edit(edit.clone())))
 }

@@ -37,9 +37,13 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
         };
         let is_locked = |name: &str| lock::is_locked(&props.original, &format!("nodes.{name}"));
         let disabled = is_locked(&part.kind) && is_locked(&format!("{}2", part.kind));
-        let title = if disabled { lock::REASON } else { &part.says };
+        let title = if disabled {
+            lock::LOCKED_TOOLTIP
+        } else {
+            &part.says
+        };
         html! {
-            <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={super::on_click(&props.dispatch, add_node)}>
+            <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={super::edit_on_click(&props.dispatch, add_node)}>
                 { kind_icon(&part.kind) }{ &part.title }
             </button>
         }

@@ -4,15 +4,15 @@ use netsplit_session::editor::Edit;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
+use super::edit_on_click;
 use super::inline_field::InlineField;
-use super::on_click;
 use super::operations::Operations;
 use super::slos::NewSlo;
 use super::zones::{Outages, ZonePicker};
-use crate::store::{Action, Handle, Selection};
-use crate::ui::{chosen, lock};
+use crate::store::{Action, Selection, StateHandle};
+use crate::ui::{lock, select_value};
 
-pub(super) fn actions(state: &Handle) -> Html {
+pub(super) fn actions(state: &StateHandle) -> Html {
     let is_challenge = state.settings.original().locks().is_some();
     let Some(selection) = state.inspector.selection() else {
         if is_challenge {
@@ -27,7 +27,7 @@ pub(super) fn actions(state: &Handle) -> Html {
         };
     };
     let (name, dispatch) = (selection.node_or_call().to_owned(), state.dispatcher());
-    let remove = on_click(&dispatch, Edit::Remove(name.clone()));
+    let remove = edit_on_click(&dispatch, Edit::Remove(name.clone()));
     if let Selection::Call(_) = selection {
         return html! {
             if !is_challenge {
@@ -42,7 +42,7 @@ pub(super) fn actions(state: &Handle) -> Html {
     };
     let is_locked =
         |key: &str| lock::is_locked(state.settings.original(), &format!("nodes.{name}{key}"));
-    let (disabled, title) = (is_locked(""), is_locked("").then_some(lock::REASON));
+    let (disabled, title) = (is_locked(""), is_locked("").then_some(lock::LOCKED_TOOLTIP));
     let is_editable = |path: String| !lock::is_locked(state.settings.original(), &path);
     let can_connect =
         !is_locked("") || !is_locked(".handlers.any") || is_editable(format!("workload.{name}.to"));
@@ -50,8 +50,8 @@ pub(super) fn actions(state: &Handle) -> Html {
     html! {
         <>
             <InlineField key={name.clone()} label="Name" path={format!("nodes.{name}.label")} value={label.clone()} dispatch={dispatch.clone()} />
-            if can_connect { { connector(state, &name) } }
-            <button type="button" {disabled} {title} onclick={on_click(&dispatch, Edit::Duplicate(name.clone()))}>{ "Duplicate" }</button>
+            if can_connect { { connect_dropdown(state, &name) } }
+            <button type="button" {disabled} {title} onclick={edit_on_click(&dispatch, Edit::Duplicate(name.clone()))}>{ "Duplicate" }</button>
             <button type="button" {disabled} {title} onclick={remove}>{ "Remove" }</button>
             if has_zones { <ZonePicker design={state.design().clone()} node={name} {dispatch} /> }
         </>
@@ -59,11 +59,11 @@ pub(super) fn actions(state: &Handle) -> Html {
 }
 
 /// Renders a drop-down list that connects `node` to another node.
-fn connector(state: &Handle, node: &str) -> Html {
+fn connect_dropdown(state: &StateHandle, node: &str) -> Html {
     let other_nodes = state.design().nodes.iter().filter(|(name, _)| name != node);
     let (dispatch, from) = (state.dispatcher(), node.to_owned());
     let onchange = move |event: Event| {
-        let (from, to) = (from.clone(), chosen(&event));
+        let (from, to) = (from.clone(), select_value(&event));
         dispatch.dispatch(Action::Edit(Edit::Connect { from, to }));
         event
             .target_unchecked_into::<HtmlSelectElement>()

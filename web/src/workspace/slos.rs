@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::store::{Action, Dispatch};
 
 /// The setting that adds an SLO.
-pub(super) const NEW: &str = "objectives.new.want";
+pub(super) const NEW_SLO_PATH: &str = "objectives.new.want";
 
 #[derive(Properties, PartialEq)]
 pub(super) struct NewSloProps {
@@ -21,7 +21,7 @@ pub(super) fn NewSlo(props: &NewSloProps) -> Html {
         event.prevent_default();
         if let Some(input) = submitted_field.cast::<HtmlInputElement>() {
             dispatch.dispatch(Action::Set {
-                name: NEW.to_owned(),
+                name: NEW_SLO_PATH.to_owned(),
                 text: input.value(),
                 dragging: false,
             });

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::browser::scripts;
 use crate::evidence::notices::issue_text;
-use crate::store::{Action, Handle};
+use crate::store::{Action, StateHandle};
 use crate::ui::script::{LoadFailure, use_script};
 
 #[derive(Properties, PartialEq)]
@@ -15,14 +15,14 @@ pub(super) struct TextPaneProps {
     pub dispatch: crate::store::Dispatch,
 }
 
-pub(super) fn draw(state: &Handle) -> Html {
+pub(super) fn draw(state: &StateHandle) -> Html {
     let issues = state.issues().0.iter();
-    let mut design = state.content();
+    let mut design = state.content_json();
     design["issues"] = issues
         .map(|issue| json!([issue.path, issue_text(issue)]))
         .collect();
     // Recreate the editor for each design, so that its undo history never restores another design's text.
-    let key = state.settings.origin().number;
+    let key = state.settings.origin().serial_number;
     html! { <TextPane {key} design={design.to_string()} dispatch={state.dispatcher()} /> }
 }
 

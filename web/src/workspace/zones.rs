@@ -19,7 +19,7 @@ pub(crate) struct ZonePickerProps {
 }
 
 impl ZonePickerProps {
-    fn send(&self, zone: String) {
+    fn toggle_zone(&self, zone: String) {
         let node = self.node.clone();
         let edit = Edit::Zone { node, zone };
         self.dispatch.dispatch(Action::Edit(edit));
@@ -39,7 +39,7 @@ pub(crate) fn ZonePicker(props: &ZonePickerProps) -> Html {
         move |event: SubmitEvent| {
             event.prevent_default();
             let field = field.cast::<HtmlInputElement>();
-            props.send(field.map(|field| field.value()).unwrap_or_default());
+            props.toggle_zone(field.map(|field| field.value()).unwrap_or_default());
         }
     };
     html! {
@@ -60,7 +60,7 @@ fn zone_button(
     locked_zones: &[String],
 ) -> Html {
     let (props, name) = (props.clone(), zone.clone());
-    let toggle = move |_: MouseEvent| props.send(name.clone());
+    let toggle = move |_: MouseEvent| props.toggle_zone(name.clone());
     let disabled = locked_zones.contains(zone);
     let title = disabled.then_some("The challenge needs a replica in each zone that fails. To use another zone, add a replica.");
     html! { <button key={zone.clone()} type="button" aria-pressed={is_assigned.to_string()} {disabled} {title} onclick={toggle}>{ zone }</button> }
@@ -73,7 +73,7 @@ pub(super) struct OutagesProps {
 }
 
 /// Returns the action that crashes the hosts of a zone or region at the current playback time.
-pub(super) fn outage(target: &str) -> Action {
+pub(super) fn outage_action(target: &str) -> Action {
     let fault = json!({ "fault": "crash", "scope": "host", "target": target, "lasts": "10s" });
     Action::InjectFault(fault.to_string())
 }
@@ -87,7 +87,7 @@ pub(super) fn Outages(props: &OutagesProps) -> Html {
     let button = |target: &String| {
         let onclick = {
             let (dispatch, target) = (props.dispatch.clone(), target.clone());
-            move |_: MouseEvent| dispatch.dispatch(outage(&target))
+            move |_: MouseEvent| dispatch.dispatch(outage_action(&target))
         };
         html! { <button key={target.clone()} type="button" title="Its hosts fail for 10 s, from the current time" {onclick}>{ "Fail " }{ target.replacen(':', " ", 1) }</button> }
     };

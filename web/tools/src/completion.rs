@@ -9,7 +9,7 @@ use netsplit_core::scenario::none_label;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use schema::{Item, alternatives, spellings, text};
+use schema::{SchemaLocation, alternatives, scalar_text, spellings};
 
 /// Describes the item at a path as JSON: `{help, keys: [{label, detail, help}], values: [{label, help}]}`.
 ///
@@ -21,7 +21,7 @@ pub fn describe_path(document: &str, path: &str) -> String {
         .as_array()
         .into_iter()
         .flatten()
-        .map(text)
+        .map(scalar_text)
         .collect();
     describe(&parse(document), &path).to_string()
 }
@@ -29,12 +29,14 @@ pub fn describe_path(document: &str, path: &str) -> String {
 fn describe(document: &Value, path: &[String]) -> Value {
     let item = path
         .iter()
-        .fold(Item::root(document), |item, part| item.child(part));
-    json!({ "help": help(&item), "keys": keys(document, &item), "values": values(document, &item) })
+        .fold(SchemaLocation::root(document), |item, part| {
+            item.child(part)
+        });
+    json!({ "help": help_text(&item), "keys": key_completions(document, &item), "values": value_completions(document, &item) })
 }
 
 /// Returns an item's help text: its description, valid range, default value and aliases.
-fn help(item: &Item<'_>) -> String {
+fn help_text(item: &SchemaLocation<'_>) -> String {
     let mut sentences = vec![item.description.to_owned()];
     if let Some(schema) = item
         .schemas
@@ -43,7 +45,7 @@ fn help(item: &Item<'_>) -> String {
     {
         let is_optional = schema["anyOf"][1]["type"] == "null";
         let label_if_omitted = none_label(&item.path.join(".")).filter(|_| is_optional);
-        let default = default(schema).or(label_if_omitted.map(str::to_owned));
+        let default = default_text(schema).or(label_if_omitted.map(str::to_owned));
         sentences.extend(default.map(|default| format!("Default: {default}.")));
         if let aliases @ [_, _, ..] = spellings("", schema).as_slice() {
             sentences.push(format!("Spellings: `{}`.", aliases.join("`, `")));
@@ -53,30 +55,30 @@ fn help(item: &Item<'_>) -> String {
 }
 
 /// A scalar default, in its preferred spelling.
-fn default(schema: &'static Value) -> Option<String> {
+fn default_text(schema: &'static Value) -> Option<String> {
     let default = schema
         .get("default")
         .filter(|value| !value.is_object() && !value.is_array() && *value != "")?;
     let option = alternatives(schema)
         .into_iter()
         .find(|option| option["const"] == *default);
-    Some(spellings(&text(default), option.unwrap_or(&Value::Null))[0].to_owned())
+    Some(spellings(&scalar_text(default), option.unwrap_or(&Value::Null))[0].to_owned())
 }
 
-fn keys(document: &Value, item: &Item<'_>) -> Vec<Value> {
+fn key_completions(document: &Value, item: &SchemaLocation<'_>) -> Vec<Value> {
     let mut completions = Vec::new();
     let is_absent = |key: &str| item.value.get(key).is_none();
     for (key, property, is_required) in item.properties() {
         let spellings = schema::key_spellings(key, property);
         if spellings.iter().all(|key| is_absent(key)) && key != "$schema" {
-            let detail = detail(property) + if is_required { " (required)" } else { "" };
+            let detail = type_hint(property) + if is_required { " (required)" } else { "" };
             add_completion(
                 &mut completions,
-                json!({ "label": spellings[0], "detail": detail, "help": help(&item.child(key)) }),
+                json!({ "label": spellings[0], "detail": detail, "help": help_text(&item.child(key)) }),
             );
         }
     }
-    for (name, detail) in names::keys(document, &item.path) {
+    for (name, detail) in names::key_names(document, &item.path) {
         if is_absent(&name) {
             add_completion(
                 &mut completions,
@@ -88,7 +90,7 @@ fn keys(document: &Value, item: &Item<'_>) -> Vec<Value> {
 }
 
 /// Describes a value's type in one word, or by an example.
-fn detail(schema: &'static Value) -> String {
+fn type_hint(schema: &'static Value) -> String {
     let first_form = alternatives(schema).first().copied().unwrap_or(schema);
     match (
         first_form["examples"][0].as_str(),
@@ -102,12 +104,12 @@ fn detail(schema: &'static Value) -> String {
     }
 }
 
-fn values(document: &Value, item: &Item<'_>) -> Vec<Value> {
+fn value_completions(document: &Value, item: &SchemaLocation<'_>) -> Vec<Value> {
     let mut completions = Vec::new();
     let mut offer = |label: &str, help: &str| {
         add_completion(&mut completions, json!({ "label": label, "help": help }));
     };
-    let forms = item.forms();
+    let forms = item.all_alternatives();
     for form in &forms {
         if let Some(word) = form["const"].as_str() {
             offer(spellings(word, form)[0], schema::description(form));
@@ -116,12 +118,12 @@ fn values(document: &Value, item: &Item<'_>) -> Vec<Value> {
             offer("false", "");
         }
     }
-    if let Some(default) = item.schemas.first().and_then(|schema| default(schema)) {
+    if let Some(default) = item.schemas.first().and_then(|schema| default_text(schema)) {
         offer(&default, "The default.");
     }
     let is_name = |form: &&Value| form["type"] == "string" && form["examples"].is_null();
     if forms.iter().any(is_name) {
-        for (name, help) in names::values(document, &item.path) {
+        for (name, help) in names::value_names(document, &item.path) {
             offer(&name, &help);
         }
     }

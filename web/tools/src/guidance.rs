@@ -14,21 +14,24 @@ use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 /// The event budget for measuring one piece of advice: a few seconds in a browser.
-const ADVICE_EVENTS: f64 = 5e6;
+const ADVICE_EVENT_BUDGET: f64 = 5e6;
 
 /// The event budget for finding one fix.
-const SEARCH_EVENTS: f64 = 1e7;
+const SEARCH_EVENT_BUDGET: f64 = 1e7;
 
 /// Calls `measure` with a simulator that has as many seeds as the event budget allows, possibly zero.
-fn simulate(
+fn with_simulator(
     scenario: &str,
     measure: impl FnOnce(&Document, &Simulator<'_>) -> Result<Value, Issues>,
 ) -> Result<String, String> {
     let try_measure = || {
         let document = Document::parse(scenario)?;
-        let seeds = guidance::affordable(&experiment::plan(&document)?, ADVICE_EVENTS);
+        let seeds = guidance::affordable(&experiment::plan(&document)?, ADVICE_EVENT_BUDGET);
         let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-        measure(&document, &Simulator::new(seeds, SEARCH_EVENTS, &run_jobs))
+        measure(
+            &document,
+            &Simulator::new(seeds, SEARCH_EVENT_BUDGET, &run_jobs),
+        )
     };
     to_json_result(try_measure())
 }
@@ -39,10 +42,10 @@ fn simulate(
 /// If the scenario is invalid.
 #[wasm_bindgen(skip_typescript)]
 pub fn advise(scenario: &str) -> Result<String, String> {
-    simulate(scenario, |document, simulator| {
+    with_simulator(scenario, |document, simulator| {
         let failures = guidance::diagnose(document, simulator)?.into_iter();
         let failures: Value = failures
-            .map(|diagnosis| failure(document, diagnosis))
+            .map(|diagnosis| failure_json(document, diagnosis))
             .collect();
         let advice = advisor::grouped(document)?
             .into_iter()
@@ -66,28 +69,30 @@ pub fn advise(scenario: &str) -> Result<String, String> {
 /// If the scenario is invalid.
 #[wasm_bindgen(skip_typescript)]
 pub fn worth(scenario: &str, index: usize) -> Result<String, String> {
-    simulate(scenario, |document, simulator| {
+    with_simulator(scenario, |document, simulator| {
         let advice = advisor::grouped(document)?;
         let result = advice
             .get(index)
             .map(|(advice, _)| guidance::assess(document, advice, simulator));
-        Ok(result.map_or(Value::Null, |rated_fix| assessment(document, rated_fix)))
+        Ok(result.map_or(Value::Null, |rated_fix| {
+            assessment_json(document, rated_fix)
+        }))
     })
 }
 
-fn failure(document: &Document, failure: Failure) -> Value {
+fn failure_json(document: &Document, failure: Failure) -> Value {
     let change = failure.cure.or(failure.mitigation);
     json!({
         "path": failure.path,
         "problem": failure.problem,
         "causes": failure.causes,
         "noCure": failure.no_cure,
-        "change": change.map(|change| assessment(document, change)),
+        "change": change.map(|change| assessment_json(document, change)),
     })
 }
 
 /// Converts an assessment to JSON. Its `mended` field holds the fixed scenario, or `null` for a harmful fix so that the page cannot offer it.
-fn assessment(document: &Document, assessment: Assessment) -> Value {
+fn assessment_json(document: &Document, assessment: Assessment) -> Value {
     let advice = &assessment.advice;
     let fixed_design = advice
         .mend(document)

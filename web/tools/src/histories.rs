@@ -36,7 +36,7 @@ pub fn check_history(
     let report_count = |count: usize| {
         let _ = on_start.call1(&JsValue::NULL, &(count as f64).into());
     };
-    answer(&bytes.to_vec(), question, report_count).map(|answer| answer.to_string())
+    check_report_json(&bytes.to_vec(), question, report_count).map(|answer| answer.to_string())
 }
 
 /// Draws the history excerpt of a result, `width` pixels wide.
@@ -45,17 +45,21 @@ pub fn check_history(
 /// If `part` is not an excerpt from [`check_history`].
 #[wasm_bindgen(js_name = drawHistory, skip_typescript)]
 pub fn draw_history(part: &str, width: f64) -> Result<String, String> {
-    let part: Excerpt = serde_json::from_str(part).map_err(|cause| cause.to_string())?;
-    Ok(svg::to_text(&excerpt::draw(&part, width)))
+    let excerpt: Excerpt = serde_json::from_str(part).map_err(|cause| cause.to_string())?;
+    Ok(svg::to_text(&excerpt::draw(&excerpt, width)))
 }
 
-fn answer(bytes: &[u8], question: &str, on_start: impl FnOnce(usize)) -> Result<Json, String> {
+fn check_report_json(
+    bytes: &[u8],
+    question: &str,
+    on_start: impl FnOnce(usize),
+) -> Result<Json, String> {
     let request = serde_json::from_str(question).map_err(|cause| cause.to_string())?;
     let text = input::decode(bytes).map_err(|refusal| refusal.problem)?;
     let report = judge::check(
         text.as_bytes(),
         &parse_options(&request)?,
-        option(&request, "consistency")?,
+        parse_option(&request, "consistency")?,
         on_start,
     );
     let report = report.map_err(|issue| issue.to_string())?;
@@ -64,31 +68,31 @@ fn answer(bytes: &[u8], question: &str, on_start: impl FnOnce(usize)) -> Result<
     let rows: Vec<Json> = rows
         .map(|row| json!({ "cells": row.cells, "last": row.is_last }))
         .collect();
-    let mut answer = match result {
+    let mut response = match result {
         Judged::Keys(checked) => json!({
             "says": capital(after_colon(&checked.finding.says)),
-            "counts": counts_of_keys(&checked.history),
+            "counts": history_counts(&checked.history),
             "remarks": evidence::remarks(checked),
             "minimal": checked.finding.violation.as_ref().is_none_or(|violation| violation.minimal),
         }),
         Judged::Workload(checked) => workload_json(checked),
     };
-    answer["holds"] = match result.holds() {
+    response["holds"] = match result.holds() {
         Holds::Yes => true.into(),
         Holds::No => false.into(),
         Holds::Undecided => Json::Null,
     };
-    answer["verdict"] = verdict(&report).into();
-    answer["anomalies"] = report.anomalies.as_slice().into();
-    answer["model"] = result.judge().name().into();
-    answer["headings"] = HEADINGS.as_slice().into();
-    answer["rows"] = rows.into();
-    answer["part"] = json!(views::excerpt(result));
-    Ok(answer)
+    response["verdict"] = verdict_headline(&report).into();
+    response["anomalies"] = report.anomalies.as_slice().into();
+    response["model"] = result.judge().name().into();
+    response["headings"] = HEADINGS.as_slice().into();
+    response["rows"] = rows.into();
+    response["part"] = json!(views::excerpt(result));
+    Ok(response)
 }
 
 /// Parses one option; `None` if it is absent or empty.
-fn option<T>(request: &Json, name: &str) -> Result<Option<T>, String>
+fn parse_option<T>(request: &Json, name: &str) -> Result<Option<T>, String>
 where
     T: FromStr<Err: Display>,
 {
@@ -100,33 +104,33 @@ where
 fn parse_options(request: &Json) -> Result<Question, String> {
     let defaults = Options::default();
     Ok(Question {
-        judge: option(request, "model")?,
+        judge: parse_option(request, "model")?,
         consistency: None,
         reading: ReadOptions {
-            keys: option(request, "keys")?.unwrap_or_default(),
-            read_value: option(request, "read-value")?,
+            keys: parse_option(request, "keys")?.unwrap_or_default(),
+            read_value: parse_option(request, "read-value")?,
         },
         options: Options {
-            initial: option(request, "initial")?.unwrap_or(defaults.initial),
-            nil: option(request, "nil")?.unwrap_or(defaults.nil),
-            failed_cas: option(request, "failed-cas")?.unwrap_or(defaults.failed_cas),
+            initial: parse_option(request, "initial")?.unwrap_or(defaults.initial),
+            nil: parse_option(request, "nil")?.unwrap_or(defaults.nil),
+            failed_cas: parse_option(request, "failed-cas")?.unwrap_or(defaults.failed_cas),
             ..Options::default()
         },
     })
 }
 
 /// The verdict in a few words.
-fn verdict(report: &Report) -> String {
+fn verdict_headline(report: &Report) -> String {
     let result = &report.judged;
-    let holds = match result.holds() {
+    let passed = match result.holds() {
         Holds::Yes => true,
         Holds::No => false,
         Holds::Undecided => return "Inconclusive".to_owned(),
     };
     let pick_text =
-        |if_passed: &str, if_failed: &str| if holds { if_passed } else { if_failed }.to_owned();
+        |if_passed: &str, if_failed: &str| if passed { if_passed } else { if_failed }.to_owned();
     match result {
-        Judged::Keys(checked) => checked.guarantee.verdict(holds).to_owned(),
+        Judged::Keys(checked) => checked.guarantee.verdict(passed).to_owned(),
         Judged::Workload(checked) => match checked.workload {
             Workload::ListAppend | Workload::RwRegister => {
                 let level = report.level.unwrap_or_default().name().replace('-', " ");
@@ -173,12 +177,12 @@ fn workload_json(result: &JudgedWorkload) -> Json {
         },
         "circle": cycle,
         "others": anomalies.collect::<Vec<_>>(),
-        "counts": counts_of_workload(result),
+        "counts": workload_counts(result),
         "minimal": true,
     })
 }
 
-fn counts_of_keys(history: &History) -> [usize; 4] {
+fn history_counts(history: &History) -> [usize; 4] {
     let operations = history.operations.iter();
     let unknown_outcomes = operations.filter(|operation| operation.outcome == Completion::Unknown);
     [
@@ -190,7 +194,7 @@ fn counts_of_keys(history: &History) -> [usize; 4] {
 }
 
 /// Counts a workload's operations, processes, keys accessed by transactions, and operations with an unknown outcome.
-fn counts_of_workload(result: &JudgedWorkload) -> [usize; 4] {
+fn workload_counts(result: &JudgedWorkload) -> [usize; 4] {
     let steps = &result.steps;
     let processes: BTreeSet<&str> = steps.iter().map(|step| step.process.as_str()).collect();
     let transactions = steps.iter().filter(|step| step.function == "txn");
@@ -215,7 +219,7 @@ mod tests {
     use super::*;
 
     fn check_text(text: &str, question: &str) -> Result<Json, String> {
-        answer(text.as_bytes(), question, |_| {})
+        check_report_json(text.as_bytes(), question, |_| {})
     }
 
     const STALE_READ: &str = "{:process 0, :type :invoke, :f :write, :value 1}

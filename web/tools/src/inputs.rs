@@ -36,7 +36,7 @@ pub fn decode_file(bytes: &[u8]) -> Result<String, String> {
 pub fn read_configuration(call: &str, policies: &str, bytes: &[u8], options: &str) -> String {
     let policies = serde_json::from_str(policies).unwrap_or_default();
     let existing = WholeCall::read(&policies, &mut Issues::default()).unwrap_or_default();
-    reading(configuration(
+    result_json(import_configuration(
         call,
         &existing,
         bytes,
@@ -47,7 +47,7 @@ pub fn read_configuration(call: &str, policies: &str, bytes: &[u8], options: &st
 /// Converts measured latencies to a distribution for the setting at `path`. Returns a `Reading` (see `static/import-form.js`) as JSON.
 #[wasm_bindgen(js_name = readLatencies, skip_typescript)]
 pub fn read_latencies(path: &str, bytes: &[u8], options: &str) -> String {
-    reading(latencies(path, bytes, &Options::parse(options)))
+    result_json(import_latencies(path, bytes, &Options::parse(options)))
 }
 
 struct Options(Value);
@@ -63,7 +63,7 @@ impl Options {
     }
 }
 
-fn configuration(
+fn import_configuration(
     call: &str,
     existing: &WholeCall,
     bytes: &[u8],
@@ -89,7 +89,7 @@ fn configuration(
     }))
 }
 
-fn latencies(path: &str, bytes: &[u8], user_options: &Options) -> Result<Value, Refusal> {
+fn import_latencies(path: &str, bytes: &[u8], user_options: &Options) -> Result<Value, Refusal> {
     let mut options = LatencyOptions::default();
     options.column = user_options.get("column");
     options.series = user_options.get("series");
@@ -105,7 +105,7 @@ fn latencies(path: &str, bytes: &[u8], user_options: &Options) -> Result<Value, 
     }))
 }
 
-fn reading(result: Result<Value, Refusal>) -> String {
+fn result_json(result: Result<Value, Refusal>) -> String {
     let error_json = |refusal: Refusal| {
         let choice = refusal.choice;
         let choice =

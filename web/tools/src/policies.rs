@@ -15,7 +15,7 @@ pub fn defaults(call: &str) -> String {
             "product": policy.product,
             "path": format!("calls.{call}.{}", policy.part),
             "text": policy.text(),
-            "about": about(&policy.product, &policy.version, &policy.about, &policy.not_modelled),
+            "about": product_description(&policy.product, &policy.version, &policy.about, &policy.not_modelled),
         })
     };
     let defaults: Value = products::policies().into_iter().map(to_json).collect();
@@ -35,7 +35,7 @@ pub fn node_defaults(node: &str, scenario: &str) -> String {
                 "product": preset.product,
                 "path": format!("nodes.{node}.{path}"),
                 "text": text,
-                "about": about(&preset.product, &preset.version, &preset.about, &preset.not_modelled),
+                "about": product_description(&preset.product, &preset.version, &preset.about, &preset.not_modelled),
                 "partial": true,
             }));
         }
@@ -43,7 +43,12 @@ pub fn node_defaults(node: &str, scenario: &str) -> String {
     Value::from(defaults).to_string()
 }
 
-fn about(product: &str, version: &str, about: &str, not_modelled: &[String]) -> String {
+fn product_description(
+    product: &str,
+    version: &str,
+    about: &str,
+    not_modelled: &[String],
+) -> String {
     let about = format!("{product} {version}. {about}");
     if not_modelled.is_empty() {
         about

@@ -11,7 +11,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 /// If either argument does not parse or the edit cannot be made in place.
 #[wasm_bindgen(js_name = updateSource, skip_typescript)]
 pub fn update_source(text: &str, after_json: &str) -> Result<String, String> {
-    input::update_source(text, &document(after_json)?).map_err(|refusal| refusal.problem)
+    input::update_source(text, &parse_document(after_json)?).map_err(|refusal| refusal.problem)
 }
 
 /// A scenario as compact YAML.
@@ -20,7 +20,7 @@ pub fn update_source(text: &str, after_json: &str) -> Result<String, String> {
 /// If `json` does not parse.
 #[wasm_bindgen(js_name = printSource, skip_typescript)]
 pub fn print_source(json: &str) -> Result<String, String> {
-    Ok(input::print_source(&document(json)?))
+    Ok(input::print_source(&parse_document(json)?))
 }
 
 /// Maps a JSON array of issue paths to a JSON array of `[from, to]` offsets in UTF-16 code units. See [`input::locate_paths`].
@@ -36,7 +36,7 @@ pub fn locate_issues(text: &str, paths_json: &str) -> Result<String, String> {
     Ok(ranges.collect::<Value>().to_string())
 }
 
-fn document(json: &str) -> Result<Document, String> {
+fn parse_document(json: &str) -> Result<Document, String> {
     Document::parse(json).map_err(|issues| issues.to_string())
 }
 

@@ -35,7 +35,7 @@ fn run(scenario: &str, post: &dyn Fn(Value)) -> Result<(), Issues> {
     let ranks = 0..report.findings.len();
     let top_ranks: Vec<_> = ranks.filter(|rank| report.is_top(*rank)).collect();
     let mut value = json!(report);
-    value["findings"] = report.findings.iter().map(describe).collect();
+    value["findings"] = report.findings.iter().map(finding_json).collect();
     value["headline"] = report.headline().into();
     value["untested"] = report.not_tested_by_reason().into();
     value["top"] = json!(top_ranks);
@@ -43,13 +43,13 @@ fn run(scenario: &str, post: &dyn Fn(Value)) -> Result<(), Issues> {
     for rank in top_ranks {
         let finding = &report.findings[rank];
         let fix = finding.fix(&simulator);
-        let fix = fix.map(|(fix, passes)| describe_fix(&document, finding, &fix, passes));
+        let fix = fix.map(|(fix, passes)| fix_json(&document, finding, &fix, passes));
         post(json!({ "rank": rank, "fix": fix }));
     }
     Ok(())
 }
 
-fn describe(finding: &Finding) -> Value {
+fn finding_json(finding: &Finding) -> Value {
     let mut value = json!(finding);
     value["label"] = finding.weakness.label().into();
     value["sentences"] = finding.sentences().into();
@@ -59,7 +59,7 @@ fn describe(finding: &Finding) -> Value {
 
 /// Converts a fix to JSON. The `design` and `experiment` fields hold the user's design and the finding's scenario with the fix applied, or `null` if
 /// the fix is harmful or does not apply.
-fn describe_fix(design: &Document, finding: &Finding, fix: &Assessment, passes: bool) -> Value {
+fn fix_json(design: &Document, finding: &Finding, fix: &Assessment, passes: bool) -> Value {
     // Drop changes to faults: a fix may retarget the injected fault, which the user's design does not have.
     let mut design_fix = fix.advice.clone();
     design_fix

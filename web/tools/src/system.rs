@@ -41,7 +41,7 @@ impl SystemImport {
     /// The problem with the file, after its name.
     pub fn add(&mut self, name: &str, next_chunk: &Function) -> Result<(), String> {
         let chunk = Cursor::default();
-        let result = self.0.add_or_skip(name, Chunks { next_chunk, chunk });
+        let result = self.0.add_or_skip(name, ChunkReader { next_chunk, chunk });
         result.map_err(|issues| issues.to_string())
     }
 
@@ -53,18 +53,18 @@ impl SystemImport {
         let model = self
             .0
             .finish()
-            .map(|model| describe(&model, width).to_string());
+            .map(|model| model_json(&model, width).to_string());
         model.map_err(|issues: Issues| issues.to_string())
     }
 }
 
 /// Streams a file, so that it is never in memory as a whole.
-struct Chunks<'a> {
+struct ChunkReader<'a> {
     next_chunk: &'a Function,
     chunk: Cursor<Vec<u8>>,
 }
 
-impl Read for Chunks<'_> {
+impl Read for ChunkReader<'_> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         if self.chunk.position() == self.chunk.get_ref().len() as u64 {
             let bytes = self.next_chunk.call0(&JsValue::NULL);
@@ -76,16 +76,16 @@ impl Read for Chunks<'_> {
     }
 }
 
-fn describe(model: &Model, width: f64) -> Value {
+fn model_json(model: &Model, width: f64) -> Value {
     let mut value = json!(model.report);
     let entries = model.report.entries.iter();
-    value["entries"] = entries.map(|fit| entry(fit, width)).collect();
+    value["entries"] = entries.map(|fit| entry_point_json(fit, width)).collect();
     value["coverage"] = model.report.coverage().into();
     value["scenario"] = model.document.text().into();
     value
 }
 
-fn entry(entry: &EntryFit, width: f64) -> Value {
+fn entry_point_json(entry: &EntryFit, width: f64) -> Value {
     let observed = histogram(entry.curve.iter().map(|point| point.observed));
     let simulated = histogram(entry.curve.iter().filter_map(|point| point.simulated));
     let mut scene = chart::cdf(&simulated, Some(&observed), width, HEIGHT, &[]);
@@ -98,7 +98,7 @@ fn entry(entry: &EntryFit, width: f64) -> Value {
         "traces": entry.traces,
         "rate": Unit::PerSecond.print(entry.rate),
         "matches": entry.quantiles.iter().all(QuantileFit::matches),
-        "rows": entry.quantiles.each_ref().map(row),
+        "rows": entry.quantiles.each_ref().map(quantile_row),
         "chart": svg::to_text(&scene),
     })
 }
@@ -116,7 +116,7 @@ fn histogram(quantiles: impl Iterator<Item = f64>) -> Histogram {
     Histogram { bounds, counts }
 }
 
-fn row(quantile: &QuantileFit) -> [String; 6] {
+fn quantile_row(quantile: &QuantileFit) -> [String; 6] {
     quantile.row(if quantile.matches() { "yes" } else { "no" })
 }
 
@@ -130,7 +130,7 @@ mod tests {
             "duration": 8000, "localEndpoint": {"serviceName": "shop"}}]"#;
         let mut importer = Importer::default();
         importer.add("one.json", zipkin.as_bytes()).unwrap();
-        let model = describe(&importer.finish().unwrap(), 400.0);
+        let model = model_json(&importer.finish().unwrap(), 400.0);
         let entry = &model["entries"][0];
         assert_eq!([&entry["rows"][0][0], &entry["rows"][0][5]], ["p50", "yes"]);
         assert_eq!(

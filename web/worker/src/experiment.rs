@@ -199,7 +199,7 @@ impl CheckExperiment for Search {
         Report {
             stage,
             steps: (runs, SEARCH_BOUNDS.runs),
-            found: self.finding().map(found),
+            found: self.finding().map(failure_report),
             inconclusive: self.inconclusive().lines(),
             space: self.coverage().lines(),
             ..Report::default()
@@ -233,7 +233,7 @@ fn no_finding_status(search: &Search) -> String {
     sentences.join(". ")
 }
 
-fn found(finding: &Finding) -> Found {
+fn failure_report(finding: &Finding) -> Found {
     let link = Link {
         at: finding.moment(),
         view: vec![("proof".to_owned(), finding.want.clone())],
@@ -268,14 +268,14 @@ impl CheckExperiment for Inquest {
         Report {
             stage,
             steps: (point_count as u32, ANALYSIS_EXTENT.moments),
-            moments: measured_points.map(moment).collect(),
+            moments: measured_points.map(branch_point_estimate).collect(),
             inconclusive: self.inconclusive().lines(),
             ..Report::default()
         }
     }
 }
 
-fn moment(turn: &Turn) -> (String, Estimate) {
+fn branch_point_estimate(turn: &Turn) -> (String, Estimate) {
     let failure_rate = turn.chance();
     let ((lower, upper), mean, runs) = (
         failure_rate.interval(),

@@ -70,7 +70,7 @@ impl Optimum {
 /// An optimization in progress.
 pub struct Optimization {
     optimizer: Optimizer,
-    designs: u32,
+    design_count: u32,
     slos: Vec<String>,
     labels: Vec<String>,
 }
@@ -95,7 +95,7 @@ impl Optimization {
         };
         Ok(Self {
             labels: space.axes().iter().map(label).collect(),
-            designs: space.size(),
+            design_count: space.size(),
             optimizer: Optimizer::new(&link.document, space, options)?,
             slos: slos.map(|slo| slo.want.clone()).collect(),
         })
@@ -117,13 +117,13 @@ impl Reporting for Optimization {
     fn report(&self) -> Report {
         let (runs, is_over) = (self.optimizer.runs(), self.optimizer.is_over());
         let stage = match self.optimizer.phase() {
-            _ if is_over => format!("Finished. Designs: {}, runs: {runs}", self.designs),
+            _ if is_over => format!("Finished. Designs: {}, runs: {runs}", self.design_count),
             Phase::Screening => {
                 "Screening the cheapest designs, using the same random seeds for each design"
                     .to_owned()
             }
             Phase::Confirmation => "Confirming the best design on fresh seeds".to_owned(),
-            _ => format!("Running each design once ({} in all)", self.designs),
+            _ => format!("Running each design once ({} in all)", self.design_count),
         };
         let optimum = || Optimum {
             outcome: self.optimizer.outcome(),

@@ -84,20 +84,22 @@ impl Sampler {
                 self.designs = variants.iter().map(plan_design).collect();
                 return None;
             }
-            SamplerRequest::Run(run_id, metric) => {
-                SamplerResponse::Sample(Box::new(run(&self.designs, run_id, metric.as_deref())))
-            }
+            SamplerRequest::Run(run_id, metric) => SamplerResponse::Sample(Box::new(run_sample(
+                &self.designs,
+                run_id,
+                metric.as_deref(),
+            ))),
             SamplerRequest::Trial(number, trial) => {
                 SamplerResponse::Trial(number, trial.unpack::<Job>()?.run())
             }
-            SamplerRequest::Begin(spec) => SamplerResponse::Progress(self.begin(&spec)),
+            SamplerRequest::Begin(spec) => SamplerResponse::Progress(self.start_experiment(&spec)),
             SamplerRequest::Advance(answers, wanted) => {
                 SamplerResponse::Progress(Ok(self.coordinator.as_mut()?.advance(answers, wanted)))
             }
         })
     }
 
-    fn begin(&mut self, spec: &ExperimentSpec) -> Result<Box<Report>, String> {
+    fn start_experiment(&mut self, spec: &ExperimentSpec) -> Result<Box<Report>, String> {
         let coordinator = Coordinator::new(spec).map_err(|issues| issues.to_string())?;
         Ok(self
             .coordinator
@@ -112,7 +114,7 @@ fn plan_design(variant: &DesignVariant) -> Result<Design, String> {
     design.map_err(|issues| issues.to_string())
 }
 
-fn run(designs: &[Result<Design, String>], run_id: RunId, metric: Option<&str>) -> Sample {
+fn run_sample(designs: &[Result<Design, String>], run_id: RunId, metric: Option<&str>) -> Sample {
     let answers = match designs.get(run_id.design as usize) {
         Some(Ok(design)) => Ok(match metric {
             Some(id) => design.run_for(run_id.seed, &[id]),
@@ -138,7 +140,7 @@ mod tests {
             .iter()
             .map(plan_design)
             .collect();
-        let result_of = |design| run(&designs, RunId { design, seed: 1 }, None).answers;
+        let result_of = |design| run_sample(&designs, RunId { design, seed: 1 }, None).answers;
         assert!(
             result_of(0)
                 .unwrap()

@@ -9,14 +9,14 @@ use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
 use super::protocol;
 
-fn scope() -> DedicatedWorkerGlobalScope {
+fn worker_scope() -> DedicatedWorkerGlobalScope {
     js_sys::global().unchecked_into()
 }
 
 /// Sends a message with one field to the page, and transfers ownership of `buffers`.
 pub fn post(name: &str, value: &JsValue, buffers: &Array) {
     // Posting plain data cannot fail.
-    let _ = scope().post_message_with_transfer(&protocol::message(name, value), buffers);
+    let _ = worker_scope().post_message_with_transfer(&protocol::message(name, value), buffers);
 }
 
 /// Passes each message from the page to `receive`, and reports panics to the page.
@@ -25,7 +25,7 @@ pub fn listen(mut receive: impl FnMut(&JsValue) + 'static) {
         post("error", &panic.to_string().into(), &Array::new());
     }));
     let listener = Closure::<dyn FnMut(_)>::new(move |event: MessageEvent| receive(&event.data()));
-    scope().set_onmessage(Some(listener.into_js_value().unchecked_ref()));
+    worker_scope().set_onmessage(Some(listener.into_js_value().unchecked_ref()));
     post("ready", &JsValue::TRUE, &Array::new());
 }
 

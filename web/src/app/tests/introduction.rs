@@ -22,7 +22,9 @@ fn open_simple_view(query: &str) -> Rc<State> {
 #[test]
 fn only_a_plain_link_opens_the_introduction() {
     assert_eq!(
-        open_simple_view("lab=leader-follower").playback.page(),
+        open_simple_view("lab=leader-follower")
+            .playback
+            .introduction_page(),
         Some(0)
     );
     for extra_param in [
@@ -37,7 +39,7 @@ fn only_a_plain_link_opens_the_introduction() {
         assert_eq!(
             open_simple_view(&format!("lab=leader-follower&{extra_param}"))
                 .playback
-                .page(),
+                .introduction_page(),
             None,
             "{extra_param}"
         );
@@ -47,22 +49,30 @@ fn only_a_plain_link_opens_the_introduction() {
 #[test]
 fn the_page_follows_the_cursor_and_survives_a_link() {
     let state = open_simple_view("lab=leader-follower");
-    let still_time = state.introduction()[2].1.still;
+    let still_time = state.introduction_pages()[2].1.still;
     let state = state
         .after(Action::Play(false))
         .after(Action::Seek(still_time));
-    assert_eq!(state.playback.page(), Some(2));
-    assert_eq!(open_simple_view(&address(&state)).playback.page(), Some(2));
+    assert_eq!(state.playback.introduction_page(), Some(2));
+    assert_eq!(
+        open_simple_view(&address_bar_link(&state))
+            .playback
+            .introduction_page(),
+        Some(2)
+    );
 }
 
 #[test]
 fn another_run_or_time_ends_the_introduction() {
     let crash = json!({ "fault": "crash", "target": "db/1" }).to_string();
-    let skip_introduction =
-        Action::Introduce(open_simple_view("lab=leader-follower").introduction().len());
+    let skip_introduction = Action::Introduce(
+        open_simple_view("lab=leader-follower")
+            .introduction_pages()
+            .len(),
+    );
     for action in [
         skip_introduction,
-        set("timeout", "500ms", true),
+        set_control("timeout", "500ms", true),
         Action::Seed(2),
         Action::Seek(9.0),
         Action::InjectFault(crash),
@@ -70,7 +80,10 @@ fn another_run_or_time_ends_the_introduction() {
     ] {
         let state = open_simple_view("lab=leader-follower").after(action);
         assert_eq!(
-            (state.playback.page(), state.settings.try_index()),
+            (
+                state.playback.introduction_page(),
+                state.settings.step_index()
+            ),
             (None, None)
         );
     }
@@ -102,16 +115,16 @@ fn a_click_step_waits_on_the_page_and_in_an_embed() {
             );
             let state = state.after(Action::Approach(last_step));
             assert!(
-                matches!(state.target(), Some(Target::Part(_))),
+                matches!(state.pending_target(), Some(Target::Part(_))),
                 "{lab}{view}"
             );
             let after_step = state.after(Action::Step(last_step));
             assert_eq!(
-                (after_step.target(), after_step.design().faults),
+                (after_step.pending_target(), after_step.design().faults),
                 (None, fault_count + 1)
             );
             assert!(
-                open_simple_view(&address(&after_step))
+                open_simple_view(&address_bar_link(&after_step))
                     .settings
                     .has_step_settings(),
                 "{lab}"

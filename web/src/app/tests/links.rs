@@ -5,7 +5,7 @@ use crate::store::{Environment, Preferences};
 
 /// Completes all runs that the page requests.
 fn finish_runs(state: Rc<State>) -> Rc<State> {
-    let run = state.runs.newest();
+    let run = state.runs.newest_id();
     if state.runs.is_current() {
         state
     } else {
@@ -29,12 +29,12 @@ fn visit(address: &str) -> Rc<State> {
 
 /// Opens the sender's shared link, asserts that it restores the same runs and lesson step, and returns the recipient's state.
 fn open_as_recipient(sender: &Rc<State>) -> Rc<State> {
-    let link = with_encoded_link(sender).links().shared_relative(true);
+    let link = with_encoded_link(sender).links().relative_share_url(true);
     let recipient = visit(&link);
     let runs_of = |state: &State| {
         let reference = state
             .comparison
-            .reference()
+            .reference_run()
             .map(|run| (document_of(&run.design).scenario(), run.seed));
         (
             document_of(state.design()).scenario(),
@@ -44,9 +44,9 @@ fn open_as_recipient(sender: &Rc<State>) -> Rc<State> {
     };
     let step_status = |state: &State| {
         (
-            state.settings.try_index(),
-            state.settings.is_waiting(),
-            state.target().is_some(),
+            state.settings.step_index(),
+            state.settings.awaits_target_change(),
+            state.pending_target().is_some(),
         )
     };
     assert!(runs_of(&recipient) == runs_of(sender), "{link}");
@@ -60,14 +60,14 @@ fn a_shared_link_includes_the_run_before_the_change() {
     for start_address in ["?lab=start", "?lab=start&step=1", &packed_address] {
         let fault = json!({ "fault": "crash", "target": "db" }).to_string();
         for action in [
-            set("rate", "300/s", false),
+            set_control("rate", "300/s", false),
             Action::Seed(4),
             Action::InjectFault(fault),
         ] {
             let sender = finish_runs(visit(start_address).after(action));
             let recipient = open_as_recipient(&sender);
             assert!(recipient.view.is_simple() && recipient.view.has_acted());
-            assert!(recipient.comparison.reference().is_some());
+            assert!(recipient.comparison.reference_run().is_some());
             assert!(!sender.is_user_design(), "using a link saves no design");
         }
     }
@@ -84,7 +84,7 @@ fn only_the_choice_of_explore_opens_it_for_the_recipient() {
     let with_baseline = finish_runs(
         in_explore
             .after(Action::Pin)
-            .after(set("rate", "300/s", false)),
+            .after(set_control("rate", "300/s", false)),
     );
     assert!(
         open_as_recipient(&with_baseline)
@@ -100,7 +100,7 @@ fn only_the_choice_of_explore_opens_it_for_the_recipient() {
 }
 
 #[test]
-fn a_step_is_compared_with_the_run_before_its_move_however_it_is_reached() {
+fn a_step_is_always_compared_with_the_run_before_its_change() {
     let before_step = visit("?lab=start").after(Action::Approach(Step::Try(2)));
     let after_jump = finish_runs(visit("?lab=start&rate=20/s").after(Action::Step(Step::Try(2))));
     for state in [
@@ -109,7 +109,7 @@ fn a_step_is_compared_with_the_run_before_its_move_however_it_is_reached() {
         visit("?lab=start&step=3&embed=1"),
     ] {
         assert_eq!(
-            state.comparison.reference().unwrap().design.text(),
+            state.comparison.reference_run().unwrap().design.text(),
             before_step.design().text()
         );
     }
@@ -119,10 +119,13 @@ fn a_step_is_compared_with_the_run_before_its_move_however_it_is_reached() {
 fn a_link_keeps_settings_that_its_step_does_not_set() {
     let state = visit("?lab=start&step=1&rate=600/s");
     assert_eq!(
-        [value(&state, "attempts"), value(&state, "rate")],
+        [
+            control_text(&state, "attempts"),
+            control_text(&state, "rate")
+        ],
         ["2", "600/s"]
     );
-    assert!(state.settings.try_index() == Some(0) && !state.settings.has_step_settings());
+    assert!(state.settings.step_index() == Some(0) && !state.settings.has_step_settings());
 }
 
 #[test]
@@ -158,7 +161,11 @@ fn the_readers_fault_survives_a_link_undo_and_redo() {
         let is_playing = initial_state.playback.is_playing();
         let sender = crash(crash(initial_state, 3.0), 6.0);
         for state in [&sender, &open_as_recipient(&sender)] {
-            assert_eq!(state.playback.fault(), Some((6.0, None)), "{start_address}");
+            assert_eq!(
+                state.playback.injected_fault(),
+                Some((6.0, None)),
+                "{start_address}"
+            );
             assert_eq!(
                 (state.playback.cursor(), state.playback.is_playing()),
                 (6.0, is_playing),
@@ -166,9 +173,15 @@ fn the_readers_fault_survives_a_link_undo_and_redo() {
             );
         }
         let after_undo = finish_runs(sender.after(Action::Undo));
-        assert_eq!(after_undo.playback.fault(), Some((3.0, None)));
+        assert_eq!(after_undo.playback.injected_fault(), Some((3.0, None)));
         let after_redo = finish_runs(after_undo.after(Action::Redo));
-        assert_eq!(after_redo.playback.fault(), Some((6.0, None)));
-        assert_eq!(after_redo.after(Action::ResetStep).playback.fault(), None);
+        assert_eq!(after_redo.playback.injected_fault(), Some((6.0, None)));
+        assert_eq!(
+            after_redo
+                .after(Action::ResetStep)
+                .playback
+                .injected_fault(),
+            None
+        );
     }
 }

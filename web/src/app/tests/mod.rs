@@ -38,7 +38,7 @@ impl SyncWorker for Rc<State> {
     }
 
     fn process_requests(self) -> Self {
-        match self.edits.request(&self.settings) {
+        match self.edits.next_request(&self.settings) {
             Some(request) => self.after(Action::Received(Box::new(
                 request.answer(&Documents::default()),
             ))),
@@ -56,19 +56,19 @@ fn open(link: &Link) -> State {
 }
 
 fn with_encoded_link(state: &Rc<State>) -> Rc<State> {
-    let response = state.links().request().answer(&Documents::default());
+    let response = state.links().encode_request().answer(&Documents::default());
     Rc::clone(state).reduce(Action::Received(Box::new(response)))
 }
 
-fn address(state: &Rc<State>) -> String {
-    with_encoded_link(state).links().address_bar()
+fn address_bar_link(state: &Rc<State>) -> String {
+    with_encoded_link(state).links().address_bar_url()
 }
 
 fn start_lab() -> Rc<State> {
     Rc::new(open(&Link::open("lab=start", "")))
 }
 
-fn set(name: &str, text: &str, dragging: bool) -> Action {
+fn set_control(name: &str, text: &str, dragging: bool) -> Action {
     Action::Set {
         name: name.to_owned(),
         text: text.to_owned(),
@@ -76,7 +76,7 @@ fn set(name: &str, text: &str, dragging: bool) -> Action {
     }
 }
 
-fn value(state: &State, name: &str) -> String {
+fn control_text(state: &State, name: &str) -> String {
     let control = state
         .design()
         .controls
@@ -104,42 +104,42 @@ fn run_result(run: u32, at: f64) -> Action {
 #[test]
 fn a_drag_is_one_step_of_undo() {
     let state = start_lab();
-    let state = state.after(set("rate", "200/s", true));
-    let state = state.after(set("rate", "300/s", true));
+    let state = state.after(set_control("rate", "200/s", true));
+    let state = state.after(set_control("rate", "300/s", true));
     let state = state
         .after(Action::EndGesture)
-        .after(set("rate", "400/s", true));
-    assert_eq!(value(&state, "rate"), "400/s");
+        .after(set_control("rate", "400/s", true));
+    assert_eq!(control_text(&state, "rate"), "400/s");
     let state = state.after(Action::Undo);
-    assert_eq!(value(&state, "rate"), "300/s");
+    assert_eq!(control_text(&state, "rate"), "300/s");
     let state = state.after(Action::Undo);
-    assert_eq!(value(&state, "rate"), "150/s");
+    assert_eq!(control_text(&state, "rate"), "150/s");
     assert!(!state.settings.can_undo() && state.settings.can_redo());
     let state = state.after(Action::Redo).after(Action::Redo);
-    assert_eq!(value(&state, "rate"), "400/s");
+    assert_eq!(control_text(&state, "rate"), "400/s");
 }
 
 #[test]
 fn an_edit_starts_a_run_only_if_the_value_changes() {
     let state = start_lab();
-    let first_run = state.runs.newest();
-    let state = state.after(set("rate", "200/s", false));
-    assert_eq!(state.runs.newest(), first_run + 1);
-    let state = state.after(set("rate", "200/s", false));
-    assert_eq!(state.runs.newest(), first_run + 1);
+    let first_run = state.runs.newest_id();
+    let state = state.after(set_control("rate", "200/s", false));
+    assert_eq!(state.runs.newest_id(), first_run + 1);
+    let state = state.after(set_control("rate", "200/s", false));
+    assert_eq!(state.runs.newest_id(), first_run + 1);
     let state = state.after(Action::Seed(9));
-    assert_eq!((state.runs.newest(), state.seed()), (first_run + 2, 9));
+    assert_eq!((state.runs.newest_id(), state.seed()), (first_run + 2, 9));
 }
 
 #[test]
 fn a_refused_value_changes_nothing_and_is_explained() {
-    let state = start_lab().after(set("rate", "fast", false));
-    assert_eq!(value(&state, "rate"), "150/s");
-    let refusal = FieldInput::find(state.edits.entries(), "rate").expect("it is refused");
+    let state = start_lab().after(set_control("rate", "fast", false));
+    assert_eq!(control_text(&state, "rate"), "150/s");
+    let refusal = FieldInput::find(state.edits.field_inputs(), "rate").expect("it is refused");
     assert_eq!(refusal.text, "fast");
     assert!(refusal.problem.unwrap().contains("a rate"));
-    let state = state.after(set("rate", "200/s", false));
-    assert!(state.edits.entries().is_empty());
+    let state = state.after(set_control("rate", "200/s", false));
+    assert!(state.edits.field_inputs().is_empty());
 }
 
 #[test]
@@ -164,8 +164,8 @@ fn a_fault_is_injected_at_the_cursor_and_can_be_undone() {
 #[test]
 fn reset_returns_to_the_original() {
     let state = start_lab()
-        .after(set("rate", "200/s", false))
-        .after(set("attempts", "3", false));
+        .after(set_control("rate", "200/s", false))
+        .after(set_control("attempts", "3", false));
     assert!(state.settings.is_changed());
     let state = state.after(Action::Reset);
     assert!(!state.settings.is_changed() && state.settings.can_undo());
@@ -176,7 +176,7 @@ fn frames_of_other_runs_are_ignored() {
     let state = start_lab();
     let state = state.after(run_result(1, 2.0));
     assert!(state.runs.is_current());
-    let state = state.after(set("rate", "200/s", true));
+    let state = state.after(set_control("rate", "200/s", true));
     assert!(!state.runs.is_current());
     let stale_frames = Action::Received(Box::new(Response::Frames {
         run: 7,
@@ -198,7 +198,7 @@ fn invalid_settings_keep_the_previous_results() {
     let state = state.after(Action::Received(Box::new(refusal)));
     assert!(state.runs.summary().is_some() && !state.runs.is_current());
     assert_eq!(
-        state.runs.shown(),
+        state.runs.shown_id(),
         1,
         "of the other one there are no frames"
     );
@@ -216,7 +216,7 @@ fn playback_stops_at_the_end_and_restarts_from_zero() {
         ..Frame::default()
     };
     let last_frame = crate::ui::shared::Shared::new(last_frame);
-    let seeks = state.playback.seeks();
+    let seeks = state.playback.seek_count();
     let state = state.after(Action::Tick(last_frame.clone(), seeks.wrapping_sub(1)));
     assert!(
         state.playback.is_playing(),
@@ -235,19 +235,19 @@ fn playback_stops_at_the_end_and_restarts_from_zero() {
 fn swap_exchanges_the_baseline_and_the_current_run() {
     let state = start_lab().after(run_result(1, 2.0)).after(Action::Pin);
     let state = state
-        .after(set("rate", "200/s", false))
+        .after(set_control("rate", "200/s", false))
         .after(run_result(2, 2.0));
     let state = state.after(Action::Swap);
-    assert_eq!(value(&state, "rate"), "150/s");
+    assert_eq!(control_text(&state, "rate"), "150/s");
     assert!(state.comparison.baseline().is_some());
 }
 
 #[test]
 fn a_link_restores_the_scenario_and_cursor() {
     let state = start_lab()
-        .after(set("rate", "200/s", false))
+        .after(set_control("rate", "200/s", false))
         .after(Action::Seek(4.5));
-    let address = address(&state);
+    let address = address_bar_link(&state);
     let restored_state = open(&Link::open(&address, ""));
     assert_eq!(
         document_of(restored_state.design()).scenario(),
@@ -263,7 +263,7 @@ fn a_link_restores_the_view() {
         .after(Action::Tab(Tab::Operations))
         .after(Action::Select(Some(Selection::named("app"))))
         .after(Action::Evidence(EvidenceAction::Between(3.0, 3.5)));
-    let link = address(&state);
+    let link = address_bar_link(&state);
     let restored_state = Rc::new(open(&Link::open(&link, ""))).after(run_result(1, 2.0));
     assert_eq!(
         restored_state.errors.problems().len(),
@@ -288,19 +288,19 @@ fn a_link_restores_the_view() {
 #[test]
 fn a_link_restores_the_baseline() {
     let state = start_lab().after(run_result(1, 2.0)).after(Action::Pin);
-    let state = state.after(set("rate", "200/s", false));
-    let address = address(&state);
+    let state = state.after(set_control("rate", "200/s", false));
+    let address = address_bar_link(&state);
     let loading_state = Rc::new(open(&Link::open(&address, "")));
     let original = document_of(start_lab().design());
     assert_eq!(
-        document_of(&loading_state.comparison.pending().unwrap().design),
+        document_of(&loading_state.comparison.pending_reference().unwrap().design),
         original
     );
     let loaded_state = loading_state.after(run_result(1, 2.0));
     assert_eq!(
         (
-            loaded_state.runs.newest(),
-            value(&loaded_state, "rate").as_str()
+            loaded_state.runs.newest_id(),
+            control_text(&loaded_state, "rate").as_str()
         ),
         (2, "200/s")
     );
@@ -316,22 +316,25 @@ fn a_link_restores_the_baseline() {
 fn run_names_are_kept_in_links_and_swap_with_their_runs() {
     let state = start_lab().after(run_result(1, 2.0)).after(Action::Pin);
     let state = state
-        .after(set("rate", "200/s", false))
+        .after(set_control("rate", "200/s", false))
         .after(run_result(2, 2.0));
     let state = state.after(Action::Name(0, " Quiet ".to_owned()));
-    let address = address(&state);
+    let address = address_bar_link(&state);
     let restored_state = open(&Link::open(&address, ""));
     assert_eq!(
-        **restored_state.comparison.names(),
+        **restored_state.comparison.run_names(),
         ["Quiet".to_owned(), String::new()]
     );
     let state = state.after(Action::Swap);
     assert_eq!(
-        **state.comparison.names(),
+        **state.comparison.run_names(),
         [String::new(), "Quiet".to_owned()]
     );
     let state = state.after(Action::Unpin);
-    assert_eq!(**state.comparison.names(), [String::new(), String::new()]);
+    assert_eq!(
+        **state.comparison.run_names(),
+        [String::new(), String::new()]
+    );
 }
 
 #[test]
@@ -345,7 +348,7 @@ fn opening_a_lab_keeps_user_preferences() {
     let state = state.after(Action::Open(other_lab, HistoryMode::Push));
     assert_eq!(state.settings.lab(), Some("load-balancing"));
     assert_eq!(
-        (state.playback.speed(state.design()), state.runs.newest()),
+        (state.playback.speed(state.design()), state.runs.newest_id()),
         (2.0, 2)
     );
 }
@@ -370,28 +373,37 @@ fn marks_are_the_cues_and_faults_around_the_cursor() {
 }
 
 #[test]
-fn a_try_is_applied_and_undone_as_one_step() {
-    let state = start_lab().after(set("rate", "300/s", false));
+fn a_lesson_step_is_applied_and_undone_as_one_edit() {
+    let state = start_lab().after(set_control("rate", "300/s", false));
     let after_step = state.after(Action::Step(Step::Try(0)));
     assert_eq!(
-        (value(&after_step, "attempts"), after_step.playback.cursor()),
+        (
+            control_text(&after_step, "attempts"),
+            after_step.playback.cursor()
+        ),
         ("2".to_owned(), 15.0)
     );
     assert_eq!(
-        value(&after_step, "rate"),
+        control_text(&after_step, "rate"),
         "150/s",
         "it begins from the lab"
     );
-    assert_eq!(after_step.settings.try_index(), Some(0));
+    assert_eq!(after_step.settings.step_index(), Some(0));
     assert_eq!(**after_step.lesson.highlighted(), ["availability"]);
     let after_undo = after_step.after(Action::Undo);
     assert_eq!(
-        (value(&after_undo, "attempts"), value(&after_undo, "rate")),
+        (
+            control_text(&after_undo, "attempts"),
+            control_text(&after_undo, "rate")
+        ),
         ("1".to_owned(), "300/s".to_owned())
     );
-    assert_eq!(after_undo.settings.try_index(), None);
+    assert_eq!(after_undo.settings.step_index(), None);
     assert!(after_undo.lesson.highlighted().is_empty());
-    assert_eq!(after_undo.after(Action::Redo).settings.try_index(), Some(0));
+    assert_eq!(
+        after_undo.after(Action::Redo).settings.step_index(),
+        Some(0)
+    );
 }
 
 /// Opens the first lab with two custom lesson steps: one changes only the view, and the other opens a verdict.
@@ -411,16 +423,19 @@ fn with_custom_steps(query: &str) -> Rc<State> {
 #[test]
 fn a_view_only_step_starts_no_run() {
     let state = with_custom_steps("");
-    let run = state.runs.newest();
+    let run = state.runs.newest_id();
     let state = state.after(Action::Step(Step::Try(0)));
-    assert_eq!((state.runs.newest(), state.playback.cursor()), (run, 6.0));
-    assert!(state.settings.try_index() == Some(0) && state.settings.can_undo());
+    assert_eq!(
+        (state.runs.newest_id(), state.playback.cursor()),
+        (run, 6.0)
+    );
+    assert!(state.settings.step_index() == Some(0) && state.settings.can_undo());
     let state = state.after(Action::Undo);
-    assert!(state.settings.try_index().is_none() && state.runs.newest() == run);
+    assert!(state.settings.step_index().is_none() && state.runs.newest_id() == run);
 }
 
 #[test]
-fn an_embed_opens_the_verdict_of_a_try_when_its_run_arrives() {
+fn an_embed_opens_the_verdict_of_a_step_when_its_run_arrives() {
     let state = with_custom_steps("embed=1&view=both")
         .after(run_result(1, 0.0))
         .after(Action::Step(Step::Try(1)));
@@ -471,7 +486,7 @@ fn a_link_may_open_a_tab_and_select() {
 }
 
 #[test]
-fn of_two_scenarios_the_first_becomes_the_baseline_of_the_second() {
+fn comparing_two_scenarios_pins_the_first_as_baseline() {
     let state = start_lab();
     let before = document_of(state.design());
     let (mut other_baseline, mut after) = (before.clone(), before.clone());
@@ -480,12 +495,12 @@ fn of_two_scenarios_the_first_becomes_the_baseline_of_the_second() {
         .unwrap();
     after.set("workload.users.rate", json!("300/s")).unwrap();
     let compare = |baseline: &Document| Action::Compare(baseline.text(), after.text());
-    let run = state.runs.newest();
+    let run = state.runs.newest_id();
     let state = state.after(run_result(run, 0.0));
     let without_rerun = Rc::clone(&state).after(compare(&before));
     assert_eq!(
         (
-            without_rerun.runs.newest(),
+            without_rerun.runs.newest_id(),
             &document_of(without_rerun.design())
         ),
         (run + 1, &after)
@@ -494,8 +509,14 @@ fn of_two_scenarios_the_first_becomes_the_baseline_of_the_second() {
     let awaiting_baseline = state.after(compare(&other_baseline));
     assert_eq!(
         (
-            awaiting_baseline.runs.newest(),
-            &document_of(&awaiting_baseline.comparison.pending().unwrap().design)
+            awaiting_baseline.runs.newest_id(),
+            &document_of(
+                &awaiting_baseline
+                    .comparison
+                    .pending_reference()
+                    .unwrap()
+                    .design
+            )
         ),
         (run + 2, &other_baseline)
     );
@@ -503,7 +524,7 @@ fn of_two_scenarios_the_first_becomes_the_baseline_of_the_second() {
     let with_baseline = awaiting_baseline.after(run_result(run + 2, 0.0));
     assert_eq!(
         (
-            with_baseline.runs.newest(),
+            with_baseline.runs.newest_id(),
             &document_of(with_baseline.design())
         ),
         (run + 3, &after)
@@ -530,7 +551,7 @@ fn diagram_edits_can_be_undone() {
     );
     assert!(
         document_of(after.design()).get("nodes.store").is_some()
-            && after.runs.newest() > before.runs.newest()
+            && after.runs.newest_id() > before.runs.newest_id()
     );
     let after_refusal = after.after(add("nothing", "app"));
     assert!(after_refusal.workspace.notes().unwrap()[0].contains("expected a node kind (client"));
@@ -549,16 +570,16 @@ fn diagram_edits_can_be_undone() {
 fn a_link_is_offered_only_once_it_has_the_latest_change() {
     let refresh_link = |state: Rc<State>| {
         assert!(!state.links().are_current());
-        let response = state.links().request().answer(&Documents::default());
+        let response = state.links().encode_request().answer(&Documents::default());
         let state = state.reduce(Action::Received(Box::new(response)));
         assert!(state.links().are_current());
         state
     };
-    let with_pending_edit = refresh_link(start_lab()).reduce(set("attempts", "3", false));
+    let with_pending_edit = refresh_link(start_lab()).reduce(set_control("attempts", "3", false));
     assert!(!with_pending_edit.links().are_current());
     let after_edit = refresh_link(with_pending_edit.process_requests());
-    assert!(after_edit.links().address_bar().contains("attempts=3"));
-    let run = after_edit.runs.newest();
+    assert!(after_edit.links().address_bar_url().contains("attempts=3"));
+    let run = after_edit.runs.newest_id();
     let after_pin = refresh_link(after_edit.after(run_result(run, 0.0)).after(Action::Pin));
-    assert!(after_pin.links().address_bar().contains("baseline="));
+    assert!(after_pin.links().address_bar_url().contains("baseline="));
 }

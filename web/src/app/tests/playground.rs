@@ -2,7 +2,7 @@ use netsplit_base::summary::ObjectiveResult;
 use netsplit_model::figures::{DIAGRAM, FigureName};
 
 use super::*;
-use crate::controls::hint::hint;
+use crate::controls::hint::prefetch_hint;
 use crate::store::{FaultList, PART_SLIDERS, Reveal};
 
 /// The first lab with a story that opens on the queue figure.
@@ -19,7 +19,7 @@ fn with_figure(query: &str) -> Rc<State> {
     Rc::new(open(&Link::open(query, &fragment)))
 }
 
-fn figures(run: u32) -> Action {
+fn figures_received(run: u32) -> Action {
     let names = json!([{ "id": "queue:app", "title": "" }, { "id": "queue:db", "title": "" }]);
     let names: Vec<FigureName> = serde_json::from_value(names).unwrap();
     let figure = None;
@@ -32,12 +32,12 @@ fn a_figure_holds_its_place_until_it_arrives_even_after_a_later_run() {
     assert!(state.stage().shows_figure());
     assert_eq!(state.stage().drawn_run(), 0);
     let state = state.after(Action::Rerun).after(run_result(2, 0.0));
-    let state = state.after(figures(1));
+    let state = state.after(figures_received(1));
     assert_eq!(state.stage().drawn_run(), 1);
     assert_eq!(
         state
-            .after(figures(2))
-            .after(figures(1))
+            .after(figures_received(2))
+            .after(figures_received(1))
             .stage()
             .drawn_run(),
         2
@@ -46,7 +46,9 @@ fn a_figure_holds_its_place_until_it_arrives_even_after_a_later_run() {
 
 #[test]
 fn a_link_names_the_figure_only_if_nothing_else_implies_it() {
-    let state = with_figure("").after(run_result(1, 0.0)).after(figures(1));
+    let state = with_figure("")
+        .after(run_result(1, 0.0))
+        .after(figures_received(1));
     let state = state.after(Action::Figure("queue:db".to_owned()));
     assert_eq!(
         state.links().view_params(),
@@ -64,7 +66,7 @@ fn a_link_names_the_figure_only_if_nothing_else_implies_it() {
 #[test]
 fn an_unknown_figure_in_a_link_is_reported() {
     let state = with_figure("figure=ring").after(run_result(1, 0.0));
-    let state = state.after(figures(1));
+    let state = state.after(figures_received(1));
     assert!(state.errors.problems()[0].contains("found \"ring\""));
     assert_eq!(state.stage().wanted_figure(), "queue");
 }
@@ -83,7 +85,10 @@ fn a_step_shows_its_own_figure_or_that_of_the_story() {
     for (index, figure) in (0..).zip(["queue", "queue:db", "queue"]) {
         state = state.after(Action::Step(Step::Try(index)));
         assert_eq!(
-            (state.stage().wanted_figure(), state.lesson.reveal().1),
+            (
+                state.stage().wanted_figure(),
+                state.lesson.scroll_request().1
+            ),
             (figure, Reveal::Results)
         );
     }
@@ -93,11 +98,11 @@ fn a_step_shows_its_own_figure_or_that_of_the_story() {
 fn steps_start_from_the_design_that_was_edited_in_the_workspace() {
     let state = with_figure("").after(Action::Editor(true));
     let state = state
-        .after(set("rate", "200/s", false))
+        .after(set_control("rate", "200/s", false))
         .after(Action::Editor(false));
-    let state = state.after(set("rate", "300/s", false));
+    let state = state.after(set_control("rate", "300/s", false));
     assert_eq!(
-        value(&state.after(Action::Step(Step::Try(0))), "rate"),
+        control_text(&state.after(Action::Step(Step::Try(0))), "rate"),
         "200/s"
     );
 }
@@ -114,7 +119,7 @@ fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
         let mut state = start_lab();
         let initial_faults = state.design().faults;
         for (value, added_faults) in values.into_iter().zip([1, 1, 0]) {
-            state = state.after(set(&name, value, true));
+            state = state.after(set_control(&name, value, true));
             let control = slider.control(part, &FaultList::of(state.design()));
             assert_eq!(
                 state.design().faults,
@@ -130,8 +135,8 @@ fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
             netsplit_analysis::experiment::plan(&document_of(state.design())).unwrap();
         }
         assert!(!state.settings.is_changed());
-        let after_refusal = state.after(set(&name, "much", false));
-        let entry = FieldInput::find(after_refusal.edits.entries(), &name).unwrap();
+        let after_refusal = state.after(set_control(&name, "much", false));
+        let entry = FieldInput::find(after_refusal.edits.field_inputs(), &name).unwrap();
         assert!(entry.problem.unwrap().contains("much"));
     }
 }
@@ -157,17 +162,19 @@ fn run_with_slo(run: u32, want: &str) -> Action {
 #[test]
 fn an_slo_stays_open_when_edited_and_an_invalid_one_changes_nothing() {
     const PATH: &str = "objectives.0.want";
-    let proof = OpenVerdict {
+    let open_verdict = OpenVerdict {
         badge: "want p99 <= 1s".to_owned(),
         evidence: None,
     };
     let state = start_lab().after(run_with_slo(1, "p99 <= 1s"));
-    let state = state.after(Action::Evidence(EvidenceAction::Verdict(Some(proof))));
-    let state = state.after(set(PATH, "happiness >= 3", false));
-    let entry = FieldInput::find(state.edits.entries(), PATH).unwrap();
+    let state = state.after(Action::Evidence(EvidenceAction::Verdict(Some(
+        open_verdict,
+    ))));
+    let state = state.after(set_control(PATH, "happiness >= 3", false));
+    let entry = FieldInput::find(state.edits.field_inputs(), PATH).unwrap();
     assert!(entry.problem.unwrap().contains("happiness"));
     assert!(!state.settings.is_changed());
-    let state = state.after(set(PATH, "p99 <= 2s", false));
+    let state = state.after(set_control(PATH, "p99 <= 2s", false));
     assert_eq!(document_of(state.design()).get(PATH).unwrap(), "p99 <= 2s");
     let state = state.after(run_with_slo(2, "p99 <= 2s"));
     assert_eq!(
@@ -189,7 +196,10 @@ fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
     assert!(!state.is_pending());
     let at = state.playback.cursor();
     let state = state.after(Action::Rerun).after(early_frame(2, at));
-    assert_eq!((state.stage().pictured_run(), state.runs.shown()), (2, 1));
+    assert_eq!(
+        (state.stage().pictured_run(), state.runs.shown_id()),
+        (2, 1)
+    );
     assert!(state.is_pending() && !state.runs.is_current());
     for action in [Action::Seek(at + 1.0), Action::Play(true)] {
         assert_eq!(state.clone().after(action).stage().pictured_run(), 1);
@@ -204,13 +214,13 @@ fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
 #[test]
 fn only_a_visible_paused_page_prefetches() {
     let state = start_lab().after(run_result(1, 0.0));
-    assert!(!hint(&state, true, 3).changes.is_empty());
-    assert!(hint(&state, false, 3).changes.is_empty());
+    assert!(!prefetch_hint(&state, true, 3).changes.is_empty());
+    assert!(prefetch_hint(&state, false, 3).changes.is_empty());
     let playing = state.clone().after(Action::Play(true));
-    assert!(hint(&playing, true, 3).changes.is_empty());
+    assert!(prefetch_hint(&playing, true, 3).changes.is_empty());
     let reseeded = state.after(Action::Seed(2));
     assert!(
-        hint(&reseeded, true, 3).changes.is_empty(),
+        prefetch_hint(&reseeded, true, 3).changes.is_empty(),
         "no slider is in use"
     );
 }
@@ -218,26 +228,31 @@ fn only_a_visible_paused_page_prefetches() {
 #[test]
 fn a_smaller_prefetch_limit_gives_a_prefix_of_the_hint() {
     let state = start_lab().after(run_result(1, 0.0));
-    let mut long_hint = hint(&state, true, 48);
+    let mut long_hint = prefetch_hint(&state, true, 48);
     assert!((4..=48).contains(&long_hint.changes.len()));
     long_hint.changes.truncate(3);
-    assert_eq!(hint(&state, true, 3), long_hint);
+    assert_eq!(prefetch_hint(&state, true, 3), long_hint);
 }
 
 #[test]
 fn a_change_is_compared_with_the_run_before_its_gesture() {
-    let reference_run = |state: &State| state.comparison.reference().map(|reference| reference.run);
+    let reference_run = |state: &State| {
+        state
+            .comparison
+            .reference_run()
+            .map(|reference| reference.run)
+    };
     let state = start_lab().after(run_result(1, 0.0));
     assert_eq!(reference_run(&state), None);
     let state = state
-        .after(set("rate", "200/s", true))
+        .after(set_control("rate", "200/s", true))
         .after(run_result(2, 0.0));
     let state = state
-        .after(set("rate", "300/s", true))
+        .after(set_control("rate", "300/s", true))
         .after(run_result(3, 0.0));
     assert_eq!(reference_run(&state), Some(1));
     let state = state
         .after(Action::EndGesture)
-        .after(set("rate", "400/s", true));
+        .after(set_control("rate", "400/s", true));
     assert_eq!(reference_run(&state), Some(3));
 }

@@ -3,7 +3,7 @@
 use super::*;
 use crate::store::Ownership;
 
-fn write(text: &str) -> Action {
+fn edit_source(text: &str) -> Action {
     Action::Write(text.to_owned(), Ok(text.to_owned()))
 }
 
@@ -11,12 +11,12 @@ fn write(text: &str) -> Action {
 fn an_error_keeps_the_last_valid_text() {
     let valid_text = format!("// Mine\n{}", start_lab().design().text());
     let state = start_lab()
-        .after(write(&valid_text))
-        .after(write("{"))
-        .after(write("{{"));
-    assert_eq!(state.content()["text"], valid_text);
+        .after(edit_source(&valid_text))
+        .after(edit_source("{"))
+        .after(edit_source("{{"));
+    assert_eq!(state.content_json()["text"], valid_text);
     assert_eq!(
-        state.after(Action::Undo).source(),
+        state.after(Action::Undo).editor_text(),
         Some((valid_text.as_str(), false))
     );
 }
@@ -24,42 +24,48 @@ fn an_error_keeps_the_last_valid_text() {
 #[test]
 fn an_invalid_draft_survives_leaving_the_editor_sliders_and_undo() {
     let state = start_lab()
-        .reduce(write("{"))
+        .reduce(edit_source("{"))
         .after(Action::EndGesture)
-        .after(set("rate", "20/s", false));
-    assert_eq!(state.source(), Some(("{", true)));
+        .after(set_control("rate", "20/s", false));
+    assert_eq!(state.editor_text(), Some(("{", true)));
     assert!(state.is_stale() && !state.settings.is_changed() && state.errors.problems().len() == 1);
     let after_undo = state.after(Action::Undo);
-    assert!(after_undo.source().is_none() && !after_undo.is_stale());
+    assert!(after_undo.editor_text().is_none() && !after_undo.is_stale());
     let state = after_undo.after(Action::Redo);
-    assert_eq!(state.source(), Some(("{", true)));
+    assert_eq!(state.editor_text(), Some(("{", true)));
     let fixed_text = format!(
         "// Mine\n{}",
         state.design().text().replace("150/s", "20/s")
     );
-    let state = state.after(write(&fixed_text)).after(Action::EndGesture);
-    assert_eq!(state.source(), Some((fixed_text.as_str(), false)));
-    assert!(value(&state, "rate") == "20/s" && state.errors.problems().is_empty());
+    let state = state
+        .after(edit_source(&fixed_text))
+        .after(Action::EndGesture);
+    assert_eq!(state.editor_text(), Some((fixed_text.as_str(), false)));
+    assert!(control_text(&state, "rate") == "20/s" && state.errors.problems().is_empty());
 }
 
 #[test]
 fn the_latest_text_is_saved_before_the_worker_has_checked_it() {
     let syntax_error = Action::Write("v: [".to_owned(), Err("line 1".to_owned()));
     let state = start_lab()
-        .reduce(write("{"))
-        .reduce(write("{}"))
+        .reduce(edit_source("{"))
+        .reduce(edit_source("{}"))
         .reduce(syntax_error);
-    assert!(state.is_user_design() && state.content()["draft"] == "v: [");
+    assert!(state.is_user_design() && state.content_json()["draft"] == "v: [");
     assert_eq!(state.process_requests().issues().to_string(), "line 1");
 }
 
 #[test]
 fn a_lab_is_saved_only_after_an_edit_in_the_workspace() {
     let state = start_lab()
-        .after(set("rate", "20/s", false))
+        .after(set_control("rate", "20/s", false))
         .after(Action::Editor(true));
     assert!(!state.is_user_design());
-    assert!(state.after(set("rate", "30/s", false)).is_user_design());
+    assert!(
+        state
+            .after(set_control("rate", "30/s", false))
+            .is_user_design()
+    );
 }
 
 #[test]

@@ -7,11 +7,11 @@ use crate::store::target::Target;
 fn queued_changes_keep_their_order_while_the_worker_is_busy() {
     let actions = || {
         [
-            set("rate", "200/s", false),
+            set_control("rate", "200/s", false),
             Action::Seed(4),
-            set("attempts", "3", false),
+            set_control("attempts", "3", false),
             Action::Undo,
-            set("latency", "soon", false),
+            set_control("latency", "soon", false),
         ]
     };
     let busy_state = actions().into_iter().fold(start_lab(), Reducible::reduce);
@@ -26,45 +26,51 @@ fn queued_changes_keep_their_order_while_the_worker_is_busy() {
     );
     assert_eq!(
         (
-            &**slow_state.edits.entries(),
-            slow_state.edits.entries().len()
+            &**slow_state.edits.field_inputs(),
+            slow_state.edits.field_inputs().len()
         ),
-        (&**fast_state.edits.entries(), 1)
+        (&**fast_state.edits.field_inputs(), 1)
     );
     assert_eq!(
-        [value(&slow_state, "rate"), value(&slow_state, "attempts")],
+        [
+            control_text(&slow_state, "rate"),
+            control_text(&slow_state, "attempts")
+        ],
         ["200/s", "1"]
     );
 }
 
 #[test]
 fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others() {
-    let moves = ["200/s", "300/s", "400/s", "500/s"].map(|rate| set("rate", rate, true));
+    let moves = ["200/s", "300/s", "400/s", "500/s"].map(|rate| set_control("rate", rate, true));
     let state = moves.into_iter().fold(start_lab(), Reducible::reduce);
     let first_response = state
         .edits
-        .request(&state.settings)
+        .next_request(&state.settings)
         .unwrap()
         .answer(&Documents::default());
     let state = state.reduce(Action::Received(Box::new(first_response)));
-    assert_eq!(value(&state, "rate"), "200/s");
+    assert_eq!(control_text(&state, "rate"), "200/s");
     assert_eq!(
-        FieldInput::find(state.edits.entries(), "rate")
+        FieldInput::find(state.edits.field_inputs(), "rate")
             .unwrap()
             .text,
         "500/s"
     );
     let state = state.process_requests();
     assert_eq!(
-        (value(&state, "rate").as_str(), state.edits.sent()),
+        (
+            control_text(&state, "rate").as_str(),
+            state.edits.sent_count()
+        ),
         ("500/s", 2)
     );
-    assert!(state.edits.entries().is_empty());
+    assert!(state.edits.field_inputs().is_empty());
 }
 
 #[test]
 fn an_imported_model_opens_as_one_step_of_undo() {
-    let before = start_lab().after(set("rate", "200/s", false));
+    let before = start_lab().after(set_control("rate", "200/s", false));
     let (name, text) = (
         String::new(),
         before.design().text().replace("200/s", "20/s"),
@@ -74,7 +80,7 @@ fn an_imported_model_opens_as_one_step_of_undo() {
     assert!(model.settings.lab().is_none() && !model.settings.is_changed());
     let after_undo = model.after(Action::Undo);
     assert_eq!(
-        (after_undo.settings.lab(), value(&after_undo, "rate")),
+        (after_undo.settings.lab(), control_text(&after_undo, "rate")),
         (before.settings.lab(), "200/s".to_owned())
     );
     assert!(after_undo.settings.is_changed() && after_undo.settings.can_undo());
@@ -93,18 +99,21 @@ fn a_heavy_scenario_runs_shortened_until_the_drag_ends() {
         frame: Frame::default(),
     };
     let heavy_state = with_custom_steps("").after(Action::Received(Box::new(response)));
-    let during_drag = heavy_state.after(set("rate", "200/s", true));
+    let during_drag = heavy_state.after(set_control("rate", "200/s", true));
     assert!(during_drag.runs.is_preview());
     assert_eq!(
         during_drag.runs.preview_ratio(&during_drag.settings),
         Some(0.1)
     );
     let after_drag = Rc::clone(&during_drag).after(Action::EndGesture);
-    assert_eq!(after_drag.runs.newest(), during_drag.runs.newest() + 1);
+    assert_eq!(
+        after_drag.runs.newest_id(),
+        during_drag.runs.newest_id() + 1
+    );
     assert!(!after_drag.runs.is_preview());
     assert!(
         !start_lab()
-            .after(set("rate", "200/s", true))
+            .after(set_control("rate", "200/s", true))
             .runs
             .is_preview()
     );
@@ -118,7 +127,7 @@ fn opening_a_file_succeeds_or_reports_an_error() {
     };
     let text = netsplit_model::presets::first().text;
     assert!(
-        open_file(text).settings.lab().is_none() && open_file(text).address.visited().is_some()
+        open_file(text).settings.lab().is_none() && open_file(text).address.history_url().is_some()
     );
     let missing_callee = text.replace("\"db\": {", "\"other\": {");
     for invalid_text in ["{}", r#"{"v":1,"nodes":5}"#, &missing_callee] {
@@ -151,20 +160,20 @@ fn a_step_waits_for_the_reader_to_reach_its_design() {
             let state = Rc::clone(&lab).after(Action::Approach(step));
             let context = format!("{} {step:?}", preset.id);
             assert!(
-                state.errors.problems().is_empty() && !after_step.settings.is_waiting(),
+                state.errors.problems().is_empty() && !after_step.settings.awaits_target_change(),
                 "{context}: {:?}",
                 state.errors
             );
             step_count += 1;
-            waiting_count += usize::from(state.settings.is_waiting());
-            let state = match state.target() {
+            waiting_count += usize::from(state.settings.awaits_target_change());
+            let state = match state.pending_target() {
                 Some(Target::Control(control)) => {
-                    state.after(set(&control.name, &control.text, false))
+                    state.after(set_control(&control.name, &control.text, false))
                 }
                 Some(Target::Part(_)) => continue,
                 None => state,
             };
-            assert!(state.target().is_none(), "{context}");
+            assert!(state.pending_target().is_none(), "{context}");
             assert_eq!(
                 document_of(state.design()).scenario(),
                 document_of(after_step.design()).scenario(),

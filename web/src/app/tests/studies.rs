@@ -5,20 +5,21 @@ use super::*;
 #[test]
 fn a_check_is_current_until_either_design_changes() {
     let state = start_lab().after(run_result(1, 0.0)).after(Action::Pin);
-    let state = state.after(set("rate", "300/s", false));
+    let state = state.after(set_control("rate", "300/s", false));
     let state = state.after(Action::Study(Some(Topic::Check)));
     let study = state.studies.current().cloned().unwrap();
-    let is_current =
-        |state: &State| study.is_of(state.design(), state.comparison.pinned_design().as_ref());
+    let is_current = |state: &State| {
+        study.was_started_with(state.design(), state.comparison.pinned_design().as_ref())
+    };
     let designs = study.designs();
     assert_eq!(designs.len(), 2);
     assert!(designs[1].scenario.contains("300/s") && !designs[0].scenario.contains("300/s"));
-    let links = study.addresses().answer(&Documents::default()).unwrap();
+    let links = study.links_query().answer(&Documents::default()).unwrap();
     assert!(links[1].contains("rate=300/s"), "{links:?}");
     let has_baseline = links.iter().any(|link| link.contains("baseline"));
     assert!(!has_baseline, "each link is of one design: {links:?}");
     assert!(is_current(&state));
-    let state = state.after(set("rate", "200/s", false));
+    let state = state.after(set_control("rate", "200/s", false));
     assert!(!is_current(&state));
     let state = state.after(Action::Undo);
     assert!(is_current(&state), "it is what it was");
@@ -42,21 +43,21 @@ fn a_sweep_stays_current_if_only_the_swept_control_changes() {
     };
     let sweep = Sweep::new(state.design(), &range_for("rate")).unwrap();
     let is_current = |state: &State| {
-        let query = state.studies.current().unwrap().equal_except(
+        let query = state.studies.current().unwrap().equal_except_query(
             state.design(),
             vec![(sweep.control.name.clone(), sweep.values[0].clone())],
         );
         query.answer(&Documents::default()).unwrap()
     };
-    let ends = [&sweep.values[0], &sweep.values[sweep.values.len() - 1]];
+    let sweep_bounds = [&sweep.values[0], &sweep.values[sweep.values.len() - 1]];
     let Editor::Slider { kind, min, max, .. } = sweep.control.editor else {
         panic!("a rate has a slider");
     };
-    assert_eq!(ends, [&kind.print(min), &kind.print(max)]);
+    assert_eq!(sweep_bounds, [&kind.print(min), &kind.print(max)]);
     assert_eq!(sweep.designs(state.design())[2].set[0].1, sweep.values[2]);
-    let state = state.after(set("rate", &sweep.values[2], false));
+    let state = state.after(set_control("rate", &sweep.values[2], false));
     assert!(is_current(&state));
-    assert_eq!(sweep.place(state.design()), Some(2.0));
+    assert_eq!(sweep.fractional_index(state.design()), Some(2.0));
     let other_control = state
         .design()
         .controls
@@ -64,7 +65,7 @@ fn a_sweep_stays_current_if_only_the_swept_control_changes() {
         .find(|control| control.name != "rate");
     let path = "nodes.app.replicas";
     assert!(other_control.is_some() && document_of(state.design()).get("nodes.app").is_some());
-    let state = state.after(set(path, "7", false));
+    let state = state.after(set_control(path, "7", false));
     assert!(!is_current(&state));
     assert_eq!(Sweep::new(state.design(), &range_for("nope")), None);
     assert!(Sweep::new(state.design(), &range_for("global.errors")).is_some());
@@ -80,6 +81,9 @@ fn a_sweep_stays_current_if_only_the_swept_control_changes() {
         ),
         ("100/s", "200/s")
     );
-    assert!(partial_sweep.check("150/s").is_ok());
-    assert!(partial_sweep.check("1ms").is_err() && partial_sweep.check("9000000/s").is_err());
+    assert!(partial_sweep.validate_bound("150/s").is_ok());
+    assert!(
+        partial_sweep.validate_bound("1ms").is_err()
+            && partial_sweep.validate_bound("9000000/s").is_err()
+    );
 }

@@ -52,12 +52,12 @@ fn evidence_moves_the_cursor_and_opens_the_view_that_shows_it() {
             says: String::new(),
         }),
     };
-    let open = |proof| {
+    let open_verdict = |proof| {
         start_lab()
             .after(run_result(1, 10.0))
             .after(Action::Evidence(EvidenceAction::Verdict(Some(proof))))
     };
-    let state = open(evidence(&[3, 4], &[]));
+    let state = open_verdict(evidence(&[3, 4], &[]));
     assert_eq!(
         (state.playback.cursor(), state.panel.tab()),
         (12.0, Tab::Operations)
@@ -69,7 +69,7 @@ fn evidence_moves_the_cursor_and_opens_the_view_that_shows_it() {
     assert!(state.panel.evidence().request.is_none() && state.panel.evidence().proof.is_some());
     let state = state.after(Action::Deselect);
     assert!(state.panel.evidence().proof.is_none());
-    let state = open(evidence(&[], &[]));
+    let state = open_verdict(evidence(&[], &[]));
     assert_eq!(
         (state.playback.cursor(), state.panel.tab()),
         (12.0, Tab::Charts)

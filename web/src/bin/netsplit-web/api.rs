@@ -15,7 +15,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 
 /// Names of the options of [`run`].
-const OPTIONS: [&str; 3] = ["seed", "set", "sample"];
+const OPTION_NAMES: [&str; 3] = ["seed", "set", "sample"];
 
 /// Runs a scenario to completion. `scenario` is an object, JSON text, a lab name or a link. The options are `seed`, `set` (values by control name or
 /// path) and `sample` (record one in every `sample` requests).
@@ -31,7 +31,7 @@ pub fn run(
     labs: &Map,
     revisions: &Map,
 ) -> Result<JsValue, JsValue> {
-    let summary = summary(scenario, options, Catalog { labs, revisions });
+    let summary = run_scenario(scenario, options, Catalog { labs, revisions });
     let summary = summary.map_err(|issues| with_positions(scenario, issues));
     Ok(summary_to_js(
         &summary.map_err(|issues| scenario_error(&issues))?,
@@ -120,19 +120,23 @@ fn link_to_js(link: Link) -> Result<JsValue, JsValue> {
 }
 
 /// Runs a scenario and returns its summary. Notices about the link come before those about the run.
-fn summary(scenario: &JsValue, options: &JsValue, catalog: Catalog<'_>) -> Result<Summary, Issues> {
-    let mut link = open(scenario, catalog)?;
-    let mut sample = None;
-    if let Some(options) = options_of(options)? {
+fn run_scenario(
+    scenario: &JsValue,
+    options: &JsValue,
+    catalog: Catalog<'_>,
+) -> Result<Summary, Issues> {
+    let mut link = resolve_scenario(scenario, catalog)?;
+    let mut sample_interval = None;
+    if let Some(options) = parse_options(options)? {
         if let Some(seed) = get_option(&options, "seed") {
-            link.seed = seed_of(&seed)?;
+            link.seed = parse_seed(&seed)?;
         }
         if let Some(interval) = get_option(&options, "sample") {
-            sample = Some(sample_of(&interval)?);
+            sample_interval = Some(parse_sample_interval(&interval)?);
         }
-        scenario::change(&mut link.document, &settings(&options)?)?;
+        scenario::change(&mut link.document, &parse_settings(&options)?)?;
     }
-    let run = experiment::run_sampled(&link.document, link.seed, sample)?;
+    let run = experiment::run_sampled(&link.document, link.seed, sample_interval)?;
     let diagnosis = Diagnosis::of(&run, link.seed);
     let mut summary = run.summary;
     let caveats = [Caveat::all_of(&summary), diagnosis.caveats].concat();
@@ -154,7 +158,7 @@ fn with_positions(scenario: &JsValue, issues: Issues) -> Issues {
 }
 
 /// Resolves a scenario object, JSON text, link or lab id.
-fn open(scenario: &JsValue, catalog: Catalog<'_>) -> Result<Link, Issues> {
+fn resolve_scenario(scenario: &JsValue, catalog: Catalog<'_>) -> Result<Link, Issues> {
     let Some(text) = scenario.as_string() else {
         return Document::parse(&stringify_scenario(scenario)?).map(Link::to);
     };
@@ -186,24 +190,25 @@ fn resolve_link(text: &str, catalog: Catalog<'_>) -> Result<Link, Issues> {
 }
 
 fn stringify_scenario(scenario: &JsValue) -> Result<String, Issues> {
-    let allowed = "a scenario object or JSON string, a lab id, or a link";
+    let expected = "a scenario object or JSON string, a lab id, or a link";
     let text = JSON::stringify(scenario)
         .ok()
         .and_then(|text| text.as_string());
-    text.ok_or_else(|| invalid_value("scenario", scenario, allowed))
+    text.ok_or_else(|| invalid_value("scenario", scenario, expected))
 }
 
-fn options_of(options: &JsValue) -> Result<Option<Object>, Issues> {
+fn parse_options(options: &JsValue) -> Result<Option<Object>, Issues> {
     if options.is_undefined() {
         return Ok(None);
     }
-    let allowed = "an object with seed, set or sample";
-    let object = object(options).ok_or_else(|| invalid_value("options", options, allowed))?;
+    let expected = "an object with seed, set or sample";
+    let object =
+        plain_object(options).ok_or_else(|| invalid_value("options", options, expected))?;
     for name in Object::keys(&object)
         .iter()
         .filter_map(|name| name.as_string())
     {
-        if !OPTIONS.contains(&name.as_str()) {
+        if !OPTION_NAMES.contains(&name.as_str()) {
             return Err(invalid_value(
                 "options",
                 &name.into(),
@@ -214,7 +219,7 @@ fn options_of(options: &JsValue) -> Result<Option<Object>, Issues> {
     Ok(Some(object))
 }
 
-fn object(value: &JsValue) -> Option<Object> {
+fn plain_object(value: &JsValue) -> Option<Object> {
     let is_plain_object = value.is_object() && !Array::is_array(value);
     is_plain_object.then(|| value.unchecked_ref::<Object>().clone())
 }
@@ -229,37 +234,37 @@ fn as_u32(value: &JsValue) -> Option<u32> {
     (number == f64::from(number as u32)).then_some(number as u32)
 }
 
-fn seed_of(value: &JsValue) -> Result<u32, Issues> {
+fn parse_seed(value: &JsValue) -> Result<u32, Issues> {
     as_u32(value).ok_or_else(|| invalid_value("options.seed", value, "an unsigned 32-bit integer"))
 }
 
-fn sample_of(value: &JsValue) -> Result<u32, Issues> {
-    let allowed = "an unsigned 32-bit integer of at least 1";
+fn parse_sample_interval(value: &JsValue) -> Result<u32, Issues> {
+    let expected = "an unsigned 32-bit integer of at least 1";
     let sample = as_u32(value).filter(|interval| *interval > 0);
-    sample.ok_or_else(|| invalid_value("options.sample", value, allowed))
+    sample.ok_or_else(|| invalid_value("options.sample", value, expected))
 }
 
 /// The entries of `options.set`, with each value converted to text.
-fn settings(options: &Object) -> Result<Vec<(String, String)>, Issues> {
+fn parse_settings(options: &Object) -> Result<Vec<(String, String)>, Issues> {
     let Some(assignments) = get_option(options, "set") else {
         return Ok(Vec::new());
     };
-    let allowed = "an object that maps control names or paths to values";
-    let assignments =
-        object(&assignments).ok_or_else(|| invalid_value("options.set", &assignments, allowed))?;
-    let entry = |name: JsValue| {
+    let expected = "an object that maps control names or paths to values";
+    let assignments = plain_object(&assignments)
+        .ok_or_else(|| invalid_value("options.set", &assignments, expected))?;
+    let parse_entry = |name: JsValue| {
         let value = Reflect::get(&assignments, &name).unwrap_or_default();
         let name = name.as_string().unwrap_or_default();
         let text = value
             .as_string()
             .or_else(|| value.as_f64().map(|number| number.to_string()))
             .or_else(|| value.as_bool().map(|flag| flag.to_string()));
-        let allowed = "a string, a number or a boolean";
+        let expected = "a string, a number or a boolean";
         let text =
-            text.ok_or_else(|| invalid_value(&format!("options.set.{name}"), &value, allowed))?;
+            text.ok_or_else(|| invalid_value(&format!("options.set.{name}"), &value, expected))?;
         Ok((name, text))
     };
-    Object::keys(&assignments).iter().map(entry).collect()
+    Object::keys(&assignments).iter().map(parse_entry).collect()
 }
 
 fn invalid_value(path: &str, found: &JsValue, allowed: &str) -> Issues {
@@ -278,27 +283,31 @@ fn invalid_value(path: &str, found: &JsValue, allowed: &str) -> Issues {
 /// Converts a summary to an object. Chart values become arrays, with `null` for missing measurements.
 fn summary_to_js(summary: &Summary) -> JsValue {
     let object = plain(summary);
-    let charts = list(&object, "charts");
+    let charts = array_property(&object, "charts");
     for (chart, js_chart) in summary.charts.iter().zip(charts.iter()) {
-        for (line, js_line) in chart.lines.iter().zip(list(&js_chart, "lines").iter()) {
-            set(js_line.unchecked_ref(), "values", &values(line));
+        for (line, js_line) in chart
+            .lines
+            .iter()
+            .zip(array_property(&js_chart, "lines").iter())
+        {
+            set(js_line.unchecked_ref(), "values", &line_values_to_js(line));
         }
     }
     object
 }
 
-fn list(object: &JsValue, name: &str) -> Array {
+fn array_property(object: &JsValue, name: &str) -> Array {
     let list = Reflect::get(object, &name.into()).unwrap_or_default();
     list.dyn_into().unwrap_or_default()
 }
 
-fn values(line: &Line) -> Array {
-    let value = |value: &f64| {
+fn line_values_to_js(line: &Line) -> Array {
+    let number_or_null = |value: &f64| {
         (!value.is_nan())
             .then_some(*value)
             .map_or(JsValue::NULL, JsValue::from)
     };
-    line.values.iter().map(value).collect()
+    line.values.iter().map(number_or_null).collect()
 }
 
 /// Builds a `ScenarioError` that lists the issues in its message and in its `issues` property.

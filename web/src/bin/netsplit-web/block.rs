@@ -10,10 +10,10 @@ use wasm_bindgen::prelude::wasm_bindgen;
 /// `needs` names a `lab` or a `src` file. Call again with its text as `source`, or with `lab_ids` if it could not be loaded.
 #[wasm_bindgen(js_name = resolveBlock, skip_typescript)]
 pub fn resolve_block(text: &str, source: Option<String>, lab_ids: Option<Vec<String>>) -> String {
-    let describe = |error: &BlockError| json!({ "line": error.line, "column": error.column, "message": error.message });
+    let error_to_json = |error: &BlockError| json!({ "line": error.line, "column": error.column, "message": error.message });
     resolve(text, source, lab_ids)
         .unwrap_or_else(
-            |errors| json!({ "errors": errors.iter().map(describe).collect::<Value>() }),
+            |errors| json!({ "errors": errors.iter().map(error_to_json).collect::<Value>() }),
         )
         .to_string()
 }
@@ -35,14 +35,15 @@ fn resolve(
         }
         (_, source, _) => block.resolve(&source.unwrap_or_default())?,
     };
-    let design = |variant: &Variant| json!([variant.name, variant.settings, variant.fixed]);
+    let variant_to_json =
+        |variant: &Variant| json!([variant.name, variant.settings, variant.fixed]);
     Ok(json!({
         "link": resolved.link.address(),
         "title": resolved.title,
         "height": resolved.height,
         "maxHeight": resolved.max_height,
         "hide": resolved.hide,
-        "designs": resolved.variants.iter().map(design).collect::<Value>(),
+        "designs": resolved.variants.iter().map(variant_to_json).collect::<Value>(),
         "steps": resolved.steps,
     }))
 }

@@ -67,8 +67,9 @@ impl References {
     /// An `Error`, if a reference has no scenario that can be run.
     pub fn contents(&self) -> Result<JsValue, JsValue> {
         let references = self.0.references.iter();
-        let references: Result<_, Issues> =
-            references.map(|reference| self.list(reference)).collect();
+        let references: Result<_, Issues> = references
+            .map(|reference| self.reference_listing(reference))
+            .collect();
         Ok(plain(&TopicContents {
             title: &self.0.title,
             about: &self.0.about,
@@ -124,7 +125,10 @@ impl References {
         })
     }
 
-    fn list<'a>(&self, reference: &'a Reference) -> Result<ReferenceListing<'a>, Issues> {
+    fn reference_listing<'a>(
+        &self,
+        reference: &'a Reference,
+    ) -> Result<ReferenceListing<'a>, Issues> {
         Ok(ReferenceListing {
             name: &reference.name,
             source: &reference.source,

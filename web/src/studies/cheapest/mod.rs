@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::{StudyCardProps, use_scroll_into_view};
 use crate::store::{Action, Dispatch, Topic};
 use crate::ui::icon::{Icon, icon_button};
-use crate::ui::{choice, typed};
+use crate::ui::{input_value, labelled_dropdown};
 use crate::workers::optimization::{Over, Request};
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::variables::{Suggestions, Variables};
@@ -32,13 +32,16 @@ const STARTER_SLOS: &str = r#"[{ "want": "availability >= 99.9%" }, { "want": "p
 #[derive(Clone)]
 struct Form {
     request: Request,
-    edited: UseStateSetter<Option<Request>>,
+    request_setter: UseStateSetter<Option<Request>>,
 }
 
 impl Form {
     /// A callback that edits the request.
-    fn edit<E: 'static>(&self, change: impl Fn(&mut Request, E) + 'static) -> Callback<E> {
-        let Self { request, edited } = self.clone();
+    fn edit_callback<E: 'static>(&self, change: impl Fn(&mut Request, E) + 'static) -> Callback<E> {
+        let Self {
+            request,
+            request_setter: edited,
+        } = self.clone();
         Callback::from(move |event| {
             let mut request = request.clone();
             change(&mut request, event);
@@ -61,22 +64,23 @@ pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
     });
     let form = Form {
         request,
-        edited: edited.setter(),
+        request_setter: edited.setter(),
     };
     let dispatch = props.dispatch.clone();
     // Submitting counts as an edit, so that applying a design does not change the default ranges.
-    let onsubmit = form.edit(move |request, event: SubmitEvent| {
+    let onsubmit = form.edit_callback(move |request, event: SubmitEvent| {
         event.prevent_default();
         dispatch.dispatch(Action::Study(Some(Topic::Cheapest(Some(request.clone())))));
     });
-    let add_parameter = form.edit(|request, _: MouseEvent| request.over.push(Over::default()));
-    let rows = (0..form.request.over.len()).map(|index| row(&form, index, &suggestions));
+    let add_parameter =
+        form.edit_callback(|request, _: MouseEvent| request.over.push(Over::default()));
+    let rows = (0..form.request.over.len()).map(|index| parameter_row(&form, index, &suggestions));
     html! {
         <>
             <p class="hint">
                 { "The optimizer finds the cheapest combination of parameter values that meets the SLOs under the scenario's faults, and confirms it on fresh seeds. Enter each parameter's values as a range (1..8), a range with a step (100ms..900ms:200ms) or a list (1,2,4)." }
             </p>
-            { prerequisites(&suggestions, &props.dispatch) }
+            { prerequisite_warnings(&suggestions, &props.dispatch) }
             <form {onsubmit} ref={node_ref}>
                 { for rows }
                 <datalist id="variables">
@@ -84,7 +88,7 @@ pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
                 </datalist>
                 <div class="tools">
                     <button type="button" onclick={add_parameter}>{ "Add a parameter" }</button>
-                    { options(&form) }
+                    { search_options(&form) }
                     <button type="submit" class="primary" disabled={form.request.over.is_empty()}>{ "Search" }</button>
                 </div>
             </form>
@@ -96,7 +100,7 @@ pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
 }
 
 /// Renders a warning for each missing prerequisite of the search (SLOs and prices), with how to add it.
-fn prerequisites(suggestions: &Suggestions, dispatch: &Dispatch) -> Html {
+fn prerequisite_warnings(suggestions: &Suggestions, dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let onclick = move |_: MouseEvent| {
         let slos = ("objectives".to_owned(), STARTER_SLOS.to_owned());
@@ -121,7 +125,7 @@ fn prerequisites(suggestions: &Suggestions, dispatch: &Dispatch) -> Html {
 }
 
 /// The fields of one parameter. Choosing a known parameter fills in its suggested values.
-fn row(form: &Form, index: usize, suggestions: &Rc<Suggestions>) -> Html {
+fn parameter_row(form: &Form, index: usize, suggestions: &Rc<Suggestions>) -> Html {
     let Over { name, values } = form.request.over[index].clone();
     let suggestion = suggestions.all.iter().find(|(over, _)| over.name == name);
     let caption = suggestion.map_or_else(
@@ -129,16 +133,17 @@ fn row(form: &Form, index: usize, suggestions: &Rc<Suggestions>) -> Html {
         |(_, label)| format!("Parameter: {label}"),
     );
     let suggestions = Rc::clone(suggestions);
-    let set_name = form.edit(move |request, event: InputEvent| {
-        let name = typed(&event);
+    let set_name = form.edit_callback(move |request, event: InputEvent| {
+        let name = input_value(&event);
         match suggestions.all.iter().find(|(over, _)| over.name == name) {
             Some((over, _)) => request.over[index] = over.clone(),
             None => request.over[index].name = name,
         }
     });
-    let set_values =
-        form.edit(move |request, event: InputEvent| request.over[index].values = typed(&event));
-    let remove = form.edit(move |request, _: MouseEvent| drop(request.over.remove(index)));
+    let set_values = form.edit_callback(move |request, event: InputEvent| {
+        request.over[index].values = input_value(&event)
+    });
+    let remove = form.edit_callback(move |request, _: MouseEvent| drop(request.over.remove(index)));
     html! {
         <div class="over" role="group" aria-label={format!("Varied parameter {}", index + 1)}>
             <label>{ caption }
@@ -153,17 +158,17 @@ fn row(form: &Form, index: usize, suggestions: &Rc<Suggestions>) -> Html {
     }
 }
 
-fn options(form: &Form) -> Html {
+fn search_options(form: &Form) -> Html {
     let metrics = METRICS.map(|(id, label)| (id.to_owned(), label.to_owned()));
     let percents = PASS_PERCENTS.map(|percent| (percent.to_string(), format!("{percent} %")));
-    let set_metric = form.edit(|request, id: String| request.minimize = id);
-    let set_percent = form.edit(|request, text: String| {
+    let set_metric = form.edit_callback(|request, id: String| request.minimize = id);
+    let set_percent = form.edit_callback(|request, text: String| {
         request.pass_percent = text.parse().unwrap_or(request.pass_percent);
     });
     html! {
         <>
-            { choice("Minimize", &form.request.minimize, metrics.into(), &set_metric) }
-            { choice("Runs that must pass", &form.request.pass_percent.to_string(), percents.into(), &set_percent) }
+            { labelled_dropdown("Minimize", &form.request.minimize, metrics.into(), &set_metric) }
+            { labelled_dropdown("Runs that must pass", &form.request.pass_percent.to_string(), percents.into(), &set_percent) }
         </>
     }
 }

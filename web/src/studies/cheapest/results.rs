@@ -7,11 +7,11 @@ use netsplit_picture::chart;
 use yew::prelude::*;
 
 use crate::store::{Action, Dispatch};
-use crate::studies::search::notes;
+use crate::studies::search::titled_list;
 use crate::studies::trials::Trials;
 use crate::studies::{
-    StudyCardProps, quoted, status, use_is_current_except, use_links, use_scroll_into_view,
-    use_task,
+    StudyCardProps, progress_status, shell_quote, use_is_current_except, use_links,
+    use_scroll_into_view, use_task,
 };
 use crate::ui::copy::Snippet;
 use crate::ui::scene;
@@ -42,20 +42,20 @@ pub(crate) fn Results(props: &ResultsProps) -> Html {
         axes.filter_map(|axis| Some((axis.name, axis.values.into_iter().next()?)));
     let is_current = use_is_current_except(card, varied_settings.collect());
     let new_trials = || Trials::new(study.spec(ExperimentKind::Cheapest(request.clone())));
-    let work = use_task(study.number, new_trials, is_current);
-    let trials = work.task.borrow();
+    let task_handle = use_task(study.number, new_trials, is_current);
+    let trials = task_handle.task.borrow();
     let optimum = trials.report.optimum.as_ref();
     let node_ref = use_scroll_into_view(study.number, optimum.is_some());
     html! {
         <div ref={node_ref}>
-            if let Some(refusal) = trials.refusal() {
+            if let Some(refusal) = trials.start_error() {
                 <p class="refused" role="alert">{ refusal }</p>
             } else {
                 <div class="tools">
                     if !trials.is_over() {
-                        <button type="button" onclick={work.cancel.reform(|_: MouseEvent| ())}>{ "Cancel" }</button>
+                        <button type="button" onclick={task_handle.cancel.reform(|_: MouseEvent| ())}>{ "Cancel" }</button>
                     }
-                    { status(&work, is_current) }
+                    { progress_status(&task_handle, is_current) }
                 </div>
             }
             if let Some(optimum) = optimum {
@@ -63,20 +63,20 @@ pub(crate) fn Results(props: &ResultsProps) -> Html {
                 { caveats(optimum) }
                 if !optimum.outcome.frontier.is_empty() {
                     <Frontier outcome={optimum.outcome.clone()} />
-                    { table(optimum, &card.dispatch) }
+                    { frontier_table(optimum, &card.dispatch) }
                 }
             }
             if let Some(link) = links.last() {
-                <Snippet name="CLI command" text={command(link, request)} />
+                <Snippet name="CLI command" text={cli_command(link, request)} />
             }
         </div>
     }
 }
 
-fn command(link: &str, request: &Request) -> String {
-    let mut words = vec![format!("netsplit optimize {}", quoted(link))];
+fn cli_command(link: &str, request: &Request) -> String {
+    let mut words = vec![format!("netsplit optimize {}", shell_quote(link))];
     let axes = request.over.iter();
-    words.extend(axes.map(|axis| format!("--over {}", quoted(&axis.argument()))));
+    words.extend(axes.map(|axis| format!("--over {}", shell_quote(&axis.argument()))));
     words.push(format!(
         "--minimize {} --pass-rate {}%",
         request.minimize, request.pass_percent
@@ -101,7 +101,7 @@ fn conclusion(optimum: &Optimum, dispatch: &Dispatch) -> Html {
         ));
     }
     if let Some(design) = best {
-        let [cost, latency] = measurements(outcome, design);
+        let [cost, latency] = cost_and_latency(outcome, design);
         lines.push(format!(
             "Mean {} {cost}, mean {} {latency}.",
             outcome.cost_metric.0, outcome.latency_metric.0
@@ -117,7 +117,7 @@ fn conclusion(optimum: &Optimum, dispatch: &Dispatch) -> Html {
             <p><b>{ headline }</b></p>
             <ul>{ for lines.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
             if let Some(design) = best {
-                <button type="button" onclick={apply(design, dispatch)}>{ "Apply this design" }</button>
+                <button type="button" onclick={apply_on_click(design, dispatch)}>{ "Apply this design" }</button>
             }
         </div>
     }
@@ -136,11 +136,11 @@ fn caveats(optimum: &Optimum) -> Html {
         .collect();
     html! {
         <>
-            { notes("Assumptions", &outcome.assumptions) }
+            { titled_list("Assumptions", &outcome.assumptions) }
             if outcome.has_equal_costs() {
                 <p class="caution">{ "All designs cost the same, so the first design that meets the SLOs wins. To rank the designs, also vary a replica count, or minimize a metric other than cost." }</p>
             }
-            { notes("Checks that failed in some runs of this design (the optimizer enforces a check only if you add it as an SLO)", failed_checks) }
+            { titled_list("Checks that failed in some runs of this design (the optimizer enforces a check only if you add it as an SLO)", failed_checks) }
             { design_list(optimum, "Designs that might be the cheapest, but whose results were inconclusive", inconclusive) }
             { design_list(optimum, "Invalid combinations that were skipped", invalid) }
         </>
@@ -154,7 +154,7 @@ fn design_list(optimum: &Optimum, heading: &str, designs: Vec<&DesignResult>) ->
         .take(MAX_LISTED)
         .map(|design| rejection_text(optimum, design))
         .collect();
-    notes(&heading, &lines)
+    titled_list(&heading, &lines)
 }
 
 /// A rejected design with the reason.
@@ -164,7 +164,7 @@ fn rejection_text(optimum: &Optimum, design: &DesignResult) -> String {
 }
 
 /// The cost and the latency of a design.
-fn measurements(outcome: &Outcome, design: &DesignResult) -> [String; 2] {
+fn cost_and_latency(outcome: &Outcome, design: &DesignResult) -> [String; 2] {
     let print = |unit: Unit, value: Option<f64>| {
         value.map_or_else(|| "not measured".to_owned(), |value| unit.print(value))
     };
@@ -174,7 +174,7 @@ fn measurements(outcome: &Outcome, design: &DesignResult) -> [String; 2] {
     ]
 }
 
-fn apply(design: &DesignResult, dispatch: &Dispatch) -> Callback<MouseEvent> {
+fn apply_on_click(design: &DesignResult, dispatch: &Dispatch) -> Callback<MouseEvent> {
     let (settings, dispatch) = (design.settings.clone(), dispatch.clone());
     Callback::from(move |_| dispatch.dispatch(Action::Change(settings.clone())))
 }
@@ -201,10 +201,10 @@ fn Frontier(props: &FrontierProps) -> Html {
 }
 
 /// Renders the designs on the frontier as a table.
-fn table(optimum: &Optimum, dispatch: &Dispatch) -> Html {
+fn frontier_table(optimum: &Optimum, dispatch: &Dispatch) -> Html {
     let outcome = &optimum.outcome;
     let row = |design: &DesignResult| {
-        let [cost, latency] = measurements(outcome, design);
+        let [cost, latency] = cost_and_latency(outcome, design);
         let values: Vec<_> = design
             .settings
             .iter()
@@ -218,7 +218,7 @@ fn table(optimum: &Optimum, dispatch: &Dispatch) -> Html {
                 <td class={classes!(design.status.is_rejected().then_some("broken"))} title={design.reason.clone()}>
                     { design.status.word() }{ " " }<small>{ format!("{} of {} passed", design.passed, design.runs) }</small>
                 </td>
-                <td><button type="button" class="do" aria-label={format!("Apply {}", optimum.label(design))} onclick={apply(design, dispatch)}>{ "Apply" }</button></td>
+                <td><button type="button" class="do" aria-label={format!("Apply {}", optimum.label(design))} onclick={apply_on_click(design, dispatch)}>{ "Apply" }</button></td>
             </tr>
         }
     };

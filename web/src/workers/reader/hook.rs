@@ -8,7 +8,7 @@ use super::queries::Query;
 use crate::workers::reader;
 
 /// The latest query result.
-pub(crate) struct Answer<T> {
+pub(crate) struct QueryResult<T> {
     /// The latest result, or the default value before the first response.
     pub(crate) value: Rc<T>,
     /// True if the result belongs to the current query.
@@ -17,7 +17,7 @@ pub(crate) struct Answer<T> {
 
 /// Sends the query whenever it changes. At most one is in flight; intermediate queries are skipped.
 #[hook]
-pub(crate) fn use_query<Q: Query>(query: Option<Q>) -> Answer<Q::Answer> {
+pub(crate) fn use_query<Q: Query>(query: Option<Q>) -> QueryResult<Q::Answer> {
     let last_result = use_state(|| (None::<Q>, Rc::<Q::Answer>::default()));
     let is_in_flight = use_mut_ref(|| false);
     let (value, is_current) = (Rc::clone(&last_result.1), last_result.0 == query);
@@ -31,5 +31,5 @@ pub(crate) fn use_query<Q: Query>(query: Option<Q>) -> Answer<Q::Answer> {
             });
         }
     });
-    Answer { value, is_current }
+    QueryResult { value, is_current }
 }

@@ -23,14 +23,14 @@ use crate::browser;
 use queries::{AnyQuery, Query};
 
 thread_local! {
-    static READER: RefCell<Reader> = RefCell::default();
+    static READER: RefCell<QueryWorker> = RefCell::default();
 }
 
 #[derive(Default)]
-struct Reader {
-    client: Option<Client<Reader>>,
+struct QueryWorker {
+    client: Option<Client<QueryWorker>>,
     /// The unanswered queries, oldest first.
-    open: VecDeque<PendingQuery>,
+    pending: VecDeque<PendingQuery>,
 }
 
 struct PendingQuery {
@@ -38,7 +38,7 @@ struct PendingQuery {
     resolve: Box<dyn FnOnce(Packed)>,
 }
 
-impl Service for Reader {
+impl Service for QueryWorker {
     type Request = AnyQuery;
     type Response = Packed;
 
@@ -68,22 +68,22 @@ pub fn ask<Q: Query>(query: Q, resolve: impl FnOnce(Q::Answer) + 'static) {
     READER.with_borrow_mut(|reader| reader.send(PendingQuery { query, resolve }));
 }
 
-impl Reader {
+impl QueryWorker {
     fn send(&mut self, pending: PendingQuery) {
         let start = || Client::start(None, receive);
         self.client
             .get_or_insert_with(start)
             .request(&pending.query);
-        self.open.push_back(pending);
-        self.watch();
+        self.pending.push_back(pending);
+        self.update_watchdog();
     }
 
     /// Enables the watchdog and sets `data-reading` on the root element while any query is pending.
-    fn watch(&self) {
-        let has_pending = !self.open.is_empty();
+    fn update_watchdog(&self) {
+        let has_pending = !self.pending.is_empty();
         self.client
             .as_ref()
-            .inspect(|client| client.watch(has_pending));
+            .inspect(|client| client.set_expects_response(has_pending));
         // Cannot fail: the attribute name is valid.
         let _ = browser::root().toggle_attribute_with_force("data-reading", has_pending);
     }
@@ -93,17 +93,17 @@ fn receive(event: Event<Packed>) {
     match event {
         Event::Ready | Event::Progress(_) => {}
         Event::Response(result) => {
-            if let Some(oldest) = READER.with_borrow_mut(|reader| reader.open.pop_front()) {
+            if let Some(oldest) = READER.with_borrow_mut(|reader| reader.pending.pop_front()) {
                 (oldest.resolve)(result);
             }
         }
         // Evaluate the pending queries on the main thread. The next query starts a new worker.
         Event::Failed(_) | Event::Unneeded => {
             let documents = Documents::default();
-            for PendingQuery { query, resolve } in READER.take().open {
+            for PendingQuery { query, resolve } in READER.take().pending {
                 resolve(query.answer(&documents));
             }
         }
     }
-    READER.with_borrow(Reader::watch);
+    READER.with_borrow(QueryWorker::update_watchdog);
 }

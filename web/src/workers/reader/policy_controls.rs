@@ -17,7 +17,7 @@ const NODE_POLICIES: [&str; 6] = [
 ];
 
 /// Returns a search axis for each policy control, in the design's order. The current value comes first, so that it wins ties on cost.
-pub(super) fn axes(
+pub(super) fn search_axes(
     document: &Document,
     controls: &[Control],
     states: &[ControlState],

@@ -10,7 +10,7 @@ const PRIMARY_KEYS: &str =
 const MAX_PER_KEY: usize = 2;
 
 /// Removes the primary parameters from `groups`, and adds the timeouts of `calls`.
-pub(super) fn take(
+pub(super) fn extract_primary(
     groups: &mut [Vec<ControlState>],
     calls: &[(String, String)],
     document: &Document,
@@ -19,9 +19,9 @@ pub(super) fn take(
     let mut primary = Vec::new();
     for key in PRIMARY_KEYS.split(' ') {
         for group in &mut *groups {
-            let matching_states = group.extract_if(.., |state| label(state, key).is_some());
+            let matching_states = group.extract_if(.., |state| primary_label(state, key).is_some());
             primary.extend(matching_states.take(MAX_PER_KEY).map(|state| ControlState {
-                label: label(&state, key).unwrap_or_default(),
+                label: primary_label(&state, key).unwrap_or_default(),
                 ..state
             }));
         }
@@ -30,7 +30,7 @@ pub(super) fn take(
         let call_parameters = parameters(document, original, &format!("calls.{call}"));
         let timeout = call_parameters
             .into_iter()
-            .find(|state| label(state, "timeout").is_some());
+            .find(|state| primary_label(state, "timeout").is_some());
         let label = format!("Timeout ({})", call_label.replace("->", " \u{2192} "));
         primary.extend(timeout.map(|state| ControlState { label, ..state }));
     }
@@ -38,7 +38,7 @@ pub(super) fn take(
 }
 
 /// Returns the label to show in the primary section, or `None` if `state` is not a primary parameter for `key`.
-fn label(state: &ControlState, key: &str) -> Option<String> {
+fn primary_label(state: &ControlState, key: &str) -> Option<String> {
     if state.editor == Editor::Part || state.name.rsplit('.').next() != Some(key) {
         return None;
     }

@@ -123,7 +123,7 @@ impl Query for Parameters {
             .flatten()
             .map(|control| &control["path"]);
         let mut groups: Vec<_> = groups.filter(|group| !group.is_empty()).collect();
-        let primary = primary::take(&mut groups, &self.calls, &current, &original);
+        let primary = primary::extract_primary(&mut groups, &self.calls, &current, &original);
         let provenance_entry = |state: &ControlState| {
             let mark = provenance(&current, &state.name)?.write();
             Some((state.name.clone(), mark.as_str()?.to_owned()))

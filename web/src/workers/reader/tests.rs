@@ -5,7 +5,7 @@ use super::queries::{Differences, FaultOptions, Parameters};
 use super::*;
 
 /// Evaluates a query, serializing both the request and the response.
-fn answer<Q: Query>(query: Q) -> Q::Answer {
+fn run_query<Q: Query>(query: Q) -> Q::Answer {
     let query: AnyQuery = Packed::of(&query.into()).unpack().unwrap();
     query.answer(&Documents::default()).unpack().unwrap()
 }
@@ -18,7 +18,7 @@ fn with_replicas(count: &str) -> String {
 
 #[test]
 fn parameters_include_their_original_values() {
-    let listing = answer(Parameters {
+    let listing = run_query(Parameters {
         paths: vec!["nodes.nobody".to_owned(), "nodes.app".to_owned()],
         calls: vec![("lb->app".to_owned(), "A->B".to_owned())],
         scenario: with_replicas("7"),
@@ -51,7 +51,7 @@ fn differences_have_both_values() {
         "nodes.app.replicas".to_owned(),
         ["5", "7"].map(str::to_owned),
     );
-    assert_eq!(answer(Differences { scenarios }), [expected]);
+    assert_eq!(run_query(Differences { scenarios }), [expected]);
 }
 
 #[test]
@@ -61,9 +61,9 @@ fn fault_options_cover_each_duration_and_need_a_valid_scenario() {
         durations: vec![Some("9s".to_owned()), None],
         scenario,
     };
-    let options = answer(query_for(with_replicas("3")));
+    let options = run_query(query_for(with_replicas("3")));
     let crash = options.iter().find(|fault| fault.name == "Crash").unwrap();
     assert!(crash.faults[0].contains(r#""lasts":"9s""#));
     assert!(crash.faults[1].contains(r#""lasts":null"#));
-    assert!(answer(query_for("{".to_owned())).is_empty());
+    assert!(run_query(query_for("{".to_owned())).is_empty());
 }

@@ -57,17 +57,18 @@ impl Query for Variables {
         let calls = parameters(&document, &document, "calls");
         let controls = controls(&document, &document);
         let candidates = controls.iter().chain(&nodes).chain(&calls);
-        let policies = policy_controls::axes(&document, &document.scenario()?.controls, &controls);
+        let policies =
+            policy_controls::search_axes(&document, &document.scenario()?.controls, &controls);
         Ok(Suggestions {
-            all: candidates.filter_map(suggestion).collect(),
-            defaults: defaults(&document, replica_counts(&document, &nodes), policies),
+            all: candidates.filter_map(suggest_axis).collect(),
+            defaults: default_axes(&document, replica_count_axes(&document, &nodes), policies),
             lacks_slos: design.plan().goals.is_empty(),
             lacks_prices: design.plan().price <= 0.0,
         })
     }
 }
 
-fn suggestion(state: &ControlState) -> Option<(Over, String)> {
+fn suggest_axis(state: &ControlState) -> Option<(Over, String)> {
     let values = match &state.editor {
         // A comma separates values, so an option that contains one cannot be listed.
         Editor::Choice { options } if options.iter().all(|option| !option.contains(',')) => {
@@ -80,7 +81,7 @@ fn suggestion(state: &ControlState) -> Option<(Over, String)> {
             max,
             magnitude,
             ..
-        } => match counts(state) {
+        } => match suggested_count_range(state) {
             Some((low, now, high)) if f64::from(now) <= MAX_RANGED_COUNT => {
                 format!("{low}..{high}")
             }
@@ -102,7 +103,7 @@ fn suggestion(state: &ControlState) -> Option<(Over, String)> {
 }
 
 /// The start of a count's suggested range, its current value, and the end of the range.
-fn counts(state: &ControlState) -> Option<(u32, u32, u32)> {
+fn suggested_count_range(state: &ControlState) -> Option<(u32, u32, u32)> {
     let Editor::Slider {
         kind: Kind::Count,
         min,
@@ -118,7 +119,7 @@ fn counts(state: &ControlState) -> Option<(u32, u32, u32)> {
 }
 
 /// Chooses the default search axes: the first replica count, then as many policies and other replica counts as the size limits allow.
-fn defaults(document: &Document, counts: Vec<Over>, policies: Vec<Over>) -> Vec<Over> {
+fn default_axes(document: &Document, counts: Vec<Over>, policies: Vec<Over>) -> Vec<Over> {
     let mut counts = counts.into_iter();
     let mut selected_axes = Vec::from_iter(counts.next());
     let policies = policies.into_iter().map(|axis| (axis, MAX_POLICY_DESIGNS));
@@ -135,13 +136,13 @@ fn defaults(document: &Document, counts: Vec<Over>, policies: Vec<Over>) -> Vec<
 }
 
 /// The replica counts of priced nodes: replicated nodes first, then by cost.
-fn replica_counts(document: &Document, nodes: &[ControlState]) -> Vec<Over> {
+fn replica_count_axes(document: &Document, nodes: &[ControlState]) -> Vec<Over> {
     let priced_candidate = |state: &ControlState| {
         let node = state.name.strip_suffix(".replicas")?.split('.').nth(1)?;
         let path = format!("nodes.{node}.price");
         let price = nodes.iter().find(|other| other.name == path)?;
         let price = Kind::Money.parse(&price.text).ok()?;
-        let (low, current, high) = counts(state).filter(|_| price > 0.0)?;
+        let (low, current, high) = suggested_count_range(state).filter(|_| price > 0.0)?;
         Some((
             (current > 1, price * f64::from(current)),
             state.name.clone(),

@@ -76,7 +76,7 @@ impl Service for Simulator {
 }
 
 /// Encodes replies and updates as one batch. Returns the batch and the buffers to transfer with it.
-pub(super) fn batch(replies: &[Reply], updates: &[Update]) -> (Array, Array) {
+pub(super) fn encode_batch(replies: &[Reply], updates: &[Update]) -> (Array, Array) {
     let (batch, buffers) = (Array::new(), Array::new());
     for reply in replies {
         let response = protocol::pack(&reply.answer);

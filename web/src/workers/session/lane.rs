@@ -63,7 +63,7 @@ impl Lane {
 
 /// The in-flight request and the queued request of one lane.
 #[derive(Default)]
-pub(super) struct Traffic {
+pub(super) struct LaneState {
     pub(super) in_flight: Option<Request>,
-    pub(super) next: Option<Request>,
+    pub(super) queued: Option<Request>,
 }

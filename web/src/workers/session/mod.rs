@@ -20,7 +20,7 @@ use yew::Callback;
 use super::client::{Client, Event, Failure};
 use crate::browser::download;
 use codec::{Input, Output, Simulator};
-use lane::{Lane, Traffic};
+use lane::{Lane, LaneState};
 
 /// An event that the client reports to the page.
 #[derive(Debug)]
@@ -39,13 +39,13 @@ pub struct SessionClient(Rc<RefCell<SessionState>>);
 
 struct SessionState {
     client: Option<Client<Simulator>>,
-    lanes: [Traffic; Lane::COUNT],
+    lanes: [LaneState; Lane::COUNT],
     /// The pending move (an edit and its run), until the worker has applied the edit.
-    moving: Option<Move>,
+    pending_move: Option<Move>,
     /// The number of the last run that a move started in this worker.
-    started: Option<u32>,
+    last_started_run: Option<u32>,
     /// The number of the last completed run. The worker may have discarded the recordings of earlier runs.
-    completed: Option<u32>,
+    last_completed_run: Option<u32>,
     /// Whether the last message sent was a checkpoint request. Any later message makes the checkpoint stale.
     awaits_checkpoint: Cell<bool>,
     /// The checkpoint of the worker that was released.
@@ -65,9 +65,9 @@ impl SessionClient {
         let client = Self(Rc::new(RefCell::new(SessionState {
             client: None,
             lanes: Default::default(),
-            moving: None,
-            started: None,
-            completed: None,
+            pending_move: None,
+            last_started_run: None,
+            last_completed_run: None,
             awaits_checkpoint: Cell::default(),
             checkpoint: None,
             on_report,
@@ -88,7 +88,11 @@ impl SessionClient {
         if let Some(checkpoint) = state.checkpoint.take() {
             state.send(&Input::Resume(&checkpoint));
         } else {
-            (state.moving, state.started, state.completed) = (None, None, None);
+            (
+                state.pending_move,
+                state.last_started_run,
+                state.last_completed_run,
+            ) = (None, None, None);
         }
     }
 
@@ -136,7 +140,7 @@ impl SessionClient {
         if matches!(failure, Failure::NotLoaded) {
             let state = Rc::clone(&self.0);
             spawn_local(async move {
-                let reason = download::explain_missing("The simulator").await;
+                let reason = download::explain_missing_file("The simulator").await;
                 // A worker that was started meanwhile reports its own outcome.
                 if state.borrow().client.is_none() {
                     let on_report = state.borrow().on_report.clone();
@@ -151,7 +155,7 @@ impl SessionClient {
         }
         for request in pending_lanes
             .into_iter()
-            .filter_map(|lane| lane.next.or(lane.in_flight))
+            .filter_map(|lane| lane.queued.or(lane.in_flight))
         {
             self.handle_locally(&request);
         }
@@ -181,8 +185,8 @@ impl SessionClient {
         }
         state.send(&Input::Move(&request));
         state.lanes[Lane::Edit as usize].in_flight = Some(edit);
-        state.moving = Some(request);
-        state.watch();
+        state.pending_move = Some(request);
+        state.update_watchdog();
     }
 
     /// Sends the worker a prefetch hint. If `curve_run` is a run number, each prefetched change also yields a point on that run's slider curves.
@@ -223,25 +227,25 @@ impl SessionState {
     }
 
     /// Enables the watchdog while any request is in flight.
-    fn watch(&self) {
+    fn update_watchdog(&self) {
         if let Some(client) = &self.client {
-            client.watch(self.lanes.iter().any(|lane| lane.in_flight.is_some()));
+            client.set_expects_response(self.lanes.iter().any(|lane| lane.in_flight.is_some()));
         }
     }
 
     fn request(&mut self, request: Request) {
         let (lane, run) = Lane::of_request(&request);
         // Drop requests from views that still show an earlier run. The worker might never respond, which would block the lane.
-        let is_outdated = request.recording().is_some() && Some(run) != self.completed;
-        if is_outdated || lane == Lane::Run && Some(run) == self.started {
+        let is_outdated = request.recording().is_some() && Some(run) != self.last_completed_run;
+        if is_outdated || lane == Lane::Run && Some(run) == self.last_started_run {
             return;
         }
         if lane == Lane::Run || self.lanes[lane as usize].in_flight.is_none() {
             self.send(&Input::Request(&request));
             self.lanes[lane as usize].in_flight = Some(request);
-            self.watch();
+            self.update_watchdog();
         } else {
-            self.lanes[lane as usize].next = Some(request);
+            self.lanes[lane as usize].queued = Some(request);
         }
     }
 
@@ -252,9 +256,9 @@ impl SessionState {
         };
         match response {
             Response::Ran { .. } => {
-                self.completed = Some(run);
+                self.last_completed_run = Some(run);
                 // The worker will not respond to requests about the previous run.
-                let reads_recording = |traffic: &&mut Traffic| {
+                let reads_recording = |traffic: &&mut LaneState| {
                     traffic
                         .in_flight
                         .as_ref()
@@ -264,15 +268,15 @@ impl SessionState {
                 self.lanes
                     .iter_mut()
                     .filter(reads_recording)
-                    .for_each(|traffic| *traffic = Traffic::default());
+                    .for_each(|traffic| *traffic = LaneState::default());
             }
             Response::Amended(amended) => {
                 if let Some(Move { run, at, .. }) = self
-                    .moving
+                    .pending_move
                     .take()
                     .filter(|pending| pending.design_to_run(amended).is_some())
                 {
-                    self.started = Some(run);
+                    self.last_started_run = Some(run);
                     self.lanes[Lane::Run as usize].in_flight = Some(Request::Run {
                         run,
                         scenario: String::new(),
@@ -283,15 +287,15 @@ impl SessionState {
             }
             _ => {}
         }
-        let traffic = &mut self.lanes[lane as usize];
-        if traffic
+        let lane_state = &mut self.lanes[lane as usize];
+        if lane_state
             .in_flight
             .take_if(|request| Lane::of_request(request).1 == run)
             .is_some()
-            && let Some(next) = traffic.next.take()
+            && let Some(next) = lane_state.queued.take()
         {
             self.request(next);
         }
-        self.watch();
+        self.update_watchdog();
     }
 }

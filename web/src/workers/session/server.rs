@@ -33,20 +33,20 @@ const EVENTS_PER_CLOCK_CHECK: u32 = 1000;
 struct Server {
     session: Session,
     /// Posting to this port schedules the next slice after any pending messages from the page.
-    next: MessagePort,
+    slice_port: MessagePort,
     /// The time at which the message in flight was posted to `next`.
     posted_at: Option<f64>,
     /// The fallback timer, which is active while work remains.
-    timer: Option<Interval>,
-    this: Weak<RefCell<Self>>,
-    spent: RunTime,
+    fallback_timer: Option<Interval>,
+    weak_self: Weak<RefCell<Self>>,
+    run_time: RunTime,
 }
 
 /// The wall-clock time spent on the current run, in milliseconds.
 #[derive(Default)]
 struct RunTime {
     run: Option<u32>,
-    total: f64,
+    total_ms: f64,
     longest_slice: f64,
 }
 
@@ -58,18 +58,18 @@ pub fn start_worker() {
     let worker = Rc::new_cyclic(|this| {
         RefCell::new(Server {
             session: Session::new(),
-            next: channel.port2(),
+            slice_port: channel.port2(),
             posted_at: None,
-            timer: None,
-            this: Weak::clone(this),
-            spent: RunTime::default(),
+            fallback_timer: None,
+            weak_self: Weak::clone(this),
+            run_time: RunTime::default(),
         })
     });
     let slice_worker = Rc::clone(&worker);
     let slice = Closure::<dyn FnMut()>::new(move || {
         let mut server = slice_worker.borrow_mut();
         server.posted_at = None;
-        server.slice(BACKGROUND_SLICE_MS);
+        server.run_slice(BACKGROUND_SLICE_MS);
     });
     channel
         .port1()
@@ -98,7 +98,7 @@ impl Server {
             server::post("response", &protocol::pack(&checkpoint), &Array::new());
         }
         // Send a cached result immediately.
-        self.send(None);
+        self.send_batch(None);
         self.schedule_slice();
     }
 
@@ -107,10 +107,10 @@ impl Server {
         let has_work = !self.session.is_idle();
         if has_work && self.posted_at.is_none() {
             self.posted_at = Some(now());
-            let _ = self.next.post_message(&JsValue::NULL);
+            let _ = self.slice_port.post_message(&JsValue::NULL);
         }
-        if has_work != self.timer.is_some() {
-            self.timer = has_work.then(|| self.start_timer());
+        if has_work != self.fallback_timer.is_some() {
+            self.fallback_timer = has_work.then(|| self.start_timer());
             let counters = (!has_work).then(|| self.session.counters());
             protocol::set(
                 &js_sys::global(),
@@ -121,19 +121,19 @@ impl Server {
     }
 
     fn start_timer(&self) -> Interval {
-        let server = Weak::clone(&self.this);
+        let server = Weak::clone(&self.weak_self);
         Interval::new(FALLBACK_TIMER_MS, move || {
             let is_overdue = |posted_at| now() - posted_at >= f64::from(FALLBACK_TIMER_MS);
             if let Some(server) = server.upgrade()
                 && server.borrow().posted_at.is_some_and(is_overdue)
             {
                 // Use a full slice, because a slice shorter than the timer's delay would leave the worker idle.
-                server.borrow_mut().slice(SLICE_MS);
+                server.borrow_mut().run_slice(SLICE_MS);
             }
         })
     }
 
-    fn slice(&mut self, background_ms: f64) {
+    fn run_slice(&mut self, background_ms: f64) {
         let start_ms = now();
         let mut reply = None;
         // Stop at the first reply, because the page often reacts to it with a newer request.
@@ -144,7 +144,7 @@ impl Server {
             reply = self.session.work(EVENTS_PER_CLOCK_CHECK);
         }
         self.enforce_time_limit(now() - start_ms);
-        self.send(reply);
+        self.send_batch(reply);
         self.schedule_slice();
     }
 
@@ -160,22 +160,22 @@ impl Server {
     /// browser may have been suspended during it.
     fn enforce_time_limit(&mut self, elapsed_ms: f64) {
         let run = self.session.running();
-        if run != self.spent.run {
-            self.spent = RunTime {
+        if run != self.run_time.run {
+            self.run_time = RunTime {
                 run,
                 ..RunTime::default()
             };
         }
-        self.spent.total += elapsed_ms;
-        self.spent.longest_slice = self.spent.longest_slice.max(elapsed_ms);
-        self.session.pace(self.spent.total);
-        if self.spent.total - self.spent.longest_slice > RUN_TIME_LIMIT_MS {
+        self.run_time.total_ms += elapsed_ms;
+        self.run_time.longest_slice = self.run_time.longest_slice.max(elapsed_ms);
+        self.session.pace(self.run_time.total_ms);
+        if self.run_time.total_ms - self.run_time.longest_slice > RUN_TIME_LIMIT_MS {
             self.session.cut_short();
         }
     }
 
     /// Sends everything that is ready in one message, so that the page renders once.
-    fn send(&mut self, first_reply: Option<Reply>) {
+    fn send_batch(&mut self, first_reply: Option<Reply>) {
         let queued_replies = std::iter::from_fn(|| self.session.next_reply());
         let replies: Vec<_> = first_reply.into_iter().chain(queued_replies).collect();
         let updates: Vec<_> = std::iter::from_fn(|| self.session.next_update()).collect();
@@ -188,7 +188,7 @@ impl Server {
         } else {
             "response"
         };
-        let (batch, buffers) = codec::batch(&replies, &updates);
+        let (batch, buffers) = codec::encode_batch(&replies, &updates);
         server::post(kind, &batch, &buffers);
     }
 }

@@ -61,7 +61,7 @@ impl Camera {
     }
 
     /// Pans as little as possible to show an area of the diagram.
-    pub(super) fn revealing(self, area: Rect, (width, height): (f64, f64)) -> Self {
+    pub(super) fn panned_to_show(self, area: Rect, (width, height): (f64, f64)) -> Self {
         let screen_rect = self.project(area).grown(MARGIN);
         let shift = |from: f64, to: f64, length: f64| (length - to).min(0.0).max(-from);
         self.panned(
@@ -90,16 +90,19 @@ mod tests {
     fn only_a_hidden_node_moves_the_camera() {
         let camera = Camera::fit(AREA, SIZE);
         let node = |x| Rect::new(x, 50.0, 100.0, 50.0);
-        assert_eq!(camera.revealing(node(200.0), SIZE), camera);
+        assert_eq!(camera.panned_to_show(node(200.0), SIZE), camera);
         assert_eq!(
             camera
-                .revealing(node(900.0), SIZE)
+                .panned_to_show(node(900.0), SIZE)
                 .project(node(900.0))
                 .right(),
             400.0 - MARGIN
         );
         assert_eq!(
-            camera.revealing(node(-900.0), SIZE).project(node(-900.0)).x,
+            camera
+                .panned_to_show(node(-900.0), SIZE)
+                .project(node(-900.0))
+                .x,
             MARGIN
         );
     }

@@ -6,12 +6,12 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::camera::Camera;
-use super::view::View;
-use crate::playback::diagram::{Positions, chosen};
+use super::view::CanvasView;
+use crate::playback::diagram::{NodePositions, selection_at_target};
 use crate::store::Action;
 use crate::ui::focus::move_focus;
 use crate::ui::pointer;
-use crate::workspace::zones::outage;
+use crate::workspace::zones::outage_action;
 
 /// Pixels that a pointer must move to start a drag.
 const DRAG_THRESHOLD: f64 = 6.0;
@@ -27,9 +27,9 @@ pub(super) struct Interaction {
     /// `None` while the camera fits the whole diagram.
     pub camera: Option<Camera>,
     /// The camera at the time when moving a node suspended auto-fit. It still equals `camera` unless the user has since panned or zoomed.
-    frozen: Option<Camera>,
+    frozen_camera: Option<Camera>,
     /// The positions of all nodes while one is dragged.
-    pub dragged: Option<Positions>,
+    pub dragged: Option<NodePositions>,
     /// The node that the dragged node would connect to if it were dropped now.
     pub target: Option<usize>,
     /// The node whose name is being edited.
@@ -41,21 +41,22 @@ pub(super) struct Interaction {
 }
 
 impl Interaction {
-    pub(super) fn press(&mut self, view: &View, event: &PointerEvent) {
+    pub(super) fn on_pointer_down(&mut self, view: &CanvasView, event: &PointerEvent) {
         if event.is_primary() {
-            self.cancel();
+            self.cancel_gesture();
             self.has_moved = false;
         }
         // Ignore the secondary button, which opens the context menu.
         if event.button() < 2 {
             let can_grab_node = self.pointers.is_empty() && event.button() == 0;
-            self.pressed_node = view.node_of(event).filter(|_| can_grab_node);
+            self.pressed_node = view.targeted_node(event).filter(|_| can_grab_node);
             (self.dragged, self.target) = (None, None);
-            self.pointers.push((event.pointer_id(), view.pixel(event)));
+            self.pointers
+                .push((event.pointer_id(), view.pointer_position(event)));
         }
     }
 
-    pub(super) fn drag(&mut self, view: &View, event: &PointerEvent) {
+    pub(super) fn on_pointer_move(&mut self, view: &CanvasView, event: &PointerEvent) {
         let Some(index) = self
             .pointers
             .iter()
@@ -63,7 +64,7 @@ impl Interaction {
         else {
             return;
         };
-        let (from, to) = (self.pointers[index].1, view.pixel(event));
+        let (from, to) = (self.pointers[index].1, view.pointer_position(event));
         if !self.has_moved && from.distance(to) < DRAG_THRESHOLD {
             return;
         }
@@ -71,7 +72,7 @@ impl Interaction {
         pointer::capture(event, ".viewport");
         (self.has_moved, self.pointers[index].1) = (true, to);
         let (dx, dy) = (to.x - from.x, to.y - from.y);
-        self.freeze(view);
+        self.suspend_auto_fit(view);
         let camera = self.camera.get_or_insert(view.camera);
         if let [(_, first), (_, second)] = self.pointers[..] {
             let other_pointer = if index == 0 { second } else { first };
@@ -92,7 +93,7 @@ impl Interaction {
         }
     }
 
-    pub(super) fn release(&mut self, view: &View, event: &PointerEvent) {
+    pub(super) fn on_pointer_up(&mut self, view: &CanvasView, event: &PointerEvent) {
         self.pointers.retain(|(id, _)| *id != event.pointer_id());
         let name = |node: Option<usize>| Some(view.props.topology.nodes.get(node?)?.name.clone());
         let connection = name(self.pressed_node.take()).zip(name(self.target.take()));
@@ -101,43 +102,44 @@ impl Interaction {
                 .props
                 .dispatch
                 .dispatch(Action::Edit(Edit::Connect { from, to })),
-            (Some(positions), None) => view.save(positions),
+            (Some(positions), None) => view.save_positions(positions),
             (None, None) => {}
         }
     }
 
     /// Suspends auto-fit, so that the diagram stays still while a node is moved.
-    fn freeze(&mut self, view: &View) {
+    fn suspend_auto_fit(&mut self, view: &CanvasView) {
         if self.camera.is_none() {
-            (self.camera, self.frozen) = (Some(view.camera), Some(view.camera));
+            (self.camera, self.frozen_camera) = (Some(view.camera), Some(view.camera));
         }
     }
 
     /// Fits the diagram again, unless the user has panned or zoomed.
-    pub(super) fn thaw(&mut self) {
-        self.camera.take_if(|camera| Some(*camera) == self.frozen);
+    pub(super) fn resume_auto_fit(&mut self) {
+        self.camera
+            .take_if(|camera| Some(*camera) == self.frozen_camera);
     }
 
-    pub(super) fn cancel(&mut self) {
+    pub(super) fn cancel_gesture(&mut self) {
         self.pointers.clear();
         (self.dragged, self.target, self.pressed_node) = (None, None, None);
     }
 
-    pub(super) fn click(&mut self, view: &View, event: &MouseEvent) {
+    pub(super) fn on_click(&mut self, view: &CanvasView, event: &MouseEvent) {
         if std::mem::take(&mut self.has_moved) {
             return;
         }
-        match zone_of(event).filter(|_| view.props.can_fail_zones) {
+        match targeted_zone(event).filter(|_| view.props.can_fail_zones) {
             Some(zone) => view
                 .props
                 .dispatch
-                .dispatch(outage(&format!("zone:{zone}"))),
+                .dispatch(outage_action(&format!("zone:{zone}"))),
             None => select(view, event),
         }
     }
 
     /// Pans on a wheel event, or zooms if Ctrl or Cmd is held. Browsers report a touchpad pinch as a wheel event with Ctrl.
-    pub(super) fn wheel(&mut self, view: &View, event: &WheelEvent) {
+    pub(super) fn on_wheel(&mut self, view: &CanvasView, event: &WheelEvent) {
         event.prevent_default();
         let pixels_per_unit = if event.delta_mode() == WheelEvent::DOM_DELTA_PIXEL {
             1.0
@@ -149,37 +151,41 @@ impl Interaction {
             event.delta_y() * pixels_per_unit,
         );
         self.camera = Some(if event.ctrl_key() || event.meta_key() {
-            view.camera
-                .zoomed(libm::exp(-dy.clamp(-25.0, 25.0) / 100.0), view.pixel(event))
+            view.camera.zoomed(
+                libm::exp(-dy.clamp(-25.0, 25.0) / 100.0),
+                view.pointer_position(event),
+            )
         } else {
             view.camera.panned(-dx, -dy)
         });
     }
 
-    pub(super) fn zoom(&mut self, view: &View, factor: f64) {
+    pub(super) fn zoom(&mut self, view: &CanvasView, factor: f64) {
         let centre = Point::new(view.size.0 / 2.0, view.size.1 / 2.0);
         self.camera = Some(view.camera.zoomed(factor, centre));
     }
 
     /// Pans to a node, unless a pointer is pressed or the camera fits everything anyway.
-    pub(super) fn reveal(&mut self, view: &View, node: Option<usize>) {
+    pub(super) fn pan_to_node(&mut self, view: &CanvasView, node: Option<usize>) {
         if let Some(area) = node
-            .and_then(|node| view.area(node))
+            .and_then(|node| view.node_bounds(node))
             .filter(|_| self.pointers.is_empty())
         {
-            self.camera = self.camera.map(|camera| camera.revealing(area, view.size));
+            self.camera = self
+                .camera
+                .map(|camera| camera.panned_to_show(area, view.size));
         }
     }
 
-    pub(super) fn key(&mut self, view: &View, event: &KeyboardEvent) {
+    pub(super) fn on_key_down(&mut self, view: &CanvasView, event: &KeyboardEvent) {
         let is_on_item = event.target_dyn_into::<Element>() != view.element.cast();
         let mut on_arrow =
-            |dx: f64, dy: f64| match view.node_of(event).filter(|_| event.shift_key()) {
+            |dx: f64, dy: f64| match view.targeted_node(event).filter(|_| event.shift_key()) {
                 Some(node) => {
                     let mut positions = view.positions();
                     move_node(&mut positions, node, dx, dy);
-                    self.freeze(view);
-                    view.save(positions);
+                    self.suspend_auto_fit(view);
+                    view.save_positions(positions);
                 }
                 None if is_on_item => move_focus(event, "[data-diagram] [role=button]"),
                 None => self.camera = Some(view.camera.panned(-3.0 * dx, -3.0 * dy)),
@@ -193,9 +199,9 @@ impl Interaction {
             "+" | "=" => self.zoom(view, ZOOM_STEP),
             "-" => self.zoom(view, 1.0 / ZOOM_STEP),
             "0" => self.camera = None,
-            "F2" => self.renamed = view.node_of(event),
+            "F2" => self.renamed = view.targeted_node(event),
             "Enter" | " " if is_on_item => select(view, event),
-            "Escape" if self.dragged.is_some() => self.cancel(),
+            "Escape" if self.dragged.is_some() => self.cancel_gesture(),
             _ => return,
         }
         event.prevent_default();
@@ -203,17 +209,17 @@ impl Interaction {
 }
 
 /// The zone whose name an event targets.
-fn zone_of(event: &Event) -> Option<String> {
+fn targeted_zone(event: &Event) -> Option<String> {
     let name = event.target_dyn_into::<Element>()?.closest("[data-zone]");
     name.ok()??.get_attribute("data-zone")
 }
 
-fn select(view: &View, event: &Event) {
-    let selection = chosen(event.target(), &view.props.topology);
+fn select(view: &CanvasView, event: &Event) {
+    let selection = selection_at_target(event.target(), &view.props.topology);
     view.props.dispatch.dispatch(Action::Select(selection));
 }
 
-fn move_node(positions: &mut Positions, node: usize, dx: f64, dy: f64) {
+fn move_node(positions: &mut NodePositions, node: usize, dx: f64, dy: f64) {
     if let Some((_, [x, y])) = positions.get_mut(node) {
         (*x, *y) = (*x + dx, *y + dy);
     }

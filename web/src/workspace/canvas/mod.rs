@@ -17,21 +17,21 @@ use netsplit_session::editor::Edit;
 use yew::prelude::*;
 
 use super::inline_field::InlineField;
-use crate::playback::diagram::{NARROW, Positions, mark};
-use crate::store::{Action, Dispatch, FieldInput, Handle, Selection};
+use crate::playback::diagram::{NARROW_BREAKPOINT, NodePositions, selection_highlight};
+use crate::store::{Action, Dispatch, FieldInput, Selection, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::scene;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use camera::Camera;
 use input::{Interaction, ZOOM_STEP};
-use view::View;
+use view::CanvasView;
 
 #[derive(Clone, Properties, PartialEq)]
 struct CanvasProps {
     topology: Topology,
     frame: Shared<Frame>,
-    positions: Positions,
+    positions: NodePositions,
     can_tidy: bool,
     can_fail_zones: bool,
     selection: Option<Selection>,
@@ -39,20 +39,20 @@ struct CanvasProps {
     dispatch: Dispatch,
 }
 
-pub(super) fn draw(state: &Handle) -> Html {
+pub(super) fn draw(state: &StateHandle) -> Html {
     let Some((topology, frame)) = state.stage().drawn_frame() else {
         return Html::default();
     };
     let positions = pending_positions(state).unwrap_or_else(|| state.design().positions().to_vec());
     html! {
-        <Canvas key={state.runs.first()} {topology} {frame} {positions} can_tidy={state.design().has_places} can_fail_zones={state.settings.original().locks().is_none()}
+        <Canvas key={state.runs.first_id()} {topology} {frame} {positions} can_tidy={state.design().has_places} can_fail_zones={state.settings.original().locks().is_none()}
             selection={state.inspector.selection().cloned()} is_stale={state.is_stale()} dispatch={state.dispatcher()} />
     }
 }
 
 /// The positions that the worker has not applied yet. Without them, a dropped node would jump back for a moment.
-fn pending_positions(state: &Handle) -> Option<Positions> {
-    let entry = FieldInput::find(state.edits.entries(), POSITIONS)
+fn pending_positions(state: &StateHandle) -> Option<NodePositions> {
+    let entry = FieldInput::find(state.edits.field_inputs(), POSITIONS)
         .filter(|entry| entry.problem.is_none())?;
     let positions = read_json(entry.text.as_bytes()).ok()?;
     let positions = positions.as_object()?.iter();
@@ -64,13 +64,13 @@ fn pending_positions(state: &Handle) -> Option<Positions> {
 /// Connects events to the interaction state.
 #[derive(Clone)]
 struct Handlers {
-    view: Rc<View>,
+    view: Rc<CanvasView>,
     interaction: Rc<RefCell<Interaction>>,
     redraw: UseForceUpdateHandle,
 }
 
 impl Handlers {
-    fn on<E: 'static>(&self, handle: fn(&mut Interaction, &View, &E)) -> Callback<E> {
+    fn callback<E: 'static>(&self, handle: fn(&mut Interaction, &CanvasView, &E)) -> Callback<E> {
         let handlers = self.clone();
         Callback::from(move |event| {
             handle(
@@ -96,16 +96,16 @@ fn Canvas(props: &CanvasProps) -> Html {
         .selection
         .as_ref()
         .and_then(|selection| view.index_of(selection));
-    let resume_auto_fit = handlers.on(|canvas, _, (): &()| canvas.thaw());
+    let resume_auto_fit = handlers.callback(|canvas, _, (): &()| canvas.resume_auto_fit());
     use_effect_with(
         (props.topology.nodes.len(), view.size, view.spacing),
         move |_| {
             resume_auto_fit.emit(());
         },
     );
-    let reveal = handlers.on(|canvas, view, node| canvas.reveal(view, *node));
+    let reveal = handlers.callback(|canvas, view, node| canvas.pan_to_node(view, *node));
     use_effect_with((selected, view.size), move |_| reveal.emit(selected));
-    let drag = handlers.on(Interaction::drag);
+    let drag = handlers.callback(Interaction::on_pointer_move);
     let screen_bounds = view.camera.project(view.bounds);
     let style = format!(
         "transform:translate({:.1}px,{:.1}px) scale({:.4})",
@@ -115,12 +115,12 @@ fn Canvas(props: &CanvasProps) -> Html {
         <>
             <div class={classes!("viewport", props.is_stale.then_some("stale"), props.can_fail_zones.then_some("fails-zones"))} ref={view.element.clone()} tabindex="0" role="group"
                 aria-label="Canvas" aria-description="Arrow keys pan, plus and minus zoom. On a node, Shift and an arrow key move it, and F2 renames it."
-                onpointerdown={handlers.on(Interaction::press)} onpointerup={handlers.on(Interaction::release)}
+                onpointerdown={handlers.callback(Interaction::on_pointer_down)} onpointerup={handlers.callback(Interaction::on_pointer_up)}
                 onpointermove={move |event: PointerEvent| if event.buttons() != 0 { drag.emit(event) }}
-                onpointercancel={handlers.on(|canvas, _, _: &PointerEvent| canvas.cancel())}
-                onclick={handlers.on(Interaction::click)} ondblclick={handlers.on(|canvas, view, event: &MouseEvent| canvas.renamed = view.node_of(event))}
-                onwheel={handlers.on(Interaction::wheel)} onkeydown={handlers.on(Interaction::key)}
-                onkeyup={handlers.on(|canvas, view, event: &KeyboardEvent| canvas.reveal(view, view.node_of(event)))}>
+                onpointercancel={handlers.callback(|canvas, _, _: &PointerEvent| canvas.cancel_gesture())}
+                onclick={handlers.callback(Interaction::on_click)} ondblclick={handlers.callback(|canvas, view, event: &MouseEvent| canvas.renamed = view.targeted_node(event))}
+                onwheel={handlers.callback(Interaction::on_wheel)} onkeydown={handlers.callback(Interaction::on_key_down)}
+                onkeyup={handlers.callback(|canvas, view, event: &KeyboardEvent| canvas.pan_to_node(view, view.targeted_node(event)))}>
                 if view.size.0 > 0.0 {
                     <div class="world" {style}>
                         <Picture topology={props.topology.clone()} layout={view.layout.clone()} frame={props.frame.clone()} selection={props.selection.clone()} />
@@ -134,9 +134,9 @@ fn Canvas(props: &CanvasProps) -> Html {
 }
 
 #[hook]
-fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<View> {
+fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<CanvasView> {
     let (element, size) = use_size();
-    let direction = if size.0 < NARROW {
+    let direction = if size.0 < NARROW_BREAKPOINT {
         Direction::Down
     } else {
         Direction::Across
@@ -158,7 +158,7 @@ fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<View> {
         Shared::new(lay_out(&props.topology, direction, size, positions))
     });
     let bounds = view::bounds(&layout, props, positions);
-    Rc::new(View {
+    Rc::new(CanvasView {
         camera: interaction
             .camera
             .unwrap_or_else(|| Camera::fit(bounds, size)),
@@ -175,10 +175,10 @@ fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<View> {
 fn overlays(handlers: &Handlers) -> Html {
     let (view, interaction) = (&handlers.view, handlers.interaction.borrow());
     let overlay_for = |index: usize| {
-        view.style_over(index)
+        view.overlay_style(index)
             .zip(view.props.topology.nodes.get(index))
     };
-    let on_close = handlers.on(|canvas, _, (): &()| canvas.renamed = None);
+    let on_close = handlers.callback(|canvas, _, (): &()| canvas.renamed = None);
     html! {
         <>
             if let Some((style, node)) = interaction.target.and_then(overlay_for) {
@@ -194,7 +194,7 @@ fn overlays(handlers: &Handlers) -> Html {
 }
 
 fn camera_buttons(handlers: &Handlers) -> Html {
-    let tidy = handlers.on(|canvas, view, _: &MouseEvent| {
+    let tidy = handlers.callback(|canvas, view, _: &MouseEvent| {
         canvas.camera = None;
         view.props.dispatch.dispatch(Action::Edit(Edit::Tidy));
     });
@@ -203,9 +203,9 @@ fn camera_buttons(handlers: &Handlers) -> Html {
             if handlers.view.props.can_tidy {
                 <button type="button" class="quiet" onclick={tidy}>{ "Tidy layout" }</button>
             }
-            { icon_button(Icon::ZoomOut, "Zoom out", false, handlers.on(|canvas, view, _| canvas.zoom(view, 1.0 / ZOOM_STEP))) }
-            { icon_button(Icon::ZoomIn, "Zoom in", false, handlers.on(|canvas, view, _| canvas.zoom(view, ZOOM_STEP))) }
-            <button type="button" class="quiet" onclick={handlers.on(|canvas, _, _: &MouseEvent| canvas.camera = None)}>{ "Fit" }</button>
+            { icon_button(Icon::ZoomOut, "Zoom out", false, handlers.callback(|canvas, view, _| canvas.zoom(view, 1.0 / ZOOM_STEP))) }
+            { icon_button(Icon::ZoomIn, "Zoom in", false, handlers.callback(|canvas, view, _| canvas.zoom(view, ZOOM_STEP))) }
+            <button type="button" class="quiet" onclick={handlers.callback(|canvas, _, _: &MouseEvent| canvas.camera = None)}>{ "Fit" }</button>
         </div>
     }
 }
@@ -225,7 +225,7 @@ fn Picture(props: &PictureProps) -> Html {
         selected: props
             .selection
             .as_ref()
-            .and_then(|selection| mark(selection, &props.topology)),
+            .and_then(|selection| selection_highlight(selection, &props.topology)),
         interactive: true,
         ..Marks::default()
     };

@@ -8,11 +8,11 @@ use yew::prelude::*;
 
 use super::camera::Camera;
 use super::{CanvasProps, POSITIONS};
-use crate::playback::diagram::{Positions, chosen};
+use crate::playback::diagram::{NodePositions, selection_at_target};
 use crate::store::{Action, Selection};
 use crate::ui::shared::Shared;
 
-pub(super) struct View {
+pub(super) struct CanvasView {
     pub props: CanvasProps,
     pub element: NodeRef,
     pub size: (f64, f64),
@@ -24,7 +24,7 @@ pub(super) struct View {
     pub camera: Camera,
 }
 
-pub(super) fn scaled(mut positions: Positions, factor: f64) -> Positions {
+pub(super) fn scaled(mut positions: NodePositions, factor: f64) -> NodePositions {
     for (_, centre) in &mut positions {
         *centre = centre.map(|length| length * factor);
     }
@@ -32,7 +32,7 @@ pub(super) fn scaled(mut positions: Positions, factor: f64) -> Positions {
 }
 
 /// The area of a layout in diagram coordinates. A layout's own coordinates start at 0, so its offset is derived from a node's saved position.
-pub(super) fn bounds(layout: &Layout, props: &CanvasProps, positions: &Positions) -> Rect {
+pub(super) fn bounds(layout: &Layout, props: &CanvasProps, positions: &NodePositions) -> Rect {
     let mut nodes = props.topology.nodes.iter().zip(&layout.boxes);
     let corner = nodes.find_map(|(node, shape)| {
         let (_, [x, y]) = positions.iter().find(|(name, _)| *name == node.name)?;
@@ -42,9 +42,9 @@ pub(super) fn bounds(layout: &Layout, props: &CanvasProps, positions: &Positions
     Rect::new(x, y, layout.width, layout.height)
 }
 
-impl View {
+impl CanvasView {
     /// The box of a node, in diagram coordinates.
-    pub(super) fn area(&self, node: usize) -> Option<Rect> {
+    pub(super) fn node_bounds(&self, node: usize) -> Option<Rect> {
         Some(
             self.layout
                 .boxes
@@ -55,16 +55,16 @@ impl View {
     }
 
     /// The centres of all nodes. Saving every position keeps the other nodes in place when one node moves.
-    pub(super) fn positions(&self) -> Positions {
+    pub(super) fn positions(&self) -> NodePositions {
         let nodes = self.props.topology.nodes.iter().enumerate();
         let centres = nodes.filter_map(|(index, node)| {
-            let centre = self.area(index)?.center();
+            let centre = self.node_bounds(index)?.center();
             Some((node.name.clone(), [centre.x, centre.y]))
         });
         centres.collect()
     }
 
-    pub(super) fn save(&self, positions: Positions) {
+    pub(super) fn save_positions(&self, positions: NodePositions) {
         let round_position = |(name, [x, y]): (String, [f64; 2])| {
             (name, json!([x.round() as i64, y.round() as i64]))
         };
@@ -80,7 +80,7 @@ impl View {
     }
 
     /// The position of a pointer on the canvas.
-    pub(super) fn pixel(&self, event: &MouseEvent) -> Point {
+    pub(super) fn pointer_position(&self, event: &MouseEvent) -> Point {
         let canvas_rect = self
             .element
             .cast::<Element>()
@@ -94,7 +94,7 @@ impl View {
 
     pub(super) fn node_at(&self, pixel: Point, except: usize) -> Option<usize> {
         let is_hit = |node: &usize| {
-            self.area(*node)
+            self.node_bounds(*node)
                 .is_some_and(|area| self.camera.project(area).holds(pixel))
         };
         (0..self.layout.boxes.len())
@@ -103,8 +103,8 @@ impl View {
     }
 
     /// The node that an event targets, directly or through one of its replicas.
-    pub(super) fn node_of(&self, event: &Event) -> Option<usize> {
-        self.index_of(&chosen(event.target(), &self.props.topology)?)
+    pub(super) fn targeted_node(&self, event: &Event) -> Option<usize> {
+        self.index_of(&selection_at_target(event.target(), &self.props.topology)?)
     }
 
     pub(super) fn index_of(&self, selection: &Selection) -> Option<usize> {
@@ -113,13 +113,13 @@ impl View {
     }
 
     /// The inline style that puts an element over a node.
-    pub(super) fn style_over(&self, node: usize) -> Option<String> {
+    pub(super) fn overlay_style(&self, node: usize) -> Option<String> {
         let Rect {
             x,
             y,
             width,
             height,
-        } = self.camera.project(self.area(node)?);
+        } = self.camera.project(self.node_bounds(node)?);
         Some(format!(
             "left:{x:.0}px;top:{y:.0}px;width:{width:.0}px;height:{height:.0}px"
         ))

@@ -9,7 +9,7 @@ use serde_json::Value;
 static SCHEMA: LazyLock<Value> = LazyLock::new(annotated_schema);
 
 /// A location in a document, with the schemas that apply to it.
-pub(super) struct Item<'a> {
+pub(super) struct SchemaLocation<'a> {
     /// The path in canonical spelling.
     pub(super) path: Vec<String>,
     /// The value in the document; `null` if there is none yet.
@@ -19,7 +19,7 @@ pub(super) struct Item<'a> {
     pub(super) description: &'static str,
 }
 
-impl<'a> Item<'a> {
+impl<'a> SchemaLocation<'a> {
     pub(super) fn root(value: &'a Value) -> Self {
         Self {
             path: Vec::new(),
@@ -30,14 +30,18 @@ impl<'a> Item<'a> {
     }
 
     pub(super) fn child(&self, part: &str) -> Self {
-        let value = step(self.value, part);
-        let forms = self.forms();
+        let value = child_value(self.value, part);
+        let forms = self.all_alternatives();
         // A tag key (such as `kind`) selects the variant, so consider every variant rather than only the current one.
         let is_tag = forms
             .iter()
-            .any(|form| tag(form).is_some_and(|(key, _)| key == part));
+            .any(|form| tag_property(form).is_some_and(|(key, _)| key == part));
         let (mut canonical, mut schemas) = (part, Vec::new());
-        for form in if is_tag { forms } else { self.variants() } {
+        for form in if is_tag {
+            forms
+        } else {
+            self.matching_alternatives()
+        } {
             if let Some((key, schema)) = property(form, part) {
                 canonical = key;
                 schemas.push(schema);
@@ -71,8 +75,8 @@ impl<'a> Item<'a> {
                 )
             }
             Some(schema) if schema["description"].is_string() => description(schema),
-            Some(_) => match child.variants()[..] {
-                [only] if tag(only).is_some() => description(only),
+            Some(_) => match child.matching_alternatives()[..] {
+                [only] if tag_property(only).is_some() => description(only),
                 _ => self.description,
             },
         };
@@ -80,7 +84,7 @@ impl<'a> Item<'a> {
     }
 
     /// Every schema alternative that the item may match.
-    pub(super) fn forms(&self) -> Vec<&'static Value> {
+    pub(super) fn all_alternatives(&self) -> Vec<&'static Value> {
         self.schemas
             .iter()
             .flat_map(|schema| alternatives(schema))
@@ -88,14 +92,14 @@ impl<'a> Item<'a> {
     }
 
     /// The alternatives that match the item's tag. For untagged alternatives, those that match the largest number of its keys.
-    fn variants(&self) -> Vec<&'static Value> {
-        let match_score = |form: &'static Value| match tag(form) {
+    fn matching_alternatives(&self) -> Vec<&'static Value> {
+        let match_score = |form: &'static Value| match tag_property(form) {
             Some((key, word)) => usize::from(matches_option(word, &self.value[key])),
             None => entries(self.value)
                 .filter(|(key, _)| property(form, key).is_some())
                 .count(),
         };
-        let mut forms = self.forms();
+        let mut forms = self.all_alternatives();
         let best_score = forms.iter().map(|form| match_score(form)).max();
         forms.retain(|form| Some(match_score(form)) == best_score);
         forms
@@ -104,7 +108,7 @@ impl<'a> Item<'a> {
     /// The keys to suggest, each with its schema and whether it is required. If the variant is not yet known, suggests the keys that select a variant
     /// and the keys that all variants share.
     pub(super) fn properties(&self) -> Vec<(&'static str, &'static Value, bool)> {
-        let mut variants = self.variants();
+        let mut variants = self.matching_alternatives();
         variants.retain(|form| form["properties"].is_object());
         let requires = |form: &Value, key: &str| {
             form["required"]
@@ -118,7 +122,9 @@ impl<'a> Item<'a> {
                 let is_shared = variants
                     .iter()
                     .all(|other| other["properties"].get(key).is_some());
-                if is_shared || tag(form).is_none() && (has_any_key || form["required"][0] == key) {
+                if is_shared
+                    || tag_property(form).is_none() && (has_any_key || form["required"][0] == key)
+                {
                     suggestions.push((
                         key,
                         schema,
@@ -178,7 +184,7 @@ pub(super) fn key_spellings<'a>(key: &'a str, schema: &'a Value) -> Vec<&'a str>
     )
 }
 
-fn tag(form: &Value) -> Option<(&str, &Value)> {
+fn tag_property(form: &Value) -> Option<(&str, &Value)> {
     entries(&form["properties"]).find(|(_, schema)| schema["const"].is_string())
 }
 
@@ -195,7 +201,7 @@ pub(super) fn entries(value: &Value) -> impl Iterator<Item = (&str, &Value)> {
 }
 
 /// The entry of a map, or the item of a list; `null` if there is none.
-pub(super) fn step<'a>(value: &'a Value, part: &str) -> &'a Value {
+pub(super) fn child_value<'a>(value: &'a Value, part: &str) -> &'a Value {
     let item = part
         .parse::<usize>()
         .ok()
@@ -204,7 +210,7 @@ pub(super) fn step<'a>(value: &'a Value, part: &str) -> &'a Value {
 }
 
 /// Formats a scalar value without quotes.
-pub(super) fn text(value: &Value) -> String {
+pub(super) fn scalar_text(value: &Value) -> String {
     value
         .as_str()
         .map_or_else(|| value.to_string(), str::to_owned)

@@ -122,12 +122,12 @@ fn help_has_the_range_and_the_default() {
 /// keys.
 fn check_keys(
     document: &Value,
-    item: &Item<'_>,
+    item: &SchemaLocation<'_>,
     seen_schemas: &mut BTreeSet<*const Value>,
 ) -> usize {
     let path: Vec<_> = item.path.iter().map(String::as_str).collect();
     let is_declared = item
-        .forms()
+        .all_alternatives()
         .iter()
         .any(|form| form["properties"].is_object());
     let mut count = 0;
@@ -139,18 +139,22 @@ fn check_keys(
             assert_ne!(schema::description(child.schemas[0]), "", "{path:?} {key}");
             let mut without_key = item.value.clone();
             without_key.as_object_mut().unwrap().remove(key);
-            let draft = Item {
+            let draft = SchemaLocation {
                 value: &without_key,
                 path: item.path.clone(),
                 schemas: item.schemas.clone(),
                 description: "",
             };
-            let suggestions = Value::from(keys(document, &draft));
+            let suggestions = Value::from(key_completions(document, &draft));
             let is_key = |label: &&str| canonical_key(document, &path, label) == key;
             assert!(labels(&suggestions).iter().any(is_key), "{path:?} {key}");
         }
         // Skip values without a declared type, such as a setting's free-form value.
-        if child.forms().iter().any(|form| form["type"].is_string()) {
+        if child
+            .all_alternatives()
+            .iter()
+            .any(|form| form["type"].is_string())
+        {
             count += check_keys(document, &child, seen_schemas);
         }
     }
@@ -168,7 +172,7 @@ fn every_key_of_every_lab_is_offered_and_has_help() {
         let document = lab.document();
         let document = document.value();
         assert!(
-            check_keys(document, &Item::root(document), &mut seen_schemas) > 30,
+            check_keys(document, &SchemaLocation::root(document), &mut seen_schemas) > 30,
             "{}",
             lab.id
         );
