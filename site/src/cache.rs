@@ -9,7 +9,7 @@ use netsplit_core::presets::{self, Preset};
 use crate::lab::{Lab, Snapshot};
 
 /// Returns every lab, then every challenge. Simulates them only if this build has no cached results.
-pub(crate) fn labs() -> Result<Vec<Lab>, String> {
+pub(crate) fn load_labs() -> Result<Vec<Lab>, String> {
     let program = env::current_exe().map_err(|cause| cause.to_string())?;
     let build_time = fs::metadata(&program).and_then(|file| file.modified());
     let build_id = format!("{:?}", build_time.map_err(|cause| cause.to_string())?);
@@ -31,16 +31,19 @@ fn load_or_simulate(
     {
         return Ok(snapshots);
     }
-    let snapshots: Vec<_> = presets.iter().map(Snapshot::of).collect::<Result<_, _>>()?;
+    let snapshots: Vec<_> = presets
+        .iter()
+        .map(Snapshot::simulate)
+        .collect::<Result<_, _>>()?;
     let bytes = postcard::to_extend(&snapshots, build_id.as_bytes().to_vec());
-    crate::save(file, bytes.map_err(|cause| cause.to_string())?)?;
+    crate::write_file(file, bytes.map_err(|cause| cause.to_string())?)?;
     Ok(snapshots)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lab::WIDE;
+    use crate::lab::WIDE_SIZE;
 
     #[test]
     fn only_the_same_build_reuses_its_labs() {
@@ -49,7 +52,7 @@ mod tests {
         let pictures = |build, presets: &[Preset]| -> Vec<String> {
             let snapshots = load_or_simulate(&file, build, presets).unwrap().into_iter();
             snapshots
-                .map(|snapshot| Lab::new(&lab, snapshot).unwrap().picture(WIDE))
+                .map(|snapshot| Lab::new(&lab, snapshot).unwrap().themed_svg(WIDE_SIZE))
                 .collect()
         };
         let fresh_pictures = pictures("one", &[lab]);

@@ -10,7 +10,7 @@ use netsplit_core::presets::{self, Preset};
 
 /// Writes `ID.curves.json` for each lab and the home page. This takes 5,000 runs, so non-release builds write empty curves for every lab but the
 /// first.
-pub(crate) fn write(folder: &Path) -> Result<(), String> {
+pub(crate) fn write_all(folder: &Path) -> Result<(), String> {
     let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
     let write_lab = |index: usize, lab: &Preset| {
         let curves = if is_release || index == 0 {
@@ -18,12 +18,12 @@ pub(crate) fn write(folder: &Path) -> Result<(), String> {
         } else {
             Ok(DefaultCurves::default())
         };
-        save(folder, lab.id, curves)
+        save_curves(folder, lab.id, curves)
     };
     let home_curves = DefaultCurves::of_home(&presets::first().document());
-    save(folder, HOME_CURVES, home_curves)?;
+    save_curves(folder, HOME_CURVES, home_curves)?;
     let (labs, next_index) = (presets::all(), AtomicUsize::new(0));
-    let work = || {
+    let run_worker = || {
         let indices = std::iter::repeat_with(|| next_index.fetch_add(1, Ordering::Relaxed));
         indices
             .map_while(|index| Some((index, labs.get(index)?)))
@@ -31,7 +31,7 @@ pub(crate) fn write(folder: &Path) -> Result<(), String> {
     };
     thread::scope(|scope| {
         let threads: Vec<_> = (0..thread::available_parallelism().map_or(1, usize::from))
-            .map(|_| scope.spawn(work))
+            .map(|_| scope.spawn(run_worker))
             .collect();
         threads.into_iter().try_for_each(|worker| {
             worker
@@ -41,10 +41,14 @@ pub(crate) fn write(folder: &Path) -> Result<(), String> {
     })
 }
 
-fn save(folder: &Path, name: &str, curves: Result<DefaultCurves, Issues>) -> Result<(), String> {
+fn save_curves(
+    folder: &Path,
+    name: &str,
+    curves: Result<DefaultCurves, Issues>,
+) -> Result<(), String> {
     let curves = curves.map_err(|issues| format!("{name}: {issues}"))?;
-    crate::save(
+    crate::write_file(
         &folder.join(format!("{name}.curves.json")),
-        crate::json(&curves)?,
+        crate::serialize_json(&curves)?,
     )
 }

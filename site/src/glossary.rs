@@ -2,15 +2,15 @@
 
 use serde::Deserialize;
 
-use crate::markup::{PageInfo, escaped, plain};
+use crate::markup::{PageInfo, escape_html, titled_page};
 
 /// The glossary as JSON.
-pub(crate) const TEXT: &str = include_str!("../glossary.json");
+pub(crate) const GLOSSARY_JSON: &str = include_str!("../glossary.json");
 
 const PAGE_INFO: PageInfo<'_> = PageInfo {
     folder: "glossary/",
     title: "Glossary",
-    says: "Short definitions of distributed systems terms, each with a lab that demonstrates it.",
+    description: "Short definitions of distributed systems terms, each with a lab that demonstrates it.",
 };
 
 /// A glossary entry.
@@ -26,21 +26,22 @@ struct Term {
 /// # Errors
 /// If the glossary cannot be read.
 pub(crate) fn page() -> Result<String, String> {
-    let terms: Vec<Term> = serde_json::from_str(TEXT).map_err(|cause| cause.to_string())?;
-    let entries: String = terms.iter().map(entry).collect();
-    Ok(plain(
+    let terms: Vec<Term> =
+        serde_json::from_str(GLOSSARY_JSON).map_err(|cause| cause.to_string())?;
+    let entries: String = terms.iter().map(render_entry).collect();
+    Ok(titled_page(
         &PAGE_INFO,
         &format!("    <dl>\n{entries}    </dl>\n"),
     ))
 }
 
-fn entry(term: &Term) -> String {
+fn render_entry(term: &Term) -> String {
     format!(
         "      <dt id=\"{}\">{}</dt><dd>{} <a href=\"../labs/{}/\">Open the lab</a></dd>\n",
-        escaped(&term.word.to_lowercase().replace(' ', "-")),
-        escaped(&term.word),
-        escaped(&term.says),
-        escaped(&term.lab),
+        escape_html(&term.word.to_lowercase().replace(' ', "-")),
+        escape_html(&term.word),
+        escape_html(&term.says),
+        escape_html(&term.lab),
     )
 }
 
@@ -51,7 +52,7 @@ mod tests {
 
     #[test]
     fn glossary_terms_are_sorted_and_link_to_labs() {
-        let terms: Vec<Term> = serde_json::from_str(TEXT).unwrap();
+        let terms: Vec<Term> = serde_json::from_str(GLOSSARY_JSON).unwrap();
         let names: Vec<_> = terms.iter().map(|term| term.word.to_lowercase()).collect();
         assert!(names.is_sorted_by(|name, next| name < next), "{names:?}");
         for term in &terms {

@@ -20,16 +20,16 @@ use netsplit_picture::{figure, svg};
 use serde::{Deserialize, Serialize};
 
 /// The size of `labs/<id>.svg`.
-pub(crate) const WIDE: (f64, f64) = (680.0, 300.0);
+pub(crate) const WIDE_SIZE: (f64, f64) = (680.0, 300.0);
 /// The size of `labs/<id>.narrow.svg`.
-pub(crate) const NARROW: (f64, f64) = (340.0, 280.0);
+pub(crate) const NARROW_SIZE: (f64, f64) = (340.0, 280.0);
 
 /// A simulated lab, ready to be rendered.
 pub(crate) struct Lab {
     /// The lab's entry in the gallery index.
-    pub(crate) listed: Listed,
+    pub(crate) gallery_entry: Listed,
     /// The scenario as JSON.
-    pub(crate) text: &'static str,
+    pub(crate) scenario_json: &'static str,
     pub(crate) question: String,
     pub(crate) scenario: Arc<Scenario>,
     topology: Topology,
@@ -56,7 +56,7 @@ impl Snapshot {
     ///
     /// # Errors
     /// If the preset is refused.
-    pub(crate) fn of(preset: &Preset) -> Result<Self, String> {
+    pub(crate) fn simulate(preset: &Preset) -> Result<Self, String> {
         let document = preset.document();
         let describe_error = |issues| format!("{}: {issues}", preset.id);
         let scenario = document.scenario().map_err(describe_error)?;
@@ -91,7 +91,7 @@ impl Snapshot {
             .metrics
             .iter()
             .filter(|metric| metric.value.is_some());
-        let listed = Listed {
+        let gallery_entry = Listed {
             id: preset.id.to_owned(),
             family: preset.family.to_owned(),
             title: scenario.title.clone(),
@@ -103,7 +103,7 @@ impl Snapshot {
             metrics: measured_metrics.map(|metric| metric.name.clone()).collect(),
         };
         Ok(Self(
-            listed,
+            gallery_entry,
             run.summary.topology,
             frame,
             figure,
@@ -115,7 +115,7 @@ impl Snapshot {
 impl Lab {
     #[cfg(test)]
     pub(crate) fn of(preset: &Preset) -> Result<Self, String> {
-        Self::new(preset, Snapshot::of(preset)?)
+        Self::new(preset, Snapshot::simulate(preset)?)
     }
 
     pub(crate) fn new(preset: &Preset, snapshot: Snapshot) -> Result<Self, String> {
@@ -123,8 +123,8 @@ impl Lab {
         let document = preset.document();
         let scenario = document.scenario();
         Ok(Self {
-            listed,
-            text: preset.text,
+            gallery_entry: listed,
+            scenario_json: preset.text,
             question: question(&preset.document()).to_owned(),
             scenario: scenario.map_err(|issues| format!("{}: {issues}", preset.id))?,
             topology,
@@ -136,13 +136,13 @@ impl Lab {
     }
 
     /// The architecture diagram, laid out horizontally or vertically.
-    pub(crate) fn scene(&self, direction: Direction) -> Scene {
+    pub(crate) fn draw_diagram(&self, direction: Direction) -> Scene {
         let layout = Layout::with_positions(&self.topology, direction, &self.positions);
         diagram::draw(&self.topology, &layout, &self.frame, &Marks::default())
     }
 
     /// The lab's figure laid out for the given size, if the lab has a figure.
-    pub(crate) fn figure(&self, (width, height): (f64, f64)) -> Option<Scene> {
+    pub(crate) fn draw_figure(&self, (width, height): (f64, f64)) -> Option<Scene> {
         let figure_data = self.figure.as_ref()?;
         Some(figure::draw(figure_data, width, height))
     }
@@ -151,7 +151,7 @@ impl Lab {
     pub(crate) fn first_figure(&self, size: (f64, f64)) -> Option<Scene> {
         match &self.introduction {
             Some((_, shown)) => Some(figure::draw(shown, size.0, size.1)),
-            None => self.figure(size),
+            None => self.draw_figure(size),
         }
     }
 
@@ -163,13 +163,13 @@ impl Lab {
     }
 
     /// The lab's figure or diagram as an SVG file that supports the light and dark themes.
-    pub(crate) fn picture(&self, size: (f64, f64)) -> String {
-        with_fragments(&self.fitted(size, svg::in_both_themes))
+    pub(crate) fn themed_svg(&self, size: (f64, f64)) -> String {
+        with_fragments(&self.fitted_svg(size, svg::in_both_themes))
     }
 
     /// An SVG of exactly this size: the figure, or the diagram centred.
-    pub(crate) fn fitted(&self, size: (f64, f64), to_svg: impl Fn(&Scene) -> String) -> String {
-        if let Some(scene) = self.figure(size) {
+    pub(crate) fn fitted_svg(&self, size: (f64, f64), to_svg: impl Fn(&Scene) -> String) -> String {
+        if let Some(scene) = self.draw_figure(size) {
             return to_svg(&scene);
         }
         let (width, height) = size;
@@ -209,8 +209,8 @@ mod tests {
             } else {
                 lab.figure = None;
             }
-            for (width, height) in [WIDE, NARROW] {
-                let picture = lab.picture((width, height));
+            for (width, height) in [WIDE_SIZE, NARROW_SIZE] {
+                let picture = lab.themed_svg((width, height));
                 let root = picture.split_once('>').unwrap().0;
                 assert!(
                     root.contains(&format!("viewBox=\"0 0 {width} {height}\"")),

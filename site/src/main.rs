@@ -51,7 +51,7 @@ fn main() -> ExitCode {
         );
         return ExitCode::FAILURE;
     };
-    match write(Path::new(folder), Path::new(template)) {
+    match write_site(Path::new(folder), Path::new(template)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(problem) => {
             eprintln!("error: {problem}");
@@ -60,17 +60,17 @@ fn main() -> ExitCode {
     }
 }
 
-fn write(folder: &Path, template: &Path) -> Result<(), String> {
+fn write_site(folder: &Path, template: &Path) -> Result<(), String> {
     let site = SiteUrl::from_environment()?;
     write_manual(&folder.join("docs"))?;
     for name in ["api/", "check/", "validate/"] {
         let file = folder.join(name).join("index.html");
-        save(&file, page::with_navigation(&read(&file)?, name)?)?;
+        write_file(&file, page::with_navigation(&read_file(&file)?, name)?)?;
     }
-    save(&folder.join("glossary/index.html"), glossary::page()?)?;
-    save(&folder.join("glossary/terms.json"), glossary::TEXT)?;
-    save(&folder.join("reference/index.html"), reference::page())?;
-    save(
+    write_file(&folder.join("glossary/index.html"), glossary::page()?)?;
+    write_file(&folder.join("glossary/terms.json"), glossary::GLOSSARY_JSON)?;
+    write_file(&folder.join("reference/index.html"), reference::page())?;
+    write_file(
         &folder.join("reference/scenario.schema.json"),
         scenario::schema().to_string(),
     )?;
@@ -78,73 +78,85 @@ fn write(folder: &Path, template: &Path) -> Result<(), String> {
 }
 
 fn write_manual(folder: &Path) -> Result<(), String> {
-    let repository = manual::repository();
+    let repository = manual::repository_root();
     let manual = Manual::read(&repository)?;
-    for (path, html) in manual.pages() {
-        save(&folder.join(path).join("index.html"), html)?;
+    for (path, html) in manual.rendered_pages() {
+        write_file(&folder.join(path).join("index.html"), html)?;
     }
     for asset in manual.assets() {
         let bytes = fs::read(repository.join("docs").join(asset));
-        save(
+        write_file(
             &folder.join(asset),
             bytes.map_err(|cause| format!("docs/{asset}: {cause}"))?,
         )?;
     }
-    save(&folder.join("search.json"), json(&manual.index())?)
+    write_file(
+        &folder.join("search.json"),
+        serialize_json(&manual.search_index())?,
+    )
 }
 
 fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), String> {
-    let pages = cache::labs()?;
-    let (labs, challenges) = pages.split_at(presets::all().len());
+    let labs_and_challenges = cache::load_labs()?;
+    let (labs, challenges) = labs_and_challenges.split_at(presets::all().len());
     let index = folder.join("index.html");
-    let template = page::mark_without_poster(&read(template)?, challenges);
-    save(&index, page::first(&template, &labs[0], site)?)?;
+    let template = page::mark_without_poster(&read_file(template)?, challenges);
+    write_file(&index, page::render_home(&template, &labs[0], site)?)?;
     posters::write(&folder.join("posters"), labs)?;
     let bundle_path = folder.join("labs.json");
     let folder = folder.join("labs");
     let entry = |lab: &Lab| {
-        let mut entry = serde_json::json!(lab.listed);
+        let mut entry = serde_json::json!(lab.gallery_entry);
         entry["keywords"] = serde_json::json!(lab.scenario.story.keywords);
-        if gallery::FEATURED.contains(&&*lab.listed.id) {
+        if gallery::FEATURED_LABS.contains(&&*lab.gallery_entry.id) {
             entry["featured"] = serde_json::json!(lab.question);
         }
         entry
     };
     let entries: Vec<_> = labs.iter().map(entry).collect();
-    save(&folder.join("index.json"), json(&entries)?)?;
-    save(&folder.join("index.html"), gallery::page(labs))?;
-    save(&folder.join("search.json"), json(&gallery::index(labs))?)?;
+    write_file(&folder.join("index.json"), serialize_json(&entries)?)?;
+    write_file(&folder.join("index.html"), gallery::render_page(labs))?;
+    write_file(
+        &folder.join("search.json"),
+        serialize_json(&gallery::search_index(labs))?,
+    )?;
     #[cfg(feature = "preview-images")]
-    preview_image::write(&folder, &pages)?;
-    for lab in &pages {
-        let file = |suffix: &str| folder.join(format!("{}{suffix}", lab.listed.id));
-        save(&file(".json"), lab.text)?;
-        save(&file(".svg"), lab.picture(lab::WIDE))?;
-        save(&file(".narrow.svg"), lab.picture(lab::NARROW))?;
-        save(&file("/index.html"), page::of(&template, lab, site)?)?;
+    preview_image::write(&folder, &labs_and_challenges)?;
+    for lab in &labs_and_challenges {
+        let file = |suffix: &str| folder.join(format!("{}{suffix}", lab.gallery_entry.id));
+        write_file(&file(".json"), lab.scenario_json)?;
+        write_file(&file(".svg"), lab.themed_svg(lab::WIDE_SIZE))?;
+        write_file(&file(".narrow.svg"), lab.themed_svg(lab::NARROW_SIZE))?;
+        write_file(
+            &file("/index.html"),
+            page::render_lab(&template, lab, site)?,
+        )?;
     }
-    curves::write(&folder)?;
+    curves::write_all(&folder)?;
     let mut revisions = Vec::new();
     for revision in presets::revisions() {
         let file = revision.file_name();
         let text = revision.text.ok_or(format!("{file} is not built in"))?;
-        save(&folder.join(&file), text)?;
+        write_file(&folder.join(&file), text)?;
         revisions.push((file, text));
     }
-    let texts: Vec<_> = labs.iter().map(|lab| (&lab.listed.id, lab.text)).collect();
+    let texts: Vec<_> = labs
+        .iter()
+        .map(|lab| (&lab.gallery_entry.id, lab.scenario_json))
+        .collect();
     let catalog = serde_json::json!({ "labs": texts, "revisions": revisions });
-    save(&bundle_path, catalog.to_string())
+    write_file(&bundle_path, catalog.to_string())
 }
 
-fn json(value: &impl serde::Serialize) -> Result<String, String> {
+fn serialize_json(value: &impl serde::Serialize) -> Result<String, String> {
     serde_json::to_string(value).map_err(|cause| cause.to_string())
 }
 
-fn read(file: &Path) -> Result<String, String> {
+fn read_file(file: &Path) -> Result<String, String> {
     fs::read_to_string(file).map_err(|cause| format!("{}: {cause}", file.display()))
 }
 
-fn save(file: &Path, content: impl AsRef<[u8]>) -> Result<(), String> {
+fn write_file(file: &Path, content: impl AsRef<[u8]>) -> Result<(), String> {
     let describe_error = |cause| format!("{}: {cause}", file.display());
     let folder = file.parent().unwrap_or(file);
     fs::create_dir_all(folder).map_err(describe_error)?;

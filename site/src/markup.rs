@@ -6,7 +6,7 @@ pub(crate) struct PageInfo<'a> {
     pub(crate) folder: &'a str,
     pub(crate) title: &'a str,
     /// The page's description, in a sentence or two.
-    pub(crate) says: &'a str,
+    pub(crate) description: &'a str,
 }
 
 /// The links of the navigation bar, relative to the site root.
@@ -19,13 +19,13 @@ const NAV_LINKS: [(&str, &str); 5] = [
 ];
 
 /// The site root, relative to a folder.
-fn root(folder: &str) -> String {
+fn path_to_root(folder: &str) -> String {
     "../".repeat(folder.matches('/').count())
 }
 
 /// The navigation bar of the page in `folder`.
-pub(crate) fn navigation(folder: &str) -> String {
-    let root = root(folder);
+pub(crate) fn navigation_bar(folder: &str) -> String {
+    let root = path_to_root(folder);
     let links = NAV_LINKS.map(|(path, name)| {
         let aria_current = if folder.starts_with(path) {
             " aria-current=\"true\""
@@ -42,18 +42,27 @@ pub(crate) fn navigation(folder: &str) -> String {
 }
 
 /// A static page that opens with its title and summary.
-pub(crate) fn plain(page_info: &PageInfo<'_>, body: &str) -> String {
-    let (title, description) = (escaped(page_info.title), escaped(page_info.says));
+pub(crate) fn titled_page(page_info: &PageInfo<'_>, body: &str) -> String {
+    let (title, description) = (
+        escape_html(page_info.title),
+        escape_html(page_info.description),
+    );
     let main = format!(
         "  <main>\n    <h1>{title}</h1>\n    <p class=\"lead\">{description}</p>\n{body}  </main>\n"
     );
-    document(page_info, &main)
+    html_document(page_info, &main)
 }
 
 /// A static page: metadata, the navigation bar, then `body`.
-pub(crate) fn document(page_info: &PageInfo<'_>, body: &str) -> String {
-    let (title, description) = (escaped(page_info.title), escaped(page_info.says));
-    let (root, navigation) = (root(page_info.folder), navigation(page_info.folder));
+pub(crate) fn html_document(page_info: &PageInfo<'_>, body: &str) -> String {
+    let (title, description) = (
+        escape_html(page_info.title),
+        escape_html(page_info.description),
+    );
+    let (root, navigation) = (
+        path_to_root(page_info.folder),
+        navigation_bar(page_info.folder),
+    );
     format!(
         r#"<!doctype html>
 <html lang="en">
@@ -87,7 +96,7 @@ pub(crate) fn first_sentence(text: &str) -> &str {
 }
 
 /// Escapes text for HTML content and attribute values.
-pub(crate) fn escaped(text: &str) -> String {
+pub(crate) fn escape_html(text: &str) -> String {
     text.replace('&', "&amp;")
         .replace('<', "&lt;")
         .replace('>', "&gt;")
@@ -95,8 +104,8 @@ pub(crate) fn escaped(text: &str) -> String {
 }
 
 /// An HTML list, or an empty string if there are no items.
-pub(crate) fn list<'a>(tag: &str, items: impl Iterator<Item = &'a str>) -> String {
-    let items: Vec<String> = items.map(escaped).collect();
+pub(crate) fn html_list<'a>(tag: &str, items: impl Iterator<Item = &'a str>) -> String {
+    let items: Vec<String> = items.map(escape_html).collect();
     if items.is_empty() {
         String::new()
     } else {

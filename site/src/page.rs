@@ -7,8 +7,8 @@ use netsplit_core::session::{WELCOME, introduction_pages};
 use netsplit_picture::layout::Direction;
 use netsplit_picture::svg;
 
-use crate::lab::{Lab, NARROW};
-use crate::markup::{escaped, list, navigation};
+use crate::lab::{Lab, NARROW_SIZE};
+use crate::markup::{escape_html, html_list, navigation_bar};
 use crate::preview::SiteUrl;
 
 /// The size of the figure on a wide screen.
@@ -18,28 +18,39 @@ const WIDE_FIGURE_SIZE: (f64, f64) = (1340.0, 440.0);
 ///
 /// # Errors
 /// If the template lacks a placeholder.
-pub(crate) fn first(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, String> {
-    fill_template(template, lab, None, &site.tags(lab))
+pub(crate) fn render_home(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, String> {
+    fill_template(template, lab, None, &site.preview_tags(lab))
 }
 
 /// Renders a lab's page, which is served two folders below the site root.
 ///
 /// # Errors
 /// If the template lacks a placeholder.
-pub(crate) fn of(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, String> {
-    fill_template(template, lab, Some(head(lab)), &site.tags(lab))
+pub(crate) fn render_lab(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, String> {
+    fill_template(
+        template,
+        lab,
+        Some(head_metadata(lab)),
+        &site.preview_tags(lab),
+    )
 }
 
 /// Adds the navigation bar to a hand-written page in `folder`. Keeps the placeholder comments, so that a later build can fill them again.
 pub(crate) fn with_navigation(page: &str, folder: &str) -> Result<String, String> {
-    let bar = format!("<!-- lab:navigation -->{}<!-- /lab -->", navigation(folder));
+    let bar = format!(
+        "<!-- lab:navigation -->{}<!-- /lab -->",
+        navigation_bar(folder)
+    );
     replace_placeholder(page, "navigation", Some(&bar))
         .map_err(|problem| format!("{folder}{problem}"))
 }
 
 /// Adds an attribute to the root element that lists the labs without a poster, so that `boot.js` does not request their posters.
 pub(crate) fn mark_without_poster(template: &str, labs: &[Lab]) -> String {
-    let ids: Vec<_> = labs.iter().map(|lab| lab.listed.id.as_str()).collect();
+    let ids: Vec<_> = labs
+        .iter()
+        .map(|lab| lab.gallery_entry.id.as_str())
+        .collect();
     let attributes = format!(
         "data-state=\"loading\" data-no-poster=\"{}\"",
         ids.join(" ")
@@ -53,7 +64,10 @@ fn fill_template(
     head: Option<String>,
     preview_tags: &str,
 ) -> Result<String, String> {
-    let attributes = format!("data-state=\"loading\" data-lab=\"{}\"", lab.listed.id);
+    let attributes = format!(
+        "data-state=\"loading\" data-lab=\"{}\"",
+        lab.gallery_entry.id
+    );
     let mut page = template.replacen("data-state=\"loading\"", &attributes, 1);
     // Put the preview tags before the head placeholder, so that replacing it keeps them. Crawlers read only the start of a page.
     page = page.replacen(
@@ -68,8 +82,8 @@ fn fill_template(
         ("base", base),
         ("head", head),
         ("intro", Some(intro(lab, root == "./"))),
-        ("notes", Some(notes(&lab.scenario.story))),
-        ("diagram", Some(diagram(lab))),
+        ("notes", Some(render_story_notes(&lab.scenario.story))),
+        ("diagram", Some(render_diagram(lab))),
     ];
     for (name, text) in parts {
         page = replace_placeholder(&page, name, text.as_deref())?;
@@ -79,19 +93,25 @@ fn fill_template(
 
 /// Replaces a placeholder with `text`, or with its default content if `text` is `None`.
 fn replace_placeholder(page: &str, name: &str, text: Option<&str>) -> Result<String, String> {
-    const END: &str = "<!-- /lab -->";
+    const PLACEHOLDER_END: &str = "<!-- /lab -->";
     let start = format!("<!-- lab:{name} -->");
-    let missing_placeholder =
-        || format!("index.html: expected the placeholder {start} ... {END}, found none");
+    let missing_placeholder = || {
+        format!("index.html: expected the placeholder {start} ... {PLACEHOLDER_END}, found none")
+    };
     let (before, rest) = page.split_once(&start).ok_or_else(missing_placeholder)?;
-    let (default_text, after) = rest.split_once(END).ok_or_else(missing_placeholder)?;
+    let (default_text, after) = rest
+        .split_once(PLACEHOLDER_END)
+        .ok_or_else(missing_placeholder)?;
     let text = text.unwrap_or(default_text);
     Ok(format!("{before}{text}{after}"))
 }
 
 /// Metadata for search engines and other programs.
-fn head(lab: &Lab) -> String {
-    let (title, claim) = (escaped(&lab.listed.title), escaped(&lab.listed.claim));
+fn head_metadata(lab: &Lab) -> String {
+    let (title, claim) = (
+        escape_html(&lab.gallery_entry.title),
+        escape_html(&lab.gallery_entry.claim),
+    );
     format!(
         "<title>{title} - Netsplit</title>
   <meta name=\"description\" content=\"{claim}\">
@@ -106,42 +126,46 @@ fn head(lab: &Lab) -> String {
 fn intro(lab: &Lab, is_home: bool) -> String {
     let (title, text) = match lab.first_text() {
         "" => (
-            lab.listed.title.as_str(),
-            introduction_pages(&lab.listed.claim)[0],
+            lab.gallery_entry.title.as_str(),
+            introduction_pages(&lab.gallery_entry.claim)[0],
         ),
         question => (
-            lab.listed.title.split(':').next().unwrap_or_default(),
+            lab.gallery_entry
+                .title
+                .split(':')
+                .next()
+                .unwrap_or_default(),
             question,
         ),
     };
     let (heading, hidden_suffix) = if is_home {
         (WELCOME, "")
     } else {
-        lab.listed.title.split_at(title.len())
+        lab.gallery_entry.title.split_at(title.len())
     };
-    let [heading, hidden_suffix, text] = [heading, hidden_suffix, text].map(escaped);
+    let [heading, hidden_suffix, text] = [heading, hidden_suffix, text].map(escape_html);
     format!(
         "<div class=\"step-title\"><h1>{heading}<span class=\"unseen\">{hidden_suffix}</span></h1></div><p class=\"step-text\">{text}</p>"
     )
 }
 
 /// Renders the rest of the story in collapsed sections, as the app does.
-fn notes(story: &Story) -> String {
+fn render_story_notes(story: &Story) -> String {
     let cues = story.cues.iter();
     let cues: Vec<String> = cues.map(|cue| format!("{} {}", cue.at, cue.says)).collect();
     let about = [
-        wrap_unless_empty("<p class=\"claim\">", &escaped(&story.claim), "</p>"),
-        wrap_unless_empty("<p>", &escaped(&story.watch), "</p>"),
+        wrap_unless_empty("<p class=\"claim\">", &escape_html(&story.claim), "</p>"),
+        wrap_unless_empty("<p>", &escape_html(&story.watch), "</p>"),
         wrap_unless_empty(
             "<p class=\"source\">Source: ",
-            &escaped(&story.source),
+            &escape_html(&story.source),
             "</p>",
         ),
     ];
     let sections = [
         (
             "All steps",
-            list("ol", story.tries.0.iter().map(|step| step.says.as_str())),
+            html_list("ol", story.tries.0.iter().map(|step| step.says.as_str())),
         ),
         ("About this lab", about.concat()),
         (
@@ -151,10 +175,13 @@ fn notes(story: &Story) -> String {
                 .as_ref()
                 .map_or_else(String::new, comparison_table),
         ),
-        ("Key moments", list("ul", cues.iter().map(String::as_str))),
+        (
+            "Key moments",
+            html_list("ul", cues.iter().map(String::as_str)),
+        ),
         (
             "Not modelled",
-            list("ul", story.not_modelled.iter().map(String::as_str)),
+            html_list("ul", story.not_modelled.iter().map(String::as_str)),
         ),
     ];
     let section = |(title, content): (&str, String)| {
@@ -169,13 +196,18 @@ fn notes(story: &Story) -> String {
 
 /// The table that compares published claims with simulated values.
 fn comparison_table(table: &SourceTable) -> String {
-    let title = |column: &SourceColumn| format!("<th scope=\"col\">{}</th>", escaped(&column.name));
+    let title =
+        |column: &SourceColumn| format!("<th scope=\"col\">{}</th>", escape_html(&column.name));
     let cell = |(claim, result): (&String, &String)| {
-        format!("<td>{}<b>{}</b></td>", escaped(claim), escaped(result))
+        format!(
+            "<td>{}<b>{}</b></td>",
+            escape_html(claim),
+            escape_html(result)
+        )
     };
     let row = |row: &SourceRow| {
         let cells: String = row.says.iter().zip(&row.measured).map(cell).collect();
-        let name = escaped(&row.name);
+        let name = escape_html(&row.name);
         format!("<tr><th scope=\"row\">{name}</th>{cells}</tr>")
     };
     let titles: String = table.columns.iter().map(title).collect();
@@ -193,11 +225,11 @@ fn wrap_unless_empty(before: &str, text: &str, after: &str) -> String {
 }
 
 /// The figure or diagram in a wide and a narrow layout. The style sheet shows the layout that fits.
-fn diagram(lab: &Lab) -> String {
+fn render_diagram(lab: &Lab) -> String {
     let render = |direction: Direction, size, class: &str| {
         let scene = lab
             .first_figure(size)
-            .unwrap_or_else(|| lab.scene(direction));
+            .unwrap_or_else(|| lab.draw_diagram(direction));
         let (width, height) = (scene.width, scene.height);
         format!(
             "<div class=\"{class}\" style=\"--width:{width:.0};--height:{height:.0}\">{}</div>",
@@ -205,7 +237,7 @@ fn diagram(lab: &Lab) -> String {
         )
     };
     render(Direction::Across, WIDE_FIGURE_SIZE, "at-wide")
-        + &render(Direction::Down, NARROW, "at-narrow")
+        + &render(Direction::Down, NARROW_SIZE, "at-narrow")
 }
 
 #[cfg(test)]
@@ -222,24 +254,24 @@ mod tests {
     fn every_lab_page_has_its_story_and_figure() {
         for preset in presets::all() {
             let lab = Lab::of(preset).unwrap();
-            let page = of(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
-            let title = escaped(&lab.listed.title);
+            let page = render_lab(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
+            let title = escape_html(&lab.gallery_entry.title);
             assert!(page.contains(&format!("<title>{title} - Netsplit</title>")));
             assert!(
-                lab.question.ends_with('?') && page.contains(&escaped(lab.first_text())),
+                lab.question.ends_with('?') && page.contains(&escape_html(lab.first_text())),
                 "{}",
                 preset.id
             );
             assert!(page.contains(&format!(
                 "<p class=\"claim\">{}</p>",
-                escaped(&lab.listed.claim)
+                escape_html(&lab.gallery_entry.claim)
             )));
             assert!(page.contains("<base href=\"../../\">") && !page.contains("<!-- lab:"));
             assert!(page.contains(&format!("data-lab=\"{}\"", preset.id)));
             assert!(page.contains("at-wide") && page.contains("at-narrow"));
             let scene = lab
                 .first_figure(WIDE_FIGURE_SIZE)
-                .unwrap_or_else(|| lab.scene(Direction::Across));
+                .unwrap_or_else(|| lab.draw_diagram(Direction::Across));
             assert!(page.contains(&svg::to_text(&scene)), "{}", preset.id);
             assert!(page.contains(&format!("content=\"labs/{}.png\"", preset.id)));
         }
@@ -248,7 +280,7 @@ mod tests {
     #[test]
     fn the_first_page_keeps_its_head() {
         let lab = Lab::of(&presets::first()).unwrap();
-        let page = first(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
+        let page = render_home(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
         assert!(page.contains("<title>own</title>") && page.contains("<base href=\"./\">"));
         assert_eq!(page.matches("property=\"og:image\"").count(), 1);
     }
@@ -258,7 +290,7 @@ mod tests {
         let lab = Lab::of(&presets::first()).unwrap();
         let broken_template = TEMPLATE.replace("lab:notes", "lab:other");
         assert!(
-            first(&broken_template, &lab, &SiteUrl::default())
+            render_home(&broken_template, &lab, &SiteUrl::default())
                 .unwrap_err()
                 .contains("<!-- lab:notes -->")
         );
@@ -267,8 +299,8 @@ mod tests {
     #[test]
     fn text_never_becomes_markup() {
         let mut lab = Lab::of(&presets::first()).unwrap();
-        lab.listed.title = "<b>\"a\" & b".to_owned();
-        let page = of(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
+        lab.gallery_entry.title = "<b>\"a\" & b".to_owned();
+        let page = render_lab(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
         assert!(page.contains("<h1>&lt;b&gt;&quot;a&quot; &amp; b<span") && !page.contains("<b>"));
     }
 }

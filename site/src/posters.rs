@@ -7,14 +7,15 @@ use netsplit_core::block::Block;
 use netsplit_core::presets::{self, Preset};
 use netsplit_picture::internal::Poster;
 
-use crate::lab::{Lab, NARROW, WIDE};
+use crate::lab::{Lab, NARROW_SIZE, WIDE_SIZE};
 
 /// Writes `ID.svg` and `ID.narrow.svg` for each lab, and `ID.home.svg` for the home page. Drawing the frames takes minutes without optimisation, so
 /// non-release builds animate only the first lab's posters.
 pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
     let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
     let save_poster = |name: &str, files: [(&str, String); 2]| {
-        let save_file = |(suffix, text)| crate::save(&folder.join(format!("{name}{suffix}")), text);
+        let save_file =
+            |(suffix, text)| crate::write_file(&folder.join(format!("{name}{suffix}")), text);
         files.into_iter().try_for_each(save_file)
     };
     for (index, (preset, lab)) in presets::all().iter().zip(labs).enumerate() {
@@ -22,8 +23,8 @@ pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
             animated_poster(preset, false)?
         } else {
             [
-                (".svg", lab.picture(WIDE)),
-                (".narrow.svg", lab.picture(NARROW)),
+                (".svg", lab.themed_svg(WIDE_SIZE)),
+                (".narrow.svg", lab.themed_svg(NARROW_SIZE)),
             ]
         };
         save_poster(preset.id, files)?;

@@ -3,7 +3,7 @@
 use std::env::{self, VarError};
 
 use crate::lab::Lab;
-use crate::markup::escaped;
+use crate::markup::escape_html;
 
 pub(crate) const WIDTH: u32 = 1200;
 pub(crate) const HEIGHT: u32 = 630;
@@ -47,9 +47,9 @@ impl SiteUrl {
     /// The preview tags of a lab's page. A relative image address resolves against the page's base, the site root.
     ///
     /// There is no `og:url`: a preview would link to that address, and lose the settings of the shared link.
-    pub(crate) fn tags(&self, lab: &Lab) -> String {
+    pub(crate) fn preview_tags(&self, lab: &Lab) -> String {
         let root = self.0.as_deref().unwrap_or_default();
-        let (id, title) = (&lab.listed.id, escaped(&lab.listed.title));
+        let (id, title) = (&lab.gallery_entry.id, escape_html(&lab.gallery_entry.title));
         format!(
             r#"
   <meta property="og:image" content="{root}labs/{id}.png">
@@ -70,10 +70,10 @@ mod tests {
     fn the_site_url_makes_addresses_absolute() {
         let lab = Lab::of(&presets::first()).unwrap();
         let site = SiteUrl::parse("https://example.org/netsplit").unwrap();
-        let tags = site.tags(&lab);
+        let tags = site.preview_tags(&lab);
         assert!(!tags.contains("og:url"));
         assert!(tags.contains("content=\"https://example.org/netsplit/labs/start.png\""));
-        let relative_tags = SiteUrl::default().tags(&lab);
+        let relative_tags = SiteUrl::default().preview_tags(&lab);
         assert!(
             relative_tags.contains("content=\"labs/start.png\"")
                 && !relative_tags.contains("og:url")

@@ -9,18 +9,18 @@ use netsplit_picture::theme::Theme;
 use resvg::tiny_skia::{Pixmap, Transform};
 use resvg::usvg::{FontdbResolver, Options, Resolvers, Tree, fontdb};
 
-use crate::lab::{Lab, WIDE};
-use crate::markup::escaped;
+use crate::lab::{Lab, WIDE_SIZE};
+use crate::markup::escape_html;
 use crate::preview::{HEIGHT, WIDTH};
-use crate::save;
+use crate::write_file;
 
 /// Writes `<id>.png` for every lab. This is the slowest step, so it uses every core.
 pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
     let render = |labs: &[Lab]| {
         let renderer = Renderer::new();
-        let file = |lab: &Lab| folder.join(format!("{}.png", lab.listed.id));
+        let file = |lab: &Lab| folder.join(format!("{}.png", lab.gallery_entry.id));
         labs.iter()
-            .try_for_each(|lab| save(&file(lab), renderer.png(lab)?))
+            .try_for_each(|lab| write_file(&file(lab), renderer.render_png(lab)?))
     };
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
     thread::scope(|scope| {
@@ -55,9 +55,9 @@ impl Renderer {
     }
 
     /// A lab's title and figure as a PNG.
-    fn png(&self, lab: &Lab) -> Result<Vec<u8>, String> {
+    fn render_png(&self, lab: &Lab) -> Result<Vec<u8>, String> {
         let png_bytes = self.render(lab)?.encode_png();
-        png_bytes.map_err(|cause| format!("preview of {}: {cause}", lab.listed.id))
+        png_bytes.map_err(|cause| format!("preview of {}: {cause}", lab.gallery_entry.id))
     }
 
     fn render(&self, lab: &Lab) -> Result<Pixmap, String> {
@@ -65,8 +65,8 @@ impl Renderer {
             font: &self.0,
             ..Resolvers::default()
         };
-        let tree = Tree::from_str(&card(lab), &Options::default(), &resolvers)
-            .map_err(|cause| format!("preview of {}: {cause}", lab.listed.id))?;
+        let tree = Tree::from_str(&preview_svg(lab), &Options::default(), &resolvers)
+            .map_err(|cause| format!("preview of {}: {cause}", lab.gallery_entry.id))?;
         let mut pixels = Pixmap::new(WIDTH, HEIGHT).ok_or("cannot allocate the preview image")?;
         resvg::render(&tree, Transform::default(), &mut pixels.as_mut());
         Ok(pixels)
@@ -74,17 +74,17 @@ impl Renderer {
 }
 
 /// The preview as SVG. The figure's style sheet also colours the background.
-fn card(lab: &Lab) -> String {
-    let title = &lab.listed.title;
+fn preview_svg(lab: &Lab) -> String {
+    let title = &lab.gallery_entry.title;
     let font_size = (1900 / title.chars().count().max(1)).min(42);
-    let figure = lab.fitted(WIDE, |scene| svg::standalone(scene, Theme::Light));
+    let figure = lab.fitted_svg(WIDE_SIZE, |scene| svg::standalone(scene, Theme::Light));
     format!(
         r##"<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{HEIGHT}">
 <rect class="p-ground" width="{WIDTH}" height="{HEIGHT}"/><rect width="{WIDTH}" height="8" fill="#1f5fbf"/>
 <text x="56" y="54" font-size="22" font-weight="700" fill="#1f5fbf">Netsplit</text>
 <text x="56" y="102" font-size="{font_size}" font-weight="700" fill="#1b1f26">{}</text>
 <g transform="translate(56 130) scale(1.6)">{figure}</g></svg>"##,
-        escaped(title)
+        escape_html(title)
     )
 }
 

@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use netsplit_core::scenario;
 use serde_json::Value;
 
-use crate::markup::{PageInfo, escaped, plain};
+use crate::markup::{PageInfo, escape_html, titled_page};
 
 const PAGE_INFO: PageInfo<'_> = PageInfo {
     folder: "reference/",
     title: "Scenario reference",
-    says: "A scenario is a JSON file that describes nodes, the calls between them, the load, faults and SLOs. This page lists every key.",
+    description: "A scenario is a JSON file that describes nodes, the calls between them, the load, faults and SLOs. This page lists every key.",
 };
 
 /// The opening paragraph, which explains how to use the schema in an editor.
@@ -22,10 +22,12 @@ const INTRODUCTION: &str = r#"    <p>For completion and validation in your edito
 pub(crate) fn page() -> String {
     let schema = scenario::annotated_schema();
     let parts = properties(&schema).filter(|(name, _)| !name.starts_with('$'));
-    let sections: String = parts.map(|(name, part)| section(name, part)).collect();
-    let step = section("step", &schema["$defs"]["step"]);
+    let sections: String = parts
+        .map(|(name, part)| render_section(name, part))
+        .collect();
+    let step = render_section("step", &schema["$defs"]["step"]);
     let body = with_unique_anchors(&format!("{INTRODUCTION}{sections}{step}"));
-    plain(&PAGE_INFO, &body)
+    titled_page(&PAGE_INFO, &body)
 }
 
 /// Removes duplicate `id` attributes, keeping the first of each. Duplicates arise because several step variants share a key, such as `call`.
@@ -38,7 +40,7 @@ fn with_unique_anchors(html: &str) -> String {
     })
 }
 
-fn section(name: &str, schema: &Value) -> String {
+fn render_section(name: &str, schema: &Value) -> String {
     let body = format!(
         "<p>{}</p>{}",
         help_html(schema),
@@ -58,7 +60,7 @@ fn help_html(schema: &Value) -> String {
     let default = match &schema["default"] {
         Value::Null | Value::Array(_) | Value::Object(_) => String::new(),
         Value::String(text) if text.is_empty() => String::new(),
-        Value::String(text) => format!(", default <code>{}</code>", escaped(text)),
+        Value::String(text) => format!(", default <code>{}</code>", escape_html(text)),
         value => format!(", default <code>{value}</code>"),
     };
     format!("{summary} <small>{}{default}</small>", type_text(schema))
@@ -66,7 +68,7 @@ fn help_html(schema: &Value) -> String {
 
 /// A schema's description as HTML, with code spans marked up.
 fn description(schema: &Value) -> String {
-    let text = escaped(schema["description"].as_str().unwrap_or_default());
+    let text = escape_html(schema["description"].as_str().unwrap_or_default());
     let pieces = text.split('`').enumerate();
     let mark_up = |(index, piece): (usize, &str)| match index % 2 {
         0 => piece.to_owned(),
@@ -77,11 +79,11 @@ fn description(schema: &Value) -> String {
 
 /// A schema's type, in words.
 fn type_text(schema: &Value) -> String {
-    if let Some(inner) = optional(schema) {
+    if let Some(inner) = unwrap_optional(schema) {
         return format!("{} (optional)", type_text(inner));
     }
     if let Some(example) = schema["examples"][0].as_str() {
-        return format!("for example <code>{}</code>", escaped(example));
+        return format!("for example <code>{}</code>", escape_html(example));
     }
     let type_name = match schema["type"].as_str() {
         Some("array") => return format!("list: {}", type_text(&schema["items"])),
@@ -105,7 +107,7 @@ fn type_text(schema: &Value) -> String {
 }
 
 /// The inner schema of an optional value.
-fn optional(schema: &Value) -> Option<&Value> {
+fn unwrap_optional(schema: &Value) -> Option<&Value> {
     let alternatives = schema["anyOf"].as_array()?;
     let is_optional = alternatives
         .iter()
@@ -126,11 +128,14 @@ fn nested_entries(schema: &Value, path: &str) -> String {
         return nested_entries(element, path);
     }
     if let Some(choices) = schema["oneOf"].as_array() {
-        return choices.iter().map(|choice| one_of(choice, path)).collect();
+        return choices
+            .iter()
+            .map(|choice| variant_entry(choice, path))
+            .collect();
     }
     let fields: String = properties(schema)
         .filter(|(_, field)| field["const"].is_null())
-        .map(|(name, field)| entry(name, field, &format!("{path}.{name}")))
+        .map(|(name, field)| field_entry(name, field, &format!("{path}.{name}")))
         .collect();
     if fields.is_empty() {
         fields
@@ -139,7 +144,7 @@ fn nested_entries(schema: &Value, path: &str) -> String {
     }
 }
 
-fn entry(name: &str, field: &Value, path: &str) -> String {
+fn field_entry(name: &str, field: &Value, path: &str) -> String {
     let nested_entries = nested_entries(field, path);
     let details = if nested_entries.is_empty() {
         nested_entries
@@ -171,7 +176,7 @@ fn spellings<'a>(canonical: &'a str, schema: &'a Value) -> (&'a str, String) {
 }
 
 /// One variant of a `oneOf`: a keyword or a tagged object.
-fn one_of(choice: &Value, path: &str) -> String {
+fn variant_entry(choice: &Value, path: &str) -> String {
     let summary = description(choice);
     if let Some(word) = choice["const"].as_str() {
         let (word, aliases) = spellings(word, choice);
@@ -186,7 +191,7 @@ fn one_of(choice: &Value, path: &str) -> String {
         return untagged_variant_entry(choice, path, &summary);
     };
     let path = format!("{path}.{word}");
-    let (title, nested_entries) = (escaped(&title), nested_entries(choice, &path));
+    let (title, nested_entries) = (escape_html(&title), nested_entries(choice, &path));
     format!(
         "<details id=\"{path}\"><summary><code>{title}</code>{aliases} {summary}</summary>{nested_entries}</details>"
     )

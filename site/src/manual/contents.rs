@@ -2,60 +2,63 @@
 
 use std::path::Path;
 
-use super::links::Target;
-use super::{FRONT, folder, root};
-use crate::markup::escaped;
+use super::links::LinkTarget;
+use super::{FRONT_PAGE, page_folder, path_to_root};
+use crate::markup::escape_html;
 
-pub(super) struct Contents {
-    parts: Vec<Part>,
+pub(super) struct TableOfContents {
+    sections: Vec<ContentsSection>,
 }
 
-struct Part {
+struct ContentsSection {
     title: String,
-    rows: Vec<Row>,
+    rows: Vec<ContentsRow>,
 }
 
-struct Row {
+struct ContentsRow {
     page: String,
     label: String,
     summary: String,
 }
 
-impl Contents {
+impl TableOfContents {
     pub(super) fn parse(front_page: &str, repository: &Path) -> Self {
         let parts = front_page.split("\n## ").skip(1).map(|section| {
             let mut lines = section.lines();
-            Part {
+            ContentsSection {
                 title: lines.next().unwrap_or_default().to_owned(),
                 rows: lines
-                    .filter_map(|line| Row::parse(line, repository))
+                    .filter_map(|line| ContentsRow::parse(line, repository))
                     .collect(),
             }
         });
         Self {
-            parts: parts.collect(),
+            sections: parts.collect(),
         }
     }
 
     /// The description of a page, if the front page lists it.
     pub(super) fn summary(&self, page: &str) -> Option<String> {
-        let mut rows = self.parts.iter().flat_map(|part| &part.rows);
+        let mut rows = self.sections.iter().flat_map(|part| &part.rows);
         Some(rows.find(|row| row.page == page)?.summary.clone())
     }
 
     /// Renders the sidebar for the page `current`. Only the part that lists this page is expanded, or the first part if none does.
-    pub(super) fn sidebar(&self, current: &str) -> String {
-        let has_current = |part: &Part| part.rows.iter().any(|row| row.page == current);
-        let open_index = self.parts.iter().position(has_current).unwrap_or(0);
-        let mut html = vec![link(FRONT, "Contents", current)];
-        for (index, part) in self.parts.iter().enumerate() {
+    pub(super) fn render_sidebar(&self, current: &str) -> String {
+        let has_current = |part: &ContentsSection| part.rows.iter().any(|row| row.page == current);
+        let open_index = self.sections.iter().position(has_current).unwrap_or(0);
+        let mut html = vec![sidebar_link(FRONT_PAGE, "Contents", current)];
+        for (index, part) in self.sections.iter().enumerate() {
             let open_attribute = if index == open_index { " open" } else { "" };
-            let title = escaped(&part.title);
+            let title = escape_html(&part.title);
             html.push(format!(
                 "<details{open_attribute}><summary>{title}</summary><ul>"
             ));
             for row in &part.rows {
-                html.push(format!("<li>{}</li>", link(&row.page, &row.label, current)));
+                html.push(format!(
+                    "<li>{}</li>",
+                    sidebar_link(&row.page, &row.label, current)
+                ));
             }
             html.push("</ul></details>".to_owned());
         }
@@ -63,12 +66,14 @@ impl Contents {
     }
 }
 
-impl Row {
+impl ContentsRow {
     /// Reads `| [label](page.md) | summary |`.
     fn parse(line: &str, repository: &Path) -> Option<Self> {
         let (label, rest) = line.strip_prefix("| [")?.split_once("](")?;
         let (destination, summary) = rest.split_once(") |")?;
-        let Target::Page { name, .. } = Target::of(destination, FRONT, repository) else {
+        let LinkTarget::Page { name, .. } =
+            LinkTarget::resolve(destination, FRONT_PAGE, repository)
+        else {
             return None;
         };
         Some(Self {
@@ -79,12 +84,16 @@ impl Row {
     }
 }
 
-fn link(page: &str, label: &str, current: &str) -> String {
+fn sidebar_link(page: &str, label: &str, current: &str) -> String {
     let aria_current = if page == current {
         " aria-current=\"page\""
     } else {
         ""
     };
-    let (root, folder, label) = (root(current), escaped(&folder(page)), escaped(label));
+    let (root, folder, label) = (
+        path_to_root(current),
+        escape_html(&page_folder(page)),
+        escape_html(label),
+    );
     format!("<a href=\"{root}docs/{folder}\"{aria_current}>{label}</a>")
 }

@@ -5,10 +5,10 @@ use std::path::Path;
 use netsplit_core::presets;
 
 use super::render::Page;
-use super::{CHANGELOG, folder, root};
+use super::{CHANGELOG, page_folder, path_to_root};
 
 /// The destination of a link or an image.
-pub(super) enum Target {
+pub(super) enum LinkTarget {
     /// Another site.
     External(String),
     /// A page of the manual. The anchor may be empty.
@@ -23,9 +23,9 @@ pub(super) enum Target {
     Outside,
 }
 
-impl Target {
+impl LinkTarget {
     /// Resolves a link on the page named `page`.
-    pub(super) fn of(link: &str, page: &str, repository: &Path) -> Self {
+    pub(super) fn resolve(link: &str, page: &str, repository: &Path) -> Self {
         if link.contains("://") || link.starts_with("mailto:") {
             return Self::External(link.to_owned());
         }
@@ -58,14 +58,16 @@ impl Target {
     }
 
     /// The target's URL relative to the page named `page`, if the site serves the target.
-    pub(super) fn address(&self, page: &str) -> Option<String> {
-        let root = root(page);
+    pub(super) fn relative_url(&self, page: &str) -> Option<String> {
+        let root = path_to_root(page);
         match self {
             Self::External(url) => Some(url.clone()),
             Self::Page { name, anchor } if anchor.is_empty() => {
-                Some(format!("{root}docs/{}", folder(name)))
+                Some(format!("{root}docs/{}", page_folder(name)))
             }
-            Self::Page { name, anchor } => Some(format!("{root}docs/{}#{anchor}", folder(name))),
+            Self::Page { name, anchor } => {
+                Some(format!("{root}docs/{}#{anchor}", page_folder(name)))
+            }
             Self::Asset(file) => Some(format!("{root}docs/{file}")),
             Self::Lab(id) => Some(format!("{root}labs/{id}/")),
             Self::Source(_) | Self::Outside => None,
@@ -73,7 +75,7 @@ impl Target {
     }
 
     /// For a broken link, describes the expected target. Returns `None` if the target exists.
-    pub(super) fn missing(&self, pages: &[Page], repository: &Path) -> Option<String> {
+    pub(super) fn describe_if_missing(&self, pages: &[Page], repository: &Path) -> Option<String> {
         match self {
             Self::Page { name, anchor } => match pages.iter().find(|page| page.name == *name) {
                 None => Some("a page in docs/".to_owned()),

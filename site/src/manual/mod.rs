@@ -12,26 +12,26 @@ mod render;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::markup::{PageInfo, document, first_sentence};
+use crate::markup::{PageInfo, first_sentence, html_document};
 use crate::search::{self, Entry};
-use contents::Contents;
-use links::Target;
+use contents::TableOfContents;
+use links::LinkTarget;
 use render::Page;
 
-const FRONT: &str = "README";
+const FRONT_PAGE: &str = "README";
 
 /// The page that shows the repository's `CHANGELOG.md`.
 const CHANGELOG: &str = "changelog";
 
 /// The root of the checkout that the generator was built from.
-pub(crate) fn repository() -> PathBuf {
+pub(crate) fn repository_root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
 /// The rendered manual, with every link checked.
 pub(crate) struct Manual {
     pages: Vec<Page>,
-    contents: Contents,
+    contents: TableOfContents,
 }
 
 impl Manual {
@@ -61,13 +61,13 @@ impl Manual {
             .iter()
             .map(|(name, text)| Page::new(name, text, repository));
         let pages: Vec<Page> = pages.collect();
-        let front_page = sources.iter().find(|(name, _)| name == FRONT);
+        let front_page = sources.iter().find(|(name, _)| name == FRONT_PAGE);
         let (_, front_page) =
             front_page.ok_or("docs/README.md, the front page of the manual, is missing")?;
         let mut problems = Vec::new();
         for page in &pages {
             for (link, target) in &page.links {
-                if let Some(expected) = target.missing(&pages, repository) {
+                if let Some(expected) = target.describe_if_missing(&pages, repository) {
                     problems.push(format!(
                         "docs/{}.md: expected a link to {expected}, found \"{link}\"",
                         page.name
@@ -76,7 +76,7 @@ impl Manual {
             }
         }
         if problems.is_empty() {
-            let contents = Contents::parse(front_page, repository);
+            let contents = TableOfContents::parse(front_page, repository);
             Ok(Self { pages, contents })
         } else {
             Err(problems.join("\n"))
@@ -84,27 +84,27 @@ impl Manual {
     }
 
     /// Every page as HTML, with its folder relative to the site's `docs/`.
-    pub(crate) fn pages(&self) -> impl Iterator<Item = (String, String)> {
+    pub(crate) fn rendered_pages(&self) -> impl Iterator<Item = (String, String)> {
         self.pages
             .iter()
-            .map(|page| (folder(&page.name), self.html(page)))
+            .map(|page| (page_folder(&page.name), self.render_page(page)))
     }
 
     /// The images and other files that the pages link to, relative to `docs/`.
     pub(crate) fn assets(&self) -> impl Iterator<Item = &str> {
         let links = self.pages.iter().flat_map(|page| &page.links);
         links.filter_map(|(_, target)| match target {
-            Target::Asset(path) => Some(path.as_str()),
+            LinkTarget::Asset(path) => Some(path.as_str()),
             _ => None,
         })
     }
 
     /// Builds the search index, with one entry per section. The table of contents is not indexed; instead, each of its summaries becomes a keyword of
     /// the page that it describes.
-    pub(crate) fn index(&self) -> Vec<Entry> {
+    pub(crate) fn search_index(&self) -> Vec<Entry> {
         let mut entries = Vec::new();
         // The changelog mentions every topic, and would crowd out the pages that explain them.
-        let is_indexed = |page: &&Page| page.name != FRONT && page.name != CHANGELOG;
+        let is_indexed = |page: &&Page| page.name != FRONT_PAGE && page.name != CHANGELOG;
         for page in self.pages.iter().filter(is_indexed) {
             let mut summary = self.contents.summary(&page.name);
             for (index, section) in page.sections.iter().enumerate() {
@@ -113,7 +113,7 @@ impl Manual {
                     _ => format!("{} ({})", section.title, page.title()),
                 };
                 entries.push(Entry {
-                    url: format!("./{}#{}", folder(&page.name), section.anchor),
+                    url: format!("./{}#{}", page_folder(&page.name), section.anchor),
                     title,
                     keywords: summary.take().into_iter().collect(),
                     text: section.text.trim().to_owned(),
@@ -124,10 +124,10 @@ impl Manual {
         entries
     }
 
-    fn html(&self, page: &Page) -> String {
-        let root = root(&page.name);
-        let sidebar = self.contents.sidebar(&page.name);
-        let redirects = moved::redirects(&page.name);
+    fn render_page(&self, page: &Page) -> String {
+        let root = path_to_root(&page.name);
+        let sidebar = self.contents.render_sidebar(&page.name);
+        let redirects = moved::render_redirects(&page.name);
         let search = search::form(root, "docs/", "Search the manual", "found");
         let body = format!(
             "  <div class=\"manual\">\n  <main>\n{redirects}{search}    <article id=\"content\">\n{}    </article>\n  </main>\n  \
@@ -139,17 +139,17 @@ impl Manual {
             .first()
             .map_or("", |section| section.text.trim());
         let page_info = PageInfo {
-            folder: &format!("docs/{}", folder(&page.name)),
+            folder: &format!("docs/{}", page_folder(&page.name)),
             title: page.title(),
-            says: first_sentence(opening_text),
+            description: first_sentence(opening_text),
         };
-        document(&page_info, &body)
+        html_document(&page_info, &body)
     }
 }
 
 /// The folder of a page, relative to the site's `docs/`.
-fn folder(name: &str) -> String {
-    if name == FRONT {
+fn page_folder(name: &str) -> String {
+    if name == FRONT_PAGE {
         String::new()
     } else {
         format!("{name}/")
@@ -157,8 +157,8 @@ fn folder(name: &str) -> String {
 }
 
 /// The site root, relative to a page.
-fn root(name: &str) -> &'static str {
-    if name == FRONT { "../" } else { "../../" }
+fn path_to_root(name: &str) -> &'static str {
+    if name == FRONT_PAGE { "../" } else { "../../" }
 }
 
 #[cfg(test)]
@@ -176,14 +176,14 @@ mod tests {
             ("b", "# B\n"),
         ];
         let sources = sources.map(|(name, text)| (name.to_owned(), text.to_owned()));
-        Manual::new(&sources, &repository())
+        Manual::new(&sources, &repository_root())
     }
 
     #[test]
     fn the_sidebar_has_the_parts_of_the_front_page_and_opens_the_current_one() {
-        let front =
+        let front_page =
             "# Manual\n## Start\n| [B](b.md) | |\n## Tasks\n| [See](c.md) | |\n| [A](a.md) | |\n";
-        let sidebar = manual(front).unwrap().contents.sidebar("c");
+        let sidebar = manual(front_page).unwrap().contents.render_sidebar("c");
         assert!(sidebar.contains("<details><summary>Start</summary>"));
         let (_, open_part) = sidebar.split_once("<details open><summary>Tasks").unwrap();
         assert!(
@@ -194,10 +194,10 @@ mod tests {
 
     #[test]
     fn the_front_page_lists_every_page() {
-        let manual = Manual::read(&repository()).unwrap();
+        let manual = Manual::read(&repository_root()).unwrap();
         for Page { name, .. } in &manual.pages {
             assert!(
-                name == FRONT || manual.contents.summary(name).is_some(),
+                name == FRONT_PAGE || manual.contents.summary(name).is_some(),
                 "{name}"
             );
         }
@@ -205,9 +205,9 @@ mod tests {
 
     #[test]
     fn the_table_of_contents_is_indexed_as_keywords_of_its_pages() {
-        let front =
+        let front_page =
             "# Manual\n## Start\n| Page | Contents |\n|---|---|\n| [C](c.md) | Packet loss |\n";
-        let index = manual(front).unwrap().index();
+        let index = manual(front_page).unwrap().search_index();
         assert_eq!(index[0].url, "./c/#c");
         assert_eq!(index[0].keywords, ["Packet loss"]);
         assert!(index[1..].iter().all(|entry| entry.keywords.is_empty()));
@@ -215,9 +215,9 @@ mod tests {
 
     #[test]
     fn links_lead_to_the_site() {
-        let front = "# Manual\n[c](./c.md#use---set-1) [lab](../core/model/presets/welcome/start.json) [code](../Cargo.toml)";
-        let manual = manual(front).unwrap();
-        let pages: Vec<_> = manual.pages().map(|(_, html)| html).collect();
+        let front_page = "# Manual\n[c](./c.md#use---set-1) [lab](../core/model/presets/welcome/start.json) [code](../Cargo.toml)";
+        let manual = manual(front_page).unwrap();
+        let pages: Vec<_> = manual.rendered_pages().map(|(_, html)| html).collect();
         assert!(pages[0].contains("href=\"../docs/c/#use---set-1\""));
         assert!(pages[0].contains("href=\"../labs/start/\""));
         assert!(pages[0].contains("title=\"In the repository: Cargo.toml\">code</span>"));
@@ -227,7 +227,7 @@ mod tests {
             pages[1].contains("<td>1</td>"),
             "the page's policy forbids inline styles"
         );
-        let entry = &manual.index()[1];
+        let entry = &manual.search_index()[1];
         assert_eq!(
             (&*entry.url, &*entry.text),
             ("./c/#use---set", "Some text.")
@@ -236,9 +236,9 @@ mod tests {
 
     #[test]
     fn a_block_becomes_an_element_with_escaped_source() {
-        let front = "# Manual\n```netsplit\ntitle: \"<b>\"\n```\nAfter.\n````markdown\n```netsplit\nlab: start\n```\n````";
-        let manual = manual(front).unwrap();
-        let pages: Vec<_> = manual.pages().map(|(_, html)| html).collect();
+        let front_page = "# Manual\n```netsplit\ntitle: \"<b>\"\n```\nAfter.\n````markdown\n```netsplit\nlab: start\n```\n````";
+        let manual = manual(front_page).unwrap();
+        let pages: Vec<_> = manual.rendered_pages().map(|(_, html)| html).collect();
         assert_eq!(pages[0].matches("<netsplit-lab").count(), 1);
         assert!(pages[0].contains("source=\"title: &quot;&lt;b&gt;&quot;\n\""));
         assert!(pages[0].contains("src=\"../embed.js\"") && !pages[1].contains("embed.js"));

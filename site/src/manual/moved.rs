@@ -1,13 +1,13 @@
 //! Keeps the addresses of released sections working after they move.
 
-use super::links::Target;
-use super::{FRONT, repository, root};
+use super::links::LinkTarget;
+use super::{FRONT_PAGE, path_to_root, repository_root};
 
 /// One line per released section: its original link relative to `docs/`, followed by its new link if it has moved.
 const RELEASED_SECTIONS: &str = include_str!("../../released-sections.txt");
 
 /// The former anchors of a page, each with its new link.
-pub(super) fn sections(page: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
+pub(super) fn former_anchors(page: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
     RELEASED_SECTIONS.lines().filter_map(move |line| {
         line.strip_prefix(page)?
             .strip_prefix(".md#")?
@@ -17,9 +17,10 @@ pub(super) fn sections(page: &str) -> impl Iterator<Item = (&'static str, &'stat
 
 /// Renders a redirect link at each former anchor of a page. The style sheet shows only the link that the URL fragment targets, and `moved.js` follows
 /// it.
-pub(super) fn redirects(page: &str) -> String {
-    let links = sections(page).filter_map(|(anchor, link)| {
-        let address = Target::of(link, FRONT, &repository()).address(page)?;
+pub(super) fn render_redirects(page: &str) -> String {
+    let links = former_anchors(page).filter_map(|(anchor, link)| {
+        let address =
+            LinkTarget::resolve(link, FRONT_PAGE, &repository_root()).relative_url(page)?;
         Some(format!(
             "<a class=\"moved\" id=\"{anchor}\" href=\"{address}\">This section has moved.</a>\n"
         ))
@@ -30,7 +31,7 @@ pub(super) fn redirects(page: &str) -> String {
     }
     format!(
         "{links}<script type=\"module\" src=\"{}moved.js\"></script>\n",
-        root(page)
+        path_to_root(page)
     )
 }
 
@@ -41,18 +42,18 @@ mod tests {
 
     #[test]
     fn every_released_section_exists_or_redirects_to_one_that_does() {
-        let repository = repository();
+        let repository = repository_root();
         let manual = Manual::read(&repository).unwrap();
         for link in RELEASED_SECTIONS.split_whitespace() {
-            let missing_target =
-                Target::of(link, FRONT, &repository).missing(&manual.pages, &repository);
+            let missing_target = LinkTarget::resolve(link, FRONT_PAGE, &repository)
+                .describe_if_missing(&manual.pages, &repository);
             assert_eq!(
                 missing_target, None,
                 "give {link} a new address in site/released-sections.txt"
             );
         }
         assert!(
-            redirects("nodes")
+            render_redirects("nodes")
                 .contains("id=\"rebalances\" href=\"../../docs/brokers/#rebalances\"")
         );
     }

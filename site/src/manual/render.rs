@@ -4,9 +4,9 @@ use std::path::Path;
 
 use pulldown_cmark::{Alignment, CodeBlockKind, Event, Options, Parser, Tag, TagEnd, html};
 
-use super::links::Target;
-use super::{moved, root};
-use crate::markup::escaped;
+use super::links::LinkTarget;
+use super::{moved, path_to_root};
+use crate::markup::escape_html;
 
 /// A rendered page.
 pub(super) struct Page {
@@ -15,7 +15,7 @@ pub(super) struct Page {
     pub(super) html: String,
     pub(super) sections: Vec<Section>,
     /// Every link and image: its destination as written, and as resolved.
-    pub(super) links: Vec<(String, Target)>,
+    pub(super) links: Vec<(String, LinkTarget)>,
 }
 
 /// A heading and the plain text up to the next heading.
@@ -29,8 +29,8 @@ pub(super) struct Section {
 impl Page {
     pub(super) fn new(name: &str, markdown: &str, repository: &Path) -> Self {
         let options = Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH;
-        let events = with_live_blocks(Parser::new_ext(markdown, options), root(name));
-        let sections = sections(&events);
+        let events = with_live_blocks(Parser::new_ext(markdown, options), path_to_root(name));
+        let sections = split_sections(&events);
         let mut anchors = sections.iter().map(|section| section.anchor.as_str());
         let (mut anchor, mut closing_tag) = ("", "</a>");
         let (mut links, mut out) = (Vec::new(), Vec::new());
@@ -46,12 +46,12 @@ impl Page {
                     "<a class=\"anchor\" href=\"#{anchor}\" aria-hidden=\"true\" tabindex=\"-1\">#</a>"
                 ))),
                 Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) => {
-                    let target = Target::of(dest_url, name, repository);
+                    let target = LinkTarget::resolve(dest_url, name, repository);
                     let original_url = dest_url.to_string();
-                    if let Some(address) = target.address(name) {
+                    if let Some(address) = target.relative_url(name) {
                         *dest_url = address.into();
-                    } else if let (Target::Source(path), Event::Start(Tag::Link { .. })) = (&target, &event) {
-                        event = raw_html(format!("<span title=\"In the repository: {}\">", escaped(path)));
+                    } else if let (LinkTarget::Source(path), Event::Start(Tag::Link { .. })) = (&target, &event) {
+                        event = raw_html(format!("<span title=\"In the repository: {}\">", escape_html(path)));
                         closing_tag = "</span>";
                     }
                     links.push((original_url, target));
@@ -60,7 +60,7 @@ impl Page {
                     event = raw_html(std::mem::replace(&mut closing_tag, "</a>").to_owned());
                 }
                 Event::Code(folder) if SITE_PAGES.contains(&&**folder) => {
-                    out.push(raw_html(format!("<a href=\"{}{folder}\">", root(name))));
+                    out.push(raw_html(format!("<a href=\"{}{folder}\">", path_to_root(name))));
                     trailing_html = Some(raw_html("</a>".to_owned()));
                 }
                 // Alignment would become an inline style, which the page's content security policy forbids.
@@ -94,7 +94,7 @@ impl Page {
 
     pub(super) fn has_anchor(&self, anchor: &str) -> bool {
         self.sections.iter().any(|section| section.anchor == anchor)
-            || moved::sections(&self.name).any(|(old_anchor, _)| old_anchor == anchor)
+            || moved::former_anchors(&self.name).any(|(old_anchor, _)| old_anchor == anchor)
     }
 }
 
@@ -116,7 +116,7 @@ fn with_live_blocks<'a>(mut parser: Parser<'a>, root: &str) -> Vec<Event<'a>> {
         let mut source = String::new();
         // The first event that is not text is the end of the block.
         while let Some(Event::Text(text)) = parser.next() {
-            source += &escaped(&text);
+            source += &escape_html(&text);
         }
         let html = format!(
             "<netsplit-lab source=\"{source}\"></netsplit-lab>\n\
@@ -129,7 +129,7 @@ fn with_live_blocks<'a>(mut parser: Parser<'a>, root: &str) -> Vec<Event<'a>> {
     events
 }
 
-fn sections(events: &[Event<'_>]) -> Vec<Section> {
+fn split_sections(events: &[Event<'_>]) -> Vec<Section> {
     let mut sections: Vec<Section> = Vec::new();
     let mut in_heading = false;
     for event in events {
