@@ -39,7 +39,7 @@ pub(crate) use optimize::Optimize;
 pub(crate) use render::Render;
 pub(crate) use report::Report;
 pub(crate) use search::{Inevitable, Search};
-pub(crate) use seeds::{Compare, Output, Sweep};
+pub(crate) use seeds::{Compare, OutputFormat, Sweep};
 
 /// Simulates distributed systems to measure a design's performance, cost and correctness.
 ///
@@ -57,16 +57,16 @@ impl Arguments {
     ///
     /// # Errors
     /// If the command line is invalid, or requests help or the version.
-    pub(crate) fn read(
+    pub(crate) fn parse_command_line(
         command_line: impl Iterator<Item = impl Into<OsString> + Clone>,
     ) -> Result<Self, clap::Error> {
-        let matches = Self::program().try_get_matches_from(command_line)?;
-        limits::remember(&matches);
+        let matches = Self::clap_command().try_get_matches_from(command_line)?;
+        limits::store_limit_flags(&matches);
         Self::from_arg_matches(&matches)
     }
 
-    fn program() -> clap::Command {
-        groups::declare(limits::declare(Self::command()))
+    fn clap_command() -> clap::Command {
+        groups::with_grouped_help(limits::with_limit_flags(Self::command()))
     }
 }
 
@@ -153,7 +153,7 @@ Exit codes: 0 if all checks passed, 1 if a check failed, 2 if the input is inval
 3 if the result is inconclusive. `run` and `claims` exit with 1 for an inconclusive result too.
 `run` checks the scenario's `slos`; a failed verdict counts only if they list it.";
 
-const SOURCES: &str = "\
+const SOURCE_HELP: &str = "\
 A lab (\"start\"), a JSON or YAML file (\"mine.json\", or \"./start\" if it has a lab's name), \
 a link (\"https://...?lab=start\", \"?lab=start&rate=400/s\", \"#s1=...\"), or - for standard input";
 
@@ -257,12 +257,12 @@ pub(crate) struct Record {
 /// A scenario with changes.
 #[derive(Args)]
 pub(crate) struct Selection {
-    #[arg(value_name = "LAB|FILE|LINK|-", help = SOURCES)]
+    #[arg(value_name = "LAB|FILE|LINK|-", help = SOURCE_HELP)]
     pub(crate) source: String,
     /// Sets a control ("rate=400/s") or a parameter by path ("nodes.app.replicas=4"); may be repeated. Every scenario also accepts
     /// "global.latency=50ms" (one-way latency added to every link), "global.loss=1%" (packet loss), "global.errors=5%" (error
     /// rate) and "global.load=2" (load multiplier).
-    #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
+    #[arg(long, value_name = "NAME=VALUE", value_parser = parse_setting)]
     set: Vec<(String, String)>,
     /// Random seed. Defaults to the link's seed, or 1.
     #[arg(long, value_name = "N", value_parser = seed, allow_negative_numbers = true)]
@@ -286,7 +286,7 @@ pub(crate) struct Claims {
     #[arg(value_name = "LAB")]
     pub(crate) sources: Vec<String>,
     /// Tests seeds 1 to N. Defaults to each claim's own seed count. A block starts at its own `seed`, and defaults to 5 seeds.
-    #[arg(long, value_name = "N", value_parser = seeds, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_seed_count, allow_negative_numbers = true)]
     pub(crate) seeds: Option<u32>,
     /// Prints JSON.
     #[arg(long)]
@@ -315,7 +315,7 @@ Examples:
   netsplit open 'https://example.org/netsplit/?lab=start&rate=400/s' > mine.json
   netsplit open start                            use a lab as a template for your own scenario")]
 pub(crate) struct Open {
-    #[arg(value_name = "LINK", help = SOURCES)]
+    #[arg(value_name = "LINK", help = SOURCE_HELP)]
     pub(crate) source: String,
 }
 
@@ -331,7 +331,7 @@ pub(crate) struct Open {
 A comment beside each exported value names the call policy that it comes from. A header lists the differences between the product and the simulation.
 For gRPC, the comments and the header go to standard error, because JSON has no comments.")]
 pub(crate) struct Export {
-    #[arg(value_name = "LAB|FILE|LINK|-", help = SOURCES)]
+    #[arg(value_name = "LAB|FILE|LINK|-", help = SOURCE_HELP)]
     pub(crate) source: String,
     /// Target product: envoy, istio, grpc, resilience4j or polly.
     #[arg(long = "as", value_name = "PRODUCT")]
@@ -388,7 +388,7 @@ pub(crate) struct Digest {
     #[arg(value_name = "LAB")]
     pub(crate) source: Option<String>,
     /// Runs seeds 1 to N.
-    #[arg(long, value_name = "N", value_parser = seeds, allow_negative_numbers = true, default_value = "1")]
+    #[arg(long, value_name = "N", value_parser = parse_seed_count, allow_negative_numbers = true, default_value = "1")]
     pub(crate) seeds: u32,
     /// Prints JSON.
     #[arg(long)]
@@ -405,7 +405,7 @@ impl Selection {
         apply_step_view(&mut link);
         products::apply_settings(&mut link.document, &self.set)?;
         link.seed = self.seed.unwrap_or(link.seed);
-        embedded::with(|streams| streams.captured.selected = Some(link.clone()));
+        embedded::with_streams(|streams| streams.captured_output.selected = Some(link.clone()));
         Ok(link)
     }
 }
@@ -419,7 +419,7 @@ fn apply_step_view(link: &mut Link) {
     }
 }
 
-fn setting(text: &str) -> Result<(String, String), String> {
+fn parse_setting(text: &str) -> Result<(String, String), String> {
     match text.split_once('=') {
         Some((name, value)) if !name.trim().is_empty() => {
             Ok((name.trim().to_owned(), value.to_owned()))
@@ -438,7 +438,7 @@ fn request(text: &str) -> Result<u32, String> {
         .map_err(|_| "expected a request number, starting at 0".to_owned())
 }
 
-fn seeds(text: &str) -> Result<u32, String> {
+fn parse_seed_count(text: &str) -> Result<u32, String> {
     const MAX: u32 = 10_000;
     let number = text
         .parse()
@@ -499,7 +499,7 @@ mod tests {
 
     #[test]
     fn the_clap_definition_is_valid() {
-        Arguments::program().debug_assert();
+        Arguments::clap_command().debug_assert();
     }
 
     #[test]

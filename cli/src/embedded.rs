@@ -15,14 +15,14 @@ use crate::arguments::{self, Arguments};
 use crate::{commands, output, source};
 
 thread_local! {
-    static CURRENT_STREAMS: RefCell<Option<Streams>> = const { RefCell::new(None) };
+    static CURRENT_STREAMS: RefCell<Option<InMemoryStreams>> = const { RefCell::new(None) };
 }
 
 /// The replacement for the standard streams and for Ctrl-C.
-pub(crate) struct Streams {
+pub(crate) struct InMemoryStreams {
     /// The contents of each `-` argument, in the order in which the command reads them.
     pub(crate) inputs: VecDeque<Vec<u8>>,
-    pub(crate) captured: Captured,
+    pub(crate) captured_output: Captured,
     pub(crate) interrupt: Interrupt,
 }
 
@@ -53,7 +53,7 @@ impl Interrupt {
     }
 
     /// Unwinds without a panic message if the command must stop.
-    pub(crate) fn check(&self) {
+    pub(crate) fn unwind_if_interrupted(&self) {
         if self.0.load(Ordering::Relaxed) {
             panic::resume_unwind(Box::new("interrupted"));
         }
@@ -69,25 +69,27 @@ pub fn invoke(
     inputs: Vec<Vec<u8>>,
     interrupt: Interrupt,
 ) -> Result<Captured, String> {
-    let words = std::iter::once("netsplit").chain(words.iter().map(String::as_str));
-    let parsed_args = Arguments::read(words)
+    let command_line = std::iter::once("netsplit").chain(words.iter().map(String::as_str));
+    let parsed_args = Arguments::parse_command_line(command_line)
         .map_err(|error| output::format_issues(&arguments::usage_error(&error)))?;
-    CURRENT_STREAMS.set(Some(Streams {
+    CURRENT_STREAMS.set(Some(InMemoryStreams {
         inputs: inputs.into(),
-        captured: Captured::default(),
+        captured_output: Captured::default(),
         interrupt,
     }));
     let result = commands::execute(&parsed_args.command);
-    let captured = CURRENT_STREAMS.take().map(|streams| streams.captured);
+    let captured = CURRENT_STREAMS
+        .take()
+        .map(|streams| streams.captured_output);
     let outcome = result.map_err(|issues| output::format_issues(&source::positioned(issues)))?;
     Ok(Captured {
         code: crate::exit_code(outcome),
-        files: source::take_files(),
+        files: source::take_loaded_files(),
         ..captured.unwrap_or_default()
     })
 }
 
 /// Applies a function to the in-memory streams of this thread's command. Returns `None` if the command is not embedded.
-pub(crate) fn with<T>(access: impl FnOnce(&mut Streams) -> T) -> Option<T> {
+pub(crate) fn with_streams<T>(access: impl FnOnce(&mut InMemoryStreams) -> T) -> Option<T> {
     CURRENT_STREAMS.with_borrow_mut(|streams| streams.as_mut().map(access))
 }

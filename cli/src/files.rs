@@ -16,10 +16,13 @@ const MAX_SYMLINKS: usize = 40;
 ///
 /// # Errors
 /// If an output is the scenario file, or two outputs are the same file.
-pub(crate) fn check(scenario: &str, outputs: &[(&str, Option<&Path>)]) -> Result<(), Issues> {
+pub(crate) fn check_outputs(
+    scenario: &str,
+    outputs: &[(&str, Option<&Path>)],
+) -> Result<(), Issues> {
     let input_id = match scenario {
-        "-" if embedded::with(|_| ()).is_none() => Handle::stdin().ok(),
-        _ if source::is_file(scenario) => identity(Path::new(scenario)),
+        "-" if embedded::with_streams(|_| ()).is_none() => Handle::stdin().ok(),
+        _ if source::is_file(scenario) => file_identity(Path::new(scenario)),
         _ => None,
     };
     let mut seen_outputs = Vec::new();
@@ -28,16 +31,16 @@ pub(crate) fn check(scenario: &str, outputs: &[(&str, Option<&Path>)]) -> Result
         .filter_map(|(flag, file)| Some((flag, (*file)?)))
     {
         let conflict_error = |conflict: &str| {
-            Err(issue(
+            Err(file_error(
                 file,
                 format!("{flag} would overwrite {conflict}; choose another file"),
             ))
         };
-        let file_id = identity(file);
+        let file_id = file_identity(file);
         if file_id.is_some() && file_id == input_id {
             return conflict_error("the input scenario");
         }
-        let Ok(Destination::File(path)) = destination(file) else {
+        let Ok(Destination::File(path)) = resolve_destination(file) else {
             continue;
         };
         let duplicate = seen_outputs
@@ -56,15 +59,15 @@ pub(crate) fn check(scenario: &str, outputs: &[(&str, Option<&Path>)]) -> Result
 /// # Errors
 /// If the output cannot be written.
 pub(crate) fn write(file: &Path, text: &str) -> Result<(), Issues> {
-    let result = destination(file).and_then(|destination| match destination {
+    let result = resolve_destination(file).and_then(|destination| match destination {
         Destination::Standard(stream) => stream.as_file().write_all(text.as_bytes()),
         Destination::Stream => File::options()
             .append(true)
             .open(file)?
             .write_all(text.as_bytes()),
-        Destination::File(path) => replace(&path, text),
+        Destination::File(path) => replace_file(&path, text),
     });
-    result.map_err(|cause| issue(file, format!("cannot write this file: {cause}")))
+    result.map_err(|cause| file_error(file, format!("cannot write this file: {cause}")))
 }
 
 enum Destination {
@@ -76,11 +79,11 @@ enum Destination {
     File(PathBuf),
 }
 
-fn destination(file: &Path) -> io::Result<Destination> {
+fn resolve_destination(file: &Path) -> io::Result<Destination> {
     if fs::metadata(file).is_ok_and(|metadata| !metadata.is_file()) {
         return Ok(Destination::Stream);
     }
-    let file_id = identity(file);
+    let file_id = file_identity(file);
     let mut std_streams = [Handle::stdout(), Handle::stderr()].into_iter().flatten();
     if let Some(stream) = std_streams.find(|stream| Some(stream) == file_id.as_ref()) {
         return Ok(Destination::Standard(stream));
@@ -109,11 +112,11 @@ fn destination(file: &Path) -> io::Result<Destination> {
 
 /// Returns a handle that identifies a regular file regardless of its path. Returns `None` for other file types, because opening a named pipe would
 /// block.
-fn identity(file: &Path) -> Option<Handle> {
+fn file_identity(file: &Path) -> Option<Handle> {
     file.is_file().then(|| Handle::from_path(file).ok())?
 }
 
-fn replace(path: &Path, text: &str) -> io::Result<()> {
+fn replace_file(path: &Path, text: &str) -> io::Result<()> {
     // Open the file for writing first, to reject a read-only file that a rename would replace.
     let old_metadata = match File::options().write(true).open(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => None,
@@ -130,7 +133,7 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
                         | ErrorKind::ResourceBusy
                 ) =>
         {
-            output::note(&format!(
+            output::print_note(&format!(
                 "{} cannot be replaced ({}), so it is overwritten in place. A failed write leaves it incomplete.",
                 path.display(),
                 error.kind()
@@ -144,10 +147,10 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
 fn write_and_rename(path: &Path, text: &str, old_metadata: Option<&Metadata>) -> io::Result<()> {
     let folder = path.parent().ok_or(ErrorKind::NotFound)?;
     // `create_new` gives the usual permissions of a new file, whereas `tempfile` restricts them by default.
-    let temporary = tempfile::Builder::new()
+    let temp_file = tempfile::Builder::new()
         .prefix(".netsplit-")
         .make_in(folder, |path| File::create_new(path))?;
-    let mut file = temporary.as_file();
+    let mut file = temp_file.as_file();
     if let Some(metadata) = old_metadata {
         #[cfg(unix)]
         {
@@ -160,11 +163,11 @@ fn write_and_rename(path: &Path, text: &str, old_metadata: Option<&Metadata>) ->
     }
     file.write_all(text.as_bytes())?;
     file.sync_all()?;
-    temporary.persist(path)?;
+    temp_file.persist(path)?;
     Ok(())
 }
 
-fn issue(file: &Path, problem: String) -> Issues {
+fn file_error(file: &Path, problem: String) -> Issues {
     let path = file.display().to_string();
     Issue { path, problem }.into()
 }

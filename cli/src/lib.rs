@@ -30,7 +30,7 @@ const EXIT_INCONCLUSIVE: u8 = 3;
 
 /// Runs the command line of this process.
 pub fn main() -> ExitCode {
-    let arguments = match Arguments::read(std::env::args_os()) {
+    let arguments = match Arguments::parse_command_line(std::env::args_os()) {
         Ok(arguments) => arguments,
         Err(error) => return arguments::handle_parse_error(&error),
     };

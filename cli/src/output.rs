@@ -15,14 +15,14 @@ use crate::embedded;
 /// # Errors
 /// If the output cannot be written, such as to a full disk.
 pub(crate) fn print(text: &str) -> Result<bool, Issues> {
-    if embedded::with(|streams| streams.captured.output.push_str(text)).is_some() {
+    if embedded::with_streams(|streams| streams.captured_output.output.push_str(text)).is_some() {
         return Ok(true);
     }
     let mut out = io::stdout().lock();
     match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
         Ok(()) => Ok(true),
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(false),
-        Err(error) => Err(write_error(&error.to_string())),
+        Err(error) => Err(output_error(&error.to_string())),
     }
 }
 
@@ -32,7 +32,7 @@ pub(crate) fn print(text: &str) -> Result<bool, Issues> {
 /// If the output cannot be written.
 pub(crate) fn print_json(value: &impl Serialize) -> Result<bool, Issues> {
     let text =
-        serde_json::to_string_pretty(value).map_err(|error| write_error(&error.to_string()))?;
+        serde_json::to_string_pretty(value).map_err(|error| output_error(&error.to_string()))?;
     print(&(escape_json(&text) + "\n"))
 }
 
@@ -46,7 +46,7 @@ pub(crate) fn print_edited(original: Option<&str>, edited: &Document) -> Result<
         Some(Ok(text)) if is_yaml(&text) && !io::stdout().is_terminal() => print(&text),
         Some(Ok(text)) => print(&escape_json(&text)),
         Some(Err(_)) => {
-            note(
+            print_note(
                 "The scenario's text cannot be edited in place, so it is printed as JSON, without its comments.",
             );
             print_json(edited.value())
@@ -65,28 +65,33 @@ pub(crate) fn escape_json(json: &str) -> String {
     json.chars().map(escape).collect()
 }
 
-fn write_error(reason: &str) -> Issues {
+fn output_error(reason: &str) -> Issues {
     Issue::whole(format!("cannot write the output: {reason}")).into()
 }
 
 /// Prints issues on standard error, one per line.
 pub(crate) fn print_issues(issues: &Issues) {
-    note(&format_issues(issues));
+    print_note(&format_issues(issues));
 }
 
 /// The text that [`print_issues`] prints.
 pub(crate) fn format_issues(issues: &Issues) -> String {
-    let lines = issues.0.iter().map(|issue| one_line(&issue.to_string()));
+    let lines = issues
+        .0
+        .iter()
+        .map(|issue| sanitize_line(&issue.to_string()));
     lines.collect::<Vec<_>>().join("\n")
 }
 
 /// The advice that is printed for a truncated run.
-pub(crate) const RAISE_LIMITS: &str =
+pub(crate) const RAISE_LIMITS_ADVICE: &str =
     "Raise --max-memory or --max-events, or shorten the scenario's `duration`.";
 
 /// Prints a note on standard error.
-pub(crate) fn note(text: &str) {
-    if embedded::with(|streams| streams.captured.notes.push(sanitize(text))).is_some() {
+pub(crate) fn print_note(text: &str) {
+    if embedded::with_streams(|streams| streams.captured_output.notes.push(sanitize(text)))
+        .is_some()
+    {
         return;
     }
     // A failure to write to standard error cannot be reported.
@@ -102,7 +107,7 @@ pub(crate) fn sanitize(text: &str) -> String {
 }
 
 /// Like [`sanitize`], but also replaces line breaks. Used for titles and names.
-pub(crate) fn one_line(text: &str) -> String {
+pub(crate) fn sanitize_line(text: &str) -> String {
     sanitize(text).replace('\n', "\u{fffd}")
 }
 
@@ -126,9 +131,9 @@ mod tests {
         let title = "a\u{1b}[2J\nb\u{202e}c\u{2066}\u{200f}\u{2028}\u{85}\u{7f}";
         let expected = format!("a{0}[2J\nb{0}c{0}{0}{0}{0}{0}", '\u{fffd}');
         assert_eq!(sanitize(title), expected);
-        assert_eq!(one_line(title), expected.replace('\n', "\u{fffd}"));
+        assert_eq!(sanitize_line(title), expected.replace('\n', "\u{fffd}"));
         assert_eq!(
-            one_line("caf\u{e9} \u{5e9}\u{5dc}"),
+            sanitize_line("caf\u{e9} \u{5e9}\u{5dc}"),
             "caf\u{e9} \u{5e9}\u{5dc}"
         );
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::embedded::{self, Interrupt};
-use crate::output::one_line;
+use crate::output::sanitize_line;
 
 /// Interval between redraws while no step completes.
 const REDRAW_INTERVAL: Duration = Duration::from_millis(100);
@@ -28,7 +28,7 @@ impl Progress {
     }
 
     /// A percentage bar, updated with [`Self::set_fraction`].
-    pub(crate) fn percent(message: &str) -> Self {
+    pub(crate) fn percent_bar(message: &str) -> Self {
         let template = "{msg} [{wide_bar}] {percent}%, {eta} left";
         Self::start(message, Some(PERCENT_BAR_LENGTH), template)
     }
@@ -44,8 +44,8 @@ impl Progress {
         Self::start(message, None, SPINNER_TEMPLATE)
     }
 
-    /// A spinner that counts the bytes of [`Self::read`].
-    pub(crate) fn bytes(message: &str) -> Self {
+    /// A spinner that counts the bytes of [`Self::wrap_reader`].
+    pub(crate) fn byte_counter(message: &str) -> Self {
         Self::start(
             message,
             None,
@@ -54,20 +54,23 @@ impl Progress {
     }
 
     fn start(message: &str, steps: Option<u64>, template: &str) -> Self {
-        let interrupt = embedded::with(|streams| streams.interrupt.clone());
+        let interrupt = embedded::with_streams(|streams| streams.interrupt.clone());
         if interrupt.is_some() || !io::stderr().is_terminal() {
             return Self(ProgressBar::hidden(), interrupt.unwrap_or_default());
         }
         let bar = steps.map_or_else(ProgressBar::no_length, ProgressBar::new);
-        let progress = Self(bar.with_style(style(template)), Interrupt::default());
+        let progress = Self(
+            bar.with_style(progress_style(template)),
+            Interrupt::default(),
+        );
         progress.set_message(message);
         progress.0.enable_steady_tick(REDRAW_INTERVAL);
         progress
     }
 
     pub(crate) fn set_message(&self, message: &str) {
-        self.1.check();
-        self.0.set_message(one_line(message));
+        self.1.unwind_if_interrupted();
+        self.0.set_message(sanitize_line(message));
     }
 
     /// Sets the total number of steps.
@@ -77,36 +80,36 @@ impl Progress {
 
     /// Sets the number of completed steps.
     pub(crate) fn set_position(&self, steps: usize) {
-        self.1.check();
+        self.1.unwind_if_interrupted();
         self.0.set_position(steps as u64);
     }
 
-    /// Sets the completed fraction of a [`Self::percent`] bar, from 0 to 1.
+    /// Sets the completed fraction of a [`Self::percent_bar`] bar, from 0 to 1.
     pub(crate) fn set_fraction(&self, fraction: f64) {
         self.set_position((fraction * PERCENT_BAR_LENGTH as f64) as usize);
     }
 
     /// Turns a bar into a spinner, for a phase of unknown length.
-    pub(crate) fn spin(&self, message: &str) {
-        self.0.set_style(style(SPINNER_TEMPLATE));
+    pub(crate) fn switch_to_spinner(&self, message: &str) {
+        self.0.set_style(progress_style(SPINNER_TEMPLATE));
         self.set_message(message);
     }
 
     /// Does one step and counts it.
-    pub(crate) fn step<T>(&self, work: impl FnOnce() -> T) -> T {
-        self.1.check();
+    pub(crate) fn run_step<T>(&self, work: impl FnOnce() -> T) -> T {
+        self.1.unwind_if_interrupted();
         let result = work();
         self.0.inc(1);
         result
     }
 
     /// Counts each byte that is read from an input as a step.
-    pub(crate) fn read(&self, input: impl Read) -> impl Read {
-        Interruptible(self.0.wrap_read(input), self.1.clone())
+    pub(crate) fn wrap_reader(&self, input: impl Read) -> impl Read {
+        InterruptibleReader(self.0.wrap_read(input), self.1.clone())
     }
 
     /// Does the remaining work, then erases the bar.
-    pub(crate) fn during<T>(self, work: impl FnOnce() -> T) -> T {
+    pub(crate) fn finish_after<T>(self, work: impl FnOnce() -> T) -> T {
         let result = work();
         self.clear();
         result
@@ -118,14 +121,14 @@ impl Progress {
     }
 
     /// Prints an interim result above the bar, if the bar is drawn.
-    pub(crate) fn announce(&self, line: &str) {
-        self.0.println(crate::output::one_line(line));
+    pub(crate) fn print_above_bar(&self, line: &str) {
+        self.0.println(crate::output::sanitize_line(line));
     }
 
     /// Prints a line on standard error if the bar is hidden. Does nothing in an embedded command.
-    pub(crate) fn log(&self, line: &str) {
-        if self.0.is_hidden() && embedded::with(|_| ()).is_none() {
-            crate::output::note(line);
+    pub(crate) fn log_if_hidden(&self, line: &str) {
+        if self.0.is_hidden() && embedded::with_streams(|_| ()).is_none() {
+            crate::output::print_note(line);
         }
     }
 
@@ -138,11 +141,11 @@ impl Progress {
     }
 }
 
-struct Interruptible<R>(R, Interrupt);
+struct InterruptibleReader<R>(R, Interrupt);
 
-impl<R: Read> Read for Interruptible<R> {
+impl<R: Read> Read for InterruptibleReader<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.1.check();
+        self.1.unwind_if_interrupted();
         self.0.read(buffer)
     }
 }
@@ -153,7 +156,7 @@ impl Drop for Progress {
     }
 }
 
-fn style(template: &str) -> ProgressStyle {
+fn progress_style(template: &str) -> ProgressStyle {
     ProgressStyle::with_template(template)
         .expect("the templates of this module are valid")
         .progress_chars("=> ")

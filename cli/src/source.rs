@@ -14,7 +14,7 @@ use netsplit_core::{experiment, history};
 use crate::{embedded, output};
 
 /// The input size limit, which rejects a huge file given by mistake before it exhausts memory.
-const MAX_BYTES: usize = 2_000_000;
+const MAX_INPUT_BYTES: usize = 2_000_000;
 
 /// The byte order mark.
 pub(crate) const BYTE_ORDER_MARK: &str = "\u{feff}";
@@ -39,18 +39,18 @@ pub(crate) fn open(source: &str) -> Result<Link, Issues> {
 /// Those of [`open`].
 pub(crate) fn open_with_text(source: &str) -> Result<(Link, Option<String>), Issues> {
     let contents = (source == "-" || is_file(source))
-        .then(|| contents(source))
+        .then(|| read_source(source))
         .transpose()?;
     let mut link = match &contents {
-        Some(contents) => document(name(source), &contents.text)?,
+        Some(contents) => parse_scenario(display_name(source), &contents.text)?,
         None if presets::find(source).is_some() => Link::open(&format!("lab={source}"), ""),
         None => Link::follow(source)?,
     };
     link.document = link.document.with_limits(crate::arguments::run_limits());
     for notice in link.notices() {
-        output::note(&notice);
+        output::print_note(&notice);
     }
-    Ok((link, contents.map(|contents| contents.original())))
+    Ok((link, contents.map(|contents| contents.original_text())))
 }
 
 /// True if a scenario argument names a file, rather than a lab, a link or standard input.
@@ -62,7 +62,7 @@ pub(crate) fn is_file(source: &str) -> bool {
 ///
 /// # Errors
 /// If the scenario cannot be read.
-pub(crate) fn open_or_all(text: Option<&str>) -> Result<Vec<(String, Link)>, Issues> {
+pub(crate) fn open_or_all_labs(text: Option<&str>) -> Result<Vec<(String, Link)>, Issues> {
     let open_named = |text: &str| {
         let link = open(text)?;
         let name = link.lab.clone().unwrap_or_else(|| text.to_owned());
@@ -81,11 +81,11 @@ pub(crate) fn open_or_all(text: Option<&str>) -> Result<Vec<(String, Link)>, Iss
 ///
 /// # Errors
 /// If it cannot be opened.
-pub(crate) fn stream(source: &str) -> Result<Box<dyn Read>, Issues> {
+pub(crate) fn open_stream(source: &str) -> Result<Box<dyn Read>, Issues> {
     if source == "-" {
         return Ok(standard_input());
     }
-    let file = open_file(source).map_err(|problem| issue(source, &file_error(problem)))?;
+    let file = open_file(source).map_err(|problem| source_error(source, &file_error(problem)))?;
     Ok(Box::new(file))
 }
 
@@ -93,37 +93,37 @@ pub(crate) fn stream(source: &str) -> Result<Box<dyn Read>, Issues> {
 ///
 /// # Errors
 /// If the source cannot be read, or is too large.
-pub(crate) fn history(source: &str) -> Result<Vec<u8>, Issues> {
+pub(crate) fn read_history(source: &str) -> Result<Vec<u8>, Issues> {
     let bytes = if source == "-" {
         read_bytes(standard_input(), history::LARGEST)
     } else {
         open_file(source).and_then(|file| read_bytes(file, history::LARGEST))
     };
-    bytes.map_err(|problem| issue(name(source), &file_error(problem)))
+    bytes.map_err(|problem| source_error(display_name(source), &file_error(problem)))
 }
 
 /// Reads text from a file or standard input.
 ///
 /// # Errors
 /// If the source cannot be read.
-pub(crate) fn text(source: &str) -> Result<String, Issues> {
-    contents(source).map(|contents| contents.text)
+pub(crate) fn read_text(source: &str) -> Result<String, Issues> {
+    read_source(source).map(|contents| contents.text)
 }
 
 /// Reads text from a file. Here `-` does not mean standard input.
 ///
 /// # Errors
 /// If the source cannot be read.
-pub(crate) fn file_text(path: &str) -> Result<String, Issues> {
+pub(crate) fn read_file_text(path: &str) -> Result<String, Issues> {
     let file =
         open_file(path).map_err(|problem| error_message(problem, "file not found".to_owned()));
-    let text = file.and_then(read).map(|contents| contents.text);
-    text.map_err(|problem| issue(path, &problem))
+    let text = file.and_then(read_and_decode).map(|contents| contents.text);
+    text.map_err(|problem| source_error(path, &problem))
 }
 
 /// Decoded text, with the details needed to restore its original form.
 #[derive(Debug)]
-struct Contents {
+struct DecodedText {
     /// The text, with LF line breaks and without a byte order mark.
     text: String,
     has_crlf: bool,
@@ -131,46 +131,46 @@ struct Contents {
     has_mark: bool,
 }
 
-impl Contents {
-    fn original(&self) -> String {
+impl DecodedText {
+    fn original_text(&self) -> String {
         let mark = if self.has_mark { BYTE_ORDER_MARK } else { "" };
         let newline = if self.has_crlf { "\r\n" } else { "\n" };
         mark.to_owned() + &self.text.replace('\n', newline)
     }
 }
 
-fn contents(source: &str) -> Result<Contents, Issues> {
+fn read_source(source: &str) -> Result<DecodedText, Issues> {
     let result = if source == "-" {
-        read(standard_input())
+        read_and_decode(standard_input())
     } else {
         read_file(source)
     };
-    result.map_err(|problem| issue(name(source), &problem))
+    result.map_err(|problem| source_error(display_name(source), &problem))
 }
 
 /// Standard input, or the next input of an embedded command.
 fn standard_input() -> Box<dyn Read> {
-    match embedded::with(|streams| streams.inputs.pop_front()) {
+    match embedded::with_streams(|streams| streams.inputs.pop_front()) {
         Some(input) => Box::new(io::Cursor::new(input.unwrap_or_default())),
         None => Box::new(io::stdin().lock()),
     }
 }
 
 /// Name of a source, for messages.
-pub(crate) fn name(source: &str) -> &str {
+pub(crate) fn display_name(source: &str) -> &str {
     match source {
-        "-" => embedded::with(|_| "input").unwrap_or("standard input"),
+        "-" => embedded::with_streams(|_| "input").unwrap_or("standard input"),
         _ => source,
     }
 }
 
 /// Parses scenario text into a link that has no lab and no settings.
-fn document(name: &str, text: &str) -> Result<Link, Issues> {
+fn parse_scenario(name: &str, text: &str) -> Result<Link, Issues> {
     if text.trim().is_empty() {
         let problem = "expected a scenario in YAML or JSON, found empty input; note that `> FILE` empties a file before it is read";
-        return Err(issue(name, problem));
+        return Err(source_error(name, problem));
     }
-    let text = scenario_json(text).map_err(|refusal| issue(name, &refusal.problem))?;
+    let text = scenario_json(text).map_err(|refusal| source_error(name, &refusal.problem))?;
     let document = Document::parse(&text);
     SCENARIO_FILES.with_borrow_mut(|files| files.push(text));
     Ok(Link::to(
@@ -180,7 +180,7 @@ fn document(name: &str, text: &str) -> Result<Link, Issues> {
 
 /// Adds the line and column to each issue that originates in a scenario file. Issues caused by `--set` get no position.
 pub(crate) fn positioned(mut issues: Issues) -> Issues {
-    for text in take_files() {
+    for text in take_loaded_files() {
         let plan_result = Document::parse(&text).and_then(|document| experiment::plan(&document));
         let Err(file_issues) = plan_result else {
             continue;
@@ -196,7 +196,7 @@ pub(crate) fn positioned(mut issues: Issues) -> Issues {
 }
 
 /// Removes and returns the JSON of each scenario file that was read.
-pub(crate) fn take_files() -> Vec<String> {
+pub(crate) fn take_loaded_files() -> Vec<String> {
     SCENARIO_FILES.take()
 }
 
@@ -222,9 +222,9 @@ impl From<io::Error> for ReadError {
     }
 }
 
-fn read_file(name: &str) -> Result<Contents, String> {
+fn read_file(name: &str) -> Result<DecodedText, String> {
     let file = open_file(name).map_err(scenario_error)?;
-    read(file)
+    read_and_decode(file)
 }
 
 fn open_file(name: &str) -> Result<File, ReadError> {
@@ -238,10 +238,10 @@ fn open_file(name: &str) -> Result<File, ReadError> {
 
 /// The error message for an unreadable scenario.
 fn scenario_error(problem: ReadError) -> String {
-    let labs: Vec<_> = presets::all().iter().map(|preset| preset.id).collect();
+    let lab_ids: Vec<_> = presets::all().iter().map(|preset| preset.id).collect();
     let not_found_message = format!(
         "no lab or file with this name exists; give a lab, a file, a link, or - for standard input. The labs are {}",
-        labs.join(", ")
+        lab_ids.join(", ")
     );
     error_message(problem, not_found_message)
 }
@@ -261,9 +261,9 @@ fn error_message(problem: ReadError, not_found_message: String) -> String {
     }
 }
 
-fn read(input: impl Read) -> Result<Contents, String> {
-    let bytes = read_bytes(input, MAX_BYTES).map_err(scenario_error)?;
-    Ok(Contents {
+fn read_and_decode(input: impl Read) -> Result<DecodedText, String> {
+    let bytes = read_bytes(input, MAX_INPUT_BYTES).map_err(scenario_error)?;
+    Ok(DecodedText {
         text: decode(&bytes).map_err(|refusal| refusal.problem)?,
         has_crlf: bytes.windows(2).any(|pair| pair == b"\r\n"),
         has_mark: bytes.starts_with(BYTE_ORDER_MARK.as_bytes()),
@@ -282,7 +282,7 @@ fn read_bytes(input: impl Read, max_bytes: usize) -> Result<Vec<u8>, ReadError> 
     Ok(bytes)
 }
 
-fn issue(path: &str, problem: &str) -> Issues {
+fn source_error(path: &str, problem: &str) -> Issues {
     Issue {
         path: path.to_owned(),
         problem: problem.to_owned(),
@@ -296,7 +296,7 @@ mod tests {
 
     #[test]
     fn reading_ends_at_the_limit() {
-        let error = read(io::repeat(b' ')).unwrap_err();
+        let error = read_and_decode(io::repeat(b' ')).unwrap_err();
         assert!(error.contains("at most 2000000 bytes"), "{error}");
     }
 }

@@ -20,11 +20,11 @@ pub(crate) fn run_experiment<E: Experiment + Send>(
     let has_panicked = AtomicBool::new(false);
     let worker = || {
         if let Err(cause) = panic::catch_unwind(AssertUnwindSafe(|| {
-            work(&shared_state, &has_panicked, &on_progress);
+            run_worker(&shared_state, &has_panicked, &on_progress);
         })) {
             // Wake the other workers, which may be waiting for this worker's result.
             has_panicked.store(true, Ordering::Relaxed);
-            drop(lock(&shared_state.0));
+            drop(lock_ignoring_poison(&shared_state.0));
             shared_state.1.notify_all();
             panic::resume_unwind(cause);
         }
@@ -55,12 +55,12 @@ pub(crate) fn with_threads<T: Send>(jobs: Option<usize>, work: impl FnOnce() -> 
 }
 
 /// Evaluates trials until the experiment is over or another worker has panicked.
-fn work<E: Experiment + Send>(
+fn run_worker<E: Experiment + Send>(
     (shared, trial_finished): &(Mutex<E>, Condvar),
     has_panicked: &AtomicBool,
     on_progress: &impl Fn(&E),
 ) {
-    let mut experiment = lock(shared);
+    let mut experiment = lock_ignoring_poison(shared);
     while !experiment.is_over() && !has_panicked.load(Ordering::Relaxed) {
         let Some((number, trial)) = experiment.next_trial() else {
             experiment = trial_finished
@@ -70,13 +70,13 @@ fn work<E: Experiment + Send>(
         };
         drop(experiment);
         let result = trial.evaluate();
-        experiment = lock(shared);
+        experiment = lock_ignoring_poison(shared);
         experiment.record(number, result);
         on_progress(&experiment);
         trial_finished.notify_all();
     }
 }
 
-fn lock<E>(mutex: &Mutex<E>) -> MutexGuard<'_, E> {
+fn lock_ignoring_poison<E>(mutex: &Mutex<E>) -> MutexGuard<'_, E> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

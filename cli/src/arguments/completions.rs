@@ -5,7 +5,7 @@ use clap::{Arg, Args, Command};
 use clap_complete::Shell;
 use netsplit_core::presets;
 
-use super::{Arguments, SOURCES};
+use super::{Arguments, SOURCE_HELP};
 
 /// Prints a shell completion script.
 #[derive(Args)]
@@ -26,8 +26,8 @@ pub(crate) struct Completions {
 
 impl Completions {
     /// The command definition from which the completion script is generated.
-    pub(crate) fn program(&self) -> Command {
-        let program = Arguments::program();
+    pub(crate) fn clap_command(&self) -> Command {
+        let program = Arguments::clap_command();
         // Offer lab ids only in Bash: no other shell falls back to file names when no listed value matches.
         if self.shell == Shell::Bash {
             program.mut_subcommands(|command| command.mut_args(with_lab_ids))
@@ -43,7 +43,7 @@ fn with_lab_ids(argument: Arg) -> Arg {
     let is_scenario = value_names.iter().any(|name| name.starts_with("LAB"))
         || argument
             .get_help()
-            .is_some_and(|help| help.to_string().ends_with(SOURCES));
+            .is_some_and(|help| help.to_string().ends_with(SOURCE_HELP));
     if !is_scenario || !argument.is_positional() {
         return argument;
     }

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use clap::Command;
 
 /// The help headings and their commands, in display order.
-const GROUPS: [(&str, &[&str]); 7] = [
+const COMMAND_GROUPS: [(&str, &[&str]); 7] = [
     ("Start a design", &["labs", "new", "guide", "schema"]),
     ("Run and explain", &["run", "why", "claims", "digest"]),
     ("Compare and size", &["compare", "sweep", "optimize"]),
@@ -22,15 +22,15 @@ const GROUPS: [(&str, &[&str]); 7] = [
 ];
 
 /// Replaces the flat command list in the program's help with the groups.
-pub(super) fn declare(program: Command) -> Command {
+pub(super) fn with_grouped_help(program: Command) -> Command {
     let styles = program.get_styles();
     let (header, literal) = (styles.get_header(), styles.get_literal());
     let name_lengths = program
         .get_subcommands()
         .map(|command| command.get_name().len());
-    let width = name_lengths.max().unwrap_or_default();
+    let name_width = name_lengths.max().unwrap_or_default();
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
-    for (heading, names) in GROUPS {
+    for (heading, names) in COMMAND_GROUPS {
         let _ = writeln!(template, "\n{header}{heading}:{header:#}");
         for command in names
             .iter()
@@ -38,7 +38,10 @@ pub(super) fn declare(program: Command) -> Command {
         {
             let name = command.get_name();
             let about = command.get_about().unwrap_or_default().ansi();
-            let _ = writeln!(template, "  {literal}{name:width$}{literal:#}  {about}");
+            let _ = writeln!(
+                template,
+                "  {literal}{name:name_width$}{literal:#}  {about}"
+            );
         }
     }
     template.push_str("\n`netsplit help COMMAND` lists a command's options and examples.\n");
@@ -56,9 +59,9 @@ mod tests {
 
     #[test]
     fn every_command_is_in_exactly_one_group() {
-        let program = Arguments::program();
+        let program = Arguments::clap_command();
         let mut declared_names: Vec<_> = program.get_subcommands().map(Command::get_name).collect();
-        let mut grouped_names = GROUPS.map(|(_, names)| names).concat();
+        let mut grouped_names = COMMAND_GROUPS.map(|(_, names)| names).concat();
         declared_names.sort_unstable();
         grouped_names.sort_unstable();
         assert_eq!(grouped_names, declared_names);
@@ -66,10 +69,10 @@ mod tests {
 
     #[test]
     fn short_and_long_help_list_each_command_under_its_heading() {
-        let mut program = Arguments::program();
+        let mut program = Arguments::clap_command();
         for help in [program.render_help(), program.render_long_help()] {
             let help = help.to_string();
-            for (heading, names) in GROUPS {
+            for (heading, names) in COMMAND_GROUPS {
                 let (_, rest) = help.split_once(&format!("\n{heading}:\n")).expect(heading);
                 let rows = rest.lines().take_while(|row| !row.is_empty());
                 let listed_names = rows.filter_map(|row| Some(row.trim().split_once("  ")?.0));

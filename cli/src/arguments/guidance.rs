@@ -3,7 +3,7 @@
 use clap::Args;
 use netsplit_core::guidance::guide::Need;
 
-use super::{SOURCES, setting};
+use super::{SOURCE_HELP, parse_setting};
 
 /// Checks a scenario.
 #[derive(Args)]
@@ -26,10 +26,10 @@ Exit codes: 0 if every setting has an effect, 1 if a setting has no effect, 2 if
 use `netsplit run` to gate a build on SLOs.")]
 #[expect(clippy::struct_excessive_bools, reason = "each is an independent flag")]
 pub(crate) struct Lint {
-    #[arg(value_name = "FILE|-", help = SOURCES)]
+    #[arg(value_name = "FILE|-", help = SOURCE_HELP)]
     pub(crate) source: String,
     /// Sets a control ("rate=400/s") or a parameter by path ("nodes.app.replicas=4"); may be repeated.
-    #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
+    #[arg(long, value_name = "NAME=VALUE", value_parser = parse_setting)]
     pub(crate) set: Vec<(String, String)>,
     /// Explains and measures every finding. By default, one finding stands for three or more of the same rule.
     #[arg(long)]
@@ -60,7 +60,7 @@ Examples:
   netsplit new data=money place=several > mine.json")]
 pub(crate) struct Guide {
     /// Answers to the guide's questions. An unanswered question uses its first option.
-    #[arg(value_name = "QUESTION=ANSWER", value_parser = setting)]
+    #[arg(value_name = "QUESTION=ANSWER", value_parser = parse_setting)]
     pub(crate) answers: Vec<(String, String)>,
     /// Lists the patterns for a need: availability, latency, throughput, consistency or fault-tolerance.
     #[arg(long, value_parser = Need::find, conflicts_with = "answers")]

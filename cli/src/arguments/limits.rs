@@ -45,7 +45,7 @@ struct Limits {
 }
 
 /// Adds the limit flags to every command that runs a simulation.
-pub(super) fn declare(program: Command) -> Command {
+pub(super) fn with_limit_flags(program: Command) -> Command {
     program.mut_subcommands(|command| {
         if SIMULATION_COMMANDS.contains(&command.get_name()) {
             Limits::augment_args(command)
@@ -56,7 +56,7 @@ pub(super) fn declare(program: Command) -> Command {
 }
 
 /// Keeps the parsed flags for [`run_limits`].
-pub(super) fn remember(matches: &ArgMatches) {
+pub(super) fn store_limit_flags(matches: &ArgMatches) {
     let simulation_command = matches
         .subcommand()
         .filter(|(name, _)| SIMULATION_COMMANDS.contains(name));

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use clap::Args;
 use netsplit_core::experiment::optimize::{Axis, Options};
 
-use super::search::jobs;
-use super::{Selection, seeds};
+use super::search::parse_job_count;
+use super::{Selection, parse_seed_count};
 
 /// Finds the cheapest design that meets the SLOs.
 #[derive(Args)]
@@ -34,10 +34,10 @@ pub(crate) struct Optimize {
     #[arg(long, value_name = "NAME=VALUES", value_parser = Axis::parse, required = true)]
     pub(crate) over: Vec<Axis>,
     /// Screens designs on N shared seeds, starting at --seed.
-    #[arg(long, value_name = "N", value_parser = seeds, default_value_t = Options::default().seeds, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_seed_count, default_value_t = Options::default().seeds, allow_negative_numbers = true)]
     seeds: u32,
     /// Confirms the winner on N fresh seeds.
-    #[arg(long, value_name = "N", value_parser = seeds, default_value_t = Options::default().confirmation_seeds, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_seed_count, default_value_t = Options::default().confirmation_seeds, allow_negative_numbers = true)]
     confirm: u32,
     /// Percentage of runs that must pass, on the shared seeds and again on the fresh seeds.
     #[arg(long, value_name = "PERCENT", value_parser = percentage, default_value = "100%")]
@@ -49,7 +49,7 @@ pub(crate) struct Optimize {
     #[arg(long, value_name = "METRIC")]
     latency: Option<String>,
     /// Number of parallel runs. Defaults to one per core.
-    #[arg(long, value_name = "N", value_parser = jobs, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_job_count, allow_negative_numbers = true)]
     pub(crate) jobs: Option<usize>,
     /// Also writes the frontier chart to a file as SVG.
     #[arg(long, value_name = "FILE")]
@@ -73,7 +73,7 @@ impl Optimize {
     }
 
     /// The shell command that runs the scenario with further settings. `None` if an argument cannot be quoted.
-    pub(crate) fn run_command(&self, settings: &[(String, String)]) -> Option<String> {
+    pub(crate) fn shell_command(&self, settings: &[(String, String)]) -> Option<String> {
         let Selection { source, set, seed } = &self.selection;
         let mut words = vec!["netsplit".to_owned(), "run".to_owned(), source.clone()];
         for (name, value) in set.iter().chain(settings) {

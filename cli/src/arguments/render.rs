@@ -74,7 +74,7 @@ pub(crate) struct Render {
 
 impl Render {
     /// Returns the first flag in use that applies only when rendering a single picture.
-    pub(crate) fn picture_flag(&self) -> Option<&'static str> {
+    pub(crate) fn single_picture_flag(&self) -> Option<&'static str> {
         let flags = [
             ("--set", !self.selection.set.is_empty()),
             ("--seed", self.selection.seed.is_some()),

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use netsplit_core::experiment::search::MOST_FAULTS;
 
-use super::{Selection, seeds};
+use super::{Selection, parse_seed_count};
 
 /// Looks for a failure.
 #[derive(Args)]
@@ -35,13 +35,13 @@ pub(crate) struct Search {
     #[arg(long = "for", value_name = "OBJECTIVE|VERDICT")]
     pub(crate) want: Option<String>,
     /// Maximum number of runs, each with its own seed.
-    #[arg(long, alias = "seeds", value_name = "N", value_parser = seeds, default_value = "1000", allow_negative_numbers = true)]
+    #[arg(long, alias = "seeds", value_name = "N", value_parser = parse_seed_count, default_value = "1000", allow_negative_numbers = true)]
     pub(crate) runs: u32,
     /// Number of faults to inject into each run, or a range such as 0..3.
-    #[arg(long, value_name = "N|FROM..TO", value_parser = faults, default_value = "0..3", allow_negative_numbers = true)]
+    #[arg(long, value_name = "N|FROM..TO", value_parser = parse_fault_range, default_value = "0..3", allow_negative_numbers = true)]
     pub(crate) faults: (u32, u32),
     /// Number of parallel runs. Defaults to one per core.
-    #[arg(long, value_name = "N", value_parser = jobs, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_job_count, allow_negative_numbers = true)]
     pub(crate) jobs: Option<usize>,
     /// Writes the failing scenario to a file.
     #[arg(long, value_name = "FILE")]
@@ -76,17 +76,17 @@ pub(crate) struct Inevitable {
     #[arg(long, value_name = "N", value_parser = moments, default_value = "12", allow_negative_numbers = true)]
     pub(crate) moments: u32,
     /// Number of seeds to run from each branch point.
-    #[arg(long, value_name = "N", value_parser = seeds, default_value = "20", allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_seed_count, default_value = "20", allow_negative_numbers = true)]
     pub(crate) lucks: u32,
     /// Number of parallel runs. Defaults to one per core.
-    #[arg(long, value_name = "N", value_parser = jobs, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_job_count, allow_negative_numbers = true)]
     pub(crate) jobs: Option<usize>,
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,
 }
 
-fn faults(text: &str) -> Result<(u32, u32), String> {
+fn parse_fault_range(text: &str) -> Result<(u32, u32), String> {
     let (from, to) = text.split_once("..").unwrap_or((text, text));
     let range = from.parse().ok().zip(to.parse().ok());
     let range = range.filter(|(from, to)| from <= to && *to <= MOST_FAULTS);
@@ -95,7 +95,7 @@ fn faults(text: &str) -> Result<(u32, u32), String> {
     })
 }
 
-pub(super) fn jobs(text: &str) -> Result<usize, String> {
+pub(super) fn parse_job_count(text: &str) -> Result<usize, String> {
     const MAX: usize = 1000;
     let number = text.parse().ok();
     let number = number.filter(|number| (1..=MAX).contains(number));
@@ -115,11 +115,13 @@ mod tests {
 
     #[test]
     fn faults_are_a_number_or_a_range() {
-        assert_eq!(faults("2"), Ok((2, 2)));
-        assert_eq!(faults("0..3"), Ok((0, 3)));
+        assert_eq!(parse_fault_range("2"), Ok((2, 2)));
+        assert_eq!(parse_fault_range("0..3"), Ok((0, 3)));
         for invalid_input in ["3..1", "0..21", "-1", "a..b", "..", ""] {
             assert!(
-                faults(invalid_input).unwrap_err().starts_with("expected "),
+                parse_fault_range(invalid_input)
+                    .unwrap_err()
+                    .starts_with("expected "),
                 "{invalid_input}"
             );
         }

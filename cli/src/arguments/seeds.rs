@@ -5,8 +5,8 @@ use std::ops::Range;
 use clap::{Args, ValueEnum};
 use netsplit_core::experiment::space::Axis;
 
-use super::search::jobs;
-use super::{SOURCES, Selection, seeds, setting};
+use super::search::parse_job_count;
+use super::{SOURCE_HELP, Selection, parse_seed_count, parse_setting};
 
 /// Compares two designs.
 #[derive(Args)]
@@ -24,16 +24,16 @@ pub(crate) struct Compare {
     /// Design A.
     #[command(flatten)]
     pub(crate) selection: Selection,
-    #[arg(value_name = "OTHER", help = format!("Design B, if it is another scenario. {SOURCES}"))]
+    #[arg(value_name = "OTHER", help = format!("Design B, if it is another scenario. {SOURCE_HELP}"))]
     pub(crate) other: Option<String>,
     /// Changes a control or parameter in design B only, with the syntax of --set; may be repeated.
-    #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
+    #[arg(long, value_name = "NAME=VALUE", value_parser = parse_setting)]
     pub(crate) with: Vec<(String, String)>,
     /// Runs seeds 1 to N.
-    #[arg(long, value_name = "N", value_parser = seeds, default_value = "30", allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_seed_count, default_value = "30", allow_negative_numbers = true)]
     pub(crate) seeds: u32,
     /// Number of parallel runs. Defaults to one per core.
-    #[arg(long, value_name = "N", value_parser = jobs, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_job_count, allow_negative_numbers = true)]
     pub(crate) jobs: Option<usize>,
     /// Prints JSON.
     #[arg(long)]
@@ -60,19 +60,19 @@ pub(crate) struct Sweep {
     #[arg(long, value_name = "NAME=VALUES", value_parser = Axis::parse_sampled, required = true)]
     pub(crate) over: Vec<Axis>,
     /// Runs each value on seeds 1 to N.
-    #[arg(long, value_name = "N", value_parser = seeds, default_value = "10", allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_seed_count, default_value = "10", allow_negative_numbers = true)]
     pub(crate) seeds: u32,
     /// Number of parallel runs. Defaults to one per core.
-    #[arg(long, value_name = "N", value_parser = jobs, allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_job_count, allow_negative_numbers = true)]
     pub(crate) jobs: Option<usize>,
     /// A metric to show; may be repeated. Defaults to availability, goodput and p99.
     #[arg(long = "metric", value_name = "NAME")]
     pub(crate) metrics: Vec<String>,
     /// Output format: a table of means, or one line per run.
     #[arg(long, value_enum, default_value = "text")]
-    pub(crate) output: Output,
+    pub(crate) output: OutputFormat,
     /// Runs only part I of N, to split a sweep across machines.
-    #[arg(long, value_name = "I/N", value_parser = shard, default_value = "1/1")]
+    #[arg(long, value_name = "I/N", value_parser = parse_shard, default_value = "1/1")]
     pub(crate) shard: Shard,
     /// For the Python package: validates the sweep and prints its axes, seeds and metrics. Only the first run is simulated.
     #[arg(long, hide = true, conflicts_with_all = ["shard", "output"])]
@@ -84,7 +84,7 @@ pub(crate) struct Sweep {
 
 /// Form of results.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum Output {
+pub(crate) enum OutputFormat {
     /// A table of means.
     Text,
     /// Comma-separated values, one line per run.
@@ -96,14 +96,14 @@ pub(crate) enum Output {
 /// The part of a sweep that `--shard I/N` selects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Shard {
-    part: usize,
-    of: usize,
+    number: usize,
+    total: usize,
 }
 
 impl Shard {
     /// True if the run with this index belongs to the shard.
-    pub(crate) fn has(self, index: usize) -> bool {
-        index % self.of + 1 == self.part
+    pub(crate) fn contains_run(self, index: usize) -> bool {
+        index % self.total + 1 == self.number
     }
 }
 
@@ -113,11 +113,14 @@ fn batch(text: &str) -> Result<Range<u32>, String> {
     range.ok_or_else(|| "expected START..END, such as 0..100".to_owned())
 }
 
-fn shard(text: &str) -> Result<Shard, String> {
+fn parse_shard(text: &str) -> Result<Shard, String> {
     let numbers = text.split_once('/');
     let numbers = numbers.and_then(|(part, of)| Some((part.parse().ok()?, of.parse().ok()?)));
-    let shard = numbers.map(|(part, of)| Shard { part, of });
-    let shard = shard.filter(|shard| (1..=shard.of).contains(&shard.part));
+    let shard = numbers.map(|(part, of)| Shard {
+        number: part,
+        total: of,
+    });
+    let shard = shard.filter(|shard| (1..=shard.total).contains(&shard.number));
     shard.ok_or_else(|| "expected I/N (shard I of N) with I from 1 to N, such as 2/4".to_owned())
 }
 
@@ -127,10 +130,16 @@ mod tests {
 
     #[test]
     fn shards_partition_the_runs() {
-        let shards = ["1/3", "2/3", "3/3"].map(|text| shard(text).unwrap());
-        assert!((0..10).all(|index| shards.iter().filter(|part| part.has(index)).count() == 1));
+        let shards = ["1/3", "2/3", "3/3"].map(|text| parse_shard(text).unwrap());
+        assert!((0..10).all(|index| {
+            shards
+                .iter()
+                .filter(|part| part.contains_run(index))
+                .count()
+                == 1
+        }));
         for invalid_input in ["0/3", "4/3", "1/0", "1", "a/b", "-1/2"] {
-            assert!(shard(invalid_input).is_err(), "{invalid_input}");
+            assert!(parse_shard(invalid_input).is_err(), "{invalid_input}");
         }
     }
 }

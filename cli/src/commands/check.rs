@@ -61,15 +61,15 @@ fn print_workload(judged: &JudgedWorkload, result: &Report, is_json: bool) -> Re
             anomalies: &result.anomalies,
         });
     }
-    let evidence = evidence.map(|line| format!("  {}\n", output::one_line(line)));
+    let evidence = evidence.map(|line| format!("  {}\n", output::sanitize_line(line)));
     let text = format!("{}\n{}", judgement.says, evidence.collect::<String>());
     output::print(&output::sanitize(&text))
 }
 
 fn check_history(check: &Check) -> Result<Report, Issues> {
-    let bytes = source::history(&check.source)?;
+    let bytes = source::read_history(&check.source)?;
     let add_file_name = |issue| with_file_name(&check.source, issue);
-    let question = Question {
+    let check_request = Question {
         judge: check.model,
         consistency: None,
         reading: ReadOptions {
@@ -91,7 +91,7 @@ fn check_history(check: &Check) -> Result<Report, Issues> {
         |count| progress.set_message(&format!("checking {}", report::counted(count, "operation")));
     judge::check(
         text.as_bytes(),
-        &question,
+        &check_request,
         check.consistency,
         on_check_start,
     )
@@ -124,7 +124,7 @@ fn decompress(bytes: &[u8]) -> Result<Cow<'_, [u8]>, Issue> {
 fn with_file_name(name: &str, issue: Issue) -> Issues {
     let separator = if issue.path.is_empty() { "" } else { ", " };
     Issue {
-        path: format!("{}{separator}{}", source::name(name), issue.path),
+        path: format!("{}{separator}{}", source::display_name(name), issue.path),
         ..issue
     }
     .into()

@@ -39,11 +39,11 @@ struct ClaimReport {
 ///
 /// # Errors
 /// If a lab, or a setting or objective of a claim, cannot be read.
-pub(super) fn claims(claims: &Claims) -> Result<bool, Issues> {
+pub(super) fn check_claims(claims: &Claims) -> Result<bool, Issues> {
     let is_document = |name: &str| source::is_file(name) && is_markdown(name);
     let scenario = claims.sources.iter().find(|name| !is_document(name));
     match (scenario, claims.sources.len()) {
-        (None, 1..) => documents::check(claims),
+        (None, 1..) => documents::check_documents(claims),
         (Some(name), 2..) => Err(Issue::whole(format!(
             "expected one scenario or only Markdown files, found {name} among several arguments"
         ))
@@ -53,7 +53,7 @@ pub(super) fn claims(claims: &Claims) -> Result<bool, Issues> {
 }
 
 fn check_labs(scenario: Option<&str>, claims: &Claims) -> Result<bool, Issues> {
-    let labs = source::open_or_all(scenario)?;
+    let labs = source::open_or_all_labs(scenario)?;
     let mut reports: Vec<ClaimReport> = Vec::new();
     for (lab, link) in labs {
         let results = test_claims(&lab, &link.document, claims.seeds)?;
@@ -64,15 +64,18 @@ fn check_labs(scenario: Option<&str>, claims: &Claims) -> Result<bool, Issues> {
                 .map(|(result, warnings)| claim_report(&lab, result, warnings)),
         );
         if !claims.json {
-            let lines: String = reports[first_report_index..].iter().map(line).collect();
-            let text = heading(&lab, reports.len() - first_report_index) + &lines;
+            let claim_lines: String = reports[first_report_index..]
+                .iter()
+                .map(format_claim)
+                .collect();
+            let text = lab_heading(&lab, reports.len() - first_report_index) + &claim_lines;
             if !output::print(&output::sanitize(&text))? {
                 break;
             }
         }
     }
     if reports.iter().any(|report| report.undecided > 0) {
-        output::note(
+        output::print_note(
             "A run is inconclusive if it was truncated or produced no data for the claim. Repeat the run with `netsplit run` to see the reason.",
         );
     }
@@ -82,10 +85,10 @@ fn check_labs(scenario: Option<&str>, claims: &Claims) -> Result<bool, Issues> {
     Ok(reports.iter().all(|report| report.holds))
 }
 
-fn heading(lab: &str, claim_count: usize) -> String {
+fn lab_heading(lab: &str, claim_count: usize) -> String {
     match claim_count {
-        0 => format!("{} has no claims\n", output::one_line(lab)),
-        _ => format!("{}\n", output::one_line(lab)),
+        0 => format!("{} has no claims\n", output::sanitize_line(lab)),
+        _ => format!("{}\n", output::sanitize_line(lab)),
     }
 }
 
@@ -102,7 +105,8 @@ fn test_claims(
         .flat_map(|group| group.seeds().map(move |seed| (group, seed)))
         .collect();
     let progress = Progress::bar(lab, tasks.len(), "runs");
-    let run_task = |(group, seed): &(&ClaimGroup, u32)| progress.step(|| run_claims(group, *seed));
+    let run_task =
+        |(group, seed): &(&ClaimGroup, u32)| progress.run_step(|| run_claims(group, *seed));
     let (runs, caveats): (Vec<_>, Vec<_>) = tasks.par_iter().map(run_task).unzip();
     drop(progress);
     let (runs, claims) = (runs.concat(), &document.scenario()?.claims);
@@ -117,20 +121,20 @@ fn test_claims(
             continue;
         };
         for reason in groups.iter().flat_map(|group| group.shortfalls(run)) {
-            output::note(&format!("{} On seed {}, {reason}.", result.says, run.seed));
+            output::print_note(&format!("{} On seed {}, {reason}.", result.says, run.seed));
         }
     }
     let mut shown_notices = Vec::new();
     let attach_caveats = |(index, result): (usize, ClaimResult)| {
-        let runs = caveats.iter().flatten();
-        let runs: Vec<_> = runs
+        let all_caveats = caveats.iter().flatten();
+        let run_caveats: Vec<_> = all_caveats
             .filter_map(|(claim, run)| (*claim == index).then_some(run))
             .collect();
         let passed_slo = claims[index].holds.as_ref().filter(|_| result.holds);
         let mut claim_caveats = passed_slo
-            .map(|slo| ClaimCaveats::of_pass(slo, &runs))
+            .map(|slo| ClaimCaveats::for_passed_slo(slo, &run_caveats))
             .unwrap_or_default();
-        for notice in runs.into_iter().flat_map(|run| &run.notices) {
+        for notice in run_caveats.into_iter().flat_map(|run| &run.notices) {
             if !shown_notices.contains(&notice) {
                 shown_notices.push(notice);
                 claim_caveats.add_notice(notice.clone());
@@ -168,15 +172,15 @@ fn outcome_word(outcome: Holds) -> &'static str {
     }
 }
 
-fn line(report: &ClaimReport) -> String {
+fn format_claim(report: &ClaimReport) -> String {
     let outcome = outcome_word(report.outcome);
     let pass_rate = Unit::Share.print(report.share);
-    let seeds = crate::report::counted(report.seeds as usize, "seed");
+    let seeds_text = crate::report::counted(report.seeds as usize, "seed");
     format!(
-        "  {outcome}  {pass_rate} of {seeds}{}  {}\n{}",
+        "  {outcome}  {pass_rate} of {seeds_text}{}  {}\n{}",
         failure_reason(report),
-        output::one_line(&report.says),
-        report.caveats.lines()
+        output::sanitize_line(&report.says),
+        report.caveats.format_lines()
     )
 }
 
@@ -215,7 +219,7 @@ mod tests {
             undecided: 2,
         };
         assert_eq!(
-            line(&claim_report("start", result, ClaimCaveats::default())),
+            format_claim(&claim_report("start", result, ClaimCaveats::default())),
             "  failed  50.0 % of 10 seeds (needs 95.00 %, inconclusive on 2, not on seed 1)  It holds.\n"
         );
     }

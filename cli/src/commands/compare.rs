@@ -9,7 +9,10 @@ use netsplit_core::summary::Holds;
 use rayon::prelude::*;
 use serde::Serialize;
 
-use super::study::{conclude, note_assumptions, note_notices, note_runs, note_unused_seed, print};
+use super::study::{
+    format_estimate, print_assumptions, print_first_and_last_caveats, print_notices,
+    report_outcome, warn_unused_seed,
+};
 use crate::arguments::Compare;
 use crate::output;
 use crate::progress::Progress;
@@ -19,7 +22,7 @@ use crate::trials;
 
 /// One compared metric in the JSON output.
 #[derive(Serialize)]
-struct Row<'a> {
+struct ComparisonJson<'a> {
     metric: &'a str,
     a: EstimateJson,
     b: EstimateJson,
@@ -51,7 +54,7 @@ impl EstimateJson {
 /// If either design is invalid.
 pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     let link = compare.selection.load()?;
-    note_unused_seed(link.seed, compare.seeds);
+    warn_unused_seed(link.seed, compare.seeds);
     let mut other_document = match &compare.other {
         Some(other) => source::open(other)?.document,
         None if compare.with.is_empty() => {
@@ -64,30 +67,30 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     products::apply_settings(&mut other_document, &compare.with)?;
     let designs = [Design::new(&link.document)?, Design::new(&other_document)?];
     let named_designs = || ["A", "B"].map(str::to_owned).into_iter().zip(&designs);
-    note_notices(named_designs());
+    print_notices(named_designs());
     // A lab does not model a real system, so omit the notice about assumed prices.
-    note_assumptions(named_designs(), link.document.get("id").is_none());
+    print_assumptions(named_designs(), link.document.get("id").is_none());
     let progress = Progress::bar("comparing", designs.len() * compare.seeds as usize, "runs");
     let [a, b] = designs
         .each_ref()
         .map(|design| run_seeds(design, compare, &progress));
     drop(progress);
     if !a.iter().chain(&b).any(Answers::is_truncated) {
-        note_runs(named_designs());
+        print_first_and_last_caveats(named_designs());
     }
-    let rows = seeds::compare(&a, &b);
+    let comparisons = seeds::compare(&a, &b);
     if compare.json {
-        output::print_json(&rows.iter().map(row).collect::<Vec<_>>())?;
+        output::print_json(&comparisons.iter().map(comparison_json).collect::<Vec<_>>())?;
     } else {
         let explanation =
             explain_difference([&link.document, &other_document], [a.clone(), b.clone()])?;
         output::print(&output::sanitize(&format!(
             "{}\nWhy: {explanation}\n",
-            format_comparison(&rows, &a, &b)
+            format_comparison(&comparisons, &a, &b)
         )))?;
     }
     let runs = designs.iter().zip([&a, &b]);
-    Ok(conclude(runs.flat_map(|(design, runs)| {
+    Ok(report_outcome(runs.flat_map(|(design, runs)| {
         runs.iter().map(move |run| (design, run))
     })))
 }
@@ -104,12 +107,12 @@ fn explain_difference(
 
 fn run_seeds(design: &Design, compare: &Compare, progress: &Progress) -> Vec<Answers> {
     let runs = (1..=compare.seeds).into_par_iter();
-    let runs = runs.map(|seed| progress.step(|| design.run(seed)));
+    let runs = runs.map(|seed| progress.run_step(|| design.run(seed)));
     trials::with_threads(compare.jobs, || runs.collect())
 }
 
-fn row(comparison: &Compared) -> Row<'_> {
-    Row {
+fn comparison_json(comparison: &Compared) -> ComparisonJson<'_> {
+    ComparisonJson {
         metric: &comparison.id,
         a: EstimateJson::new(comparison.a, comparison.domain()),
         b: EstimateJson::new(comparison.b, comparison.domain()),
@@ -120,13 +123,13 @@ fn row(comparison: &Compared) -> Row<'_> {
 
 fn format_comparison(rows: &[Compared], a: &[Answers], b: &[Answers]) -> String {
     let mut table = Table::new(1..4);
-    table.row(&["", "A", "B", "B - A", ""]);
+    table.add_row(&["", "A", "B", "B - A", ""]);
     for row in rows {
-        table.row(&[
+        table.add_row(&[
             &row.id,
-            &print(row.unit, row.domain(), row.a),
-            &print(row.unit, row.domain(), row.b),
-            &print(row.unit, row.domain().difference(), row.difference),
+            &format_estimate(row.unit, row.domain(), row.a),
+            &format_estimate(row.unit, row.domain(), row.b),
+            &format_estimate(row.unit, row.domain().difference(), row.difference),
             row.word(),
         ]);
     }
@@ -141,22 +144,22 @@ fn format_comparison(rows: &[Compared], a: &[Answers], b: &[Answers]) -> String 
 /// Counts the failed and inconclusive runs of each SLO and verdict, for both designs.
 fn failure_table(a: &[Answers], b: &[Answers]) -> String {
     let failure_cell = |runs: &[Answers], name: &str| {
-        let count = |outcome| seeds::count(runs, name, outcome);
-        match [Holds::Yes, Holds::No, Holds::Undecided].map(count) {
+        let count_runs = |outcome| seeds::count(runs, name, outcome);
+        match [Holds::Yes, Holds::No, Holds::Undecided].map(count_runs) {
             [0, 0, 0] => "not checked".to_owned(),
             [_, failed, 0] => failed.to_string(),
             [_, failed, undecided] => format!("{failed} ({undecided} inconclusive)"),
         }
     };
-    let mut names = seeds::judged(a);
+    let mut check_names = seeds::judged(a);
     let names_only_in_b = seeds::judged(b)
         .into_iter()
-        .filter(|name| !names.contains(name));
-    names.extend(names_only_in_b.collect::<Vec<_>>());
+        .filter(|name| !check_names.contains(name));
+    check_names.extend(names_only_in_b.collect::<Vec<_>>());
     let mut table = Table::new(1..3);
-    table.row(&["", "A", "B"]);
-    for name in names {
-        table.row(&[name, &failure_cell(a, name), &failure_cell(b, name)]);
+    table.add_row(&["", "A", "B"]);
+    for name in check_names {
+        table.add_row(&[name, &failure_cell(a, name), &failure_cell(b, name)]);
     }
     table.text()
 }

@@ -9,10 +9,15 @@ use crate::output;
 ///
 /// # Errors
 /// If the output cannot be written.
-pub(super) fn completions(args: &Completions) -> Result<bool, Issues> {
+pub(super) fn print_completions(args: &Completions) -> Result<bool, Issues> {
     // The generator panics on a write error, such as a closed pipe, so it writes to memory.
     let mut script = Vec::new();
-    clap_complete::generate(args.shell, &mut args.program(), "netsplit", &mut script);
+    clap_complete::generate(
+        args.shell,
+        &mut args.clap_command(),
+        "netsplit",
+        &mut script,
+    );
     output::print(&String::from_utf8_lossy(&script))?;
     Ok(true)
 }

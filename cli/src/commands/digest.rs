@@ -25,28 +25,28 @@ struct RunDigest {
 ///
 /// # Errors
 /// If a scenario is invalid.
-pub(super) fn digest(digest: &Digest) -> Result<bool, Issues> {
-    let mut lines = Vec::new();
-    let labs = source::open_or_all(digest.source.as_deref())?;
+pub(super) fn print_digests(digest: &Digest) -> Result<bool, Issues> {
+    let mut digests = Vec::new();
+    let labs = source::open_or_all_labs(digest.source.as_deref())?;
     let progress = Progress::bar("simulating", labs.len() * digest.seeds as usize, "runs");
     for (lab, link) in labs {
         let plan = Arc::new(experiment::plan(&link.document)?);
         for seed in 1..=digest.seeds {
-            let line = progress.step(|| line(&lab, &plan, seed));
-            if !digest.json && !progress.suspend(|| print(&line))? {
+            let run_digest = progress.run_step(|| compute_digest(&lab, &plan, seed));
+            if !digest.json && !progress.suspend(|| print_digest(&run_digest))? {
                 return Ok(true);
             }
-            lines.push(line);
+            digests.push(run_digest);
         }
     }
     drop(progress);
     if digest.json {
-        output::print_json(&lines)?;
+        output::print_json(&digests)?;
     }
     Ok(true)
 }
 
-fn line(lab: &str, plan: &Arc<Plan>, seed: u32) -> RunDigest {
+fn compute_digest(lab: &str, plan: &Arc<Plan>, seed: u32) -> RunDigest {
     let recording = Simulation::new(Arc::clone(plan), Seed(u64::from(seed))).run();
     RunDigest {
         lab: lab.to_owned(),
@@ -55,7 +55,7 @@ fn line(lab: &str, plan: &Arc<Plan>, seed: u32) -> RunDigest {
     }
 }
 
-fn print(line: &RunDigest) -> Result<bool, Issues> {
+fn print_digest(line: &RunDigest) -> Result<bool, Issues> {
     let RunDigest { lab, seed, digest } = line;
     output::print(&output::sanitize(&format!("{lab} {seed} {digest}\n")))
 }

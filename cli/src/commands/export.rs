@@ -15,7 +15,7 @@ pub(super) fn export(export: &Export) -> Result<bool, Issues> {
     let exported = config_export::export(&link.document, export.product)?;
     output::print(&output::sanitize(&exported.text))?;
     for note in &exported.notes {
-        output::note(note);
+        output::print_note(note);
     }
     Ok(true)
 }

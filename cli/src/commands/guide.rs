@@ -11,7 +11,7 @@ use crate::output;
 ///
 /// # Errors
 /// If there is no such question, or no such answer to it.
-pub(super) fn guide(args: &Guide) -> Result<bool, Issues> {
+pub(super) fn print_guide(args: &Guide) -> Result<bool, Issues> {
     if let Some(need) = &args.need {
         if args.json {
             output::print_json(need)?;
@@ -70,18 +70,18 @@ fn format_patterns(need: &Need) -> String {
 }
 
 fn format_questions(guide: &guide::Guide) -> String {
-    let question = |question: &guide::Question| {
+    let format_question = |question: &guide::Question| {
         let options = question.options.iter();
-        let options =
+        let option_lines =
             options.map(|option| format!("  {}={:<10} {}\n", question.id, option.id, option.says));
         format!(
             "{} {}\n{}\n",
             question.asks,
             question.help,
-            options.collect::<String>()
+            option_lines.collect::<String>()
         )
     };
-    guide.questions.iter().map(question).collect()
+    guide.questions.iter().map(format_question).collect()
 }
 
 fn decision_text((topic, decision): &(&Topic, &Decision)) -> String {

@@ -16,9 +16,9 @@ use crate::{output, source};
 /// # Errors
 /// If the configuration or the scenario is invalid.
 pub(super) fn import(import: &Import) -> Result<bool, Issues> {
-    let text = source::text(&import.file)?;
+    let text = source::read_text(&import.file)?;
     let to_issue = |refusal: Refusal| Issue {
-        path: source::name(&import.file).to_owned(),
+        path: source::display_name(&import.file).to_owned(),
         problem: refusal.to_string(),
     };
     let format = (import.product.map_or_else(|| detect(&text), Ok)).map_err(to_issue)?;
@@ -57,9 +57,9 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
         names if names.is_empty() => "one policy".to_owned(),
         names => format!("policies for {names}"),
     };
-    output::note(&format!("Read {} configuration: {names}.", format.name()));
+    output::print_note(&format!("Read {} configuration: {names}.", format.name()));
     for note in imported.notes.iter().chain(&merge_notes) {
-        output::note(note);
+        output::print_note(note);
     }
     Ok(true)
 }

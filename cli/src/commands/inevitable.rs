@@ -7,7 +7,7 @@ use netsplit_core::summary::Holds;
 use serde_json::{Value, json};
 
 use crate::arguments;
-use crate::output::{self, one_line, sanitize};
+use crate::output::{self, sanitize, sanitize_line};
 use crate::progress::Progress;
 use crate::table::Table;
 use crate::trials::run_experiment;
@@ -16,24 +16,24 @@ use crate::trials::run_experiment;
 ///
 /// # Errors
 /// If the scenario is invalid, or its run does not fail.
-pub(super) fn inevitable(args: &arguments::Inevitable) -> Result<Holds, Issues> {
+pub(super) fn analyze_inevitability(args: &arguments::Inevitable) -> Result<Holds, Issues> {
     let link = args.selection.load()?;
-    super::study::note_caveats(&link.document);
-    let extent = Extent {
+    super::study::print_caveats(&link.document);
+    let replay_options = Extent {
         moments: args.moments,
         lucks: args.lucks,
         want: args.want.clone(),
     };
     let progress = Progress::bar("replaying", args.moments as usize, "branch points");
-    let inquest = Inquest::new(&link.document, link.seed, extent)?;
-    let inquest = run_experiment(inquest, args.jobs, |inquest| {
+    let analysis = Inquest::new(&link.document, link.seed, replay_options)?;
+    let inquest = run_experiment(analysis, args.jobs, |inquest| {
         progress.set_position(inquest.turns().len());
     });
     drop(progress);
     if args.json {
         output::print_json(&to_json(&inquest))?;
     } else {
-        let title = one_line(&link.document.scenario()?.title);
+        let title = sanitize_line(&link.document.scenario()?.title);
         output::print(&sanitize(&format!(
             "{title}\n\n{}",
             format_report(&inquest, link.seed)
@@ -46,7 +46,7 @@ pub(super) fn inevitable(args: &arguments::Inevitable) -> Result<Holds, Issues> 
 }
 
 fn to_json(inquest: &Inquest) -> Value {
-    let turn = |turn: &Turn| {
+    let branch_point_json = |turn: &Turn| {
         let failure_rate = turn.chance();
         let (lower_bound, upper_bound) = failure_rate.interval();
         json!({
@@ -58,7 +58,7 @@ fn to_json(inquest: &Inquest) -> Value {
             "inconclusive": turn.inconclusive(),
         })
     };
-    let branch_points = inquest.turns().iter().map(turn);
+    let branch_points = inquest.turns().iter().map(branch_point_json);
     let jump = inquest.jump();
     json!({
         "violated": inquest.want(),
@@ -72,7 +72,7 @@ fn to_json(inquest: &Inquest) -> Value {
 
 fn format_report(inquest: &Inquest, seed: u32) -> String {
     let mut table = Table::new(0..3);
-    table.row(&[
+    table.add_row(&[
         "branch point",
         "fails again",
         "95 % confidence interval",
@@ -81,11 +81,11 @@ fn format_report(inquest: &Inquest, seed: u32) -> String {
     for branch_point in inquest.turns() {
         let failure_rate = branch_point.chance();
         let (lower, upper) = failure_rate.interval();
-        table.row(&[
+        table.add_row(&[
             &format_time(branch_point.at.as_secs()),
             &format!("{} of {}", failure_rate.times, failure_rate.runs),
             &format!("{:.0} to {:.0} %", lower * 100.0, upper * 100.0),
-            &bar(failure_rate.share()),
+            &ratio_bar(failure_rate.share()),
             &match branch_point.inconclusive() {
                 0 => String::new(),
                 runs => format!("{runs} inconclusive"),
@@ -94,7 +94,7 @@ fn format_report(inquest: &Inquest, seed: u32) -> String {
     }
     let reasons = inquest.inconclusive().lines().into_iter();
     let reasons: Vec<_> = reasons
-        .map(|line| format!("  {}\n", one_line(&line)))
+        .map(|line| format!("  {}\n", sanitize_line(&line)))
         .collect();
     format!(
         "Failed on seed {seed}: {}\n\n{}\n{}\n{}{}",
@@ -114,7 +114,7 @@ fn events_text(events: &[LogLine]) -> String {
     }
     let mut table = Table::new(0..1);
     for event in events.iter().take(MAX_EVENTS) {
-        table.row(&[&format_time(event.at), &event.place, &event.says]);
+        table.add_row(&[&format_time(event.at), &event.place, &event.says]);
     }
     let omitted_note = match events.len().saturating_sub(MAX_EVENTS) {
         0 => String::new(),
@@ -132,6 +132,6 @@ fn format_time(seconds: f64) -> String {
 }
 
 /// Draws a ratio as a bar of twenty characters.
-fn bar(ratio: f64) -> String {
+fn ratio_bar(ratio: f64) -> String {
     "#".repeat((ratio * 20.0).round() as usize)
 }

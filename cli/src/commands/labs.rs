@@ -11,7 +11,7 @@ use crate::table::Table;
 
 /// A lab's entry in the output.
 #[derive(Serialize)]
-struct Lab {
+struct LabListing {
     id: &'static str,
     family: &'static str,
     title: String,
@@ -52,23 +52,26 @@ struct ControlListing {
 ///
 /// # Errors
 /// If a lab cannot be read, or the list cannot be written.
-pub(super) fn labs(labs: &Labs) -> Result<bool, Issues> {
-    let listings: Vec<Lab> = presets::all().iter().map(lab).collect::<Result<_, _>>()?;
+pub(super) fn list_labs(labs: &Labs) -> Result<bool, Issues> {
+    let listings: Vec<LabListing> = presets::all()
+        .iter()
+        .map(lab_listing)
+        .collect::<Result<_, _>>()?;
     if labs.json {
         output::print_json(&listings)?;
     } else {
-        output::print(&text(&listings, labs.verbose))?;
+        output::print(&format_labs(&listings, labs.verbose))?;
     }
     Ok(true)
 }
 
-fn lab(preset: &Preset) -> Result<Lab, Issues> {
+fn lab_listing(preset: &Preset) -> Result<LabListing, Issues> {
     let document = preset.document();
     let scenario = document.scenario()?;
     let lab_controls = controls(&document, &document);
     let mut standard_sliders = standard_controls(&document, &document);
     standard_sliders.retain(|slider| lab_controls.iter().all(|state| state.name != slider.name));
-    Ok(Lab {
+    Ok(LabListing {
         standard: standard_sliders.into_iter().map(control_listing).collect(),
         tries: scenario.story.tries.0.clone(),
         id: preset.id,
@@ -85,17 +88,17 @@ fn lab(preset: &Preset) -> Result<Lab, Issues> {
 }
 
 fn control_listing(control: ControlState) -> ControlListing {
-    let (min, max) = bounds(&control.editor);
-    let options = options(control.editor.clone());
+    let (min, max) = slider_bounds(&control.editor);
+    let options = editor_options(control.editor.clone());
     let values = options
         .iter()
         .map(String::as_str)
         .chain(control.optional.then_some("none"));
     let labelled_values = values.filter(|value| control.label_of(value) != *value);
-    let meanings = labelled_values
+    let value_labels = labelled_values
         .map(|value| format!("{value}: {}", control.label_of(value)))
         .collect();
-    let allowed = if options.is_empty() {
+    let allowed_values = if options.is_empty() {
         range_text(min.as_deref(), max.as_deref())
     } else {
         format!("one of {}", options.join(", "))
@@ -106,16 +109,16 @@ fn control_listing(control: ControlState) -> ControlListing {
         label: control.label,
         help: control.help,
         value: control.text,
-        allowed: allowed + none_suffix,
+        allowed: allowed_values + none_suffix,
         min,
         max,
         options,
-        meanings,
+        meanings: value_labels,
     }
 }
 
 /// A slider's minimum and maximum as text; `None` for an unbounded end.
-fn bounds(editor: &Editor) -> (Option<String>, Option<String>) {
+fn slider_bounds(editor: &Editor) -> (Option<String>, Option<String>) {
     let Editor::Slider { kind, min, max, .. } = editor else {
         return (None, None);
     };
@@ -129,7 +132,7 @@ fn is_bounded(magnitude: f64) -> bool {
     magnitude.is_finite() && magnitude.abs() < f64::MAX
 }
 
-fn options(editor: Editor) -> Vec<String> {
+fn editor_options(editor: Editor) -> Vec<String> {
     match editor {
         Editor::Choice { options } | Editor::Several { options } => options,
         Editor::Flag => ["true", "false"].map(str::to_owned).to_vec(),
@@ -146,22 +149,22 @@ fn range_text(min: Option<&str>, max: Option<&str>) -> String {
     }
 }
 
-fn text(labs: &[Lab], verbose: bool) -> String {
+fn format_labs(labs: &[LabListing], verbose: bool) -> String {
     let mut table = Table::new(0..0);
     for lab in labs {
-        table.row(&[lab.id, &lab.title]);
+        table.add_row(&[lab.id, &lab.title]);
     }
     let mut lines = Vec::new();
-    let mut family = "";
+    let mut current_family = "";
     for (lab, line) in labs.iter().zip(table.lines()) {
-        if lab.family != family {
-            family = lab.family;
+        if lab.family != current_family {
+            current_family = lab.family;
             let separator = if lines.is_empty() || verbose {
                 ""
             } else {
                 "\n"
             };
-            lines.push(format!("{separator}{family}\n"));
+            lines.push(format!("{separator}{current_family}\n"));
         }
         lines.push(line + "\n");
         if verbose {
@@ -171,7 +174,7 @@ fn text(labs: &[Lab], verbose: bool) -> String {
     lines.concat()
 }
 
-fn format_details(lab: &Lab) -> String {
+fn format_details(lab: &LabListing) -> String {
     let mut table = Table::new(0..0);
     for control in lab.controls.iter().chain(&lab.standard) {
         let setting = format!("  {}={}", control.name, control.value);
@@ -180,7 +183,7 @@ fn format_details(lab: &Lab) -> String {
         } else {
             format!("{} ({})", control.allowed, control.meanings.join("; "))
         };
-        table.row(&[setting.as_str(), &control.label, &allowed]);
+        table.add_row(&[setting.as_str(), &control.label, &allowed]);
     }
     let experiments: String = lab.tries.iter().map(format_experiment).collect();
     format!("{}{experiments}\n", table.text())
@@ -209,6 +212,6 @@ mod tests {
             logarithmic: false,
             step: None,
         };
-        assert_eq!(bounds(&slider), (Some("1".to_owned()), None));
+        assert_eq!(slider_bounds(&slider), (Some("1".to_owned()), None));
     }
 }

@@ -15,30 +15,35 @@ use crate::{output, source};
 ///
 /// # Errors
 /// If the data cannot be read.
-pub(super) fn latency(latency: &Latency) -> Result<bool, Issues> {
-    let progress = Progress::bytes("reading latencies");
-    let input = progress.read(source::stream(&latency.source)?);
+pub(super) fn import_latency(latency: &Latency) -> Result<bool, Issues> {
+    let progress = Progress::byte_counter("reading latencies");
+    let input = progress.wrap_reader(source::open_stream(&latency.source)?);
     let input = BufReader::new(Decoder::new(input));
-    let reading = latency_import::read(input, &latency.options()).map_err(|refusal| Issue {
-        path: source::name(&latency.source).to_owned(),
-        problem: refusal.to_string(),
-    })?;
+    let latency_data =
+        latency_import::read(input, &latency.options()).map_err(|refusal| Issue {
+            path: source::display_name(&latency.source).to_owned(),
+            problem: refusal.to_string(),
+        })?;
     progress.clear();
-    let measurements = reading.measured;
+    let measurements = latency_data.measured;
     let distribution = measurements.distribution();
     let mut text = format!("{distribution}\n");
     if latency.verbose {
         text += "\n percentile   measured       fitted\n";
         for (quantile, span) in &measurements.points {
-            let fitted = distribution.quantile(*quantile);
-            let (percent, span, fitted) = (quantile * 100.0, span.to_string(), fitted.to_string());
+            let fitted_quantile = distribution.quantile(*quantile);
+            let (percent, span, fitted) = (
+                quantile * 100.0,
+                span.to_string(),
+                fitted_quantile.to_string(),
+            );
             let _ = writeln!(text, "{percent:>7.3} % {span:>12} {fitted:>12}");
         }
     }
     output::print(&text)?;
-    output::note(&reading.summary);
+    output::print_note(&latency_data.summary);
     for note in &measurements.notes {
-        output::note(note);
+        output::print_note(note);
     }
     Ok(true)
 }

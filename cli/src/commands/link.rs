@@ -11,7 +11,7 @@ use crate::output;
 ///
 /// # Errors
 /// If the scenario is invalid, or too large for a link.
-pub(super) fn link(address: &Address) -> Result<bool, Issues> {
+pub(super) fn print_link(address: &Address) -> Result<bool, Issues> {
     let link = address.selection.load()?;
     experiment::plan(&link.document)?;
     let relative_url = link.address();

@@ -12,16 +12,16 @@ use netsplit_core::scenario::Document;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
-use super::study::{assumption_caveats, note_run, run_caveats};
+use super::study::{assumption_caveats, print_run_caveats, simulate_for_caveats};
 use crate::arguments::Lint;
 use crate::progress::Progress;
 use crate::{output, source};
 
 /// The budget of simulated events for measuring one piece of advice.
-const MEASUREMENT_EVENTS: f64 = 2e7;
+const MEASUREMENT_EVENT_BUDGET: f64 = 2e7;
 
 /// The budget of simulated events for finding a fix for one failure.
-const SEARCH_EVENTS: f64 = 4e7;
+const SEARCH_EVENT_BUDGET: f64 = 4e7;
 
 /// Prints a report on a scenario, or the scenario with safe fixes applied. The return value does not depend on the simulation results.
 ///
@@ -36,34 +36,34 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let is_clean = notices.is_empty() && (!lint.strict || advisor::advise(&document)?.is_empty());
     let seeds = lint
         .seeds
-        .unwrap_or_else(|| guidance::affordable(&plan, MEASUREMENT_EVENTS));
+        .unwrap_or_else(|| guidance::affordable(&plan, MEASUREMENT_EVENT_BUDGET));
     let progress = Progress::counter("measuring advice", "runs");
     let run = |jobs: &[Job]| {
         jobs.par_iter()
-            .map(|job| progress.step(|| job.run()))
+            .map(|job| progress.run_step(|| job.run()))
             .collect()
     };
-    let simulator = Simulator::new(seeds, SEARCH_EVENTS, &run);
+    let simulator = Simulator::new(seeds, SEARCH_EVENT_BUDGET, &run);
     let skip_reason = (seeds == 0).then_some(match lint.seeds {
         Some(_) => "The simulation was not run (--seeds 0)",
         None => "The simulation was skipped because this scenario is slow to simulate (use --seeds N to run it)",
     });
     if lint.fix {
-        let fixed = guidance::fix(&document, &simulator)?;
+        let fix_result = guidance::fix(&document, &simulator)?;
         progress.clear();
         if lint.json {
-            output::print_json(fixed.document.value())?;
+            output::print_json(fix_result.document.value())?;
         } else {
-            output::print_edited(original.as_deref(), &fixed.document)?;
+            output::print_edited(original.as_deref(), &fix_result.document)?;
         }
         if let Some(skip_reason) = skip_reason {
-            output::note(&format!(
+            output::print_note(&format!(
                 "No fix was applied to the scenario. {skip_reason}, so no fix could be tested for regressions."
             ));
         }
-        fix_notes(&fixed)
+        fix_notes(&fix_result)
             .chain(assumptions.iter().map(ToString::to_string))
-            .for_each(|note| output::note(&note));
+            .for_each(|note| output::print_note(&note));
         return Ok(is_clean);
     }
     let failures = guidance::diagnose(&document, &simulator)?;
@@ -71,27 +71,35 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let run_notices = if seeds == 0 {
         Vec::new()
     } else {
-        progress.suspend(|| run_caveats(&plan))
+        progress.suspend(|| simulate_for_caveats(&plan))
     };
     if lint.json {
-        note_run(&plan, &run_notices);
+        print_run_caveats(&plan, &run_notices);
     } else {
-        print(&headline(&plan, &notices, &failures, skip_reason))?;
-        print(&(section("Assumptions", &assumptions) + &section("Notices", &run_notices)))?;
+        print(&notices_or_summary(&plan, &notices, &failures, skip_reason))?;
+        print(
+            &(caveat_section("Assumptions", &assumptions)
+                + &caveat_section("Notices", &run_notices)),
+        )?;
         print(&failures.iter().map(failure_text).collect::<String>())?;
     }
-    let groups = measure_advice(&document, lint.all, &simulator, &progress)?;
+    let advice_groups = measure_advice(&document, lint.all, &simulator, &progress)?;
     progress.clear();
     if lint.json {
-        output::print_json(&findings_json(&notices, &failures, &groups, &assumptions))?;
-    } else if !groups.is_empty() {
-        let order = if seeds == 0 {
+        output::print_json(&findings_json(
+            &notices,
+            &failures,
+            &advice_groups,
+            &assumptions,
+        ))?;
+    } else if !advice_groups.is_empty() {
+        let sort_label = if seeds == 0 {
             "not measured"
         } else {
             "by measured benefit"
         };
-        let advice: String = groups.iter().map(advice_text).collect();
-        print(&format!("\nAdvice, {order}:\n{advice}"))?;
+        let advice: String = advice_groups.iter().map(advice_text).collect();
+        print(&format!("\nAdvice, {sort_label}:\n{advice}"))?;
     }
     Ok(is_clean)
 }
@@ -114,7 +122,7 @@ fn measure_advice(
     };
     let mut measured_groups = Vec::new();
     for (representative, similar) in groups {
-        progress.announce(&format!(
+        progress.print_above_bar(&format!(
             "Found: {} [{}]",
             representative.path, representative.rule
         ));
@@ -164,7 +172,7 @@ fn with_code(mut entry: Value, code: CaveatCode) -> Value {
 }
 
 /// A titled list of caveats; empty if there are none.
-fn section(title: &str, caveats: &[Caveat]) -> String {
+fn caveat_section(title: &str, caveats: &[Caveat]) -> String {
     if caveats.is_empty() {
         return String::new();
     }
@@ -181,7 +189,7 @@ fn entry_without_fix(rule: &str, path: &str, problem: &str, remedy: Option<&str>
 }
 
 /// Formats the notices, or a one-line summary if there are none. The summary reports success only if the scenario ran and passed every check.
-fn headline(
+fn notices_or_summary(
     plan: &Plan,
     notices: &[Notice],
     failures: &[Failure],
@@ -195,7 +203,7 @@ fn headline(
         return notices.iter().map(format_notice).collect();
     }
     let topology = &plan.shape.topology;
-    let size = format!(
+    let size_summary = format!(
         "{}, {}, {}",
         counted(topology.nodes.len(), "node"),
         counted(topology.routes.len(), "call"),
@@ -203,11 +211,11 @@ fn headline(
     );
     match (skip_reason, failures.len()) {
         (Some(why), _) => format!(
-            "This scenario is valid: {size}. {why}, so the scenario's SLOs and verdicts were not checked.\n"
+            "This scenario is valid: {size_summary}. {why}, so the scenario's SLOs and verdicts were not checked.\n"
         ),
-        (None, 0) => format!("This scenario is valid and passes its checks: {size}.\n"),
+        (None, 0) => format!("This scenario is valid and passes its checks: {size_summary}.\n"),
         (None, count) => format!(
-            "This scenario is valid ({size}), but does not pass {}.\n",
+            "This scenario is valid ({size_summary}), but does not pass {}.\n",
             counted(count, "check")
         ),
     }
@@ -288,25 +296,25 @@ fn fix_notes(fixed: &Fixed) -> impl Iterator<Item = String> {
     let describe = |Advice {
                         path, rule, remedy, ..
                     }: &Advice| format!("{path} [{rule}]: {remedy}.");
-    let applied = fixed.applied.iter().map(move |assessment| {
-        let trials = assessment
+    let applied_notes = fixed.applied.iter().map(move |assessment| {
+        let trial_lines = assessment
             .trials
             .iter()
             .map(|(_, difference)| format!("\n  {difference}."));
         format!(
             "Applied {}{}",
             describe(&assessment.advice),
-            trials.collect::<String>()
+            trial_lines.collect::<String>()
         )
     });
-    let skipped = fixed.skipped.iter().map(move |assessment| {
+    let skipped_notes = fixed.skipped.iter().map(move |assessment| {
         let reason = assessment.warning.as_deref().unwrap_or_default();
         format!(
             "Skipped {}\n  Reason: {reason}.",
             describe(&assessment.advice)
         )
     });
-    let failures = fixed.failures.iter().map(|failure| {
+    let failure_notes = fixed.failures.iter().map(|failure| {
         let no_fix_reason = failure
             .no_cure
             .iter()
@@ -318,7 +326,7 @@ fn fix_notes(fixed: &Fixed) -> impl Iterator<Item = String> {
             no_fix_reason.collect::<String>()
         )
     });
-    applied.chain(skipped).chain(failures)
+    applied_notes.chain(skipped_notes).chain(failure_notes)
 }
 
 pub(super) fn advice_json(assessment: &Assessment) -> Value {

@@ -25,40 +25,40 @@ const MAX_LISTED_FILES: usize = 12;
 ///
 /// # Errors
 /// If a file cannot be read, or no scenario can be built.
-pub(super) fn model(model: &Model) -> Result<bool, Issues> {
+pub(super) fn build_model(model: &Model) -> Result<bool, Issues> {
     let mut importer = Importer::default();
     if let Some(probability) = model.sampling {
         importer.set_sampling(probability)?;
     }
     let mut skipped_files = Vec::new();
-    let progress = Progress::bytes("reading");
+    let progress = Progress::byte_counter("reading");
     for source in &model.sources {
-        for file in files(source, &mut skipped_files)? {
-            let name = source::name(&file);
+        for file in collect_files(source, &mut skipped_files)? {
+            let name = source::display_name(&file);
             progress.set_message(&format!("reading {name}"));
-            importer.add_or_skip(name, progress.read(source::stream(&file)?))?;
+            importer.add_or_skip(name, progress.wrap_reader(source::open_stream(&file)?))?;
         }
     }
-    progress.spin("fitting the model");
-    let mut imported_model = progress.during(|| importer.finish())?;
+    progress.switch_to_spinner("fitting the model");
+    let mut imported_model = progress.finish_after(|| importer.finish())?;
     let skip_notes = skipped_files
         .iter()
         .map(|file| format!("Skipped {file}: it is not JSON, YAML or gzip."));
     imported_model.report.notes.extend(skip_notes);
     if model.json {
         output::print_json(imported_model.document.value())?;
-        output::note(&json!(imported_model.report).to_string());
+        output::print_note(&json!(imported_model.report).to_string());
     } else {
         output::print_json(&standardized(imported_model.document.value()))?;
-        for line in lines(&imported_model.report) {
-            output::note(&line);
+        for line in fit_report_lines(&imported_model.report) {
+            output::print_note(&line);
         }
     }
     Ok(true)
 }
 
 /// Returns `source` if it is a file, or else the files under that folder in alphabetical order. Skips hidden files and symlinks to folders.
-fn files(source: &str, skipped_files: &mut Vec<String>) -> Result<Vec<String>, Issues> {
+fn collect_files(source: &str, skipped_files: &mut Vec<String>) -> Result<Vec<String>, Issues> {
     if !Path::new(source).is_dir() {
         return Ok(vec![source.to_owned()]);
     }
@@ -74,7 +74,7 @@ fn files(source: &str, skipped_files: &mut Vec<String>) -> Result<Vec<String>, I
         let (path, name) = (entry.path(), entry.path().display().to_string());
         let extension = path.extension().unwrap_or_default();
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-            paths.extend(files(&name, skipped_files)?);
+            paths.extend(collect_files(&name, skipped_files)?);
         } else if path.is_file()
             && (EXTENSIONS
                 .iter()
@@ -89,7 +89,7 @@ fn files(source: &str, skipped_files: &mut Vec<String>) -> Result<Vec<String>, I
     Ok(paths)
 }
 
-fn lines(report: &FitReport) -> Vec<String> {
+fn fit_report_lines(report: &FitReport) -> Vec<String> {
     let describe_file = |file: &netsplit_core::system_import::FileRead| {
         format!("Read {}: {}.", file.name, file.contents)
     };
@@ -152,12 +152,12 @@ fn workload_table(report: &FitReport) -> Vec<String> {
         return Vec::new();
     }
     let mut table = Table::new(2..5);
-    table.row(&["", "kind", "replicas", "CPU request", "CPU limit", "node"]);
+    table.add_row(&["", "kind", "replicas", "CPU request", "CPU limit", "node"]);
     let cores = |cores: Option<f64>| {
         cores.map_or_else(|| "-".to_owned(), |cores| format!("{:.0}m", cores * 1000.0))
     };
     for (name, workload) in &report.workloads {
-        table.row(&[
+        table.add_row(&[
             name,
             &workload.kind,
             &workload.replicas.to_string(),
@@ -172,21 +172,21 @@ fn workload_table(report: &FitReport) -> Vec<String> {
 fn call_table(counts: &BTreeMap<String, u64>) -> Vec<String> {
     let mut table = Table::new(1..2);
     for (call, count) in counts {
-        table.row(&[call, &count.to_string()]);
+        table.add_row(&[call, &count.to_string()]);
     }
     table.lines()
 }
 
 fn latency_table(entry: &EntryFit) -> Vec<String> {
     let mut table = Table::new(1..5);
-    table.row(&["", "observed", "95 % interval", "simulated", "error"]);
+    table.add_row(&["", "observed", "95 % interval", "simulated", "error"]);
     for quantile in &entry.quantiles {
         let verdict = if quantile.matches() {
             ""
         } else {
             "does not match"
         };
-        table.row(&quantile.row(verdict).each_ref().map(String::as_str));
+        table.add_row(&quantile.row(verdict).each_ref().map(String::as_str));
     }
     table.lines()
 }

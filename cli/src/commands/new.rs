@@ -17,7 +17,7 @@ pub(super) fn new(new: &New) -> Result<bool, Issues> {
     if new.wanted.is_empty() {
         let mut table = Table::new(0..0);
         for template in &guide.paths {
-            table.row(&[&template.id, &template.about]);
+            table.add_row(&[&template.id, &template.about]);
         }
         output::print(&table.text())?;
         return Ok(true);

@@ -18,7 +18,7 @@ pub(super) fn open(open: &Open) -> Result<bool, Issues> {
     ))?;
     if link.seed != DEFAULT_SEED {
         // A scenario file stores no seed, so the user needs the link's seed to reproduce the run.
-        output::note(&format!(
+        output::print_note(&format!(
             "A scenario file does not store the seed. To reproduce this run, pass --seed {}.",
             link.seed
         ));

@@ -11,7 +11,7 @@ use crate::table::Table;
 ///
 /// # Errors
 /// If the output cannot be written.
-pub(super) fn products(products: &Products) -> Result<bool, Issues> {
+pub(super) fn list_products(products: &Products) -> Result<bool, Issues> {
     let name = products.product.as_deref().unwrap_or_default();
     let matches_name =
         |policy: &Policy| policy.product.to_lowercase().contains(&name.to_lowercase());
@@ -33,7 +33,7 @@ pub(super) fn products(products: &Products) -> Result<bool, Issues> {
         let product = format!("{} {}", policy.product, policy.version);
         let value = policy.value.as_str().map(str::to_owned);
         let value = value.unwrap_or_else(|| policy.value.to_string());
-        table.row(&[&product, &policy.part, &value]);
+        table.add_row(&[&product, &policy.part, &value]);
         let format_line = |text: &String| format!("  {product} {}: {text}\n", policy.part);
         explanations.extend((!name.is_empty()).then(|| format_line(&policy.about)));
         differences.extend(policy.not_modelled.iter().map(format_line));

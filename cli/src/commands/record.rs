@@ -11,15 +11,15 @@ use crate::progress::Progress;
 ///
 /// # Errors
 /// If the scenario is invalid, or the run recorded no data for this format.
-pub(super) fn record(args: &arguments::Record) -> Result<Holds, Issues> {
+pub(super) fn export_recording(args: &arguments::Record) -> Result<Holds, Issues> {
     let link = args.selection.load()?;
-    let (run, _) = super::run::with_progress(&link)?;
-    let text = Progress::spinner("exporting").during(|| args.format.write(&run));
+    let (run, _) = super::run::run_with_progress(&link)?;
+    let text = Progress::spinner("exporting").finish_after(|| args.format.write(&run));
     let truncation = run.summary.truncated.as_ref();
     if truncation.is_some() {
-        output::note(&format!(
+        output::print_note(&format!(
             "The run was truncated because it reached a resource limit. {}",
-            output::RAISE_LIMITS
+            output::RAISE_LIMITS_ADVICE
         ));
     }
     output::print(&text?)?;

@@ -23,13 +23,13 @@ use crate::{files, output};
 /// Frames per animation.
 const FRAME_COUNT: usize = 100;
 
-enum Subject<'a> {
+enum PictureChoice<'a> {
     Figure(&'a str),
     Chart(&'a str),
 }
 
 /// The simulated times to draw, in seconds.
-struct Times {
+struct RenderTimes {
     /// The time given by `--at` or by the link.
     cursor: Option<f64>,
     range: (f64, f64),
@@ -41,24 +41,24 @@ struct Times {
 /// If the scenario or a flag is invalid, or the file cannot be written.
 pub(super) fn render(args: &Render) -> Result<Holds, Issues> {
     if !args.documents.is_empty() || posters::is_document(&args.selection.source) {
-        return posters::write(args);
+        return posters::write_posters(args);
     }
     let file = args
         .output
         .as_deref()
         .filter(|path| path.as_os_str() != "-");
-    files::check(&args.selection.source, &[("--output", file)])?;
+    files::check_outputs(&args.selection.source, &[("--output", file)])?;
     let link = args.selection.load()?;
-    let times = times(args, &link)?;
-    let (run, _) = super::run::with_progress(&link)?;
+    let times = resolve_times(args, &link)?;
+    let (run, _) = super::run::run_with_progress(&link)?;
     if run.summary.truncated.is_some() {
-        output::note(&format!(
+        output::print_note(&format!(
             "Nothing was drawn, because the run reached a resource limit. {}",
-            output::RAISE_LIMITS
+            output::RAISE_LIMITS_ADVICE
         ));
         return Ok(Holds::Undecided);
     }
-    let text = Progress::spinner("drawing").during(|| draw(args, &link, &run, &times))?;
+    let text = Progress::spinner("drawing").finish_after(|| draw(args, &link, &run, &times))?;
     match file {
         Some(file) => files::write(file, &text)?,
         None => _ = output::print(&text)?,
@@ -66,7 +66,7 @@ pub(super) fn render(args: &Render) -> Result<Holds, Issues> {
     Ok(Holds::Yes)
 }
 
-fn times(args: &Render, link: &Link) -> Result<Times, Issues> {
+fn resolve_times(args: &Render, link: &Link) -> Result<RenderTimes, Issues> {
     let scenario = link.document.scenario()?;
     let end = scenario.duration.as_secs();
     let checked_time =
@@ -86,40 +86,40 @@ fn times(args: &Render, link: &Link) -> Result<Times, Issues> {
         .into());
     }
     let cursor = checked_time("--at", args.at, (from, to))?.or(link.at.map(|at| at.min(end)));
-    Ok(Times {
+    Ok(RenderTimes {
         cursor,
         range: (from, to),
     })
 }
 
-fn draw(args: &Render, link: &Link, run: &Run, times: &Times) -> Result<String, Issues> {
+fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<String, Issues> {
     let scenario = link.document.scenario()?;
     let footer_height = if args.animate { FOOTER_HEIGHT } else { 0.0 };
     let height = args.height.map(|height| height - footer_height);
     let renderer = Renderer::new(&link.document, run, args.width, height)?;
-    let finding = finding(args, link, run)?;
-    let (subject, clip) = (subject(args, link, run, &finding), &finding.clip);
+    let finding = compute_finding(args, link, run)?;
+    let (subject, clip) = (choose_picture(args, link, run, &finding), &finding.clip);
     let still_time = times
         .cursor
         .unwrap_or(clip.still)
         .clamp(times.range.0, times.range.1);
     let scene_at = |at: Option<f64>| match subject {
-        Subject::Figure(id) => {
+        PictureChoice::Figure(id) => {
             let at = at.unwrap_or(still_time);
             renderer.figure(&clip.query(id, at, args.animate), at)
         }
-        Subject::Chart(id) => renderer.chart(id, at),
+        PictureChoice::Chart(id) => renderer.chart(id, at),
     };
     let (frames, still_index) = if args.animate {
         let speed = clip.slow_down(speed_profile(link, &scenario, run), run.summary.duration);
-        let mut instants = speed.instants(times.range, FRAME_COUNT);
-        let still_index = instants
+        let mut frame_times = speed.instants(times.range, FRAME_COUNT);
+        let still_index = frame_times
             .partition_point(|at| *at < still_time)
             .min(FRAME_COUNT - 1);
-        instants[still_index] = still_time;
+        frame_times[still_index] = still_time;
         let frame_at = |at| Ok(with_timestamp(scene_at(Some(at))?, at));
         (
-            instants
+            frame_times
                 .into_iter()
                 .map(frame_at)
                 .collect::<Result<_, Issue>>()?,
@@ -143,7 +143,7 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &Times) -> Result<String, 
 }
 
 /// Computes the finding that the web page would show for this link.
-fn finding(args: &Render, link: &Link, run: &Run) -> Result<Finding, Issues> {
+fn compute_finding(args: &Render, link: &Link, run: &Run) -> Result<Finding, Issues> {
     let mut brief = Brief::of(link);
     brief.figure = args.figure.clone().or(brief.figure);
     let comparison = brief
@@ -153,12 +153,12 @@ fn finding(args: &Render, link: &Link, run: &Run) -> Result<Finding, Issues> {
 }
 
 /// Chooses the picture to draw. Flags override the link, which overrides the finding.
-fn subject<'a>(
+fn choose_picture<'a>(
     args: &'a Render,
     link: &'a Link,
     run: &'a Run,
     finding: &'a Finding,
-) -> Subject<'a> {
+) -> PictureChoice<'a> {
     let view = link.shown("view");
     let first_chart = run
         .summary
@@ -166,18 +166,18 @@ fn subject<'a>(
         .first()
         .filter(|_| view == Some("charts"));
     let choices = [
-        args.chart.as_deref().map(Subject::Chart),
-        args.figure.as_deref().map(Subject::Figure),
-        link.shown("chart").map(Subject::Chart),
-        first_chart.map(|chart| Subject::Chart(&chart.id)),
-        link.shown("figure").map(Subject::Figure),
-        (view != Some("diagram")).then_some(Subject::Figure(&finding.figure)),
+        args.chart.as_deref().map(PictureChoice::Chart),
+        args.figure.as_deref().map(PictureChoice::Figure),
+        link.shown("chart").map(PictureChoice::Chart),
+        first_chart.map(|chart| PictureChoice::Chart(&chart.id)),
+        link.shown("figure").map(PictureChoice::Figure),
+        (view != Some("diagram")).then_some(PictureChoice::Figure(&finding.figure)),
     ];
     choices
         .into_iter()
         .flatten()
         .next()
-        .unwrap_or(Subject::Figure(DIAGRAM))
+        .unwrap_or(PictureChoice::Figure(DIAGRAM))
 }
 
 /// Computes the animation's playback speed. Playback slows down at the story's cues if the scenario and seed are unchanged, and otherwise at the run's
@@ -185,21 +185,21 @@ fn subject<'a>(
 fn speed_profile(link: &Link, scenario: &Scenario, run: &Run) -> SpeedProfile {
     let is_unchanged = link.seed == DEFAULT_SEED && link.document.value() == link.original.value();
     let cues = scenario.story.cues.iter().filter(|_| is_unchanged);
-    let mut events: Vec<_> = cues
+    let mut cue_timings: Vec<_> = cues
         .map(|cue| (cue.at.as_secs(), cue.lasts.map_or(0.0, Span::as_secs)))
         .collect();
-    if events.is_empty() {
+    if cue_timings.is_empty() {
         let mut summary = run.summary.clone();
         narration::add(&mut summary, &run.plan, &run.recording);
-        events.extend(
+        cue_timings.extend(
             narration::cues(&summary)
                 .iter()
                 .map(|cue| (cue.from, cue.to - cue.from)),
         );
     }
-    let cues: Vec<_> = events
+    let cues: Vec<_> = cue_timings
         .iter()
         .map(|event| (event.0, String::new()))
         .collect();
-    SpeedProfile::new(run.summary.duration, &cues, &events)
+    SpeedProfile::new(run.summary.duration, &cues, &cue_timings)
 }

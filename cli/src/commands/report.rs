@@ -12,7 +12,7 @@ use netsplit_core::summary::Holds;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
-use super::study::{assumption_caveats, run_caveats};
+use super::study::{assumption_caveats, simulate_for_caveats};
 use crate::arguments::Report;
 use crate::output;
 use crate::progress::Progress;
@@ -24,7 +24,7 @@ const MAX_LINK_LENGTH: usize = 2000;
 const REQUIRED_HEADROOM: f64 = 2.0;
 
 /// A finding in the report, with its fix and link.
-struct Entry<'a> {
+struct FindingEntry<'a> {
     finding: &'a Finding,
     /// `None` if the scenario is too large for a link.
     link: Option<String>,
@@ -36,7 +36,7 @@ struct Entry<'a> {
 ///
 /// # Errors
 /// If the scenario is invalid.
-pub(super) fn report(options: &Report) -> Result<Holds, Issues> {
+pub(super) fn print_stress_report(options: &Report) -> Result<Holds, Issues> {
     let link = options.selection.load()?;
     if link.seed != netsplit_core::link::DEFAULT_SEED {
         let problem = format!(
@@ -48,22 +48,23 @@ pub(super) fn report(options: &Report) -> Result<Holds, Issues> {
     let progress = Progress::counter("stress testing", "runs");
     let run_jobs = |jobs: &[Job]| {
         jobs.par_iter()
-            .map(|job| progress.step(|| job.run()))
+            .map(|job| progress.run_step(|| job.run()))
             .collect()
     };
     let simulator = Simulator::for_stress_test(&run_jobs);
-    let announce = |finding: &Finding| progress.announce(&format!("Harm: {}", finding.title));
+    let announce =
+        |finding: &Finding| progress.print_above_bar(&format!("Harm: {}", finding.title));
     let report = guidance::stress_test_with(&link.document, &simulator, &announce)?;
     let mut caveats = assumption_caveats(&report.assumptions);
     let baseline = experiment::plan(&without_incidents(&link.document)?.0)?;
     caveats.extend(plan_caveats(&baseline));
-    caveats.extend(progress.suspend(|| run_caveats(&baseline)));
+    caveats.extend(progress.suspend(|| simulate_for_caveats(&baseline)));
     let entries = report.findings.iter().enumerate().map(|(rank, finding)| {
         let is_searched = options
             .fixes
             .map_or(report.is_top(rank), |fixes| rank < fixes);
         let address = Link::to(finding.document.clone()).address();
-        Entry {
+        FindingEntry {
             finding,
             link: Link::follow(&address)
                 .is_ok()
@@ -111,13 +112,14 @@ fn check_harm(report: &StressReport, kinds: &[Weakness]) -> Holds {
 fn print_text<'a>(
     report: &StressReport,
     caveats: &[Caveat],
-    entries: impl Iterator<Item = Entry<'a>>,
+    entries: impl Iterator<Item = FindingEntry<'a>>,
     options: &Report,
     progress: &Progress,
 ) -> Result<(), Issues> {
     let print = |text: String| progress.suspend(|| output::print(&output::sanitize(&text)));
-    let print_section =
-        |title: &str, lines: &[String], link| print(section(title, lines, link, options.markdown));
+    let print_section = |title: &str, lines: &[String], link| {
+        print(format_section(title, lines, link, options.markdown))
+    };
     print(format!("{}.\n", report.headline()))?;
     for (title, is_assumption) in [("Assumptions", true), ("Notices", false)] {
         let section_caveats = caveats
@@ -161,7 +163,12 @@ fn print_text<'a>(
 }
 
 /// Formats a report section; empty if there are no lines. Everything but the link is escaped.
-fn section(title: &str, lines: &[String], link: Option<String>, is_markdown: bool) -> String {
+fn format_section(
+    title: &str,
+    lines: &[String],
+    link: Option<String>,
+    is_markdown: bool,
+) -> String {
     let (heading, bullet) = if is_markdown {
         ("## ", "- ")
     } else {
@@ -171,7 +178,7 @@ fn section(title: &str, lines: &[String], link: Option<String>, is_markdown: boo
         if is_markdown {
             markdown_text(text)
         } else {
-            output::one_line(text)
+            output::sanitize_line(text)
         }
     };
     let mut text = String::new();
@@ -184,7 +191,7 @@ fn section(title: &str, lines: &[String], link: Option<String>, is_markdown: boo
     text
 }
 
-impl Entry<'_> {
+impl FindingEntry<'_> {
     fn lines(&self) -> Vec<String> {
         let mut lines = self.finding.sentences();
         match &self.fix {

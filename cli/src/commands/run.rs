@@ -28,7 +28,7 @@ const EVENTS_PER_SLICE: u32 = 100_000;
 /// If the scenario is invalid.
 pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     let (junit, markdown) = (run.junit.as_deref(), run.markdown.as_deref());
-    files::check(
+    files::check_outputs(
         &run.selection.source,
         &[("--junit", junit), ("--markdown", markdown)],
     )?;
@@ -41,10 +41,10 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
         simulation = simulation.with_budget(events);
     }
     let (finished_run, Diagnosis { causes, caveats }) =
-        simulate(plan, simulation, link.seed, time_limit);
+        simulate_and_diagnose(plan, simulation, link.seed, time_limit);
     let report = Report {
         title: scenario.title.clone(),
-        tiles: scenario.story.tiles.clone(),
+        key_metric_ids: scenario.story.tiles.clone(),
         seed: link.seed,
         summary: finished_run.summary,
         digest: finished_run.recording.digest(),
@@ -52,16 +52,16 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
         caveats,
     };
     let write_results = [
-        junit.map(|file| files::write(file, &report::junit(&report))),
-        markdown.map(|file| files::write(file, &report::markdown(&report))),
+        junit.map(|file| files::write(file, &report::junit_xml(&report))),
+        markdown.map(|file| files::write(file, &report::markdown_report(&report))),
     ];
     if run.json {
-        output::print_json(&report::json(&report))?;
+        output::print_json(&report::run_json(&report))?;
     } else {
-        output::print(&report::text(&report, run.verbose))?;
+        output::print(&report::text_report(&report, run.verbose))?;
     }
     if report.summary.truncated.is_some() && time_limit.is_none() && !run.json {
-        output::note(output::RAISE_LIMITS);
+        output::print_note(output::RAISE_LIMITS_ADVICE);
     }
     let write_errors = write_results.into_iter().flatten().filter_map(Result::err);
     Issues(write_errors.flat_map(|issues| issues.0).collect())
@@ -72,21 +72,21 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
 ///
 /// # Errors
 /// If the scenario is invalid.
-pub(super) fn with_progress(link: &Link) -> Result<(experiment::Run, Vec<Caveat>), Issues> {
+pub(super) fn run_with_progress(link: &Link) -> Result<(experiment::Run, Vec<Caveat>), Issues> {
     let plan = Arc::new(experiment::plan(&link.document)?);
     let simulation = experiment::simulation(&plan, link.seed, None);
-    let (run, diagnosis) = simulate(plan, simulation, link.seed, None);
+    let (run, diagnosis) = simulate_and_diagnose(plan, simulation, link.seed, None);
     Ok((run, diagnosis.caveats))
 }
 
 /// Simulates and diagnoses a run. The run's summary and the diagnosis each contain all the caveats.
-pub(super) fn simulate(
+pub(super) fn simulate_and_diagnose(
     plan: Arc<Plan>,
     simulation: Simulation,
     seed: u32,
     time_limit: Option<Duration>,
 ) -> (experiment::Run, Diagnosis) {
-    let recording = Arc::new(record(simulation, time_limit));
+    let recording = Arc::new(simulate_in_slices(simulation, time_limit));
     let _progress = Progress::spinner("checking the run");
     let (summary, caveats) = evaluate(&Facts::new(&plan, &recording));
     let mut run = experiment::Run {
@@ -103,14 +103,14 @@ pub(super) fn simulate(
 }
 
 /// Simulates in slices, to show progress and to stop at the time limit. Slicing does not change the results.
-fn record(mut simulation: Simulation, time_limit: Option<Duration>) -> Recording {
-    let progress = Progress::percent("simulating");
-    let is_timed_out = stopwatch(time_limit);
+fn simulate_in_slices(mut simulation: Simulation, time_limit: Option<Duration>) -> Recording {
+    let progress = Progress::percent_bar("simulating");
+    let is_timed_out = start_deadline_timer(time_limit);
     let mut log = ProgressLog::default();
     while simulation.advance(EVENTS_PER_SLICE) == simulation::Progress::Running {
         progress.set_fraction(simulation.progress());
-        if let Some(line) = log.next(simulation.progress()) {
-            progress.log(&line);
+        if let Some(line) = log.record_slice(simulation.progress()) {
+            progress.log_if_hidden(&line);
         }
         if is_timed_out() {
             simulation.cut_short();
@@ -122,8 +122,8 @@ fn record(mut simulation: Simulation, time_limit: Option<Duration>) -> Recording
 /// Decides when a long run without a progress bar logs its progress: first after two million events, then every 10 % of the run.
 #[derive(Default)]
 struct ProgressLog {
-    slices: u32,
-    tenths: Option<u32>,
+    slice_count: u32,
+    last_logged_tenths: Option<u32>,
 }
 
 impl ProgressLog {
@@ -131,17 +131,18 @@ impl ProgressLog {
     const QUIET_SLICES: u32 = 20;
 
     /// Maximum number of slices between two progress lines.
-    const MAX_GAP: u32 = 300;
+    const MAX_GAP_SLICES: u32 = 300;
 
     /// Counts a slice, and returns a progress line if it is time to print one.
-    fn next(&mut self, fraction: f64) -> Option<String> {
-        self.slices += 1;
+    fn record_slice(&mut self, fraction: f64) -> Option<String> {
+        self.slice_count += 1;
         let tenths = Some((fraction * 10.0) as u32);
-        if self.slices < Self::QUIET_SLICES || tenths == self.tenths && self.slices < Self::MAX_GAP
+        if self.slice_count < Self::QUIET_SLICES
+            || tenths == self.last_logged_tenths && self.slice_count < Self::MAX_GAP_SLICES
         {
             return None;
         }
-        (self.slices, self.tenths) = (0, tenths);
+        (self.slice_count, self.last_logged_tenths) = (0, tenths);
         Some(format!("Still simulating: {:.0} % done.", fraction * 100.0))
     }
 }
@@ -151,7 +152,7 @@ impl ProgressLog {
     clippy::disallowed_types,
     reason = "whoever waits at a terminal has a clock of another kind than the simulation"
 )]
-fn stopwatch(limit: Option<Duration>) -> impl Fn() -> bool {
+fn start_deadline_timer(limit: Option<Duration>) -> impl Fn() -> bool {
     let started_at = std::time::Instant::now();
     move || limit.is_some_and(|limit| started_at.elapsed() >= limit)
 }
@@ -171,7 +172,7 @@ mod tests {
     ) -> (Summary, Digest) {
         let plan = Arc::new(experiment::plan(document).unwrap());
         let simulation = experiment::simulation(&plan, seed, None);
-        let (run, _) = simulate(plan, simulation, seed, limit);
+        let (run, _) = simulate_and_diagnose(plan, simulation, seed, limit);
         (run.summary, run.recording.digest())
     }
 
@@ -181,7 +182,7 @@ mod tests {
             let mut log = ProgressLog::default();
             let fractions = (1..slices).map(|slice| f64::from(slice) / f64::from(slices));
             fractions
-                .filter_map(|fraction| log.next(fraction))
+                .filter_map(|fraction| log.record_slice(fraction))
                 .collect()
         };
         assert_eq!(logged_lines(20), [""; 0]);

@@ -9,7 +9,7 @@ use crate::output;
 ///
 /// # Errors
 /// If the output cannot be written.
-pub(super) fn schema() -> Result<bool, Issues> {
+pub(super) fn print_schema() -> Result<bool, Issues> {
     output::print_json(&scenario::schema())?;
     Ok(true)
 }

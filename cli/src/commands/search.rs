@@ -8,7 +8,7 @@ use netsplit_core::summary::Holds;
 use netsplit_core::unit::Unit;
 use serde_json::{Value, json};
 
-use crate::output::{self, one_line, sanitize};
+use crate::output::{self, sanitize, sanitize_line};
 use crate::progress::Progress;
 use crate::trials::run_experiment;
 use crate::{arguments, files, source};
@@ -18,9 +18,9 @@ use crate::{arguments, files, source};
 /// # Errors
 /// If the scenario is invalid, or the file cannot be written.
 pub(super) fn search(args: &arguments::Search) -> Result<Holds, Issues> {
-    files::check(&args.selection.source, &[("--save", args.save.as_deref())])?;
+    files::check_outputs(&args.selection.source, &[("--save", args.save.as_deref())])?;
     let link = args.selection.load()?;
-    super::study::note_caveats(&link.document);
+    super::study::print_caveats(&link.document);
     let title = link.document.scenario()?.title.clone();
     let bounds = Bounds {
         runs: args.runs,
@@ -31,9 +31,11 @@ pub(super) fn search(args: &arguments::Search) -> Result<Holds, Issues> {
     let search = run_experiment(Search::new(link, bounds)?, args.jobs, |search| {
         show_progress(search, &progress);
     });
-    let explanation = progress.during(|| search.finding().map(Finding::tell).transpose())?;
+    let explanation = progress.finish_after(|| search.finding().map(Finding::tell).transpose())?;
     let to_save = search.finding().zip(args.save.as_deref());
-    let save_result = to_save.map_or(Ok(String::new()), |(finding, file)| save(finding, file));
+    let save_result = to_save.map_or(Ok(String::new()), |(finding, file)| {
+        save_failing_scenario(finding, file)
+    });
     if args.json {
         output::print_json(&to_json(&search, explanation.as_ref()))?;
     } else {
@@ -44,14 +46,14 @@ pub(super) fn search(args: &arguments::Search) -> Result<Holds, Issues> {
         let save_note = save_result.as_deref().unwrap_or_default();
         output::print(&sanitize(&format!(
             "{}\n\n{text}{save_note}",
-            one_line(&title)
+            sanitize_line(&title)
         )))?;
     }
     save_result.map(|_| search.outcome())
 }
 
 /// Writes the failing scenario, and returns a line with the shell command that runs it.
-fn save(finding: &Finding, file: &Path) -> Result<String, Issues> {
+fn save_failing_scenario(finding: &Finding, file: &Path) -> Result<String, Issues> {
     files::write(file, &(finding.link.document.pretty() + "\n"))?;
     let name = file.to_string_lossy();
     // Pass the file on standard input if `run` would mistake its name for a flag, a lab or a link.
@@ -71,7 +73,9 @@ fn save(finding: &Finding, file: &Path) -> Result<String, Issues> {
 
 fn show_progress(search: &Search, progress: &Progress) {
     match search.wants() {
-        [want] if search.shrinks() => progress.spin(&format!("shrinking a violation of {want}")),
+        [want] if search.shrinks() => {
+            progress.switch_to_spinner(&format!("shrinking a violation of {want}"))
+        }
         _ => progress.set_position(search.tried() as usize),
     }
 }
@@ -118,8 +122,8 @@ fn no_finding_text(search: &Search) -> String {
         0 => String::new(),
         runs => format!(
             "Not counted: {} of {} runs, in which an SLO could not be checked. An SLO cannot be checked if the run produced no data for it; a recovery SLO also needs an injected fault and enough time after the fault to observe recovery.\n",
-            count(runs),
-            count(search.tried())
+            format_count(runs),
+            format_count(search.tried())
         ),
     };
     let (mut passed_checks, mut never_checked) = (Vec::new(), Vec::new());
@@ -129,18 +133,18 @@ fn no_finding_text(search: &Search) -> String {
             runs if runs == search.tried() => passed_checks.push(check.clone()),
             runs => passed_checks.push(format!(
                 "{check} (passed in {} of {} runs; the other runs could not check it)",
-                count(runs),
-                count(search.tried())
+                format_count(runs),
+                format_count(search.tried())
             )),
         }
     }
     [
         format!("{headline}\n{bound}{unchecked_note}"),
         inconclusive_text(search),
-        section(passed_heading, &passed_checks),
-        section("Checks that no run could evaluate", &never_checked),
+        format_section(passed_heading, &passed_checks),
+        format_section("Checks that no run could evaluate", &never_checked),
         already_failing_text(search),
-        section(
+        format_section(
             "Fault space searched (other faults were not tested)",
             &search.coverage().lines(),
         ),
@@ -150,20 +154,23 @@ fn no_finding_text(search: &Search) -> String {
 
 /// Lists the inconclusive runs, grouped by reason.
 fn inconclusive_text(search: &Search) -> String {
-    let (total, runs) = (count(search.tried()), count(search.inconclusive().runs));
+    let (total, runs) = (
+        format_count(search.tried()),
+        format_count(search.inconclusive().runs),
+    );
     let heading = format!("Inconclusive runs, which do not count as passing: {runs} of {total}");
-    section(&heading, &search.inconclusive().lines())
+    format_section(&heading, &search.inconclusive().lines())
 }
 
 fn finding_text(search: &Search, finding: &Finding, explanation: &Told) -> String {
     let evidence = explanation.evidence.as_ref();
-    let evidence = evidence.map(|evidence| format!("  {}\n", one_line(evidence)));
+    let evidence = evidence.map(|evidence| format!("  {}\n", sanitize_line(evidence)));
     format!(
         "Failed: {}\n  {}\n{}\n{}\n{}Link to the evidence (opens in the playground and in any command)\n  {}\n{}{}",
         explanation.violated,
-        one_line(&explanation.says),
+        sanitize_line(&explanation.says),
         evidence.unwrap_or_default(),
-        causes(search, finding, explanation),
+        cause_text(search, finding, explanation),
         fault_free_text(explanation) + &search_effort_text(search, finding),
         explanation.link,
         inconclusive_text(search),
@@ -172,7 +179,7 @@ fn finding_text(search: &Search, finding: &Finding, explanation: &Told) -> Strin
 }
 
 /// Describes the cause of the failure: the injected faults, or the seed alone.
-fn causes(search: &Search, finding: &Finding, explanation: &Told) -> String {
+fn cause_text(search: &Search, finding: &Finding, explanation: &Told) -> String {
     let seed = explanation.seed;
     let own_faults_note = match finding.spared {
         0 => "",
@@ -184,11 +191,11 @@ fn causes(search: &Search, finding: &Finding, explanation: &Told) -> String {
         0 => format!("The scenario fails on seed {seed} without injected faults.\n"),
         1 => format!(
             "One injected fault reproduces the failure on seed {seed}{own_faults_note}\n{}",
-            lines(&explanation.faults)
+            indented_lines(&explanation.faults)
         ),
         count => format!(
             "Together, {count} injected faults reproduce the failure on seed {seed}{own_faults_note}\n{}",
-            lines(&explanation.faults)
+            indented_lines(&explanation.faults)
         ),
     }
 }
@@ -201,7 +208,8 @@ fn fault_free_text(explanation: &Told) -> String {
     } else {
         "these faults"
     };
-    let text = baseline.map(|result| format!("Without {fault_phrase}\n  {}\n\n", one_line(result)));
+    let text =
+        baseline.map(|result| format!("Without {fault_phrase}\n  {}\n\n", sanitize_line(result)));
     text.unwrap_or_default()
 }
 
@@ -210,12 +218,12 @@ fn search_effort_text(search: &Search, finding: &Finding) -> String {
     if search.tried() == 1 && finding.runs == 0 {
         return String::new();
     }
-    let faults = match finding.faults_at_first {
+    let faults_phrase = match finding.faults_at_first {
         0 => "without injected faults".to_owned(),
         1 => "with one fault".to_owned(),
         count => format!("with {count} faults"),
     };
-    let run_number = count(search.tried());
+    let run_number = format_count(search.tried());
     let shrink_note = match finding.runs {
         0 => String::new(),
         runs => format!(
@@ -223,28 +231,30 @@ fn search_effort_text(search: &Search, finding: &Finding) -> String {
             crate::report::counted(runs as usize, "more run")
         ),
     };
-    format!("Found in run {run_number}, {faults}{shrink_note}.\n\n")
+    format!("Found in run {run_number}, {faults_phrase}{shrink_note}.\n\n")
 }
 
 /// Lists the SLOs and verdicts that the search skipped because they already fail.
 fn already_failing_text(search: &Search) -> String {
     let heading = "Checks skipped because the unchanged scenario already fails them (to include one, use --for NAME)";
-    section(heading, search.violated_before())
+    format_section(heading, search.violated_before())
 }
 
 /// Formats entries under a heading; empty if there are none.
-fn section(heading: &str, entries: &[String]) -> String {
+fn format_section(heading: &str, entries: &[String]) -> String {
     if entries.is_empty() {
         return String::new();
     }
-    format!("\n{heading}\n{}", lines(entries))
+    format!("\n{heading}\n{}", indented_lines(entries))
 }
 
-fn count(number: u32) -> String {
+fn format_count(number: u32) -> String {
     Unit::Count.print(f64::from(number))
 }
 
-fn lines(entries: &[String]) -> String {
-    let lines = entries.iter().map(|line| format!("  {}\n", one_line(line)));
+fn indented_lines(entries: &[String]) -> String {
+    let lines = entries
+        .iter()
+        .map(|line| format!("  {}\n", sanitize_line(line)));
     lines.collect()
 }

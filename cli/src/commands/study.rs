@@ -16,16 +16,16 @@ use netsplit_core::unit::Unit;
 use crate::output;
 
 /// Warns that the seed from the link or `--seed` is ignored, because the study runs seeds 1 to N.
-pub(super) fn note_unused_seed(seed: u32, seeds: u32) {
+pub(super) fn warn_unused_seed(seed: u32, seeds: u32) {
     if seed != DEFAULT_SEED {
-        output::note(&format!(
+        output::print_note(&format!(
             "Seed {seed} is ignored, because this command runs seeds 1 to {seeds}. Use --seeds to change their number."
         ));
     }
 }
 
 /// Prints each distinct notice once, with the name of the first affected design unless all designs are affected.
-pub(super) fn note_notices<'a>(designs: impl Iterator<Item = (String, &'a Design)>) {
+pub(super) fn print_notices<'a>(designs: impl Iterator<Item = (String, &'a Design)>) {
     let (mut notices, mut design_count) = (BTreeMap::new(), 0);
     for (name, design) in designs {
         design_count += 1;
@@ -35,7 +35,7 @@ pub(super) fn note_notices<'a>(designs: impl Iterator<Item = (String, &'a Design
         }
     }
     for (notice, (first_design, count)) in notices {
-        output::note(&match count {
+        output::print_note(&match count {
             _ if count >= design_count => format!("Notice: {notice}"),
             1 => format!("Notice for {first_design}: {notice}"),
             _ => format!("Notice for {first_design} and {} more: {notice}", count - 1),
@@ -44,7 +44,7 @@ pub(super) fn note_notices<'a>(designs: impl Iterator<Item = (String, &'a Design
 }
 
 /// Prints each kind of assumption once, for the first design that makes it.
-pub(super) fn note_assumptions<'a>(
+pub(super) fn print_assumptions<'a>(
     designs: impl Iterator<Item = (String, &'a Design)>,
     shows_cost: bool,
 ) {
@@ -61,13 +61,13 @@ pub(super) fn note_assumptions<'a>(
         .zip(&mut printed_kinds)
         {
             if let Some(text) = text.as_ref().filter(|_| !*is_printed) {
-                let scope = if index == 0 {
+                let design_suffix = if index == 0 {
                     String::new()
                 } else {
                     format!(" for {name}")
                 };
                 let caveat = CaveatCode::Assumption.with(text.clone());
-                output::note(&format!("Notice{scope}: {caveat}"));
+                output::print_note(&format!("Notice{design_suffix}: {caveat}"));
                 *is_printed = true;
             }
         }
@@ -75,10 +75,10 @@ pub(super) fn note_assumptions<'a>(
 }
 
 /// Prints the notices and assumptions of a scenario. Prints nothing for an invalid scenario, which the caller reports.
-pub(super) fn note_caveats(document: &Document) {
+pub(super) fn print_caveats(document: &Document) {
     let design = Design::new(document);
-    note_notices(design.iter().map(|design| (String::new(), design)));
-    note_assumptions(design.iter().map(|design| (String::new(), design)), false);
+    print_notices(design.iter().map(|design| (String::new(), design)));
+    print_assumptions(design.iter().map(|design| (String::new(), design)), false);
 }
 
 /// Returns the distinct caveats that only a run reveals. Omits assumptions and truncation, which the caller reports, and small samples, because the
@@ -98,35 +98,40 @@ fn run_only_caveats(plan: &Plan, caveats: &[Caveat]) -> Vec<Caveat> {
     new_caveats
 }
 
-/// Prints the caveats of a run that [`note_caveats`] has not printed.
-pub(super) fn note_run(plan: &Plan, caveats: &[Caveat]) {
+/// Prints the caveats of a run that [`print_caveats`] has not printed.
+pub(super) fn print_run_caveats(plan: &Plan, caveats: &[Caveat]) {
     for caveat in run_only_caveats(plan, caveats) {
-        output::note(&format!("Notice: {caveat}"));
+        output::print_note(&format!("Notice: {caveat}"));
     }
 }
 
 /// Runs a plan on the first seed, and returns the caveats that only a run shows.
-pub(super) fn run_caveats(plan: &Plan) -> Vec<Caveat> {
+pub(super) fn simulate_for_caveats(plan: &Plan) -> Vec<Caveat> {
     let plan = Arc::new(plan.clone());
     let simulation = experiment::simulation(&plan, DEFAULT_SEED, None);
-    let (run, diagnosis) = super::run::simulate(plan, simulation, DEFAULT_SEED, None);
+    let (run, diagnosis) = super::run::simulate_and_diagnose(plan, simulation, DEFAULT_SEED, None);
     run_only_caveats(&run.plan, &diagnosis.caveats)
 }
 
-/// Prints the [`run_caveats`] of the first and the last design, which are the extremes of a sweep.
-pub(super) fn note_runs<'a>(mut designs: impl DoubleEndedIterator<Item = (String, &'a Design)>) {
+/// Prints the [`simulate_for_caveats`] of the first and the last design, which are the extremes of a sweep.
+pub(super) fn print_first_and_last_caveats<'a>(
+    mut designs: impl DoubleEndedIterator<Item = (String, &'a Design)>,
+) {
     let extremes = [designs.next(), designs.next_back()].into_iter().flatten();
-    let runs: Vec<_> = extremes
-        .map(|(name, design)| (name, run_caveats(design.plan())))
+    let caveats_by_design: Vec<_> = extremes
+        .map(|(name, design)| (name, simulate_for_caveats(design.plan())))
         .collect();
-    for (index, (name, caveats)) in runs.iter().enumerate() {
+    for (index, (name, caveats)) in caveats_by_design.iter().enumerate() {
         for caveat in caveats {
-            if runs.iter().any(|(_, others)| !others.contains(caveat)) {
-                output::note(&format!(
+            if caveats_by_design
+                .iter()
+                .any(|(_, others)| !others.contains(caveat))
+            {
+                output::print_note(&format!(
                     "Notice for {name} on seed {DEFAULT_SEED}: {caveat}"
                 ));
             } else if index == 0 {
-                output::note(&format!("Notice on seed {DEFAULT_SEED}: {caveat}"));
+                output::print_note(&format!("Notice on seed {DEFAULT_SEED}: {caveat}"));
             }
         }
     }
@@ -141,12 +146,14 @@ pub(super) fn assumption_caveats(texts: &[String]) -> Vec<Caveat> {
 }
 
 /// Returns the outcome of a study over many runs, and prints the reason if it is inconclusive.
-pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)> + Clone) -> Holds {
+pub(super) fn report_outcome<'a>(
+    runs: impl Iterator<Item = (&'a Design, &'a Answers)> + Clone,
+) -> Holds {
     let total = runs.clone().count();
     let truncated_runs = runs.clone().filter(|(_, run)| run.is_truncated()).count();
     let missed_fault_runs = runs.clone().filter(|(_, run)| run.missed_a_fault()).count();
     if missed_fault_runs > 0 {
-        output::note(&format!(
+        output::print_note(&format!(
             "In {missed_fault_runs} of {total} runs, no target of a fault existed while it was active, so that fault had no effect."
         ));
     }
@@ -154,12 +161,12 @@ pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)>
         .filter(|(design, run)| design.is_inconclusive(run))
         .count();
     if truncated_runs > 0 {
-        output::note(&format!(
+        output::print_note(&format!(
             "Inconclusive: {truncated_runs} of {total} runs were truncated by a resource limit, so their metrics are excluded. {}",
-            output::RAISE_LIMITS
+            output::RAISE_LIMITS_ADVICE
         ));
     } else if inconclusive_runs > 0 {
-        output::note(&format!(
+        output::print_note(&format!(
             "Inconclusive: an SLO could not be checked in {inconclusive_runs} of {total} runs. Use `netsplit run` to see the reason."
         ));
     } else {
@@ -169,7 +176,7 @@ pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)>
 }
 
 /// Formats an estimate with its margin, such as `98.1 % +- 0.2 %`. Shows an interval instead if the margin would exceed the metric's valid range.
-pub(super) fn print(unit: Unit, domain: Domain, estimate: Estimate) -> String {
+pub(super) fn format_estimate(unit: Unit, domain: Domain, estimate: Estimate) -> String {
     let mean = unit.print(estimate.mean);
     if let Some((low, high)) = estimate.clipped(domain) {
         return format!("{mean} ({} to {})", unit.print(low), unit.print(high));

@@ -12,8 +12,11 @@ use netsplit_core::summary::{Holds, Metric};
 use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
-use super::study::{conclude, note_assumptions, note_notices, note_runs, note_unused_seed, print};
-use crate::arguments::{Output, Sweep};
+use super::study::{
+    format_estimate, print_assumptions, print_first_and_last_caveats, print_notices,
+    report_outcome, warn_unused_seed,
+};
+use crate::arguments::{OutputFormat, Sweep};
 use crate::output;
 use crate::progress::Progress;
 use crate::table::Table;
@@ -26,19 +29,19 @@ const DEFAULT_METRICS: [&str; 3] = ["availability", "goodput", "p99"];
 type Settings = [(String, String)];
 
 /// The runs of each combination of values.
-type Groups<'a> = BTreeMap<&'a Settings, Vec<&'a Run<'a>>>;
+type RunsBySettings<'a> = BTreeMap<&'a Settings, Vec<&'a SweepRun<'a>>>;
 
 /// A run of the sweep.
-struct Run<'a> {
+struct SweepRun<'a> {
     settings: &'a Settings,
     design: &'a Design,
     seed: u32,
-    answers: Answers,
+    results: Answers,
 }
 
-impl Run<'_> {
+impl SweepRun<'_> {
     fn is_inconclusive(&self) -> bool {
-        self.design.is_inconclusive(&self.answers)
+        self.design.is_inconclusive(&self.results)
     }
 }
 
@@ -59,60 +62,62 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
         .map(|settings| Ok((settings.as_slice(), Design::with(&link.document, settings)?)));
     let designs = designs.collect::<Result<Vec<_>, Issues>>()?;
     if sweep.batch.is_none() {
-        note_unused_seed(link.seed, sweep.seeds);
+        warn_unused_seed(link.seed, sweep.seeds);
         let named_designs = designs
             .iter()
             .map(|(settings, design)| (label(settings), design));
-        note_notices(named_designs.clone());
-        note_assumptions(named_designs, sweep.metrics.iter().any(|id| is_cost(id)));
+        print_notices(named_designs.clone());
+        print_assumptions(named_designs, sweep.metrics.iter().any(|id| is_cost(id)));
     }
     let tasks = designs
         .iter()
         .flat_map(|design| (1..=sweep.seeds).map(move |seed| (design, seed)));
     let shard_tasks = tasks
         .zip(first_run..)
-        .filter(|(_, index)| batch.contains(index) && sweep.shard.has(*index as usize))
+        .filter(|(_, index)| batch.contains(index) && sweep.shard.contains_run(*index as usize))
         .take(if sweep.describe { 1 } else { usize::MAX });
     let shard_tasks: Vec<_> = shard_tasks.map(|(task, _)| task).collect();
-    let args = metric_ids(&sweep.metrics);
+    let requested_metrics = metric_ids(&sweep.metrics);
     let progress = Progress::bar("sweeping", shard_tasks.len(), "runs");
     let runs = shard_tasks
         .into_par_iter()
-        .map(|((settings, design), seed)| Run {
+        .map(|((settings, design), seed)| SweepRun {
             settings,
             design,
             seed,
-            answers: progress.step(|| design.run_for(seed, &args)),
+            results: progress.run_step(|| design.run_for(seed, &requested_metrics)),
         });
     let runs: Vec<_> = trials::with_threads(sweep.jobs, || runs.collect());
     drop(progress);
     if sweep.batch.is_some() {
-        output::print(&json(&sweep.metrics, &runs))?;
+        output::print(&format_json_lines(&sweep.metrics, &runs))?;
     } else {
-        let metrics = metrics(
+        let metrics = select_metrics(
             &sweep.metrics,
             &runs,
             designs.first().map(|(_, design)| design),
         )?;
         let ids: Vec<_> = metrics.iter().map(|metric| metric.id.clone()).collect();
         if sweep.describe {
-            let plan = json!({ "axes": space.axes(), "seeds": sweep.seeds, "metrics": ids });
-            return output::print_json(&plan).map(|_| Holds::Yes);
+            let sweep_json = json!({ "axes": space.axes(), "seeds": sweep.seeds, "metrics": ids });
+            return output::print_json(&sweep_json).map(|_| Holds::Yes);
         }
-        if !runs.iter().any(|run| run.answers.is_truncated()) {
-            note_runs(
+        if !runs.iter().any(|run| run.results.is_truncated()) {
+            print_first_and_last_caveats(
                 designs
                     .iter()
                     .map(|(settings, design)| (label(settings), design)),
             );
         }
         output::print(&output::sanitize(&match sweep.output {
-            Output::Text => text(space.axes(), &combinations, &metrics, &runs),
-            Output::Csv => csv(space.axes(), &metrics, &runs),
-            Output::Json => json(&ids, &runs),
+            OutputFormat::Text => format_table(space.axes(), &combinations, &metrics, &runs),
+            OutputFormat::Csv => format_csv(space.axes(), &metrics, &runs),
+            OutputFormat::Json => format_json_lines(&ids, &runs),
         }))?;
     }
-    Ok(conclude(runs.iter().map(|run| (run.design, &run.answers))))
+    Ok(report_outcome(
+        runs.iter().map(|run| (run.design, &run.results)),
+    ))
 }
 
 /// The requested metrics, or else the defaults.
@@ -124,9 +129,9 @@ fn metric_ids(requested_ids: &[String]) -> Vec<&str> {
 }
 
 /// Selects the metrics to show from the first run. If the shard has no runs, simulates `design` to list its metrics.
-fn metrics(
+fn select_metrics(
     requested_ids: &[String],
-    runs: &[Run<'_>],
+    runs: &[SweepRun<'_>],
     design: Option<&Design>,
 ) -> Result<Vec<Metric>, Issues> {
     let all_metrics = || {
@@ -136,7 +141,7 @@ fn metrics(
     };
     let known_metrics = runs
         .first()
-        .map_or_else(all_metrics, |run| run.answers.metrics.clone());
+        .map_or_else(all_metrics, |run| run.results.metrics.clone());
     let find_metric = |id: &str| known_metrics.iter().find(|metric| metric.id == id).cloned();
     if requested_ids.is_empty() {
         return Ok(DEFAULT_METRICS
@@ -161,31 +166,34 @@ fn metrics(
     selected.collect()
 }
 
-fn text(
+fn format_table(
     axes: &[Axis],
     combinations: &[Vec<(String, String)>],
     metrics: &[Metric],
-    runs: &[Run<'_>],
+    runs: &[SweepRun<'_>],
 ) -> String {
-    let mut groups = Groups::new();
+    let mut groups = RunsBySettings::new();
     for run in runs {
         groups.entry(run.settings).or_default().push(run);
     }
     let mut table = Table::new(axes.len()..axes.len() + metrics.len() + 1);
     let names = axes.iter().map(|axis| axis.name.as_str());
     let ids = metrics.iter().map(|metric| metric.id.as_str());
-    table.row(&names.chain(ids).chain(["failed"]).collect::<Vec<_>>());
+    table.add_row(&names.chain(ids).chain(["failed"]).collect::<Vec<_>>());
     for settings in combinations {
         let point_runs = groups.get(settings.as_slice());
         let point_runs = point_runs.map_or(&[][..], Vec::as_slice);
         let cells = metrics.iter().map(|metric| {
-            let estimate = mean(metric, settings, &groups);
+            let estimate = metric_mean(metric, settings, &groups);
             let domain = Domain::of(&metric.id, metric.unit);
-            estimate.map_or_else(|| "-".to_owned(), |mean| print(metric.unit, domain, mean))
+            estimate.map_or_else(
+                || "-".to_owned(),
+                |mean| format_estimate(metric.unit, domain, mean),
+            )
         });
         let failed_count = point_runs
             .iter()
-            .filter(|run| has_failed_check(&run.answers))
+            .filter(|run| has_failed_check(&run.results))
             .count();
         let undecided_note = match point_runs
             .iter()
@@ -201,39 +209,43 @@ fn text(
         )]);
         let values = settings.iter().map(|(_, value)| value.clone());
         let cells: Vec<_> = values.chain(cells).collect();
-        table.row(&cells.iter().map(String::as_str).collect::<Vec<_>>());
+        table.add_row(&cells.iter().map(String::as_str).collect::<Vec<_>>());
     }
     let mut text = table.text();
     if let (Some(last_axis), Some(first_run)) = (axes.last(), runs.first()) {
         let limits = metrics.iter().flat_map(|metric| {
-            let limits = Limit::on(&metric.id, &first_run.answers).into_iter();
-            limits.map(move |limit| (metric, limit))
+            let slo_limits = Limit::on(&metric.id, &first_run.results).into_iter();
+            slo_limits.map(move |limit| (metric, limit))
         });
         for (metric, limit) in limits {
             let series = combinations.chunks(last_axis.values.len());
-            text.extend(series.map(|series| tipping_point(metric, &limit, series, &groups)));
+            text.extend(series.map(|series| tipping_point_text(metric, &limit, series, &groups)));
         }
     }
     text
 }
 
 /// The mean of a metric for a combination of values.
-fn mean(metric: &Metric, settings: &Settings, groups: &Groups<'_>) -> Option<Estimate> {
+fn metric_mean(
+    metric: &Metric,
+    settings: &Settings,
+    groups: &RunsBySettings<'_>,
+) -> Option<Estimate> {
     let point_runs = groups.get(settings)?.iter();
-    Estimate::of_metric(&metric.id, point_runs.map(|run| &run.answers))
+    Estimate::of_metric(&metric.id, point_runs.map(|run| &run.results))
 }
 
 /// States the values of the last parameter between which an SLO changes its result. Only the last parameter varies within `series`.
-fn tipping_point(
+fn tipping_point_text(
     metric: &Metric,
     limit: &Limit,
     series: &[Vec<(String, String)>],
-    groups: &Groups<'_>,
+    groups: &RunsBySettings<'_>,
 ) -> String {
     let conclusive_mean = |settings: &Settings| {
         let mut runs = groups.get(settings)?.iter();
-        let is_inconclusive = runs.any(|run| limit.is_inconclusive(&run.answers));
-        mean(metric, settings, groups)
+        let is_inconclusive = runs.any(|run| limit.is_inconclusive(&run.results));
+        metric_mean(metric, settings, groups)
             .filter(|estimate| !(is_inconclusive && limit.holds(estimate.mean)))
     };
     let means = series.iter().map(|settings| conclusive_mean(settings));
@@ -256,24 +268,24 @@ fn has_failed_check(answers: &Answers) -> bool {
 }
 
 /// Formats one JSON line per run, so that the outputs of shards can be concatenated.
-fn json(metrics: &[String], runs: &[Run<'_>]) -> String {
-    let format_run = |run: &Run<'_>| {
+fn format_json_lines(metrics: &[String], runs: &[SweepRun<'_>]) -> String {
+    let format_run = |run: &SweepRun<'_>| {
         let mut line = Map::new();
         for (name, value) in run.settings {
             line.insert(name.clone(), value.as_str().into());
         }
         line.insert("seed".to_owned(), run.seed.into());
         for id in metrics {
-            line.insert(id.clone(), run.answers.value(id).into());
+            line.insert(id.clone(), run.results.value(id).into());
         }
-        line.insert("violated".to_owned(), has_failed_check(&run.answers).into());
+        line.insert("violated".to_owned(), has_failed_check(&run.results).into());
         line.insert("undecided".to_owned(), run.is_inconclusive().into());
         output::escape_json(&Value::Object(line).to_string()) + "\n"
     };
     runs.iter().map(format_run).collect()
 }
 
-fn csv(axes: &[Axis], metrics: &[Metric], runs: &[Run<'_>]) -> String {
+fn format_csv(axes: &[Axis], metrics: &[Metric], runs: &[SweepRun<'_>]) -> String {
     let ids = metrics.iter().map(|metric| metric.id.as_str());
     let heading: Vec<_> = axes
         .iter()
@@ -282,15 +294,15 @@ fn csv(axes: &[Axis], metrics: &[Metric], runs: &[Run<'_>]) -> String {
         .chain(ids)
         .chain(["violated", "undecided"])
         .collect();
-    let format_run = |run: &Run<'_>| {
-        let values = metrics.iter().map(|metric| run.answers.value(&metric.id));
+    let format_run = |run: &SweepRun<'_>| {
+        let values = metrics.iter().map(|metric| run.results.value(&metric.id));
         let metric_cells =
             values.map(|value| value.map_or_else(String::new, |value| value.to_string()));
         let cells = run.settings.iter().map(|(_, value)| cell(value));
         let cells = cells.chain([run.seed.to_string()]).chain(metric_cells);
         let cells: Vec<_> = cells
             .chain(
-                [has_failed_check(&run.answers), run.is_inconclusive()]
+                [has_failed_check(&run.results), run.is_inconclusive()]
                     .map(|flag| flag.to_string()),
             )
             .collect();

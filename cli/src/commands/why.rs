@@ -7,7 +7,7 @@ use netsplit_core::views::{EventDelays, Failures, Waterfall, Why};
 use serde::Serialize;
 
 use crate::arguments;
-use crate::output::{self, one_line, sanitize};
+use crate::output::{self, sanitize, sanitize_line};
 use crate::progress::Progress;
 use crate::table::Table;
 
@@ -15,23 +15,24 @@ use crate::table::Table;
 ///
 /// # Errors
 /// If the scenario is invalid, or the request does not exist.
-pub(super) fn why(args: &arguments::Why) -> Result<bool, Issues> {
+pub(super) fn explain_latency(args: &arguments::Why) -> Result<bool, Issues> {
     let link = args.selection.load()?;
-    super::study::note_caveats(&link.document);
-    let (run, caveats) = super::run::with_progress(&link)?;
-    super::study::note_run(&run.plan, &caveats);
+    super::study::print_caveats(&link.document);
+    let (run, caveats) = super::run::run_with_progress(&link)?;
+    super::study::print_run_caveats(&run.plan, &caveats);
     let progress = Progress::spinner("tracing requests");
     if let Some(number) = args.request {
-        let trace = progress.during(|| experiment::waterfall(&run, link.seed, number));
-        let trace = trace.ok_or_else(|| unknown_request(number, run.recording.operations.len()))?;
+        let trace = progress.finish_after(|| experiment::waterfall(&run, link.seed, number));
+        let trace =
+            trace.ok_or_else(|| unknown_request_error(number, run.recording.operations.len()))?;
         return if args.json {
             output::print_json(&trace)
         } else {
-            output::print(&sanitize(&waterfall(&trace)))
+            output::print(&sanitize(&format_waterfall(&trace)))
         }
         .map(|_| true);
     }
-    let explanation = progress.during(|| experiment::explain(&run, link.seed));
+    let explanation = progress.finish_after(|| experiment::explain(&run, link.seed));
     let report = Report {
         why: &explanation.latency,
         failures: &explanation.failures,
@@ -63,9 +64,9 @@ impl Report<'_> {
     fn text(&self) -> String {
         let sections = [
             self.truncated.map(|reason| format!("{reason}\n")),
-            (self.failures.failed > 0).then(|| failures(self.failures)),
-            self.events.map(events),
-            Some(text(self.why)),
+            (self.failures.failed > 0).then(|| format_failures(self.failures)),
+            self.events.map(format_event_delays),
+            Some(format_latency_breakdown(self.why)),
         ];
         sections
             .into_iter()
@@ -75,41 +76,41 @@ impl Report<'_> {
     }
 }
 
-fn failures(failures: &Failures) -> String {
+fn format_failures(failures: &Failures) -> String {
     let mut table = Table::new(0..2);
-    table.row(&["share", "--request", "cause"]);
+    table.add_row(&["share", "--request", "cause"]);
     for cause in &failures.causes {
-        table.row(&[
+        table.add_row(&[
             &Unit::Share.print(cause.share),
             &cause.example.to_string(),
             &cause.says,
         ]);
     }
-    format!("{}\n{}", one_line(&failures.says), table.text())
+    format!("{}\n{}", sanitize_line(&failures.says), table.text())
 }
 
-fn events(events: &EventDelays) -> String {
+fn format_event_delays(events: &EventDelays) -> String {
     let mut table = Table::new(0..2);
     let parts = events
         .parts
         .iter()
         .map(|part| (part.slow, part.usual, part.says.as_str()));
     if !events.parts.is_empty() {
-        table.row(&["slow", "typical", ""]);
+        table.add_row(&["slow", "typical", ""]);
         for (slow, typical, label) in
             parts.chain([(events.slow, events.usual, "total, from publish to handled")])
         {
-            table.row(&[
+            table.add_row(&[
                 &Unit::Seconds.print(slow),
                 &Unit::Seconds.print(typical),
                 label,
             ]);
         }
     }
-    format!("{}\n{}", one_line(&events.says), table.text())
+    format!("{}\n{}", sanitize_line(&events.says), table.text())
 }
 
-fn unknown_request(number: u32, count: usize) -> Issue {
+fn unknown_request_error(number: u32, count: usize) -> Issue {
     Issue {
         path: "--request".to_owned(),
         problem: match count.checked_sub(1) {
@@ -119,19 +120,19 @@ fn unknown_request(number: u32, count: usize) -> Issue {
     }
 }
 
-fn text(why: &Why) -> String {
+fn format_latency_breakdown(why: &Why) -> String {
     let mut table = Table::new(0..3);
     let add_row = |table: &mut Table, slow: f64, typical: f64, label: &str| {
         let [slow, typical, difference] =
             [slow, typical, slow - typical].map(|seconds| Unit::Seconds.print(seconds));
-        table.row(&[&slow, &typical, &difference, label]);
+        table.add_row(&[&slow, &typical, &difference, label]);
     };
-    table.row(&["slow", "typical", "difference", ""]);
+    table.add_row(&["slow", "typical", "difference", ""]);
     for part in &why.parts {
         add_row(&mut table, part.slow, part.usual, &part.says);
     }
     add_row(&mut table, why.slow.mean, why.usual.mean, "latency");
-    let slowest = why.shown.first().map(waterfall).unwrap_or_default();
+    let slowest_waterfall = why.shown.first().map(format_waterfall).unwrap_or_default();
     let next_slowest = why
         .shown
         .iter()
@@ -144,7 +145,7 @@ fn text(why: &Why) -> String {
         Unit::Count.print(f64::from(why.usual.requests)),
     ];
     format!(
-        "{}\n\nMean latency of slow requests ({slow_count} at or above p99 = {p99}) and typical requests ({typical_count} around the median)\n{}\nSlowest request\n{slowest}\n\
+        "{}\n\nMean latency of slow requests ({slow_count} at or above p99 = {p99}) and typical requests ({typical_count} around the median)\n{}\nSlowest request\n{slowest_waterfall}\n\
          Next slowest (use --request): {}\n",
         why.says,
         table.text(),
@@ -155,13 +156,13 @@ fn text(why: &Why) -> String {
 /// The indentation of a nested row.
 const INDENT: &str = "  ";
 
-fn waterfall(request: &Waterfall) -> String {
+fn format_waterfall(request: &Waterfall) -> String {
     let mut table = Table::new(0..2);
     for row in &request.rows {
         let offset = Unit::Seconds.print(request.since(row.from));
         let duration = row.lasts().map(|duration| Unit::Seconds.print(duration));
         let label = INDENT.repeat(row.depth as usize) + &row.says;
-        table.row(&[&offset, &duration.unwrap_or_default(), &label, &row.outcome]);
+        table.add_row(&[&offset, &duration.unwrap_or_default(), &label, &row.outcome]);
     }
     let omitted_note = match request.more {
         0 => String::new(),
@@ -169,7 +170,7 @@ fn waterfall(request: &Waterfall) -> String {
     };
     format!(
         "  {}\n{}{omitted_note}",
-        one_line(&request.says),
+        sanitize_line(&request.says),
         table.text()
     )
 }

@@ -1,6 +1,6 @@
 //! Reads `<netsplit-lab>` elements, as `web/element/attributes.js` does.
 
-use super::{Content, Embed, between, blank, line_at, unchecked};
+use super::{Content, Embed, blank_range, delimited_ranges, line_at, unchecked};
 
 const OPEN_TAG: &str = "<netsplit-lab";
 const CLOSE_TAG: &str = "</netsplit-lab>";
@@ -9,12 +9,12 @@ const CLOSE_TAG: &str = "</netsplit-lab>";
 const NEUTRAL_ATTRIBUTES: &str = "source src id class className style title height max-height hide theme autoplay controls tiles view chart figure t from to";
 
 /// Reads the elements that contain or refer to a block, and replaces them with spaces in `rest`.
-pub(super) fn read(rest: &mut String) -> Vec<Embed> {
+pub(super) fn extract_embeds(rest: &mut String) -> Vec<Embed> {
     let mut embeds = Vec::new();
-    let starts: Vec<_> = rest.match_indices(OPEN_TAG).map(|(at, _)| at).collect();
-    for (index, &start) in starts.iter().enumerate() {
-        let text = &rest[start..starts.get(index + 1).copied().unwrap_or(rest.len())];
-        let Some((attributes, tag_length)) = attributes(&text[OPEN_TAG.len()..]) else {
+    let tag_offsets: Vec<_> = rest.match_indices(OPEN_TAG).map(|(at, _)| at).collect();
+    for (index, &start) in tag_offsets.iter().enumerate() {
+        let text = &rest[start..tag_offsets.get(index + 1).copied().unwrap_or(rest.len())];
+        let Some((attributes, tag_length)) = parse_attributes(&text[OPEN_TAG.len()..]) else {
             continue;
         };
         let inner = &text[OPEN_TAG.len() + tag_length..];
@@ -63,14 +63,14 @@ pub(super) fn read(rest: &mut String) -> Vec<Embed> {
             continue;
         };
         embeds.push(Embed { line, content });
-        blank(rest, start..end);
+        blank_range(rest, start..end);
     }
     embeds
 }
 
 /// Parses a start tag after its name, and returns the attributes and the length consumed. Returns `None` if the tag contains a template or JSX
 /// expression.
-fn attributes(tag: &str) -> Option<(Vec<(&str, &str)>, usize)> {
+fn parse_attributes(tag: &str) -> Option<(Vec<(&str, &str)>, usize)> {
     let (mut pairs, mut rest) = (Vec::new(), tag);
     loop {
         rest = rest.trim_start_matches([' ', '\t', '\n', '/']);
@@ -101,7 +101,7 @@ fn find_block(inner: &str) -> Option<(&str, bool)> {
         ("<code", "</code>"),
         ("<pre", "</pre>"),
     ] {
-        if let Some(range) = between(inner, open, close).pop() {
+        if let Some(range) = delimited_ranges(inner, open, close).pop() {
             let (_, text) = inner[range.start..range.end - close.len()].split_once('>')?;
             let is_expression = text.trim_start().starts_with("{`") || text.contains("<span");
             return (!is_expression).then_some((text, open == "<script"));
@@ -123,7 +123,7 @@ fn find_block(inner: &str) -> Option<(&str, bool)> {
 }
 
 fn unescape_html(html: &str) -> String {
-    let references = [
+    let entities = [
         ("&lt;", "<"),
         ("&gt;", ">"),
         ("&quot;", "\""),
@@ -132,7 +132,7 @@ fn unescape_html(html: &str) -> String {
         ("&#10;", "\n"),
         ("&amp;", "&"),
     ];
-    references
+    entities
         .iter()
         .fold(html.to_owned(), |text, (reference, character)| {
             text.replace(reference, character)

@@ -7,15 +7,15 @@ use netsplit_core::internal::poster_name;
 use netsplit_core::params::{Issue, Issues, listed};
 use netsplit_core::presets;
 
-use super::{Content, find, unchecked};
+use super::{Content, find_embeds, unchecked};
 use crate::{output, source};
 
 /// The blocks of all files.
 #[derive(Default)]
-pub(crate) struct Document {
+pub(crate) struct LoadedDocuments {
     pub(crate) blocks: Vec<LoadedBlock>,
     /// The file and line of everything that looks like a block with an `expect`, but could not be read.
-    pub(crate) unchecked: Vec<(String, usize)>,
+    pub(crate) unchecked_locations: Vec<(String, usize)>,
 }
 
 pub(crate) struct LoadedBlock {
@@ -27,10 +27,10 @@ pub(crate) struct LoadedBlock {
 
 /// # Errors
 /// The errors of all blocks, or if there is none.
-pub(crate) fn load(files: &[String]) -> Result<Document, Issues> {
-    let (mut document, mut issues) = (Document::default(), Issues::default());
+pub(crate) fn load_blocks(files: &[String]) -> Result<LoadedDocuments, Issues> {
+    let (mut document, mut issues) = (LoadedDocuments::default(), Issues::default());
     for file in files {
-        for embed in find(file, &source::file_text(file)?) {
+        for embed in find_embeds(file, &source::read_file_text(file)?) {
             let line = embed.line;
             let file_and_text = match embed.content {
                 // Pad with blank lines so that line numbers in the block match those in the file.
@@ -41,30 +41,30 @@ pub(crate) fn load(files: &[String]) -> Result<Document, Issues> {
                 },
                 Content::Unknown(has_expect) => Err(has_expect),
             };
-            match file_and_text.map(|(file, text)| (resolve(&file, &text), file)) {
+            match file_and_text.map(|(file, text)| (resolve_block(&file, &text), file)) {
                 Ok((Ok(block), _)) => document.blocks.push(block),
                 Ok((Err(errors), file)) => issues.0.extend(errors.into_iter().map(|error| Issue {
                     path: format!("{file}:{}", error.line),
                     problem: error.message,
                 })),
-                Err(true) => document.unchecked.push((file.clone(), line)),
-                Err(false) => output::note(&format!(
+                Err(true) => document.unchecked_locations.push((file.clone(), line)),
+                Err(false) => output::print_note(&format!(
                     "{file}:{line}: this block is not checked, because its form is not supported. Use an unindented code fence after a blank line."
                 )),
             }
         }
     }
-    if document.blocks.is_empty() && document.unchecked.is_empty() && issues.is_empty() {
-        let files = listed(files.iter().map(String::as_str));
+    if document.blocks.is_empty() && document.unchecked_locations.is_empty() && issues.is_empty() {
+        let file_list_text = listed(files.iter().map(String::as_str));
         return Err(Issue::whole(format!(
-            "expected a ```netsplit block in {files}, found none"
+            "expected a ```netsplit block in {file_list_text}, found none"
         ))
         .into());
     }
     issues.or(document)
 }
 
-fn resolve(file: &str, text: &str) -> Result<LoadedBlock, Vec<BlockError>> {
+fn resolve_block(file: &str, text: &str) -> Result<LoadedBlock, Vec<BlockError>> {
     let block = Block::parse(text)?;
     let source = match block.source() {
         Source::Lab(id) => presets::named(id).map(|lab| lab.text.to_owned()),
@@ -91,5 +91,5 @@ fn read_relative(file: &str, path: &str) -> Result<(String, String), Issues> {
         .with_file_name(path)
         .to_string_lossy()
         .into_owned();
-    source::file_text(&name).map(|text| (name, text))
+    source::read_file_text(&name).map(|text| (name, text))
 }

@@ -10,10 +10,10 @@ mod unchecked;
 use std::ops::Range;
 use std::path::Path;
 
-use commonmark::{Fences, opening, without_options};
-pub(crate) use load::{Document, LoadedBlock, load};
+use commonmark::{Fences, parse_opening_fence, without_options};
+pub(crate) use load::{LoadedBlock, LoadedDocuments, load_blocks};
 
-const LANGUAGE: &str = "netsplit";
+const FENCE_LANGUAGE: &str = "netsplit";
 
 /// A comment with this text marks the block-like text below it as an example that is not checked.
 const EXAMPLE_MARKER: &str = "netsplit: example";
@@ -45,29 +45,33 @@ fn has_extension(name: &str, extensions: &[&str]) -> bool {
         .any(|candidate| extension.eq_ignore_ascii_case(candidate))
 }
 
-fn find(name: &str, document: &str) -> Vec<Embed> {
+fn find_embeds(name: &str, document: &str) -> Vec<Embed> {
     let is_mdx = has_extension(name, &["mdx"]);
-    let Fences { mut blocks, lines } = Fences::of(document);
-    let mut rest: Vec<_> = document.lines().map(without_code_spans).collect();
+    let Fences {
+        mut blocks,
+        line_ranges: lines,
+    } = Fences::parse(document);
+    let mut unparsed_lines: Vec<_> = document.lines().map(without_code_spans).collect();
     for range in lines {
-        rest.iter_mut()
+        unparsed_lines
+            .iter_mut()
             .take(range.end - 1)
             .skip(range.start - 1)
             .for_each(String::clear);
     }
-    let mut rest = rest.join("\n");
+    let mut rest = unparsed_lines.join("\n");
     let examples = example_lines(&rest, document);
     let comment_delimiters = [("<!--", "-->"), ("{/*", "*/}")];
     for (open, close) in &comment_delimiters[..=usize::from(is_mdx)] {
-        for comment in between(&rest, open, close) {
-            let lines = line_at(&rest, comment.start)..line_at(&rest, comment.end);
-            blocks.retain(|block| !lines.contains(&block.line));
-            blank(&mut rest, comment);
+        for comment in delimited_ranges(&rest, open, close) {
+            let comment_lines = line_at(&rest, comment.start)..line_at(&rest, comment.end);
+            blocks.retain(|block| !comment_lines.contains(&block.line));
+            blank_range(&mut rest, comment);
         }
     }
-    let mut other_embeds = read_delimited(&mut rest, is_mdx);
-    other_embeds.extend(element::read(&mut rest));
-    other_embeds.extend(unchecked::find(&rest, &examples));
+    let mut other_embeds = extract_delimited_blocks(&mut rest, is_mdx);
+    other_embeds.extend(element::extract_embeds(&mut rest));
+    other_embeds.extend(unchecked::find_unchecked_blocks(&rest, &examples));
     blocks.extend(
         other_embeds
             .into_iter()
@@ -101,10 +105,10 @@ fn without_code_spans(line: &str) -> String {
     }
     let mut line = line.to_owned();
     for delimiter in ["``", "`"] {
-        for span in between(&line, delimiter, delimiter) {
+        for span in delimited_ranges(&line, delimiter, delimiter) {
             // Keep other inline code, because it may be part of a step's text.
-            if line[span.clone()].contains(LANGUAGE) || line[span.clone()].contains("<!--") {
-                blank(&mut line, span);
+            if line[span.clone()].contains(FENCE_LANGUAGE) || line[span.clone()].contains("<!--") {
+                blank_range(&mut line, span);
             }
         }
     }
@@ -112,7 +116,7 @@ fn without_code_spans(line: &str) -> String {
 }
 
 /// The ranges from each `open` to the next `close`, including both delimiters.
-fn between(text: &str, open: &str, close: &str) -> Vec<Range<usize>> {
+fn delimited_ranges(text: &str, open: &str, close: &str) -> Vec<Range<usize>> {
     let (mut ranges, mut end) = (Vec::new(), 0);
     while let Some(start) = text[end..].find(open).map(|at| end + at)
         && let Some(length) = text[start + open.len()..].find(close)
@@ -128,18 +132,18 @@ fn line_at(text: &str, offset: usize) -> usize {
 }
 
 /// Replaces a range with spaces, preserving byte offsets and line numbers.
-fn blank(text: &mut String, range: Range<usize>) {
+fn blank_range(text: &mut String, range: Range<usize>) {
     let to_space = |byte| if byte == b'\n' { '\n' } else { ' ' };
     let spaces: String = text[range.clone()].bytes().map(to_space).collect();
     text.replace_range(range, &spaces);
 }
 
 /// Reads the fences that only some site generators support, and the `highlight` tags of Hugo and Jekyll.
-fn read_delimited(rest: &mut String, is_mdx: bool) -> Vec<Embed> {
+fn extract_delimited_blocks(rest: &mut String, is_mdx: bool) -> Vec<Embed> {
     let mut lines: Vec<_> = rest.lines().collect();
     let mut embeds = Vec::new();
     for index in 0..lines.len() {
-        let Some(close) = closing_text(lines[index], is_mdx) else {
+        let Some(close) = closing_delimiter(lines[index], is_mdx) else {
             continue;
         };
         let lines_below = &lines[index + 1..];
@@ -166,8 +170,8 @@ fn read_delimited(rest: &mut String, is_mdx: bool) -> Vec<Embed> {
 }
 
 /// If the line opens a block, returns the closing delimiter. An indented fence is literal code, except in MDX.
-fn closing_text(line: &str, is_mdx: bool) -> Option<&str> {
-    if let Some((prefix, delimiter, _)) = opening(line) {
+fn closing_delimiter(line: &str, is_mdx: bool) -> Option<&str> {
+    if let Some((prefix, delimiter, _)) = parse_opening_fence(line) {
         let is_indented_code = prefix.trim_matches([' ', '\t', '>']).is_empty()
             && (prefix.ends_with("    ") || prefix.contains('\t'));
         return (is_mdx || !is_indented_code).then_some(delimiter);
@@ -175,7 +179,7 @@ fn closing_text(line: &str, is_mdx: bool) -> Option<&str> {
     let mut words = line
         .split([' ', '\t', '"', '{', '}', '<', '>', '%', '-'])
         .filter(|word| !word.is_empty());
-    let is_tag = words.next() == Some("highlight") && words.next() == Some(LANGUAGE);
+    let is_tag = words.next() == Some("highlight") && words.next() == Some(FENCE_LANGUAGE);
     let tag_pairs = [("{{", "/highlight"), ("{%", "endhighlight")];
     let tag_pair = tag_pairs
         .iter()

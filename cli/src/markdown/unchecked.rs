@@ -1,13 +1,13 @@
 //! Finds text that still looks like a block after all supported syntaxes have been parsed.
 
-use super::{Content, Embed, LANGUAGE, opening};
+use super::{Content, Embed, FENCE_LANGUAGE, parse_opening_fence};
 
 /// Reports every unparsed `netsplit` fence and, for each remaining `expect` key, the Netsplit markup above it.
 ///
 /// A match that begins on a line in `examples` is reported at that line, so that the caller can filter it out.
-pub(super) fn find(rest: &str, examples: &[usize]) -> Vec<Embed> {
+pub(super) fn find_unchecked_blocks(rest: &str, examples: &[usize]) -> Vec<Embed> {
     let mut lookalikes: Vec<Embed> = Vec::new();
-    let mut report = |line, has_expect| {
+    let mut add_lookalike = |line, has_expect| {
         lookalikes.pop_if(|last| last.line == line);
         lookalikes.push(Embed {
             line,
@@ -16,7 +16,7 @@ pub(super) fn find(rest: &str, examples: &[usize]) -> Vec<Embed> {
     };
     let (mut markup_line, mut scenario_line) = (None, None);
     for (number, line) in (1..).zip(rest.lines()) {
-        if is_markup(line) || examples.contains(&number) {
+        if is_netsplit_markup(line) || examples.contains(&number) {
             // Enclosing tags may put the Netsplit markup up to two lines below the start of an example.
             let example = examples
                 .iter()
@@ -25,8 +25,8 @@ pub(super) fn find(rest: &str, examples: &[usize]) -> Vec<Embed> {
             markup_line = Some(number);
             // An included file is not read, so assume that it has an `expect`.
             let is_include = line.contains(":language:");
-            if is_include || opening(line).is_some() {
-                report(number, is_include);
+            if is_include || parse_opening_fence(line).is_some() {
+                add_lookalike(number, is_include);
             }
         }
         if ["lab", "src", "nodes"].iter().any(|key| has_key(line, key)) {
@@ -35,7 +35,7 @@ pub(super) fn find(rest: &str, examples: &[usize]) -> Vec<Embed> {
         if has_expect(line) {
             // Fall back to the scenario's line: the class may follow the block, and a custom shortcode may have any name.
             if let Some(start) = markup_line.take().or(scenario_line) {
-                report(start, true);
+                add_lookalike(start, true);
             }
             scenario_line = None;
         }
@@ -43,7 +43,7 @@ pub(super) fn find(rest: &str, examples: &[usize]) -> Vec<Embed> {
     lookalikes
 }
 
-fn is_markup(line: &str) -> bool {
+fn is_netsplit_markup(line: &str) -> bool {
     let line = line.to_ascii_lowercase();
     let is_link_or_end_tag = line.contains("embed.js")
         || line.contains("](")
@@ -51,7 +51,7 @@ fn is_markup(line: &str) -> bool {
     let has_markup_syntax = ["```", "~~~", "::", "<", "{", ":language:", "[source"]
         .iter()
         .any(|token| line.contains(token));
-    line.contains(LANGUAGE) && has_markup_syntax && !is_link_or_end_tag
+    line.contains(FENCE_LANGUAGE) && has_markup_syntax && !is_link_or_end_tag
 }
 
 pub(super) fn has_expect(line: &str) -> bool {

@@ -23,7 +23,7 @@ pub(crate) struct RunJson<'a> {
     routes: Vec<Value>,
     curves: BTreeMap<&'a str, &'a [(f64, f64)]>,
     verdicts: Vec<Value>,
-    objectives: Vec<Objective<'a>>,
+    objectives: Vec<SloJson<'a>>,
     notices: Vec<String>,
     caveats: &'a [Caveat],
     digest: String,
@@ -35,13 +35,13 @@ pub(crate) struct RunJson<'a> {
 
 /// The result of an SLO, with warnings if a passing result may be misleading.
 #[derive(Serialize)]
-struct Objective<'a> {
+struct SloJson<'a> {
     #[serde(flatten)]
     result: &'a ObjectiveResult,
     warnings: Vec<&'a str>,
 }
 
-impl<'a> Objective<'a> {
+impl<'a> SloJson<'a> {
     fn new(report: &'a Report, result: &'a ObjectiveResult) -> Self {
         let warnings = report
             .caveats_of(Some(&result.want))
@@ -52,24 +52,24 @@ impl<'a> Objective<'a> {
 }
 
 /// Converts a run's report to its JSON structure.
-pub(crate) fn json(report: &Report) -> RunJson<'_> {
+pub(crate) fn run_json(report: &Report) -> RunJson<'_> {
     let summary = &report.summary;
     let mut metrics = BTreeMap::from(LEADER_METRICS.map(|id| (id, None)));
     for metric in &summary.metrics {
         metrics.insert(metric.id.as_str(), metric.value);
     }
-    let objective = |result| Objective::new(report, result);
+    let slo_json = |result| SloJson::new(report, result);
     RunJson {
         summary: metrics,
         nodes: &summary.nodes,
-        routes: summary.routes.iter().map(route).collect(),
+        routes: summary.routes.iter().map(route_json).collect(),
         curves: summary
             .curves
             .iter()
             .map(|curve| (curve.id.as_str(), curve.points.as_slice()))
             .collect(),
-        verdicts: verdicts(summary),
-        objectives: summary.objectives.iter().map(objective).collect(),
+        verdicts: verdicts_json(summary),
+        objectives: summary.objectives.iter().map(slo_json).collect(),
         notices: report.caveats.iter().filter_map(Caveat::notice).collect(),
         caveats: &report.caveats,
         digest: report.digest.to_string(),
@@ -83,7 +83,7 @@ pub(crate) fn json(report: &Report) -> RunJson<'_> {
 /// Converts a route to JSON, with its outcome counts keyed by name.
 ///
 /// A route between peers also has a `messages` field. Each of its messages counts as a first attempt.
-fn route(route: &RouteSummary) -> Value {
+fn route_json(route: &RouteSummary) -> Value {
     let outcome_names = Outcome::ALL.map(Outcome::word);
     let outcomes: BTreeMap<_, _> = outcome_names.into_iter().zip(&route.outcomes).collect();
     let mut fields = json!({
@@ -98,7 +98,7 @@ fn route(route: &RouteSummary) -> Value {
     fields
 }
 
-fn verdicts(summary: &Summary) -> Vec<Value> {
+fn verdicts_json(summary: &Summary) -> Vec<Value> {
     let verdict_json = |verdict: &Verdict| {
         let evidence = verdict.evidence.as_ref();
         json!({
@@ -116,7 +116,7 @@ fn evidence_json(summary: &Summary, evidence: &Evidence) -> Value {
     json!({
         "at": evidence.at,
         "requests": evidence.requests,
-        "processes": super::text::processes(summary, evidence),
+        "processes": super::text::process_names(summary, evidence),
         "says": evidence.says,
     })
 }

@@ -12,22 +12,22 @@ use crate::output::sanitize;
 use crate::table::Table;
 
 /// A checked history as text.
-pub(crate) fn text(judged: &JudgedKeys) -> String {
+pub(crate) fn format_check_result(judged: &JudgedKeys) -> String {
     let violation = judged.finding.violation.as_ref();
     let remarks = evidence::remarks(judged).into_iter();
     let remarks = remarks.map(|remark| format!("{remark}\n"));
     let counterexample = violation.map(|violation| violation_text(judged, violation));
     sanitize(&format!(
         "{}\nchecked with {}\n{}\n{}\n{}",
-        counts(&judged.history),
-        settings(judged),
+        format_counts(&judged.history),
+        format_flags(judged),
         remarks.collect::<String>(),
         judged.finding.says,
         counterexample.unwrap_or_default(),
     ))
 }
 
-fn counts(history: &History) -> String {
+fn format_counts(history: &History) -> String {
     format!(
         "{}, {}, {}",
         counted(history.operations.len(), "operation"),
@@ -37,27 +37,27 @@ fn counts(history: &History) -> String {
 }
 
 /// Formats the options in effect as flags. They are shown because a surprising verdict usually comes from an unsuitable default.
-fn settings(judged: &JudgedKeys) -> String {
+fn format_flags(judged: &JudgedKeys) -> String {
     let options = &judged.options;
     format!(
         "--model {} --consistency {} --initial {} --nil {} --failed-cas {} --keys {}",
         options.model.name(),
         judged.guarantee.name(),
         options.initial,
-        nil(options.nil),
-        failed_cas(options.failed_cas),
+        nil_flag_value(options.nil),
+        failed_cas_flag_value(options.failed_cas),
         judged.keys.name(),
     )
 }
 
-fn nil(nil: Nil) -> &'static str {
+fn nil_flag_value(nil: Nil) -> &'static str {
     match nil {
         Nil::Absent => "absent",
         Nil::Unknown => "unknown",
     }
 }
 
-fn failed_cas(meaning: FailedCas) -> &'static str {
+fn failed_cas_flag_value(meaning: FailedCas) -> &'static str {
     match meaning {
         FailedCas::Observed => "observed",
         FailedCas::NoEffect => "no-effect",
@@ -67,20 +67,20 @@ fn failed_cas(meaning: FailedCas) -> &'static str {
 /// The operations that cannot be ordered, one per line.
 fn violation_text(judged: &JudgedKeys, violation: &Violation) -> String {
     let mut table = Table::new(0..0);
-    table.row(&HEADINGS);
+    table.add_row(&HEADINGS);
     for row in evidence::of_keys(judged) {
         let mark = if row.is_last { VIOLATION_MARK } else { "" };
         let [client, request, response, invoked, completed] = &row.cells;
-        table.row(&[client, request, response, invoked, completed, mark]);
+        table.add_row(&[client, request, response, invoked, completed, mark]);
     }
-    let heading = heading(violation, judged.guarantee);
+    let heading = violation_heading(violation, judged.guarantee);
     format!("\n{heading}\n{}", table.text())
 }
 
 /// The marker printed after the operation that the explanation refers to.
 const VIOLATION_MARK: &str = "<- violation";
 
-fn heading(violation: &Violation, guarantee: Guarantee) -> &'static str {
+fn violation_heading(violation: &Violation, guarantee: Guarantee) -> &'static str {
     match (violation.minimal, guarantee) {
         (true, Guarantee::Linearizable | Guarantee::Sequential) => {
             "No valid order exists for these operations. The counterexample is minimal, and is listed with the write of each value that it observed:"
@@ -95,7 +95,7 @@ fn heading(violation: &Violation, guarantee: Guarantee) -> &'static str {
 }
 
 /// A checked history as JSON. Values have the same form as in a JSON Lines history.
-pub(crate) fn json(judged: &JudgedKeys) -> Json {
+pub(crate) fn check_result_json(judged: &JudgedKeys) -> Json {
     let JudgedKeys {
         history,
         keys,
@@ -113,8 +113,8 @@ pub(crate) fn json(judged: &JudgedKeys) -> Json {
         "model": options.model.name(),
         "consistency": guarantee.name(),
         "initial": value_json(&options.initial),
-        "nil": nil(options.nil),
-        "failed_cas": failed_cas(options.failed_cas),
+        "nil": nil_flag_value(options.nil),
+        "failed_cas": failed_cas_flag_value(options.failed_cas),
         "keys_in": keys.name(),
         "clock": match history.clock {
             Clock::Nanoseconds => "nanoseconds",
@@ -212,15 +212,15 @@ mod tests {
 
     #[test]
     fn timestamps_have_enough_digits_to_differ() {
-        let judged = check_history(STALE_READ_HISTORY, Options::default());
-        let text = text(&judged);
+        let check_result = check_history(STALE_READ_HISTORY, Options::default());
+        let text = format_check_result(&check_result);
         assert!(text.contains("1.000000500 s"), "{text}");
         assert!(text.contains("1.000007000 s (line 4)"), "{text}");
     }
 
     #[test]
     fn the_name_of_a_process_stays_on_its_line() {
-        let text = text(&check_history(STALE_READ_HISTORY, Options::default()));
+        let text = format_check_result(&check_history(STALE_READ_HISTORY, Options::default()));
         assert!(text.contains("\n  a\u{fffd}b       write of 1"), "{text}");
         assert_eq!(text.lines().count(), 9, "{text}");
     }
@@ -239,10 +239,10 @@ mod tests {
             {"process": 1, "type": "ok", "f": "write", "value": 1}
             {"process": 2, "type": "invoke", "f": "read"}
             {"process": 2, "type": "ok", "f": "read", "value": 1}"#;
-        let judged = check_history(duplicate_writes, options);
-        assert_eq!(judged.finding.holds, Holds::Undecided);
-        assert!(text(&judged).contains("\n\nInconclusive: "));
-        assert_eq!(json(&judged)["holds"], "undecided");
-        assert_eq!(json(&judged)["violation"], Json::Null);
+        let check_result = check_history(duplicate_writes, options);
+        assert_eq!(check_result.finding.holds, Holds::Undecided);
+        assert!(format_check_result(&check_result).contains("\n\nInconclusive: "));
+        assert_eq!(check_result_json(&check_result)["holds"], "undecided");
+        assert_eq!(check_result_json(&check_result)["violation"], Json::Null);
     }
 }

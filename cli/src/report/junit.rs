@@ -6,15 +6,15 @@ use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use super::Report;
 
 /// The report as `JUnit` XML.
-pub(crate) fn junit(report: &Report) -> String {
+pub(crate) fn junit_xml(report: &Report) -> String {
     let objectives = report.summary.objectives.iter();
-    let objectives = objectives.map(|slo| slo_case(slo, report));
+    let slo_cases = objectives.map(|slo| slo_case(slo, report));
     let truncation = report.summary.truncated.iter();
-    let objectives = objectives
-        .chain(truncation.map(|reason| case("the run completes", Holds::Undecided, reason)));
+    let slo_cases = slo_cases
+        .chain(truncation.map(|reason| test_case("the run completes", Holds::Undecided, reason)));
     let verdicts = report.summary.verdicts.iter();
-    let verdicts = verdicts.map(|verdict| verdict_case(verdict, &report.summary));
-    let mut slo_suite = suite(format!("{}: objectives", report.title), objectives);
+    let verdict_cases = verdicts.map(|verdict| verdict_case(verdict, &report.summary));
+    let mut slo_suite = test_suite(format!("{}: objectives", report.title), slo_cases);
     let notices: Vec<_> = report
         .caveats_of(None)
         .map(|notice| format!("Notice: {notice}"))
@@ -25,7 +25,7 @@ pub(crate) fn junit(report: &Report) -> String {
     let mut junit_report = quick_junit::Report::new("netsplit");
     junit_report.add_test_suites([
         slo_suite,
-        suite(format!("{}: verdicts", report.title), verdicts),
+        test_suite(format!("{}: verdicts", report.title), verdict_cases),
     ]);
     // Serialisation fails only for a name or time that XML cannot represent, and the report has neither.
     let xml = junit_report.to_string().unwrap_or_default();
@@ -33,7 +33,7 @@ pub(crate) fn junit(report: &Report) -> String {
     xml.replace(['\u{fffe}', '\u{ffff}'], "")
 }
 
-fn suite(name: String, cases: impl Iterator<Item = TestCase>) -> TestSuite {
+fn test_suite(name: String, cases: impl Iterator<Item = TestCase>) -> TestSuite {
     let mut suite = TestSuite::new(name);
     suite.add_test_cases(cases);
     suite
@@ -41,7 +41,7 @@ fn suite(name: String, cases: impl Iterator<Item = TestCase>) -> TestSuite {
 
 /// Builds the test case for an SLO. Warnings do not fail it: they become properties and `system-out` text, which CI servers display.
 fn slo_case(slo: &ObjectiveResult, report: &Report) -> TestCase {
-    let (mut case, mut output) = (case(&slo.want, slo.holds, &slo.says), Vec::new());
+    let (mut case, mut output) = (test_case(&slo.want, slo.holds, &slo.says), Vec::new());
     for warning in report.caveats_of(Some(&slo.want)) {
         case.add_property(("warning", warning.text.as_str()));
         output.push(format!("Warning: {warning}"));
@@ -58,22 +58,22 @@ fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
         .objectives
         .iter()
         .any(|slo| netsplit_core::internal::names_verdict(&slo.want, &verdict.id));
-    let result = match verdict.holds {
+    let outcome_label = match verdict.holds {
         Holds::No if !is_objective => "Failed",
         Holds::Undecided if !is_objective => "Inconclusive",
         Holds::Yes | Holds::No | Holds::Undecided => {
-            return case(&verdict.id, verdict.holds, &verdict.says);
+            return test_case(&verdict.id, verdict.holds, &verdict.says);
         }
     };
     let mut status = TestCaseStatus::skipped();
     status.set_message(format!(
-        "{result}, but this verdict is reported as a skipped test because it is not listed in `slos`. {}",
+        "{outcome_label}, but this verdict is reported as a skipped test because it is not listed in `slos`. {}",
         verdict.says
     ));
     TestCase::new(&verdict.id, status)
 }
 
-fn case(name: &str, outcome: Holds, message: &str) -> TestCase {
+fn test_case(name: &str, outcome: Holds, message: &str) -> TestCase {
     let kind = match outcome {
         Holds::Yes => return TestCase::new(name, TestCaseStatus::success()),
         Holds::No => NonSuccessKind::Failure,

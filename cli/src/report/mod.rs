@@ -5,10 +5,12 @@ mod judged;
 mod junit;
 mod text;
 
-pub(crate) use json::json;
-pub(crate) use judged::{counted, json as judged_json, text as judged_text};
-pub(crate) use junit::junit;
-pub(crate) use text::text;
+pub(crate) use json::run_json;
+pub(crate) use judged::{
+    check_result_json as judged_json, counted, format_check_result as judged_text,
+};
+pub(crate) use junit::junit_xml;
+pub(crate) use text::text_report;
 
 use netsplit_core::internal::Caveat;
 use netsplit_core::recording::Digest;
@@ -20,7 +22,7 @@ pub(crate) struct Report {
     /// Title of the scenario.
     pub(crate) title: String,
     /// The ids of the scenario's key metrics.
-    pub(crate) tiles: Vec<String>,
+    pub(crate) key_metric_ids: Vec<String>,
     pub(crate) seed: u32,
     pub(crate) summary: Summary,
     /// Digest of the recording.
@@ -41,6 +43,6 @@ impl Report {
 }
 
 /// The run as a one-page Markdown report.
-pub(crate) fn markdown(report: &Report) -> String {
+pub(crate) fn markdown_report(report: &Report) -> String {
     run_export::report(&report.title, report.seed, &report.summary)
 }

@@ -10,31 +10,31 @@ use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::{NO_REQUEST, Outcome};
 
 use super::Report;
-use crate::output::{one_line, sanitize};
+use crate::output::{sanitize, sanitize_line};
 use crate::table::Table;
 
 /// Formats a run's report. With `verbose`, includes the definition of each metric.
-pub(crate) fn text(report: &Report, verbose: bool) -> String {
+pub(crate) fn text_report(report: &Report, verbose: bool) -> String {
     let summary = &report.summary;
-    let (key_metrics, other_metrics) = split_metrics(&summary.metrics, &report.tiles);
+    let (key_metrics, other_metrics) = split_metrics(&summary.metrics, &report.key_metric_ids);
     let is_failed = |verdict: &&Verdict| verdict.holds == Holds::No;
     let (failed_verdicts, other_verdicts): (Vec<_>, Vec<_>) =
         summary.verdicts.iter().partition(is_failed);
     let sections = [
-        ("SLOs", objectives(report)),
+        ("SLOs", format_slos(report)),
         (
             "Failed verdicts",
-            verdicts(summary, &failed_verdicts) + &exit_hint(summary, &failed_verdicts),
+            format_verdicts(summary, &failed_verdicts) + &exit_code_hint(summary, &failed_verdicts),
         ),
-        ("Main causes", causes(&report.causes)),
-        ("Key metrics", metrics(&key_metrics, verbose)),
-        ("Incident", incident(summary)),
-        ("Notices", notices(report)),
-        ("Verdicts", verdicts(summary, &other_verdicts)),
-        ("Other metrics", metrics(&other_metrics, verbose)),
-        ("Nodes", nodes(summary)),
-        ("Routes", routes(&summary.routes)),
-        ("Measurement", measurement(summary)),
+        ("Main causes", format_causes(&report.causes)),
+        ("Key metrics", format_metrics(&key_metrics, verbose)),
+        ("Incident", incident_cost_note(summary)),
+        ("Notices", format_notices(report)),
+        ("Verdicts", format_verdicts(summary, &other_verdicts)),
+        ("Other metrics", format_metrics(&other_metrics, verbose)),
+        ("Nodes", format_nodes(summary)),
+        ("Routes", format_routes(&summary.routes)),
+        ("Measurement", measurement_note(summary)),
     ];
     let non_empty_sections = sections.iter().filter(|(_, section)| !section.is_empty());
     let body: Vec<_> = non_empty_sections
@@ -42,7 +42,7 @@ pub(crate) fn text(report: &Report, verbose: bool) -> String {
         .collect();
     sanitize(&format!(
         "{}\n{}\nDigest {}\n{} events, seed {}, engine {}\n",
-        one_line(&report.title),
+        sanitize_line(&report.title),
         body.concat(),
         report.digest,
         Unit::Count.print(summary.events as f64),
@@ -58,7 +58,7 @@ const NO_VALUE: &str = "-";
 const INDENT: &str = "      ";
 
 /// A verdict in one word.
-fn word(holds: Holds) -> &'static str {
+fn outcome_word(holds: Holds) -> &'static str {
     match holds {
         Holds::Yes => "passed",
         Holds::No => "failed",
@@ -66,7 +66,7 @@ fn word(holds: Holds) -> &'static str {
     }
 }
 
-fn print(unit: Unit, value: Option<f64>) -> String {
+fn format_value(unit: Unit, value: Option<f64>) -> String {
     value.map_or_else(|| NO_VALUE.to_owned(), |value| unit.print(value))
 }
 
@@ -89,10 +89,14 @@ fn split_metrics<'a>(
     (key_metrics, other_metrics)
 }
 
-fn metrics(metrics: &[&Metric], verbose: bool) -> String {
+fn format_metrics(metrics: &[&Metric], verbose: bool) -> String {
     let mut table = Table::new(1..2);
     for metric in metrics {
-        table.row(&[&metric.id, &print(metric.unit, metric.value), &metric.name]);
+        table.add_row(&[
+            &metric.id,
+            &format_value(metric.unit, metric.value),
+            &metric.name,
+        ]);
     }
     let with_definition = |(line, metric): (String, &Metric)| {
         if verbose {
@@ -109,9 +113,9 @@ fn metrics(metrics: &[&Metric], verbose: bool) -> String {
         .collect()
 }
 
-fn nodes(summary: &Summary) -> String {
+fn format_nodes(summary: &Summary) -> String {
     let mut table = Table::new(1..6);
-    table.row(&[
+    table.add_row(&[
         "",
         "utilisation",
         "mean queue",
@@ -120,19 +124,19 @@ fn nodes(summary: &Summary) -> String {
         "time in node",
     ]);
     for node in &summary.nodes {
-        table.row(&[
+        table.add_row(&[
             &node.node,
-            &print(Unit::Share, node.utilisation),
+            &format_value(Unit::Share, node.utilisation),
             &format!("{:.2}", node.queue_mean),
             &node.queue_max.to_string(),
             &Unit::PerSecond.print(node.throughput),
-            &print(Unit::Seconds, node.time_in_node),
+            &format_value(Unit::Seconds, node.time_in_node),
         ]);
     }
     let averages_replicas = |node: &NodeSummary| {
-        let mut shapes = summary.topology.nodes.iter();
+        let mut node_infos = summary.topology.nodes.iter();
         node.utilisation.is_some()
-            && shapes.any(|shape| shape.name == node.node && shape.processes().len() > 1)
+            && node_infos.any(|shape| shape.name == node.node && shape.processes().len() > 1)
     };
     if summary.nodes.iter().any(averages_replicas) {
         return table.text()
@@ -141,7 +145,7 @@ fn nodes(summary: &Summary) -> String {
     table.text()
 }
 
-fn routes(routes: &[RouteSummary]) -> String {
+fn format_routes(routes: &[RouteSummary]) -> String {
     if routes.is_empty() {
         return String::new();
     }
@@ -155,7 +159,7 @@ fn routes(routes: &[RouteSummary]) -> String {
     let outcome_names = outcomes.iter().map(|outcome| outcome.word());
     let heading: Vec<_> = ["", "attempts"].into_iter().chain(outcome_names).collect();
     let mut table = Table::new(1..heading.len());
-    table.row(&heading);
+    table.add_row(&heading);
     for route in routes.iter().filter(|route| route.messages.is_none()) {
         let outcome_counts = outcomes
             .iter()
@@ -165,28 +169,28 @@ fn routes(routes: &[RouteSummary]) -> String {
             .map(|count| Unit::Count.print(*count as f64))
             .collect();
         let cells = std::iter::once(&route.route).chain(&counts);
-        table.row(&cells.map(String::as_str).collect::<Vec<_>>());
+        table.add_row(&cells.map(String::as_str).collect::<Vec<_>>());
     }
-    table.text() + &messages(routes)
+    table.text() + &format_peer_messages(routes)
 }
 
 /// The table of messages between peers. Unlike calls, they have no attempts or outcomes.
-fn messages(routes: &[RouteSummary]) -> String {
+fn format_peer_messages(routes: &[RouteSummary]) -> String {
     let mut table = Table::new(1..2);
     for route in routes {
         if let Some(messages) = route.messages {
             let count = Unit::Count.print(messages as f64);
-            table.row(&[&route.route, &count, "peer messages"]);
+            table.add_row(&[&route.route, &count, "peer messages"]);
         }
     }
     table.text()
 }
 
-fn verdicts(summary: &Summary, verdicts: &[&Verdict]) -> String {
+fn format_verdicts(summary: &Summary, verdicts: &[&Verdict]) -> String {
     let mut table = Table::new(0..0);
     for verdict in verdicts {
-        table.row(&[
-            word(verdict.holds),
+        table.add_row(&[
+            outcome_word(verdict.holds),
             &format!("{}: {}", verdict.name, verdict.says),
         ]);
     }
@@ -201,24 +205,26 @@ fn verdicts(summary: &Summary, verdicts: &[&Verdict]) -> String {
 
 /// Formats a verdict's evidence as one line.
 fn evidence_line(summary: &Summary, evidence: &Evidence) -> String {
-    let processes = processes(summary, evidence).into_iter().map(str::to_owned);
+    let processes = process_names(summary, evidence)
+        .into_iter()
+        .map(str::to_owned);
     let requests = evidence
         .requests
         .iter()
         .filter(|number| **number != NO_REQUEST);
-    let requests = requests.map(|number| format!("request #{number}"));
-    let culprits: Vec<_> = processes.chain(requests).collect();
-    let culprits = match culprits.len() {
+    let request_labels = requests.map(|number| format!("request #{number}"));
+    let participants: Vec<_> = processes.chain(request_labels).collect();
+    let culprits = match participants.len() {
         0 => String::new(),
-        _ => format!(" ({})", culprits.join(", ")),
+        _ => format!(" ({})", participants.join(", ")),
     };
     let at = Unit::Seconds.print(evidence.at);
-    let line = one_line(&format!("at {at}{culprits}: {}", evidence.says));
+    let line = sanitize_line(&format!("at {at}{culprits}: {}", evidence.says));
     format!("{INDENT}{line}\n")
 }
 
 /// The names of the processes that the evidence involves.
-pub(super) fn processes<'a>(summary: &'a Summary, evidence: &Evidence) -> Vec<&'a str> {
+pub(super) fn process_names<'a>(summary: &'a Summary, evidence: &Evidence) -> Vec<&'a str> {
     let processes = &summary.topology.processes;
     let indices = evidence.processes.iter();
     indices
@@ -227,24 +233,32 @@ pub(super) fn processes<'a>(summary: &'a Summary, evidence: &Evidence) -> Vec<&'
         .collect()
 }
 
-fn objectives(report: &Report) -> String {
+fn format_slos(report: &Report) -> String {
     let summary = &report.summary;
     let mut table = Table::new(0..0);
     for objective in &summary.objectives {
-        table.row(&[word(objective.holds), &objective.want, &objective.says]);
+        table.add_row(&[
+            outcome_word(objective.holds),
+            &objective.want,
+            &objective.says,
+        ]);
     }
     let mut text = String::new();
     for (line, objective) in table.lines().into_iter().zip(&summary.objectives) {
         let _ = writeln!(text, "{line}");
         for warning in report.caveats_of(Some(&objective.want)) {
-            let _ = writeln!(text, "{INDENT}warning: {}", one_line(&warning.to_string()));
+            let _ = writeln!(
+                text,
+                "{INDENT}warning: {}",
+                sanitize_line(&warning.to_string())
+            );
         }
     }
     text
 }
 
 /// Says how to make a failed verdict fail the command.
-fn exit_hint(summary: &Summary, failed_verdicts: &[&Verdict]) -> String {
+fn exit_code_hint(summary: &Summary, failed_verdicts: &[&Verdict]) -> String {
     let is_slo = |id: &str| {
         summary
             .objectives
@@ -257,41 +271,41 @@ fn exit_hint(summary: &Summary, failed_verdicts: &[&Verdict]) -> String {
     })
 }
 
-fn causes(causes: &[(String, String)]) -> String {
+fn format_causes(causes: &[(String, String)]) -> String {
     let mut text = String::new();
     for (id, clause) in causes {
-        let _ = writeln!(text, "  {id}: {}.", one_line(clause));
+        let _ = writeln!(text, "  {id}: {}.", sanitize_line(clause));
     }
     text
 }
 
 /// Describes the measurement window and the precision of the metrics.
-fn measurement(summary: &Summary) -> String {
+fn measurement_note(summary: &Summary) -> String {
     let (from, to) = summary.window;
     let Some(rate) = summary.metric("offered").and_then(|metric| metric.value) else {
         return String::new();
     };
-    let requests = Unit::Count.print((rate * (to - from)).round());
+    let request_count = Unit::Count.print((rate * (to - from)).round());
     let [from, to] = [from, to].map(|time| Unit::Seconds.print(time));
     format!(
-        "  Metrics cover {from} to {to}, with {requests} requests. The counts in verdicts and routes cover the whole run.\n  \
+        "  Metrics cover {from} to {to}, with {request_count} requests. The counts in verdicts and routes cover the whole run.\n  \
          One seed is a random sample, also of the arrivals; a longer `duration` reduces the noise.\n  \
          `--verbose` defines each metric, and `netsplit why` splits the latency into its parts.\n"
     )
 }
 
 /// Formats the note that gives the cost of the run's faults and the assumption behind it.
-fn incident(summary: &Summary) -> String {
+fn incident_cost_note(summary: &Summary) -> String {
     let note = summary
         .metric("incident_cost")
         .and_then(|metric| metric.note.as_ref());
     note.map(|note| format!("  {note}\n")).unwrap_or_default()
 }
 
-fn notices(report: &Report) -> String {
+fn format_notices(report: &Report) -> String {
     let notices = report.caveats_of(None);
     let lines: Vec<_> = notices
-        .map(|notice| format!("  {}\n", one_line(&notice.to_string())))
+        .map(|notice| format!("  {}\n", sanitize_line(&notice.to_string())))
         .collect();
     lines.concat()
 }
@@ -323,7 +337,7 @@ mod tests {
                 says: "4 reads what 3 overwrote.".to_owned(),
             }),
         });
-        let text = verdicts(&summary, &[&summary.verdicts[0]]);
+        let text = format_verdicts(&summary, &[&summary.verdicts[0]]);
         assert!(text.starts_with("  failed  Linearizable: It is not.\n"));
         assert!(
             text.contains("at 2.50 s (db/1, request #3, request #4): 4 reads"),
@@ -338,14 +352,14 @@ mod tests {
             caveats: Vec::new(),
             causes: Vec::new(),
             title: String::new(),
-            tiles: vec!["p99".to_owned(), "cost".to_owned()],
+            key_metric_ids: vec!["p99".to_owned(), "cost".to_owned()],
             seed: 1,
             summary: netsplit_core::experiment::run(&document, 1)
                 .unwrap()
                 .summary,
             digest: Digest::default(),
         };
-        let text = text(&report, false);
+        let text = text_report(&report, false);
         let expected_order = [
             "\nSLOs\n",
             "\nKey metrics\n  p99 ",
@@ -373,12 +387,12 @@ mod tests {
             caveats: Vec::new(),
             causes: Vec::new(),
             title: "\x1b[2Jgone\nObjectives\n  holds \u{202e}".to_owned(),
-            tiles: Vec::new(),
+            key_metric_ids: Vec::new(),
             seed: 1,
             summary: Summary::default(),
             digest: Digest::default(),
         };
-        let text = text(&report, false);
+        let text = text_report(&report, false);
         let title = "\u{fffd}[2Jgone\u{fffd}Objectives\u{fffd}  holds \u{fffd}\n";
         assert!(text.starts_with(title), "{text}");
     }

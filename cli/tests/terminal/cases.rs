@@ -7,10 +7,10 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::harness::{CliOutput, netsplit, with_input};
+use crate::harness::{CliOutput, netsplit, run_with_stdin};
 
 /// Returns the arguments in `case[key]`, with `{}` and file names replaced by paths.
-fn arguments(case: &Value, key: &str, folder: &Path) -> Vec<String> {
+fn case_arguments(case: &Value, key: &str, folder: &Path) -> Vec<String> {
     let words = case[key].as_array().into_iter().flatten();
     let resolve = |word: &str| {
         let word = word.replace("{}", case["file"].as_str().unwrap_or_default());
@@ -25,44 +25,45 @@ fn arguments(case: &Value, key: &str, folder: &Path) -> Vec<String> {
 }
 
 /// The runs of a case, one for each seed.
-fn runs(case: &Value, folder: &Path) -> Vec<CliOutput> {
-    let [first_command, second_command] = ["args", "then"].map(|key| arguments(case, key, folder));
+fn run_case(case: &Value, folder: &Path) -> Vec<CliOutput> {
+    let [first_command, second_command] =
+        ["args", "then"].map(|key| case_arguments(case, key, folder));
     let mut args: Vec<_> = first_command.iter().map(String::as_str).collect();
     let mut input = String::new();
     if !second_command.is_empty() {
-        input = netsplit(&args).out;
+        input = netsplit(&args).stdout;
         args = second_command.iter().map(String::as_str).collect();
     }
-    let mut outputs = vec![with_input(&args, input.as_bytes())];
+    let mut outputs = vec![run_with_stdin(&args, input.as_bytes())];
     for seed in 2..=case["seeds"].as_u64().unwrap_or(1) {
         let seed = seed.to_string();
         let seeded_args = [&args[..], &["--seed", &seed]].concat();
-        outputs.push(with_input(&seeded_args, input.as_bytes()));
+        outputs.push(run_with_stdin(&seeded_args, input.as_bytes()));
     }
     outputs
 }
 
 /// The first expectation that a case does not meet.
 fn first_failure(case: &Value, folder: &Path) -> Option<String> {
-    let (runs, expected_exit) = (runs(case, folder), &case["exit"]);
+    let (runs, expected_exit) = (run_case(case, folder), &case["exit"]);
     let allowed_codes = expected_exit
         .as_array()
         .map_or(std::slice::from_ref(expected_exit), Vec::as_slice);
     if let Some(run) = runs
         .iter()
-        .find(|run| !allowed_codes.contains(&run.code.into()))
+        .find(|run| !allowed_codes.contains(&run.exit_code.into()))
     {
-        return Some(format!("exit code {}: {}", run.code, run.err));
+        return Some(format!("exit code {}: {}", run.exit_code, run.stderr));
     }
     let mut metrics = case["metrics"].as_object().into_iter().flatten();
     metrics.find_map(|(name, bounds)| {
-        let number = |value: &Value| value.as_f64().unwrap_or(f64::NAN);
+        let as_number = |value: &Value| value.as_f64().unwrap_or(f64::NAN);
         let sum: f64 = runs
             .iter()
-            .map(|run| number(&run.json()["summary"][name]))
+            .map(|run| as_number(&run.json()["summary"][name]))
             .sum();
         let mean = sum / runs.len() as f64;
-        let is_in_bounds = (number(&bounds[0])..=number(&bounds[1])).contains(&mean);
+        let is_in_bounds = (as_number(&bounds[0])..=as_number(&bounds[1])).contains(&mean);
         (!is_in_bounds).then(|| format!("{name} is {mean}, expected {bounds}"))
     })
 }

@@ -4,25 +4,25 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::harness::{CliOutput, file, netsplit, with_input};
+use crate::harness::{CliOutput, netsplit, run_with_stdin, write_temp_file};
 
-const SERVICE: &str = "app: { kind: service, handlers: { any: [{ work: 5ms }] } }";
-const SAGA: &str = "app: { kind: orchestrator, steps: [{ debit: a }, { credit: b }] }, a: { kind: participant }, b: { kind: participant }";
-const QUORUM: &str = "app: { kind: store, zones: [home/a, home/b, home/c, us/a, us/b, us/c], replication: { mode: quorum, replicas: 6, read: 2, write: 2, local: true } }";
+const SERVICE_NODES: &str = "app: { kind: service, handlers: { any: [{ work: 5ms }] } }";
+const SAGA_NODES: &str = "app: { kind: orchestrator, steps: [{ debit: a }, { credit: b }] }, a: { kind: participant }, b: { kind: participant }";
+const QUORUM_NODES: &str = "app: { kind: store, zones: [home/a, home/b, home/c, us/a, us/b, us/c], replication: { mode: quorum, replicas: 6, read: 2, write: 2, local: true } }";
 
 /// Builds a scenario in which `users` sends 40 requests per second to `app` for 20 s.
-fn design(nodes: &str, extra_yaml: &str) -> String {
+fn scenario_yaml(nodes: &str, extra_yaml: &str) -> String {
     format!(
         "v: 1\nduration: 20s\nnodes: {{ users: {{ kind: client }}, {nodes} }}\nworkload: {{ users: {{ loop: open, to: app, rate: 40 req/s }} }}\n{extra_yaml}\n"
     )
 }
 
 fn run(text: &str, flags: &[&str]) -> CliOutput {
-    with_input(&[&["run", "-"], flags].concat(), text.as_bytes())
+    run_with_stdin(&[&["run", "-"], flags].concat(), text.as_bytes())
 }
 
 /// The messages of a run's caveats with this code.
-fn messages(run: &Value, code: &str) -> String {
+fn caveat_messages(run: &Value, code: &str) -> String {
     let caveats = run["caveats"].as_array().expect("a list").iter();
     caveats
         .filter(|caveat| caveat["code"] == code)
@@ -31,8 +31,8 @@ fn messages(run: &Value, code: &str) -> String {
 }
 
 #[test]
-fn the_advised_line_fixes_the_slo() {
-    let queue = "app: { kind: service, handlers: { any: [{ publish: jobs, to: bus }] } }, bus: { kind: broker, topics: { jobs: { to: [worker], delivery: queue } } }, \
+fn the_suggested_setting_fixes_the_slo() {
+    let queue_nodes = "app: { kind: service, handlers: { any: [{ publish: jobs, to: bus }] } }, bus: { kind: broker, topics: { jobs: { to: [worker], delivery: queue } } }, \
         worker: { kind: service, threads: 16, handlers: { any: [{ work: 300ms }] } }";
     for (nodes, extra_yaml, key) in [
         (
@@ -45,21 +45,21 @@ fn the_advised_line_fixes_the_slo() {
             "slos: [p99 < 30ms]",
             "zone",
         ),
-        (QUORUM, "slos: [p99 < 30ms]", "balance"),
+        (QUORUM_NODES, "slos: [p99 < 30ms]", "balance"),
         (
-            QUORUM,
+            QUORUM_NODES,
             "slos: [availability ≥ 99%, p50 < 1s]\ncalls: { users->app: { timeout: 500ms } }\nfaults: [{ fault: crash, target: \"region:us\", at: 5s, duration: 5s }]",
             "balance",
         ),
-        (queue, "slos: [backlog < 50]", "partitions"),
+        (queue_nodes, "slos: [backlog < 50]", "partitions"),
         (
             "app: { kind: store, replication: { mode: quorum, read: 1, write: 1 } }",
             "slos: [availability >= 99.5%]\ncalls: { users->app: { retry: { attempts: 3 } } }\nfaults: [{ fault: crash, target: app/1, at: 2s }, { fault: crash, target: app/2, at: 2s }]",
             "host",
         ),
     ] {
-        let text = design(nodes, extra_yaml);
-        let notice = messages(&run(&text, &["--json"]).json(), "unset-default");
+        let text = scenario_yaml(nodes, extra_yaml);
+        let notice = caveat_messages(&run(&text, &["--json"]).json(), "unset-default");
         let (_, advice) = notice.split_once(&format!("Add `{key}: ")).expect(&text);
         let setting = match advice.split('`').collect::<Vec<_>>()[..] {
             [value, _, parent, ..] => format!("{parent}.{key}={value}"),
@@ -68,8 +68,8 @@ fn the_advised_line_fixes_the_slo() {
         let fixed_run = run(&text, &["--json", "--set", &setting]);
         assert_eq!(
             (
-                fixed_run.code,
-                &*messages(&fixed_run.json(), "unset-default")
+                fixed_run.exit_code,
+                &*caveat_messages(&fixed_run.json(), "unset-default")
             ),
             (0, ""),
             "{setting}"
@@ -80,7 +80,7 @@ fn the_advised_line_fixes_the_slo() {
 #[test]
 fn only_an_implicit_default_is_named_as_a_cause() {
     let slow_service = "app: { kind: service, handlers: { any: [{ work: 4s }] } }";
-    let raft = "app: { kind: store, zones: [home/a, us/a, asia/a], replication: { mode: raft, election_timeout: 1s } }";
+    let raft_nodes = "app: { kind: store, zones: [home/a, us/a, asia/a], replication: { mode: raft, election_timeout: 1s } }";
     for (nodes, extra_yaml, setting, hint) in [
         (
             slow_service,
@@ -89,7 +89,7 @@ fn only_an_implicit_default_is_named_as_a_cause() {
             "`concurrency: ",
         ),
         (
-            raft,
+            raft_nodes,
             "slos: [leaderless < 100ms]\nwarm_up: 0s\nnetwork: { inter_region: 200ms }",
             "nodes.app.replication.election_spread=150ms",
             "`election_spread: 1s`",
@@ -113,56 +113,56 @@ fn only_an_implicit_default_is_named_as_a_cause() {
             "partition between app and db, and `timeout` is not set. Add `timeout: 200ms` to `calls.app->db`",
         ),
     ] {
-        let text = design(nodes, extra_yaml);
-        assert!(run(&text, &[]).out.contains(hint), "{text}");
+        let text = scenario_yaml(nodes, extra_yaml);
+        assert!(run(&text, &[]).stdout.contains(hint), "{text}");
         assert!(
-            !run(&text, &["--set", setting]).out.contains(hint),
+            !run(&text, &["--set", setting]).stdout.contains(hint),
             "{text}"
         );
     }
     // Calls always go to the leader, so the load balancing default is irrelevant.
     assert!(
-        !run(&design(raft, "warm_up: 10s"), &[])
-            .out
+        !run(&scenario_yaml(raft_nodes, "warm_up: 10s"), &[])
+            .stdout
             .contains("`balance")
     );
     let outage = "slos: [availability >= 99%]\nfaults: [{ fault: crash, target: app, at: 5s, duration: 5s }]";
-    let text = design("app: { kind: store, replication: { mode: raft } }", outage);
+    let text = scenario_yaml("app: { kind: store, replication: { mode: raft } }", outage);
     assert_eq!(
-        messages(&run(&text, &["--json"]).json(), "unset-default"),
+        caveat_messages(&run(&text, &["--json"]).json(), "unset-default"),
         ""
     );
 }
 
 #[test]
-fn a_duplicate_write_in_a_counterexample_is_named() {
-    let text = design("app: { kind: store, replication: { mode: quorum, write_back: true, read_before_write: true } }",
+fn a_counterexample_reports_its_duplicate_write() {
+    let text = scenario_yaml("app: { kind: store, replication: { mode: quorum, write_back: true, read_before_write: true } }",
     "slos: [linearizable]\ncalls: { users->app: { timeout: 500ms, retry: { attempts: 3 } } }\nfaults: [{ fault: pause, target: app/1, at: 5s, duration: 10s }]").replace("loop:", "mix: { reads: 50%, keys: 3 }, loop:");
-    let output = run(&text, &[]).out;
+    let output = run(&text, &[]).stdout;
     for words in ["executed more than once", "Add `idempotent_only: true`"] {
         assert!(output.contains(words), "{output}");
     }
-    let fixed = run(
+    let fixed_output = run(
         &text,
         &["--set", "calls.users->app.retry.idempotent_only=true"],
     );
-    assert_eq!(fixed.code, 0);
+    assert_eq!(fixed_output.exit_code, 0);
 }
 
 #[test]
 fn fresh_reads_without_a_guarantee_get_a_notice() {
     for (reads, is_weak) in [("leader-local", true), ("read-index", false)] {
-        let text = design(
+        let text = scenario_yaml(
             &format!("app: {{ kind: store, replication: {{ mode: raft, reads: {reads} }} }}"),
             "slos: [linearizable]\ncalls: { users->app: { timeout: 500ms } }\nfaults: [{ fault: network-partition, from: [leader:app], at: 5s }]",
         );
-        let notices = messages(&run(&text, &["--json"]).json(), "model-limit");
+        let notices = caveat_messages(&run(&text, &["--json"]).json(), "model-limit");
         assert_eq!(notices.contains("allows stale reads"), is_weak, "{notices}");
     }
 }
 
 #[test]
-fn the_main_cause_selects_the_default() {
+fn the_unset_default_notice_follows_the_main_cause() {
     let store =
         |replication: &str| format!("app: {{ kind: store, replication: {{ {replication} }} }}");
     for (nodes, extra_yaml, setting) in [
@@ -177,24 +177,27 @@ fn the_main_cause_selects_the_default() {
             "nodes.app.replication.conflicts=last-write-wins",
         ),
         (
-            SERVICE.replace("5ms", "10us"),
+            SERVICE_NODES.replace("5ms", "10us"),
             "slos: [p50 < 100us]",
             "network.latency=1ms",
         ),
         (
-            SERVICE.to_owned(),
+            SERVICE_NODES.to_owned(),
             "slos: [p99 < 20ms]\nglobal: { errors: 20% }\ncalls: { users->app: { retry: { attempts: 5, backoff: exponential } } }",
             "calls.users->app.retry.base=100ms",
         ),
     ] {
-        let (text, (path, _)) = (design(&nodes, extra_yaml), setting.split_once('=').unwrap());
+        let (text, (path, _)) = (
+            scenario_yaml(&nodes, extra_yaml),
+            setting.split_once('=').unwrap(),
+        );
         let (parent_path, key) = path.rsplit_once('.').unwrap();
-        let notice = messages(&run(&text, &["--json"]).json(), "unset-default");
+        let notice = caveat_messages(&run(&text, &["--json"]).json(), "unset-default");
         assert!(
             notice.contains(&format!("`{parent_path}`; the default is `{key}: ")),
             "{text}{notice}"
         );
-        let explicit_output = run(&text, &["--set", setting]).out;
+        let explicit_output = run(&text, &["--set", setting]).stdout;
         assert!(
             explicit_output.contains("Main causes") && !explicit_output.contains("unset-default"),
             "{explicit_output}"
@@ -205,8 +208,8 @@ fn the_main_cause_selects_the_default() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_study_prints_the_caveats_that_need_a_run() {
-    let text = design(
-        &SAGA.replace("steps", "zone: eu/a, steps"),
+    let text = scenario_yaml(
+        &SAGA_NODES.replace("steps", "zone: eu/a, steps"),
         "slos: [p50 < 30ms]",
     );
     for command in [
@@ -217,8 +220,8 @@ fn every_study_prints_the_caveats_that_need_a_run() {
         "report - --fixes 0 --json",
         "why -",
     ] {
-        let output = with_input(&command.split(' ').collect::<Vec<_>>(), text.as_bytes());
-        let all_output = output.out + &output.err;
+        let output = run_with_stdin(&command.split(' ').collect::<Vec<_>>(), text.as_bytes());
+        let all_output = output.stdout + &output.stderr;
         for code in ["unset-default", "not-exercised"] {
             assert!(all_output.contains(code), "{command}: {code}: {all_output}");
         }
@@ -228,11 +231,11 @@ fn every_study_prints_the_caveats_that_need_a_run() {
 #[test]
 fn a_run_without_slos_names_the_cause_of_its_failures_and_its_window() {
     let faults = "warm_up: 5s\nfaults: [{ fault: crash, target: leader:app+1, at: 2s }]";
-    let text = design(
+    let text = scenario_yaml(
         "app: { kind: store, replication: { mode: raft, replicas: 4 } }",
         faults,
     );
-    let output = run(&text, &[]).out;
+    let output = run(&text, &[]).stdout;
     for expected_text in [
         "too few replicas are up for a quorum",
         "Metrics cover 5.00 s to 19.0 s",
@@ -243,18 +246,18 @@ fn a_run_without_slos_names_the_cause_of_its_failures_and_its_window() {
 
 #[test]
 fn a_passed_slo_warns_about_unexercised_behaviour() {
-    let two_phase_nodes = SAGA.replace("steps", "protocol: two-phase, steps");
-    let with_request_type = design(&two_phase_nodes, "requests: { pay: {} }")
+    let two_phase_nodes = SAGA_NODES.replace("steps", "protocol: two-phase, steps");
+    let with_request_type = scenario_yaml(&two_phase_nodes, "requests: { pay: {} }")
         .replace("loop:", "mix: { requests: [pay] }, loop:");
-    let fault = |keys: &str| {
-        design(
-            SERVICE,
+    let scenario_with_fault = |keys: &str| {
+        scenario_yaml(
+            SERVICE_NODES,
             &format!("warm_up: 3s\nfaults: [{{ target: app, {keys} }}]"),
         )
     };
     for (text, warning, fix) in [
         (
-            design(SAGA, ""),
+            scenario_yaml(SAGA_NODES, ""),
             "`mix: { reads: 0% }`",
             "workload.users.mix.reads=0%",
         ),
@@ -264,17 +267,17 @@ fn a_passed_slo_warns_about_unexercised_behaviour() {
             "requests.pay.operation=write",
         ),
         (
-            fault("fault: outages, at: 0s, mttf: 1h, mttr: 1s"),
+            scenario_with_fault("fault: outages, at: 0s, mttf: 1h, mttr: 1s"),
             "drew no outage",
             "faults.0.mttf=2s",
         ),
         (
-            fault("fault: crash, at: 19.5s"),
+            scenario_with_fault("fault: crash, at: 19.5s"),
             "in the cool-down",
             "faults.0.at=18s",
         ),
         (
-            fault("fault: crash, at: 1s, duration: 1s"),
+            scenario_with_fault("fault: crash, at: 1s, duration: 1s"),
             "in the warm-up",
             "faults.0.at=3s",
         ),
@@ -286,7 +289,7 @@ fn a_passed_slo_warns_about_unexercised_behaviour() {
             "{text}: {slo}"
         );
         assert_eq!(
-            messages(
+            caveat_messages(
                 &run(&text, &["--json", "--set", fix]).json(),
                 "not-exercised"
             ),
@@ -297,25 +300,25 @@ fn a_passed_slo_warns_about_unexercised_behaviour() {
 
 #[test]
 fn every_output_prints_notices_and_warnings_with_their_codes() {
-    let text = design(
-        SERVICE,
+    let text = scenario_yaml(
+        SERVICE_NODES,
         "title: \"a\\eb\"\nslos: [error_rate < 1]\nfaults: [{ fault: crash, target: app, at: 30s }]",
     );
-    let [junit, markdown] = ["caveats.xml", "caveats.md"].map(|name| file(name, b""));
-    let post = file(
+    let [junit, markdown] = ["caveats.xml", "caveats.md"].map(|name| write_temp_file(name, b""));
+    let post_path = write_temp_file(
         "caveats-post.md",
         format!("```netsplit\n{text}expect: [error_rate < 1]\n```\n").as_bytes(),
     );
     let lab = format!("{text}claims: [{{ text: Few fail., holds: error_rate < 1 }}]");
     for output in [
-        run(&text, &["--junit", &junit, "--markdown", &markdown]).out,
-        run(&text, &["--json"]).out,
-        run(&text, &["--sample", "10"]).out,
+        run(&text, &["--junit", &junit, "--markdown", &markdown]).stdout,
+        run(&text, &["--json"]).stdout,
+        run(&text, &["--sample", "10"]).stdout,
         fs::read_to_string(junit).unwrap(),
         fs::read_to_string(markdown).unwrap(),
-        netsplit(&["claims", &post]).out,
-        with_input(&["claims", "-", "--seeds", "2"], lab.as_bytes()).out,
-        with_input(&["why", "-"], text.as_bytes()).err,
+        netsplit(&["claims", &post_path]).stdout,
+        run_with_stdin(&["claims", "-", "--seeds", "2"], lab.as_bytes()).stdout,
+        run_with_stdin(&["why", "-"], text.as_bytes()).stderr,
     ] {
         for expected_text in ["read as 100%", "bare-threshold", "starts at 30s", "setting"] {
             assert!(
@@ -329,20 +332,20 @@ fn every_output_prints_notices_and_warnings_with_their_codes() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn claims_says_that_a_page_would_truncate_a_block() {
-    let text = design(
+    let text = scenario_yaml(
         "app: { kind: service, threads: 1, handlers: { any: [{ work: 1s }] } }",
         "",
     )
     .replace("40 req/s", "20000/s");
-    let post = file(
+    let post_path = write_temp_file(
         "large-post.md",
         format!("```netsplit\n{text}```\n").as_bytes(),
     );
-    let output = netsplit(&["claims", &post]);
+    let output = netsplit(&["claims", &post_path]);
     assert!(
-        output.code == 0 && output.out.contains("[page-limit]"),
+        output.exit_code == 0 && output.stdout.contains("[page-limit]"),
         "{}",
-        output.out
+        output.stdout
     );
 }
 
@@ -350,7 +353,7 @@ fn claims_says_that_a_page_would_truncate_a_block() {
 fn an_error_shows_the_correct_syntax() {
     for (nodes, extra_yaml, expected_text) in [
         (
-            SERVICE,
+            SERVICE_NODES,
             "calls: { users->app: { breaker: { rate: 50% } } }",
             "such as { failures: 50%,",
         ),
@@ -370,16 +373,16 @@ fn an_error_shows_the_correct_syntax() {
             "",
             "from 400 to 599",
         ),
-        (SERVICE, "title: **One** replica", "expected quotes"),
-        (SERVICE, "title: # One", "quote text"),
-        (SERVICE, "title: `db` fails", "expected quotes"),
+        (SERVICE_NODES, "title: **One** replica", "expected quotes"),
+        (SERVICE_NODES, "title: # One", "quote text"),
+        (SERVICE_NODES, "title: `db` fails", "expected quotes"),
         (
-            SERVICE,
+            SERVICE_NODES,
             "title: [Raft](https://example.org) elects",
             "expected quotes",
         ),
     ] {
-        let error = run(&design(nodes, extra_yaml), &[]).err;
+        let error = run(&scenario_yaml(nodes, extra_yaml), &[]).stderr;
         assert!(error.contains(expected_text), "{error}");
     }
 }
@@ -391,8 +394,8 @@ fn any_http_error_status_counts_as_its_class() {
         (408, "gateway timeout"),
         (507, "error"),
     ] {
-        let nodes = SERVICE.replace("work: 5ms", &format!("fail: {{ {status}: 100% }}"));
-        let json = run(&design(&nodes, ""), &["--json"]).json();
+        let nodes = SERVICE_NODES.replace("work: 5ms", &format!("fail: {{ {status}: 100% }}"));
+        let json = run(&scenario_yaml(&nodes, ""), &["--json"]).json();
         assert!(
             json["routes"][0]["outcomes"][outcome].as_u64() > Some(700),
             "{status}"

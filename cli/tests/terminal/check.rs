@@ -8,7 +8,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde_json::{Value, json};
 
-use crate::harness::{CliOutput, file, netsplit, with_input};
+use crate::harness::{CliOutput, netsplit, run_with_stdin, write_temp_file};
 
 /// Options that read histories as Knossos does.
 const KNOSSOS_FLAGS: [&str; 6] = [
@@ -20,12 +20,12 @@ const KNOSSOS_FLAGS: [&str; 6] = [
     "no-effect",
 ];
 
-fn check(history: &str, flags: &[&str]) -> CliOutput {
-    with_input(&[&["check", "-"], flags].concat(), history.as_bytes())
+fn run_check(history: &str, flags: &[&str]) -> CliOutput {
+    run_with_stdin(&[&["check", "-"], flags].concat(), history.as_bytes())
 }
 
 /// A history in each format, in which one client writes 1 and then reads the value `read`.
-fn formats(read: &str) -> [String; 4] {
+fn history_in_each_format(read: &str) -> [String; 4] {
     let json = format!(
         r#"{{"process": 0, "type": "invoke", "f": "write", "value": 1, "time": 10}}
 {{"process": 0, "type": "ok", "f": "write", "value": 1, "time": 20}}
@@ -49,15 +49,27 @@ INFO  jepsen.util - 0 :ok :read {read}"
 
 #[test]
 fn the_verdict_decides_the_exit_code() {
-    for history in formats("1") {
-        let output = check(&history, &[]);
-        assert_eq!((output.code, output.err.as_str()), (0, ""), "{history}");
-        assert!(output.out.starts_with("2 operations, 1 process, 1 key\n"));
+    for history in history_in_each_format("1") {
+        let output = run_check(&history, &[]);
+        assert_eq!(
+            (output.exit_code, output.stderr.as_str()),
+            (0, ""),
+            "{history}"
+        );
+        assert!(
+            output
+                .stdout
+                .starts_with("2 operations, 1 process, 1 key\n")
+        );
         assert_prints(&output, "\nLinearizable: ");
     }
-    for history in formats("2") {
-        let output = check(&history, &[]);
-        assert_eq!((output.code, output.err.as_str()), (1, ""), "{history}");
+    for history in history_in_each_format("2") {
+        let output = run_check(&history, &[]);
+        assert_eq!(
+            (output.exit_code, output.stderr.as_str()),
+            (1, ""),
+            "{history}"
+        );
         assert_prints(&output, "\nNot linearizable: ");
         assert_prints(&output, "but no operation wrote value 2");
     }
@@ -75,8 +87,8 @@ INFO  jepsen.util - 4 :ok :read 1";
 
 #[test]
 fn a_violation_lists_clients_operations_results_and_times() {
-    let output = check(STALE_READ, &[]);
-    let lines: Vec<_> = output.out.lines().collect();
+    let output = run_check(STALE_READ, &[]);
+    let lines: Vec<_> = output.stdout.lines().collect();
     let header_index = lines.iter().position(|line| line.contains("  result  "));
     let rows: Vec<Vec<&str>> = lines[header_index.unwrap() + 1..]
         .iter()
@@ -88,17 +100,17 @@ fn a_violation_lists_clients_operations_results_and_times() {
     assert!(
         rows.iter().any(|cells| *cells == write_row),
         "{}",
-        output.out
+        output.stdout
     );
     let last_row = rows.last().unwrap();
-    assert_eq!(last_row[..5], read_row, "{}", output.out);
+    assert_eq!(last_row[..5], read_row, "{}", output.stdout);
     assert_eq!(last_row[5], "<- violation");
 }
 
 #[test]
-fn json_holds_the_verdict_and_its_operations() {
-    let output = check(STALE_READ, &["--json"]);
-    assert_eq!(output.code, 1);
+fn json_contains_the_verdict_and_its_operations() {
+    let output = run_check(STALE_READ, &["--json"]);
+    assert_eq!(output.exit_code, 1);
     let verdict = output.json();
     assert_eq!(verdict["holds"], "no");
     assert_eq!(verdict["model"], "register");
@@ -119,16 +131,16 @@ fn json_holds_the_verdict_and_its_operations() {
             "invoked": 7, "completed": 8, "line": 7
         })
     );
-    let passing = check(&formats("1")[0], &["--json"]).json();
+    let passing_verdict = run_check(&history_in_each_format("1")[0], &["--json"]).json();
     assert_eq!(
-        (&passing["holds"], &passing["violation"]),
+        (&passing_verdict["holds"], &passing_verdict["violation"]),
         (&json!("yes"), &Value::Null)
     );
 }
 
 #[test]
 fn flags_change_how_a_history_is_interpreted() {
-    const READ: &str = "\n0 :invoke :read nil\n0 :ok :read 1";
+    const READ_EVENTS: &str = "\n0 :invoke :read nil\n0 :ok :read 1";
     let nil_read = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :ok :read nil";
     let failed_cas = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :cas [1 2]\n0 :fail :cas [1 2]";
     let negative_read = "0 :invoke :read nil\n0 :ok :read -5";
@@ -138,12 +150,16 @@ fn flags_change_how_a_history_is_interpreted() {
         (nil_read, &[][..], 1),
         (nil_read, &["--nil", "absent"], 1),
         (nil_read, &["--nil", "unknown"], 3),
-        (&format!("{nil_read}{READ}"), &["--nil", "unknown"], 0),
+        (
+            &format!("{nil_read}{READ_EVENTS}"),
+            &["--nil", "unknown"],
+            0,
+        ),
         (failed_cas, &[], 1),
         (failed_cas, &["--failed-cas", "observed"], 1),
         (failed_cas, &["--failed-cas", "no-effect"], 3),
         (
-            &format!("{failed_cas}{READ}"),
+            &format!("{failed_cas}{READ_EVENTS}"),
             &["--failed-cas", "no-effect"],
             0,
         ),
@@ -156,8 +172,12 @@ fn flags_change_how_a_history_is_interpreted() {
         (append_history, &["--model", "kv"], 0),
         (append_history, &["--model", "cas-register"], 2),
     ] {
-        let output = check(history, options);
-        assert_eq!(output.code, code, "{options:?}\n{history}\n{}", output.err);
+        let output = run_check(history, options);
+        assert_eq!(
+            output.exit_code, code,
+            "{options:?}\n{history}\n{}",
+            output.stderr
+        );
     }
 }
 
@@ -167,26 +187,30 @@ fn operations_without_completion_are_of_unknown_outcome() {
         for read in ["1", "nil"] {
             let history =
                 format!("0 :invoke :write 1\n{completion}2 :invoke :read nil\n2 :ok :read {read}");
-            assert_eq!(check(&history, &[]).code, 0, "{history}");
+            assert_eq!(run_check(&history, &[]).exit_code, 0, "{history}");
         }
     }
 }
 
 #[track_caller]
 fn assert_prints(output: &CliOutput, expected: &str) {
-    assert!(output.out.contains(expected), "{}", output.out);
+    assert!(output.stdout.contains(expected), "{}", output.stdout);
 }
 
 fn assert_refused(output: &CliOutput, message: &str) {
     assert_eq!(
-        (output.code, output.out.as_str()),
+        (output.exit_code, output.stdout.as_str()),
         (2, ""),
         "{}",
-        output.err
+        output.stderr
     );
-    assert_eq!(output.err.lines().count(), 1, "{}", output.err);
-    assert!(output.err.contains(message), "{message}: {}", output.err);
-    assert!(!output.err.contains("panicked"), "{}", output.err);
+    assert_eq!(output.stderr.lines().count(), 1, "{}", output.stderr);
+    assert!(
+        output.stderr.contains(message),
+        "{message}: {}",
+        output.stderr
+    );
+    assert!(!output.stderr.contains("panicked"), "{}", output.stderr);
 }
 
 #[test]
@@ -250,13 +274,17 @@ fn malformed_histories_are_refused() {
             "the history has no operations",
         ),
     ] {
-        let path = file(name, bytes);
+        let path = write_temp_file(name, bytes);
         let output = netsplit(&["check", &path]);
         assert_refused(&output, message);
-        assert!(output.err.contains(name), "{}", output.err);
-        let output = with_input(&["check", "-"], bytes);
+        assert!(output.stderr.contains(name), "{}", output.stderr);
+        let output = run_with_stdin(&["check", "-"], bytes);
         assert_refused(&output, message);
-        assert!(output.err.contains("standard input"), "{}", output.err);
+        assert!(
+            output.stderr.contains("standard input"),
+            "{}",
+            output.stderr
+        );
     }
 }
 
@@ -304,7 +332,7 @@ fn an_operation_that_the_model_lacks_is_refused_at_its_line() {
     let history = r#"{"process": 0, "type": "invoke", "f": "read", "time": 1}
 {"process": 0, "type": "ok", "f": "read", "value": null, "time": 2}
 {"process": 0, "type": "invoke", "f": "cas", "value": [1, 2], "time": 3}"#;
-    let output = check(history, &["--model", "register"]);
+    let output = run_check(history, &["--model", "register"]);
     assert_refused(
         &output,
         "standard input, line 3: expected read or write for model register, found compare-and-set",
@@ -324,15 +352,15 @@ fn an_oversized_history_is_refused_early() {
 fn a_history_cannot_inject_terminal_escapes() {
     let history = r#"{"process": "\u001b[2J\nx", "type": "invoke", "f": "read"}
 {"process": "\u001b[2J\nx", "type": "ok", "f": "read", "value": "\u001b[2J"}"#;
-    let output = check(history, &[]);
-    assert_eq!(output.code, 1, "{}", output.err);
-    assert!(!output.out.contains('\x1b'));
+    let output = run_check(history, &[]);
+    assert_eq!(output.exit_code, 1, "{}", output.stderr);
+    assert!(!output.stdout.contains('\x1b'));
 }
 
 #[test]
 fn help_has_examples() {
     let output = netsplit(&["check", "--help"]);
-    assert_eq!(output.code, 0);
+    assert_eq!(output.exit_code, 0);
     for part in [
         "netsplit check jepsen.log",
         "--initial 0 --nil unknown --failed-cas no-effect",
@@ -341,12 +369,12 @@ fn help_has_examples() {
         "records in JSON or EDN, one per operation",
         "Exit codes: 0 if the check passed",
     ] {
-        assert!(output.out.contains(part), "{part}");
+        assert!(output.stdout.contains(part), "{part}");
     }
 }
 
 /// A history of independent keys.
-const TUPLES: &str = "\
+const TUPLE_HISTORY: &str = "\
 0 :invoke :write [7 3]
 0 :ok :write [7 3]
 0 :invoke :read [7 nil]
@@ -354,85 +382,102 @@ const TUPLES: &str = "\
 
 #[test]
 fn the_key_layout_is_reported_and_can_be_overridden() {
-    let detected = check(TUPLES, &[]);
-    assert_eq!(detected.code, 0, "{}", detected.err);
-    let remark = "\nvalues are read as [key value] tuples, because every read is invoked with [key nil]; use --keys none to read them literally\n";
-    assert!(detected.out.contains(remark), "{}", detected.out);
-    assert!(
-        detected.out.contains(" --keys tuples\n"),
+    let autodetected_output = run_check(TUPLE_HISTORY, &[]);
+    assert_eq!(
+        autodetected_output.exit_code, 0,
         "{}",
-        detected.out
+        autodetected_output.stderr
     );
-    assert_eq!(check(TUPLES, &["--json"]).json()["keys_in"], "tuples");
-    let explicit = check(TUPLES, &["--keys", "tuples"]);
-    assert_eq!(explicit.code, 0, "{}", explicit.err);
-    assert!(!explicit.out.contains("values are"), "{}", explicit.out);
-    let cas = TUPLES
+    let remark = "\nvalues are read as [key value] tuples, because every read is invoked with [key nil]; use --keys none to read them literally\n";
+    assert!(
+        autodetected_output.stdout.contains(remark),
+        "{}",
+        autodetected_output.stdout
+    );
+    assert!(
+        autodetected_output.stdout.contains(" --keys tuples\n"),
+        "{}",
+        autodetected_output.stdout
+    );
+    assert_eq!(
+        run_check(TUPLE_HISTORY, &["--json"]).json()["keys_in"],
+        "tuples"
+    );
+    let explicit_output = run_check(TUPLE_HISTORY, &["--keys", "tuples"]);
+    assert_eq!(explicit_output.exit_code, 0, "{}", explicit_output.stderr);
+    assert!(
+        !explicit_output.stdout.contains("values are"),
+        "{}",
+        explicit_output.stdout
+    );
+    let cas = TUPLE_HISTORY
         .replace("[7 nil]", "[7 [3 4]]")
         .replace(":read", ":cas")
         .replace(":ok :cas [7 3]", ":ok :cas [7 [3 4]]");
-    let unkeyed = check(&cas, &["--keys", "none"]);
+    let unkeyed_output = run_check(&cas, &["--keys", "none"]);
     assert!(
-        unkeyed.out.contains("compare-and-set from 7 to [3 4]"),
+        unkeyed_output
+            .stdout
+            .contains("compare-and-set from 7 to [3 4]"),
         "{}",
-        unkeyed.out
+        unkeyed_output.stdout
     );
-    assert_eq!(check(&cas, &["--keys", "tuples"]).code, 0);
-    assert!(formats("1").iter().all(|history| {
-        let output = check(history, &[]);
-        output.out.contains(" --keys field\n") && !output.out.contains("values are")
+    assert_eq!(run_check(&cas, &["--keys", "tuples"]).exit_code, 0);
+    assert!(history_in_each_format("1").iter().all(|history| {
+        let output = run_check(history, &[]);
+        output.stdout.contains(" --keys field\n") && !output.stdout.contains("values are")
     }));
 }
 
 #[test]
 fn ordering_by_index_is_reported() {
-    let line = |process: u32, kind: &str, f: &str, value: &str, time: u32, index: u32| {
+    let event_line = |process: u32, kind: &str, f: &str, value: &str, time: u32, index: u32| {
         format!(
             "{{:process {process} :type :{kind} :f :{f} :value {value} :time {time} :index {index}}}\n"
         )
     };
-    let history = line(3, "invoke", "write", "4", 900, 10)
-        + &line(3, "ok", "write", "4", 1500, 11)
-        + &line(5, "invoke", "read", "nil", 1480, 12)
-        + &line(5, "ok", "read", "nil", 1600, 13);
-    let output = check(&history, &[]);
-    assert_eq!(output.code, 1, "{}", output.err);
+    let history = event_line(3, "invoke", "write", "4", 900, 10)
+        + &event_line(3, "ok", "write", "4", 1500, 11)
+        + &event_line(5, "invoke", "read", "nil", 1480, 12)
+        + &event_line(5, "ok", "read", "nil", 1600, 13);
+    let output = run_check(&history, &[]);
+    assert_eq!(output.exit_code, 1, "{}", output.stderr);
     assert_prints(&output, "events are ordered by index, ");
     assert_prints(&output, "had completed at index 11.");
     assert_prints(&output, "index 12 (line 3)  index 13");
-    assert_eq!(check(&history, &["--json"]).json()["clock"], "index");
+    assert_eq!(run_check(&history, &["--json"]).json()["clock"], "index");
 }
 
 /// Unix timestamps in nanoseconds have more digits than an `f64` can hold.
 #[test]
 fn timestamps_keep_full_precision() {
-    let line = |process: u32, kind: &str, f: &str, value: &str, at: u64| {
+    let event_line = |process: u32, kind: &str, f: &str, value: &str, at: u64| {
         let time = 1_764_409_315_000_000_000 + at;
         format!("{{:process {process} :type :{kind} :f :{f} :value {value} :time {time}}}\n")
     };
-    let history = line(0, "invoke", "write", "1", 1)
-        + &line(0, "ok", "write", "1", 2)
-        + &line(1, "invoke", "read", "nil", 3)
-        + &line(1, "ok", "read", "nil", 4);
-    let output = check(&history, &[]);
+    let history = event_line(0, "invoke", "write", "1", 1)
+        + &event_line(0, "ok", "write", "1", 2)
+        + &event_line(1, "invoke", "read", "nil", 3)
+        + &event_line(1, "ok", "read", "nil", 4);
+    let output = run_check(&history, &[]);
     for part in [
         "at 1764409315.000000004 s returned nil",
         "  1764409315.000000003 s (line 3)",
     ] {
-        assert!(output.out.contains(part), "{part}: {}", output.out);
+        assert!(output.stdout.contains(part), "{part}: {}", output.stdout);
     }
 }
 
 #[test]
 fn a_count_of_one_uses_the_singular() {
-    let output = check("0 :invoke :read nil\n0 :ok :read nil", &[]);
+    let output = run_check("0 :invoke :read nil\n0 :ok :read nil", &[]);
     assert!(
-        output.out.starts_with("1 operation, 1 process, 1 key\n"),
+        output.stdout.starts_with("1 operation, 1 process, 1 key\n"),
         "{}",
-        output.out
+        output.stdout
     );
     let expected = "\nLinearizable: 1 operation on one key fits a valid sequential order.\n";
-    assert!(output.out.contains(expected), "{}", output.out);
+    assert!(output.stdout.contains(expected), "{}", output.stdout);
 }
 
 fn gzip(text: &str) -> Vec<u8> {
@@ -444,35 +489,40 @@ fn gzip(text: &str) -> Vec<u8> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn gzip_is_unpacked() {
-    let [json, ..] = formats("2");
+    let [json, ..] = history_in_each_format("2");
     let (head, tail) = json.split_at(100);
     for bytes in [gzip(&json), [gzip(head), gzip(tail)].concat()] {
-        let output = with_input(&["check", "-"], &bytes);
-        assert_eq!((output.code, output.err.as_str()), (1, ""));
-        let output = netsplit(&["check", &file("history.jsonl.gz", &bytes)]);
+        let output = run_with_stdin(&["check", "-"], &bytes);
+        assert_eq!((output.exit_code, output.stderr.as_str()), (1, ""));
+        let output = netsplit(&["check", &write_temp_file("history.jsonl.gz", &bytes)]);
         assert_prints(&output, "but no operation wrote value 2");
     }
-    let intact = gzip(&json);
-    let mut damaged = intact.clone();
-    damaged[40] ^= 1;
-    for bytes in [&intact[..30], &intact[..5], &damaged, b"\x1f\x8b"] {
-        let output = with_input(&["check", "-"], bytes);
+    let valid_gzip = gzip(&json);
+    let mut corrupt_gzip = valid_gzip.clone();
+    corrupt_gzip[40] ^= 1;
+    for bytes in [
+        &valid_gzip[..30],
+        &valid_gzip[..5],
+        &corrupt_gzip,
+        b"\x1f\x8b",
+    ] {
+        let output = run_with_stdin(&["check", "-"], bytes);
         assert_refused(&output, "standard input: cannot decompress this gzip file");
     }
     let blanks = " ".repeat(100_000_001);
-    let output = with_input(&["check", "-"], &gzip(&blanks));
+    let output = run_with_stdin(&["check", "-"], &gzip(&blanks));
     assert_refused(
         &output,
         "the decompressed file exceeds the limit of 100000000 bytes",
     );
     assert_refused(
-        &with_input(&["check", "-"], &gzip("")),
+        &run_with_stdin(&["check", "-"], &gzip("")),
         "found an empty history",
     );
 }
 
 /// Histories modelled on public bug reports, each with its expected exit code.
-const FIELD_HISTORIES: [(&str, i32); 17] = [
+const BUG_REPORT_HISTORIES: [(&str, i32); 17] = [
     ("call-and-return.json", 0),
     ("completion-contradicts.jsonl", 2),
     ("equal-times-other-order.jsonl", 0),
@@ -498,31 +548,39 @@ const FIELD_HISTORIES: [(&str, i32); 17] = [
 fn shared_data_field_history_verdicts_match() {
     let folder = crate::shared_data::path("field/histories");
     let path = |name: &str| folder.join(name).display().to_string();
-    for (name, code) in FIELD_HISTORIES {
+    for (name, code) in BUG_REPORT_HISTORIES {
         let output = netsplit(&["check", &path(name)]);
-        assert_eq!(output.code, code, "{name}\n{}{}", output.out, output.err);
+        assert_eq!(
+            output.exit_code, code,
+            "{name}\n{}{}",
+            output.stdout, output.stderr
+        );
     }
-    let files = fs::read_dir(&folder).expect("it can be listed").count();
-    assert_eq!(files, FIELD_HISTORIES.len(), "each file has its answer");
+    let file_count = fs::read_dir(&folder).expect("it can be listed").count();
+    assert_eq!(
+        file_count,
+        BUG_REPORT_HISTORIES.len(),
+        "each file has its answer"
+    );
     let output = netsplit(&[
         "check",
         &path("read-without-value.jsonl"),
         "--read-value",
         "result",
     ]);
-    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
-    let set = netsplit(&[
+    assert_eq!(output.exit_code, 0, "{}{}", output.stdout, output.stderr);
+    let set_output = netsplit(&[
         "check",
         &path("set-order.edn"),
         "--initial",
         "#{3 2 1}",
         "--json",
     ]);
-    assert_eq!(set.json()["initial"], "#{1 2 3}");
+    assert_eq!(set_output.json()["initial"], "#{1 2 3}");
 }
 
 /// Histories in which every operation failed. Knossos calls them linearizable; they are inconclusive here.
-const NOTHING_SUCCEEDED: [&str; 2] = [
+const ALL_FAILED_HISTORIES: [&str; 2] = [
     "cas-register/good/mongodb-v0-ack-rollback-9.edn",
     "cas-register/good/mongodb-v0-ack-rollback-10.edn",
 ];
@@ -534,14 +592,18 @@ fn assert_verdicts(folder: &Path, column: usize, options: &[&str]) {
     for row in rows.lines().skip(1) {
         let cells: Vec<&str> = row.split(',').collect();
         let path = folder.join(cells[0]);
-        let code = if NOTHING_SUCCEEDED.contains(&cells[0]) {
+        let expected_code = if ALL_FAILED_HISTORIES.contains(&cells[0]) {
             3
         } else {
             i32::from(cells[column] != "true")
         };
         let path = path.to_str().expect("the path is UTF-8");
         let output = netsplit(&[&["check", path], options].concat());
-        assert_eq!(output.code, code, "{row}\n{}{}", output.out, output.err);
+        assert_eq!(
+            output.exit_code, expected_code,
+            "{row}\n{}{}",
+            output.stdout, output.stderr
+        );
     }
 }
 
@@ -555,16 +617,24 @@ fn shared_data_etcd_verdicts_match() {
 #[ignore = "needs the shared data"]
 fn shared_data_key_value_verdicts_match() {
     let folder = crate::shared_data::path("porcupine/kv");
-    let mut counts = [0, 0];
+    let mut verdict_counts = [0, 0];
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
         let path = path.to_str().unwrap();
         let is_bad = path.ends_with("bad.txt");
         let output = netsplit(&["check", path, "--model", "kv"]);
-        assert_eq!(output.code, i32::from(is_bad), "{path}\n{}", output.err);
-        counts[usize::from(is_bad)] += 1;
+        assert_eq!(
+            output.exit_code,
+            i32::from(is_bad),
+            "{path}\n{}",
+            output.stderr
+        );
+        verdict_counts[usize::from(is_bad)] += 1;
     }
-    assert!(!counts.contains(&0), "good and bad histories: {counts:?}");
+    assert!(
+        !verdict_counts.contains(&0),
+        "good and bad histories: {verdict_counts:?}"
+    );
 }
 
 #[test]
@@ -582,15 +652,15 @@ fn an_intractable_history_is_inconclusive() {
         .map(|client| format!("{client} {{}} :cas [{} {}]\n", client % 8, client * 5 % 9))
         .collect();
     let events_of_type = |kind: &str| calls.concat().replace("{}", kind);
-    let output = check(
+    let output = run_check(
         &(events_of_type(":invoke") + &events_of_type(":ok")),
         &["--initial", "0"],
     );
     assert_eq!(
-        (output.code, output.err.as_str()),
+        (output.exit_code, output.stderr.as_str()),
         (3, ""),
         "{}",
-        output.out
+        output.stdout
     );
     assert_prints(&output, "\nInconclusive: ");
 }

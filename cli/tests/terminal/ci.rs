@@ -3,10 +3,10 @@
 use std::fs;
 use std::process::Command;
 
-use crate::harness::{scenario, with_input};
+use crate::harness::{run_with_stdin, small_scenario};
 
 #[test]
-fn the_steps_of_the_workflow_run() {
+fn the_documented_ci_workflow_runs() {
     let text = include_str!("../../../docs/ci.md");
     let steps = text
         .lines()
@@ -15,8 +15,11 @@ fn the_steps_of_the_workflow_run() {
     assert_eq!(steps.len(), 2, "{steps:?}");
     let folder = std::env::temp_dir().join(format!("netsplit-ci-{}", std::process::id()));
     fs::create_dir_all(folder.join("design")).expect("a folder");
-    let fixed_scenario = with_input(&["lint", "-", "--fix"], scenario().to_string().as_bytes());
-    fs::write(folder.join("design/shop.json"), fixed_scenario.out).expect("a file");
+    let fixed_scenario = run_with_stdin(
+        &["lint", "-", "--fix"],
+        small_scenario().to_string().as_bytes(),
+    );
+    fs::write(folder.join("design/shop.json"), fixed_scenario.stdout).expect("a file");
     for step in steps {
         let command_line = step.replace("\"$GITHUB_STEP_SUMMARY\"", "summary.md");
         let mut netsplit = Command::new(env!("CARGO_BIN_EXE_netsplit"));

@@ -2,14 +2,14 @@
 
 use serde_json::json;
 
-use crate::harness::{changed, netsplit, scenario, with_input};
+use crate::harness::{netsplit, run_with_stdin, scenario_with_value, small_scenario};
 
 #[test]
-fn claims_that_hold_exit_with_0() {
-    let output = with_input(&["claims", "-"], scenario().to_string().as_bytes());
-    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
+fn passing_claims_exit_with_0() {
+    let output = run_with_stdin(&["claims", "-"], small_scenario().to_string().as_bytes());
+    assert_eq!(output.exit_code, 0, "{}{}", output.stdout, output.stderr);
     assert_eq!(
-        output.out,
+        output.stdout,
         "-\n  passed  100 % of 3 seeds  It is available.\n"
     );
 }
@@ -20,12 +20,12 @@ fn a_claim_that_fails_exits_with_1() {
         { "says": "True.", "holds": "availability >= 99%" },
         { "says": "False.", "set": { "replicas": 1 }, "holds": "p50 <= 1us" }
     ]);
-    let scenario = changed("/claims", claims);
-    let output = with_input(
+    let scenario = scenario_with_value("/claims", claims);
+    let output = run_with_stdin(
         &["claims", "-", "--seeds", "2", "--json"],
         scenario.as_bytes(),
     );
-    assert_eq!(output.code, 1, "{}", output.err);
+    assert_eq!(output.exit_code, 1, "{}", output.stderr);
     assert_eq!(
         output.json()[1],
         json!({
@@ -33,7 +33,7 @@ fn a_claim_that_fails_exits_with_1() {
             "seeds": 2, "undecided": 0, "default_seed_agrees": false, "warnings": [], "caveats": []
         })
     );
-    let text = with_input(&["claims", "-", "--seeds", "2"], scenario.as_bytes()).out;
+    let text = run_with_stdin(&["claims", "-", "--seeds", "2"], scenario.as_bytes()).stdout;
     assert!(
         text.contains("failed  0.0 % of 2 seeds (needs 100 %, not on seed 1)  False."),
         "{text}"
@@ -55,17 +55,26 @@ fn lab_claims_are_tested() {
 #[test]
 fn an_invalid_claim_is_reported_with_its_path() {
     let claims = json!([{ "says": "?", "set": { "colour": "red" }, "holds": "p99 <= 1s" }]);
-    let output = with_input(&["claims", "-"], changed("/claims", claims).as_bytes());
-    assert_eq!(output.code, 2);
+    let output = run_with_stdin(
+        &["claims", "-"],
+        scenario_with_value("/claims", claims).as_bytes(),
+    );
+    assert_eq!(output.exit_code, 2);
     assert!(
-        output.err.starts_with("claims.0.colour: "),
+        output.stderr.starts_with("claims.0.colour: "),
         "{}",
-        output.err
+        output.stderr
     );
 }
 
 #[test]
 fn a_scenario_without_claims_passes() {
-    let output = with_input(&["claims", "-"], changed("/claims", json!([])).as_bytes());
-    assert_eq!((output.code, output.out.as_str()), (0, "- has no claims\n"));
+    let output = run_with_stdin(
+        &["claims", "-"],
+        scenario_with_value("/claims", json!([])).as_bytes(),
+    );
+    assert_eq!(
+        (output.exit_code, output.stdout.as_str()),
+        (0, "- has no claims\n")
+    );
 }

@@ -6,9 +6,13 @@ use crate::harness::netsplit;
 fn every_shell_gets_commands_and_options() {
     for shell in ["bash", "zsh", "fish", "powershell", "elvish"] {
         let output = netsplit(&["completions", shell]);
-        assert_eq!((output.code, output.err.as_str()), (0, ""), "{shell}");
+        assert_eq!(
+            (output.exit_code, output.stderr.as_str()),
+            (0, ""),
+            "{shell}"
+        );
         for word in ["inevitable", "junit", "max-memory"] {
-            assert!(output.out.contains(word), "{shell} lacks {word}");
+            assert!(output.stdout.contains(word), "{shell} lacks {word}");
         }
     }
 }
@@ -16,15 +20,15 @@ fn every_shell_gets_commands_and_options() {
 #[test]
 fn an_unknown_shell_is_refused_with_the_known_shells() {
     let output = netsplit(&["completions", "csh"]);
-    assert_eq!((output.code, output.out.as_str()), (2, ""));
-    assert!(output.err.contains("zsh"), "{}", output.err);
+    assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""));
+    assert!(output.stderr.contains("zsh"), "{}", output.stderr);
 }
 
 #[cfg(target_os = "linux")]
 #[test]
 fn bash_completes_commands_options_and_lab_ids() {
-    let script = netsplit(&["completions", "bash"]).out;
-    let script = crate::harness::file("netsplit.bash", script.as_bytes());
+    let script = netsplit(&["completions", "bash"]).stdout;
+    let script = crate::harness::write_temp_file("netsplit.bash", script.as_bytes());
     let driver_script = r#"source "$1"; shift; COMP_WORDS=(netsplit "$@"); COMP_CWORD=$#
         _netsplit netsplit "${COMP_WORDS[-1]}" "${COMP_WORDS[-2]}"; printf '%s\n' "${COMPREPLY[@]}""#;
     for (input, expected) in [

@@ -2,17 +2,20 @@
 
 use serde_json::{Value, json};
 
-use crate::harness::{CliOutput, file, netsplit, scenario};
+use crate::harness::{CliOutput, netsplit, small_scenario, write_temp_file};
 
 /// Runs `claims` on a document, after replacing `SRC` with a `src` line that names a small scenario in the same folder.
-fn claims(name: &str, markdown: &str, flags: &[&str]) -> CliOutput {
-    file(&format!("{name}.json"), scenario().to_string().as_bytes());
+fn run_claims(name: &str, markdown: &str, flags: &[&str]) -> CliOutput {
+    write_temp_file(
+        &format!("{name}.json"),
+        small_scenario().to_string().as_bytes(),
+    );
     let markdown = markdown.replace("SRC", &format!("src: {name}.json"));
-    let path = file(&format!("{name}.md"), markdown.as_bytes());
+    let path = write_temp_file(&format!("{name}.md"), markdown.as_bytes());
     netsplit(&[&["claims", &path], flags].concat())
 }
 
-fn column(output: &CliOutput, key: &str) -> Value {
+fn json_column(output: &CliOutput, key: &str) -> Value {
     let results = output.json();
     let rows = results.as_array().expect("the output is a list");
     rows.iter().map(|row| row[key].clone()).collect()
@@ -34,26 +37,32 @@ steps:
       - p50 <= 50ms
   - Only text.
 ```";
-    let output = claims("post-steps", post, &["--json"]);
-    assert_eq!(column(&output, "line"), json!([4, 8, 8, 11, 12, 13]));
-    assert_eq!(column(&output, "step"), json!([null, 1, 1, 2, 2, 3]));
-    assert_eq!(column(&output, "passed"), json!([5, 5, 5, 5, 0, 1]));
-    let output = claims("post-steps", post, &[]);
-    assert_eq!(output.code, 1);
+    let output = run_claims("post-steps", post, &["--json"]);
+    assert_eq!(json_column(&output, "line"), json!([4, 8, 8, 11, 12, 13]));
+    assert_eq!(json_column(&output, "step"), json!([null, 1, 1, 2, 2, 3]));
+    assert_eq!(json_column(&output, "passed"), json!([5, 5, 5, 5, 0, 1]));
+    let output = run_claims("post-steps", post, &[]);
+    assert_eq!(output.exit_code, 1);
     let failure = "post-steps.md:12: failed: step 2: p50 <= 50ms (true on 0 of 5 seeds). Seed 1:";
-    assert!(output.out.contains(failure), "{}", output.out);
+    assert!(output.stdout.contains(failure), "{}", output.stdout);
 }
 
 #[test]
 fn an_expectation_that_holds_on_only_one_seed_fails() {
-    let design = file("post-seed-run.json", scenario().to_string().as_bytes());
-    let run = netsplit(&["run", &design, "--seed", "7", "--json"]).json();
+    let scenario_path = write_temp_file(
+        "post-seed-run.json",
+        small_scenario().to_string().as_bytes(),
+    );
+    let run = netsplit(&["run", &scenario_path, "--seed", "7", "--json"]).json();
     let p99 = run["summary"]["p99"].as_f64().expect("requests succeeded");
     let (min, max) = (p99 - 1e-6, p99 + 1e-6);
     let post =
         format!("```netsplit\nSRC\nseed: 7\nexpect: [p99 >= {min:.7}s, p99 <= {max:.7}s]\n```");
-    assert_eq!(claims("post-seed", &post, &["--seeds", "1"]).code, 0);
-    assert_eq!(claims("post-seed", &post, &[]).code, 1);
+    assert_eq!(
+        run_claims("post-seed", &post, &["--seeds", "1"]).exit_code,
+        0
+    );
+    assert_eq!(run_claims("post-seed", &post, &[]).exit_code, 1);
 }
 
 #[test]
@@ -63,13 +72,13 @@ fn an_inconclusive_result_never_passes() {
         ("expect: not linearizable", &["--json"]),
         ("", &["--json", "--max-events", "100"]),
     ] {
-        let output = claims(
+        let output = run_claims(
             "post-unknown",
             &format!("```netsplit\nSRC\n{keys}\n```"),
             flags,
         );
         assert_eq!(
-            (output.code, column(&output, "outcome")),
+            (output.exit_code, json_column(&output, "outcome")),
             (1, json!(["undecided"])),
             "{keys}"
         );
@@ -119,9 +128,9 @@ fn blocks_are_found_in_every_container() {
             3,
         ),
     ] {
-        let output = claims("post-fences", post, &["--json"]);
+        let output = run_claims("post-fences", post, &["--json"]);
         assert_eq!(
-            (output.code, column(&output, "line")),
+            (output.exit_code, json_column(&output, "line")),
             (0, json!([line])),
             "{post}"
         );
@@ -129,7 +138,7 @@ fn blocks_are_found_in_every_container() {
 }
 
 #[test]
-fn quoted_blocks_do_not_run_and_doubtful_ones_are_reported() {
+fn quoted_blocks_do_not_run_and_ambiguous_blocks_are_reported() {
     for (post, is_reported) in [
         ("````markdown\n```netsplit\nSRC\n```\n````", false),
         ("<!--\n```netsplit\nSRC\n```\n-->", false),
@@ -138,13 +147,13 @@ fn quoted_blocks_do_not_run_and_doubtful_ones_are_reported() {
         ("Use `<netsplit-lab>`. We expect: nothing.", false),
         ("```yaml\nSRC\nexpect: [a]\n```", false),
     ] {
-        let output = claims("post-quoted", post, &[]);
+        let output = run_claims("post-quoted", post, &[]);
         assert!(
-            output.code == 2 && output.err.contains("found none"),
+            output.exit_code == 2 && output.stderr.contains("found none"),
             "{post}"
         );
         assert_eq!(
-            output.err.contains(".md:2: this block is not checked"),
+            output.stderr.contains(".md:2: this block is not checked"),
             is_reported,
             "{post}"
         );
@@ -152,7 +161,7 @@ fn quoted_blocks_do_not_run_and_doubtful_ones_are_reported() {
 }
 
 #[test]
-fn errors_have_the_line_in_the_file() {
+fn block_errors_report_the_document_line_number() {
     for (block, line, message) in [
         ("lab: strat", 4, "did you mean `start`?"),
         ("lab: start\nexpcet: []", 5, "did you mean `expect`?"),
@@ -200,33 +209,33 @@ fn errors_have_the_line_in_the_file() {
         ),
         ("v: 1\nworkload: {}\nnodes: {}\nexpcet: []", 7, "`expect`?"),
     ] {
-        let output = claims(
+        let output = run_claims(
             "post-errors",
             &format!("# Post\n\n```netsplit\n{block}\n```\n"),
             &[],
         );
-        let has_location = output.err.contains(&format!("post-errors.md:{line}: "));
+        let has_location = output.stderr.contains(&format!("post-errors.md:{line}: "));
         assert!(
-            output.code == 2 && has_location && output.err.contains(message),
+            output.exit_code == 2 && has_location && output.stderr.contains(message),
             "{block}\n{}",
-            output.err
+            output.stderr
         );
     }
 }
 
 #[test]
 fn several_documents_are_checked_together() {
-    let mut inline_scenario = scenario();
+    let mut inline_scenario = small_scenario();
     inline_scenario["expect"] = json!(["availability >= 99%"]);
     let post = format!("```netsplit\n{inline_scenario:#}\n```");
-    let prose = file("post-prose.md", b"No blocks.");
-    let output = claims("post-several", &post, &[&prose]);
+    let prose_path = write_temp_file("post-prose.md", b"No blocks.");
+    let output = run_claims("post-several", &post, &[&prose_path]);
     assert!(
-        output.out.ends_with("1 of 1 check passed in 1 block.\n"),
+        output.stdout.ends_with("1 of 1 check passed in 1 block.\n"),
         "{}",
-        output.err
+        output.stderr
     );
-    assert_eq!(claims("post-several", &post, &["start"]).code, 2);
+    assert_eq!(run_claims("post-several", &post, &["start"]).exit_code, 2);
 }
 
 #[test]
@@ -241,20 +250,24 @@ fn an_unsupported_block_is_inconclusive_unless_marked_as_an_example() {
         "    lab: start\n    expect: [p50 <= 1ms]",
         ".. code-block:: netsplit\n\n   SRC\n   expect: [p50 <= 1ms]",
     ] {
-        let post = |mark| format!("```netsplit\nSRC\n```\n\n{mark}\n\n{form}\n");
-        let output = claims("post-net", &post("Text"), &["--json"]);
+        let post_with_marker = |mark| format!("```netsplit\nSRC\n```\n\n{mark}\n\n{form}\n");
+        let output = run_claims("post-net", &post_with_marker("Text"), &["--json"]);
         let actual = (
-            output.code,
-            column(&output, "line"),
-            column(&output, "outcome"),
+            output.exit_code,
+            json_column(&output, "line"),
+            json_column(&output, "outcome"),
         );
         assert_eq!(
             actual,
             (1, json!([2, 7]), json!(["yes", "undecided"])),
             "{form}"
         );
-        let output = claims("post-net", &post("<!-- netsplit: example -->"), &[]);
-        assert_eq!(output.code, 0, "{form}");
+        let output = run_claims(
+            "post-net",
+            &post_with_marker("<!-- netsplit: example -->"),
+            &[],
+        );
+        assert_eq!(output.exit_code, 0, "{form}");
     }
 }
 
@@ -267,13 +280,16 @@ fn mdx_has_no_indented_code_and_its_own_comments() {
     );
     let output = netsplit(&[
         "claims",
-        &file("post.mdx", post.as_bytes()),
+        &write_temp_file("post.mdx", post.as_bytes()),
         "--seeds",
         "1",
         "--json",
     ]);
     assert_eq!(
-        (column(&output, "line"), column(&output, "outcome")),
+        (
+            json_column(&output, "line"),
+            json_column(&output, "outcome")
+        ),
         (json!([4]), json!(["no"]))
     );
 }
@@ -292,14 +308,14 @@ steps:
 
 #[test]
 fn an_expectation_addresses_one_design_or_all() {
-    let output = claims("post-race", COMPARISON_BLOCK, &["--json", "--seeds", "1"]);
+    let output = run_claims("post-race", COMPARISON_BLOCK, &["--json", "--seeds", "1"]);
     assert_eq!(
-        column(&output, "design"),
+        json_column(&output, "design"),
         json!(["Near", "Far", "Far", "Near", "Far"])
     );
-    assert_eq!(column(&output, "line"), json!([7, 8, 8, 10, 10]));
+    assert_eq!(json_column(&output, "line"), json!([7, 8, 8, 10, 10]));
     assert_eq!(
-        column(&output, "holds"),
+        json_column(&output, "holds"),
         json!([true, true, false, true, false])
     );
 }
@@ -307,28 +323,45 @@ fn an_expectation_addresses_one_design_or_all() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn render_writes_a_poster_whose_name_changes_with_the_run() {
-    let design = file("post-poster.json", scenario().to_string().as_bytes());
-    let folder = std::path::Path::new(&design).with_file_name("post-poster");
+    let scenario_path =
+        write_temp_file("post-poster.json", small_scenario().to_string().as_bytes());
+    let folder = std::path::Path::new(&scenario_path).with_file_name("post-poster");
     let _ = std::fs::remove_dir_all(&folder);
     let text = COMPARISON_BLOCK
         .replace("SRC", "src: post-poster.json\nsteps: false\ntiles: p50")
         .replace("steps:\n  - ", "# ");
-    let post = file("post-poster.md", text.as_bytes());
+    let post_path = write_temp_file("post-poster.md", text.as_bytes());
     let render = |flags: &[&str]| {
-        netsplit(&[&["render", &post, "-o", folder.to_str().unwrap()], flags].concat())
+        netsplit(
+            &[
+                &["render", &post_path, "-o", folder.to_str().unwrap()],
+                flags,
+            ]
+            .concat(),
+        )
     };
     let read_poster =
         |name: &str| std::fs::read_to_string(folder.join("posters").join(name)).unwrap();
     let poster_names = || serde_json::from_str::<Vec<String>>(&read_poster("index.json")).unwrap();
-    assert_eq!(render(&[]).code, 0);
+    assert_eq!(render(&[]).exit_code, 0);
     let poster = read_poster(&format!("{}.narrow.svg", poster_names()[0]));
-    let far_run = netsplit(&["run", &design, "--set", "global.latency=200ms", "--json"]).json();
+    let far_run = netsplit(&[
+        "run",
+        &scenario_path,
+        "--set",
+        "global.latency=200ms",
+        "--json",
+    ])
+    .json();
     let p50 = netsplit_core::unit::Unit::Seconds.print(far_run["summary"]["p50"].as_f64().unwrap());
     for part in [">Near<", ">Far<", &p50, "@keyframes"] {
         assert!(poster.contains(part), "{part}");
     }
-    file("post-poster.json", format!("{:#}", scenario()).as_bytes());
-    assert_eq!((render(&[]).code, poster_names().len()), (0, 2));
-    assert_eq!(render(&["--seed", "2"]).code, 2);
-    assert_eq!(render(&["--max-events", "100"]).code, 3);
+    write_temp_file(
+        "post-poster.json",
+        format!("{:#}", small_scenario()).as_bytes(),
+    );
+    assert_eq!((render(&[]).exit_code, poster_names().len()), (0, 2));
+    assert_eq!(render(&["--seed", "2"]).exit_code, 2);
+    assert_eq!(render(&["--max-events", "100"]).exit_code, 3);
 }

@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use crate::harness::{file, netsplit, with_input};
+use crate::harness::{netsplit, run_with_stdin, write_temp_file};
 
-const YAML: &str = "\
+const YAML_SCENARIO: &str = "\
 # Sizing agreed in the spring review
 v: 1
 duration: 6s
@@ -17,31 +17,38 @@ objectives: [{ want: availability >= 99% }]
 ";
 
 fn parse_scenario(text: &str) -> Value {
-    with_input(&["open", "-"], text.as_bytes()).json()
+    run_with_stdin(&["open", "-"], text.as_bytes()).json()
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn fixes_and_imports_only_add_to_the_text() {
-    let nginx = file(
+    let nginx_config_path = write_temp_file(
         "editing.conf",
         b"server { location / { proxy_read_timeout 2s; proxy_pass http://desk; } }",
     );
-    let json = format!("{:#}\n", parse_scenario(YAML));
+    let json = format!("{:#}\n", parse_scenario(YAML_SCENARIO));
     let fix_command = ["lint", "-", "--fix", "--seeds", "2"];
     for command in [
         &fix_command[..],
-        &["import", &nginx, "--into", "-", "--call", "users->desk"],
+        &[
+            "import",
+            &nginx_config_path,
+            "--into",
+            "-",
+            "--call",
+            "users->desk",
+        ],
     ] {
-        let expected = with_input(command, json.as_bytes()).json();
-        assert_ne!(expected, parse_scenario(YAML));
+        let expected = run_with_stdin(command, json.as_bytes()).json();
+        assert_ne!(expected, parse_scenario(YAML_SCENARIO));
         for text in [
-            YAML,
-            &YAML.replace('\n', "\r\n"),
-            &format!("\u{feff}{YAML}"),
+            YAML_SCENARIO,
+            &YAML_SCENARIO.replace('\n', "\r\n"),
+            &format!("\u{feff}{YAML_SCENARIO}"),
             &format!("// Agreed\n{json}"),
         ] {
-            let edited_text = with_input(command, text.as_bytes()).out;
+            let edited_text = run_with_stdin(command, text.as_bytes()).stdout;
             assert_eq!(parse_scenario(&edited_text), expected);
             let mut rest = edited_text.chars();
             assert!(
@@ -50,27 +57,30 @@ fn fixes_and_imports_only_add_to_the_text() {
             );
         }
     }
-    let as_json = with_input(&[&fix_command[..], &["--json"]].concat(), YAML.as_bytes());
+    let as_json = run_with_stdin(
+        &[&fix_command[..], &["--json"]].concat(),
+        YAML_SCENARIO.as_bytes(),
+    );
     assert_eq!(as_json.json()["duration"], "6s");
 }
 
 #[test]
 fn csv_times_have_no_floating_point_noise() {
-    let csv = with_input(&["record", "-", "--as", "csv"], YAML.as_bytes()).out;
+    let csv = run_with_stdin(&["record", "-", "--as", "csv"], YAML_SCENARIO.as_bytes()).stdout;
     let times = csv.lines().skip(1).filter_map(|row| row.split(',').next());
     let longest = times.max_by_key(|time| time.len()).expect("there are rows");
     assert!(longest.len() <= "0.125".len(), "{longest}");
 }
 
 fn with_setting(text: &str, setting: &str) -> Value {
-    let link = with_input(&["link", "-", "--set", setting], text.as_bytes());
-    assert_eq!(link.code, 0, "{}", link.err);
-    netsplit(&["open", link.out.trim()]).json()
+    let link = run_with_stdin(&["link", "-", "--set", setting], text.as_bytes());
+    assert_eq!(link.exit_code, 0, "{}", link.stderr);
+    netsplit(&["open", link.stdout.trim()]).json()
 }
 
 #[test]
 fn a_json_value_sets_a_whole_section() {
-    let with_call = format!("{YAML}calls: {{ users->desk: {{ deadline: 1s }} }}");
+    let with_call = format!("{YAML_SCENARIO}calls: {{ users->desk: {{ deadline: 1s }} }}");
     for (path, value) in [
         ("calls.users->desk", json!({ "timeout": "10ms" })),
         ("calls", json!({ "users->desk": { "timeout": "10ms" } })),
@@ -85,7 +95,7 @@ fn a_json_value_sets_a_whole_section() {
             json!([{ "fault": "crash", "at": "1s", "target": "desk" }]),
         ),
     ] {
-        for text in [YAML, &with_call] {
+        for text in [YAML_SCENARIO, &with_call] {
             let scenario = with_setting(text, &format!("{path}={value}"));
             assert_eq!(
                 scenario.pointer(&format!("/{}", path.replace('.', "/"))),
@@ -97,20 +107,20 @@ fn a_json_value_sets_a_whole_section() {
         with_setting(&with_call, "calls.users->desk=none")["calls"],
         json!({})
     );
-    let invalid_run = with_input(
+    let invalid_run = run_with_stdin(
         &["run", "-", "--set", r#"calls.users->desk={"timeut":"1s"}"#],
-        YAML.as_bytes(),
+        YAML_SCENARIO.as_bytes(),
     );
     assert!(
-        invalid_run.code == 2 && invalid_run.err.contains("timeut"),
+        invalid_run.exit_code == 2 && invalid_run.stderr.contains("timeut"),
         "{}",
-        invalid_run.err
+        invalid_run.stderr
     );
 }
 
 #[test]
 fn a_product_default_keeps_the_fields_that_it_does_not_list() {
-    let table = netsplit(&["products"]).out;
+    let table = netsplit(&["products"]).stdout;
     for (node, part, kept_field, (key, value)) in [
         (
             "service, autoscale: { max: 5, period: 1s }",
@@ -138,7 +148,10 @@ fn a_product_default_keeps_the_fields_that_it_does_not_list() {
             "nodes.desk.{part}={}",
             table_entry.expect("it is listed").1.trim()
         );
-        let scenario = with_setting(&YAML.replace("service, replicas: 3", node), &setting);
+        let scenario = with_setting(
+            &YAML_SCENARIO.replace("service, replicas: 3", node),
+            &setting,
+        );
         let group = &scenario["nodes"]["desk"][part];
         assert_eq!(
             (&group[kept_field], &group[key]),

@@ -7,7 +7,7 @@ use std::process::Command;
 
 use serde_json::json;
 
-use crate::harness::changed;
+use crate::harness::scenario_with_value;
 
 /// Commands that write a file. Each needs the output file's name appended.
 const WRITE_COMMANDS: [&str; 4] = [
@@ -19,10 +19,10 @@ const WRITE_COMMANDS: [&str; 4] = [
 
 /// Runs a shell script in a new folder that contains the failing scenario `in.json`, and asserts that this file is unchanged. Returns both output
 /// streams.
-fn shell(script: &str) -> String {
+fn run_shell_script(script: &str) -> String {
     let folder = tempfile::tempdir().expect("a folder");
     let input = folder.path().join("in.json");
-    let scenario = changed("/objectives", json!([{ "want": "p99 <= 1us" }]));
+    let scenario = scenario_with_value("/objectives", json!([{ "want": "p99 <= 1us" }]));
     fs::write(&input, &scenario).expect("the folder is writable");
     let binary_folder = Path::new(env!("CARGO_BIN_EXE_netsplit")).with_file_name("");
     let output = Command::new("sh")
@@ -43,7 +43,7 @@ fn the_input_is_refused_as_an_output_under_any_name() {
             ["in.json", "sub/../in.json", "soft", "hard"].map(|name| format!("{writer} {name}"));
         let stdin_command = writer.replace("in.json", "-") + " in.json < in.json";
         for command in commands.into_iter().chain([stdin_command]) {
-            let output = shell(&format!(
+            let output = run_shell_script(&format!(
                 "mkdir sub; ln -s in.json soft; ln in.json hard; {command}; echo $?"
             ));
             assert!(
@@ -52,7 +52,7 @@ fn the_input_is_refused_as_an_output_under_any_name() {
             );
         }
     }
-    let output = shell("netsplit run in.json --junit out --markdown ./out");
+    let output = run_shell_script("netsplit run in.json --junit out --markdown ./out");
     assert!(
         output.contains("overwrite the output of --junit"),
         "{output}"
@@ -62,7 +62,7 @@ fn the_input_is_refused_as_an_output_under_any_name() {
 #[test]
 fn a_failed_write_keeps_the_earlier_file_and_prints_the_result() {
     for writer in WRITE_COMMANDS {
-        let output = shell(&format!(
+        let output = run_shell_script(&format!(
             "echo earlier > out; trap '' XFSZ; ulimit -f 0; {writer} out; echo $?; cat out; ls -A"
         ));
         assert!(output.ends_with("\n2\nearlier\nin.json\nout\n"), "{output}");
@@ -75,7 +75,7 @@ fn a_failed_write_keeps_the_earlier_file_and_prints_the_result() {
 
 #[test]
 fn symbolic_links_and_permissions_are_kept() {
-    let output = shell(
+    let output = run_shell_script(
         "umask 022; echo > old; chmod 640 old; ln -s old a; ln -s new b
         netsplit run in.json --junit a --markdown b > /dev/null
         ls -l new old | cut -c1-10; head -c5 old; head -c8 new",
@@ -85,21 +85,21 @@ fn symbolic_links_and_permissions_are_kept() {
 
 #[test]
 fn streams_receive_the_output() {
-    let expected = shell("netsplit run in.json --markdown a > b; cat a b");
+    let expected = run_shell_script("netsplit run in.json --markdown a > b; cat a b");
     for script in [
         "netsplit run in.json --markdown /dev/stdout",
         "netsplit run in.json --markdown /dev/stdout > a; cat a",
         "netsplit run in.json --markdown /dev/fd/3 3> a > b; cat a b",
         "mkfifo a; cat a & netsplit run in.json --markdown a > b; wait; cat b",
     ] {
-        assert_eq!(shell(script), expected, "{script}");
+        assert_eq!(run_shell_script(script), expected, "{script}");
     }
 }
 
 #[test]
 fn the_command_that_search_suggests_reproduces_the_failure() {
     for name in ["it's a (new) file", "start", "-x", "what?.json", "a#b=c"] {
-        let output = shell(&format!(
+        let output = run_shell_script(&format!(
             "{}=\"{name}\" | sed -n 's/^Saved: //p' | sh; echo $?",
             WRITE_COMMANDS[2]
         ));
@@ -134,14 +134,14 @@ fn a_file_that_cannot_be_replaced_is_overwritten_with_a_note() {
     let arguments = ["run", "start", "--set", "rate=5/s", "--junit", "out"];
     let output = command.args(arguments).current_dir(&folder).output();
     chmod(folder.path(), 0o700).unwrap();
-    let notes = String::from_utf8(output.unwrap().stderr).unwrap();
-    assert!(notes.contains("overwritten in place"), "{notes}");
+    let stderr = String::from_utf8(output.unwrap().stderr).unwrap();
+    assert!(stderr.contains("overwritten in place"), "{stderr}");
     assert!(fs::read_to_string(out).unwrap().starts_with("<?xml"));
 }
 
 #[test]
 fn junit_has_no_characters_that_xml_forbids() {
-    let xml = shell(
+    let xml = run_shell_script(
         "netsplit run in.json --set 'title=a\u{ffff}\u{fffe}\u{1}b' --junit out > /dev/null; cat out",
     );
     assert!(xml.contains("<testsuite name=\"ab: "), "{xml}");

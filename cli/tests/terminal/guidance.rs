@@ -2,14 +2,18 @@
 
 use serde_json::json;
 
-use crate::harness::{changed, netsplit, with_input};
+use crate::harness::{netsplit, run_with_stdin, scenario_with_value};
 
 #[test]
 fn answers_lead_to_decisions_with_reasons_and_labs() {
     let overview = netsplit(&["guide"]);
-    assert_eq!(overview.code, 0, "{}", overview.err);
-    assert!(overview.out.contains("data=money"), "{}", overview.out);
-    let money_advice = netsplit(&["guide", "data=money"]).out;
+    assert_eq!(overview.exit_code, 0, "{}", overview.stderr);
+    assert!(
+        overview.stdout.contains("data=money"),
+        "{}",
+        overview.stdout
+    );
+    let money_advice = netsplit(&["guide", "data=money"]).stdout;
     assert!(
         money_advice.contains("Consistency: Strong"),
         "{money_advice}"
@@ -26,30 +30,34 @@ fn answers_lead_to_decisions_with_reasons_and_labs() {
     assert_eq!(json["answers"]["place"], "one");
     assert_eq!(json["decisions"][0]["decision"], "strong");
     let invalid_answer = netsplit(&["guide", "data=gold"]);
-    assert_eq!(invalid_answer.code, 2);
+    assert_eq!(invalid_answer.exit_code, 2);
     assert!(
         invalid_answer
-            .err
+            .stderr
             .starts_with("data: found the unknown answer \"gold\"; "),
         "{}",
-        invalid_answer.err
+        invalid_answer.stderr
     );
 }
 
 #[test]
 fn a_design_goal_lists_its_patterns_and_labs() {
-    assert!(netsplit(&["guide"]).out.contains("--need fault-tolerance"));
-    let output = netsplit(&["guide", "--need", "throughput"]).out;
+    assert!(
+        netsplit(&["guide"])
+            .stdout
+            .contains("--need fault-tolerance")
+    );
+    let output = netsplit(&["guide", "--need", "throughput"]).stdout;
     assert!(output.contains("netsplit run read-replicas"), "{output}");
     let json = netsplit(&["guide", "--need", "consistency", "--json"]).json();
     assert_eq!(json["patterns"][3]["lab"], "idempotency-keys");
-    assert_eq!(netsplit(&["guide", "--need", "speed"]).code, 2);
+    assert_eq!(netsplit(&["guide", "--need", "speed"]).exit_code, 2);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn starter_scenarios_have_no_lint_advice() {
-    let templates = netsplit(&["new"]).out;
+    let templates = netsplit(&["new"]).stdout;
     assert!(
         templates
             .lines()
@@ -57,8 +65,8 @@ fn starter_scenarios_have_no_lint_advice() {
         "{templates}"
     );
     let design = netsplit(&["new", "payments", "load=reads"]);
-    let output = with_input(&["lint", "-", "--strict"], design.out.as_bytes());
-    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
+    let output = run_with_stdin(&["lint", "-", "--strict"], design.stdout.as_bytes());
+    assert_eq!(output.exit_code, 0, "{}{}", output.stdout, output.stderr);
     for invalid_args in [
         &["new", "gold"][..],
         &["new", "payments", "orders"],
@@ -66,7 +74,7 @@ fn starter_scenarios_have_no_lint_advice() {
     ] {
         let output = netsplit(invalid_args);
         assert_eq!(
-            (output.code, output.out.as_str()),
+            (output.exit_code, output.stdout.as_str()),
             (2, ""),
             "{invalid_args:?}"
         );
@@ -82,17 +90,18 @@ fn new_prints_the_stable_keys_for_scripts() {
         "{stable_json}"
     );
     assert_eq!(stable_json["objectives"], default_output.json()["slos"]);
-    let open_output = with_input(&["open", "-"], default_output.out.as_bytes());
+    let open_output = run_with_stdin(&["open", "-"], default_output.stdout.as_bytes());
     assert_eq!(stable_json, open_output.json());
-    assert!(netsplit(&["new", "--help"]).out.contains("`objectives`"));
-    assert_eq!(netsplit(&["new", "--json"]).code, 2);
+    assert!(netsplit(&["new", "--help"]).stdout.contains("`objectives`"));
+    assert_eq!(netsplit(&["new", "--json"]).exit_code, 2);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn lint_reports_the_measured_benefit_of_a_fix() {
-    let overloaded_design = changed("/workload/users/rate", json!("3000/s"));
-    let output = with_input(&["lint", "-", "--seeds", "3"], overloaded_design.as_bytes()).out;
+    let overloaded_design = scenario_with_value("/workload/users/rate", json!("3000/s"));
+    let output =
+        run_with_stdin(&["lint", "-", "--seeds", "3"], overloaded_design.as_bytes()).stdout;
     let (_, queue_advice) = output
         .split_once("nodes.app [endless-queue]: ")
         .expect("it is found");
@@ -102,12 +111,15 @@ fn lint_reports_the_measured_benefit_of_a_fix() {
         "{output}"
     );
     let unmeasured_output =
-        with_input(&["lint", "-", "--seeds", "0"], overloaded_design.as_bytes()).out;
+        run_with_stdin(&["lint", "-", "--seeds", "0"], overloaded_design.as_bytes()).stdout;
     assert!(
         !unmeasured_output.contains("As configured: "),
         "{unmeasured_output}"
     );
-    assert_eq!(with_input(&["lint", "-", "--seeds", "-1"], b"{}").code, 2);
+    assert_eq!(
+        run_with_stdin(&["lint", "-", "--seeds", "-1"], b"{}").exit_code,
+        2
+    );
 }
 
 #[test]
@@ -122,11 +134,11 @@ fn report_fails_only_on_the_selected_harm() {
         "objectives": [{ "want": "p99 <= 1s" }],
     });
     let exit_code = |scenario: &serde_json::Value, flag| {
-        with_input(
+        run_with_stdin(
             &["report", flag, "-", "--fixes", "0"],
             scenario.to_string().as_bytes(),
         )
-        .code
+        .exit_code
     };
     let passing_flag = "--fail-on-harm=slow-dependency,bottleneck";
     let flags = [

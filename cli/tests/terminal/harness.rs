@@ -9,23 +9,23 @@ use serde_json::{Value, json};
 /// Output of a run of the binary.
 pub(crate) struct CliOutput {
     /// The exit code.
-    pub(crate) code: i32,
+    pub(crate) exit_code: i32,
     /// The standard output.
-    pub(crate) out: String,
+    pub(crate) stdout: String,
     /// The standard error.
-    pub(crate) err: String,
+    pub(crate) stderr: String,
 }
 
 impl CliOutput {
     /// The standard output as JSON.
     pub(crate) fn json(&self) -> Value {
-        serde_json::from_str(&self.out)
-            .unwrap_or_else(|error| panic!("{error}: {}{}", self.out, self.err))
+        serde_json::from_str(&self.stdout)
+            .unwrap_or_else(|error| panic!("{error}: {}{}", self.stdout, self.stderr))
     }
 }
 
 /// A command for the binary, with its output streams piped.
-pub(crate) fn command(arguments: &[&str]) -> Command {
+pub(crate) fn netsplit_command(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_netsplit"));
     command
         .args(arguments)
@@ -37,12 +37,12 @@ pub(crate) fn command(arguments: &[&str]) -> Command {
 
 /// Runs the binary.
 pub(crate) fn netsplit(arguments: &[&str]) -> CliOutput {
-    with_input(arguments, b"")
+    run_with_stdin(arguments, b"")
 }
 
 /// Runs the binary with input on standard input.
-pub(crate) fn with_input(arguments: &[&str], input: &[u8]) -> CliOutput {
-    let mut child = command(arguments)
+pub(crate) fn run_with_stdin(arguments: &[&str], input: &[u8]) -> CliOutput {
+    let mut child = netsplit_command(arguments)
         .stdin(Stdio::piped())
         .spawn()
         .expect("the binary starts");
@@ -52,14 +52,14 @@ pub(crate) fn with_input(arguments: &[&str], input: &[u8]) -> CliOutput {
     drop(stdin);
     let output = child.wait_with_output().expect("the binary ends");
     CliOutput {
-        code: output.status.code().expect("no signal ended it"),
-        out: String::from_utf8(output.stdout).expect("the output is UTF-8"),
-        err: String::from_utf8(output.stderr).expect("the complaints are UTF-8"),
+        exit_code: output.status.code().expect("no signal ended it"),
+        stdout: String::from_utf8(output.stdout).expect("the output is UTF-8"),
+        stderr: String::from_utf8(output.stderr).expect("the complaints are UTF-8"),
     }
 }
 
 /// A small scenario: users call an app for three seconds.
-pub(crate) fn scenario() -> Value {
+pub(crate) fn small_scenario() -> Value {
     json!({
         "v": 1,
         "title": "Small",
@@ -84,8 +84,8 @@ pub(crate) fn scenario() -> Value {
 }
 
 /// The small scenario with one value replaced.
-pub(crate) fn changed(pointer: &str, value: Value) -> String {
-    let mut scenario = scenario();
+pub(crate) fn scenario_with_value(pointer: &str, value: Value) -> String {
+    let mut scenario = small_scenario();
     *scenario
         .pointer_mut(pointer)
         .expect("there is such a place") = value;
@@ -93,7 +93,7 @@ pub(crate) fn changed(pointer: &str, value: Value) -> String {
 }
 
 /// Writes a file into the tests' temporary folder, and returns its path.
-pub(crate) fn file(name: &str, bytes: &[u8]) -> String {
+pub(crate) fn write_temp_file(name: &str, bytes: &[u8]) -> String {
     let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
     std::fs::write(&path, bytes).expect("the folder of the tests can be written");
     path.to_str().expect("the path is UTF-8").to_owned()

@@ -2,12 +2,12 @@
 
 use netsplit_core::{presets, products};
 
-use crate::harness::{netsplit, scenario, with_input};
+use crate::harness::{netsplit, run_with_stdin, small_scenario};
 
 #[test]
 fn the_json_lab_list_has_every_field() {
     let output = netsplit(&["labs", "--json"]);
-    assert_eq!(output.code, 0, "{}", output.err);
+    assert_eq!(output.exit_code, 0, "{}", output.stderr);
     let labs = output.json();
     let labs = labs.as_array().unwrap();
     assert!(labs.iter().any(|lab| lab["id"] == "start"));
@@ -54,9 +54,9 @@ fn listed_control_values_are_accepted() {
 
 #[test]
 fn labs_are_printed_as_a_table() {
-    let brief_list = netsplit(&["labs"]).out;
+    let brief_list = netsplit(&["labs"]).stdout;
     assert!(brief_list.starts_with("welcome\n  start  "), "{brief_list}");
-    let verbose_list = netsplit(&["labs", "--verbose"]).out;
+    let verbose_list = netsplit(&["labs", "--verbose"]).stdout;
     assert!(
         verbose_list.len() > brief_list.len() && verbose_list.contains("rate="),
         "{verbose_list}"
@@ -79,11 +79,11 @@ fn schema_prints_a_json_schema() {
 fn digest_prints_one_matching_line_per_run() {
     let output = netsplit(&["digest", "start", "--seeds", "3"]);
     let lines: Vec<Vec<_>> = output
-        .out
+        .stdout
         .lines()
         .map(|line| line.split(' ').collect())
         .collect();
-    assert_eq!((output.code, lines.len()), (0, 3), "{}", output.err);
+    assert_eq!((output.exit_code, lines.len()), (0, 3), "{}", output.stderr);
     for (index, line) in lines.iter().enumerate() {
         let seed = (index + 1).to_string();
         assert_eq!(line[..2], ["start", &seed]);
@@ -103,35 +103,39 @@ fn digest_prints_one_matching_line_per_run() {
 #[ignore = "slow: cargo xtask test"]
 fn digest_defaults_to_all_labs() {
     let labs = netsplit(&["labs", "--json"]).json();
-    let line_count = netsplit(&["digest"]).out.lines().count();
+    let line_count = netsplit(&["digest"]).stdout.lines().count();
     assert_eq!(line_count, labs.as_array().unwrap().len());
-    let from_stdin = with_input(&["digest", "-"], scenario().to_string().as_bytes());
+    let from_stdin = run_with_stdin(&["digest", "-"], small_scenario().to_string().as_bytes());
     assert!(
-        from_stdin.out.starts_with("- 1 "),
+        from_stdin.stdout.starts_with("- 1 "),
         "{}{}",
-        from_stdin.out,
-        from_stdin.err
+        from_stdin.stdout,
+        from_stdin.stderr
     );
 }
 
 #[test]
 fn help_has_examples() {
     let output = netsplit(&["--help"]);
-    assert_eq!(output.code, 0);
-    assert!(output.out.contains("netsplit run start"), "{}", output.out);
+    assert_eq!(output.exit_code, 0);
+    assert!(
+        output.stdout.contains("netsplit run start"),
+        "{}",
+        output.stdout
+    );
     for command in [
         "labs", "run", "claims", "link", "open", "lint", "guide", "new", "export", "latency",
         "validate", "digest",
     ] {
         let output = netsplit(&[command, "--help"]);
-        assert_eq!(output.code, 0);
+        assert_eq!(output.exit_code, 0);
         assert!(
-            output.out.contains("Examples:"),
+            output.stdout.contains("Examples:"),
             "{command}: {}",
-            output.out
+            output.stdout
         );
     }
     let without_arguments = netsplit(&[]);
-    assert_eq!(without_arguments.code, 2);
-    assert!(without_arguments.err.contains("Getting started"));
+    assert_eq!(without_arguments.exit_code, 2);
+    assert!(without_arguments.stderr.contains("Getting started"));
 }

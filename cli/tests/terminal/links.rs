@@ -2,47 +2,49 @@
 
 use serde_json::{Value, json};
 
-use crate::harness::{changed, file, netsplit, scenario, with_input};
+use crate::harness::{
+    netsplit, run_with_stdin, scenario_with_value, small_scenario, write_temp_file,
+};
 
-fn preset(id: &str) -> Value {
+fn lab_json(id: &str) -> Value {
     netsplit(&["open", id]).json()
 }
 
 #[test]
 fn a_lab_link_contains_only_changed_settings() {
     let output = netsplit(&["link", "start", "--set", "rate=300/s", "--seed", "7"]);
-    assert_eq!(output.code, 0, "{}", output.err);
+    assert_eq!(output.exit_code, 0, "{}", output.stderr);
     assert!(
-        output.out.starts_with("?lab=start&rate=300/s&seed=7&e="),
+        output.stdout.starts_with("?lab=start&rate=300/s&seed=7&e="),
         "{}",
-        output.out
+        output.stdout
     );
     let with_base = netsplit(&["link", "start", "--base", "https://example.org/n/"]);
     assert!(
         with_base
-            .out
+            .stdout
             .starts_with("https://example.org/n/?lab=start&e="),
         "{}",
-        with_base.out
+        with_base.stdout
     );
 }
 
 #[test]
 fn custom_scenarios_round_trip_through_a_link() {
-    let path = file("journey.json", scenario().to_string().as_bytes());
-    let link = netsplit(&["link", &path, "--base", "https://example.org/"]).out;
+    let path = write_temp_file("journey.json", small_scenario().to_string().as_bytes());
+    let link = netsplit(&["link", &path, "--base", "https://example.org/"]).stdout;
     assert!(link.contains("#s1="), "{link}");
-    assert_eq!(netsplit(&["open", link.trim()]).json(), scenario());
+    assert_eq!(netsplit(&["open", link.trim()]).json(), small_scenario());
     let (_, fragment) = link.trim().split_once('#').unwrap();
     assert_eq!(
         netsplit(&["open", &format!("#{fragment}")]).json(),
-        scenario()
+        small_scenario()
     );
 }
 
 #[test]
 fn open_applies_the_settings_of_a_link() {
-    let mut expected = preset("start");
+    let mut expected = lab_json("start");
     expected["workload"]["users"]["rate"] = json!("300/s");
     assert_eq!(
         netsplit(&["open", "?lab=start&rate=300/s"]).json(),
@@ -56,8 +58,8 @@ fn broken_links_are_refused_with_every_problem() {
         "run",
         "https://example.org/?lab=start&rate=fast&seed=-3&colour=red",
     ]);
-    assert_eq!((output.code, output.out.as_str()), (2, ""));
-    assert_eq!(output.err.lines().count(), 3, "{}", output.err);
+    assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""));
+    assert_eq!(output.stderr.lines().count(), 3, "{}", output.stderr);
     for link in [
         "https://example.org/",
         "?rate=300/s",
@@ -70,15 +72,15 @@ fn broken_links_are_refused_with_every_problem() {
         for command in ["open", "run", "link"] {
             let output = netsplit(&[command, link]);
             assert_eq!(
-                (output.code, output.out.as_str()),
+                (output.exit_code, output.stdout.as_str()),
                 (2, ""),
                 "{command} {link}"
             );
             assert_eq!(
-                output.err.lines().count(),
+                output.stderr.lines().count(),
                 1,
                 "{command} {link}: {}",
-                output.err
+                output.stderr
             );
         }
     }
@@ -86,23 +88,23 @@ fn broken_links_are_refused_with_every_problem() {
 
 #[test]
 fn a_link_that_would_not_open_is_not_printed() {
-    let large_scenario = changed("/title", json!("x".repeat(1_100_000)));
-    let output = with_input(&["link", "-"], large_scenario.as_bytes());
+    let large_scenario = scenario_with_value("/title", json!("x".repeat(1_100_000)));
+    let output = run_with_stdin(&["link", "-"], large_scenario.as_bytes());
     assert_eq!(
-        (output.code, output.out.as_str()),
+        (output.exit_code, output.stdout.as_str()),
         (2, ""),
         "{}",
-        output.err
+        output.stderr
     );
-    let invalid_scenario = changed("/workload/users/to", json!("nobody"));
+    let invalid_scenario = scenario_with_value("/workload/users/to", json!("nobody"));
     assert_eq!(
-        with_input(&["link", "-"], invalid_scenario.as_bytes()).code,
+        run_with_stdin(&["link", "-"], invalid_scenario.as_bytes()).exit_code,
         2
     );
 }
 
 /// Commands that take a scenario, with arguments that make them finish quickly. `LINK` stands for the link.
-const COMMANDS: [&str; 15] = [
+const SCENARIO_COMMANDS: [&str; 15] = [
     "run LINK --json",
     "run LINK --set workload.users.rate=1000/s --set slots=1 --json",
     "why LINK --json",
@@ -123,26 +125,30 @@ const COMMANDS: [&str; 15] = [
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_command_runs_a_link_from_an_older_engine_with_a_notice() {
-    let path = file("older.json", scenario().to_string().as_bytes());
-    let current_link = netsplit(&["link", &path]).out;
+    let path = write_temp_file("older.json", small_scenario().to_string().as_bytes());
+    let current_link = netsplit(&["link", &path]).stdout;
     let (_, fragment) = current_link.trim().split_once('#').unwrap();
     let older_link = format!("?e=1#{fragment}");
     let mut exit_codes = Vec::new();
-    for command in COMMANDS {
+    for command in SCENARIO_COMMANDS {
         let run = |link: &str| {
             let line = command.replace("LINK", link);
             netsplit(&line.split(' ').collect::<Vec<_>>())
         };
         let (old, new) = (run(&older_link), run(current_link.trim()));
-        let (notice, rest) = old.err.split_once('\n').unwrap_or_default();
+        let (notice, rest) = old.stderr.split_once('\n').unwrap_or_default();
         assert!(
             notice.contains("made with simulation engine version 1"),
             "{command}: {}",
-            old.err
+            old.stderr
         );
-        assert_eq!((old.code, rest), (new.code, new.err.as_str()), "{command}");
-        assert_eq!(old.out.is_empty(), new.out.is_empty(), "{command}");
-        exit_codes.push(old.code);
+        assert_eq!(
+            (old.exit_code, rest),
+            (new.exit_code, new.stderr.as_str()),
+            "{command}"
+        );
+        assert_eq!(old.stdout.is_empty(), new.stdout.is_empty(), "{command}");
+        exit_codes.push(old.exit_code);
     }
     assert_eq!(
         exit_codes[..2],
@@ -154,9 +160,9 @@ fn every_command_runs_a_link_from_an_older_engine_with_a_notice() {
 #[test]
 fn an_older_link_to_a_lab_keeps_its_settings_when_shared_again() {
     let output = netsplit(&["link", "?lab=start&rate=300/s&e=1"]);
-    assert_eq!(output.code, 0, "{}", output.err);
-    let opened = netsplit(&["open", output.out.trim()]);
-    assert_eq!(opened.json()["workload"]["users"]["rate"], "300/s");
+    assert_eq!(output.exit_code, 0, "{}", output.stderr);
+    let open_output = netsplit(&["open", output.stdout.trim()]);
+    assert_eq!(open_output.json()["workload"]["users"]["rate"], "300/s");
 }
 
 #[test]
@@ -164,8 +170,8 @@ fn every_command_applies_a_links_step_before_its_settings() {
     for command in [&["open"][..], &["digest"], &["export", "--as", "envoy"]] {
         let output = |link| {
             let output = netsplit(&[command, &[link]].concat());
-            assert_eq!(output.code, 0, "{}", output.err);
-            output.out
+            assert_eq!(output.exit_code, 0, "{}", output.stderr);
+            output.stdout
         };
         assert_eq!(
             output("?lab=start&rate=20/s&step=1"),
@@ -174,7 +180,7 @@ fn every_command_applies_a_links_step_before_its_settings() {
     }
     let reverted_link = netsplit(&["link", "?lab=start&step=1", "--set", "attempts=1"]);
     assert_eq!(
-        netsplit(&["digest", reverted_link.out.trim()]).out,
-        netsplit(&["digest", "start"]).out
+        netsplit(&["digest", reverted_link.stdout.trim()]).stdout,
+        netsplit(&["digest", "start"]).stdout
     );
 }

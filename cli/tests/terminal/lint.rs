@@ -2,20 +2,22 @@
 
 use serde_json::{Value, json};
 
-use crate::harness::{CliOutput, changed, file, netsplit, scenario, with_input};
+use crate::harness::{
+    CliOutput, netsplit, run_with_stdin, scenario_with_value, small_scenario, write_temp_file,
+};
 
 /// The small scenario with these faults, objectives or calls.
 fn scenario_with(name: &str, value: Value) -> String {
-    let mut scenario = scenario();
+    let mut scenario = small_scenario();
     scenario[name] = value;
     scenario.to_string()
 }
 
-fn lint(text: &str) -> CliOutput {
-    with_input(&["lint", "-"], text.as_bytes())
+fn run_lint(text: &str) -> CliOutput {
+    run_with_stdin(&["lint", "-"], text.as_bytes())
 }
 
-fn crash(at: &str, target: &str) -> Value {
+fn crash_fault(at: &str, target: &str) -> Value {
     json!({ "fault": "crash", "at": at, "target": target })
 }
 
@@ -28,19 +30,19 @@ fn ineffective_faults() -> Vec<NoticeCase> {
     let rollout = json!({ "fault": "rollout", "at": "1s", "target": "app", "serve": 2 });
     vec![
         (
-            scenario_with("faults", json!([crash("3s", "app")])),
+            scenario_with("faults", json!([crash_fault("3s", "app")])),
             "faults.0",
             "the run ends at 3s",
             "earlier",
         ),
         (
-            scenario_with("faults", json!([crash("1h", "app")])),
+            scenario_with("faults", json!([crash_fault("1h", "app")])),
             "faults.0",
             "starts at 3600s",
             "earlier",
         ),
         (
-            scenario_with("faults", json!([crash("1s", "app/7")])),
+            scenario_with("faults", json!([crash_fault("1s", "app/7")])),
             "faults.0",
             "targets app/7, but the node has no such instance",
             "target an existing instance",
@@ -88,7 +90,7 @@ fn ineffective_policies() -> Vec<NoticeCase> {
             "choose a threshold",
         ),
         (
-            changed("/claims/0/holds", json!("goodput >= -1/s")),
+            scenario_with_value("/claims/0/holds", json!("goodput >= -1/s")),
             "claims.0",
             "always passes",
             "choose a threshold",
@@ -112,42 +114,49 @@ fn ineffective_settings_are_reported_with_path_reason_and_advice() {
         .into_iter()
         .chain(ineffective_policies())
     {
-        let output = lint(&text);
-        assert_eq!((output.code, output.err.as_str()), (1, ""), "{text}");
+        let output = run_lint(&text);
+        assert_eq!(
+            (output.exit_code, output.stderr.as_str()),
+            (1, ""),
+            "{text}"
+        );
         // Policy advice follows the notices after a blank line.
-        let notices = output.out.split("\n\n").next().unwrap_or_default();
-        assert_eq!(notices.lines().count(), 1, "{}", output.out);
+        let notices = output.stdout.split("\n\n").next().unwrap_or_default();
+        assert_eq!(notices.lines().count(), 1, "{}", output.stdout);
         assert!(
-            output.out.starts_with(&format!("{path}: ")),
+            output.stdout.starts_with(&format!("{path}: ")),
             "{}",
-            output.out
+            output.stdout
         );
         assert!(
-            output.out.contains(reason) && output.out.contains(advice),
+            output.stdout.contains(reason) && output.stdout.contains(advice),
             "{}",
-            output.out
+            output.stdout
         );
     }
 }
 
 #[test]
 fn notices_appear_in_run_output_and_json() {
-    let late_fault = scenario_with("faults", json!([crash("4s", "app")]));
-    let run = with_input(&["run", "-", "--json"], late_fault.as_bytes()).json();
+    let late_fault = scenario_with("faults", json!([crash_fault("4s", "app")]));
+    let run = run_with_stdin(&["run", "-", "--json"], late_fault.as_bytes()).json();
     let notice = run["notices"][0].as_str().expect("a sentence");
     assert!(
         notice.starts_with("faults.0: the fault starts at 4s"),
         "{notice}"
     );
-    let json = with_input(&["lint", "-", "--json"], late_fault.as_bytes());
+    let json = run_with_stdin(&["lint", "-", "--json"], late_fault.as_bytes());
     assert_eq!(
-        (json.code, json.json()[0]["path"].as_str()),
+        (json.exit_code, json.json()[0]["path"].as_str()),
         (1, Some("faults.0"))
     );
-    let clean_output = with_input(&["lint", "-", "--json"], scenario().to_string().as_bytes());
+    let clean_output = run_with_stdin(
+        &["lint", "-", "--json"],
+        small_scenario().to_string().as_bytes(),
+    );
     let listing = clean_output.json();
     let findings = listing.as_array().expect("a list");
-    assert_eq!(clean_output.code, 0);
+    assert_eq!(clean_output.exit_code, 0);
     assert!(
         findings.iter().all(|finding| finding["rule"].is_string()),
         "{listing}"
@@ -158,31 +167,36 @@ fn notices_appear_in_run_output_and_json() {
 fn a_timeout_or_a_deadline_is_enough_for_a_breaker() {
     for field in ["timeout", "deadline"] {
         let calls = json!({ "users->app": { "breaker": { "failures": 5 }, field: "1s" } });
-        assert_eq!(lint(&scenario_with("calls", calls)).code, 0, "{field}");
+        assert_eq!(
+            run_lint(&scenario_with("calls", calls)).exit_code,
+            0,
+            "{field}"
+        );
     }
 }
 
 #[test]
 fn a_duplicate_key_is_refused() {
-    let duplicate_key =
-        scenario()
-            .to_string()
-            .replacen(r#""rate":"50/s""#, r#""rate":"50/s","rate":"5/s""#, 1);
+    let duplicate_key = small_scenario().to_string().replacen(
+        r#""rate":"50/s""#,
+        r#""rate":"50/s","rate":"5/s""#,
+        1,
+    );
     for command in ["run", "lint", "open", "link"] {
-        let output = with_input(&[command, "-"], duplicate_key.as_bytes());
-        assert_eq!((output.code, output.out.as_str()), (2, ""));
+        let output = run_with_stdin(&[command, "-"], duplicate_key.as_bytes());
+        assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""));
         assert!(
             output
-                .err
+                .stderr
                 .starts_with("workload.users.rate: expected each key once, found this key twice"),
             "{}",
-            output.err
+            output.stderr
         );
     }
-    let path = file("twice.json", br#"{"v": 1, "v": 1}"#);
+    let path = write_temp_file("twice.json", br#"{"v": 1, "v": 1}"#);
     assert!(
         netsplit(&["lint", &path])
-            .err
+            .stderr
             .starts_with("v: expected each key once")
     );
 }
@@ -191,11 +205,11 @@ fn a_duplicate_key_is_refused() {
 #[ignore = "slow: cargo xtask test"]
 fn a_failed_slo_comes_first_with_its_cause_and_fix() {
     let output = netsplit(&["lint", "start", "--seeds", "2"]);
-    assert_eq!(output.code, 0, "{}", output.err);
+    assert_eq!(output.exit_code, 0, "{}", output.stderr);
     assert!(
-        output.out.contains("), but does not pass 1 check."),
+        output.stdout.contains("), but does not pass 1 check."),
         "{}",
-        output.out
+        output.stdout
     );
     for part in [
         "slos.0 [slo-failed]: \"availability >= 95%\" failed on 2 of 2 seeds",
@@ -204,7 +218,7 @@ fn a_failed_slo_comes_first_with_its_cause_and_fix() {
         "Fix: Retry lb->app",
         "passes on 2 of 2 seeds instead of 0",
     ] {
-        assert!(output.out.contains(part), "{part}: {}", output.out);
+        assert!(output.stdout.contains(part), "{part}: {}", output.stdout);
     }
     let json = netsplit(&["lint", "start", "--seeds", "2", "--json"]).json();
     assert_eq!(
@@ -229,34 +243,38 @@ fn a_failed_slo_comes_first_with_its_cause_and_fix() {
 
 #[test]
 fn zero_seeds_skips_checks_and_fixes() {
-    let text = scenario().to_string();
-    let output = with_input(&["lint", "-", "--seeds", "0"], text.as_bytes());
+    let text = small_scenario().to_string();
+    let output = run_with_stdin(&["lint", "-", "--seeds", "0"], text.as_bytes());
     assert!(
-        output.out.starts_with("This scenario is valid") && output.out.contains("not checked"),
+        output.stdout.starts_with("This scenario is valid")
+            && output.stdout.contains("not checked"),
         "{}",
-        output.out
+        output.stdout
     );
-    let fix_output = with_input(&["lint", "-", "--fix", "--seeds", "0"], text.as_bytes());
-    assert_eq!((fix_output.code, fix_output.json()), (0, scenario()));
+    let fix_output = run_with_stdin(&["lint", "-", "--fix", "--seeds", "0"], text.as_bytes());
+    assert_eq!(
+        (fix_output.exit_code, fix_output.json()),
+        (0, small_scenario())
+    );
     assert!(
         fix_output
-            .err
+            .stderr
             .contains("Skipped calls.users->app [no-timeout]"),
         "{}",
-        fix_output.err
+        fix_output.stderr
     );
     assert!(
-        fix_output.err.contains("Reason: it was not measured."),
+        fix_output.stderr.contains("Reason: it was not measured."),
         "{}",
-        fix_output.err
+        fix_output.stderr
     );
 }
 
 #[test]
 fn durations_in_advice_are_rounded() {
-    let mut design = scenario();
+    let mut design = small_scenario();
     design["duration"] = json!("7666666667ns");
-    let output = lint(&design.to_string()).out;
+    let output = run_lint(&design.to_string()).stdout;
     assert!(output.contains(" for 1.67 s: "), "{output}");
 }
 
@@ -289,12 +307,12 @@ fn shared_data_field_scenarios_get_the_expected_diagnostics() {
     ] {
         let path = folder.join(format!("{name}.json"));
         let output = netsplit(&["lint", path.to_str().expect("the path is UTF-8")]);
-        assert_eq!(output.code, code, "{name}");
+        assert_eq!(output.exit_code, code, "{name}");
         assert!(
-            (output.out.clone() + &output.err).contains(message),
+            (output.stdout.clone() + &output.stderr).contains(message),
             "{name}: {}{}",
-            output.out,
-            output.err
+            output.stdout,
+            output.stderr
         );
     }
 }
@@ -318,35 +336,35 @@ fn a_rollout_counts_against_the_connection_limit() {
         (r#"{"strategy":"blue-green"}"#, Some("80")),
     ] {
         let setting = format!("nodes.app.rollout={rollout}");
-        let output = with_input(
+        let output = run_with_stdin(
             &["lint", "-", "--seeds", "0", "--set", &setting],
             text.to_string().as_bytes(),
         );
         let actual = output
-            .out
+            .stdout
             .split_once("db can get ")
             .map(|(_, rest)| &rest[..2]);
-        assert_eq!((actual, &*output.err), (connections, ""), "{rollout}");
+        assert_eq!((actual, &*output.stderr), (connections, ""), "{rollout}");
     }
 }
 
 #[test]
 fn findings_of_one_rule_are_grouped_and_assumptions_are_not_findings() {
-    let mut scenario = scenario();
+    let mut scenario = small_scenario();
     scenario["nodes"]["app"]["handlers"] = json!({ "any": [{ "parallel": ["a", "b"] }] });
     for name in ["a", "b"] {
         scenario["nodes"][name] = json!({ "kind": "service" });
     }
     let lint_output = |scenario: &Value, flags: &[&str]| {
         let arguments = [&["lint", "-", "--seeds", "1"], flags].concat();
-        with_input(&arguments, scenario.to_string().as_bytes()).out
+        run_with_stdin(&arguments, scenario.to_string().as_bytes()).stdout
     };
-    let counts = [&[][..], &["--all"], &["--json"]].map(|flags| {
+    let finding_counts = [&[][..], &["--all"], &["--json"]].map(|flags| {
         lint_output(&scenario, flags)
             .matches("has no timeout")
             .count()
     });
-    assert_eq!(counts, [1, 3, 3]);
+    assert_eq!(finding_counts, [1, 3, 3]);
     scenario["provenance"] = json!({ "nodes.users": "measured", "nodes.app": "measured" });
     let imported_output = lint_output(&scenario, &[]);
     assert!(

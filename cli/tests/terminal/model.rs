@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::harness::{netsplit, with_input};
+use crate::harness::{netsplit, run_with_stdin};
 
 /// Runs `netsplit model` on files from the shared test data, and returns the scenario and the fit report.
-fn model(files: &[&str]) -> (String, Value) {
+fn run_model(files: &[&str]) -> (String, Value) {
     let path = |file: &&str| crate::shared_data::path(&format!("systems/{file}"));
     let paths: Vec<_> = files.iter().map(path).collect();
     let mut arguments = vec!["model", "--json"];
@@ -17,9 +17,9 @@ fn model(files: &[&str]) -> (String, Value) {
             .map(|path| path.to_str().expect("a UTF-8 path")),
     );
     let output = netsplit(&arguments);
-    assert_eq!(output.code, 0, "{files:?}: {}", output.err);
-    let report = serde_json::from_str(&output.err).expect("the report is JSON");
-    (output.out, report)
+    assert_eq!(output.exit_code, 0, "{files:?}: {}", output.stderr);
+    let report = serde_json::from_str(&output.stderr).expect("the report is JSON");
+    (output.stdout, report)
 }
 
 fn sorted_strings(list: &Value) -> Vec<&str> {
@@ -29,7 +29,7 @@ fn sorted_strings(list: &Value) -> Vec<&str> {
     items
 }
 
-fn entries(map: &Value) -> BTreeMap<&str, &Value> {
+fn object_entries(map: &Value) -> BTreeMap<&str, &Value> {
     let entries = map.as_object().into_iter().flatten();
     entries.map(|(key, value)| (key.as_str(), value)).collect()
 }
@@ -46,7 +46,7 @@ fn assert_manifest(file: &str, report: &Value, expected: &Value) {
         "{file}"
     );
     assert!(
-        entries(&report["edges"])
+        object_entries(&report["edges"])
             .into_keys()
             .eq(sorted_strings(&expected["edges"])),
         "{file}"
@@ -55,8 +55,8 @@ fn assert_manifest(file: &str, report: &Value, expected: &Value) {
         assert_eq!(&report["selectors"], services, "{file}");
     }
     let (actual, expected_workloads) = (
-        entries(&report["workloads"]),
-        entries(&expected["workloads"]),
+        object_entries(&report["workloads"]),
+        object_entries(&expected["workloads"]),
     );
     assert!(actual.keys().eq(expected_workloads.keys()), "{file}");
     for (name, workload) in expected_workloads {
@@ -76,7 +76,10 @@ fn assert_manifest(file: &str, report: &Value, expected: &Value) {
             container["cpu_request_m"] == millicores("cpu_request")
                 && container["cpu_limit_m"] == millicores("cpu_limit")
         };
-        assert!(entries(containers).into_values().any(matches_cpu), "{name}");
+        assert!(
+            object_entries(containers).into_values().any(matches_cpu),
+            "{name}"
+        );
     }
 }
 
@@ -85,17 +88,17 @@ fn assert_manifest(file: &str, report: &Value, expected: &Value) {
 fn shared_data_systems_have_the_expected_services_workloads_and_edges() {
     let expected = std::fs::read(crate::shared_data::path("systems/expected.json")).unwrap();
     let expected: Value = serde_json::from_slice(&expected).unwrap();
-    assert!(entries(&expected).len() > 20);
-    for (file, expected) in entries(&expected) {
-        let (scenario, report) = model(&[file]);
+    assert!(object_entries(&expected).len() > 20);
+    for (file, expected) in object_entries(&expected) {
+        let (scenario, report) = run_model(&[file]);
         if expected.get("spans").is_some() {
             for key in ["services", "edges", "leaf_calls", "traces", "spans"] {
                 assert_eq!(report[key], expected[key], "{key} of {file}");
             }
         } else {
             assert_manifest(file, &report, expected);
-            let run = with_input(&["run", "-"], scenario.as_bytes());
-            assert_eq!(run.code, 0, "{file}: {}{}", run.out, run.err);
+            let run = run_with_stdin(&["run", "-"], scenario.as_bytes());
+            assert_eq!(run.exit_code, 0, "{file}: {}{}", run.stdout, run.stderr);
         }
     }
 }
@@ -114,7 +117,8 @@ fn shared_data_manifests_keep_the_fit_to_the_traces() {
             "train-ticket/app.k8s.yaml",
         ],
     ] {
-        let ((_, traces_only), (scenario, with_manifests)) = (model(&files[..1]), model(files));
+        let ((_, traces_only), (scenario, with_manifests)) =
+            (run_model(&files[..1]), run_model(files));
         assert!(scenario.contains("declared"), "{files:?}");
         for quantile in 0..2 {
             let latency = |report: &Value| {

@@ -2,12 +2,14 @@
 
 use serde_json::json;
 
-use crate::harness::{CliOutput, changed, file, netsplit, scenario, with_input};
+use crate::harness::{
+    CliOutput, netsplit, run_with_stdin, scenario_with_value, small_scenario, write_temp_file,
+};
 
 /// Runs a command on the small scenario, truncated after 100 events.
 fn run_truncated(command: &str, flags: &[&str]) -> CliOutput {
     let arguments = [&[command, "-", "--max-events", "100"], flags].concat();
-    with_input(&arguments, scenario().to_string().as_bytes())
+    run_with_stdin(&arguments, small_scenario().to_string().as_bytes())
 }
 
 #[test]
@@ -49,8 +51,8 @@ fn no_command_passes_a_truncated_run() {
         ),
     ] {
         let output = run_truncated(command, flags);
-        let all_output = output.out + &output.err;
-        assert_eq!(output.code, code, "{command}: {all_output}");
+        let all_output = output.stdout + &output.stderr;
+        assert_eq!(output.exit_code, code, "{command}: {all_output}");
         assert!(all_output.contains(message), "{command}: {all_output}");
     }
 }
@@ -58,28 +60,35 @@ fn no_command_passes_a_truncated_run() {
 #[test]
 fn the_history_of_a_truncated_run_is_not_offered_for_checking() {
     let output = netsplit(&["record", "start", "--as", "edn", "--max-events", "500"]);
-    assert_eq!((output.code, output.out.as_str()), (2, ""));
-    assert!(output.err.contains("truncated"), "{}", output.err);
+    assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""));
+    assert!(output.stderr.contains("truncated"), "{}", output.stderr);
 }
 
 #[test]
 fn every_command_that_simulates_takes_limits() {
     let commands = "run why record compare sweep optimize search inevitable claims lint report digest validate";
     for command in commands.split(' ') {
-        let help = netsplit(&[command, "--help"]).out;
+        let help = netsplit(&[command, "--help"]).stdout;
         assert!(
             help.contains("--max-memory") && help.contains("--max-events"),
             "{command}"
         );
     }
-    assert_eq!(netsplit(&["link", "start", "--max-memory", "1GB"]).code, 2);
+    assert_eq!(
+        netsplit(&["link", "start", "--max-memory", "1GB"]).exit_code,
+        2
+    );
     let output = netsplit(&["run", "start", "--max-memory", "lots"]);
-    assert!(output.err.contains("expected a size"), "{}", output.err);
+    assert!(
+        output.stderr.contains("expected a size"),
+        "{}",
+        output.stderr
+    );
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_retry_storm_beyond_the_memory_of_a_browser_runs_to_its_end() {
+fn a_retry_storm_above_the_browser_memory_limit_completes() {
     let storm = json!({
         "v": 1, "duration": "180s",
         "nodes": {
@@ -92,7 +101,7 @@ fn a_retry_storm_beyond_the_memory_of_a_browser_runs_to_its_end() {
     });
     let is_truncated = |flags: &[&str]| {
         let arguments = [&["run", "-", "--json"], flags].concat();
-        with_input(&arguments, storm.to_string().as_bytes()).json()["truncated"].is_string()
+        run_with_stdin(&arguments, storm.to_string().as_bytes()).json()["truncated"].is_string()
     };
     assert!(is_truncated(&["--max-memory", "64MB"]));
     assert!(!is_truncated(&[]));
@@ -100,14 +109,14 @@ fn a_retry_storm_beyond_the_memory_of_a_browser_runs_to_its_end() {
 
 #[test]
 fn junit_failures_agree_with_the_exit_code() {
-    let report = file("outcomes.xml", b"");
+    let junit_path = write_temp_file("outcomes.xml", b"");
     let stale_reads_lab = netsplit(&["open", "read-replicas"]).json();
     let mut without_slo = stale_reads_lab.clone();
     without_slo["objectives"] = json!([]);
     let mut with_slo = stale_reads_lab;
     with_slo["objectives"] = json!([{ "want": "linearizable" }]);
     for (input, flags, code, element) in [
-        (scenario().to_string(), &[][..], 0, "<testcase"),
+        (small_scenario().to_string(), &[][..], 0, "<testcase"),
         (
             without_slo.to_string(),
             &[],
@@ -116,23 +125,23 @@ fn junit_failures_agree_with_the_exit_code() {
         ),
         (with_slo.to_string(), &[], 1, "<failure"),
         (
-            changed("/objectives", json!([{ "want": "recovers" }])),
+            scenario_with_value("/objectives", json!([{ "want": "recovers" }])),
             &[],
             1,
             "<error",
         ),
         (
-            changed("/objectives", json!([])),
+            scenario_with_value("/objectives", json!([])),
             &["--max-events", "100"],
             1,
             "<error",
         ),
     ] {
-        let arguments = [&["run", "-", "--junit", &report], flags].concat();
-        let output = with_input(&arguments, input.as_bytes());
-        let xml = std::fs::read_to_string(&report).expect("it was written");
+        let arguments = [&["run", "-", "--junit", &junit_path], flags].concat();
+        let output = run_with_stdin(&arguments, input.as_bytes());
+        let xml = std::fs::read_to_string(&junit_path).expect("it was written");
         let has_failure = xml.contains("<failure") || xml.contains("<error");
-        assert_eq!((output.code, has_failure), (code, code != 0), "{xml}");
+        assert_eq!((output.exit_code, has_failure), (code, code != 0), "{xml}");
         assert!(xml.contains(element), "{xml}");
     }
 }

@@ -1,8 +1,8 @@
 //! Errors in a scenario file name their line and column.
 
-use crate::harness::{CliOutput, file, netsplit, with_input};
+use crate::harness::{CliOutput, netsplit, run_with_stdin, write_temp_file};
 
-const SCENARIO: &str = r#"{
+const JSON_SCENARIO: &str = r#"{
   "v": 1,
   "duration": "3s",
   "nodes": {
@@ -18,18 +18,22 @@ const SCENARIO: &str = r#"{
 /// Asserts that the input was refused with one error, at this path and with this ending.
 fn assert_error(output: &CliOutput, path: &str, ending: &str) {
     assert_eq!(
-        (output.code, output.out.as_str()),
+        (output.exit_code, output.stdout.as_str()),
         (2, ""),
         "{}",
-        output.err
+        output.stderr
     );
-    assert_eq!(output.err.lines().count(), 1, "{}", output.err);
+    assert_eq!(output.stderr.lines().count(), 1, "{}", output.stderr);
     assert!(
-        output.err.starts_with(&format!("{path}: ")),
+        output.stderr.starts_with(&format!("{path}: ")),
         "{}",
-        output.err
+        output.stderr
     );
-    assert!(output.err.trim_end().ends_with(ending), "{}", output.err);
+    assert!(
+        output.stderr.trim_end().ends_with(ending),
+        "{}",
+        output.stderr
+    );
 }
 
 #[test]
@@ -54,19 +58,23 @@ fn an_error_in_a_file_has_the_position_of_its_key() {
             r#""nowhere"; expected one of app, users (line 10, column 7)"#,
         ),
     ] {
-        let text = SCENARIO.replace(valid_text, invalid_text);
-        let name = file("positions.json", text.as_bytes());
+        let text = JSON_SCENARIO.replace(valid_text, invalid_text);
+        let scenario_path = write_temp_file("positions.json", text.as_bytes());
         for command in ["run", "lint"] {
-            assert_error(&netsplit(&[command, &name]), path, ending);
-            assert_error(&with_input(&[command, "-"], text.as_bytes()), path, ending);
+            assert_error(&netsplit(&[command, &scenario_path]), path, ending);
+            assert_error(
+                &run_with_stdin(&[command, "-"], text.as_bytes()),
+                path,
+                ending,
+            );
         }
     }
 }
 
 #[test]
 fn an_error_caused_by_set_has_no_position() {
-    let name = file("positions-valid.json", SCENARIO.as_bytes());
-    assert_eq!(netsplit(&["run", &name]).code, 0);
+    let scenario_path = write_temp_file("positions-valid.json", JSON_SCENARIO.as_bytes());
+    assert_eq!(netsplit(&["run", &scenario_path]).exit_code, 0);
     for (path, value, hint) in [
         ("nodes.app.replicas", "two", ""),
         (
@@ -75,16 +83,16 @@ fn an_error_caused_by_set_has_no_position() {
             "; expected one of app, users",
         ),
     ] {
-        let output = netsplit(&["run", &name, "--set", &format!("{path}={value}")]);
+        let output = netsplit(&["run", &scenario_path, "--set", &format!("{path}={value}")]);
         assert_error(&output, path, &format!("\"{value}\"{hint}"));
     }
 }
 
 #[test]
 fn an_overridden_value_has_no_file_position() {
-    let text = SCENARIO.replace(r#""to": "app""#, r#""to": "nowhere""#);
+    let text = JSON_SCENARIO.replace(r#""to": "app""#, r#""to": "nowhere""#);
     let arguments = ["run", "-", "--set", "workload.users.to=elsewhere"];
-    let output = with_input(&arguments, text.as_bytes());
+    let output = run_with_stdin(&arguments, text.as_bytes());
     assert_error(
         &output,
         "workload.users.to",
@@ -92,7 +100,7 @@ fn an_overridden_value_has_no_file_position() {
     );
 }
 
-const YAML: &str = "\
+const YAML_SCENARIO: &str = "\
 v: 1
 duration: 3s
 nodes:
@@ -104,24 +112,27 @@ workload:
 
 #[test]
 fn every_format_and_encoding_gives_the_same_run() {
-    let expected = with_input(&["digest", "-"], SCENARIO.as_bytes());
-    assert_eq!(expected.code, 0, "{}", expected.err);
-    let with_comment = SCENARIO.replace("2 }", "2, }, // two instances");
-    for text in [YAML, &with_comment] {
+    let expected = run_with_stdin(&["digest", "-"], JSON_SCENARIO.as_bytes());
+    assert_eq!(expected.exit_code, 0, "{}", expected.stderr);
+    let with_comment = JSON_SCENARIO.replace("2 }", "2, }, // two instances");
+    for text in [YAML_SCENARIO, &with_comment] {
         let windows_text = format!("\u{feff}{}", text.replace('\n', "\r\n"));
         let utf16: Vec<u8> = windows_text
             .encode_utf16()
             .flat_map(u16::to_le_bytes)
             .collect();
         for bytes in [text.as_bytes(), windows_text.as_bytes(), &utf16] {
-            assert_eq!(with_input(&["digest", "-"], bytes).out, expected.out);
+            assert_eq!(
+                run_with_stdin(&["digest", "-"], bytes).stdout,
+                expected.stdout
+            );
         }
     }
 }
 
 #[test]
 fn an_error_in_yaml_has_the_position_of_its_key() {
-    let text = YAML.replace("to: app", "to: nowhere");
-    let output = with_input(&["run", "-"], text.as_bytes());
+    let text = YAML_SCENARIO.replace("to: app", "to: nowhere");
+    let output = run_with_stdin(&["run", "-"], text.as_bytes());
     assert_error(&output, "workload.users.to", "(line 7, column 36)");
 }

@@ -1,26 +1,27 @@
 //! Progress bars appear on a terminal and nowhere else.
 
-use crate::harness::{changed, command, file, scenario};
+use crate::harness::{netsplit_command, scenario_with_value, small_scenario, write_temp_file};
 
 /// Returns a quick invocation of each long-running command, with text that its progress bar shows. `name` is the prefix of the input file names.
-fn long_commands(name: &str) -> Vec<(Vec<String>, &'static str)> {
-    let write = |suffix: &str, text: &str| file(&format!("{name}-{suffix}"), text.as_bytes());
-    let passing = write("passing.json", &scenario().to_string());
-    let failing = changed("/objectives/0/want", "p99 <= 1ms".into());
-    let failing = write("failing.json", &failing);
+fn long_running_commands(name: &str) -> Vec<(Vec<String>, &'static str)> {
+    let write =
+        |suffix: &str, text: &str| write_temp_file(&format!("{name}-{suffix}"), text.as_bytes());
+    let passing_path = write("passing.json", &small_scenario().to_string());
+    let failing_scenario = scenario_with_value("/objectives/0/want", "p99 <= 1ms".into());
+    let failing = write("failing.json", &failing_scenario);
     let history = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n";
     let history = write("history.edn", history);
-    let latencies = write("latencies.txt", &"10ms\n20ms\n".repeat(50));
-    let compose = write("compose.yaml", "services:\n  app:\n    image: shop\n");
+    let latencies_path = write("latencies.txt", &"10ms\n20ms\n".repeat(50));
+    let compose_path = write("compose.yaml", "services:\n  app:\n    image: shop\n");
     let expand_argument = |word: &str| match word {
-        "PASSING" => passing.clone(),
+        "PASSING" => passing_path.clone(),
         "FAILING" => failing.clone(),
         "HISTORY" => history.clone(),
-        "LATENCIES" => latencies.clone(),
-        "COMPOSE" => compose.clone(),
+        "LATENCIES" => latencies_path.clone(),
+        "COMPOSE" => compose_path.clone(),
         _ => word.replace('_', " "),
     };
-    let lines = [
+    let command_cases = [
         ("run PASSING --json", "simulating"),
         ("why PASSING", "tracing requests"),
         ("record PASSING --as mermaid", "exporting"),
@@ -45,13 +46,13 @@ fn long_commands(name: &str) -> Vec<(Vec<String>, &'static str)> {
     ];
     let to_case =
         |(line, bar_text): (&str, _)| (line.split(' ').map(expand_argument).collect(), bar_text);
-    lines.into_iter().map(to_case).collect()
+    command_cases.into_iter().map(to_case).collect()
 }
 
 #[test]
 fn pipes_receive_no_control_characters() {
-    for (args, _) in long_commands("piped") {
-        let mut netsplit = command(&[]);
+    for (args, _) in long_running_commands("piped") {
+        let mut netsplit = netsplit_command(&[]);
         let output = netsplit.args(&args).env("TERM", "xterm").output().unwrap();
         assert!(!output.stdout.is_empty(), "{args:?}: {output:?}");
         for stream in [output.stdout, output.stderr] {
@@ -68,7 +69,7 @@ fn pipes_receive_no_control_characters() {
 #[ignore = "slow: cargo xtask test"]
 fn a_terminal_shows_a_bar_that_is_erased_before_the_result() {
     const ERASE_LINE: &str = "\x1b[2K";
-    for (args, bar_text) in long_commands("terminal") {
+    for (args, bar_text) in long_running_commands("terminal") {
         let args: Vec<_> = args.iter().map(String::as_str).collect();
         let line = [&[env!("CARGO_BIN_EXE_netsplit")], args.as_slice()].concat();
         let line = format!("stty cols 300 rows 24; {}", shlex::try_join(line).unwrap());
@@ -85,7 +86,7 @@ fn a_terminal_shows_a_bar_that_is_erased_before_the_result() {
         let parts = bars.split(ERASE_LINE);
         let complete_lines = parts.filter_map(|part| Some(&part[..=part.rfind('\n')?]));
         let result: String = complete_lines.chain([final_text]).collect();
-        let piped_output = crate::harness::netsplit(&args).out;
+        let piped_output = crate::harness::netsplit(&args).stdout;
         assert!(result.contains(&piped_output), "{args:?}: {screen:?}");
     }
 }

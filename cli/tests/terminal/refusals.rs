@@ -3,18 +3,24 @@
 use netsplit_core::link::pack;
 use serde_json::{Value, json};
 
-use crate::harness::{CliOutput, changed, file, netsplit, scenario, with_input};
+use crate::harness::{
+    CliOutput, netsplit, run_with_stdin, scenario_with_value, small_scenario, write_temp_file,
+};
 
 fn assert_refused(output: &CliOutput, message: &str) {
     assert_eq!(
-        (output.code, output.out.as_str()),
+        (output.exit_code, output.stdout.as_str()),
         (2, ""),
         "{}",
-        output.err
+        output.stderr
     );
-    assert_eq!(output.err.lines().count(), 1, "{}", output.err);
-    assert!(output.err.contains(message), "{message}: {}", output.err);
-    assert!(!output.err.contains("panicked"), "{}", output.err);
+    assert_eq!(output.stderr.lines().count(), 1, "{}", output.stderr);
+    assert!(
+        output.stderr.contains(message),
+        "{message}: {}",
+        output.stderr
+    );
+    assert!(!output.stderr.contains("panicked"), "{}", output.stderr);
 }
 
 #[test]
@@ -91,10 +97,10 @@ fn invalid_settings_are_refused() {
     }
     let output = netsplit(&["run", "start", "--set", "rate=1ms", "--set", "colour=red"]);
     assert_eq!(
-        (output.code, output.err.lines().count()),
+        (output.exit_code, output.stderr.lines().count()),
         (2, 2),
         "{}",
-        output.err
+        output.stderr
     );
 }
 
@@ -114,17 +120,17 @@ fn non_scenario_files_are_refused() {
         ),
         ("deep.json", deep_nesting.as_bytes(), "invalid JSON"),
     ] {
-        let path = file(name, bytes);
+        let path = write_temp_file(name, bytes);
         for command in ["run", "lint", "link", "open", "digest", "claims"] {
             assert_refused(&netsplit(&[command, &path]), message);
         }
-        assert_refused(&with_input(&["run", "-"], bytes), message);
+        assert_refused(&run_with_stdin(&["run", "-"], bytes), message);
     }
 }
 
 /// Returns the small scenario with the key `name` added to the object at `pointer`.
 fn scenario_with(pointer: &str, name: &str, value: Value) -> String {
-    let mut scenario = scenario();
+    let mut scenario = small_scenario();
     scenario
         .pointer_mut(pointer)
         .expect("there is such a place")[name] = value;
@@ -149,27 +155,27 @@ fn invalid_scenarios_are_refused() {
             "found the unknown key \"colour\"",
         ),
         (
-            changed("/nodes/app/concurrency", json!("5ms")),
+            scenario_with_value("/nodes/app/concurrency", json!("5ms")),
             "nodes.app.concurrency: expected a whole number, found \"5ms\"",
         ),
         (
-            changed("/workload/users/rate", json!("50ms")),
+            scenario_with_value("/workload/users/rate", json!("50ms")),
             "workload.users.rate: expected a rate such as 100/s, 6/min or 3600/h, found \"50ms\"",
         ),
         (
-            changed("/nodes/app/replicas", json!(1_000_000)),
+            scenario_with_value("/nodes/app/replicas", json!(1_000_000)),
             "nodes.app.replicas: expected 1 to 1000, found 1000000",
         ),
         (
-            changed("/nodes", Value::Object(many_nodes)),
+            scenario_with_value("/nodes", Value::Object(many_nodes)),
             "nodes: expected 1 to 200 nodes, found 30000",
         ),
         (
-            changed("/nodes", cycle),
+            scenario_with_value("/nodes", cycle),
             "acyclic call graph, found the cycle app -> b -> app",
         ),
         (
-            changed("/nodes/app", caller_of("nowhere")),
+            scenario_with_value("/nodes/app", caller_of("nowhere")),
             "found the unknown node \"nowhere\"",
         ),
         (
@@ -189,29 +195,36 @@ fn invalid_scenarios_are_refused() {
             "faults.0.target: found the unknown target \"moon\"; expected one of app, users (a target is a node, an instance such as app/1, zone:REGION/ZONE, region:REGION, leader:STORE or leader:STORE+1)",
         ),
     ] {
-        let output = with_input(&["lint", "-"], text.as_bytes());
+        let output = run_with_stdin(&["lint", "-"], text.as_bytes());
         assert_eq!(
-            (output.code, output.out.as_str()),
+            (output.exit_code, output.stdout.as_str()),
             (2, ""),
             "{}",
-            output.err
+            output.stderr
         );
-        assert!(output.err.contains(part), "{part}: {}", output.err);
-        assert!(!output.err.contains(['\u{1b}', '\u{7}']), "{}", output.err);
+        assert!(output.stderr.contains(part), "{part}: {}", output.stderr);
+        assert!(
+            !output.stderr.contains(['\u{1b}', '\u{7}']),
+            "{}",
+            output.stderr
+        );
     }
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn damaged_links_are_refused() {
-    let payload = pack(&scenario());
-    let bomb = pack(&json!("a".repeat(20_000_000)));
+    let payload = pack(&small_scenario());
+    let compression_bomb = pack(&json!("a".repeat(20_000_000)));
     for (link, message) in [
         (
             format!("#s1={}", &payload[..payload.len() / 2]),
             "damaged or truncated",
         ),
-        (format!("#s1={bomb}"), "a link that decompresses to at most"),
+        (
+            format!("#s1={compression_bomb}"),
+            "a link that decompresses to at most",
+        ),
         (
             format!("#s1={}", pack(&json!({ "v": 99 }))),
             "needs a newer Netsplit",
@@ -239,45 +252,45 @@ fn unusual_but_valid_input_runs() {
     let no_work = json!({ "any": [{ "work": "0s" }] });
     for text in [
         scenario_with("", "faults", simultaneous_faults),
-        changed("/nodes/app/handlers", no_work),
+        scenario_with_value("/nodes/app/handlers", no_work),
         scenario_with("/nodes/app", "label", json!("<b>\u{1b}[2J")),
     ] {
-        let output = with_input(&["run", "-"], text.as_bytes());
+        let output = run_with_stdin(&["run", "-"], text.as_bytes());
         assert!(
-            matches!(output.code, 0 | 1) && output.err.is_empty(),
+            matches!(output.exit_code, 0 | 1) && output.stderr.is_empty(),
             "{}",
-            output.err
+            output.stderr
         );
-        assert!(!output.out.contains('\u{1b}'), "{}", output.out);
+        assert!(!output.stdout.contains('\u{1b}'), "{}", output.stdout);
     }
 }
 
 /// A run that exceeds its memory limit is reported as truncated, and does not pass.
 #[test]
 fn a_run_beyond_its_limits_is_truncated() {
-    let flood = changed("/workload/users/rate", json!("1000000/s"));
-    let output = with_input(
+    let overloaded_scenario = scenario_with_value("/workload/users/rate", json!("1000000/s"));
+    let output = run_with_stdin(
         &["run", "-", "--json", "--max-memory", "64MB"],
-        flood.as_bytes(),
+        overloaded_scenario.as_bytes(),
     );
     let reason = output.json()["truncated"]
         .as_str()
         .expect("it is cut short")
         .to_owned();
     assert!(reason.contains("64 MB of memory"), "{reason}");
-    assert_eq!(output.code, 1);
+    assert_eq!(output.exit_code, 1);
 }
 
 #[test]
 fn an_oversized_scenario_is_refused_early() {
     let oversized_input = vec![b' '; 3_000_000];
-    let path = file("large.json", &oversized_input);
+    let path = write_temp_file("large.json", &oversized_input);
     assert_refused(
         &netsplit(&["run", &path]),
         "too large: at most 2000000 bytes",
     );
     assert_refused(
-        &with_input(&["run", "-"], &oversized_input),
+        &run_with_stdin(&["run", "-"], &oversized_input),
         "too large: at most 2000000 bytes",
     );
     if cfg!(target_os = "linux") {
@@ -293,7 +306,7 @@ fn an_oversized_scenario_is_refused_early() {
 fn non_utf8_arguments_are_refused() {
     use std::os::unix::ffi::OsStrExt as _;
     let name = std::ffi::OsStr::from_bytes(b"\xff.json");
-    let output = crate::harness::command(&["run"])
+    let output = crate::harness::netsplit_command(&["run"])
         .arg(name)
         .output()
         .unwrap();
@@ -305,5 +318,5 @@ fn non_utf8_arguments_are_refused() {
 fn errors_cannot_inject_terminal_escapes() {
     let output = netsplit(&["run", "\x1b[2J"]);
     assert_refused(&output, "no lab or file with this name exists");
-    assert!(!output.err.contains('\x1b'));
+    assert!(!output.stderr.contains('\x1b'));
 }

@@ -75,22 +75,22 @@ const RELEASE_9019ED6: Commands = &[
     ("validate", "--rows=rows.json"),
 ];
 
-const RUN_LIMITS: &str = "--max-memory=4GB --max-events=1000";
+const RUN_LIMIT_FLAGS: &str = "--max-memory=4GB --max-events=1000";
 
 /// The commands and flags that this release added.
 const RELEASE_4C48DD4: Commands = &[
-    ("run start", RUN_LIMITS),
-    ("why start", RUN_LIMITS),
-    ("record start", RUN_LIMITS),
-    ("compare start", RUN_LIMITS),
-    ("sweep start", RUN_LIMITS),
-    ("optimize start", RUN_LIMITS),
-    ("search start", RUN_LIMITS),
-    ("inevitable start", RUN_LIMITS),
-    ("claims start", RUN_LIMITS),
-    ("lint start", RUN_LIMITS),
-    ("digest start", RUN_LIMITS),
-    ("validate", RUN_LIMITS),
+    ("run start", RUN_LIMIT_FLAGS),
+    ("why start", RUN_LIMIT_FLAGS),
+    ("record start", RUN_LIMIT_FLAGS),
+    ("compare start", RUN_LIMIT_FLAGS),
+    ("sweep start", RUN_LIMIT_FLAGS),
+    ("optimize start", RUN_LIMIT_FLAGS),
+    ("search start", RUN_LIMIT_FLAGS),
+    ("inevitable start", RUN_LIMIT_FLAGS),
+    ("claims start", RUN_LIMIT_FLAGS),
+    ("lint start", RUN_LIMIT_FLAGS),
+    ("digest start", RUN_LIMIT_FLAGS),
+    ("validate", RUN_LIMIT_FLAGS),
     ("sweep start", "--describe --batch=0..4"),
     (
         "optimize start",
@@ -134,17 +134,17 @@ const RELEASE_2787C05: Commands = &[
 const RELEASE_CAB91DC: Commands = &[
     ("render post.md other.md", "--output=runtime -o=runtime"),
     ("claims post.html", ""),
-    ("report start", RUN_LIMITS),
+    ("report start", RUN_LIMIT_FLAGS),
 ];
 
 /// Parses a command line without running it, by appending `--help`. Clap validates the preceding arguments first.
-fn parse(command: &str, flag: &str) -> Result<(), String> {
+fn parse_command_line(command: &str, flag: &str) -> Result<(), String> {
     let line = format!("{command} {flag} --help");
     let output = netsplit(&line.split_whitespace().collect::<Vec<_>>());
-    if output.code == 0 {
+    if output.exit_code == 0 {
         Ok(())
     } else {
-        Err(output.err)
+        Err(output.stderr)
     }
 }
 
@@ -172,11 +172,15 @@ fn released_commands_and_flags_are_accepted() {
     .concat()
     {
         for flag in flags.split(' ').flat_map(expand_values) {
-            assert_eq!(parse(command, &flag), Ok(()), "netsplit {command} {flag}");
+            assert_eq!(
+                parse_command_line(command, &flag),
+                Ok(()),
+                "netsplit {command} {flag}"
+            );
         }
     }
     for flag in ["--version", "-V", "--help", "-h"] {
-        assert_eq!(netsplit(&[flag]).code, 0, "netsplit {flag}");
+        assert_eq!(netsplit(&[flag]).exit_code, 0, "netsplit {flag}");
     }
 }
 
@@ -189,6 +193,9 @@ fn parsing_alone_refuses_unknown_commands_flags_and_values() {
         ("record start", "--as=xml"),
         ("check -", "--model=stack"),
     ] {
-        assert!(parse(command, flag).is_err(), "netsplit {command} {flag}");
+        assert!(
+            parse_command_line(command, flag).is_err(),
+            "netsplit {command} {flag}"
+        );
     }
 }

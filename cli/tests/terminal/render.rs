@@ -2,23 +2,26 @@
 
 use serde_json::json;
 
-use crate::harness::{changed, file, netsplit, scenario};
+use crate::harness::{netsplit, scenario_with_value, small_scenario, write_temp_file};
 
 fn render(arguments: &[&str]) -> String {
     let output = netsplit(&[&["render"], arguments].concat());
-    assert_eq!(output.code, 0, "{arguments:?}: {}", output.err);
-    output.out
+    assert_eq!(output.exit_code, 0, "{arguments:?}: {}", output.stderr);
+    output.stdout
 }
 
 #[test]
 fn every_kind_of_picture_is_self_contained_and_keeps_text_as_text() {
     let app =
         json!({ "kind": "service", "label": "<a>&", "handlers": { "any": [{ "work": "5ms" }] } });
-    let design = file("render-kinds.json", changed("/nodes/app", app).as_bytes());
-    assert!(render(&[&design]).contains("&lt;a&gt;&amp;</text>"));
+    let scenario_path = write_temp_file(
+        "render-kinds.json",
+        scenario_with_value("/nodes/app", app).as_bytes(),
+    );
+    assert!(render(&[&scenario_path]).contains("&lt;a&gt;&amp;</text>"));
     for subject in ["--figure=diagram", "--figure=queue", "--chart=latency"] {
         for mode in ["--at=1s", "--animate"] {
-            let svg = render(&[&design, subject, mode, "--width=500"]);
+            let svg = render(&[&scenario_path, subject, mode, "--width=500"]);
             let root = svg.lines().next().unwrap_or_default();
             assert!(
                 root.starts_with("<svg ") && root.contains(" width=\"500\""),
@@ -52,8 +55,15 @@ fn a_link_draws_the_same_picture_as_flags() {
 
 #[test]
 fn an_animation_covers_its_range_and_has_one_still_frame() {
-    let design = file("render-range.json", scenario().to_string().as_bytes());
-    let svg = render(&[&design, "--animate", "--from=1s", "--to=2s", "--at=1.5s"]);
+    let scenario_path =
+        write_temp_file("render-range.json", small_scenario().to_string().as_bytes());
+    let svg = render(&[
+        &scenario_path,
+        "--animate",
+        "--from=1s",
+        "--to=2s",
+        "--at=1.5s",
+    ]);
     let is_hidden = |time: &str| {
         let (before, _) = svg
             .split_once(&format!(">{time} s<"))
@@ -70,9 +80,12 @@ fn an_animation_covers_its_range_and_has_one_still_frame() {
 
 #[test]
 fn a_file_is_written_only_on_success() {
-    let design = file("render-refused.json", scenario().to_string().as_bytes());
-    let output = file("render-refused.svg", b"earlier");
-    let file_contents = || std::fs::read_to_string(&output).expect("the file exists");
+    let scenario_path = write_temp_file(
+        "render-refused.json",
+        small_scenario().to_string().as_bytes(),
+    );
+    let output_path = write_temp_file("render-refused.svg", b"earlier");
+    let file_contents = || std::fs::read_to_string(&output_path).expect("the file exists");
     for (flags, code, message) in [
         ("--figure ring", 2, "expected one of diagram, "),
         ("--chart latncy", 2, "latency"),
@@ -83,17 +96,20 @@ fn a_file_is_written_only_on_success() {
         ("--width 10", 2, "from 320 to 4000"),
         ("--max-events 100", 3, "resource limit"),
     ] {
-        let mut arguments = vec!["render", &design, "-o", &output];
+        let mut arguments = vec!["render", &scenario_path, "-o", &output_path];
         arguments.extend(flags.split(' '));
         let output = netsplit(&arguments);
         assert!(
-            output.code == code && output.err.contains(message),
+            output.exit_code == code && output.stderr.contains(message),
             "{flags}: {}",
-            output.err
+            output.stderr
         );
         assert_eq!(file_contents(), "earlier");
     }
-    assert_eq!(netsplit(&["render", &design, "-o", &design]).code, 2);
-    assert_eq!(render(&[&design, "-o", &output]), "");
-    assert!(file_contents() == render(&[&design]));
+    assert_eq!(
+        netsplit(&["render", &scenario_path, "-o", &scenario_path]).exit_code,
+        2
+    );
+    assert_eq!(render(&[&scenario_path, "-o", &output_path]), "");
+    assert!(file_contents() == render(&[&scenario_path]));
 }

@@ -5,42 +5,45 @@ mod readme;
 
 use serde_json::{Value, json};
 
-use crate::harness::{changed, command, file, netsplit, scenario, with_input};
+use crate::harness::{
+    netsplit, netsplit_command, run_with_stdin, scenario_with_value, small_scenario,
+    write_temp_file,
+};
 
 fn run(scenario: &str, flags: &[&str]) -> crate::harness::CliOutput {
-    with_input(&[&["run", "-"], flags].concat(), scenario.as_bytes())
+    run_with_stdin(&[&["run", "-"], flags].concat(), scenario.as_bytes())
 }
 
 #[test]
 fn objectives_decide_the_exit_code() {
-    let passing_run = run(&scenario().to_string(), &[]);
+    let passing_run = run(&small_scenario().to_string(), &[]);
     assert_eq!(
-        passing_run.code, 0,
+        passing_run.exit_code, 0,
         "{}{}",
-        passing_run.out, passing_run.err
+        passing_run.stdout, passing_run.stderr
     );
     assert!(
-        passing_run.out.contains("passed  availability >= 99%"),
+        passing_run.stdout.contains("passed  availability >= 99%"),
         "{}",
-        passing_run.out
+        passing_run.stdout
     );
 
-    let failing_design = changed("/objectives", json!([{ "want": "p50 <= 1us" }]));
+    let failing_design = scenario_with_value("/objectives", json!([{ "want": "p50 <= 1us" }]));
     let failing_run = run(&failing_design, &[]);
-    assert_eq!(failing_run.code, 1);
+    assert_eq!(failing_run.exit_code, 1);
     assert!(
-        failing_run.out.contains("failed  p50 <= 1us"),
+        failing_run.stdout.contains("failed  p50 <= 1us"),
         "{}",
-        failing_run.out
+        failing_run.stdout
     );
 
-    let without_slos = changed("/objectives", json!([]));
-    assert_eq!(run(&without_slos, &[]).code, 0);
+    let without_slos = scenario_with_value("/objectives", json!([]));
+    assert_eq!(run(&without_slos, &[]).exit_code, 0);
 }
 
 #[test]
 fn an_inconclusive_slo_does_not_pass() {
-    let mut crashed_design = scenario();
+    let mut crashed_design = small_scenario();
     crashed_design["faults"] = json!([
         { "fault": "crash", "at": "0s", "target": "app/1" },
         { "fault": "crash", "at": "0s", "target": "app/2" }
@@ -48,18 +51,18 @@ fn an_inconclusive_slo_does_not_pass() {
     crashed_design["objectives"] = json!([{ "want": "p99_success <= 1s" }]);
     let output = run(&crashed_design.to_string(), &[]);
     assert!(
-        output.out.contains("inconclusive  p99_success <= 1s"),
+        output.stdout.contains("inconclusive  p99_success <= 1s"),
         "{}{}",
-        output.out,
-        output.err
+        output.stdout,
+        output.stderr
     );
-    assert_eq!(output.code, 1);
+    assert_eq!(output.exit_code, 1);
 }
 
 #[test]
 fn text_output_has_every_section() {
-    let output = run(&scenario().to_string(), &[]);
-    assert!(output.out.starts_with("Small\n"));
+    let output = run(&small_scenario().to_string(), &[]);
+    assert!(output.stdout.starts_with("Small\n"));
     for part in [
         "\nKey metrics\n",
         "\nOther metrics\n",
@@ -69,15 +72,15 @@ fn text_output_has_every_section() {
         "\nSLOs\n",
         "\nDigest ",
     ] {
-        assert!(output.out.contains(part), "{part}: {}", output.out);
+        assert!(output.stdout.contains(part), "{part}: {}", output.stdout);
     }
-    assert!(output.out.contains("users->app"));
-    assert!(output.out.contains("seed 1, engine "));
-    let verbose = run(&scenario().to_string(), &["--verbose"]);
+    assert!(output.stdout.contains("users->app"));
+    assert!(output.stdout.contains("seed 1, engine "));
+    let verbose = run(&small_scenario().to_string(), &["--verbose"]);
     assert!(
-        verbose.out.contains("Percentage of requests"),
+        verbose.stdout.contains("Percentage of requests"),
         "{}",
-        verbose.out
+        verbose.stdout
     );
 }
 
@@ -94,14 +97,14 @@ fn a_utilisation_over_replicas_is_marked_as_a_mean() {
             "workload": { "users": { "loop": "open", "to": "app", "rate": "10/s" } },
         });
         let output = run(&scenario.to_string(), &[]);
-        output.out.contains("the mean over a node's replicas")
+        output.stdout.contains("the mean over a node's replicas")
     };
     assert_eq!([1, 3].map(is_marked), [false, true]);
 }
 
 #[test]
 fn json_output_has_named_fields() {
-    let json = run(&scenario().to_string(), &["--json", "--seed", "3"]).json();
+    let json = run(&small_scenario().to_string(), &["--json", "--seed", "3"]).json();
     let names: Vec<_> = json.as_object().unwrap().keys().collect();
     assert_eq!(
         names,
@@ -152,8 +155,12 @@ fn every_scenario_source_gives_the_same_run() {
         digest(&["https://example.org/a/?lab=start&rate=300/s&seed=7"])
     );
     let open_output = netsplit(&["open", "?lab=start&rate=300/s&seed=7"]);
-    assert!(open_output.err.contains("--seed 7"), "{}", open_output.err);
-    let path = file("opened.json", open_output.out.as_bytes());
+    assert!(
+        open_output.stderr.contains("--seed 7"),
+        "{}",
+        open_output.stderr
+    );
+    let path = write_temp_file("opened.json", open_output.stdout.as_bytes());
     assert_eq!(lab_digest, digest(&[&path, "--seed", "7"]));
     assert_ne!(
         lab_digest,
@@ -164,7 +171,10 @@ fn every_scenario_source_gives_the_same_run() {
 #[test]
 fn settings_are_controls_or_paths() {
     let summary = |flags: &[&str]| {
-        let output = run(&scenario().to_string(), &[flags, &["--json"]].concat());
+        let output = run(
+            &small_scenario().to_string(),
+            &[flags, &["--json"]].concat(),
+        );
         output.json()["summary"].clone()
     };
     let by_path = summary(&[
@@ -182,18 +192,18 @@ fn settings_are_controls_or_paths() {
 
 #[test]
 fn dependent_settings_apply_in_any_order() {
-    let scenario = changed("/nodes/app/concurrency", json!(1));
+    let scenario = scenario_with_value("/nodes/app/concurrency", json!(1));
     let output = run(
         &scenario,
         &["--set", "slots=5", "--set", "replicas=6", "--json"],
     );
-    assert_eq!(output.code, 0, "{}", output.err);
+    assert_eq!(output.exit_code, 0, "{}", output.stderr);
     let invalid_run = run(&scenario, &["--set", "slots=5"]);
     assert_eq!(
-        (invalid_run.code, invalid_run.err.lines().count()),
+        (invalid_run.exit_code, invalid_run.stderr.lines().count()),
         (2, 1),
         "{}",
-        invalid_run.err
+        invalid_run.stderr
     );
 }
 
@@ -207,7 +217,7 @@ fn a_closed_pipe_does_not_panic() {
         &["schema"],
         &["run", "--help"],
     ] {
-        let mut child = command(arguments).spawn().unwrap();
+        let mut child = netsplit_command(arguments).spawn().unwrap();
         drop(child.stdout.take());
         let output = child.wait_with_output().unwrap();
         let err = String::from_utf8(output.stderr).unwrap();
@@ -218,9 +228,9 @@ fn a_closed_pipe_does_not_panic() {
 
 #[test]
 fn lint_reports_whether_a_scenario_is_valid() {
-    let valid_lint = with_input(&["lint", "-"], scenario().to_string().as_bytes());
-    assert_eq!(valid_lint.code, 0, "{}", valid_lint.err);
-    let (headline, advice) = valid_lint.out.split_once('\n').unwrap();
+    let valid_lint = run_with_stdin(&["lint", "-"], small_scenario().to_string().as_bytes());
+    assert_eq!(valid_lint.exit_code, 0, "{}", valid_lint.stderr);
+    let (headline, advice) = valid_lint.stdout.split_once('\n').unwrap();
     assert_eq!(
         headline,
         "This scenario is valid and passes its checks: 2 nodes, 1 call, 0 faults."
@@ -229,40 +239,43 @@ fn lint_reports_whether_a_scenario_is_valid() {
         advice.contains("calls.users->app [no-timeout]: "),
         "{advice}"
     );
-    let strict_lint = with_input(
+    let strict_lint = run_with_stdin(
         &["lint", "-", "--strict"],
-        scenario().to_string().as_bytes(),
+        small_scenario().to_string().as_bytes(),
     );
     assert_eq!(
-        (strict_lint.code, strict_lint.out),
-        (1, valid_lint.out.clone())
+        (strict_lint.exit_code, strict_lint.stdout),
+        (1, valid_lint.stdout.clone())
     );
-    let fix_output = with_input(&["lint", "-", "--fix"], scenario().to_string().as_bytes());
-    let lint_after_fix = with_input(&["lint", "-", "--strict"], fix_output.out.as_bytes());
+    let fix_output = run_with_stdin(
+        &["lint", "-", "--fix"],
+        small_scenario().to_string().as_bytes(),
+    );
+    let lint_after_fix = run_with_stdin(&["lint", "-", "--strict"], fix_output.stdout.as_bytes());
     assert_eq!(
-        (lint_after_fix.code, lint_after_fix.out.as_str()),
+        (lint_after_fix.exit_code, lint_after_fix.stdout.as_str()),
         (0, &*format!("{headline}\n"))
     );
-    let mut invalid_design = scenario();
+    let mut invalid_design = small_scenario();
     invalid_design["nodes"]["app"]["concurrency"] = json!("many");
     invalid_design["workload"]["users"]["rate"] = json!("50ms");
     invalid_design["colour"] = json!("red");
-    let output = with_input(&["lint", "-"], invalid_design.to_string().as_bytes());
-    assert_eq!((output.code, output.out.as_str()), (2, ""));
+    let output = run_with_stdin(&["lint", "-"], invalid_design.to_string().as_bytes());
+    assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""));
     for path in [
         "nodes.app.concurrency: ",
         "workload.users.rate: ",
         "colour: ",
     ] {
         assert!(
-            output.err.lines().any(|line| line.starts_with(path)),
+            output.stderr.lines().any(|line| line.starts_with(path)),
             "{}",
-            output.err
+            output.stderr
         );
     }
-    let unknown_target = changed("/workload/users/to", json!("nobody"));
+    let unknown_target = scenario_with_value("/workload/users/to", json!("nobody"));
     assert_eq!(
-        with_input(&["lint", "-"], unknown_target.as_bytes()).code,
+        run_with_stdin(&["lint", "-"], unknown_target.as_bytes()).exit_code,
         2
     );
 }
@@ -272,16 +285,16 @@ fn run_writes_junit_and_markdown_reports() {
     let folder = std::env::temp_dir().join(format!("netsplit-reports-{}", std::process::id()));
     std::fs::create_dir_all(&folder).expect("a folder");
     let (junit, markdown) = (folder.join("a.xml"), folder.join("a.md"));
-    let mut failing_design = scenario();
+    let mut failing_design = small_scenario();
     failing_design["title"] = json!("Shop | <b>");
     failing_design["objectives"] =
         json!([{ "want": "availability >= 99%" }, { "want": "p99 <= 1us" }]);
     let files = [&junit, &markdown].map(|file| file.to_str().expect("a name"));
-    let output = with_input(
+    let output = run_with_stdin(
         &["run", "-", "--junit", files[0], "--markdown", files[1]],
         failing_design.to_string().as_bytes(),
     );
-    assert_eq!(output.code, 1, "{}", output.err);
+    assert_eq!(output.exit_code, 1, "{}", output.stderr);
     let read = |file| std::fs::read_to_string(file).expect("it is written");
     let (xml, text) = (read(&junit), read(&markdown));
     assert!(
@@ -295,67 +308,68 @@ fn run_writes_junit_and_markdown_reports() {
     assert!(text.starts_with("## Shop \\| \\<b>\n"), "{text}");
     assert!(text.contains("| **failed** | p99 \\<= 1us |"), "{text}");
     std::fs::remove_dir_all(&folder).expect("it is ours");
-    let bad_path_run = with_input(
+    let bad_path_run = run_with_stdin(
         &["run", "-", "--junit", "/nowhere/a.xml"],
         failing_design.to_string().as_bytes(),
     );
-    assert_eq!(bad_path_run.code, 2, "{}", bad_path_run.out);
+    assert_eq!(bad_path_run.exit_code, 2, "{}", bad_path_run.stdout);
 }
 
 #[test]
-fn measured_latencies_become_a_distribution_of_a_scenario() {
-    let output = with_input(&["latency", "-"], b"p50=20ms p90=45ms p99=180ms");
+fn imported_latencies_are_a_valid_scenario_distribution() {
+    let output = run_with_stdin(&["latency", "-"], b"p50=20ms p90=45ms p99=180ms");
     let expected = "quantiles(0%: 10ms, 50%: 20ms, 90%: 45ms, 99%: 180ms, 100%: 315ms)\n";
-    assert_eq!((output.code, output.out.as_str()), (0, expected));
+    assert_eq!((output.exit_code, output.stdout.as_str()), (0, expected));
     assert!(
         output
-            .err
+            .stderr
             .contains("The highest percentile in the data is 99 %"),
         "{}",
-        output.err
+        output.stderr
     );
-    let work_setting = format!("nodes.app.handlers.any.0.work={}", output.out.trim());
-    let run = with_input(
+    let work_setting = format!("nodes.app.handlers.any.0.work={}", output.stdout.trim());
+    let run = run_with_stdin(
         &["run", "-", "--set", &work_setting],
-        scenario().to_string().as_bytes(),
+        small_scenario().to_string().as_bytes(),
     );
-    assert!(run.out.contains("p50"), "{}", run.err);
-    let bad_input_run = with_input(&["latency", "-"], b"hello");
-    assert_eq!(bad_input_run.code, 2);
+    assert!(run.stdout.contains("p50"), "{}", run.stderr);
+    let bad_input_run = run_with_stdin(&["latency", "-"], b"hello");
+    assert_eq!(bad_input_run.exit_code, 2);
 }
 
 #[test]
 fn why_breaks_down_the_latency_of_slow_requests() {
-    let text = scenario().to_string();
-    let why = |flags: &[&str]| with_input(&[&["why", "-"], flags].concat(), text.as_bytes());
-    let output = why(&[]);
-    assert_eq!(output.code, 0, "{}", output.err);
+    let text = small_scenario().to_string();
+    let run_why =
+        |flags: &[&str]| run_with_stdin(&[&["why", "-"], flags].concat(), text.as_bytes());
+    let output = run_why(&[]);
+    assert_eq!(output.exit_code, 0, "{}", output.stderr);
     for part in [
         "slow requests take",
         "processing at app",
         "\nSlowest request\n",
     ] {
         assert!(
-            output.out.to_lowercase().contains(&part.to_lowercase()),
+            output.stdout.to_lowercase().contains(&part.to_lowercase()),
             "{part}: {}",
-            output.out
+            output.stdout
         );
     }
-    let overview = why(&["--json"]).json();
+    let overview = run_why(&["--json"]).json();
     let request = overview["shown"][0]["request"].to_string();
-    let single_trace = why(&["--request", &request, "--json"]).json();
+    let single_trace = run_why(&["--request", &request, "--json"]).json();
     assert_eq!(
         single_trace, overview["shown"][0],
         "a request is followed the same way alone"
     );
-    let unknown_request = why(&["--request", "4000000000"]);
-    assert_eq!(unknown_request.code, 2);
+    let unknown_request = run_why(&["--request", "4000000000"]);
+    assert_eq!(unknown_request.exit_code, 2);
     assert!(
         unknown_request
-            .err
+            .stderr
             .contains("--request: expected a request number from 0 to 140, found 4000000000"),
         "{}",
-        unknown_request.err
+        unknown_request.stderr
     );
 }
 
@@ -364,17 +378,17 @@ fn a_recorded_history_gets_the_same_verdict_as_its_run() {
     let history = netsplit(&[
         "record", "quorum", "--set", "w=1", "--set", "r=1", "--as", "edn",
     ])
-    .out;
-    let check_output = with_input(&["check", "-"], history.as_bytes());
-    assert_eq!(check_output.code, 1);
-    assert!(check_output.out.contains("ot linearizable"));
+    .stdout;
+    let check_output = run_with_stdin(&["check", "-"], history.as_bytes());
+    assert_eq!(check_output.exit_code, 1);
+    assert!(check_output.stdout.contains("ot linearizable"));
     let unknown_format = netsplit(&["record", "quorum", "--as", "pdf"]);
-    assert_eq!(unknown_format.code, 2);
+    assert_eq!(unknown_format.exit_code, 2);
 }
 
 #[test]
 fn the_step_of_a_link_applies_its_settings() {
-    let run_output = |arguments: &[&str]| netsplit(&[&["run"], arguments].concat()).out;
+    let run_output = |arguments: &[&str]| netsplit(&[&["run"], arguments].concat()).stdout;
     let step_output = run_output(&["?lab=timeouts-and-deadlines&step=3"]);
     let setting = "timeouts=shorter, with a fallback";
     assert_eq!(

@@ -2,21 +2,23 @@
 
 use serde_json::json;
 
-use crate::harness::{changed, file, netsplit, scenario, with_input};
+use crate::harness::{
+    netsplit, run_with_stdin, scenario_with_value, small_scenario, write_temp_file,
+};
 
 /// The small scenario with a single replica, so that any crash causes an outage.
 fn fragile_scenario() -> String {
-    changed("/nodes/app/replicas", json!(1))
+    scenario_with_value("/nodes/app/replicas", json!(1))
 }
 
 #[test]
 fn a_failure_is_found_explained_and_saved() {
-    let path = file("found.json", b"");
+    let path = write_temp_file("found.json", b"");
     let arguments = [
         "search", "-", "--runs", "200", "--faults", "1..2", "--save", &path,
     ];
-    let output = with_input(&arguments, fragile_scenario().as_bytes());
-    assert_eq!(output.code, 1, "{}{}", output.out, output.err);
+    let output = run_with_stdin(&arguments, fragile_scenario().as_bytes());
+    assert_eq!(output.exit_code, 1, "{}{}", output.stdout, output.stderr);
     for part in [
         "Small\n",
         "Failed: availability >= 99%",
@@ -24,10 +26,10 @@ fn a_failure_is_found_explained_and_saved() {
         "  at ",
         "#s1=",
     ] {
-        assert!(output.out.contains(part), "{part}: {}", output.out);
+        assert!(output.stdout.contains(part), "{part}: {}", output.stdout);
     }
     let seed = output
-        .out
+        .stdout
         .split("on seed ")
         .nth(1)
         .unwrap()
@@ -35,17 +37,17 @@ fn a_failure_is_found_explained_and_saved() {
         .next()
         .unwrap();
     assert_eq!(
-        netsplit(&["run", &path, "--seed", seed]).code,
+        netsplit(&["run", &path, "--seed", seed]).exit_code,
         1,
         "it fails again"
     );
 }
 
 #[test]
-fn the_number_of_jobs_changes_nothing() {
+fn search_results_do_not_depend_on_the_job_count() {
     let search = |jobs| {
         let arguments = ["search", "-", "--runs", "200", "--json", "--jobs", jobs];
-        with_input(&arguments, fragile_scenario().as_bytes()).json()
+        run_with_stdin(&arguments, fragile_scenario().as_bytes()).json()
     };
     let serial_result = search("1");
     assert_eq!(serial_result["found"]["violated"], "availability >= 99%");
@@ -55,28 +57,28 @@ fn the_number_of_jobs_changes_nothing() {
 #[test]
 fn a_clean_search_bounds_the_failure_probability() {
     let arguments = ["search", "-", "--runs", "60", "--for", "conservation"];
-    let output = with_input(&arguments, scenario().to_string().as_bytes());
-    assert_eq!(output.code, 0, "{}", output.out);
+    let output = run_with_stdin(&arguments, small_scenario().to_string().as_bytes());
+    assert_eq!(output.exit_code, 0, "{}", output.stdout);
     assert!(
         output
-            .out
+            .stdout
             .contains("0 of 60 runs: below 4.9 % with 95 % confidence"),
         "{}",
-        output.out
+        output.stdout
     );
 }
 
 #[test]
 fn a_failure_by_design_was_inevitable_from_the_start() {
-    let slow_design = changed("/nodes/app/handlers/any/0/work", json!("5s"));
+    let slow_design = scenario_with_value("/nodes/app/handlers/any/0/work", json!("5s"));
     let arguments = ["inevitable", "-", "--lucks", "10"];
-    let output = with_input(&arguments, slow_design.as_bytes());
-    assert_eq!(output.code, 0, "{}", output.err);
+    let output = run_with_stdin(&arguments, slow_design.as_bytes());
+    assert_eq!(output.exit_code, 0, "{}", output.stderr);
     assert!(
-        output.out.contains("10 of 10")
-            && output.out.contains("does not depend on the seed: 100 %"),
+        output.stdout.contains("10 of 10")
+            && output.stdout.contains("does not depend on the seed: 100 %"),
         "{}",
-        output.out
+        output.stdout
     );
 }
 
@@ -97,8 +99,8 @@ fn invalid_searches_are_refused() {
     ] {
         let [command, option, value] = arguments;
         let output = netsplit(&[command, "start", option, value]);
-        assert_eq!(output.code, 2, "{}", output.out);
-        assert!(output.err.contains(message), "{}", output.err);
+        assert_eq!(output.exit_code, 2, "{}", output.stdout);
+        assert!(output.stderr.contains(message), "{}", output.stderr);
     }
 }
 
@@ -110,9 +112,9 @@ fn a_clean_search_lists_the_faults_tested() {
             flags,
         ]
         .concat();
-        with_input(&arguments, scenario().to_string().as_bytes())
+        run_with_stdin(&arguments, small_scenario().to_string().as_bytes())
     };
-    let text = search(&[]).out;
+    let text = search(&[]).stdout;
     for part in [
         "No failure was found",
         "at most one per run: app/1, app/2",
@@ -130,19 +132,19 @@ fn a_clean_search_lists_the_faults_tested() {
 
 #[test]
 fn an_undecided_objective_is_inconclusive() {
-    let design = changed("/objectives/0/want", json!("event_p99 <= 1s"));
-    let run = |arguments: &[&str]| with_input(arguments, design.as_bytes());
+    let design = scenario_with_value("/objectives/0/want", json!("event_p99 <= 1s"));
+    let run = |arguments: &[&str]| run_with_stdin(arguments, design.as_bytes());
     let output = run(&["search", "-", "--runs", "4"]);
-    assert_eq!(output.code, 3, "{}{}", output.out, output.err);
+    assert_eq!(output.exit_code, 3, "{}{}", output.stdout, output.stderr);
     assert!(
-        output.out.contains("do not count as passing: 4 of 4"),
+        output.stdout.contains("do not count as passing: 4 of 4"),
         "{}",
-        output.out
+        output.stdout
     );
     assert!(
-        !output.out.contains("No failure was found") && !output.out.contains("95 %"),
+        !output.stdout.contains("No failure was found") && !output.stdout.contains("95 %"),
         "{}",
-        output.out
+        output.stdout
     );
     let json = run(&["search", "-", "--runs", "4", "--json"]).json();
     assert_eq!(
@@ -154,55 +156,55 @@ fn an_undecided_objective_is_inconclusive() {
         "event_p99 <= 1s"
     );
     let output = run(&["inevitable", "-"]);
-    assert_eq!(output.code, 2);
+    assert_eq!(output.exit_code, 2);
     assert!(
-        output.err.contains("the run on seed 1 is inconclusive"),
+        output.stderr.contains("the run on seed 1 is inconclusive"),
         "{}",
-        output.err
+        output.stderr
     );
 }
 
 #[test]
 fn an_objective_that_fails_without_faults_fails_the_search() {
-    let impossible_slo = changed("/objectives/0/want", json!("p99 <= 1us"));
-    let output = with_input(&["search", "-", "--runs", "2"], impossible_slo.as_bytes());
-    assert_eq!(output.code, 1, "{}{}", output.out, output.err);
+    let impossible_slo = scenario_with_value("/objectives/0/want", json!("p99 <= 1us"));
+    let output = run_with_stdin(&["search", "-", "--runs", "2"], impossible_slo.as_bytes());
+    assert_eq!(output.exit_code, 1, "{}{}", output.stdout, output.stderr);
     assert!(
-        !output.out.contains("No failure was found"),
+        !output.stdout.contains("No failure was found"),
         "{}",
-        output.out
+        output.stdout
     );
 }
 
 #[test]
 fn why_explains_failed_requests_and_late_events() {
-    let failing_design = changed(
+    let failing_design = scenario_with_value(
         "/nodes/app/handlers/any/0",
         json!({ "fail": { "503": "50%" } }),
     );
-    let text = with_input(&["why", "-"], failing_design.as_bytes()).out;
+    let text = run_with_stdin(&["why", "-"], failing_design.as_bytes()).stdout;
     assert!(
         text.contains("Main cause: service unavailable at app."),
         "{text}"
     );
-    let json = with_input(&["why", "-", "--json"], failing_design.as_bytes()).json();
+    let json = run_with_stdin(&["why", "-", "--json"], failing_design.as_bytes()).json();
     assert_eq!(
         (&json["failures"]["causes"][0]["at"], &json["events"]),
         (&json!("app"), &json!(null))
     );
-    let text = netsplit(&["why", "exactly-once"]).out;
+    let text = netsplit(&["why", "exactly-once"]).stdout;
     assert!(text.contains("handler: processing at Payment"), "{text}");
 }
 
 #[test]
 fn a_fault_that_a_control_names_can_be_shrunk_away() {
-    let mut design = crate::harness::scenario();
+    let mut design = crate::harness::small_scenario();
     design["faults"] = serde_json::json!([
         { "name": "blip", "fault": "slow", "at": "1s", "lasts": "100ms", "target": "app/1", "factor": 2 }
     ]);
     design["controls"] = serde_json::json!([
         { "name": "blip", "label": "Blip", "path": "faults.blip.lasts", "from": "100ms", "to": "1s" }
     ]);
-    let output = crate::harness::with_input(&["search", "-"], design.to_string().as_bytes());
-    assert_eq!(output.code, 1, "{}{}", output.out, output.err);
+    let output = crate::harness::run_with_stdin(&["search", "-"], design.to_string().as_bytes());
+    assert_eq!(output.exit_code, 1, "{}{}", output.stdout, output.stderr);
 }

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::harness::{netsplit, scenario, with_input};
+use crate::harness::{netsplit, run_with_stdin, small_scenario};
 
 fn run_on_scenario(arguments: &[&str]) -> crate::harness::CliOutput {
-    with_input(arguments, scenario().to_string().as_bytes())
+    run_with_stdin(arguments, small_scenario().to_string().as_bytes())
 }
 
 #[test]
@@ -19,10 +19,14 @@ fn compare_separates_real_differences_from_noise() {
         "5",
         "--json",
     ]);
-    assert_eq!(output.code, 2, "there is no such control: {}", output.out);
+    assert_eq!(
+        output.exit_code, 2,
+        "there is no such control: {}",
+        output.stdout
+    );
     let change = "workload.users.rate=100/s";
     let output = run_on_scenario(&["compare", "-", "--with", change, "--seeds", "5", "--json"]);
-    assert_eq!(output.code, 0, "{}", output.err);
+    assert_eq!(output.exit_code, 0, "{}", output.stderr);
     let rows = output.json();
     let row = |name: &str| {
         let mut rows = rows.as_array().unwrap().iter();
@@ -32,7 +36,7 @@ fn compare_separates_real_differences_from_noise() {
     assert!(row("offered")["difference"]["mean"].as_f64().unwrap() > 30.0);
     assert_eq!(row("availability")["differs"], false);
     assert_eq!(
-        run_on_scenario(&["compare", "-"]).code,
+        run_on_scenario(&["compare", "-"]).exit_code,
         2,
         "there is nothing to compare with"
     );
@@ -50,13 +54,13 @@ fn a_sweep_shows_each_value() {
         "--metric",
         "p99",
     ]);
-    assert_eq!(output.code, 0, "{}", output.err);
-    let lines: Vec<_> = output.out.lines().collect();
-    assert_eq!(lines.len(), 4, "{}", output.out);
+    assert_eq!(output.exit_code, 0, "{}", output.stderr);
+    let lines: Vec<_> = output.stdout.lines().collect();
+    assert_eq!(lines.len(), 4, "{}", output.stdout);
     assert!(
         lines[0].contains("p99") && lines[3].ends_with("of 3"),
         "{}",
-        output.out
+        output.stdout
     );
 }
 
@@ -72,10 +76,10 @@ fn a_sweep_reports_the_tipping_point_of_an_slo() {
     ]);
     let tipping_point = "On average, availability >= 99% passes at 5ms but fails at 2s.";
     assert!(
-        output.out.contains(tipping_point),
+        output.stdout.contains(tipping_point),
         "{}{}",
-        output.out,
-        output.err
+        output.stdout,
+        output.stderr
     );
 }
 
@@ -94,7 +98,7 @@ fn shard_outputs_combine_into_the_full_sweep() {
             "--shard",
             shard,
         ];
-        let lines = run_on_scenario(&arguments).out;
+        let lines = run_on_scenario(&arguments).stdout;
         lines.lines().map(str::to_owned).collect::<BTreeSet<_>>()
     };
     let shards = [run("1/2"), run("2/2")];
@@ -106,7 +110,7 @@ fn shard_outputs_combine_into_the_full_sweep() {
 fn a_sweep_of_two_parameters_runs_every_combination() {
     let sweep = |flags: &str| {
         let line = format!("sweep - --seeds 2 --metric p99 {flags}");
-        run_on_scenario(&line.split(' ').collect::<Vec<_>>()).out
+        run_on_scenario(&line.split(' ').collect::<Vec<_>>()).stdout
     };
     let both_axes = "--over replicas=4,5 --over slots=1..3";
     let csv = sweep(&format!("{both_axes} --output csv"));
@@ -115,12 +119,12 @@ fn a_sweep_of_two_parameters_runs_every_combination() {
     let one_axis_csv = sweep("--set replicas=5 --over slots=1..3 --output csv");
     let one_axis_rows: Vec<_> = one_axis_csv.lines().map(|row| format!("5,{row}")).collect();
     assert_eq!(rows[7..], one_axis_rows[1..]);
-    let shard = |part: &str| {
+    let run_shard = |part: &str| {
         let lines = sweep(&format!("{both_axes} --output json --shard {part}"));
         lines.lines().map(str::to_owned).collect::<BTreeSet<_>>()
     };
-    assert_eq!(shard("1/1").len(), 12);
-    assert_eq!(&shard("1/2") | &shard("2/2"), shard("1/1"));
+    assert_eq!(run_shard("1/1").len(), 12);
+    assert_eq!(&run_shard("1/2") | &run_shard("2/2"), run_shard("1/1"));
     let text = sweep(&format!("{both_axes} --metric availability"));
     assert!(text.contains("replicas=5: On average"), "{text}");
 }
@@ -128,7 +132,7 @@ fn a_sweep_of_two_parameters_runs_every_combination() {
 #[test]
 fn the_interval_of_a_ratio_ends_at_100_percent() {
     let error_rate = "global.errors=2%";
-    let sweep = run_on_scenario(&["sweep", "-", "--over", error_rate, "--seeds", "2"]).out;
+    let sweep = run_on_scenario(&["sweep", "-", "--over", error_rate, "--seeds", "2"]).stdout;
     assert!(sweep.contains(" to 100 %)"), "{sweep}");
     let rows = run_on_scenario(&[
         "compare", "-", "--with", error_rate, "--seeds", "2", "--json",
@@ -146,13 +150,13 @@ fn invalid_sweeps_are_refused() {
         (["--over", "slots=0..3"], "slots"),
     ] {
         let output = netsplit(&[&["sweep", "start"], &arguments[..]].concat());
-        assert_eq!(output.code, 2, "{}", output.out);
-        assert!(output.err.contains(message), "{}", output.err);
+        assert_eq!(output.exit_code, 2, "{}", output.stdout);
+        assert!(output.stderr.contains(message), "{}", output.stderr);
     }
     let unknown_metric = run_on_scenario(&["sweep", "-", "--over", "slots=1", "--metric", "nope"]);
     assert!(
-        unknown_metric.code == 2 && unknown_metric.err.contains("availability"),
+        unknown_metric.exit_code == 2 && unknown_metric.stderr.contains("availability"),
         "{}",
-        unknown_metric.err
+        unknown_metric.stderr
     );
 }

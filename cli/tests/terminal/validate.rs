@@ -4,9 +4,9 @@ use crate::harness::netsplit;
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn rows_that_hold_exit_with_0() {
+fn passing_validation_exits_with_0() {
     let output = netsplit(&["validate", "--only", "m/d/1 AT 0.5"]);
-    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
+    assert_eq!(output.exit_code, 0, "{}{}", output.stdout, output.stderr);
     for part in [
         "expected  measured  tolerance",
         "\nQueues\n",
@@ -14,7 +14,7 @@ fn rows_that_hold_exit_with_0() {
         "  passed  mean time in system / service time    1.500",
         "Simulated values within tolerance of their reference: 2 of 2.",
     ] {
-        assert!(output.out.contains(part), "{part}: {}", output.out);
+        assert!(output.stdout.contains(part), "{part}: {}", output.stdout);
     }
 }
 
@@ -22,7 +22,7 @@ fn rows_that_hold_exit_with_0() {
 #[ignore = "slow: cargo xtask test"]
 fn json_output_is_an_array_of_rows() {
     let output = netsplit(&["validate", "--only", "M/D/1 at 0.5: requests", "--json"]);
-    assert_eq!(output.code, 0, "{}", output.err);
+    assert_eq!(output.exit_code, 0, "{}", output.stderr);
     let rows = output.json();
     let row = rows[0].as_object().expect("a row is an object");
     let names: Vec<_> = row.keys().map(String::as_str).collect();
@@ -50,26 +50,26 @@ fn json_output_is_an_array_of_rows() {
 fn a_filter_without_matches_is_refused() {
     let output = netsplit(&["validate", "--only", "nonsense"]);
     assert_eq!(
-        (output.code, output.out.as_str()),
+        (output.exit_code, output.stdout.as_str()),
         (2, ""),
         "{}",
-        output.err
+        output.stderr
     );
     assert!(
         output
-            .err
+            .stderr
             .starts_with("--only: no validation row has \"nonsense\"")
-            && output.err.contains("the topics are "),
+            && output.stderr.contains("the topics are "),
         "{}",
-        output.err
+        output.stderr
     );
 }
 
 #[test]
 fn a_known_miss_is_shown_and_counted() {
     let output = netsplit(&["validate", "--only", "nginx, 2 % of attempts time out"]);
-    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
+    assert_eq!(output.exit_code, 0, "{}{}", output.stdout, output.stderr);
     for part in ["MISSED  availability (known miss)", "1 of 2. Known misses"] {
-        assert!(output.out.contains(part), "{part}: {}", output.out);
+        assert!(output.stdout.contains(part), "{part}: {}", output.stdout);
     }
 }

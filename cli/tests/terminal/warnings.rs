@@ -5,27 +5,29 @@ use std::fs;
 use serde_json::json;
 
 use crate::doc_pages::pages;
-use crate::harness::{CliOutput, changed, file, netsplit, scenario, with_input};
+use crate::harness::{
+    CliOutput, netsplit, run_with_stdin, scenario_with_value, small_scenario, write_temp_file,
+};
 
 const SAMPLE_WARNING: &str = "The sample is too small to confirm this SLO.";
 
 /// Runs a command on the small scenario, whose 100 requests cannot confirm 99 %.
 fn run_small_sample(arguments: &[&str]) -> CliOutput {
-    with_input(arguments, scenario().to_string().as_bytes())
+    run_with_stdin(arguments, small_scenario().to_string().as_bytes())
 }
 
 #[test]
 fn a_warning_follows_its_slo_and_does_not_change_the_exit_code() {
-    let [junit, markdown] = ["warning.xml", "warning.md"].map(|name| file(name, b""));
+    let [junit, markdown] = ["warning.xml", "warning.md"].map(|name| write_temp_file(name, b""));
     let text = run_small_sample(&["run", "-", "--junit", &junit, "--markdown", &markdown]);
-    assert_eq!(text.code, 0, "{}", text.err);
-    let mut lines = text.out.lines();
+    assert_eq!(text.exit_code, 0, "{}", text.stderr);
+    let mut lines = text.stdout.lines();
     lines.find(|line| line.contains("passed  availability >= 99%"));
     let next_line = lines.next().expect("a line follows").trim_start();
     assert!(
         next_line.starts_with(&format!("warning: {SAMPLE_WARNING}")),
         "{}",
-        text.out
+        text.stdout
     );
 
     let slo = &run_small_sample(&["run", "-", "--json"]).json()["objectives"][0];
@@ -65,9 +67,9 @@ fn claims_pool_their_seeds() {
 
 #[test]
 fn report_gives_the_cost_of_each_finding() {
-    let scenario = changed("/duration", json!("10s"));
+    let scenario = scenario_with_value("/duration", json!("10s"));
     let report = |flags: &[&str]| {
-        with_input(
+        run_with_stdin(
             &[&["report", "-", "--fixes", "0"], flags].concat(),
             scenario.as_bytes(),
         )
@@ -79,9 +81,9 @@ fn report_gives_the_cost_of_each_finding() {
         assert_eq!(finding["incident"]["slo"], "availability >= 99%");
     }
     // One of two replicas is down for a third of the 9 s that are measured.
-    let cost = findings[0]["incident"]["outage_seconds"].as_f64().unwrap();
-    assert!((1.2..1.8).contains(&cost), "{cost}");
-    let text = report(&[]).out;
+    let outage_seconds = findings[0]["incident"]["outage_seconds"].as_f64().unwrap();
+    assert!((1.2..1.8).contains(&outage_seconds), "{outage_seconds}");
+    let text = report(&[]).stdout;
     assert!(text.contains("such incidents a year"), "{text}");
 }
 
@@ -90,12 +92,12 @@ fn report_gives_the_cost_of_each_finding() {
 fn the_scenarios_of_the_manual_get_no_warning() {
     for page in pages() {
         for (_, text) in page.blocks.iter().filter(|block| block.0 == "json") {
-            let output = with_input(&["run", "-"], text.as_bytes());
+            let output = run_with_stdin(&["run", "-"], text.as_bytes());
             assert!(
-                !output.out.contains("warning:"),
+                !output.stdout.contains("warning:"),
                 "{}: {}",
                 page.path,
-                output.out
+                output.stdout
             );
         }
     }
@@ -110,16 +112,16 @@ fn the_full_size_design_gives_the_documented_counts() {
     let design = blocks
         .find(|block| block.1.contains("rate: 50000/s"))
         .unwrap();
-    let path = file("full-size.yaml", design.1.as_bytes());
+    let path = write_temp_file("full-size.yaml", design.1.as_bytes());
     let mut arguments = vec!["run", &path, "--sample", "1000"];
     let is_full = std::env::var_os("NETSPLIT_FULL").is_some();
     if !is_full {
         arguments.extend(["--set", "global.load=0.01"]);
     }
     let output = netsplit(&arguments);
-    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
-    assert_eq!(output.err.contains("Still simulating"), is_full);
+    assert_eq!(output.exit_code, 0, "{}{}", output.stdout, output.stderr);
+    assert_eq!(output.stderr.contains("Still simulating"), is_full);
     for line in blocks.next().unwrap().1.lines().filter(|_| is_full) {
-        assert!(output.out.contains(line), "{line}\n{}", output.out);
+        assert!(output.stdout.contains(line), "{line}\n{}", output.stdout);
     }
 }

@@ -1,6 +1,6 @@
 //! `check` with a Jepsen workload or a weaker consistency model.
 
-use crate::harness::with_input;
+use crate::harness::run_with_stdin;
 
 const WRITE_SKEW: &str = r#"
 {"process": 0, "type": "invoke", "f": "txn", "value": [["r", "x", null], ["append", "y", 1]]}
@@ -22,31 +22,31 @@ fn transactions_are_checked_at_the_requested_isolation_level() {
             "--consistency",
             level,
         ];
-        with_input(&arguments, WRITE_SKEW.as_bytes())
+        run_with_stdin(&arguments, WRITE_SKEW.as_bytes())
     };
     let output = check("serializable");
-    assert_eq!(output.code, 1, "{}", output.err);
+    assert_eq!(output.exit_code, 1, "{}", output.stderr);
     assert!(
         output
-            .out
+            .stdout
             .contains("Write skew (G2-item): The transaction on line 2 read key"),
         "{}",
-        output.out
+        output.stdout
     );
-    assert_eq!(check("snapshot-isolation").code, 0);
-    assert_eq!(check("strong").code, 2);
+    assert_eq!(check("snapshot-isolation").exit_code, 0);
+    assert_eq!(check("strong").exit_code, 2);
 }
 
 #[test]
 fn a_history_of_another_workload_is_refused_with_its_line() {
-    let output = with_input(&["check", "-", "--model", "bank"], WRITE_SKEW.as_bytes());
-    assert_eq!(output.code, 2, "{}", output.out);
+    let output = run_with_stdin(&["check", "-", "--model", "bank"], WRITE_SKEW.as_bytes());
+    assert_eq!(output.exit_code, 2, "{}", output.stdout);
     assert!(
         output
-            .err
+            .stderr
             .contains("line 2: expected read or transfer, found operation txn"),
         "{}",
-        output.err
+        output.stderr
     );
 }
 
@@ -65,42 +65,42 @@ const CAUSAL_VIOLATION: &str = r#"
 fn weaker_consistency_models_can_be_selected() {
     let check = |model: &str| {
         let arguments = ["check", "-", "--consistency", model];
-        with_input(&arguments, CAUSAL_VIOLATION.as_bytes())
+        run_with_stdin(&arguments, CAUSAL_VIOLATION.as_bytes())
     };
     let causal = check("causal");
-    assert_eq!(causal.code, 1, "{}", causal.err);
+    assert_eq!(causal.exit_code, 1, "{}", causal.stderr);
     for part in [
         "--consistency causal",
         "but client 1 read value 2 from \"y\" (line 6), then read value nil from \"x\" (line 8).",
         "write of 1 (key \"x\")",
         "<- violation",
     ] {
-        assert!(causal.out.contains(part), "{part}: {}", causal.out);
+        assert!(causal.stdout.contains(part), "{part}: {}", causal.stdout);
     }
-    assert_eq!(check("monotonic-writes").code, 1);
-    assert_eq!(check("monotonic-reads").code, 0);
+    assert_eq!(check("monotonic-writes").exit_code, 1);
+    assert_eq!(check("monotonic-reads").exit_code, 0);
     let wrong_model = check("serializable");
-    assert_eq!(wrong_model.code, 2);
+    assert_eq!(wrong_model.exit_code, 2);
     assert!(
         wrong_model
-            .err
+            .stderr
             .contains("expected a consistency model that applies to the key-value operations"),
         "{}",
-        wrong_model.err
+        wrong_model.stderr
     );
 }
 
 #[test]
 fn json_names_the_level_and_the_anomalies() {
     let level = "strong-session-snapshot-isolation";
-    let passing_check = with_input(
+    let passing_check = run_with_stdin(
         &["check", "-", "--json", "--consistency", level],
         WRITE_SKEW.as_bytes(),
     );
-    assert_eq!(passing_check.code, 0, "{}", passing_check.err);
+    assert_eq!(passing_check.exit_code, 0, "{}", passing_check.stderr);
     assert_eq!(passing_check.json()["consistency"], level);
     let arguments = ["check", "-", "--json", "--consistency", "repeatable-read"];
-    let failing_check = with_input(&arguments, WRITE_SKEW.as_bytes()).json();
+    let failing_check = run_with_stdin(&arguments, WRITE_SKEW.as_bytes()).json();
     assert_eq!(failing_check["holds"], false);
     assert_eq!(
         failing_check["says"],
@@ -119,19 +119,19 @@ const FRACTURED_READ: &str = "
 fn an_exhausted_search_budget_exits_with_3() {
     let check = |steps| {
         let arguments = ["check", "-", "--model", "rw-register", "--max-steps", steps];
-        with_input(&arguments, FRACTURED_READ.as_bytes())
+        run_with_stdin(&arguments, FRACTURED_READ.as_bytes())
     };
     let output = check("1");
-    assert_eq!(output.code, 3, "{}", output.err);
-    assert!(output.out.contains("inconclusive"), "{}", output.out);
-    assert_eq!(check("10000").code, 1);
+    assert_eq!(output.exit_code, 3, "{}", output.stderr);
+    assert!(output.stdout.contains("inconclusive"), "{}", output.stdout);
+    assert_eq!(check("10000").exit_code, 1);
 }
 
 #[test]
 fn an_option_that_does_not_apply_is_refused() {
-    let output = with_input(&["check", "-", "--initial", "0"], WRITE_SKEW.as_bytes());
-    assert_eq!(output.code, 2, "{}", output.out);
+    let output = run_with_stdin(&["check", "-", "--initial", "0"], WRITE_SKEW.as_bytes());
+    assert_eq!(output.exit_code, 2, "{}", output.stdout);
     let message =
         "expected nil or [] (the initial state is empty) for model list-append, found --initial 0";
-    assert!(output.err.contains(message), "{}", output.err);
+    assert!(output.stderr.contains(message), "{}", output.stderr);
 }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use netsplit_core::internal::{Caveat, Caveats, pooled_warnings};
 use serde::Serialize;
 
-use crate::output::one_line;
+use crate::output::sanitize_line;
 
 #[derive(Serialize, Default)]
 pub(super) struct ClaimCaveats {
@@ -17,7 +17,7 @@ pub(super) struct ClaimCaveats {
 
 impl ClaimCaveats {
     /// Collects the warnings for a passed SLO, pooled over the runs of all seeds.
-    pub(super) fn of_pass(slo: &str, runs: &[&Caveats]) -> Self {
+    pub(super) fn for_passed_slo(slo: &str, runs: &[&Caveats]) -> Self {
         let mut caveats = Self::default();
         for mut warning in pooled_warnings(runs) {
             warning.slo = Some(slo.to_owned());
@@ -31,7 +31,7 @@ impl ClaimCaveats {
         self.caveats.push(notice);
     }
 
-    pub(super) fn lines(&self) -> String {
+    pub(super) fn format_lines(&self) -> String {
         let mut text = String::new();
         for caveat in &self.caveats {
             let label = if caveat.slo.is_some() {
@@ -39,7 +39,11 @@ impl ClaimCaveats {
             } else {
                 "notice"
             };
-            let _ = writeln!(text, "      {label}: {}", one_line(&caveat.to_string()));
+            let _ = writeln!(
+                text,
+                "      {label}: {}",
+                sanitize_line(&caveat.to_string())
+            );
         }
         text
     }

@@ -42,8 +42,11 @@ struct ExpectationReport<'a> {
 ///
 /// # Errors
 /// The errors of all blocks, before any of them runs.
-pub(super) fn check(claims: &Claims) -> Result<bool, Issues> {
-    let markdown::Document { blocks, unchecked } = &markdown::load(&claims.sources)?;
+pub(super) fn check_documents(claims: &Claims) -> Result<bool, Issues> {
+    let markdown::LoadedDocuments {
+        blocks,
+        unchecked_locations: unchecked,
+    } = &markdown::load_blocks(&claims.sources)?;
     let seeds = claims.seeds.unwrap_or(DEFAULT_SEEDS);
     let cases = blocks.iter().flat_map(|block| {
         block
@@ -58,7 +61,7 @@ pub(super) fn check(claims: &Claims) -> Result<bool, Issues> {
         run_limits(),
     );
     let run_checks =
-        |&(file, block, case)| progress.step(|| check_case(file, block, case, seeds, limits));
+        |&(file, block, case)| progress.run_step(|| check_case(file, block, case, seeds, limits));
     let mut results: Vec<_> = cases.par_iter().flat_map_iter(run_checks).collect();
     drop(progress);
     results.extend(
@@ -70,7 +73,7 @@ pub(super) fn check(claims: &Claims) -> Result<bool, Issues> {
     if claims.json {
         output::print_json(&results)?;
     } else {
-        let lines: String = results.iter().map(line).collect();
+        let lines: String = results.iter().map(format_expectation).collect();
         let (checks, blocks) = (
             counted(results.len(), "check"),
             counted(blocks.len(), "block"),
@@ -126,7 +129,7 @@ fn check_case<'a>(
         };
         runs.par_extend((1..seeds).into_par_iter().map(run_seed));
     }
-    let combine = |line, results: Vec<&ObjectiveResult>, caveats: Vec<&Caveats>| {
+    let combine_seeds = |line, results: Vec<&ObjectiveResult>, caveats: Vec<&Caveats>| {
         let index_of = |holds| results.iter().position(|result| result.holds == holds);
         let worst_index = index_of(Holds::No)
             .or(index_of(Holds::Undecided))
@@ -147,22 +150,23 @@ fn check_case<'a>(
             seed: block.link.seed.wrapping_add(worst_index as u32),
             found: results[worst_index].says.clone(),
             caveats: match results[worst_index].holds {
-                Holds::Yes => ClaimCaveats::of_pass(&results[worst_index].want, &caveats),
+                Holds::Yes => ClaimCaveats::for_passed_slo(&results[worst_index].want, &caveats),
                 Holds::No | Holds::Undecided => ClaimCaveats::default(),
             },
         }
     };
-    let completed = check_completion(
+    let completion_check = check_completion(
         &first_summary,
         block.link.shown("chart").filter(|_| case.step.is_none()),
     );
-    let lists_completion = case.expectations.is_empty() || completed.holds != Holds::Yes;
-    let completed = lists_completion.then(|| combine(case.line, vec![&completed], Vec::new()));
+    let lists_completion = case.expectations.is_empty() || completion_check.holds != Holds::Yes;
+    let completed =
+        lists_completion.then(|| combine_seeds(case.line, vec![&completion_check], Vec::new()));
     let expectations = case.expectations.iter().enumerate();
     let reports = expectations.map(|(index, expectation)| {
         let seed_results = runs.iter().map(|run| (&run.0[index], &run.1[index]));
         let (results, caveats) = seed_results.unzip();
-        combine(expectation.line, results, caveats)
+        combine_seeds(expectation.line, results, caveats)
     });
     let mut checks: Vec<_> = completed.into_iter().chain(reports).collect();
     for notice in notices {
@@ -180,11 +184,15 @@ fn check_completion(summary: &Summary, chart: Option<&str>) -> ObjectiveResult {
         (None, Some(id)) => (Holds::No, unknown("chart", id, chart_ids())),
         (None, None) => (Holds::Yes, String::new()),
     };
-    let want = "runs without errors".to_owned();
-    ObjectiveResult { want, holds, says }
+    let expectation = "runs without errors".to_owned();
+    ObjectiveResult {
+        want: expectation,
+        holds,
+        says,
+    }
 }
 
-fn line(report: &ExpectationReport<'_>) -> String {
+fn format_expectation(report: &ExpectationReport<'_>) -> String {
     let ExpectationReport {
         file,
         line,
@@ -197,7 +205,7 @@ fn line(report: &ExpectationReport<'_>) -> String {
     let step = report
         .step
         .map_or_else(String::new, |step| format!("step {step}: "));
-    let design = report
+    let design_prefix = report
         .design
         .map_or_else(String::new, |name| format!("{name}: "));
     let (outcome, seeds) = (outcome_word(report.outcome), counted(report.seeds, "seed"));
@@ -208,8 +216,8 @@ fn line(report: &ExpectationReport<'_>) -> String {
     } else {
         format!(" (true on {passed} of {seeds}). Seed {seed}: {found}")
     };
-    output::one_line(&format!(
-        "{file}:{line}: {outcome}: {step}{design}{says}{detail}"
+    output::sanitize_line(&format!(
+        "{file}:{line}: {outcome}: {step}{design_prefix}{says}{detail}"
     )) + "\n"
-        + &report.caveats.lines()
+        + &report.caveats.format_lines()
 }

@@ -17,7 +17,7 @@ use netsplit_picture::theme::Theme;
 use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
-use super::study::note_notices;
+use super::study::print_notices;
 use crate::arguments::Optimize;
 use crate::files;
 use crate::output;
@@ -32,7 +32,7 @@ const SVG_SIZE: (f64, f64) = (720.0, 360.0);
 /// # Errors
 /// If the scenario, the search space or an option is invalid.
 pub(super) fn optimize(arguments: &Optimize) -> Result<Holds, Issues> {
-    files::check(
+    files::check_outputs(
         &arguments.selection.source,
         &[("--svg", arguments.svg.as_deref())],
     )?;
@@ -45,18 +45,18 @@ pub(super) fn optimize(arguments: &Optimize) -> Result<Holds, Issues> {
     let best = outcome.winner.as_ref().or(outcome.closest.as_ref());
     if let Some(best) = best {
         let design = Design::with(&link.document, &best.settings)?;
-        note_notices(iter::once((String::new(), &design)));
+        print_notices(iter::once((String::new(), &design)));
     }
-    let command = best.and_then(|design| arguments.run_command(&design.settings));
+    let command = best.and_then(|design| arguments.shell_command(&design.settings));
     if arguments.json {
-        let address = best.map(|design| address(link, design)).transpose()?;
+        let best_link = best.map(|design| design_link(link, design)).transpose()?;
         output::print_json(&outcome_json(
             &outcome,
             command.as_deref(),
-            address.as_deref(),
+            best_link.as_deref(),
         ))?;
     } else {
-        output::print(&text::report(&outcome, command.as_deref()))?;
+        output::print(&text::format_report(&outcome, command.as_deref()))?;
     }
     if let Some(file) = &arguments.svg {
         let scene = frontier(&outcome, SVG_SIZE.0, SVG_SIZE.1);
@@ -76,7 +76,7 @@ fn search(mut optimizer: Optimizer, progress: &Progress) -> Outcome {
             _ => "optimizing",
         });
         let round = iter::from_fn(|| optimizer.next_trial()).par_bridge();
-        let results = round.map(|(number, trial)| (number, progress.step(|| trial.evaluate())));
+        let results = round.map(|(number, trial)| (number, progress.run_step(|| trial.evaluate())));
         let results: Vec<_> = results.collect();
         for (number, result) in results {
             optimizer.record(number, result);
@@ -86,7 +86,7 @@ fn search(mut optimizer: Optimizer, progress: &Progress) -> Outcome {
 }
 
 /// The relative link to a design.
-fn address(mut link: Link, design: &DesignResult) -> Result<String, Issues> {
+fn design_link(mut link: Link, design: &DesignResult) -> Result<String, Issues> {
     scenario::change(&mut link.document, &design.settings)?;
     Ok(link.address())
 }

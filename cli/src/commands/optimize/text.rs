@@ -5,7 +5,7 @@ use netsplit_core::summary::Holds;
 use netsplit_core::unit::Unit;
 
 use super::chart;
-use crate::output::{RAISE_LIMITS, one_line};
+use crate::output::{RAISE_LIMITS_ADVICE, sanitize_line};
 use crate::report::counted;
 use crate::table::Table;
 
@@ -13,8 +13,8 @@ use crate::table::Table;
 const MAX_LISTED_DESIGNS: usize = 5;
 
 /// Formats the report. `command` is the shell command that runs the winner, or else the design that came closest to passing.
-pub(super) fn report(outcome: &Outcome, command: Option<&str>) -> String {
-    let mut lines = conclusion(outcome);
+pub(super) fn format_report(outcome: &Outcome, command: Option<&str>) -> String {
+    let mut lines = conclusion_lines(outcome);
     lines.extend(command.map(|command| format!("  Run it: {command}")));
     if !outcome.assumptions.is_empty() {
         lines.extend([String::new(), "Assumptions".to_owned()]);
@@ -22,12 +22,12 @@ pub(super) fn report(outcome: &Outcome, command: Option<&str>) -> String {
     }
     lines.extend(inconclusive_lines(outcome));
     lines.extend(invalid_lines(outcome));
-    let lines: Vec<_> = lines.iter().map(|line| one_line(line)).collect();
+    let lines: Vec<_> = lines.iter().map(|line| sanitize_line(line)).collect();
     let runs = outcome.runs;
     format!(
         "{}\n\n{}\nEvaluated {} in {}; {} of those runs used fresh seeds. An exhaustive search would take {}.\n",
         lines.join("\n"),
-        frontier(outcome),
+        format_frontier(outcome),
         counted(outcome.designs.len(), "design"),
         counted(runs.total as usize, "run"),
         runs.confirmation,
@@ -36,24 +36,27 @@ pub(super) fn report(outcome: &Outcome, command: Option<&str>) -> String {
 }
 
 /// Describes the winner and its confirmation runs, or else the design that came closest to passing.
-fn conclusion(outcome: &Outcome) -> Vec<String> {
+fn conclusion_lines(outcome: &Outcome) -> Vec<String> {
     let (Some(winner), Some(confirmation)) = (&outcome.winner, &outcome.confirmation) else {
         let headline = match outcome.holds {
             Holds::No => "No design meets the SLOs.",
             Holds::Yes | Holds::Undecided => "Inconclusive: no design is known to meet the SLOs.",
         };
-        let closest = outcome.closest.iter().flat_map(|design| {
+        let closest_design_lines = outcome.closest.iter().flat_map(|design| {
             [
                 format!("Closest design: {}", design.label()),
-                measurements(outcome, design),
+                cost_and_latency_text(outcome, design),
                 format!("  {}", rejection_text(design)),
             ]
         });
-        return [headline.to_owned()].into_iter().chain(closest).collect();
+        return [headline.to_owned()]
+            .into_iter()
+            .chain(closest_design_lines)
+            .collect();
     };
     let mut lines = vec![
         format!("Cheapest confirmed design: {}", winner.label()),
-        measurements(outcome, winner),
+        cost_and_latency_text(outcome, winner),
         format!("  {}", confirmation.says()),
     ];
     if outcome.has_equal_costs() {
@@ -75,7 +78,7 @@ fn conclusion(outcome: &Outcome) -> Vec<String> {
     lines
 }
 
-fn measurements(outcome: &Outcome, design: &DesignResult) -> String {
+fn cost_and_latency_text(outcome: &Outcome, design: &DesignResult) -> String {
     let (cost, latency) = (&outcome.cost_metric, &outcome.latency_metric);
     format!(
         "  {} {}, {} {}",
@@ -88,9 +91,9 @@ fn measurements(outcome: &Outcome, design: &DesignResult) -> String {
 
 /// States how many runs of a rejected design passed, and the reason for rejecting it.
 fn rejection_text(design: &DesignResult) -> String {
-    let runs = counted(design.runs as usize, "run");
+    let runs_text = counted(design.runs as usize, "run");
     let reason = design.reason.as_deref().unwrap_or_default();
-    format!("{} of {runs} passed: {reason}.", design.passed)
+    format!("{} of {runs_text} passed: {reason}.", design.passed)
 }
 
 fn format_value(unit: Unit, value: Option<f64>) -> String {
@@ -101,12 +104,15 @@ fn inconclusive_lines(outcome: &Outcome) -> Vec<String> {
     if outcome.inconclusive.is_empty() {
         return Vec::new();
     }
-    let count = counted(outcome.inconclusive.len(), "inconclusive design");
-    let mut lines = vec![String::new(), format!("{count} might be the cheapest:")];
+    let count_text = counted(outcome.inconclusive.len(), "inconclusive design");
+    let mut lines = vec![
+        String::new(),
+        format!("{count_text} might be the cheapest:"),
+    ];
     let designs = outcome.inconclusive.iter().take(MAX_LISTED_DESIGNS);
     lines.extend(designs.map(|design| format!("  {}: {}", design.label(), rejection_text(design))));
     lines.push(format!(
-        "Use `netsplit run` to see why a design is inconclusive. If a run was truncated: {RAISE_LIMITS}"
+        "Use `netsplit run` to see why a design is inconclusive. If a run was truncated: {RAISE_LIMITS_ADVICE}"
     ));
     lines
 }
@@ -119,10 +125,10 @@ fn invalid_lines(outcome: &Outcome) -> Vec<String> {
     let Some(example) = invalid.first() else {
         return Vec::new();
     };
-    let count = counted(invalid.len(), "invalid combination");
+    let count_text = counted(invalid.len(), "invalid combination");
     let mut lines = vec![
         String::new(),
-        format!("Skipped {count}, such as {}:", example.label()),
+        format!("Skipped {count_text}, such as {}:", example.label()),
     ];
     let problems = example.reason.iter().flat_map(|reason| reason.lines());
     lines.extend(problems.map(|problem| format!("  {problem}")));
@@ -130,7 +136,7 @@ fn invalid_lines(outcome: &Outcome) -> Vec<String> {
 }
 
 /// The frontier and the winner, as a chart and a table.
-fn frontier(outcome: &Outcome) -> String {
+fn format_frontier(outcome: &Outcome) -> String {
     let (cost, latency) = (&outcome.cost_metric, &outcome.latency_metric);
     let Some(first_design) = outcome.frontier.first() else {
         return format!(
@@ -143,7 +149,7 @@ fn frontier(outcome: &Outcome) -> String {
     let mut table = Table::new(0..axis_count + 3);
     let names = first_design.settings.iter().map(|(name, _)| name.as_str());
     let heading = names.chain([cost.0.as_str(), latency.0.as_str(), "passed", "status"]);
-    table.row(&heading.collect::<Vec<_>>());
+    table.add_row(&heading.collect::<Vec<_>>());
     for design in &designs {
         let result_cells = [
             format_value(cost.1, design.cost),
@@ -152,7 +158,7 @@ fn frontier(outcome: &Outcome) -> String {
         ];
         let values = design.settings.iter().map(|(_, value)| value);
         let cells = values.chain(&result_cells).map(String::as_str);
-        table.row(&cells.chain([design.status.word()]).collect::<Vec<_>>());
+        table.add_row(&cells.chain([design.status.word()]).collect::<Vec<_>>());
     }
     format!(
         "Frontier of {} against {}\n{}{}",

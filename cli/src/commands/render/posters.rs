@@ -24,7 +24,7 @@ pub(super) fn is_document(name: &str) -> bool {
 ///
 /// # Errors
 /// The errors of the arguments and of all blocks, or if a file cannot be written.
-pub(super) fn write(args: &Render) -> Result<Holds, Issues> {
+pub(super) fn write_posters(args: &Render) -> Result<Holds, Issues> {
     let documents = [
         std::slice::from_ref(&args.selection.source),
         &args.documents,
@@ -33,7 +33,7 @@ pub(super) fn write(args: &Render) -> Result<Holds, Issues> {
     let folder = runtime_folder(args, &documents)
         .map_err(Issue::whole)?
         .join("posters");
-    let blocks = markdown::load(&documents)?.blocks;
+    let blocks = markdown::load_blocks(&documents)?.blocks;
     fs::create_dir_all(&folder).map_err(|cause| {
         Issue::whole(format!(
             "--output: cannot create {}: {cause}",
@@ -42,12 +42,12 @@ pub(super) fn write(args: &Render) -> Result<Holds, Issues> {
     })?;
     let progress = Progress::bar("posters", blocks.len(), "blocks");
     let limits = run_limits();
-    let draw = |block: &LoadedBlock| {
+    let draw_poster = |block: &LoadedBlock| {
         let mut block = block.resolved.clone();
         block.link.document = block.link.document.with_limits(limits);
-        progress.step(|| Ok(Poster::of(&block)?.files()?))
+        progress.run_step(|| Ok(Poster::of(&block)?.files()?))
     };
-    let posters: Vec<Result<_, Issues>> = blocks.par_iter().map(draw).collect();
+    let posters: Vec<Result<_, Issues>> = blocks.par_iter().map(draw_poster).collect();
     drop(progress);
     let index_path = folder.join("index.json");
     let existing_names = fs::read(&index_path)
@@ -69,7 +69,7 @@ pub(super) fn write(args: &Render) -> Result<Holds, Issues> {
             }
             Err(issues) => {
                 let line = block.resolved.cases.first().map_or(1, |case| case.line);
-                output::note(&format!(
+                output::print_note(&format!(
                     "{}:{line}: this block has no poster: {issues}",
                     block.file
                 ));
@@ -77,7 +77,7 @@ pub(super) fn write(args: &Render) -> Result<Holds, Issues> {
         }
     }
     files::write(&index_path, &serde_json::json!(names).to_string())?;
-    output::note(&format!(
+    output::print_note(&format!(
         "Wrote {} to {}.",
         counted(written_count, "poster"),
         folder.display()
@@ -95,7 +95,7 @@ fn runtime_folder<'a>(args: &'a Render, documents: &[String]) -> Result<&'a Path
             "expected one scenario or only Markdown files, found {name} among several arguments"
         ));
     }
-    if let Some(flag) = args.picture_flag() {
+    if let Some(flag) = args.single_picture_flag() {
         return Err(format!(
             "{flag}: expected a scenario, found a Markdown file. A poster takes its settings from its block"
         ));

@@ -6,20 +6,22 @@
 
 use serde_json::{Deserializer, Value, json};
 
-use crate::harness::command;
+use crate::harness::netsplit_command;
 
 const RELEASED_FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/terminal/run/released");
 
 /// Runs a command line and parses its output, which is one JSON value or JSON Lines.
-fn output(line: &str) -> Vec<Value> {
+fn run_and_parse_json(line: &str) -> Vec<Value> {
     let words = shlex::split(line).expect("the quotes match");
     let arguments: Vec<_> = words[1..].iter().map(String::as_str).collect();
-    let output = command(&arguments).current_dir(RELEASED_FOLDER).output();
+    let output = netsplit_command(&arguments)
+        .current_dir(RELEASED_FOLDER)
+        .output();
     let output = output.expect("the binary starts");
-    let errors = String::from_utf8_lossy(&output.stderr);
+    let stderr = String::from_utf8_lossy(&output.stderr);
     assert!(
         matches!(output.status.code(), Some(0 | 1)),
-        "{line}: {errors}"
+        "{line}: {stderr}"
     );
     let values = Deserializer::from_slice(&output.stdout).into_iter();
     let values: Result<_, _> = values.collect();
@@ -27,7 +29,7 @@ fn output(line: &str) -> Vec<Value> {
 }
 
 /// The objects at a path such as `$.routes[].outcomes`.
-fn objects<'a>(output: &'a [Value], path: &str) -> Vec<&'a Value> {
+fn objects_at_path<'a>(output: &'a [Value], path: &str) -> Vec<&'a Value> {
     let mut matches: Vec<_> = output.iter().collect();
     for step in path.replace("[]", ".[]").split('.').skip(1) {
         let values = matches.into_iter();
@@ -60,7 +62,7 @@ fn has_type(value: &Value, kind: &str) -> bool {
 /// Returns the fields listed in `line` that are missing from the output or have changed type.
 fn broken_fields(output: &[Value], line: &str) -> Vec<String> {
     let (path, fields) = line.split_once(' ').expect("a path, then fields");
-    let objects = objects(output, path);
+    let objects = objects_at_path(output, path);
     let is_unchanged = |field: &str| {
         let (name, kind) = field.split_once(':').unwrap_or((field, ""));
         let key = name.trim_end_matches('?');
@@ -86,7 +88,7 @@ fn assert_fields_are_kept(field_list: &str) {
     assert!(!paragraphs.is_empty());
     for paragraph in paragraphs {
         let (command, lines) = paragraph.split_once('\n').expect("a command, then fields");
-        let output = output(command);
+        let output = run_and_parse_json(command);
         let fields = lines.lines().flat_map(|line| broken_fields(&output, line));
         failures.extend(fields.map(|field| format!("{command}: {field}")));
     }
@@ -119,8 +121,8 @@ fn a_missing_or_changed_field_is_found() {
 
 #[test]
 fn a_peer_route_counts_each_message_as_an_attempt() {
-    let output = output("netsplit run stores.json --json");
-    let routes = objects(&output, "$.routes[]");
+    let output = run_and_parse_json("netsplit run stores.json --json");
+    let routes = objects_at_path(&output, "$.routes[]");
     let peer_route = routes.iter().find(|route| route["route"] == "db->db");
     let peer_route = peer_route.expect("replicas exchange messages");
     assert!(peer_route["messages"].as_u64() > Some(0));
@@ -131,8 +133,8 @@ fn a_peer_route_counts_each_message_as_an_attempt() {
 
 #[test]
 fn leader_metrics_are_null_only_without_a_leader() {
-    let without_leader = output("netsplit run service.json --json");
-    let with_leader = output("netsplit run raft-partition --json");
+    let without_leader = run_and_parse_json("netsplit run service.json --json");
+    let with_leader = run_and_parse_json("netsplit run raft-partition --json");
     for id in ["first_leader", "leaderless", "terms"] {
         assert_eq!(
             without_leader[0]["summary"].get(id),

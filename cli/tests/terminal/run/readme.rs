@@ -7,7 +7,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::doc_pages::{FORMAT_REFERENCE, Page, is_scenario, pages};
-use crate::harness::{command, netsplit};
+use crate::harness::{netsplit, netsplit_command};
 
 /// The only page whose sample output and CI workflow are also checked.
 const TUTORIAL: &str = "docs/tutorial.md";
@@ -25,7 +25,7 @@ const SPEEDUP_OPTIONS: [(&str, &str, &str); 8] = [
 ];
 
 /// Creates a fresh folder for a page, with sample files in place of the reader's own data.
-fn folder(page: &Page) -> PathBuf {
+fn create_page_folder(page: &Page) -> PathBuf {
     let name = format!("examples-{}", page.path.replace('/', "-"));
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     if folder.exists() {
@@ -53,7 +53,7 @@ fn run(folder: &Path, line: &str) -> (i32, String) {
         [arguments @ .., ">", file] => (arguments, Some(file)),
         arguments => (arguments, None),
     };
-    let mut process = command(arguments);
+    let mut process = netsplit_command(arguments);
     for (name, option, value) in SPEEDUP_OPTIONS {
         if name == arguments[0] && !arguments.contains(&option) {
             process.args([option, value]);
@@ -61,9 +61,9 @@ fn run(folder: &Path, line: &str) -> (i32, String) {
     }
     let output = process.current_dir(folder).output();
     let output = output.expect("the binary starts");
-    let errors = String::from_utf8_lossy(&output.stderr);
+    let stderr = String::from_utf8_lossy(&output.stderr);
     let location = folder.display();
-    assert!(!output.stdout.is_empty(), "{location}: {line}: {errors}");
+    assert!(!output.stdout.is_empty(), "{location}: {line}: {stderr}");
     if let Some(file) = file {
         fs::write(folder.join(file), &output.stdout).expect("the folder is writable");
     }
@@ -81,12 +81,17 @@ fn run_line(folder: &Path, line: &str) -> String {
     let Some(arguments) = line.strip_prefix("netsplit ") else {
         panic!("no test runs `{line}`");
     };
-    let expected: i32 = match line.split_once("# exits with ") {
+    let expected_code: i32 = match line.split_once("# exits with ") {
         Some((_, code)) => code.trim().parse().expect("the exit code is a number"),
         None => 0,
     };
     let (code, output) = run(folder, arguments);
-    assert_eq!(code, expected, "{}: {line}\n{output}", folder.display());
+    assert_eq!(
+        code,
+        expected_code,
+        "{}: {line}\n{output}",
+        folder.display()
+    );
     output
 }
 
@@ -97,7 +102,7 @@ fn collapse_spaces(text: &str) -> String {
 
 /// Runs the blocks of a page in order, and returns the number of commands that printed a result.
 fn run_page(page: &Page) -> usize {
-    let folder = folder(page);
+    let folder = create_page_folder(page);
     let path = page.path.as_str();
     let mut outputs: Vec<String> = Vec::new();
     for (language, text) in &page.blocks {
@@ -147,15 +152,15 @@ fn the_examples_of_every_page_run() {
 fn the_commands_and_options_in_the_text_exist() {
     let mut checked_count = 0;
     for page in pages() {
-        for span in &page.spans {
+        for span in &page.code_spans {
             let words: Vec<_> = span.split_whitespace().collect();
             let ["netsplit", name, rest @ ..] = words.as_slice() else {
                 continue;
             };
             let help = netsplit(&[*name, "--help"]);
-            assert_eq!(help.code, 0, "{}: {span}: {}", page.path, help.err);
+            assert_eq!(help.exit_code, 0, "{}: {span}: {}", page.path, help.stderr);
             for option in rest.iter().filter(|word| word.starts_with("--")) {
-                assert!(help.out.contains(*option), "{}: {span}", page.path);
+                assert!(help.stdout.contains(*option), "{}: {span}", page.path);
             }
             checked_count += 1;
         }
@@ -173,10 +178,11 @@ fn the_claims_of_every_live_block_hold() {
     for page in &live_pages {
         let file = format!("{}/../{}", env!("CARGO_MANIFEST_DIR"), page.path);
         let output = netsplit(&["claims", &file, "--seeds", seeds]);
-        assert_eq!(output.code, 0, "{}{}", output.out, output.err);
+        assert_eq!(output.exit_code, 0, "{}{}", output.stdout, output.stderr);
     }
     for page in pages() {
-        let needs_block = page.is_in(&FORMAT_REFERENCE) || page.is_in(&["Outages, replayed"]);
+        let needs_block =
+            page.is_listed_under(&FORMAT_REFERENCE) || page.is_listed_under(&["Outages, replayed"]);
         let is_live = live_pages.iter().any(|other| other.path == page.path);
         assert!(
             is_live || !needs_block,
@@ -188,7 +194,8 @@ fn the_claims_of_every_live_block_hold() {
 
 #[test]
 fn each_node_family_opens_with_a_scenario_and_its_commands() {
-    let is_family = |page: &Page| page.is_in(&["Reference: nodes"]) && page.path != "docs/nodes.md";
+    let is_family =
+        |page: &Page| page.is_listed_under(&["Reference: nodes"]) && page.path != "docs/nodes.md";
     for Page { path, blocks, .. } in pages().into_iter().filter(is_family) {
         let ((language, text), (next_language, _)) = (&blocks[0], &blocks[1]);
         assert!(
@@ -206,12 +213,12 @@ fn quoted_markdown_gives_the_documented_result() {
     for page in pages() {
         let blocks = page.blocks.iter().enumerate();
         for (index, (_, text)) in blocks.filter(|(_, block)| block.0 == "markdown") {
-            let path = crate::harness::file("quoted-post.md", text.as_bytes());
+            let path = crate::harness::write_temp_file("quoted-post.md", text.as_bytes());
             let output = netsplit(&["claims", &path]);
             let next_block = page.blocks.get(index + 1);
             match next_block.filter(|block| block.1.starts_with("post.md:")) {
-                Some((_, shown)) => assert_eq!(&output.out.replace(&path, "post.md"), shown),
-                None => assert_eq!(output.code, 0, "{}{}", output.out, output.err),
+                Some((_, shown)) => assert_eq!(&output.stdout.replace(&path, "post.md"), shown),
+                None => assert_eq!(output.exit_code, 0, "{}{}", output.stdout, output.stderr),
             }
             checked_count += 1;
         }
