@@ -10,12 +10,12 @@ pub(crate) struct Page {
     /// The fenced blocks in order, each as its language and its text.
     pub(crate) blocks: Vec<(String, String)>,
     /// The code spans outside the blocks.
-    pub(crate) spans: Vec<String>,
+    pub(crate) code_spans: Vec<String>,
 }
 
 impl Page {
     /// True if the manual's front page lists this page under one of these headings.
-    pub(crate) fn is_in(&self, headings: &[&str]) -> bool {
+    pub(crate) fn is_listed_under(&self, headings: &[&str]) -> bool {
         let link = self.path.replace("docs/", "](");
         headings.iter().any(|heading| {
             let mut parts = include_str!("../docs/README.md").split("\n## ");
@@ -67,9 +67,9 @@ fn parse(path: String, text: &str) -> Page {
             break;
         }
         // A longer fence can quote a shorter one.
-        let opened = fenced.trim_start_matches('`');
-        let fence = &fenced[..fenced.len() - opened.len()];
-        let (block, after) = opened.split_once(fence).expect("a fence is closed");
+        let after_fence = fenced.trim_start_matches('`');
+        let fence = &fenced[..fenced.len() - after_fence.len()];
+        let (block, after) = after_fence.split_once(fence).expect("a fence is closed");
         let (language, body) = block.split_once('\n').expect("a fence ends its line");
         blocks.push((language.trim().to_owned(), body.to_owned()));
         rest = after;
@@ -77,6 +77,6 @@ fn parse(path: String, text: &str) -> Page {
     Page {
         path,
         blocks,
-        spans,
+        code_spans: spans,
     }
 }

@@ -29,7 +29,7 @@ pub(crate) struct Sample {
 
 impl Sample {
     /// All cases, or every 23rd. That step is prime, so it does not follow a cycle in the cases.
-    pub(crate) fn of<T>(self, cases: impl IntoIterator<Item = T>) -> Vec<T> {
+    pub(crate) fn select<T>(self, cases: impl IntoIterator<Item = T>) -> Vec<T> {
         let step = if self.is_whole { 1 } else { 23 };
         cases.into_iter().step_by(step).collect()
     }

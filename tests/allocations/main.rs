@@ -9,10 +9,10 @@ use netsplit_core::nodes::{Progress, Simulation};
 use netsplit_core::scenario::Document;
 
 /// 1000 requests a second to two servers with queues.
-const BUSY: &str = include_str!("../../core/benches/busy.json");
+const BUSY_SCENARIO: &str = include_str!("../../core/benches/busy.json");
 
-fn busy() -> Simulation {
-    let document = Document::parse(BUSY).expect("a scenario");
+fn busy_simulation() -> Simulation {
+    let document = Document::parse(BUSY_SCENARIO).expect("a scenario");
     let plan = experiment::plan(&document).expect("it is fine");
     Simulation::new(Arc::new(plan), Seed(1))
 }
@@ -22,14 +22,14 @@ fn busy() -> Simulation {
 #[test]
 fn events_allocate_nothing() {
     const EVENTS: u32 = 400_000;
-    let mut simulation = busy();
+    let mut simulation = busy_simulation();
     assert_eq!(simulation.advance(EVENTS), Progress::Running);
-    let counted = allocation_counter::measure(|| {
+    let allocations = allocation_counter::measure(|| {
         assert_eq!(simulation.advance(EVENTS), Progress::Running);
     });
     assert!(
-        counted.count_total < 4,
+        allocations.count_total < 4,
         "{} allocations in {EVENTS} events",
-        counted.count_total
+        allocations.count_total
     );
 }

@@ -14,7 +14,7 @@ impl<'a> Choices<'a> {
         !self.0.is_empty()
     }
 
-    fn byte(&mut self) -> usize {
+    fn next_byte(&mut self) -> usize {
         match self.0.split_first() {
             Some((first, rest)) => {
                 self.0 = rest;
@@ -25,18 +25,22 @@ impl<'a> Choices<'a> {
     }
 
     /// Returns a number in `0..count`. `count` must not be 0.
-    pub(crate) fn below(&mut self, count: usize) -> usize {
-        let high_bits = if count > 256 { self.byte() << 8 } else { 0 };
-        (high_bits | self.byte()) % count
+    pub(crate) fn next_below(&mut self, count: usize) -> usize {
+        let high_bits = if count > 256 {
+            self.next_byte() << 8
+        } else {
+            0
+        };
+        (high_bits | self.next_byte()) % count
     }
 
     /// Picks an element of `options`.
     pub(crate) fn pick<'t, T>(&mut self, options: &'t [T]) -> &'t T {
-        &options[self.below(options.len())]
+        &options[self.next_below(options.len())]
     }
 
     /// True with probability `1 / times`.
     pub(crate) fn once_in(&mut self, times: usize) -> bool {
-        self.below(times) == times - 1
+        self.next_below(times) == times - 1
     }
 }

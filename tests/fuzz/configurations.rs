@@ -8,13 +8,13 @@ use netsplit_core::internal::WholeCall;
 use netsplit_core::params::Issues;
 
 use crate::choices::Choices;
-use crate::{check_refusal, files, fuzz, replay_regressions, text_mutation};
+use crate::{check_refusal, fuzz, read_corpus, replay_regressions, text_mutation};
 
-static SEEDS: LazyLock<Vec<String>> = LazyLock::new(|| files("seeds/configurations"));
+static SEEDS: LazyLock<Vec<String>> = LazyLock::new(|| read_corpus("seeds/configurations"));
 
 fn generate(choices: &mut Choices<'_>) -> String {
     let seed = choices.pick(SEEDS.as_slice());
-    text_mutation::edited(seed, choices)
+    text_mutation::mutate_text(seed, choices)
 }
 
 /// Imports a text. Whenever the importer asks for an option, retries with the first value offered.
@@ -50,13 +50,13 @@ fn check_input(text: &str) {
         .map(|(_, format)| Some(format));
     for format in formats.chain([None]) {
         match import_with_first_options(text, format) {
-            Ok(import) => check(&import),
+            Ok(import) => check_import(&import),
             Err(refusal) => check_refusal(&refusal),
         }
     }
 }
 
-fn check(import: &Import) {
+fn check_import(import: &Import) {
     for policies in import.policies.values() {
         let mut issues = Issues::default();
         let _ = WholeCall::read(policies, &mut issues);

@@ -52,7 +52,7 @@ fn generate(choices: &mut Choices<'_>) -> String {
         if is_array && format != Format::Edn && text.len() > 1 {
             text.push(',');
         }
-        text.push_str(&line(format, choices));
+        text.push_str(&random_event_line(format, choices));
         text.push('\n');
     }
     if is_array {
@@ -61,11 +61,11 @@ fn generate(choices: &mut Choices<'_>) -> String {
     mutation::garbled(&text, choices)
 }
 
-fn line(format: Format, choices: &mut Choices<'_>) -> String {
-    let (process, kind) = (choices.below(4), choices.pick(&EVENT_TYPES));
+fn random_event_line(format: Format, choices: &mut Choices<'_>) -> String {
+    let (process, kind) = (choices.next_below(4), choices.pick(&EVENT_TYPES));
     let function = choices.pick(&FUNCTIONS);
-    let value = value(format, function, choices);
-    let (key, time) = (choices.below(2), choices.below(30));
+    let value = random_value(format, function, choices);
+    let (key, time) = (choices.next_below(2), choices.next_below(30));
     match format {
         Format::Json => format!(
             "{{\"process\":{process},\"type\":\"{kind}\",\"f\":\"{function}\",\"key\":{key},\"value\":{value}}}"
@@ -78,21 +78,21 @@ fn line(format: Format, choices: &mut Choices<'_>) -> String {
         Format::Log => format!("INFO  jepsen.util - {process}\t:{kind}\t:{function}\t{value}"),
         Format::Record => format!(
             "{{\"client\":{process},\"input\":{{\"op\":\"{function}\",\"key\":{key},\"value\":{value}}},\"call\":{time},\"output\":{value},\"return\":{}}}",
-            time + choices.below(5)
+            time + choices.next_below(5)
         ),
     }
 }
 
-fn value(format: Format, function: &str, choices: &mut Choices<'_>) -> String {
+fn random_value(format: Format, function: &str, choices: &mut Choices<'_>) -> String {
     let is_json = matches!(format, Format::Json | Format::Record);
     match (function, choices.once_in(30)) {
         (_, true) if is_json => mutation::value(choices).to_string(),
         (_, true) => (*choices.pick(&EDN_VALUES)).to_owned(),
-        ("cas", _) if is_json => format!("[{},{}]", choices.below(3), choices.below(3)),
-        ("cas", _) => format!("[{} {}]", choices.below(3), choices.below(3)),
-        ("append", _) => format!("\"{}\"", choices.below(3)),
+        ("cas", _) if is_json => format!("[{},{}]", choices.next_below(3), choices.next_below(3)),
+        ("cas", _) => format!("[{} {}]", choices.next_below(3), choices.next_below(3)),
+        ("append", _) => format!("\"{}\"", choices.next_below(3)),
         (_, _) if choices.once_in(6) => if is_json { "null" } else { "nil" }.to_owned(),
-        (_, _) => choices.below(4).to_string(),
+        (_, _) => choices.next_below(4).to_string(),
     }
 }
 
@@ -103,13 +103,13 @@ fn check_input(text: &str) {
             ..ReadOptions::default()
         };
         match history::read_with(text.as_bytes(), &options) {
-            Ok(read) => check(&read.history),
+            Ok(read) => check_history(&read.history),
             Err(issue) => sentence::check(&issue),
         }
     }
 }
 
-fn check(history: &History) {
+fn check_history(history: &History) {
     for (nil, failed_cas) in [
         (Nil::Absent, FailedCas::Observed),
         (Nil::Unknown, FailedCas::NoEffect),

@@ -7,13 +7,13 @@ use netsplit_core::latency_import::{LatencyOptions, Reading, read};
 use netsplit_core::luck::Distribution;
 
 use crate::choices::Choices;
-use crate::{check_refusal, files, fuzz, replay_regressions, text_mutation};
+use crate::{check_refusal, fuzz, read_corpus, replay_regressions, text_mutation};
 
-static SEEDS: LazyLock<Vec<String>> = LazyLock::new(|| files("seeds/latency"));
+static SEEDS: LazyLock<Vec<String>> = LazyLock::new(|| read_corpus("seeds/latency"));
 
 fn generate(choices: &mut Choices<'_>) -> String {
     let seed = choices.pick(SEEDS.as_slice());
-    text_mutation::edited(seed, choices)
+    text_mutation::mutate_text(seed, choices)
 }
 
 /// Reads a text. Whenever the reader asks for an option, retries with the first value offered, or with 1 ms as the unit.

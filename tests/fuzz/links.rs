@@ -18,21 +18,21 @@ fn generate(choices: &mut Choices<'_>) -> String {
             .iter()
             .map(|control| control.name.as_str())
             .collect();
-        let name = match choices.below(3) {
+        let name = match choices.next_below(3) {
             0 => (*choices.pick(&["seed", "t", "e", "x", "view", "embed", "lab"])).to_owned(),
             1 if !control_names.is_empty() => (*choices.pick(&control_names)).to_owned(),
-            _ => mutation::name(choices),
+            _ => mutation::random_key(choices),
         };
-        query.push(format!("{name}={}", value(choices)));
+        query.push(format!("{name}={}", random_query_value(choices)));
     }
-    let fragment = match choices.below(3) {
+    let fragment = match choices.next_below(3) {
         0 => String::new(),
-        _ => format!("#s1={}", pack(&mutation::document(choices))),
+        _ => format!("#s1={}", pack(&mutation::mutated_scenario(choices))),
     };
     mutation::garbled(&format!("?{}{fragment}", query.join("&")), choices)
 }
 
-fn value(choices: &mut Choices<'_>) -> String {
+fn random_query_value(choices: &mut Choices<'_>) -> String {
     match mutation::value(choices) {
         serde_json::Value::String(text) => text,
         faults @ serde_json::Value::Array(_) => pack(&faults),

@@ -35,18 +35,18 @@ fn fuzz(generate: fn(&mut Choices<'_>) -> String, check_input: fn(&str)) {
         .with_test_time(DEFAULT_DURATION)
         .with_generator(bolero::produce::<Vec<u8>>().with().len(0..MAX_INPUT_BYTES))
         .map(move |bytes| generate(&mut Choices::of(&bytes)))
-        .for_each(|text: &String| watchdog::watch(text, || check_input(text)));
+        .for_each(|text: &String| watchdog::run_with_timeout(text, || check_input(text)));
 }
 
 /// Replays the regression inputs in `found/`.
 fn replay_regressions(target: &str, check_input: fn(&str)) {
-    for text in files(&format!("found/{target}")) {
-        watchdog::watch(&text, || check_input(text.trim_end_matches('\n')));
+    for text in read_corpus(&format!("found/{target}")) {
+        watchdog::run_with_timeout(&text, || check_input(text.trim_end_matches('\n')));
     }
 }
 
 /// Reads the files in a subfolder of `fuzz/`, sorted by name.
-fn files(folder: &str) -> Vec<String> {
+fn read_corpus(folder: &str) -> Vec<String> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("fuzz")
         .join(folder);

@@ -21,7 +21,7 @@ static VOCABULARY: LazyLock<Vocabulary> = LazyLock::new(|| {
         values: boundary_values(),
     };
     for preset in presets::all() {
-        vocabulary.learn(preset.document().value());
+        vocabulary.collect_from(preset.document().value());
     }
     vocabulary.names.sort();
     vocabulary.names.dedup();
@@ -94,15 +94,15 @@ fn boundary_values() -> Vec<Value> {
 }
 
 impl Vocabulary {
-    fn learn(&mut self, value: &Value) {
+    fn collect_from(&mut self, value: &Value) {
         match value {
             Value::Object(map) => {
                 for (name, inner) in map {
                     self.names.push(name.clone());
-                    self.learn(inner);
+                    self.collect_from(inner);
                 }
             }
-            Value::Array(items) => items.iter().for_each(|item| self.learn(item)),
+            Value::Array(items) => items.iter().for_each(|item| self.collect_from(item)),
             plain => {
                 if !self.values.contains(plain) {
                     self.values.push(plain.clone());
@@ -113,7 +113,7 @@ impl Vocabulary {
 }
 
 /// Picks a key name from the vocabulary.
-pub(crate) fn name(choices: &mut Choices<'_>) -> String {
+pub(crate) fn random_key(choices: &mut Choices<'_>) -> String {
     choices.pick(&VOCABULARY.names).clone()
 }
 
@@ -123,7 +123,7 @@ pub(crate) fn value(choices: &mut Choices<'_>) -> Value {
 }
 
 /// Picks a lab's scenario and applies a few random mutations.
-pub(crate) fn document(choices: &mut Choices<'_>) -> Value {
+pub(crate) fn mutated_scenario(choices: &mut Choices<'_>) -> Value {
     let mut value = choices.pick(presets::all()).document().value().clone();
     while choices.has_bytes() && !choices.once_in(5) {
         mutate(&mut value, choices);
@@ -142,17 +142,17 @@ fn mutate(root: &mut Value, choices: &mut Choices<'_>) {
     let Some(target) = root.pointer_mut(choices.pick::<String>(&pointers)) else {
         return;
     };
-    match (choices.below(7), target) {
+    match (choices.next_below(7), target) {
         (2, place) => *place = donor,
-        (3, Value::Object(map)) => drop(map.insert(name(choices), donor)),
+        (3, Value::Object(map)) => drop(map.insert(random_key(choices), donor)),
         (3, Value::Array(items)) => items.push(donor),
-        (4, Value::Object(map)) => remove(map, choices),
-        (5, Value::Object(map)) => drop(map.insert(name(choices), value(choices))),
+        (4, Value::Object(map)) => remove_random_key(map, choices),
+        (5, Value::Object(map)) => drop(map.insert(random_key(choices), value(choices))),
         (_, place) => *place = value(choices),
     }
 }
 
-fn remove(map: &mut Map<String, Value>, choices: &mut Choices<'_>) {
+fn remove_random_key(map: &mut Map<String, Value>, choices: &mut Choices<'_>) {
     let names: Vec<_> = map.keys().cloned().collect();
     if !names.is_empty() {
         map.remove(choices.pick(&names));
@@ -186,8 +186,8 @@ pub(crate) fn garbled(text: &str, choices: &mut Choices<'_>) -> String {
     ];
     let mut text: Vec<char> = text.chars().collect();
     while choices.has_bytes() && choices.once_in(2) && !text.is_empty() {
-        let index = choices.below(text.len());
-        match choices.below(4) {
+        let index = choices.next_below(text.len());
+        match choices.next_below(4) {
             0 => drop(text.remove(index)),
             1 => text[index] = *choices.pick(&characters),
             2 => text.insert(index, *choices.pick(&characters)),

@@ -23,11 +23,11 @@ const MAX_EVENTS: u64 = 5000;
 
 fn generate(choices: &mut Choices<'_>) -> String {
     let (is_garbled, is_yaml) = (choices.once_in(8), choices.once_in(3));
-    let document = mutation::document(choices);
+    let document = mutation::mutated_scenario(choices);
     if is_yaml {
-        let text = yaml(&document, 0);
+        let text = format_yaml(&document, 0);
         return if choices.once_in(2) {
-            text_mutation::edited(&text, choices)
+            text_mutation::mutate_text(&text, choices)
         } else {
             text
         };
@@ -35,7 +35,7 @@ fn generate(choices: &mut Choices<'_>) -> String {
     let text = document.to_string();
     match (is_garbled, choices.once_in(8)) {
         (true, _) => mutation::garbled(&text, choices),
-        (false, true) => text_mutation::edited(
+        (false, true) => text_mutation::mutate_text(
             &format!("// JSONC\n{document:#}").replace("\n}", ",\n}"),
             choices,
         ),
@@ -44,9 +44,13 @@ fn generate(choices: &mut Choices<'_>) -> String {
 }
 
 /// A value in YAML's block style. Every map has the anchor `a`, so that a mutation can add an alias.
-fn yaml(value: &Value, depth: usize) -> String {
+fn format_yaml(value: &Value, depth: usize) -> String {
     let line = |start: &str, value: &Value| {
-        format!("\n{}{start} {}", "  ".repeat(depth), yaml(value, depth + 1))
+        format!(
+            "\n{}{start} {}",
+            "  ".repeat(depth),
+            format_yaml(value, depth + 1)
+        )
     };
     match value {
         Value::Object(map) if !map.is_empty() => {
@@ -93,7 +97,7 @@ fn check_decoding(text: &str) {
 }
 
 /// Parses, validates and plans a scenario.
-fn open(text: &str) -> Result<(Arc<Scenario>, Plan), Issues> {
+fn parse_and_plan(text: &str) -> Result<(Arc<Scenario>, Plan), Issues> {
     let document = input::scenario(text)?;
     let scenario = document.scenario()?;
     let plan = Plan::new(&scenario, &experiment::catalogue())?;
@@ -103,8 +107,8 @@ fn open(text: &str) -> Result<(Arc<Scenario>, Plan), Issues> {
 
 pub(crate) fn check_input(text: &str) {
     check_decoding(text);
-    match open(text) {
-        Ok((scenario, plan)) => run(&scenario, plan),
+    match parse_and_plan(text) {
+        Ok((scenario, plan)) => run_and_check(&scenario, plan),
         Err(issues) => {
             assert!(!issues.is_empty(), "refused without a reason");
             issues.0.iter().for_each(sentence::check);
@@ -112,7 +116,7 @@ pub(crate) fn check_input(text: &str) {
     }
 }
 
-fn run(scenario: &Scenario, plan: Plan) {
+fn run_and_check(scenario: &Scenario, plan: Plan) {
     let plan = Arc::new(plan);
     let simulation = Simulation::new(Arc::clone(&plan), Seed(1));
     let recording = Arc::new(simulation.with_budget(MAX_EVENTS).run());

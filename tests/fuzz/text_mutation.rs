@@ -44,14 +44,17 @@ const SPECIAL_TOKENS: [&str; 36] = [
 ];
 
 /// The text with a few lines or words changed.
-pub(crate) fn edited(text: &str, choices: &mut Choices<'_>) -> String {
+pub(crate) fn mutate_text(text: &str, choices: &mut Choices<'_>) -> String {
     let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
-    for _ in 0..choices.below(6) {
+    for _ in 0..choices.next_below(6) {
         if lines.is_empty() {
             break;
         }
-        let (index, other) = (choices.below(lines.len()), choices.below(lines.len()));
-        match choices.below(8) {
+        let (index, other) = (
+            choices.next_below(lines.len()),
+            choices.next_below(lines.len()),
+        );
+        match choices.next_below(8) {
             0 => drop(lines.remove(index)),
             1 => lines.insert(index, lines[other].clone()),
             2 => lines.swap(index, other),

@@ -6,13 +6,13 @@ use netsplit_core::params::Issues;
 use netsplit_core::system_import::{Importer, Model};
 
 use crate::choices::Choices;
-use crate::{files, fuzz, text_mutation};
+use crate::{fuzz, read_corpus, text_mutation};
 
-static SEEDS: LazyLock<Vec<String>> = LazyLock::new(|| files("seeds/traces"));
+static SEEDS: LazyLock<Vec<String>> = LazyLock::new(|| read_corpus("seeds/traces"));
 
 fn generate(choices: &mut Choices<'_>) -> String {
     let seed = choices.pick(SEEDS.as_slice());
-    text_mutation::edited(seed, choices)
+    text_mutation::mutate_text(seed, choices)
 }
 
 fn import(text: &str) -> Result<Model, Issues> {

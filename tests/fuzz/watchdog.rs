@@ -12,7 +12,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 type WatchdogSender = Mutex<mpsc::Sender<Option<String>>>;
 
 /// Runs `work` on an input. On a timeout, prints the input and exits the process, because a hung thread cannot be killed.
-pub(crate) fn watch(text: &str, work: impl FnOnce()) {
+pub(crate) fn run_with_timeout(text: &str, work: impl FnOnce()) {
     thread_local! {
         static WATCH: LazyLock<WatchdogSender> = LazyLock::new(spawn_watchdog);
     }

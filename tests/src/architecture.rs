@@ -24,19 +24,19 @@ use serde_json::{Map, Value, json};
 
 use crate::dice::Dice;
 use crate::labs;
-use links::{CACHE, CALL, SAGA};
+use links::{CACHE_MESSAGES, CALL_MESSAGES, SAGA_MESSAGES};
 
 /// Zones in three regions.
 const ZONES: [&str; 5] = ["eu/a", "eu/b", "us/a", "us/b", "asia/a"];
 
 /// The name of the cache-aside node.
-const ASIDE: &str = "aside";
+const CACHE_ASIDE_NODE: &str = "aside";
 
 /// The name of the shared rate limiter.
 const LIMITER: &str = "limiter";
 
 /// Work times, latencies and think times.
-const TIMES: [&str; 9] = [
+const DURATIONS: [&str; 9] = [
     "0s",
     "1ms",
     "3ms",
@@ -49,8 +49,8 @@ const TIMES: [&str; 9] = [
 ];
 
 /// An architecture under construction.
-struct Architecture {
-    dice: Dice,
+struct ArchitectureBuilder {
+    rng: Dice,
     nodes: Map<String, Value>,
     calls: Map<String, Value>,
     links: Map<String, Value>,
@@ -59,30 +59,30 @@ struct Architecture {
 
 /// Generates the random architecture for a seed.
 pub fn architecture(seed: u64) -> Document {
-    let mut builder = Architecture {
-        dice: Dice::new(seed),
+    let mut builder = ArchitectureBuilder {
+        rng: Dice::new(seed),
         nodes: Map::new(),
         calls: Map::new(),
         links: Map::new(),
         workload: Map::new(),
     };
-    let mut backends = builder.stores();
-    backends.extend(builder.caches());
-    backends.extend(builder.sagas());
-    builder.limiter();
-    builder.ledger();
-    let servers = builder.services(&backends);
-    let entry_points = builder.balancers(&servers);
-    builder.clients(&entry_points);
-    let network = builder.network();
-    let mut faults = builder.faults();
+    let mut backends = builder.add_stores();
+    backends.extend(builder.add_caches());
+    backends.extend(builder.add_sagas());
+    builder.add_limiter();
+    builder.add_database_and_locks();
+    let servers = builder.add_services(&backends);
+    let entry_points = builder.add_balancers(&servers);
+    builder.add_clients(&entry_points);
+    let network = builder.random_network();
+    let mut faults = builder.random_faults();
     // Generate these features last, so that earlier random draws and their frozen digests are unaffected.
-    faults.extend(builder.partitions());
-    builder.protocols();
-    faults.extend(builder.events());
-    faults.extend(builder.sourcing());
-    faults.extend(builder.connections());
-    faults.extend(builder.participant_backends());
+    faults.extend(builder.add_shard_router());
+    builder.choose_commit_protocols();
+    faults.extend(builder.add_pub_sub());
+    faults.extend(builder.add_event_sourcing());
+    faults.extend(builder.add_connection_settings());
+    faults.extend(builder.add_participant_backends());
     labs::document(json!({
         "v": 1,
         "duration": "2s",
@@ -100,50 +100,50 @@ pub fn architecture(seed: u64) -> Document {
     }))
 }
 
-impl Architecture {
-    fn time(&mut self) -> &'static str {
-        self.dice.pick(&TIMES)
+impl ArchitectureBuilder {
+    fn random_duration(&mut self) -> &'static str {
+        self.rng.pick(&DURATIONS)
     }
 
-    fn zones(&mut self) -> Vec<&'static str> {
-        let count = self.dice.between(1, 3);
-        (0..count).map(|_| self.dice.pick(&ZONES)).collect()
+    fn random_zones(&mut self) -> Vec<&'static str> {
+        let count = self.rng.between(1, 3);
+        (0..count).map(|_| self.rng.pick(&ZONES)).collect()
     }
 
     /// A small queue limit, or none.
-    fn queue(&mut self) -> Value {
-        match self.dice.between(0, 3) {
+    fn random_queue_limit(&mut self) -> Value {
+        match self.rng.between(0, 3) {
             0 => Value::Null,
             1 => json!(0),
-            _ => json!(self.dice.between(1, 20)),
+            _ => json!(self.rng.between(1, 20)),
         }
     }
 
     /// Adds up to two orchestrators, whose sagas share participants. Returns the orchestrators' names.
-    fn sagas(&mut self) -> Vec<String> {
-        let names: Vec<_> = (0..self.dice.between(0, 2))
+    fn add_sagas(&mut self) -> Vec<String> {
+        let names: Vec<_> = (0..self.rng.between(0, 2))
             .map(|index| format!("saga-{index}"))
             .collect();
         if names.is_empty() {
             return names;
         }
-        let participants: Vec<_> = (0..self.dice.between(1, 3))
+        let participants: Vec<_> = (0..self.rng.between(1, 3))
             .map(|index| format!("bank-{index}"))
             .collect();
         for name in &participants {
-            let participant = self.participant();
+            let participant = self.random_participant();
             self.nodes.insert(name.clone(), participant);
         }
         for name in &names {
-            let orchestrator = self.orchestrator(name, &participants);
+            let orchestrator = self.random_orchestrator(name, &participants);
             self.nodes.insert(name.clone(), orchestrator);
         }
         names
     }
 
     /// May switch the orchestrators from sagas to an atomic commit protocol.
-    fn protocols(&mut self) {
-        let protocol = self.dice.pick(&["saga", "two-phase", "three-phase"]);
+    fn choose_commit_protocols(&mut self) {
+        let protocol = self.rng.pick(&["saga", "two-phase", "three-phase"]);
         let nodes = self.nodes.iter_mut();
         for (_, node) in nodes.filter(|(name, _)| name.starts_with("saga")) {
             node["protocol"] = json!(protocol);
@@ -160,25 +160,25 @@ impl Architecture {
         }
     }
 
-    fn participant(&mut self) -> Value {
+    fn random_participant(&mut self) -> Value {
         json!({
             "kind": "participant",
-            "accounts": self.dice.between(1, 10),
-            "balance": self.dice.pick(&[0, 500, 1_000_000]),
-            "refuse": self.dice.pick(&["0%", "30%", "100%"]),
-            "work": self.time(),
-            "fsync": self.time(),
-            "zone": self.dice.pick(&ZONES),
+            "accounts": self.rng.between(1, 10),
+            "balance": self.rng.pick(&[0, 500, 1_000_000]),
+            "refuse": self.rng.pick(&["0%", "30%", "100%"]),
+            "work": self.random_duration(),
+            "fsync": self.random_duration(),
+            "zone": self.rng.pick(&ZONES),
         })
     }
 
-    fn orchestrator(&mut self, name: &str, participants: &[String]) -> Value {
+    fn random_orchestrator(&mut self, name: &str, participants: &[String]) -> Value {
         let mut steps = Vec::new();
-        for _ in 0..self.dice.between(1, 3) {
+        for _ in 0..self.rng.between(1, 3) {
             for step in ["debit", "credit"] {
-                let participant = self.dice.pick(participants);
-                if self.dice.chance(0.5) {
-                    let link = self.link(&SAGA);
+                let participant = self.rng.pick(participants);
+                if self.rng.chance(0.5) {
+                    let link = self.random_link(&SAGA_MESSAGES);
                     self.links.insert(format!("{name}->{participant}"), link);
                 }
                 steps.push(json!({ step: participant }));
@@ -187,34 +187,34 @@ impl Architecture {
         json!({
             "kind": "orchestrator",
             "steps": steps,
-            "attempts": self.dice.between(1, 4),
-            "compensations": self.dice.pick(&[Value::Null, json!(1), json!(5)]),
-            "timeout": self.dice.pick(&["5ms", "100ms"]),
-            "longest": self.dice.pick(&["50ms", "1s"]),
-            "concurrency": self.dice.between(1, 30),
-            "queue": self.queue(),
-            "work": self.time(),
-            "fsync": self.time(),
-            "zone": self.dice.pick(&ZONES),
+            "attempts": self.rng.between(1, 4),
+            "compensations": self.rng.pick(&[Value::Null, json!(1), json!(5)]),
+            "timeout": self.rng.pick(&["5ms", "100ms"]),
+            "longest": self.rng.pick(&["50ms", "1s"]),
+            "concurrency": self.rng.between(1, 30),
+            "queue": self.random_queue_limit(),
+            "work": self.random_duration(),
+            "fsync": self.random_duration(),
+            "zone": self.rng.pick(&ZONES),
         })
     }
 
     /// Adds services in reverse order, so that each one's callees already exist. Returns the names of `stores` and of the new services.
-    fn services(&mut self, stores: &[String]) -> Vec<String> {
+    fn add_services(&mut self, stores: &[String]) -> Vec<String> {
         let mut callees = stores.to_vec();
-        for index in (0..self.dice.between(0, 4)).rev() {
+        for index in (0..self.rng.between(0, 4)).rev() {
             let name = format!("service-{index}");
-            let handlers = self.handlers(&name, &callees);
+            let handlers = self.random_handlers(&name, &callees);
             let service = json!({
                 "kind": "service",
-                "replicas": self.dice.between(1, 4),
-                "concurrency": self.dice.between(1, 6),
-                "queue": self.queue(),
-                "queueing": self.queueing(),
-                "strain": self.dice.pick(&[Value::Null, json!({ "linear": 0.1, "quadratic": 0.01 })]),
-                "warm_up": self.dice.pick(&[Value::Null, json!({ "lasts": "500ms" })]),
+                "replicas": self.rng.between(1, 4),
+                "concurrency": self.rng.between(1, 6),
+                "queue": self.random_queue_limit(),
+                "queueing": self.random_queue_discipline(),
+                "strain": self.rng.pick(&[Value::Null, json!({ "linear": 0.1, "quadratic": 0.01 })]),
+                "warm_up": self.rng.pick(&[Value::Null, json!({ "lasts": "500ms" })]),
                 "handlers": handlers,
-                "zones": self.zones(),
+                "zones": self.random_zones(),
             });
             self.nodes.insert(name.clone(), service);
             callees.push(name);
@@ -222,73 +222,73 @@ impl Architecture {
         callees
     }
 
-    fn handlers(&mut self, name: &str, callees: &[String]) -> Value {
+    fn random_handlers(&mut self, name: &str, callees: &[String]) -> Value {
         let mut handlers = Map::new();
         let operations = self
-            .dice
+            .rng
             .pick(&[&["any"][..], &["read", "write"], &["buy", "any"]]);
         for operation in operations {
-            let count = self.dice.between(0, 3);
-            let mut steps: Vec<_> = (0..count).map(|_| self.step(name, callees)).collect();
-            if self.dice.chance(0.4) {
-                steps.extend(self.update(name));
+            let count = self.rng.between(0, 3);
+            let mut steps: Vec<_> = (0..count)
+                .map(|_| self.random_step(name, callees))
+                .collect();
+            if self.rng.chance(0.4) {
+                steps.extend(self.read_modify_write_steps(name));
             }
             handlers.insert((*operation).to_owned(), Value::from(steps));
         }
         Value::from(handlers)
     }
 
-    fn step(&mut self, name: &str, callees: &[String]) -> Value {
-        match self.dice.between(0, 10) {
-            10 => self.transaction(name),
+    fn random_step(&mut self, name: &str, callees: &[String]) -> Value {
+        match self.rng.between(0, 10) {
+            10 => self.random_transaction_step(name),
             7 => {
-                self.call(name, LIMITER);
+                self.configure_call(name, LIMITER);
                 json!({ "call": LIMITER })
             }
             8 => {
-                json!({ "fail": self.dice.pick(&[json!({ "400": "5%" }), json!({ "429": "10%", "503": "20%" })]) })
+                json!({ "fail": self.rng.pick(&[json!({ "400": "5%" }), json!({ "429": "10%", "503": "20%" })]) })
             }
             9 => {
-                let callee = self.dice.pick(callees);
-                self.call(name, &callee);
+                let callee = self.rng.pick(callees);
+                self.configure_call(name, &callee);
                 json!({
                     "fan_out": callee,
-                    "calls": self.dice.between(1, 4),
-                    "need": self.dice.pick(&[Value::Null, json!(0), json!(1), json!(2)]),
-                    "within": self.dice.pick(&[Value::Null, json!("5ms")]),
+                    "calls": self.rng.between(1, 4),
+                    "need": self.rng.pick(&[Value::Null, json!(0), json!(1), json!(2)]),
+                    "within": self.rng.pick(&[Value::Null, json!("5ms")]),
                 })
             }
             6 => {
-                let callee = self.dice.pick(callees);
-                self.call(name, &callee);
-                self.call(name, ASIDE);
-                let on_write = self
-                    .dice
-                    .pick(&["invalidate", "event", "update", "nothing"]);
-                json!({ "cached": ASIDE, "load": [{ "call": callee }], "on_write": on_write })
+                let callee = self.rng.pick(callees);
+                self.configure_call(name, &callee);
+                self.configure_call(name, CACHE_ASIDE_NODE);
+                let on_write = self.rng.pick(&["invalidate", "event", "update", "nothing"]);
+                json!({ "cached": CACHE_ASIDE_NODE, "load": [{ "call": callee }], "on_write": on_write })
             }
-            0 | 1 => json!({ "work": self.time() }),
+            0 | 1 => json!({ "work": self.random_duration() }),
             2 => {
-                let callee = self.dice.pick(callees);
-                self.call(name, &callee);
+                let callee = self.rng.pick(callees);
+                self.configure_call(name, &callee);
                 json!({ "call": callee })
             }
             3 => {
-                let callee = self.dice.pick(callees);
-                self.call(name, &callee);
+                let callee = self.rng.pick(callees);
+                self.configure_call(name, &callee);
                 json!({ "async": [callee] })
             }
             4 => {
-                let (callee, other) = (self.dice.pick(callees), self.dice.pick(callees));
-                self.call(name, &callee);
-                self.call(name, &other);
-                json!({ "try": [{ "call": callee }, { "work": self.time() }], "else": [{ "call": other }] })
+                let (callee, other) = (self.rng.pick(callees), self.rng.pick(callees));
+                self.configure_call(name, &callee);
+                self.configure_call(name, &other);
+                json!({ "try": [{ "call": callee }, { "work": self.random_duration() }], "else": [{ "call": other }] })
             }
             _ => {
-                let count = self.dice.between(1, 3);
-                let targets: Vec<_> = (0..count).map(|_| self.dice.pick(callees)).collect();
+                let count = self.rng.between(1, 3);
+                let targets: Vec<_> = (0..count).map(|_| self.rng.pick(callees)).collect();
                 for callee in &targets {
-                    self.call(name, callee);
+                    self.configure_call(name, callee);
                 }
                 json!({ "parallel": targets })
             }
@@ -296,14 +296,14 @@ impl Architecture {
     }
 
     /// Returns the steps of a read-modify-write on a store, or only the read if the store does not support compare-and-set.
-    fn update(&mut self, name: &str) -> Vec<Value> {
-        let store = self.store();
-        self.call(name, &store);
+    fn read_modify_write_steps(&mut self, name: &str) -> Vec<Value> {
+        let store = self.pick_store();
+        self.configure_call(name, &store);
         let mode = self.nodes[&store]["replication"]["mode"].as_str();
         let supports_cas = !matches!(mode, Some("quorum" | "multi-leader"));
         let steps = [
             json!({ "read": store }),
-            json!({ "work": self.time() }),
+            json!({ "work": self.random_duration() }),
             json!({ "compare_and_set": store }),
         ];
         steps
@@ -313,36 +313,36 @@ impl Architecture {
     }
 
     /// Randomly adds policies and a custom network link to a call.
-    fn call(&mut self, caller: &str, callee: &str) {
+    fn configure_call(&mut self, caller: &str, callee: &str) {
         let key = format!("{caller}->{callee}");
-        if self.dice.chance(0.8) {
-            let policies = self.policies(callee);
+        if self.rng.chance(0.8) {
+            let policies = self.random_policies(callee);
             self.calls.insert(key.clone(), policies);
         }
-        if self.dice.chance(0.5) {
-            let kinds: &[&str] = if callee == ASIDE || callee.starts_with("cache") {
-                &CACHE
+        if self.rng.chance(0.5) {
+            let kinds: &[&str] = if callee == CACHE_ASIDE_NODE || callee.starts_with("cache") {
+                &CACHE_MESSAGES
             } else {
-                &CALL
+                &CALL_MESSAGES
             };
-            let link = self.link(kinds);
+            let link = self.random_link(kinds);
             self.links.insert(key, link);
         }
     }
 
     /// Adds load balancers in front of some servers. Returns the entry points for clients.
-    fn balancers(&mut self, servers: &[String]) -> Vec<String> {
+    fn add_balancers(&mut self, servers: &[String]) -> Vec<String> {
         let mut entry_points = servers.to_vec();
-        for index in 0..self.dice.between(0, 2) {
+        for index in 0..self.rng.between(0, 2) {
             let name = format!("lb-{index}");
-            let backend = self.dice.pick(servers);
-            let replicas = self.dice.between(1, 3);
-            let zones = self.zones();
+            let backend = self.rng.pick(servers);
+            let replicas = self.rng.between(1, 3);
+            let zones = self.random_zones();
             self.nodes.insert(
                 name.clone(),
                 json!({ "kind": "balancer", "replicas": replicas, "zones": zones }),
             );
-            self.call(&name, &backend);
+            self.configure_call(&name, &backend);
             // A balancer's backends are inferred from `calls`, so make sure that the entry exists.
             self.calls
                 .entry(format!("{name}->{backend}"))
@@ -352,148 +352,152 @@ impl Architecture {
         entry_points
     }
 
-    fn clients(&mut self, entry_points: &[String]) {
-        for index in 0..self.dice.between(1, 3) {
+    fn add_clients(&mut self, entry_points: &[String]) {
+        for index in 0..self.rng.between(1, 3) {
             let name = format!("client-{index}");
             // Prefer the last entry points: balancers and services with calls exercise more of the system.
             let candidates = &entry_points[entry_points.len().saturating_sub(3)..];
-            let to = self.dice.pick(candidates);
-            let zone = self.dice.pick(&ZONES);
+            let to = self.rng.pick(candidates);
+            let zone = self.rng.pick(&ZONES);
             self.nodes
                 .insert(name.clone(), json!({ "kind": "client", "zone": zone }));
-            self.call(&name, &to);
-            let load = if self.dice.chance(0.6) {
-                self.open(&to)
+            self.configure_call(&name, &to);
+            let load = if self.rng.chance(0.6) {
+                self.open_loop_workload(&to)
             } else {
-                self.closed(&to)
+                self.closed_loop_workload(&to)
             };
             self.workload.insert(name, load);
         }
     }
 
-    fn mix(&mut self) -> Value {
+    fn random_request_mix(&mut self) -> Value {
         json!({
-            "reads": self.dice.pick(&["0%", "50%", "100%"]),
-            "keys": self.dice.between(1, 50),
-            "skew": self.dice.pick(&[0.0, 1.0, 2.5]),
-            "requests": self.dice.pick(&[json!([]), json!([]), json!(["buy", "look"])]),
+            "reads": self.rng.pick(&["0%", "50%", "100%"]),
+            "keys": self.rng.between(1, 50),
+            "skew": self.rng.pick(&[0.0, 1.0, 2.5]),
+            "requests": self.rng.pick(&[json!([]), json!([]), json!(["buy", "look"])]),
         })
     }
 
-    fn open(&mut self, to: &str) -> Value {
+    fn open_loop_workload(&mut self, to: &str) -> Value {
         let rate = |dice: &mut Dice| json!(format!("{}/s", dice.between(5, 150)));
         let mut load = json!({
             "loop": "open",
             "to": to,
-            "rate": rate(&mut self.dice),
-            "arrivals": self.dice.pick(&["constant", "poisson"]),
-            "mix": self.mix(),
+            "rate": rate(&mut self.rng),
+            "arrivals": self.rng.pick(&["constant", "poisson"]),
+            "mix": self.random_request_mix(),
         });
-        if self.dice.chance(0.4) {
-            load["ramp"] = json!({ "to": rate(&mut self.dice), "at": "200ms", "over": "500ms" });
+        if self.rng.chance(0.4) {
+            load["ramp"] = json!({ "to": rate(&mut self.rng), "at": "200ms", "over": "500ms" });
         }
-        if self.dice.chance(0.4) {
+        if self.rng.chance(0.4) {
             load["spike"] = json!({ "rate": "400/s", "at": "800ms", "lasts": "200ms" });
         }
         load
     }
 
-    fn closed(&mut self, to: &str) -> Value {
+    fn closed_loop_workload(&mut self, to: &str) -> Value {
         json!({
             "loop": "closed",
             "to": to,
-            "users": self.dice.between(1, 10),
-            "think": self.dice.pick(&["20ms", "exp(50ms)", "1ms"]),
-            "requests": self.dice.pick(&[Value::Null, json!(1), json!(20)]),
-            "journey": self.dice.pick(&[json!([]), json!([]), json!(["write", "read", "read"])]),
-            "mix": self.mix(),
+            "users": self.rng.between(1, 10),
+            "think": self.rng.pick(&["20ms", "exp(50ms)", "1ms"]),
+            "requests": self.rng.pick(&[Value::Null, json!(1), json!(20)]),
+            "journey": self.rng.pick(&[json!([]), json!([]), json!(["write", "read", "read"])]),
+            "mix": self.random_request_mix(),
         })
     }
 
     /// Generates faults of any type, which may overlap each other and the start or end of the run.
-    fn faults(&mut self) -> Vec<Value> {
-        let count = self.dice.between(0, 8);
-        (0..count).map(|_| self.fault()).collect()
+    fn random_faults(&mut self) -> Vec<Value> {
+        let count = self.rng.between(0, 8);
+        (0..count).map(|_| self.random_fault()).collect()
     }
 
-    fn fault(&mut self) -> Value {
+    fn random_fault(&mut self) -> Value {
         let kinds = [
             "crash", "restart", "flush", "outages", "pause", "slow", "cut", "latency", "loss",
             "errors", "clock", "set", "chaos",
         ];
-        let kind = self.dice.pick(&kinds);
+        let kind = self.rng.pick(&kinds);
         let mut fault = match kind {
             "crash" => {
-                json!({ "target": self.target(), "scope": self.dice.pick(&["process", "host"]) })
+                json!({ "target": self.pick_fault_target(), "scope": self.rng.pick(&["process", "host"]) })
             }
             "restart" => {
-                json!({ "target": self.target(), "boot": self.dice.pick(&["1ms", "300ms"]) })
+                json!({ "target": self.pick_fault_target(), "boot": self.rng.pick(&["1ms", "300ms"]) })
             }
             "outages" => {
-                json!({ "target": self.target(), "mttf": self.dice.pick(&["5ms", "200ms"]), "mttr": self.dice.pick(&["1ms", "100ms"]), "scope": self.dice.pick(&["process", "host"]) })
+                json!({ "target": self.pick_fault_target(), "mttf": self.rng.pick(&["5ms", "200ms"]), "mttr": self.rng.pick(&["1ms", "100ms"]), "scope": self.rng.pick(&["process", "host"]) })
             }
-            "flush" => json!({ "target": ASIDE }),
+            "flush" => json!({ "target": CACHE_ASIDE_NODE }),
             "chaos" => {
                 json!({
-                    "targets": [ASIDE, self.dice.pick(&self.nodes.keys().filter(|name| !name.starts_with("client")).cloned().collect::<Vec<_>>())],
+                    "targets": [CACHE_ASIDE_NODE, self.rng.pick(&self.nodes.keys().filter(|name| !name.starts_with("client")).cloned().collect::<Vec<_>>())],
                     "kinds": ["crash", "host", "pause", "slow", "errors", "latency", "cut"],
                     "every": "200ms",
                     "each": "30ms",
                 })
             }
-            "pause" => json!({ "target": self.target() }),
+            "pause" => json!({ "target": self.pick_fault_target() }),
             "slow" => {
-                json!({ "target": self.target(), "factor": self.dice.pick(&[0.1, 3.0, 50.0]) })
+                json!({ "target": self.pick_fault_target(), "factor": self.rng.pick(&[0.1, 3.0, 50.0]) })
             }
             "cut" => {
-                json!({ "from": [self.anywhere()], "to": self.side(), "one_way": self.dice.chance(0.5) })
+                json!({ "from": [self.pick_node_or_leader()], "to": self.random_link_side(), "one_way": self.rng.chance(0.5) })
             }
-            "latency" => json!({ "from": self.side(), "to": self.side(), "add": "30ms" }),
-            "loss" => json!({ "from": self.side(), "share": self.dice.pick(&["10%", "100%"]) }),
+            "latency" => {
+                json!({ "from": self.random_link_side(), "to": self.random_link_side(), "add": "30ms" })
+            }
+            "loss" => {
+                json!({ "from": self.random_link_side(), "share": self.rng.pick(&["10%", "100%"]) })
+            }
             "errors" => {
-                json!({ "target": self.target(), "share": self.dice.pick(&["10%", "100%"]) })
+                json!({ "target": self.pick_fault_target(), "share": self.rng.pick(&["10%", "100%"]) })
             }
             "clock" => {
-                json!({ "target": self.anywhere(), "offset": "2s", "behind": self.dice.chance(0.5), "rate": self.dice.pick(&[0.5, 3.0]) })
+                json!({ "target": self.pick_node_or_leader(), "offset": "2s", "behind": self.rng.chance(0.5), "rate": self.rng.pick(&[0.5, 3.0]) })
             }
-            _ => self.set(),
+            _ => self.random_set_fault(),
         };
         fault["fault"] = json!(kind);
-        fault["at"] = json!(format!("{}ms", self.dice.between(0, 2200)));
-        if !["restart", "flush", "set"].contains(&kind) && self.dice.chance(0.7) {
-            fault["lasts"] = json!(format!("{}ms", self.dice.between(1, 900)));
+        fault["at"] = json!(format!("{}ms", self.rng.between(0, 2200)));
+        if !["restart", "flush", "set"].contains(&kind) && self.rng.chance(0.7) {
+            fault["lasts"] = json!(format!("{}ms", self.rng.between(1, 900)));
         }
         fault
     }
 
-    fn set(&mut self) -> Value {
-        let key = format!("nodes.{}.concurrency", self.store());
+    fn random_set_fault(&mut self) -> Value {
+        let key = format!("nodes.{}.concurrency", self.pick_store());
         let settings = [
-            (key, json!(self.dice.between(1, 9))),
-            ("network.latency".to_owned(), json!(self.time())),
+            (key, json!(self.rng.between(1, 9))),
+            ("network.latency".to_owned(), json!(self.random_duration())),
             ("network.loss".to_owned(), json!("10%")),
             ("network.duplicate".to_owned(), json!("50%")),
             ("network.bandwidth".to_owned(), json!("300KB")),
             ("workload.client-0.mix.reads".to_owned(), json!("30%")),
         ];
-        let (path, value) = self.dice.pick(&settings);
+        let (path, value) = self.rng.pick(&settings);
         json!({ "path": path, "value": value })
     }
 
-    fn store(&mut self) -> String {
+    fn pick_store(&mut self) -> String {
         let stores: Vec<_> = self
             .nodes
             .keys()
             .filter(|name| name.starts_with("store"))
             .cloned()
             .collect();
-        self.dice.pick(&stores)
+        self.rng.pick(&stores)
     }
 
     /// Picks a fault target: a non-client node, one of its processes, or the leader of a store.
-    fn target(&mut self) -> String {
-        if self.dice.chance(0.2) {
-            return self.leader();
+    fn pick_fault_target(&mut self) -> String {
+        if self.rng.chance(0.2) {
+            return self.pick_leader_target();
         }
         let servers: Vec<_> = self
             .nodes
@@ -501,8 +505,8 @@ impl Architecture {
             .filter(|name| !name.starts_with("client"))
             .cloned()
             .collect();
-        let name = self.dice.pick(&servers);
-        match self.dice.between(0, 3) {
+        let name = self.rng.pick(&servers);
+        match self.rng.between(0, 3) {
             0 => format!("{name}/1"),
             1 => format!("{name}/c1"),
             _ => name,
@@ -510,22 +514,22 @@ impl Architecture {
     }
 
     /// The leader of a store, alone or with another replica.
-    fn leader(&mut self) -> String {
-        let suffix = self.dice.pick(&["", "+1"]);
-        format!("leader:{}{suffix}", self.store())
+    fn pick_leader_target(&mut self) -> String {
+        let suffix = self.rng.pick(&["", "+1"]);
+        format!("leader:{}{suffix}", self.pick_store())
     }
 
-    fn anywhere(&mut self) -> String {
-        if self.dice.chance(0.2) {
-            return self.leader();
+    fn pick_node_or_leader(&mut self) -> String {
+        if self.rng.chance(0.2) {
+            return self.pick_leader_target();
         }
         let names: Vec<_> = self.nodes.keys().cloned().collect();
-        self.dice.pick(&names)
+        self.rng.pick(&names)
     }
 
-    fn side(&mut self) -> Value {
-        if self.dice.chance(0.5) {
-            json!([self.anywhere()])
+    fn random_link_side(&mut self) -> Value {
+        if self.rng.chance(0.5) {
+            json!([self.pick_node_or_leader()])
         } else {
             Value::Null
         }

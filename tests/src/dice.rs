@@ -5,25 +5,25 @@ use netsplit_core::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
 /// A deterministic random number generator.
 #[derive(Clone, Debug)]
 pub struct Dice {
-    luck: Luck,
-    thrown: u64,
+    randomness: Luck,
+    draw_count: u64,
 }
 
 impl Dice {
     /// Creates a generator from a seed.
     pub fn new(seed: u64) -> Self {
         Self {
-            luck: Luck::new(Seed(seed)),
-            thrown: 0,
+            randomness: Luck::new(Seed(seed)),
+            draw_count: 0,
         }
     }
 
     fn draw(&mut self) -> Draw {
-        self.thrown += 1;
-        self.luck.draw(
+        self.draw_count += 1;
+        self.randomness.draw(
             Entity::named("dice"),
             Purpose::Sample,
-            DrawKey::ordinal(self.thrown),
+            DrawKey::ordinal(self.draw_count),
         )
     }
 

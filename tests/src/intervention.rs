@@ -82,8 +82,8 @@ pub fn live(document: &Document) -> Vec<ControlState> {
     let scenario = document
         .scenario()
         .expect("the document was accepted before");
-    let places = places(&scenario).into_iter();
-    let states = places.flat_map(|place| parameters(document, document, &place));
+    let group_paths = places(&scenario).into_iter();
+    let states = group_paths.flat_map(|place| parameters(document, document, &place));
     states.filter(|parameter| parameter.live).collect()
 }
 

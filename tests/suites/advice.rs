@@ -26,7 +26,7 @@ fn cases() -> Value {
 }
 
 /// Builds the healthy design `users -> api -> search` and applies `changes`, a map from path to value.
-fn design(changes: &Value) -> Document {
+fn design_with(changes: &Value) -> Document {
     let mut document = Document::from_value(cases()["base"].clone()).expect("it is a scenario");
     for (path, value) in changes.as_object().expect("an object") {
         document.set(path, value.clone()).expect("the path exists");

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 const CALL_PREFIX: &str = "calls.web->shop.";
 
 /// Builds a scenario whose call enables every policy, so that every nested key can be set.
-fn document(limit: &str) -> Document {
+fn all_policies_document(limit: &str) -> Document {
     let mut call = json!({
         "timeout": "1s", "deadline": "5s", "balance": "consistent-hash",
         "retry": { "attempts": 3, "backoff": "exponential", "budget": {}, "tokens": {}, "active": {} },
@@ -65,10 +65,10 @@ fn other_value(param: &Param, current: &Value) -> Value {
 }
 
 /// Returns each call key with two documents: before and after changing the key's value.
-fn cases() -> Vec<(String, Document, Document)> {
+fn key_change_cases() -> Vec<(String, Document, Document)> {
     let mut cases = Vec::new();
     for (index, limit) in Limit::WORDS.iter().enumerate() {
-        let (before, mut params) = (document(limit), Vec::new());
+        let (before, mut params) = (all_policies_document(limit), Vec::new());
         let scenario = before.scenario().unwrap();
         scenario.list("", &mut params);
         let scenario_json = scenario.write();
@@ -130,7 +130,7 @@ fn mentions_key(text: &str, key: &str) -> bool {
 
 #[test]
 fn the_cases_cover_the_schema() {
-    let (schema, mut keys, cases) = (scenario::annotated_schema(), Vec::new(), cases());
+    let (schema, mut keys, cases) = (scenario::annotated_schema(), Vec::new(), key_change_cases());
     schema_keys(
         &schema["properties"]["calls"]["additionalProperties"],
         "",
@@ -145,7 +145,7 @@ fn the_cases_cover_the_schema() {
 #[ignore = "slow: cargo xtask test"]
 fn every_key_is_exported_or_reported() {
     let mut dropped_keys = Vec::new();
-    for (key, before, after) in cases() {
+    for (key, before, after) in key_change_cases() {
         for (name, format) in Format::ALL {
             let [before, after] = [&before, &after].map(|document| {
                 let exported = export_selected(document, format, &|_| true).unwrap();
@@ -179,7 +179,7 @@ fn every_key_is_merged_or_listed() {
             detect(text).unwrap(),
             import_with(text, &ImportOptions::default()).unwrap(),
         );
-        for (key, before, after) in cases() {
+        for (key, before, after) in key_change_cases() {
             let [before, after] = [before, after]
                 .map(|document| WholeCall::of(&document.scenario().unwrap(), "web->shop"));
             let merged = merge(&import, format, "web->shop", &after).unwrap();

@@ -305,12 +305,16 @@ fn a_custom_challenge_is_graded_and_identified_by_its_locked_part() {
 }
 
 #[test]
-fn an_inconclusive_slo_or_a_fault_without_a_target_is_no_pass() {
+fn an_inconclusive_slo_or_a_fault_without_a_target_does_not_pass() {
     let checkout_challenge = presets::named("challenge-fast-checkout")
         .expect("the challenge and its solution are valid")
         .document();
-    let custom = with_value(&checkout_challenge, "id", Value::Null);
-    let without_events = with_value(&custom, "objectives", json!([{ "want": "no-event-lost" }]));
+    let custom_challenge = with_value(&checkout_challenge, "id", Value::Null);
+    let without_events = with_value(
+        &custom_challenge,
+        "objectives",
+        json!([{ "want": "no-event-lost" }]),
+    );
     let grade = grade_solution(&without_events, &without_events)
         .expect("the challenge and its solution are valid");
     assert_eq!(
@@ -365,12 +369,12 @@ fn invalid_rules_are_reported() {
             .scenario()
             .is_err()
     );
-    let alias = with_value(
+    let aliased_challenge = with_value(
         &example_challenge(),
         "challenge.editable",
         json!([{ "path": "nodes.app.threads" }]),
     );
-    apply_steps(&alias, "nodes.app.concurrency=3")
+    apply_steps(&aliased_challenge, "nodes.app.concurrency=3")
         .expect("the challenge and its solution are valid");
 }
 

@@ -16,7 +16,7 @@ const DEFAULT_SEEDS: u32 = 10;
 const SCREENING_SEEDS: u32 = 2;
 
 /// Returns all labs, or only the lab that `NETSPLIT_LAB` names.
-pub(super) fn labs() -> Vec<Preset> {
+pub(super) fn selected_labs() -> Vec<Preset> {
     let selected_id = std::env::var("NETSPLIT_LAB").ok();
     let is_selected = |preset: &&Preset| selected_id.as_ref().is_none_or(|id| *id == preset.id);
     let labs: Vec<_> = presets::all().iter().filter(is_selected).copied().collect();
@@ -42,7 +42,7 @@ fn result_line(preset: &Preset, result: &ClaimResult) -> Result<String, String> 
 }
 
 /// Runs a group on the seeds up to `screening_seeds`. Runs the remaining seeds only if a result contradicts a claim.
-fn run(group: &ClaimGroup, claims: &[Claim], screening_seeds: u32) -> Vec<ClaimRun> {
+fn run_claim_group(group: &ClaimGroup, claims: &[Claim], screening_seeds: u32) -> Vec<ClaimRun> {
     let early_seeds = group.seeds().filter(|seed| *seed <= screening_seeds);
     let mut runs: Vec<_> = early_seeds.flat_map(|seed| group.run(seed)).collect();
     let matches_claim = |run: &ClaimRun| match claims[run.claim].violates {
@@ -57,7 +57,7 @@ fn run(group: &ClaimGroup, claims: &[Claim], screening_seeds: u32) -> Vec<ClaimR
 }
 
 #[test]
-fn every_lab_claims_what_its_cure_improves() {
+fn every_lab_has_a_claim_about_its_fix() {
     let claims_no_improvement = |preset: &&Preset| {
         let scenario = preset.document().scenario().expect("a preset");
         scenario
@@ -76,7 +76,7 @@ fn every_lab_claims_what_its_cure_improves() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_claim_of_every_preset_holds_over_its_seeds() {
-    let (labs, max_seeds) = (labs(), netsplit_tests::seeds(DEFAULT_SEEDS));
+    let (labs, max_seeds) = (selected_labs(), netsplit_tests::seeds(DEFAULT_SEEDS));
     let screening_seeds = if max_seeds > DEFAULT_SEEDS {
         max_seeds
     } else {
@@ -97,7 +97,7 @@ fn every_claim_of_every_preset_holds_over_its_seeds() {
     let runs: Vec<(usize, ClaimRun)> = groups
         .par_iter()
         .flat_map_iter(|(lab, scenario, group)| {
-            let runs = run(group, &scenario.claims, screening_seeds);
+            let runs = run_claim_group(group, &scenario.claims, screening_seeds);
             runs.into_iter().map(|run| (*lab, run))
         })
         .collect();

@@ -34,7 +34,7 @@ fn faults() -> [Value; 4] {
 }
 
 /// Builds a scenario that transfers money between two services and injects `fault` at three random times.
-fn scenario(protocol: &str, guarantees: &[&str], fault: &Value, seed: u32) -> Document {
+fn transfer_scenario(protocol: &str, guarantees: &[&str], fault: &Value, seed: u32) -> Document {
     let mut rng = Dice::new(u64::from(seed));
     let faults = [500, 1300, 2100].map(|start| {
         let mut fault = fault.clone();
@@ -78,7 +78,7 @@ fn every_transfer_completes_atomically() {
     for (protocol, guarantees) in PROTOCOLS {
         for fault in faults() {
             for seed in 1..=netsplit_tests::seeds(SEEDS) {
-                let run = labs::run(&scenario(protocol, guarantees, &fault, seed), seed);
+                let run = labs::run(&transfer_scenario(protocol, guarantees, &fault, seed), seed);
                 let violations = labs::broken(&run);
                 assert!(
                     violations.is_empty(),
@@ -100,7 +100,7 @@ fn transfers_are_atomic_on_durable_stores() {
         ] {
             for seed in 1..=netsplit_tests::seeds(SEEDS) {
                 let guarantees = ["atomic", IN_DOUBT_SLO, "availability >= 10%"];
-                let mut document = scenario("two-phase", &guarantees, &fault, seed);
+                let mut document = transfer_scenario("two-phase", &guarantees, &fault, seed);
                 let store = json!({ "kind": "store", "replication": { "mode": mode } });
                 for (path, value) in [
                     ("nodes.db", store),

@@ -34,18 +34,18 @@ const INVARIANTS: [&str; 7] = [
     "atomic",
 ];
 
-fn record(document: &Document, slice_size: u32) -> Recording {
+fn record_in_slices(document: &Document, slice_size: u32) -> Recording {
     let mut simulation: Simulation = labs::simulation(document, 1).with_budget(EVENT_BUDGET);
     while simulation.advance(slice_size) == Progress::Running {}
     simulation.finish()
 }
 
 fn requests_are_conserved_in_random_architectures(sample: Sample) {
-    for seed in sample.of(0..ARCHITECTURE_COUNT) {
+    for seed in sample.select(0..ARCHITECTURE_COUNT) {
         let document = architecture(seed);
         let plan = labs::plan(&document)
             .unwrap_or_else(|issues| panic!("{seed}: {issues}\n{}", document.pretty()));
-        let recording = record(&document, u32::MAX);
+        let recording = record_in_slices(&document, u32::MAX);
         let verdicts = experiment::judge(&plan, &recording).verdicts;
         // Three-phase commit assumes that a silent process has crashed, which these faults violate.
         let may_violate_atomicity = document.text().contains("\"three-phase\"");
@@ -68,14 +68,19 @@ fn requests_are_conserved_in_random_architectures(sample: Sample) {
                 verdict.says
             );
         }
-        check_routes(seed, &document, &plan, &recording);
-        check_events(seed, &document, &plan, recording);
+        check_calls_in_flight(seed, &document, &plan, &recording);
+        check_event_conservation(seed, &document, &plan, recording);
     }
 }
 property_test!(requests_are_conserved_in_random_architectures);
 
 /// For each subscriber, every published event is acknowledged, dropped for a recorded reason, or still at its broker.
-fn check_events(seed: u64, document: &Document, plan: &Arc<Plan>, recording: Recording) {
+fn check_event_conservation(
+    seed: u64,
+    document: &Document,
+    plan: &Arc<Plan>,
+    recording: Recording,
+) {
     let topics = document.get("nodes.events.topics").cloned();
     let Some(topics) = topics.as_ref().and_then(Value::as_object) else {
         return;
@@ -126,12 +131,12 @@ fn check_events(seed: u64, document: &Document, plan: &Arc<Plan>, recording: Rec
 }
 
 fn a_recording_does_not_depend_on_the_slice_size(sample: Sample) {
-    for seed in sample.of(0..ARCHITECTURE_COUNT) {
+    for seed in sample.select(0..ARCHITECTURE_COUNT) {
         let document = architecture(seed);
-        let digest = record(&document, u32::MAX).digest();
+        let digest = record_in_slices(&document, u32::MAX).digest();
         for slice_size in [1, 977] {
             assert_eq!(
-                record(&document, slice_size).digest(),
+                record_in_slices(&document, slice_size).digest(),
                 digest,
                 "architecture {seed}, slices of {slice_size}"
             );
@@ -270,7 +275,7 @@ fn max_concurrent_attempts(document: &Document, route: &str) -> u64 {
 }
 
 /// Checks that the calls in flight from a node agree with the requests inside the node.
-fn check_routes(seed: u64, document: &Document, plan: &Plan, recording: &Recording) {
+fn check_calls_in_flight(seed: u64, document: &Document, plan: &Plan, recording: &Recording) {
     let mut client_requests = 0;
     for (node, shape) in plan.shape.topology.nodes.iter().enumerate() {
         let routes = plan.shape.routes.iter().enumerate();

@@ -11,7 +11,7 @@ use netsplit_tests::labs;
 use crate::sample::{Sample, property_test};
 
 /// Returns values to test for a control. For a slider, these are both ends and the midpoint.
-fn settings(control: &ControlState) -> Vec<String> {
+fn test_values(control: &ControlState) -> Vec<String> {
     match &control.editor {
         Editor::Slider { kind, min, max, .. } => [0.0, 0.5, 1.0]
             .map(|position| slider(*kind, *min, *max, position))
@@ -34,10 +34,10 @@ fn with_setting(document: &Document, name: &str, text: &str) -> Document {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_control_changes_a_metric_or_a_verdict() {
-    for preset in crate::claims::labs() {
+    for preset in crate::claims::selected_labs() {
         let document = preset.document();
         for control in controls(&document, &document) {
-            let values = settings(&control);
+            let values = test_values(&control);
             assert!(
                 values.len() >= 2,
                 "{}: {} has nothing to choose from",
@@ -139,13 +139,13 @@ fn random_setting(control: &ControlState, rng: &mut Dice) -> String {
         | Editor::Several { .. }
         | Editor::Flag
         | Editor::Text
-        | Editor::Part => rng.pick(&settings(control)),
+        | Editor::Part => rng.pick(&test_values(control)),
     }
 }
 
 fn links_carry_sampled_settings_of_the_controls(sample: Sample) {
     let link_count = if netsplit_tests::is_full() { 15 } else { 3 };
-    for preset in sample.of(presets::all()) {
+    for preset in sample.select(presets::all()) {
         for seed in 0..link_count {
             let mut rng = Dice::new(seed);
             let mut link = Link::open(&format!("lab={}", preset.id), "");

@@ -16,7 +16,7 @@ const VIOLATION_SEEDS: u32 = 60;
 
 /// The expected status of a guarantee.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Guarantee {
+enum GuaranteeStatus {
     /// The guarantee holds on every seed.
     Kept,
     /// Some seed violates the guarantee.
@@ -25,7 +25,7 @@ enum Guarantee {
     Unspecified,
 }
 
-use Guarantee::{Broken, Kept, Unspecified};
+use GuaranteeStatus::{Broken, Kept, Unspecified};
 
 /// The delivery modes, in column order: at-most-once, at-least-once, idempotent publishers, and transactional
 /// read-process-write.
@@ -66,53 +66,53 @@ const GUARANTEES: [&str; 5] = [NO_LOSS, PAID_ONCE, LOGGED_ONCE, SHIPPED_ONCE, IN
 /// An at-most-once consumer may still be handling a timed-out event when the next arrives. A broker that crashes before a delivery is
 /// durable repeats it. Only transactions make a consumer's output atomic with its acknowledgement.
 #[rustfmt::skip]
-const GUARANTEE_TABLE: [(Faults, &str, [Guarantee; MODES.len()]); 40] = [
+const GUARANTEE_TABLE: [(FaultCategory, &str, [GuaranteeStatus; MODES.len()]); 40] = [
     //                                at most   at least  idempotent  transactional
-    (Faults::None,         NO_LOSS,      [Kept,    Kept,     Kept,       Kept]),
-    (Faults::None,         PAID_ONCE,       [Kept,    Kept,     Kept,       Kept]),
-    (Faults::None,         LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::None,         SHIPPED_ONCE,  [Kept,    Kept,     Kept,       Kept]),
-    (Faults::None,         IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Consumer,     NO_LOSS,      [Broken,  Kept,     Kept,       Kept]),
-    (Faults::Consumer,     PAID_ONCE,       [Kept,    Unspecified,   Unspecified,     Unspecified]),
-    (Faults::Consumer,     LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Consumer,     SHIPPED_ONCE,  [Broken,  Broken,   Broken,     Kept]),
-    (Faults::Consumer,     IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Rebalance,    NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
-    (Faults::Rebalance,    PAID_ONCE,       [Kept,    Broken,   Broken,     Broken]),
-    (Faults::Rebalance,    LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Rebalance,    SHIPPED_ONCE,  [Unspecified,  Broken,   Broken,     Kept]),
-    (Faults::Rebalance,    IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
-    (Faults::Broker,       NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
-    (Faults::Broker,       PAID_ONCE,       [Broken,  Broken,   Broken,     Broken]),
-    (Faults::Broker,       LOGGED_ONCE, [Broken,  Broken,   Kept,       Kept]),
-    (Faults::Broker,       SHIPPED_ONCE,  [Broken,  Broken,   Broken,     Kept]),
-    (Faults::Broker,       IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
-    (Faults::Acknowledged, NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
-    (Faults::Acknowledged, PAID_ONCE,       [Kept,    Broken,   Broken,     Broken]),
-    (Faults::Acknowledged, LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Acknowledged, SHIPPED_ONCE,  [Unspecified,  Broken,   Broken,     Kept]),
-    (Faults::Acknowledged, IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
-    (Faults::Confirmed,    NO_LOSS,      [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Confirmed,    PAID_ONCE,       [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Confirmed,    LOGGED_ONCE, [Broken,  Broken,   Kept,       Kept]),
-    (Faults::Confirmed,    SHIPPED_ONCE,  [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Confirmed,    IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Slow,         NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
-    (Faults::Slow,         PAID_ONCE,       [Kept,    Broken,   Broken,     Broken]),
-    (Faults::Slow,         LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Slow,         SHIPPED_ONCE,  [Unspecified,  Broken,   Broken,     Kept]),
-    (Faults::Slow,         IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
-    (Faults::Poison,       NO_LOSS,      [Broken,  Kept,     Kept,       Kept]),
-    (Faults::Poison,       PAID_ONCE,       [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Poison,       LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
-    (Faults::Poison,       SHIPPED_ONCE,  [Broken,  Broken,   Broken,     Broken]),
-    (Faults::Poison,       IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::None,         NO_LOSS,      [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::None,         PAID_ONCE,       [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::None,         LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::None,         SHIPPED_ONCE,  [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::None,         IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Consumer,     NO_LOSS,      [Broken,  Kept,     Kept,       Kept]),
+    (FaultCategory::Consumer,     PAID_ONCE,       [Kept,    Unspecified,   Unspecified,     Unspecified]),
+    (FaultCategory::Consumer,     LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Consumer,     SHIPPED_ONCE,  [Broken,  Broken,   Broken,     Kept]),
+    (FaultCategory::Consumer,     IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Rebalance,    NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
+    (FaultCategory::Rebalance,    PAID_ONCE,       [Kept,    Broken,   Broken,     Broken]),
+    (FaultCategory::Rebalance,    LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Rebalance,    SHIPPED_ONCE,  [Unspecified,  Broken,   Broken,     Kept]),
+    (FaultCategory::Rebalance,    IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
+    (FaultCategory::Broker,       NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
+    (FaultCategory::Broker,       PAID_ONCE,       [Broken,  Broken,   Broken,     Broken]),
+    (FaultCategory::Broker,       LOGGED_ONCE, [Broken,  Broken,   Kept,       Kept]),
+    (FaultCategory::Broker,       SHIPPED_ONCE,  [Broken,  Broken,   Broken,     Kept]),
+    (FaultCategory::Broker,       IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
+    (FaultCategory::Acknowledged, NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
+    (FaultCategory::Acknowledged, PAID_ONCE,       [Kept,    Broken,   Broken,     Broken]),
+    (FaultCategory::Acknowledged, LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Acknowledged, SHIPPED_ONCE,  [Unspecified,  Broken,   Broken,     Kept]),
+    (FaultCategory::Acknowledged, IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
+    (FaultCategory::Confirmed,    NO_LOSS,      [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Confirmed,    PAID_ONCE,       [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Confirmed,    LOGGED_ONCE, [Broken,  Broken,   Kept,       Kept]),
+    (FaultCategory::Confirmed,    SHIPPED_ONCE,  [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Confirmed,    IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Slow,         NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
+    (FaultCategory::Slow,         PAID_ONCE,       [Kept,    Broken,   Broken,     Broken]),
+    (FaultCategory::Slow,         LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Slow,         SHIPPED_ONCE,  [Unspecified,  Broken,   Broken,     Kept]),
+    (FaultCategory::Slow,         IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
+    (FaultCategory::Poison,       NO_LOSS,      [Broken,  Kept,     Kept,       Kept]),
+    (FaultCategory::Poison,       PAID_ONCE,       [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Poison,       LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Poison,       SHIPPED_ONCE,  [Broken,  Broken,   Broken,     Broken]),
+    (FaultCategory::Poison,       IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
 ];
 
 /// Kinds of faults.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Faults {
+enum FaultCategory {
     None,
     /// A payment instance crashes and restarts.
     Consumer,
@@ -130,9 +130,9 @@ enum Faults {
     Poison,
 }
 
-impl Faults {
+impl FaultCategory {
     /// Generates consecutive faults of this kind at random times.
-    fn draw(self, rng: &mut Dice, is_replicated: bool) -> Vec<Value> {
+    fn generate(self, rng: &mut Dice, is_replicated: bool) -> Vec<Value> {
         let starts = [500, 1300, 2100].map(|start| start + rng.between(0, 300));
         let fault_at = |start: u32| {
             let duration_ms = rng.between(100, 450);
@@ -163,12 +163,12 @@ impl Faults {
     }
 }
 
-fn scenario(mode: DeliveryMode, faults: Faults, seed: u32) -> Document {
+fn scenario(mode: DeliveryMode, faults: FaultCategory, seed: u32) -> Document {
     let is_replicated = seed.is_multiple_of(2);
-    let fault_list = faults.draw(&mut Dice::new(u64::from(seed)), is_replicated);
+    let fault_list = faults.generate(&mut Dice::new(u64::from(seed)), is_replicated);
     let replication = json!({ "heartbeat": "20ms", "timeout": "100ms", "lag": "200ms" });
     let acknowledges_first = mode == DeliveryMode::AtMostOnce;
-    let max_deliveries = (faults == Faults::Poison).then_some(3);
+    let max_deliveries = (faults == FaultCategory::Poison).then_some(3);
     let poison = json!({ "fail": { "400": if max_deliveries.is_some() { "5%" } else { "0%" } } });
     let publish_step = json!({ "publish": "paid", "to": "events", "transactional": mode == DeliveryMode::Transactional });
     let publish_policy = json!({ "timeout": "100ms", "retry": { "attempts": 12, "base": "20ms", "backoff": "exponential", "cap": "100ms" } });
@@ -226,8 +226,8 @@ fn scenario(mode: DeliveryMode, faults: Faults, seed: u32) -> Document {
 /// Runs one delivery mode under one kind of fault and describes each result that contradicts the table.
 fn column_problems(
     mode: DeliveryMode,
-    faults: Faults,
-    guarantees: &[(&str, Guarantee)],
+    faults: FaultCategory,
+    guarantees: &[(&str, GuaranteeStatus)],
 ) -> Vec<String> {
     let mut violations: Vec<String> = Vec::new();
     let mut mismatches = Vec::new();
@@ -243,7 +243,7 @@ fn column_problems(
         }
         for (want, message) in labs::broken(&labs::run(&scenario(mode, faults, seed), seed)) {
             // A restarted broker also redelivers to shipping, which no transaction covers.
-            if faults == Faults::Broker
+            if faults == FaultCategory::Broker
                 && message.contains("duplicate output: 0; with missing output: 0")
                 && message.contains("lost: 0")
             {
@@ -288,7 +288,7 @@ fn every_delivery_mode_keeps_its_guarantees() {
 fn a_partition_is_reassigned_from_an_unresponsive_owner() {
     let pause = json!({ "fault": "pause", "target": "payment/1", "at": "1s", "lasts": "3s" });
     for seed in 1..=netsplit_tests::seeds(SEEDS) {
-        let mut document = scenario(DeliveryMode::AtLeastOnce, Faults::None, seed);
+        let mut document = scenario(DeliveryMode::AtLeastOnce, FaultCategory::None, seed);
         // No call times out, so only session expiry can release the owner's partitions.
         for (path, value) in [
             ("calls.events->payment.timeout", json!("60s")),

@@ -18,13 +18,13 @@ const ARCHITECTURE_COUNT: u64 = 100;
 const EVENT_BUDGET: u64 = 20_000;
 
 /// The digest line of a lab on one seed.
-fn lab_line(preset: &Preset, seed: u32) -> String {
+fn lab_digest_line(preset: &Preset, seed: u32) -> String {
     let digest = labs::record(&preset.document(), seed).digest();
     format!("{} {seed} {digest}", preset.id)
 }
 
 /// The digest line of a random architecture.
-fn architecture_line(seed: u64) -> String {
+fn architecture_digest_line(seed: u64) -> String {
     let simulation = labs::simulation(&architecture(seed), 1).with_budget(EVENT_BUDGET);
     format!("architecture {seed} {}", simulation.run().digest())
 }
@@ -53,8 +53,10 @@ fn every_lab_gives_its_frozen_recording_on_the_first_seed() {
     if is_update() {
         return update(&all_digest_lines());
     }
-    let labs = presets::all().iter().map(|preset| lab_line(preset, 1));
-    for digest in labs.chain((0..5).map(architecture_line)) {
+    let labs = presets::all()
+        .iter()
+        .map(|preset| lab_digest_line(preset, 1));
+    for digest in labs.chain((0..5).map(architecture_digest_line)) {
         assert!(
             EXPECTED_DIGESTS.lines().any(|expected| expected == digest),
             "digests.txt lacks `{digest}`"
@@ -63,9 +65,9 @@ fn every_lab_gives_its_frozen_recording_on_the_first_seed() {
 }
 
 fn all_digest_lines() -> Vec<String> {
-    let lines_for_lab = |preset| (1..=SEEDS).map(move |seed| lab_line(preset, seed));
+    let lines_for_lab = |preset| (1..=SEEDS).map(move |seed| lab_digest_line(preset, seed));
     let labs = presets::all().iter().flat_map(lines_for_lab);
-    labs.chain((0..ARCHITECTURE_COUNT).map(architecture_line))
+    labs.chain((0..ARCHITECTURE_COUNT).map(architecture_digest_line))
         .collect()
 }
 

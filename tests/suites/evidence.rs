@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use crate::sample::{Sample, property_test};
 
 /// One service under an open loop of 100 requests per second, measured for 20 s.
-fn service(steps: &Value, slo: &str) -> Value {
+fn service_scenario(steps: &Value, slo: &str) -> Value {
     json!({
         "v": 1, "duration": "21s",
         "nodes": {
@@ -25,11 +25,11 @@ fn service(steps: &Value, slo: &str) -> Value {
     })
 }
 
-fn summary(scenario: &Value, seed: u32) -> Summary {
+fn run_summary(scenario: &Value, seed: u32) -> Summary {
     experiment::summarise(&labs::document(scenario.clone()), seed).expect("a valid scenario")
 }
 
-fn value(summary: &Summary, id: &str) -> f64 {
+fn metric_value(summary: &Summary, id: &str) -> f64 {
     let value = summary.metric(id).and_then(|metric| metric.value);
     value.unwrap_or_else(|| panic!("{id} has no value"))
 }
@@ -52,39 +52,42 @@ fn confidence_bounds_match_the_binomial_distribution() {
     assert!(is_close(confidence::upper_bound(100, 5), 0.10225));
     // The Poisson limit: 10 events exclude a mean of 16.962.
     assert!(is_close(confidence::upper_bound(1_000_000, 10), 16.962e-6));
-    let needed = confidence::needed(611, 0, 1e-4).expect("a run can be long enough");
-    assert!(is_close(needed, libm::log(0.05) / libm::log(1.0 - 1e-4)));
+    let needed_requests = confidence::needed(611, 0, 1e-4).expect("a run can be long enough");
+    assert!(is_close(
+        needed_requests,
+        libm::log(0.05) / libm::log(1.0 - 1e-4)
+    ));
     assert_eq!(confidence::needed(1000, 10, 0.01), None);
 }
 
 #[test]
 fn a_design_that_just_misses_its_slo_rarely_passes_without_a_warning() {
-    let scenario = service(
+    let scenario = service_scenario(
         &json!([{ "fail": { "500": "1.1%" } }]),
         "availability >= 99%",
     );
     let runs: Vec<_> = (1..=100_u32)
         .into_par_iter()
-        .map(|seed| summary(&scenario, seed))
+        .map(|seed| run_summary(&scenario, seed))
         .collect();
-    let passes = runs
+    let passing_runs = runs
         .iter()
         .filter(|run| run.objectives[0].holds == Holds::Yes);
-    assert!(passes.clone().count() >= 25);
-    assert!(passes.filter(|run| warnings(run).is_empty()).count() <= 5);
+    assert!(passing_runs.clone().count() >= 25);
+    assert!(passing_runs.filter(|run| warnings(run).is_empty()).count() <= 5);
 }
 
 #[test]
 fn the_advised_duration_removes_the_warning() {
-    let mut scenario = service(&json!([{ "work": "5ms" }]), "availability >= 99.9%");
-    let short = summary(&scenario, 1);
+    let mut scenario = service_scenario(&json!([{ "work": "5ms" }]), "availability >= 99.9%");
+    let short_run = run_summary(&scenario, 1);
     assert!(
-        warnings(&short)[0].ends_with("raise `duration` to 31 s."),
+        warnings(&short_run)[0].ends_with("raise `duration` to 31 s."),
         "{:?}",
-        short.notices
+        short_run.notices
     );
     scenario["duration"] = json!("31s");
-    assert_eq!(warnings(&summary(&scenario, 1)), [""; 0]);
+    assert_eq!(warnings(&run_summary(&scenario, 1)), [""; 0]);
 }
 
 /// Up to three tiers at 30 % to 80 % utilisation, above a store, a broker or nothing.
@@ -133,27 +136,30 @@ fn healthy_design(seed: u32) -> Value {
 }
 
 fn at_most_two_percent_of_healthy_designs_get_a_warning(sample: Sample) {
-    let doubt = |seed| {
-        let run = summary(&healthy_design(seed), seed);
+    let warning_for_seed = |seed| {
+        let run = run_summary(&healthy_design(seed), seed);
         let passes = run.objectives.iter().all(|slo| slo.holds == Holds::Yes);
         let warnings = warnings(&run);
         (!passes || !warnings.is_empty())
             .then(|| format!("{seed}: {warnings:?} {:?}", run.objectives))
     };
-    let doubted: Vec<_> = sample
-        .of(1..=200_u32)
+    let warned_designs: Vec<_> = sample
+        .select(1..=200_u32)
         .into_par_iter()
-        .filter_map(doubt)
+        .filter_map(warning_for_seed)
         .collect();
-    println!("{} of 200 designs: {doubted:#?}", doubted.len());
-    assert!(doubted.len() <= 4);
+    println!(
+        "{} of 200 designs: {warned_designs:#?}",
+        warned_designs.len()
+    );
+    assert!(warned_designs.len() <= 4);
 }
 property_test!(at_most_two_percent_of_healthy_designs_get_a_warning);
 
 #[test]
 fn a_sampled_run_counts_every_request() {
     let steps = json!([{ "work": "exp(5ms)" }, { "fail": { "500": "0.1%" } }]);
-    let mut scenario = service(&steps, "availability >= 99.99%");
+    let mut scenario = service_scenario(&steps, "availability >= 99.99%");
     scenario["requests"] = json!({ "search": { "share": 9 }, "order": { "share": 1 } });
     scenario["workload"]["users"] = json!({ "loop": "open", "to": "app", "rate": "3000/s", "mix": { "requests": ["search", "order"] } });
     scenario["objectives"] =
@@ -171,10 +177,10 @@ fn a_sampled_run_counts_every_request() {
         "worst_second",
         "mean",
     ] {
-        assert_eq!(value(&sampled, id), value(&full, id), "{id}");
+        assert_eq!(metric_value(&sampled, id), metric_value(&full, id), "{id}");
     }
     for id in ["p50", "p99", "p999", "p99_success", "p99 of order"] {
-        let ratio = value(&sampled, id) / value(&full, id);
+        let ratio = metric_value(&sampled, id) / metric_value(&full, id);
         assert!((1.0..1.02).contains(&ratio), "{id}: {ratio}");
     }
     let (availability, verdict) = (&sampled.objectives[0], &sampled.objectives[1]);
@@ -186,29 +192,29 @@ fn a_sampled_run_counts_every_request() {
 }
 
 /// The only instance is down from 10 s on.
-fn incident(errors: &str, lasts: &str) -> Summary {
-    let mut scenario = service(
+fn run_incident(errors: &str, lasts: &str) -> Summary {
+    let mut scenario = service_scenario(
         &json!([{ "fail": { "500": errors } }]),
         "availability >= 90%",
     );
     scenario["faults"] =
         json!([{ "fault": "crash", "target": "app", "at": "10s", "lasts": lasts }]);
-    summary(&scenario, 1)
+    run_summary(&scenario, 1)
 }
 
 #[test]
-fn an_incident_costs_the_time_for_which_everything_fails() {
+fn incident_cost_equals_the_total_outage_time() {
     // 90 % allows a tenth of a year: 3,153,600 s.
-    let clean = incident("0%", "5s");
-    assert!((value(&clean, "incident_cost") - 5.0).abs() < 0.03);
-    assert!((value(&clean, "incidents_per_year") / 630_720.0 - 1.0).abs() < 0.01);
+    let error_free_run = run_incident("0%", "5s");
+    assert!((metric_value(&error_free_run, "incident_cost") - 5.0).abs() < 0.03);
+    assert!((metric_value(&error_free_run, "incidents_per_year") / 630_720.0 - 1.0).abs() < 0.01);
     // 5 % of the requests would have failed anyway, and such failures use half of the budget.
-    let noisy = incident("5%", "5s");
-    assert!((value(&noisy, "incident_cost") - 4.75).abs() < 0.3);
-    assert!((value(&noisy, "incidents_per_year") / 332_000.0 - 1.0).abs() < 0.3);
-    let lasting = incident("0%", "1h");
-    assert!((value(&lasting, "incident_cost") - 10.0).abs() < 0.03);
-    for (run, is_lower_bound) in [(clean, false), (lasting, true)] {
+    let run_with_errors = run_incident("5%", "5s");
+    assert!((metric_value(&run_with_errors, "incident_cost") - 4.75).abs() < 0.3);
+    assert!((metric_value(&run_with_errors, "incidents_per_year") / 332_000.0 - 1.0).abs() < 0.3);
+    let long_outage_run = run_incident("0%", "1h");
+    assert!((metric_value(&long_outage_run, "incident_cost") - 10.0).abs() < 0.03);
+    for (run, is_lower_bound) in [(error_free_run, false), (long_outage_run, true)] {
         let note = run
             .metric("incident_cost")
             .and_then(|metric| metric.note.as_ref());
@@ -220,39 +226,42 @@ fn an_incident_costs_the_time_for_which_everything_fails() {
 
 #[test]
 fn the_baseline_of_an_incident_is_the_fault_free_run() {
-    let mut scenario = service(
+    let mut scenario = service_scenario(
         &json!([{ "fail": { "500": "0.5%" } }]),
         "availability >= 99.9%",
     );
-    let usual = value(&summary(&scenario, 1), "availability");
+    let baseline_availability = metric_value(&run_summary(&scenario, 1), "availability");
     scenario["faults"] =
         json!([{ "fault": "crash", "target": "app", "at": "300ms", "lasts": "2s" }]);
-    let run = summary(&scenario, 1);
-    assert_eq!(value(&run, "incidents_per_year"), 0.0);
+    let run = run_summary(&scenario, 1);
+    assert_eq!(metric_value(&run, "incidents_per_year"), 0.0);
     assert!(
-        (value(&run, "incident_cost") - 20.0 * (usual - value(&run, "availability"))).abs() < 1e-9
+        (metric_value(&run, "incident_cost")
+            - 20.0 * (baseline_availability - metric_value(&run, "availability")))
+        .abs()
+            < 1e-9
     );
 
     // The first election is no steady error rate, so the whole budget of 31,536 s is left.
     scenario["nodes"]["app"] = json!({ "kind": "store", "replication": { "mode": "raft" } });
     scenario["faults"][0]["at"] = json!("3s");
-    let run = summary(&scenario, 1);
-    let cost = value(&run, "incident_cost");
+    let run = run_summary(&scenario, 1);
+    let cost = metric_value(&run, "incident_cost");
     assert!((2.0..2.6).contains(&cost), "{cost}");
-    assert!((value(&run, "incidents_per_year") - 31_536.0 / cost).abs() <= 1.0);
+    assert!((metric_value(&run, "incidents_per_year") - 31_536.0 / cost).abs() <= 1.0);
 }
 
 #[test]
 fn a_backlog_grows_at_its_rate_whenever_it_starts() {
     for start in ["5s", "35s", "52s"] {
-        let mut scenario = service(&json!([{ "work": "10ms" }]), "p50 <= 30s");
+        let mut scenario = service_scenario(&json!([{ "work": "10ms" }]), "p50 <= 30s");
         scenario["duration"] = json!("60s");
         scenario["calls"] = json!({});
         scenario["nodes"]["app"]["concurrency"] = json!(1);
         scenario["workload"]["users"]["rate"] = json!("50/s");
         scenario["workload"]["users"]["spike"] =
             json!({ "at": start, "rate": "115/s", "lasts": "1h" });
-        let notices = summary(&scenario, 1).notices.concat();
+        let notices = run_summary(&scenario, 1).notices.concat();
         let (_, rest) = notices.split_once("keeps growing, by ").expect(start);
         let rate: f64 = rest.split(['/', ' ']).next().unwrap().parse().unwrap();
         assert!((14.0..16.0).contains(&rate), "{start}: {rate}");
@@ -260,7 +269,7 @@ fn a_backlog_grows_at_its_rate_whenever_it_starts() {
 }
 
 /// A design that keeps its defaults: stores in every mode, in one region or two, and sagas. Some have no warm-up, or no SLO.
-fn terse_design(seed: u32) -> Value {
+fn design_with_defaults(seed: u32) -> Value {
     let (mut dice, mut design) = (Dice::new(u64::from(seed) << 20), healthy_design(seed));
     let mode = dice.pick(&[
         "single",
@@ -292,9 +301,9 @@ fn terse_design(seed: u32) -> Value {
 }
 
 fn at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults(sample: Sample) {
-    let caveat = |seed| {
-        let run =
-            experiment::run(&labs::document(terse_design(seed)), seed).expect("a valid scenario");
+    let caveat_for_seed = |seed| {
+        let run = experiment::run(&labs::document(design_with_defaults(seed)), seed)
+            .expect("a valid scenario");
         let mut caveats = Caveat::all_of(&run.summary)
             .into_iter()
             .chain(Diagnosis::of(&run, seed).caveats);
@@ -305,12 +314,15 @@ fn at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults(sample: Sa
             )
         })
     };
-    let warned: Vec<_> = sample
-        .of(1..=200_u32)
+    let warned_designs: Vec<_> = sample
+        .select(1..=200_u32)
         .into_par_iter()
-        .filter_map(caveat)
+        .filter_map(caveat_for_seed)
         .collect();
-    println!("{} of 200 designs: {warned:#?}", warned.len());
-    assert!(warned.len() <= 4);
+    println!(
+        "{} of 200 designs: {warned_designs:#?}",
+        warned_designs.len()
+    );
+    assert!(warned_designs.len() <= 4);
 }
 property_test!(at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults);

@@ -40,7 +40,7 @@ fn database(work: &str) -> Value {
 }
 
 /// Builds a design in which `app` publishes to the broker `target`, which delivers to `mail`.
-fn with_events(mut topic: Value, handler: &Value) -> Value {
+fn broker_design(mut topic: Value, handler: &Value) -> Value {
     topic["to"] = json!(["mail"]);
     let broker =
         json!({ "kind": "broker", "work": "1ms", "fsync": "3ms", "topics": { "sent": topic } });
@@ -103,7 +103,7 @@ fn one_design_per_step() -> Vec<(&'static str, Value)> {
             &json!([{ "async": [[{ "call": "target" }]] }]),
             &simple_service,
         ),
-        with_events(json!({}), &work),
+        broker_design(json!({}), &work),
     ];
     let with_step_name = |design: Value| {
         let steps = design["nodes"]["app"]["handlers"]["any"]

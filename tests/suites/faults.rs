@@ -107,7 +107,7 @@ fn fault_spans(mut app: Value, faults: &Value) -> Vec<(String, f64, f64)> {
 }
 
 #[test]
-fn a_set_ends_when_another_replaces_its_value() {
+fn a_set_fault_ends_when_another_replaces_its_value() {
     let set_rate = |at, rate| json!({ "fault": "set", "at": at, "path": "workload.users.rate", "value": rate });
     let faults = json!([
         set_rate("2s", "20/s"),

@@ -21,13 +21,13 @@ use netsplit_tests::labs;
 use rayon::prelude::*;
 
 /// A phone, a wide embed and the page.
-const SIZES: [(f64, f64); 3] = [(320.0, 220.0), (680.0, 220.0), (840.0, 380.0)];
+const VIEWPORT_SIZES: [(f64, f64); 3] = [(320.0, 220.0), (680.0, 220.0), (840.0, 380.0)];
 
 /// Every line of text, with the box that its letters cover.
-fn texts(elements: &[Element]) -> Vec<(&str, Rect)> {
-    let mut all = Vec::new();
+fn text_boxes(elements: &[Element]) -> Vec<(&str, Rect)> {
+    let mut boxes = Vec::new();
     for element in elements {
-        all.extend(texts(element.children()));
+        boxes.extend(text_boxes(element.children()));
         if let Shape::Text {
             at,
             anchor,
@@ -45,13 +45,13 @@ fn texts(elements: &[Element]) -> Vec<(&str, Rect)> {
                 Anchor::Middle => at.x - width / 2.0,
                 Anchor::End => at.x - width,
             };
-            all.push((
+            boxes.push((
                 content.as_str(),
                 Rect::new(left, at.y - 0.8 * height, width, height),
             ));
         }
     }
-    all
+    boxes
 }
 
 fn drawing_problems(shown: &Figure) -> Vec<String> {
@@ -60,28 +60,28 @@ fn drawing_problems(shown: &Figure) -> Vec<String> {
         problems.push("no description".to_owned());
     }
     // The page's worker sends figures in a format that does not allow skipped fields.
-    let sent = postcard::to_allocvec(shown).expect("a figure is plain data");
-    if postcard::from_bytes::<Figure>(&sent).is_err() {
+    let encoded_figure = postcard::to_allocvec(shown).expect("a figure is plain data");
+    if postcard::from_bytes::<Figure>(&encoded_figure).is_err() {
         problems.push("the page cannot decode it".to_owned());
     }
-    for (width, height) in SIZES {
+    for (width, height) in VIEWPORT_SIZES {
         let scene = figure::draw(shown, width, height);
         let mut report = |problem: &str| problems.push(format!("{width}x{height}: {problem}"));
         // SVG text prints NaN as 0, so the scene itself is inspected.
         if format!("{scene:?}").contains("NaN") {
             report("a number is NaN");
         }
-        let texts = texts(&scene.elements);
+        let texts = text_boxes(&scene.elements);
         if texts.is_empty() {
             report("no text");
         }
         for (text, rect) in texts {
-            let inside =
+            let is_in_bounds =
                 rect.x >= 0.0 && rect.y >= 0.0 && rect.right() <= width && rect.bottom() <= height;
             if rect.height < if width < 480.0 { 11.0 } else { 13.0 } {
                 report(&format!("{text:?} is only {} pixels high", rect.height));
             }
-            if !inside {
+            if !is_in_bounds {
                 report(&format!("{text:?} leaves the sheet: {rect:?}"));
             }
         }
@@ -98,9 +98,9 @@ fn target_problems(document: &Document, shown: &Figure) -> Vec<String> {
         if let Shape::Group(group) = &element.shape
             && let Some(("data-part", part)) = &group.data
         {
-            let ends: Vec<_> = part.split("->").map(|end| [end]).collect();
-            has_process |= ends.len() == 1;
-            document.intervene(serde_json::json!({ "fault": "cut", "at": "0s", "from": ends[0], "to": ends.get(1) }));
+            let endpoints: Vec<_> = part.split("->").map(|end| [end]).collect();
+            has_process |= endpoints.len() == 1;
+            document.intervene(serde_json::json!({ "fault": "cut", "at": "0s", "from": endpoints[0], "to": endpoints.get(1) }));
         }
     }
     match netsplit_core::experiment::plan(&document) {
@@ -145,15 +145,15 @@ fn lab_problems(document: &Document) -> Vec<String> {
             continue;
         }
         for at in [0.0, scenario.first_moment(), scenario.duration.as_secs()] {
-            let found = match replay.figure(&name.id, Instant::from_secs(at)) {
+            let figure_problems = match replay.figure(&name.id, Instant::from_secs(at)) {
                 Some(shown) if at > 0.0 => {
                     [drawing_problems(&shown), target_problems(document, &shown)].concat()
                 }
                 Some(shown) => drawing_problems(&shown),
                 None => vec!["listed, but missing".to_owned()],
             };
-            let locate = |problem| format!("{} at {at} s: {problem}", name.id);
-            problems.extend(found.into_iter().map(locate));
+            let with_location = |problem| format!("{} at {at} s: {problem}", name.id);
+            problems.extend(figure_problems.into_iter().map(with_location));
         }
     }
     problems
@@ -164,8 +164,8 @@ fn lab_problems(document: &Document) -> Vec<String> {
 fn every_lab_has_its_figures_tiles_and_answers() {
     let check = |preset: &presets::Preset| {
         let problems = lab_problems(&preset.document()).into_iter();
-        let name = |problem| format!("{}: {problem}", preset.id);
-        problems.map(name).collect::<Vec<_>>()
+        let with_lab_id = |problem| format!("{}: {problem}", preset.id);
+        problems.map(with_lab_id).collect::<Vec<_>>()
     };
     let problems: Vec<_> = presets::all().par_iter().flat_map(check).collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));

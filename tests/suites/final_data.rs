@@ -15,7 +15,7 @@ use netsplit_core::summary::{Holds, Summary};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 
-use audit::Findings;
+use audit::AuditFindings;
 use design::Design;
 
 use crate::sample::{Sample, property_test};
@@ -43,13 +43,13 @@ enum Agreement {
 }
 
 #[derive(Default)]
-struct Report {
+struct AgreementReport {
     agreements: Vec<(&'static str, Agreement)>,
     failures: Vec<String>,
 }
 
 /// Returns the IDs of the verdicts that apply to `design`.
-fn verdicts(design: &Design) -> impl Iterator<Item = &'static str> {
+fn applicable_verdict_ids(design: &Design) -> impl Iterator<Item = &'static str> {
     let has_outbox = |name| design.scenario["nodes"][name]["outbox"].is_object();
     [
         ("all-or-compensated", design.is_saga),
@@ -59,21 +59,24 @@ fn verdicts(design: &Design) -> impl Iterator<Item = &'static str> {
             "money-conserved",
             design.is_saga && !design.participants.is_empty(),
         ),
-        ("adds-up", !design.databases.is_empty()),
-        ("rules-hold", !design.databases.is_empty()),
-        ("rows-and-events", design.databases.keys().any(has_outbox)),
+        ("adds-up", !design.counters_by_database.is_empty()),
+        ("rules-hold", !design.counters_by_database.is_empty()),
+        (
+            "rows-and-events",
+            design.counters_by_database.keys().any(has_outbox),
+        ),
     ]
     .into_iter()
     .filter_map(|(id, applies)| applies.then_some(id))
 }
 
-fn verdict<'a>(summary: &'a Summary, id: &str) -> (Holds, &'a str) {
+fn find_verdict<'a>(summary: &'a Summary, id: &str) -> (Holds, &'a str) {
     let verdict = summary.verdicts.iter().find(|verdict| verdict.id == id);
     let verdict = verdict.unwrap_or_else(|| panic!("the verdict {id} is missing"));
     (verdict.holds, &verdict.says)
 }
 
-fn compare(id: &str, holds: Holds, findings: &Findings) -> Agreement {
+fn compare_with_audit(id: &str, holds: Holds, findings: &AuditFindings) -> Agreement {
     let is_blocked = findings.violations.contains_key("nobody-in-doubt");
     match (holds, findings.violations.contains_key(id)) {
         (Holds::Undecided, _) => Agreement::Inconclusive,
@@ -92,7 +95,7 @@ fn compare(id: &str, holds: Holds, findings: &Findings) -> Agreement {
 }
 
 /// Stops a safe design while transactions are in flight, and describes each guaranteed verdict that wrongly fails.
-fn early_alarms(design: &Design, seed: u32) -> Vec<String> {
+fn mid_run_false_alarms(design: &Design, seed: u32) -> Vec<String> {
     let mut scenario = design.scenario.clone();
     scenario["duration"] = "3s".into();
     let run = labs::run(&labs::document(scenario), seed);
@@ -111,13 +114,13 @@ fn early_alarms(design: &Design, seed: u32) -> Vec<String> {
         .collect()
 }
 
-fn check(design: &Design, seed: u32) -> Report {
+fn check_design(design: &Design, seed: u32) -> AgreementReport {
     let run = labs::run(&labs::document(design.scenario.clone()), seed);
     let findings = audit::audit(design, seed, &run.recording);
-    let mut report = Report::default();
-    for id in verdicts(design) {
-        let (holds, message) = verdict(&run.summary, id);
-        let agreement = compare(id, holds, &findings);
+    let mut report = AgreementReport::default();
+    for id in applicable_verdict_ids(design) {
+        let (holds, message) = find_verdict(&run.summary, id);
+        let agreement = compare_with_audit(id, holds, &findings);
         report.agreements.push((id, agreement));
         if matches!(agreement, Agreement::FalsePass | Agreement::FalseAlarm) {
             let violation = findings.violations.get(id);
@@ -127,7 +130,7 @@ fn check(design: &Design, seed: u32) -> Report {
         }
     }
     if design.is_safe && !design.loses_orchestrator {
-        report.failures.extend(early_alarms(design, seed));
+        report.failures.extend(mid_run_false_alarms(design, seed));
         for (id, evidence) in &findings.violations {
             if !findings.is_unsettled
                 && (GUARANTEED_VERDICTS.contains(id) || *id == "nobody-in-doubt")
@@ -142,11 +145,13 @@ fn check(design: &Design, seed: u32) -> Report {
 }
 
 /// Checks the design generated from `seed`, and prints its scenario on failure.
-fn check_seed(seed: u32) -> Report {
+fn check_seed(seed: u32) -> AgreementReport {
     let design = design::generate(seed);
-    let report = std::panic::catch_unwind(|| check(&design, seed)).unwrap_or_else(|_| Report {
-        failures: vec!["panicked".to_owned()],
-        ..Report::default()
+    let report = std::panic::catch_unwind(|| check_design(&design, seed)).unwrap_or_else(|_| {
+        AgreementReport {
+            failures: vec!["panicked".to_owned()],
+            ..AgreementReport::default()
+        }
     });
     for failure in &report.failures {
         println!("seed {seed}: {failure}\n{}", design.scenario);
@@ -157,19 +162,19 @@ fn check_seed(seed: u32) -> Report {
 fn verdicts_agree_with_the_final_data(sample: Sample) {
     let design_count = netsplit_tests::seeds(7).max(7) * DESIGNS_PER_SEED;
     let reports: Vec<_> = sample
-        .of(1..=design_count)
+        .select(1..=design_count)
         .into_par_iter()
         .map(check_seed)
         .collect();
-    let mut counts = BTreeMap::<_, BTreeMap<_, u32>>::new();
+    let mut agreement_counts = BTreeMap::<_, BTreeMap<_, u32>>::new();
     for (id, agreement) in reports.iter().flat_map(|report| &report.agreements) {
-        *counts
+        *agreement_counts
             .entry(*id)
             .or_default()
             .entry(*agreement)
             .or_default() += 1;
     }
-    for (id, counts) in &counts {
+    for (id, counts) in &agreement_counts {
         println!("{id}: {counts:?}");
     }
     let failed_reports = reports.iter().filter(|report| !report.failures.is_empty());
@@ -182,9 +187,9 @@ fn verdicts_agree_with_the_final_data(sample: Sample) {
         return;
     }
 
-    let total: u32 = counts.values().flat_map(BTreeMap::values).sum();
+    let total: u32 = agreement_counts.values().flat_map(BTreeMap::values).sum();
     let percent = |agreement| {
-        100 * counts
+        100 * agreement_counts
             .values()
             .filter_map(|counts| counts.get(&agreement))
             .sum::<u32>()
@@ -206,7 +211,7 @@ fn verdicts_agree_with_the_final_data(sample: Sample) {
         percent(Agreement::Unverified) <= 10,
         "too many verdicts are unverified"
     );
-    for (id, counts) in &counts {
+    for (id, counts) in &agreement_counts {
         assert!(
             counts.contains_key(&Agreement::TruePass),
             "{id} never passes"
@@ -221,7 +226,7 @@ property_test!(verdicts_agree_with_the_final_data);
 
 /// An asynchronous failover loses a branch's commit, and the next failover brings it back.
 #[test]
-fn a_lost_commit_that_returns_is_atomic() {
+fn a_lost_commit_that_is_restored_is_atomic() {
     let report = check_seed(326);
     assert!(report.agreements.contains(&("atomic", Agreement::TruePass)));
 }

@@ -62,7 +62,7 @@ impl Baseline {
     }
 
     /// Returns the names of all nodes except clients, by descending throughput.
-    fn servers(&self) -> Vec<String> {
+    fn servers_by_throughput(&self) -> Vec<String> {
         let node_named = |name: &str| self.summary.nodes.iter().find(|node| node.node == name);
         let nodes = self.summary.topology.nodes.iter();
         let mut servers: Vec<_> = nodes.filter(|node| node.kind != "client").collect();
@@ -118,7 +118,7 @@ impl Baseline {
     }
 
     /// Checks that an intervention leaves the past unchanged, and changes the future where it must.
-    fn check(&self, at: f64, intervention: &Intervention) {
+    fn check_intervention(&self, at: f64, intervention: &Intervention) {
         let mut document = self.document.clone();
         document.intervene(intervention.fault.clone());
         let forked_run = labs::record(&document, SEED);
@@ -161,9 +161,9 @@ fn subset_for_cursor<T>(candidates: Vec<T>, cursor: usize) -> impl Iterator<Item
 }
 
 fn faults_at_sampled_times_leave_the_past_alone_and_change_the_future(sample: Sample) {
-    for preset in sample.of(presets::all()) {
+    for preset in sample.select(presets::all()) {
         let baseline = Baseline::new(preset);
-        let servers = baseline.servers();
+        let servers = baseline.servers_by_throughput();
         for (cursor, at) in baseline.cursors() {
             let node = &servers[cursor % servers.len()];
             let is_serving = baseline.is_up(node, at) && baseline.receives_requests(node, at);
@@ -171,7 +171,7 @@ fn faults_at_sampled_times_leave_the_past_alone_and_change_the_future(sample: Sa
                 let is_one_way = intervention.fault["one_way"] == true;
                 intervention.shows &=
                     is_serving && (!is_one_way || baseline.sends_messages(node, at));
-                baseline.check(at, &intervention);
+                baseline.check_intervention(at, &intervention);
             }
         }
     }
@@ -179,7 +179,7 @@ fn faults_at_sampled_times_leave_the_past_alone_and_change_the_future(sample: Sa
 property_test!(faults_at_sampled_times_leave_the_past_alone_and_change_the_future);
 
 fn settings_at_sampled_times_leave_the_past_alone(sample: Sample) {
-    for preset in sample.of(presets::all()) {
+    for preset in sample.select(presets::all()) {
         let baseline = Baseline::new(preset);
         let live_parameters = live(&baseline.document);
         for (cursor, at) in baseline.cursors() {
@@ -187,7 +187,7 @@ fn settings_at_sampled_times_leave_the_past_alone(sample: Sample) {
             for intervention in
                 parameters.filter_map(|parameter| set(&baseline.document, &parameter, at))
             {
-                baseline.check(at, &intervention);
+                baseline.check_intervention(at, &intervention);
             }
         }
     }
@@ -197,10 +197,10 @@ property_test!(settings_at_sampled_times_leave_the_past_alone);
 /// Random architectures mix all features, including replicated stores.
 fn interventions_leave_the_past_of_random_architectures_alone(sample: Sample) {
     let divisor = if netsplit_tests::is_full() { 1 } else { 4 };
-    for seed in sample.of(0..ARCHITECTURE_COUNT / divisor) {
+    for seed in sample.select(0..ARCHITECTURE_COUNT / divisor) {
         let document = architecture(seed);
         let mut rng = Dice::new(seed);
-        let baseline = record(&document);
+        let baseline = record_with_budget(&document);
         let scenario = document.scenario().expect("it is fine");
         let servers: Vec<_> = scenario
             .nodes
@@ -218,7 +218,7 @@ fn interventions_leave_the_past_of_random_architectures_alone(sample: Sample) {
             forked_document.intervene(intervention.fault);
             let cursor = Instant::from_secs(at);
             assert_eq!(
-                record(&forked_document).digest_before(cursor),
+                record_with_budget(&forked_document).digest_before(cursor),
                 baseline.digest_before(cursor),
                 "architecture {seed}: the past of {at} s is another after {}",
                 intervention.name
@@ -229,7 +229,7 @@ fn interventions_leave_the_past_of_random_architectures_alone(sample: Sample) {
 property_test!(interventions_leave_the_past_of_random_architectures_alone);
 
 /// Records a run with an event budget, because some architectures amplify their load.
-fn record(document: &Document) -> Recording {
+fn record_with_budget(document: &Document) -> Recording {
     labs::simulation(document, SEED).with_budget(40_000).run()
 }
 
@@ -238,7 +238,7 @@ fn record(document: &Document) -> Recording {
 fn a_prefix_digest_covers_exactly_the_events_before_the_cursor() {
     let baseline = Baseline::new(&presets::all()[0]);
     let (at, later) = (Instant::from_secs(5.0), Instant::from_secs(9.0));
-    let fault = &faults(&baseline.servers()[0], 5.0)[0];
+    let fault = &faults(&baseline.servers_by_throughput()[0], 5.0)[0];
     let mut document = baseline.document.clone();
     document.intervene(fault.fault.clone());
     let forked_run = labs::record(&document, SEED);
@@ -255,7 +255,7 @@ fn a_prefix_digest_covers_exactly_the_events_before_the_cursor() {
 /// Reseeding keeps the random values that were already drawn.
 fn reseeding_keeps_the_past_and_changes_the_future(sample: Sample) {
     const OTHER_SEED: Seed = Seed(1 << 32);
-    for preset in sample.of(presets::all()) {
+    for preset in sample.select(presets::all()) {
         let document = preset.document();
         let baseline = labs::record(&document, SEED);
         // A lab always makes random draws after its start, but may make none near its end.

@@ -34,13 +34,15 @@ fn with_setting(mut document: Document, path: &str, text: &str) -> Document {
     document
 }
 
-fn summary(document: &Document) -> Summary {
+fn run_summary(document: &Document) -> Summary {
     labs::run(document, 1).summary
 }
 
 #[track_caller]
 fn assert_metric(document: &Document, id: &str, expected: f64, tolerance: f64) {
-    let value = summary(document).metric(id).and_then(|metric| metric.value);
+    let value = run_summary(document)
+        .metric(id)
+        .and_then(|metric| metric.value);
     let value = value.expect("it is measured");
     assert!(
         (value - expected).abs() <= tolerance,
@@ -89,7 +91,7 @@ fn latency_reaches_links_between_replicas() {
 
 #[test]
 fn loss_is_independent_of_other_losses() {
-    let datagrams = json!({ "users->app": { "transport": "datagram" }, "app->db": { "transport": "datagram" } });
+    let datagram_links = json!({ "users->app": { "transport": "datagram" }, "app->db": { "transport": "datagram" } });
     let loss_fault = json!([{ "fault": "loss", "at": "0s", "share": "20%" }]);
     // All four messages must arrive: 0.9^4, and (0.9 * 0.8)^4.
     for (path, value, expected) in [
@@ -100,7 +102,7 @@ fn loss_is_independent_of_other_losses() {
         let calls =
             json!({ "users->app": { "timeout": "100ms" }, "app->db": { "timeout": "50ms" } });
         let document = chain_scenario(&[
-            ("network.links", datagrams.clone()),
+            ("network.links", datagram_links.clone()),
             ("calls", calls),
             (path, value),
         ]);
@@ -204,16 +206,16 @@ fn links_name_only_settings_that_are_not_neutral() {
 fn a_replaced_slider_appears_while_it_is_not_neutral() {
     let lab_controls = json!([{ "name": "rate", "label": "Rate", "path": "workload.users.rate", "replaces": "load" }]);
     let original = chain_scenario(&[("controls", lab_controls)]);
-    let names = |document: &Document| {
+    let control_names = |document: &Document| {
         let controls = standard_controls(document, &original).into_iter();
         controls.map(|state| state.name).collect::<Vec<_>>()
     };
     assert_eq!(
-        names(&original),
+        control_names(&original),
         ["global.latency", "global.loss", "global.errors", "rate"]
     );
     assert_eq!(
-        names(&with_setting(original.clone(), "global.load", "2"))[3..],
+        control_names(&with_setting(original.clone(), "global.load", "2"))[3..],
         ["rate", "global.load"]
     );
 }
@@ -236,14 +238,15 @@ fn a_standard_slider_with_its_own_range_keeps_its_name() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_lab_serves_requests_at_the_end_of_its_latency_slider() {
-    for preset in crate::claims::labs() {
+    for preset in crate::claims::selected_labs() {
         let document = preset.document();
         let slider = standard_controls(&document, &document).remove(0);
         let Editor::Slider { kind, max, .. } = slider.editor else {
             panic!("{}: {} is not a slider", preset.id, slider.name);
         };
-        let slowest = summary(&with_setting(document, &slider.name, &kind.print(max)));
-        let availability = slowest
+        let max_latency_summary =
+            run_summary(&with_setting(document, &slider.name, &kind.print(max)));
+        let availability = max_latency_summary
             .metric("availability")
             .and_then(|metric| metric.value);
         assert!(availability >= Some(0.1), "{}: {availability:?}", preset.id);
@@ -273,15 +276,15 @@ fn each_setting_changes_every_lab() {
         for (path, time) in [("duration", "3s"), ("warm_up", "0s"), ("cool_down", "0s")] {
             document.set(path, json!(time)).expect("the path is there");
         }
-        let results = |document: &Document| labs::figures(&summary(document));
-        let before = results(&document);
+        let result_lines_of = |document: &Document| labs::figures(&run_summary(document));
+        let before = result_lines_of(&document);
         for (path, text) in [
             ("global.latency", "20ms"),
             ("global.loss", "30%"),
             ("global.errors", "50%"),
             ("global.load", "2"),
         ] {
-            let after = results(&with_setting(document.clone(), path, text));
+            let after = result_lines_of(&with_setting(document.clone(), path, text));
             assert!(after != before, "{}: {path} changes nothing", preset.id);
         }
     }
@@ -289,7 +292,7 @@ fn each_setting_changes_every_lab() {
 
 #[test]
 fn a_disabled_fault_has_no_effect() {
-    let baseline = summary(&chain_scenario(&[]));
+    let baseline = run_summary(&chain_scenario(&[]));
     for mut fault in [
         json!({ "fault": "crash", "target": "db", "enabled": false }),
         json!({ "fault": "crash", "target": "db/5", "enabled": false }),
@@ -299,11 +302,15 @@ fn a_disabled_fault_has_no_effect() {
         json!({ "fault": "set", "path": "network.latency", "value": "9ms", "enabled": false }),
     ] {
         fault["at"] = json!("1s");
-        let run = summary(&chain_scenario(&[("faults", json!([fault]))]));
-        assert_eq!(labs::figures(&run), labs::figures(&baseline), "{fault}");
-        assert!(run.notices.is_empty(), "{fault}");
+        let fault_summary = run_summary(&chain_scenario(&[("faults", json!([fault]))]));
+        assert_eq!(
+            labs::figures(&fault_summary),
+            labs::figures(&baseline),
+            "{fault}"
+        );
+        assert!(fault_summary.notices.is_empty(), "{fault}");
         assert!(
-            run.faults.len() == 1 && !run.faults[0].is_ever_active(),
+            fault_summary.faults.len() == 1 && !fault_summary.faults[0].is_ever_active(),
             "{fault}"
         );
     }

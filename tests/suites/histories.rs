@@ -6,7 +6,7 @@ use netsplit_core::verdicts::isolation::IsolationLevel;
 use netsplit_core::verdicts::judge::{Judge, Judged, Question, judge};
 use netsplit_core::verdicts::workloads::WORKLOADS;
 
-const PAGE: &str = include_str!("../../static/check/index.html");
+const CHECKER_PAGE: &str = include_str!("../../static/check/index.html");
 
 fn check_example(example: &str) -> Judged {
     judge(example.as_bytes(), &Question::default(), |_| {}).expect("a sound history")
@@ -14,12 +14,12 @@ fn check_example(example: &str) -> Judged {
 
 /// The detected model of an example, its verdict, and its first anomaly.
 fn example_result(example: &str) -> (&'static str, Holds, String) {
-    let judged = check_example(example);
-    let anomaly = match &judged {
+    let check_result = check_example(example);
+    let anomaly = match &check_result {
         Judged::Keys(judged) => judged.finding.says.clone(),
         Judged::Workload(judged) => judged.judgement.evidence[0].says.clone(),
     };
-    (judged.judge().name(), judged.holds(), anomaly)
+    (check_result.judge().name(), check_result.holds(), anomaly)
 }
 
 #[test]
@@ -109,13 +109,13 @@ fn the_page_offers_every_model_and_consistency() {
     for model in models.chain(WORKLOADS.map(|(_, name)| name)) {
         assert!(model.parse::<Judge>().is_ok());
         assert!(
-            PAGE.contains(&format!("<option value=\"{model}\">")),
+            CHECKER_PAGE.contains(&format!("<option value=\"{model}\">")),
             "{model}"
         );
     }
     let guarantees = GUARANTEES.map(|(_, name)| name);
     let levels = IsolationLevel::ALL.iter().map(|level| level.name());
     for word in guarantees.into_iter().chain(levels) {
-        assert!(PAGE.contains(&format!(">{word}: ")), "{word}");
+        assert!(CHECKER_PAGE.contains(&format!(">{word}: ")), "{word}");
     }
 }

@@ -30,7 +30,7 @@ fn valid_scenario() -> Value {
 }
 
 /// Returns the valid scenario with each `(path, value)` change applied.
-fn with(changes: &[(&str, Value)]) -> Document {
+fn scenario_with(changes: &[(&str, Value)]) -> Document {
     let mut document = labs::document(valid_scenario());
     for (path, value) in changes {
         document
@@ -41,6 +41,6 @@ fn with(changes: &[(&str, Value)]) -> Document {
 }
 
 /// Parses, validates and plans a scenario.
-fn open(text: &str) -> Result<Plan, Issues> {
+fn parse_and_plan(text: &str) -> Result<Plan, Issues> {
     experiment::plan(&Document::parse(text)?)
 }

@@ -5,12 +5,12 @@ use netsplit_core::link::Link;
 use netsplit_core::scenario::apply;
 use serde_json::{Value, json};
 
-fn open(address: &str) -> Link {
+fn open_link(address: &str) -> Link {
     Link::follow(address).unwrap_or_else(|issues| panic!("{address}: {issues}"))
 }
 
 /// The faults of a document, without their names.
-fn unnamed_faults(link: &Link) -> Value {
+fn faults_without_names(link: &Link) -> Value {
     let mut faults = link.document.get("faults").cloned().unwrap_or_default();
     for fault in faults.as_array_mut().into_iter().flatten() {
         fault
@@ -31,19 +31,19 @@ fn links_that_address_faults_by_index_still_open() {
     assert_eq!(rows.len(), 32, "four links for each of eight labs");
     for row in rows {
         let address = row["link"].as_str().expect("a link");
-        let link = open(address);
-        assert_eq!(unnamed_faults(&link), row["faults"], "{address}");
+        let link = open_link(address);
+        assert_eq!(faults_without_names(&link), row["faults"], "{address}");
         experiment::plan(&link.document).unwrap_or_else(|issues| panic!("{address}: {issues}"));
-        let reopened = open(&link.address());
+        let reopened = open_link(&link.address());
         assert_eq!(reopened.document.scenario(), link.document.scenario());
     }
 }
 
 #[test]
 fn a_fault_is_set_by_its_name_and_by_its_number() {
-    let by_name = open("?lab=quorum&faults.clock.offset=50ms");
-    let by_number = open("?lab=quorum&faults.1.offset=50ms");
-    let by_control = open("?lab=quorum&clock=50ms");
+    let by_name = open_link("?lab=quorum&faults.clock.offset=50ms");
+    let by_number = open_link("?lab=quorum&faults.1.offset=50ms");
+    let by_control = open_link("?lab=quorum&clock=50ms");
     assert_eq!(
         by_name.document.get("faults.1.offset"),
         Some(&json!("50ms"))
@@ -57,7 +57,7 @@ fn a_fault_is_set_by_its_name_and_by_its_number() {
 #[test]
 fn a_fault_changes_kind_by_name_or_by_index() {
     for fault in ["faults.crash", "faults.0"] {
-        let mut link = open("?lab=start");
+        let mut link = open_link("?lab=start");
         apply(&mut link.document, &format!("{fault}.fault"), "pause").expect("it may");
         assert_eq!(link.document.get("faults.crash.scope"), None, "{fault}");
         experiment::plan(&link.document).unwrap_or_else(|issues| panic!("{fault}: {issues}"));

@@ -12,14 +12,14 @@ fn for_each_design(property: impl Fn(&Value, &mut Dice) + Sync) {
     let design_count: u64 = if is_full() { 400 } else { 24 };
     (0..design_count).into_par_iter().for_each(|seed| {
         let mut rng = Dice::new(seed);
-        property(&design(&mut rng), &mut rng);
+        property(&random_rollout_design(&mut rng), &mut rng);
     });
 }
 
 /// A lightly loaded service and its store during a rollout.
 ///
 /// The design has no canary analysis or HTTP probe. Either could stop a bad release sooner than a mediocre one, so the bad release would score better.
-fn design(rng: &mut Dice) -> Value {
+fn random_rollout_design(rng: &mut Dice) -> Value {
     let mut app = json!({
         "kind": "service",
         "replicas": rng.between(2, 5),
@@ -59,7 +59,7 @@ fn design(rng: &mut Dice) -> Value {
 }
 
 /// Applies `changes`, a map from path to value, runs the design, and returns the metrics named in `ids`.
-fn measure<const N: usize>(design: &Value, changes: &Value, ids: [&str; N]) -> [f64; N] {
+fn measure_metrics<const N: usize>(design: &Value, changes: &Value, ids: [&str; N]) -> [f64; N] {
     let mut document = labs::document(design.clone());
     for (path, value) in changes.as_object().expect("an object") {
         document.set(path, value.clone()).expect("a valid path");
@@ -81,8 +81,8 @@ fn a_worse_release_never_scores_better() {
             ("faults.0.errors", [json!("0%"), json!("1%"), json!("30%")]),
             ("faults.0.slowdown", [json!(1), json!(1.1), json!(30)]),
         ] {
-            let [good, worse, worst] =
-                values.map(|value| measure(design, &json!({ path: value }), ["availability"])[0]);
+            let [good, worse, worst] = values
+                .map(|value| measure_metrics(design, &json!({ path: value }), ["availability"])[0]);
             assert!(
                 good >= worse && worse > worst,
                 "{path}: {good}, {worse}, {worst} in {design}"
@@ -126,9 +126,9 @@ fn negligible_changes(design: &Value) -> Vec<Value> {
 fn a_neutral_or_tiny_change_does_not_switch_the_mechanism() {
     const METRIC_IDS: [&str; 4] = ["availability", "rollout_time", "updated_replicas", "cost"];
     for_each_design(|design, _| {
-        let before = measure(design, &json!({}), METRIC_IDS);
+        let before = measure_metrics(design, &json!({}), METRIC_IDS);
         for changes in negligible_changes(design) {
-            let after = measure(design, &changes, METRIC_IDS);
+            let after = measure_metrics(design, &changes, METRIC_IDS);
             let is_close = before
                 .iter()
                 .zip(after)
@@ -159,7 +159,7 @@ fn cost_equals_replicas_times_price() {
             "nodes.db.replication": { "mode": mode, "replicas": replicas },
             "faults.0.target": rng.pick(&["app", "db"]),
         });
-        let [cost] = measure(design, &changes, ["cost"]);
+        let [cost] = measure_metrics(design, &changes, ["cost"]);
         assert!(
             (cost - expected).abs() < 1e-6,
             "{changes}: {cost}, expected {expected} in {design}"
@@ -195,7 +195,7 @@ fn an_unlimited_instance_limit_keeps_a_shared_pool_shared() {
 
 /// A service behind a random call policy, with faults on some of its replicas.
 fn design_under_faults(rng: &mut Dice) -> Value {
-    let mut call = rng.pick(&[
+    let mut call_policy = rng.pick(&[
         json!({ "outlier_detection": { "max": "25%" } }),
         json!({ "outlier_detection": { "max": "100%", "panic": "50%" } }),
         json!({ "backups": 1 }),
@@ -206,7 +206,7 @@ fn design_under_faults(rng: &mut Dice) -> Value {
         json!({ "balance": "consistent-hash" }),
         json!({ "hedge": { "after": "20ms" }, "connections": {} }),
     ]);
-    call["timeout"] = json!("200ms");
+    call_policy["timeout"] = json!("200ms");
     let fault = rng.pick(&[
         json!({ "fault": "crash" }),
         json!({ "fault": "crash", "scope": "host" }),
@@ -223,7 +223,7 @@ fn design_under_faults(rng: &mut Dice) -> Value {
     json!({
         "v": 1, "duration": "8s", "cool_down": "1s",
         "nodes": { "users": { "kind": "client" }, "app": { "kind": "service", "replicas": 4, "handlers": { "any": [{ "work": "5ms" }] } } },
-        "calls": { "users->app": call },
+        "calls": { "users->app": call_policy },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "60/s" } },
         "faults": faults,
     })
@@ -236,12 +236,12 @@ fn an_idle_autoscaler_or_rollout_changes_nothing_under_faults() {
         let design = design_under_faults(&mut Dice::new(seed));
         let mut faults = design["faults"].as_array().expect("a list").clone();
         faults.push(json!({ "fault": "rollout", "at": "1h", "target": "app" }));
-        let before = measure(&design, &json!({}), ["availability"])[0];
+        let before = measure_metrics(&design, &json!({}), ["availability"])[0];
         for changes in [
             json!({ "nodes.app.autoscale": { "min": 4, "max": 40, "period": "1h" } }),
             json!({ "nodes.app.rollout": { "max_surge": "100%" }, "faults": faults }),
         ] {
-            let after = measure(&design, &changes, ["availability"])[0];
+            let after = measure_metrics(&design, &changes, ["availability"])[0];
             assert!(
                 (before - after).abs() < 0.01,
                 "{changes}: {before} became {after} in {design}"
@@ -275,9 +275,9 @@ fn store_scenario(replication: &Value) -> Value {
 }
 
 #[test]
-fn the_error_slider_fails_its_share_of_a_store_in_every_mode() {
+fn the_error_slider_sets_the_store_error_rate_in_every_mode() {
     store_modes().par_iter().for_each(|mode| {
-        let availability = measure(
+        let availability = measure_metrics(
             &store_scenario(mode),
             &json!({ "global.errors": "30%" }),
             ["availability"],
@@ -291,13 +291,15 @@ fn the_error_slider_fails_its_share_of_a_store_in_every_mode() {
 }
 
 #[test]
-fn a_dead_follower_costs_a_failing_leader_nothing() {
+fn a_crashed_follower_does_not_worsen_a_failing_leader() {
     for scope in ["process", "host"] {
         let design = store_scenario(&json!({ "mode": "leader-follower", "replicas": 2 }));
         let errors = json!({ "fault": "errors", "at": "1s", "target": "db/1", "ratio": "20%" });
         let crash = json!({ "fault": "crash", "at": "1s", "target": "db/2", "scope": scope });
-        let [with_follower, without_follower] = [json!([errors]), json!([errors, crash])]
-            .map(|faults| measure(&design, &json!({ "faults": faults }), ["availability"])[0]);
+        let [with_follower, without_follower] =
+            [json!([errors]), json!([errors, crash])].map(|faults| {
+                measure_metrics(&design, &json!({ "faults": faults }), ["availability"])[0]
+            });
         assert!(
             (with_follower - without_follower).abs() < 0.001,
             "{scope}: {with_follower}, {without_follower}"

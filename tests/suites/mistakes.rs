@@ -6,7 +6,7 @@ use netsplit_tests::labs;
 use serde_json::{Value, json};
 
 /// A valid scenario with orders, payments, stock, transfers and an account history.
-fn scenario() -> Document {
+fn valid_scenario() -> Document {
     labs::document(json!({
         "v": 1,
         "duration": "5s",
@@ -45,10 +45,10 @@ fn diagnostics(document: &Document) -> Vec<String> {
 }
 
 /// A test case: the path to set, its value, the path of the expected message, and a phrase of that message.
-type Case = (&'static str, Value, &'static str, &'static str);
+type MistakeCase = (&'static str, Value, &'static str, &'static str);
 
 /// Mistakes for which a scenario is refused.
-fn error_cases() -> [Case; 7] {
+fn error_cases() -> [MistakeCase; 7] {
     [
         (
             "nodes.bank.shards",
@@ -96,7 +96,7 @@ fn error_cases() -> [Case; 7] {
 }
 
 /// Mistakes that only give a notice.
-fn notice_cases() -> [Case; 7] {
+fn notice_cases() -> [MistakeCase; 7] {
     let publish = |topic: &str| json!({ "publish": topic, "to": "events" });
     let group_topic = |partitions: u32, retention: Value| json!({ "to": ["payment"], "parallel": partitions, "retention": retention, "group": { "session": "10s" } });
     [
@@ -148,12 +148,12 @@ fn notice_cases() -> [Case; 7] {
 #[test]
 fn each_mistake_is_reported_at_its_path() {
     assert_eq!(
-        diagnostics(&scenario()),
+        diagnostics(&valid_scenario()),
         [""; 0],
         "nothing is wrong with it"
     );
     for (path, value, expected_path, expected) in error_cases().into_iter().chain(notice_cases()) {
-        let mut document = scenario();
+        let mut document = valid_scenario();
         document.set(path, value).expect("there is such a place");
         let messages = diagnostics(&document);
         let mut at_path = messages
@@ -169,7 +169,7 @@ fn each_mistake_is_reported_at_its_path() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn an_event_storm_truncates_the_run_and_names_its_cause() {
-    let mut document = scenario();
+    let mut document = valid_scenario();
     let publish_twice =
         json!([{ "publish": "order", "to": "events" }, { "publish": "order", "to": "events" }]);
     let topic = json!({ "to": ["payment"], "delivery": "queue", "parallel": 10_000 });

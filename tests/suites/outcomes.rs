@@ -28,12 +28,12 @@ fn with_event_limit(document: &Document, events: u64) -> Document {
     document.clone().with_limits(limits)
 }
 
-fn summary(document: &Document) -> Summary {
+fn run_summary(document: &Document) -> Summary {
     labs::run(document, 1).summary
 }
 
 /// The summary of a run that reaches its end without a single event.
-fn empty_run(document: &Document) -> Summary {
+fn empty_run_summary(document: &Document) -> Summary {
     let plan = labs::plan(document).expect("a lab");
     let mut recording = labs::record(&with_event_limit(document, 0), 1);
     recording.truncated = None;
@@ -41,9 +41,9 @@ fn empty_run(document: &Document) -> Summary {
 }
 
 /// Returns the verdicts that pass on a complete run, and any wrong results they give on an empty, truncated or unfinished run.
-fn audit(name: &str, document: &Document) -> (Vec<String>, Vec<String>) {
+fn audit_verdicts(name: &str, document: &Document) -> (Vec<String>, Vec<String>) {
     let document = with_all_verdicts(document.clone());
-    let complete_run = summary(&document);
+    let complete_run = run_summary(&document);
     let passed_verdicts = complete_run
         .verdicts
         .iter()
@@ -53,14 +53,18 @@ fn audit(name: &str, document: &Document) -> (Vec<String>, Vec<String>) {
     without_cool_down
         .set("cool_down", json!("0s"))
         .expect("a path");
-    let truncated = summary(&with_event_limit(&document, complete_run.events / 2));
+    let truncated = run_summary(&with_event_limit(&document, complete_run.events / 2));
     let mut wrong_results = Vec::new();
     for (input, result, allowed) in [
-        ("empty", empty_run(&document), &[Holds::Undecided][..]),
+        (
+            "empty",
+            empty_run_summary(&document),
+            &[Holds::Undecided][..],
+        ),
         ("truncated", truncated, &[Holds::Undecided]),
         (
             "unfinished",
-            summary(&without_cool_down),
+            run_summary(&without_cool_down),
             &[Holds::Undecided, Holds::Yes],
         ),
     ] {
@@ -78,22 +82,25 @@ fn audit(name: &str, document: &Document) -> (Vec<String>, Vec<String>) {
 #[ignore = "slow: cargo xtask test"]
 fn no_verdict_decides_on_empty_truncated_or_unfinished_input() {
     let audits = presets::all().par_iter();
-    let audits: Vec<_> = audits.map(|lab| audit(lab.id, &lab.document())).collect();
+    let audits: Vec<_> = audits
+        .map(|lab| audit_verdicts(lab.id, &lab.document()))
+        .collect();
     let (mut covered_ids, mut wrong_results) = (BTreeSet::new(), Vec::new());
     for (passed, problems) in audits {
         covered_ids.extend(passed);
         wrong_results.extend(problems);
     }
     // Some verdicts fail in every lab's initial design, so also try the settings of the claims that make them pass.
-    let registry: BTreeSet<_> = observers::verdicts()
+    let registered_ids: BTreeSet<_> = observers::verdicts()
         .map(|verdict| verdict.id.to_owned())
         .collect();
     for lab in presets::all() {
         for claim in &lab.document().scenario().expect("a lab").claims {
-            let is_uncovered = |id: &String| registry.contains(id) && !covered_ids.contains(id);
+            let is_uncovered =
+                |id: &String| registered_ids.contains(id) && !covered_ids.contains(id);
             if claim.holds.as_ref().is_some_and(is_uncovered) {
                 let document = changed(&lab.document(), &claim.set).expect("a claim");
-                let (passed, problems) = audit(lab.id, &document);
+                let (passed, problems) = audit_verdicts(lab.id, &document);
                 covered_ids.extend(passed);
                 wrong_results.extend(problems);
             }
@@ -104,12 +111,12 @@ fn no_verdict_decides_on_empty_truncated_or_unfinished_input() {
         .expect("a lab")
         .document();
     scenario::apply(&mut long_timeout, "grace", "5s").expect("a control");
-    let (passed, problems) = audit("failure-detection", &long_timeout);
+    let (passed, problems) = audit_verdicts("failure-detection", &long_timeout);
     covered_ids.extend(passed);
     wrong_results.extend(problems);
     assert!(wrong_results.is_empty(), "{}", wrong_results.join("\n"));
     assert_eq!(
-        covered_ids, registry,
+        covered_ids, registered_ids,
         "every verdict needs a lab that passes it"
     );
 }
@@ -125,8 +132,8 @@ fn overloaded_lab(lab: &str) -> Document {
     document
 }
 
-fn verdict(document: &Document, id: &str) -> (Holds, String) {
-    let summary = summary(&with_all_verdicts(document.clone()));
+fn run_verdict(document: &Document, id: &str) -> (Holds, String) {
+    let summary = run_summary(&with_all_verdicts(document.clone()));
     let verdict = summary.verdict(id).expect("it applies");
     (verdict.holds, verdict.says.clone())
 }
@@ -148,15 +155,15 @@ fn a_backlog_is_no_violation() {
             .find(|claim| claim.holds.as_deref() == Some(id));
         let correct_design =
             changed(&document, &claim.expect("a correct design").set).expect("a claim");
-        let (holds, message) = verdict(&correct_design, id);
+        let (holds, message) = run_verdict(&correct_design, id);
         assert_ne!(holds, Holds::No, "{lab}: {message}");
     }
-    let (holds, message) = verdict(&overloaded_lab("event-sourcing"), "replay-equals-state");
+    let (holds, message) = run_verdict(&overloaded_lab("event-sourcing"), "replay-equals-state");
     assert_eq!(holds, Holds::Undecided, "{message}");
 }
 
 /// Users call a service of two replicas for 20 s.
-fn service(faults: &Value) -> Value {
+fn service_scenario(faults: &Value) -> Value {
     json!({
         "v": 1, "duration": "20s",
         "nodes": {
@@ -186,7 +193,7 @@ fn recovery_passes_only_if_observed() {
         (crash("api", Some("14.5s")), Holds::Undecided),
         (json!([]), Holds::Undecided),
     ] {
-        let (holds, message) = verdict(&labs::document(service(&faults)), "recovers");
+        let (holds, message) = run_verdict(&labs::document(service_scenario(&faults)), "recovers");
         assert_eq!(holds, expected, "{faults}: {message}");
     }
 }
@@ -195,16 +202,16 @@ fn recovery_passes_only_if_observed() {
 fn users_blocked_forever_have_not_recovered() {
     let slow_fault =
         json!([{ "fault": "slow", "at": "5s", "lasts": "1s", "target": "api", "factor": 1000 }]);
-    let mut value = service(&slow_fault);
-    value["nodes"]["api"]["handlers"]["any"] = json!([{ "work": "100ms" }]);
-    value["workload"]["users"] =
+    let mut scenario_json = service_scenario(&slow_fault);
+    scenario_json["nodes"]["api"]["handlers"]["any"] = json!([{ "work": "100ms" }]);
+    scenario_json["workload"]["users"] =
         json!({ "loop": "closed", "to": "api", "users": 5, "think": "10ms" });
-    let (holds, message) = verdict(&labs::document(value), "recovers");
+    let (holds, message) = run_verdict(&labs::document(scenario_json), "recovers");
     assert_eq!(holds, Holds::No, "{message}");
 }
 
 /// Builds a scenario whose worker takes `work` per event. The broker redelivers an event that is unacknowledged after 1 s.
-fn consumer(work: &str, acknowledge: &str) -> Document {
+fn consumer_scenario(work: &str, acknowledge: &str) -> Document {
     labs::document(json!({
         "v": 1, "duration": "20s",
         "nodes": {
@@ -223,27 +230,27 @@ fn consumer(work: &str, acknowledge: &str) -> Document {
 #[test]
 fn a_subscriber_that_publishes_nothing_must_handle_each_event_once() {
     assert_eq!(
-        verdict(&consumer("10ms", "after"), "exactly-once").0,
+        run_verdict(&consumer_scenario("10ms", "after"), "exactly-once").0,
         Holds::Yes
     );
     assert_eq!(
-        verdict(&consumer("1500ms", "after"), "exactly-once").0,
+        run_verdict(&consumer_scenario("1500ms", "after"), "exactly-once").0,
         Holds::No
     );
 }
 
 #[test]
 fn an_event_that_is_being_handled_at_the_end_is_not_lost() {
-    let (holds, message) = verdict(&consumer("5s", "before"), "no-event-lost");
+    let (holds, message) = run_verdict(&consumer_scenario("5s", "before"), "no-event-lost");
     assert_eq!(holds, Holds::Yes, "{message}");
 }
 
 #[test]
 fn session_guarantees_need_reads_that_return_values() {
-    let mut value = service(&json!([]));
-    value["workload"]["users"] =
+    let mut scenario_json = service_scenario(&json!([]));
+    scenario_json["workload"]["users"] =
         json!({ "loop": "closed", "to": "api", "users": 3, "think": "50ms", "mix": { "keys": 2 } });
-    let result = summary(&with_all_verdicts(labs::document(value)));
+    let result = run_summary(&with_all_verdicts(labs::document(scenario_json)));
     for id in [
         "read-your-writes",
         "monotonic-reads",
@@ -256,19 +263,25 @@ fn session_guarantees_need_reads_that_return_values() {
 }
 
 #[test]
-fn a_count_of_zero_shows_nothing_if_no_request_succeeded() {
+fn a_zero_count_is_inconclusive_if_no_request_succeeded() {
     for (at, expected) in [("0s", Holds::Undecided), ("10s", Holds::Yes)] {
-        let mut value = service(&json!([{ "fault": "crash", "at": at, "target": "api" }]));
-        value["objectives"] = json!([{ "want": "duplicates <= 0" }]);
-        assert_eq!(summary(&labs::document(value)).outcome(), expected, "{at}");
+        let mut scenario_json =
+            service_scenario(&json!([{ "fault": "crash", "at": at, "target": "api" }]));
+        scenario_json["objectives"] = json!([{ "want": "duplicates <= 0" }]);
+        assert_eq!(
+            run_summary(&labs::document(scenario_json)).outcome(),
+            expected,
+            "{at}"
+        );
     }
 }
 
 #[test]
 fn studies_take_no_number_from_a_truncated_run() {
-    let mut value = service(&json!([{ "fault": "crash", "at": "15s", "target": "api" }]));
-    value["objectives"] = json!([{ "want": "availability >= 99%" }]);
-    let document = labs::document(value);
+    let mut scenario_json =
+        service_scenario(&json!([{ "fault": "crash", "at": "15s", "target": "api" }]));
+    scenario_json["objectives"] = json!([{ "want": "availability >= 99%" }]);
+    let document = labs::document(scenario_json);
     let run_once = |document: &Document| [Design::new(document).expect("a design").run(1)];
     let (complete, truncated) = (
         run_once(&document),
@@ -293,7 +306,7 @@ fn studies_take_no_number_from_a_truncated_run() {
 }
 
 /// Returns the linearizability verdict of a run, and the checker's verdict on the run's exported history.
-fn both_verdicts(document: &Document) -> Option<[Holds; 2]> {
+fn run_and_export_verdicts(document: &Document) -> Option<[Holds; 2]> {
     let run = labs::run(document, 1);
     let simulated = run.summary.verdict("linearizable")?.holds;
     let Ok(history) = Format::Edn.write(&run) else {
@@ -309,14 +322,14 @@ fn both_verdicts(document: &Document) -> Option<[Holds; 2]> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn an_exported_history_gets_the_verdict_of_its_run() {
-    let store = |store: Value, calls: Value, network: Value| {
+    let store_scenario = |store: Value, calls: Value, network: Value| {
         labs::document(json!({
             "v": 1, "duration": "10s", "nodes": { "users": { "kind": "client" }, "db": store },
             "calls": { "users->db": calls }, "network": network,
             "workload": { "users": { "loop": "closed", "to": "db", "users": 5, "think": "5ms", "mix": { "keys": 2 } } }
         }))
     };
-    let zero_latency = store(
+    let zero_latency = store_scenario(
         json!({ "kind": "store" }),
         json!({}),
         json!({ "latency": "0s" }),
@@ -341,7 +354,7 @@ fn an_exported_history_gets_the_verdict_of_its_run() {
     }));
     let verdicts = scenarios
         .par_iter()
-        .filter_map(|(name, document)| Some((name, both_verdicts(document)?)));
+        .filter_map(|(name, document)| Some((name, run_and_export_verdicts(document)?)));
     let verdicts: Vec<_> = verdicts.collect();
     let mismatches: Vec<_> = verdicts
         .iter()

@@ -6,10 +6,10 @@ use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-const SEEDS: u32 = 4;
+const SEED_COUNT: u32 = 4;
 
 /// Builds a scenario with twelve contended keys that is resharded twice. Each shard uses the replication settings `mode`.
-fn scenario(mode: &Value) -> Value {
+fn resharding_scenario(mode: &Value) -> Value {
     let store =
         json!({ "kind": "store", "replication": mode, "read": "exp(2ms)", "write": "exp(4ms)" });
     let (read, write) = (
@@ -17,7 +17,7 @@ fn scenario(mode: &Value) -> Value {
         json!({ "keys": 12, "does": "write" }),
     );
     let set_active_shards = |at, value| json!({ "fault": "set", "at": at, "path": "nodes.router.active", "value": value });
-    let call = json!({ "timeout": "150ms" });
+    let call_policy = json!({ "timeout": "150ms" });
     json!({
         "v": 1, "duration": "6s", "warm_up": "0s",
         "requests": { "look": read, "search": read, "audit": read, "post": write, "gift": write },
@@ -29,7 +29,7 @@ fn scenario(mode: &Value) -> Value {
             },
             "a": store, "b": store, "c": store
         },
-        "calls": { "users->router": { "timeout": "500ms" }, "router->a": call, "router->b": call, "router->c": call },
+        "calls": { "users->router": { "timeout": "500ms" }, "router->a": call_policy, "router->b": call_policy, "router->c": call_policy },
         "network": { "latency": "exp(1ms)" },
         "workload": { "users": { "loop": "open", "to": "router", "rate": "100/s", "mix": { "requests": ["look", "search", "audit", "post", "gift"] } } },
         "faults": [set_active_shards("1s", 3), set_active_shards("2.5s", 2)]
@@ -37,7 +37,7 @@ fn scenario(mode: &Value) -> Value {
 }
 
 /// Runs the scenario with `fault` injected three times.
-fn run(mut scenario: Value, fault: &Value, seed: u32) -> Run {
+fn run_with_fault(mut scenario: Value, fault: &Value, seed: u32) -> Run {
     let mut rng = Dice::new(seed.into());
     for start in [1000, 1800, 2600] {
         let mut fault = fault.clone();
@@ -56,8 +56,8 @@ fn verdict<'a>(run: &'a Run, id: &str) -> &'a Verdict {
 }
 
 fn assert_consistent(scenario: &Value, fault: &Value) {
-    for seed in 1..=netsplit_tests::seeds(SEEDS) {
-        let run = run(scenario.clone(), fault, seed);
+    for seed in 1..=netsplit_tests::seeds(SEED_COUNT) {
+        let run = run_with_fault(scenario.clone(), fault, seed);
         for id in ["both-or-neither", "linearizable", "one-shard-a-key"] {
             let result = verdict(&run, id);
             assert_eq!(result.holds, Holds::Yes, "{fault}, seed {seed}: {result:?}");
@@ -73,15 +73,15 @@ fn assert_consistent(scenario: &Value, fault: &Value) {
     }
 }
 
-fn crash(target: &str) -> Value {
+fn crash_fault(target: &str) -> Value {
     json!({ "fault": "crash", "target": target })
 }
 
 #[test]
 fn transactions_stay_atomic_under_every_fault() {
-    let scenario = scenario(&json!({ "mode": "single" }));
+    let scenario = resharding_scenario(&json!({ "mode": "single" }));
     for target in ["router", "a"] {
-        assert_consistent(&scenario, &crash(target));
+        assert_consistent(&scenario, &crash_fault(target));
         assert_consistent(&scenario, &json!({ "fault": "pause", "target": target }));
         assert_consistent(&scenario, &json!({ "fault": "cut", "from": [target] }));
     }
@@ -89,23 +89,26 @@ fn transactions_stay_atomic_under_every_fault() {
 
 #[test]
 fn shards_may_be_replicated() {
-    assert_consistent(&scenario(&json!({ "mode": "raft" })), &crash("leader:a"));
+    assert_consistent(
+        &resharding_scenario(&json!({ "mode": "raft" })),
+        &crash_fault("leader:a"),
+    );
 }
 
 #[test]
 fn both_keys_may_be_at_one_shard_and_callers_may_retry() {
-    let mut scenario = scenario(&json!({ "mode": "single" }));
+    let mut scenario = resharding_scenario(&json!({ "mode": "single" }));
     scenario["nodes"]["router"]["distance"] = json!(6);
     scenario["calls"]["users->router"]["retry"] = json!({ "attempts": 3 });
     scenario["workload"]["users"]["mix"]["requests"] = json!(["look", "audit", "gift"]);
-    assert_consistent(&scenario, &crash("router"));
+    assert_consistent(&scenario, &crash_fault("router"));
 }
 
 #[test]
 fn a_non_durable_shard_breaks_atomicity() {
-    let mut scenario = scenario(&json!({ "mode": "single", "durability": "memory" }));
+    let mut scenario = resharding_scenario(&json!({ "mode": "single", "durability": "memory" }));
     scenario["nodes"]["a"]["fsync"] = json!("300ms");
-    let run = run(scenario, &crash("a"), 1);
+    let run = run_with_fault(scenario, &crash_fault("a"), 1);
     assert_eq!(verdict(&run, "both-or-neither").holds, Holds::No);
 }
 
@@ -138,7 +141,7 @@ fn unsupported_cross_shard_transactions_are_refused() {
             "shards.1: expected a store that supports compare-and-set, which `cross_shard_transactions` need, found b",
         ),
     ] {
-        let mut document = labs::document(scenario(&json!({ "mode": "single" })));
+        let mut document = labs::document(resharding_scenario(&json!({ "mode": "single" })));
         document.set(path, value).expect("the path is there");
         let error = experiment::plan(&document)
             .expect_err(expected_text)
@@ -150,7 +153,7 @@ fn unsupported_cross_shard_transactions_are_refused() {
 /// A migration write times out at a slow shard, and executes after its retry and a later transaction.
 #[test]
 fn a_late_migration_copy_does_not_overwrite_newer_data() {
-    let mut scenario = scenario(&json!({ "mode": "single" }));
+    let mut scenario = resharding_scenario(&json!({ "mode": "single" }));
     scenario["nodes"]["c"]["write"] = json!("exp(100ms)");
     scenario["workload"]["users"]["rate"] = json!("40/s");
     scenario["workload"]["users"]["mix"]["requests"] = json!(["look", "gift"]);
@@ -165,16 +168,17 @@ fn a_late_migration_copy_does_not_overwrite_newer_data() {
 fn a_shard_may_answer_a_repeated_write_from_its_idempotency_keys() {
     for stores_responses in [true, false] {
         let mode = json!({ "mode": "single", "idempotency": { "answers": stores_responses } });
-        assert_consistent(&scenario(&mode), &crash("router"));
+        assert_consistent(&resharding_scenario(&mode), &crash_fault("router"));
     }
 }
 
 #[test]
-fn idempotency_keys_excuse_no_lost_write() {
-    let mut scenario =
-        scenario(&json!({ "mode": "single", "durability": "memory", "idempotency": {} }));
+fn idempotency_keys_do_not_mask_a_lost_write() {
+    let mut scenario = resharding_scenario(
+        &json!({ "mode": "single", "durability": "memory", "idempotency": {} }),
+    );
     scenario["nodes"]["a"]["fsync"] = json!("300ms");
-    let run = run(scenario, &crash("a"), 1);
+    let run = run_with_fault(scenario, &crash_fault("a"), 1);
     let message = &verdict(&run, "linearizable").says;
     assert!(message.starts_with("a: Not linearizable"), "{message}");
 }
@@ -182,7 +186,7 @@ fn idempotency_keys_excuse_no_lost_write() {
 /// Each client retry makes the service call the router again, and the router responds from its log.
 #[test]
 fn a_transaction_may_be_repeated_through_a_service() {
-    let mut scenario = scenario(&json!({ "mode": "single" }));
+    let mut scenario = resharding_scenario(&json!({ "mode": "single" }));
     scenario["nodes"]["app"] = json!({ "kind": "service", "concurrency": 100, "handlers": { "any": [{ "call": "router" }, { "work": "exp(50ms)" }] } });
     scenario["calls"] = json!({ "users->app": { "timeout": "150ms", "retry": { "attempts": 3 } } });
     scenario["workload"]["users"]["to"] = json!("app");

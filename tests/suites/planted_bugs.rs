@@ -15,31 +15,36 @@ use netsplit_tests::labs;
 use serde_json::json;
 
 /// A verdict ID, a lab, an optional value for the lab's `model` control, and a function that corrupts the recording.
-type Bug = (
+type PlantedBug = (
     &'static str,
     &'static str,
     Option<&'static str>,
     fn(&mut Recording),
 );
 
-const BUGS: [Bug; 9] = [
+const BUGS: [PlantedBug; 9] = [
     ("election-safety", "raft-election", None, reuse_terms),
     ("log-matching", "raft-election", None, corrupt_entries),
     ("one-value", "paxos", None, reuse_slots),
-    ("one-shard-a-key", "partitioning", None, ignore_owners),
+    ("one-shard-a-key", "partitioning", None, collapse_keys),
     (
         "bounded-staleness",
         "consistency-spectrum",
         Some("bounded staleness"),
-        forget_writes,
+        reset_late_reads,
     ),
     (
         "causal-reads",
         "consistency-spectrum",
         Some("causal"),
-        forget_writes,
+        reset_late_reads,
     ),
-    ("breaker-legal", "circuit-breaker", None, skip_opening),
+    (
+        "breaker-legal",
+        "circuit-breaker",
+        None,
+        drop_breaker_opening,
+    ),
     ("conservation", "start", None, |run| {
         run.operations[0].endings = 2;
     }),
@@ -85,14 +90,14 @@ fn reuse_slots(run: &mut Recording) {
 }
 
 /// Rewrites all store calls to key 0, so that every shard appears to own the same key.
-fn ignore_owners(run: &mut Recording) {
+fn collapse_keys(run: &mut Recording) {
     for call in &mut run.store_calls {
         call.key = 0;
     }
 }
 
 /// In the second half of the run, reads return the initial value.
-fn forget_writes(run: &mut Recording) {
+fn reset_late_reads(run: &mut Recording) {
     let middle = run.end.0 / 2;
     for call in &mut run.store_calls {
         if call.kind == Verb::Read && call.invoked.0 > middle {
@@ -106,7 +111,7 @@ fn forget_writes(run: &mut Recording) {
     }
 }
 
-fn skip_opening(run: &mut Recording) {
+fn drop_breaker_opening(run: &mut Recording) {
     let mut observations = run.observations.iter();
     let first_transition =
         observations.position(|observation| matches!(observation.what, Observed::Breaker { .. }));
@@ -121,7 +126,7 @@ fn lab_with_slo(lab: &str, verdict: &str) -> Document {
     document
 }
 
-fn check(document: &Document, recording: &Recording, verdict: &str) -> Holds {
+fn check_verdict(document: &Document, recording: &Recording, verdict: &str) -> Holds {
     let plan = labs::plan(document).expect("a lab");
     evaluation::check_only(&Facts::new(&plan, recording), &|id| id == verdict)[0].holds
 }
@@ -136,9 +141,9 @@ fn a_planted_bug_fails_its_verdict() {
             scenario::apply(&mut document, "model", model).expect("a control");
         }
         let mut recording = labs::record(&document, 1);
-        let before = check(&document, &recording, verdict);
+        let before = check_verdict(&document, &recording, verdict);
         plant(&mut recording);
-        let outcomes = [before, check(&document, &recording, verdict)];
+        let outcomes = [before, check_verdict(&document, &recording, verdict)];
         undetected_bugs
             .extend((outcomes != [Holds::Yes, Holds::No]).then_some((verdict, outcomes)));
     }
@@ -147,7 +152,7 @@ fn a_planted_bug_fails_its_verdict() {
         let document = lab_with_slo(lab, verdict);
         let recording = labs::record(&document, 1);
         assert_eq!(
-            check(&document, &recording, verdict),
+            check_verdict(&document, &recording, verdict),
             Holds::No,
             "{verdict}"
         );

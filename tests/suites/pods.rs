@@ -7,7 +7,7 @@ fn resource(kind: &str, name: &str, spec: &Value) -> Value {
     json!({ "apiVersion": "v1", "kind": kind, "metadata": { "name": name }, "spec": spec })
 }
 
-fn workload(name: &str, pod: &Value) -> Value {
+fn stateful_set(name: &str, pod: &Value) -> Value {
     resource(
         "StatefulSet",
         name,
@@ -20,7 +20,7 @@ fn container(name: &str, request: Option<&str>) -> Value {
 }
 
 fn simple_workload(name: &str) -> Value {
-    workload(name, &json!({ "containers": [container(name, None)] }))
+    stateful_set(name, &json!({ "containers": [container(name, None)] }))
 }
 
 fn autoscaler(metric: &Value) -> Value {
@@ -29,7 +29,7 @@ fn autoscaler(metric: &Value) -> Value {
 }
 
 /// Imports `resources` and returns the scenario's nodes and the import notes.
-fn import(resources: &[&Value]) -> (Value, String) {
+fn import_resources(resources: &[&Value]) -> (Value, String) {
     let mut importer = Importer::default();
     importer
         .add("file", json!(resources).to_string().as_bytes())
@@ -58,8 +58,8 @@ fn utilisation_counts_the_requests_of_all_running_containers() {
             json!({ "limits": [{ "type": "Container", "default": { "cpu": default } }] });
         let source = metric_container.map_or("resource", |_| "containerResource");
         let metric = json!({ source: { "name": "cpu", "container": metric_container, "target": { "averageUtilization": 50 } } });
-        let (nodes, notes) = import(&[
-            &workload("app", &pod),
+        let (nodes, notes) = import_resources(&[
+            &stateful_set("app", &pod),
             &autoscaler(&metric),
             &resource("LimitRange", "cpu", &limit_range),
         ]);
@@ -77,30 +77,35 @@ fn utilisation_counts_the_requests_of_all_running_containers() {
 fn a_service_may_select_an_existing_pod_by_name() {
     for (pod, exists) in [("app-1", true), ("app-2", false), ("web-0", false)] {
         let spec = json!({ "selector": { "statefulset.kubernetes.io/pod-name": pod } });
-        let (_, notes) = import(&[&simple_workload("app"), &resource("Service", "one", &spec)]);
+        let (_, notes) =
+            import_resources(&[&simple_workload("app"), &resource("Service", "one", &spec)]);
         assert_eq!(notes.contains("selects no workload"), !exists, "{pod}");
     }
 }
 
 #[test]
 fn a_helm_test_is_not_a_node() {
-    let mut test = resource(
+    let mut test_pod = resource(
         "Pod",
         "check",
         &json!({ "containers": [container("wget", None)] }),
     );
-    test["metadata"]["annotations"] = json!({ "helm.sh/hook": "test-success" });
-    let (nodes, notes) = import(&[&simple_workload("app"), &test]);
+    test_pod["metadata"]["annotations"] = json!({ "helm.sh/hook": "test-success" });
+    let (nodes, notes) = import_resources(&[&simple_workload("app"), &test_pod]);
     assert!(nodes["check"].is_null() && notes.contains("Helm tests"));
 }
 
 #[test]
 fn an_exec_probe_takes_a_thread_only_if_it_sends_a_request() {
     for (command, check) in [("cat /tmp/up", Some("tcp")), ("curl localhost", None)] {
-        let mut main = container("app", None);
-        main["livenessProbe"] = json!({ "exec": { "command": ["sh", "-c", command] } });
-        main["lifecycle"] = json!({ "preStop": { "sleep": { "seconds": 45 } } });
-        let app = &import(&[&workload("app", &json!({ "containers": [main] }))]).0["app"];
+        let mut main_container = container("app", None);
+        main_container["livenessProbe"] = json!({ "exec": { "command": ["sh", "-c", command] } });
+        main_container["lifecycle"] = json!({ "preStop": { "sleep": { "seconds": 45 } } });
+        let app = &import_resources(&[&stateful_set(
+            "app",
+            &json!({ "containers": [main_container] }),
+        )])
+        .0["app"];
         assert_eq!(app["liveness"]["check"].as_str(), check);
         assert_eq!(app["shutdown"], json!({ "grace": "30s", "delay": "45s" }));
         assert_eq!(
@@ -118,10 +123,11 @@ fn a_lag_metric_subscribes_the_workload_to_the_broker() {
         "triggers": [{ "type": "kafka", "metadata": { "lagThreshold": "2000" } }]
     });
     for scaler in [autoscaler(&metric), resource("ScaledObject", "app", &keda)] {
-        let (nodes, notes) = import(&[&simple_workload("app"), &simple_workload("kafka"), &scaler]);
+        let (nodes, notes) =
+            import_resources(&[&simple_workload("app"), &simple_workload("kafka"), &scaler]);
         assert_eq!(nodes["app"]["autoscale"]["lag"], 2000, "{notes}");
         assert_eq!(nodes["kafka"]["topics"]["kafka"]["to"], json!(["app"]));
-        let (_, notes) = import(&[&simple_workload("app"), &scaler]);
+        let (_, notes) = import_resources(&[&simple_workload("app"), &scaler]);
         assert!(
             notes.contains("consume no simulated topic") && !notes.contains("Mistake"),
             "{notes}"
@@ -138,7 +144,7 @@ fn only_a_deployment_replaces_a_pod_that_is_still_terminating() {
     ] {
         let mut app = simple_workload("app");
         app["kind"] = json!(kind);
-        let (nodes, _) = import(&[&app]);
+        let (nodes, _) = import_resources(&[&app]);
         assert_eq!(
             nodes["app"]["rollout"]["wait_for_exit"] == true,
             waits_for_exit,

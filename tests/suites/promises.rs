@@ -14,7 +14,7 @@ use netsplit_tests::labs;
 use serde_json::{Value, json};
 
 /// The default number of seeds on which every guarantee must hold.
-const SEEDS: u32 = 12;
+const SEED_COUNT: u32 = 12;
 
 /// The number of seeds within which a `Broken` cell must show a violation.
 const VIOLATION_SEEDS: u32 = 60;
@@ -47,7 +47,7 @@ const CAUSAL: Guarantee = Keeps(&[
 ]);
 
 /// No read misses a write that is older than the bound.
-const BOUNDED: Guarantee = Keeps(&["bounded-staleness"]);
+const BOUNDED_STALENESS: Guarantee = Keeps(&["bounded-staleness"]);
 
 /// Read-your-writes and monotonic reads.
 const SESSION: Guarantee = Keeps(&["read-your-writes", "monotonic-reads"]);
@@ -220,20 +220,20 @@ const MODES: [(&str, &str, u32); 30] = [
 /// - Sloppy quorums need not overlap: each side of a partition can find enough spares.
 /// - Follower reads and sessions keep their weaker guarantees, unless clock skew orders a write before the value it replaces.
 #[rustfmt::skip]
-const TABLE: [(Faults, [Guarantee; MODES.len()]); 7] = [
+const GUARANTEE_TABLE: [(FaultKind, [Guarantee; MODES.len()]); 7] = [
     //                  fsync         retried       memory        read-index    with checks   leader-local  quorum        atomic        async         sync          leaders       siblings      paxos         multi-paxos   sloppy        compared      causal        bounded  raft causal   quorum ses.  leaders ses.   paxos causal  versions  counters  sets  keys  dependencies  rings
-    (Faults::None,      [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Unspecified,       Linearizable, Linearizable, Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
-    (Faults::Clock,     [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Broken,       Linearizable, Unspecified,       Unspecified,       Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, Unspecified,       Unspecified,  CAUSAL,       Unspecified,       Unspecified,        CAUSAL,       Unspecified,   CRDT,     CRDT, Linearizable, Unspecified, Unspecified, Linearizable, Unspecified]),
-    (Faults::Loss,      [Linearizable, Unspecified,       Linearizable, Linearizable, Linearizable, Unspecified,       Unspecified,       Linearizable, Unspecified,       Unspecified,       Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
-    (Faults::Process,   [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unspecified,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
-    (Faults::Host,      [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unspecified,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
-    (Faults::Pause,     [Linearizable, Unspecified,       Linearizable, Linearizable, Linearizable, Broken,       Unspecified,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
-    (Faults::Partition, [Linearizable, Broken,       Linearizable, Linearizable, Linearizable, Broken,       Unspecified,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Broken,       Linearizable, CAUSAL,       BOUNDED,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
+    (FaultKind::None,      [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Unspecified,       Linearizable, Linearizable, Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED_STALENESS,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED_STALENESS,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
+    (FaultKind::Clock,     [Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Linearizable, Broken,       Linearizable, Unspecified,       Unspecified,       Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, Unspecified,       Unspecified,  CAUSAL,       Unspecified,       Unspecified,        CAUSAL,       Unspecified,   CRDT,     CRDT, Linearizable, Unspecified, Unspecified, Linearizable, Unspecified]),
+    (FaultKind::Loss,      [Linearizable, Unspecified,       Linearizable, Linearizable, Linearizable, Unspecified,       Unspecified,       Linearizable, Unspecified,       Unspecified,       Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED_STALENESS,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED_STALENESS,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
+    (FaultKind::Process,   [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unspecified,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED_STALENESS,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED_STALENESS,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
+    (FaultKind::Host,      [Linearizable, Linearizable, Broken,       Linearizable, Linearizable, Broken,       Unspecified,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED_STALENESS,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED_STALENESS,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
+    (FaultKind::Pause,     [Linearizable, Unspecified,       Linearizable, Linearizable, Linearizable, Broken,       Unspecified,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Unspecified,       Linearizable, CAUSAL,       BOUNDED_STALENESS,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED_STALENESS,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
+    (FaultKind::Partition, [Linearizable, Broken,       Linearizable, Linearizable, Linearizable, Broken,       Unspecified,       Linearizable, Broken,       Linearizable, Broken,       Broken,       Linearizable, Linearizable, Broken,       Linearizable, CAUSAL,       BOUNDED_STALENESS,  CAUSAL,       SESSION,       SESSION,        CAUSAL,       BOUNDED_STALENESS,  CRDT,     CRDT, Linearizable, CAUSAL_SESSION, CAUSAL_SESSION, Linearizable, CAUSAL_SESSION]),
 ];
 
 /// Kinds of faults.
 #[derive(Clone, Copy, Debug)]
-enum Faults {
+enum FaultKind {
     None,
     /// Messages are lost, also between replicas, without retransmission.
     Loss,
@@ -249,9 +249,9 @@ enum Faults {
     Partition,
 }
 
-impl Faults {
+impl FaultKind {
     /// Generates consecutive faults of this kind at random times.
-    fn draw(self, rng: &mut Dice, processes: &[String]) -> Vec<Value> {
+    fn generate(self, rng: &mut Dice, processes: &[String]) -> Vec<Value> {
         let starts = [500, 1500, 2500].map(|start| start + rng.between(0, 400));
         let fault_at = |start: u32| {
             let (at, duration) = (format!("{start}ms"), format!("{}ms", rng.between(100, 700)));
@@ -287,7 +287,7 @@ impl Faults {
 }
 
 /// Builds a scenario with one store, a low load on two keys, and random faults of the given kind.
-fn scenario(mode: &Value, attempts: u32, faults: Faults, seed: u32) -> Document {
+fn store_scenario(mode: &Value, attempts: u32, faults: FaultKind, seed: u32) -> Document {
     let replicas = mode["replicas"].as_u64().unwrap_or(1);
     let mut processes: Vec<_> = match replicas {
         1 => vec!["db".to_owned()],
@@ -298,7 +298,7 @@ fn scenario(mode: &Value, attempts: u32, faults: Faults, seed: u32) -> Document 
     if mode["mode"] == "leader-follower" {
         processes.push("db/m1".to_owned());
     }
-    let faults = faults.draw(&mut Dice::new(u64::from(seed)), &processes);
+    let faults = faults.generate(&mut Dice::new(u64::from(seed)), &processes);
     let policies = json!({ "timeout": "300ms", "retry": { "attempts": attempts } });
     // Quorum and multi-leader stores do not support compare-and-set.
     let edit_steps = match mode["mode"].as_str() {
@@ -329,11 +329,11 @@ fn scenario(mode: &Value, attempts: u32, faults: Faults, seed: u32) -> Document 
     }))
 }
 
-type Mode = (&'static str, &'static str, u32);
+type StoreMode = (&'static str, &'static str, u32);
 
-fn run((_, mode, attempts): Mode, faults: Faults, seed: u32) -> Run {
+fn run_mode((_, mode, attempts): StoreMode, faults: FaultKind, seed: u32) -> Run {
     let mode = serde_json::from_str(mode).expect("a mode is JSON");
-    labs::run(&scenario(&mode, attempts, faults, seed), seed)
+    labs::run(&store_scenario(&mode, attempts, faults, seed), seed)
 }
 
 fn verdict_of(run: &Run, id: &str) -> Verdict {
@@ -342,8 +342,8 @@ fn verdict_of(run: &Run, id: &str) -> Verdict {
 }
 
 /// Returns the linearizability verdict of a run. An inconclusive check may have hit the step limit, so it is repeated with ten times the limit.
-fn check_linearizability(mode: Mode, faults: Faults, seed: u32) -> Verdict {
-    let run = run(mode, faults, seed);
+fn check_linearizability(mode: StoreMode, faults: FaultKind, seed: u32) -> Verdict {
+    let run = run_mode(mode, faults, seed);
     let verdict = verdict_of(&run, "linearizable");
     if verdict.holds != Holds::Undecided {
         return verdict;
@@ -357,16 +357,16 @@ fn check_linearizability(mode: Mode, faults: Faults, seed: u32) -> Verdict {
 }
 
 /// Tests one cell of the table and describes the mismatch, if any.
-fn cell_problem(mode: Mode, faults: Faults, guarantee: Guarantee) -> Option<String> {
+fn cell_problem(mode: StoreMode, faults: FaultKind, guarantee: Guarantee) -> Option<String> {
     let name = mode.0;
     let verdicts = |seeds| (1..=seeds).map(move |seed| check_linearizability(mode, faults, seed));
     match guarantee {
-        Keeps(ids) => (1..=netsplit_tests::seeds(SEEDS))
-            .map(|seed| run(mode, faults, seed))
+        Keeps(ids) => (1..=netsplit_tests::seeds(SEED_COUNT))
+            .map(|seed| run_mode(mode, faults, seed))
             .flat_map(|run| ids.iter().map(move |id| verdict_of(&run, id)))
             .find(|verdict| verdict.holds != Holds::Yes)
             .map(|verdict| format!("{name} under {faults:?}: {}", verdict.says)),
-        Linearizable => verdicts(netsplit_tests::seeds(SEEDS))
+        Linearizable => verdicts(netsplit_tests::seeds(SEED_COUNT))
             .zip(1..)
             .find(|(verdict, _)| verdict.holds != Holds::Yes)
             .map(|(verdict, seed)| {
@@ -380,20 +380,22 @@ fn cell_problem(mode: Mode, faults: Faults, guarantee: Guarantee) -> Option<Stri
 }
 
 /// Whether `NETSPLIT_MODE` is unset or names this mode.
-fn is_selected(mode: Mode) -> bool {
+fn is_selected(mode: StoreMode) -> bool {
     std::env::var("NETSPLIT_MODE").map_or(true, |selected_name| selected_name == mode.0)
 }
 
 fn every_store_mode_keeps_its_guarantees(sample: Sample) {
     assert!(MODES.into_iter().any(is_selected), "there is no such mode");
-    let cells = TABLE.into_iter().flat_map(|(faults, guarantees)| {
-        let cells = MODES.into_iter().zip(guarantees);
-        cells
-            .filter(|(mode, _)| is_selected(*mode))
-            .map(move |(mode, guarantee)| (mode, faults, guarantee))
-    });
+    let cells = GUARANTEE_TABLE
+        .into_iter()
+        .flat_map(|(faults, guarantees)| {
+            let cells = MODES.into_iter().zip(guarantees);
+            cells
+                .filter(|(mode, _)| is_selected(*mode))
+                .map(move |(mode, guarantee)| (mode, faults, guarantee))
+        });
     let check = |(mode, faults, guarantee)| cell_problem(mode, faults, guarantee);
-    let mismatches: Vec<_> = sample.of(cells).into_iter().filter_map(check).collect();
+    let mismatches: Vec<_> = sample.select(cells).into_iter().filter_map(check).collect();
     assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
 }
 property_test!(every_store_mode_keeps_its_guarantees);
@@ -408,8 +410,9 @@ fn session_modes_violate_stronger_guarantees() {
     ] {
         for mode in MODES.into_iter().filter(|mode| mode.0.ends_with(kind)) {
             for id in ids {
-                let is_violated =
-                    |seed| verdict_of(&run(mode, Faults::Partition, seed), id).holds == Holds::No;
+                let is_violated = |seed| {
+                    verdict_of(&run_mode(mode, FaultKind::Partition, seed), id).holds == Holds::No
+                };
                 assert!((1..=VIOLATION_SEEDS).any(is_violated), "{}: {id}", mode.0);
             }
         }
@@ -420,7 +423,7 @@ fn session_modes_violate_stronger_guarantees() {
 #[test]
 fn no_causal_read_shows_a_write_that_a_failover_drops() {
     let mode = MODES.into_iter().find(|mode| mode.0 == "followers, causal");
-    let run = run(mode.expect("it is in the table"), Faults::Pause, 69);
+    let run = run_mode(mode.expect("it is in the table"), FaultKind::Pause, 69);
     for id in ["monotonic-reads", "sequential"] {
         let verdict = verdict_of(&run, id);
         assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);

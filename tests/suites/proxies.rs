@@ -10,20 +10,20 @@ fn import_config(text: &str) -> Import {
     import_with(text, &ImportOptions::default()).expect("a valid configuration")
 }
 
-fn haproxy(settings: &str, server: &str) -> String {
+fn haproxy_config(settings: &str, server: &str) -> String {
     format!(
         "listen app\nmode http\ntimeout connect 1s\ntimeout server 5s\n{settings}\nserver-template s 3 app:80 {server}\n"
     )
 }
 
-fn nginx(settings: &str, server: &str) -> String {
+fn nginx_config(settings: &str, server: &str) -> String {
     let servers = format!("server app {server};").repeat(3);
     format!(
         "upstream app {{ {servers} }} server {{ location / {{ proxy_pass http://app; {settings} }} }}"
     )
 }
 
-fn merge(document: &mut Document, text: &str) {
+fn merge_proxy_config(document: &mut Document, text: &str) {
     let call = document.scenario().expect("a valid scenario").calls["lb->app"].clone();
     let merge = import_config(text).merge(detect(text).expect("a product"), "lb->app", &call);
     change(document, &merge.expect("one policy").settings).expect("valid settings");
@@ -44,12 +44,12 @@ fn proxy_scenario(text: &str, changes: &[(&str, Value)]) -> Document {
     for (path, value) in changes {
         document.set(path, value.clone()).expect("a valid path");
     }
-    merge(&mut document, text);
+    merge_proxy_config(&mut document, text);
     document
 }
 
 /// A permanent fault of the first server.
-fn fault(kind: &str) -> (&'static str, Value) {
+fn first_server_fault(kind: &str) -> (&'static str, Value) {
     let mut fault = json!({ "fault": kind, "at": "0s", "target": "app/1" });
     if kind == "errors" {
         fault["share"] = json!("100%");
@@ -57,11 +57,11 @@ fn fault(kind: &str) -> (&'static str, Value) {
     ("faults", json!([fault]))
 }
 
-fn work(time: &str) -> (&'static str, Value) {
+fn work_time_setting(time: &str) -> (&'static str, Value) {
     ("nodes.app.handlers.any.0.work", json!(time))
 }
 
-fn metric(document: &Document, id: &str) -> f64 {
+fn measure_metric(document: &Document, id: &str) -> f64 {
     let metrics = labs::run(document, 1).summary.metrics;
     metrics
         .iter()
@@ -72,7 +72,7 @@ fn metric(document: &Document, id: &str) -> f64 {
 
 #[track_caller]
 fn assert_availability(text: &str, changes: &[(&str, Value)], expected: f64) {
-    let availability = metric(&proxy_scenario(text, changes), "availability");
+    let availability = measure_metric(&proxy_scenario(text, changes), "availability");
     assert!(
         (availability - expected).abs() < 0.007,
         "{availability}: {text}"
@@ -84,28 +84,36 @@ fn assert_availability(text: &str, changes: &[(&str, Value)], expected: f64) {
 fn a_frozen_server_holds_only_its_own_slots() {
     let location = "proxy_read_timeout 5s; proxy_next_upstream off;";
     for text in [
-        haproxy("", "maxconn 4"),
-        nginx(location, "max_conns=4 max_fails=0"),
+        haproxy_config("", "maxconn 4"),
+        nginx_config(location, "max_conns=4 max_fails=0"),
     ] {
-        assert_availability(&text, &[fault("pause")], 0.984);
+        assert_availability(&text, &[first_server_fault("pause")], 0.984);
         let pool = ("calls.lb->app.connections", json!({ "least": 4 }));
-        assert_availability(&text, &[fault("pause"), pool], 0.984);
+        assert_availability(&text, &[first_server_fault("pause"), pool], 0.984);
     }
 }
 
 /// A failing request holds its connection slot for three backoffs of 1 s, so each slot of the dead server fails four requests.
 #[test]
 fn a_retry_on_the_same_server_keeps_its_slot() {
-    assert_availability(&haproxy("balance leastconn", ""), &[fault("crash")], 0.992);
-    assert_availability(&haproxy("", "maxconn 4"), &[fault("crash")], 0.968);
+    assert_availability(
+        &haproxy_config("balance leastconn", ""),
+        &[first_server_fault("crash")],
+        0.992,
+    );
+    assert_availability(
+        &haproxy_config("", "maxconn 4"),
+        &[first_server_fault("crash")],
+        0.968,
+    );
 }
 
 /// Three connections serve 37 of the 50 requests per second, so the last request waits 3.5 s.
 #[test]
 fn the_queue_of_a_backend_ignores_maxqueue() {
     assert_availability(
-        &haproxy("timeout queue 5s", "maxconn 1 maxqueue 1"),
-        &[work("80ms")],
+        &haproxy_config("timeout queue 5s", "maxconn 1 maxqueue 1"),
+        &[work_time_setting("80ms")],
         1.0,
     );
 }
@@ -113,7 +121,7 @@ fn the_queue_of_a_backend_ignores_maxqueue() {
 /// A server limited to one connection serves every fifth request.
 #[test]
 fn only_nginx_uses_a_backup_while_the_primary_is_saturated() {
-    let changes = [work("90ms"), ("nodes.app.replicas", json!(2))];
+    let changes = [work_time_setting("90ms"), ("nodes.app.replicas", json!(2))];
     assert_availability(
         "upstream app { server a max_conns=1; server b backup; }",
         &changes,
@@ -129,10 +137,13 @@ fn only_nginx_uses_a_backup_while_the_primary_is_saturated() {
 #[test]
 fn consistent_hashing_redispatches_the_last_retry() {
     let settings = "balance uri\noption redispatch\nhash-type consistent";
-    let mut document = proxy_scenario(&haproxy(settings, ""), &[fault("crash")]);
-    assert!(metric(&document, "availability") > 0.999);
+    let mut document = proxy_scenario(
+        &haproxy_config(settings, ""),
+        &[first_server_fault("crash")],
+    );
+    assert!(measure_metric(&document, "availability") > 0.999);
     assert!(
-        (metric(&document, "p99") - 2.0).abs() < 0.05,
+        (measure_metric(&document, "p99") - 2.0).abs() < 0.05,
         "two backoffs"
     );
     assert!(
@@ -141,31 +152,40 @@ fn consistent_hashing_redispatches_the_last_retry() {
             .text
             .contains("retry.redispatch: not exported")
     );
-    merge(&mut document, &haproxy("balance uri", ""));
-    assert!(metric(&document, "availability") < 0.75);
+    merge_proxy_config(&mut document, &haproxy_config("balance uri", ""));
+    assert!(measure_metric(&document, "availability") < 0.75);
 }
 
 #[test]
 fn haproxy_retries_a_status_at_once_and_only_in_http_mode() {
-    let text = haproxy("retry-on all-retryable-errors", "");
-    assert!(metric(&proxy_scenario(&text, &[fault("errors")]), "p99") < 0.05);
-    let text = haproxy("option redispatch\nretry-on 500", "");
-    assert_availability(&text, &[fault("errors")], 1.0);
-    assert_availability(&text.replace("mode http", ""), &[fault("errors")], 0.667);
+    let text = haproxy_config("retry-on all-retryable-errors", "");
+    assert!(
+        measure_metric(
+            &proxy_scenario(&text, &[first_server_fault("errors")]),
+            "p99"
+        ) < 0.05
+    );
+    let text = haproxy_config("option redispatch\nretry-on 500", "");
+    assert_availability(&text, &[first_server_fault("errors")], 1.0);
+    assert_availability(
+        &text.replace("mode http", ""),
+        &[first_server_fault("errors")],
+        0.667,
+    );
 }
 
 #[test]
 fn nginx_counts_a_status_only_if_it_retries() {
-    let text = nginx(
+    let text = nginx_config(
         "proxy_next_upstream http_500; proxy_next_upstream_tries 2;",
         "",
     );
-    let writes = ("workload.users.mix.reads", json!("0%"));
-    assert_availability(&text, &[fault("errors")], 1.0);
-    assert_availability(&text, &[fault("errors"), writes], 0.667);
+    let writes_only = ("workload.users.mix.reads", json!("0%"));
+    assert_availability(&text, &[first_server_fault("errors")], 1.0);
+    assert_availability(&text, &[first_server_fault("errors"), writes_only], 0.667);
     assert_availability(
         &text.replace("tries 2", "tries 1"),
-        &[fault("errors")],
+        &[first_server_fault("errors")],
         0.667,
     );
 }
@@ -173,7 +193,7 @@ fn nginx_counts_a_status_only_if_it_retries() {
 /// Each of two users gets 5 requests per second and a burst of 5.
 #[test]
 fn a_limit_by_address_applies_to_each_user() {
-    let text = nginx("limit_req zone=z burst=5 nodelay;", "")
+    let text = nginx_config("limit_req zone=z burst=5 nodelay;", "")
         + "limit_req_zone $binary_remote_addr zone=z:1m rate=5r/s;";
     assert_availability(&text, &[("workload.users.users", json!(2))], 0.22);
     assert_availability(&text, &[], 1.0);
@@ -185,8 +205,11 @@ fn a_limit_by_address_applies_to_each_user() {
 /// serve two of every five requests.
 #[test]
 fn report_hashing_does_not_skip_a_saturated_server() {
-    let changes = [work("90ms"), ("workload.users.mix.keys", json!(1))];
-    let text = haproxy(
+    let changes = [
+        work_time_setting("90ms"),
+        ("workload.users.mix.keys", json!(1)),
+    ];
+    let text = haproxy_config(
         "balance hdr(x-key)\nhash-type consistent\noption redispatch\ntimeout queue 1",
         "maxconn 2",
     );
@@ -207,14 +230,14 @@ fn report_a_down_entry_lets_nginx_eject_its_only_server() {
 /// <https://github.com/kubernetes/ingress-nginx/issues/4567>: a timeout is not retried if it uses up `proxy_next_upstream_timeout`.
 #[test]
 fn report_the_read_timeout_leaves_no_time_for_a_retry() {
-    let text = nginx(
+    let text = nginx_config(
         "proxy_read_timeout 5s; proxy_next_upstream_timeout 5;",
         "max_fails=0",
     );
-    assert_availability(&text, &[fault("pause")], 0.667);
+    assert_availability(&text, &[first_server_fault("pause")], 0.667);
     assert_availability(
         &text.replace("timeout 5;", "timeout 16;"),
-        &[fault("pause")],
+        &[first_server_fault("pause")],
         1.0,
     );
 }
@@ -244,11 +267,16 @@ fn each_file_of_a_dump_takes_the_place_of_its_include() {
         notes.contains("(line 11, column 24)") && !notes.contains("not read"),
         "{notes}"
     );
-    let cycle = import_with(
+    let cyclic_import = import_with(
         &format!("{NGINX_DUMP}include sites/shop;"),
         &ImportOptions::default(),
     );
-    assert!(cycle.unwrap_err().problem.contains("includes itself"));
+    assert!(
+        cyclic_import
+            .unwrap_err()
+            .problem
+            .contains("includes itself")
+    );
 }
 
 #[test]
@@ -308,30 +336,38 @@ fn indirect_settings_are_imported() {
 #[test]
 fn haproxy_retries_a_reset_connection_only_on_empty_response() {
     let crash = json!([{ "fault": "crash", "at": "5s", "target": "app/1" }]);
-    let changes = [work("3s"), ("faults", crash)];
+    let changes = [work_time_setting("3s"), ("faults", crash)];
     for (retry_on, expected) in [("", 0.9), ("retry-on conn-failure empty-response", 1.0)] {
-        let text = haproxy(&format!("option redispatch\n{retry_on}"), "");
+        let text = haproxy_config(&format!("option redispatch\n{retry_on}"), "");
         assert_availability(&text, &changes, expected);
     }
 }
 
 #[test]
 fn nginx_retries_a_write_only_if_it_reached_no_server() {
-    let writes = ("workload.users.mix.reads", json!("0%"));
-    let text = nginx("", "max_fails=0");
-    assert_availability(&text, &[writes.clone(), fault("crash")], 1.0);
+    let writes_only = ("workload.users.mix.reads", json!("0%"));
+    let text = nginx_config("", "max_fails=0");
+    assert_availability(
+        &text,
+        &[writes_only.clone(), first_server_fault("crash")],
+        1.0,
+    );
     let crash = json!([{ "fault": "crash", "at": "5s", "target": "app/1" }]);
-    assert_availability(&text, &[writes, work("3s"), ("faults", crash)], 0.9);
+    assert_availability(
+        &text,
+        &[writes_only, work_time_setting("3s"), ("faults", crash)],
+        0.9,
+    );
 }
 
 /// The frozen server holds 5 connections in each of 10 workers, or 5 in total with a shared zone.
 #[test]
 fn max_conns_applies_to_each_worker_without_a_zone() {
-    let upstream = nginx("proxy_next_upstream off;", "max_conns=5 max_fails=0");
+    let upstream = nginx_config("proxy_next_upstream off;", "max_conns=5 max_fails=0");
     let text = format!("worker_processes 10; http {{ {upstream} }}");
-    assert_availability(&text, &[fault("pause")], 0.9);
+    assert_availability(&text, &[first_server_fault("pause")], 0.9);
     let with_shared_zone = text.replace("upstream app {", "upstream app { zone app 64k;");
-    assert_availability(&with_shared_zone, &[fault("pause")], 0.99);
+    assert_availability(&with_shared_zone, &[first_server_fault("pause")], 0.99);
 }
 
 #[test]
@@ -347,7 +383,7 @@ fn a_limit_follows_a_chain_of_named_locations() {
         let text =
             format!("limit_req_zone $server_name zone=all:1m rate=10r/s; server {{ {server} }}");
         // At most 10 of 50 requests/s pass.
-        let availability = metric(&proxy_scenario(&text, &[]), "availability");
+        let availability = measure_metric(&proxy_scenario(&text, &[]), "availability");
         assert!(
             (0.15..=0.21).contains(&availability),
             "{text}: {availability}"
@@ -356,7 +392,7 @@ fn a_limit_follows_a_chain_of_named_locations() {
     }
 }
 
-fn istio(retry_on: &str) -> String {
+fn istio_config(retry_on: &str) -> String {
     format!(
         "kind: VirtualService\nspec: {{ http: [{{ retries: {{ attempts: 2, retryOn: '{retry_on}' }} }}] }}"
     )
@@ -366,20 +402,24 @@ fn istio(retry_on: &str) -> String {
 #[test]
 fn envoy_retries_a_reset_connection_only_on_reset() {
     let crash = json!([{ "fault": "crash", "at": "5s", "target": "app/1" }]);
-    let changes = [work("3s"), ("faults", crash)];
-    let text = istio("connect-failure,refused-stream");
+    let changes = [work_time_setting("3s"), ("faults", crash)];
+    let text = istio_config("connect-failure,refused-stream");
     assert_availability(&text, &changes, 0.9);
     let exported = export(&proxy_scenario(&text, &changes), Format::Envoy)
         .unwrap()
         .text;
     assert!(!exported.contains("not exported"), "{exported}");
-    assert_availability(&istio("reset"), &changes, 1.0);
+    assert_availability(&istio_config("reset"), &changes, 1.0);
 }
 
 #[test]
 fn a_grpc_condition_does_not_retry_an_http_status() {
-    assert_availability(&istio("internal,unavailable"), &[fault("errors")], 0.667);
-    assert_availability(&istio("500"), &[fault("errors")], 1.0);
+    assert_availability(
+        &istio_config("internal,unavailable"),
+        &[first_server_fault("errors")],
+        0.667,
+    );
+    assert_availability(&istio_config("500"), &[first_server_fault("errors")], 1.0);
 }
 
 /// Users wait 7 s. A connection to the lost host fails after the connect timeout, and only then is the request retried.
@@ -391,13 +431,16 @@ fn the_connect_timeout_ends_the_wait_for_a_lost_host() {
     let route =
         "kind: VirtualService\nspec: { http: [{ route: [{ destination: { host: app } }] }] }";
     for text in [
-        nginx("proxy_connect_timeout 1s;", "max_fails=0"),
-        haproxy("option redispatch", ""),
+        nginx_config("proxy_connect_timeout 1s;", "max_fails=0"),
+        haproxy_config("option redispatch", ""),
         format!("{rule}\n---\n{route}"),
     ] {
         assert_availability(&text, &changes, 1.0);
         let document = proxy_scenario(&text, &changes);
-        assert!((metric(&document, "p99") - 1.0).abs() < 0.1, "{text}");
+        assert!(
+            (measure_metric(&document, "p99") - 1.0).abs() < 0.1,
+            "{text}"
+        );
         for (format, line) in [
             (Format::Envoy, "connect_timeout: 1s"),
             (Format::Istio, "connectTimeout: 1s"),
@@ -413,7 +456,7 @@ fn a_default_connect_timeout_lets_a_retry_reach_another_host() {
     let text = "routes: [{ route: { cluster: app, retry_policy: { retry_on: connect-failure, num_retries: 2 } } }]\n---\n\
         clusters: [{ name: app, circuit_breakers: { thresholds: [{ max_retries: 1000 }] } }]";
     // A third of the first attempts wait for 5 s, and about a third of their retries meet the lost host again.
-    let availability = metric(
+    let availability = measure_metric(
         &proxy_scenario(text, &[("faults", host_loss)]),
         "availability",
     );

@@ -7,7 +7,7 @@ use netsplit_core::verdicts::workloads::Workload::{self, ListAppend, RwRegister}
 use netsplit_core::verdicts::workloads::check;
 
 /// Builds successful transactions from `(start, end, operations)` tuples, and gives them line numbers from 1.
-fn steps(transactions: &[(u32, u32, &str)]) -> Vec<Step> {
+fn transaction_steps(transactions: &[(u32, u32, &str)]) -> Vec<Step> {
     let step = |(line, &(start_time, end_time, operations))| {
         let text = format!("{{:process 0, :type :invoke, :f :txn, :value [{operations}]}}");
         let step = workload::read(text.as_bytes())
@@ -24,7 +24,7 @@ fn steps(transactions: &[(u32, u32, &str)]) -> Vec<Step> {
 }
 
 /// Asserts that the history is serializable, and returns its strict serializability anomaly, or an empty string.
-fn anomaly(workload: Workload, steps: &[Step]) -> String {
+fn real_time_anomaly(workload: Workload, steps: &[Step]) -> String {
     let [serial_evidence, strict_evidence] =
         [Level::Serializable, Level::StrictSerializable].map(|level| {
             let finding =
@@ -43,9 +43,9 @@ fn anomaly(workload: Workload, steps: &[Step]) -> String {
 fn a_read_may_miss_only_a_write_that_was_not_confirmed() {
     for (workload, write) in [(ListAppend, "[:append 7 1]"), (RwRegister, "[:w 7 1]")] {
         let anomaly_of = |end_time, end| {
-            let mut steps = steps(&[(0, end_time, write), (2, 4, "[:r 7 nil]")]);
+            let mut steps = transaction_steps(&[(0, end_time, write), (2, 4, "[:r 7 nil]")]);
             steps[0].end = end;
-            anomaly(workload, &steps)
+            real_time_anomaly(workload, &steps)
         };
         let stale_read_message = "A stale read (G-single-realtime): The transaction on line 2 read key 7 before the transaction on line 1 wrote it. The transaction on line 1 completed before the transaction on line 2 started.";
         assert_eq!(anomaly_of(1, End::Done), stale_read_message);
@@ -57,8 +57,9 @@ fn a_read_may_miss_only_a_write_that_was_not_confirmed() {
 
 #[test]
 fn anomalies_have_the_names_that_elle_gives_them() {
-    let has_anomaly =
-        |code, transactions: &[_]| anomaly(ListAppend, &steps(transactions)).contains(code);
+    let has_anomaly = |code, transactions: &[_]| {
+        real_time_anomaly(ListAppend, &transaction_steps(transactions)).contains(code)
+    };
     let (append_1, append_2) = ("[:append x 1]", "[:append x 2]");
     assert!(has_anomaly(
         "(G0-realtime)",
@@ -84,7 +85,7 @@ fn real_time_orders_the_versions_of_a_register() {
             (3, 5, "[:w x 2]"),
             (6, 7, read),
         ];
-        anomaly(RwRegister, &steps(&transactions))
+        real_time_anomaly(RwRegister, &transaction_steps(&transactions))
     };
     assert!(
         anomaly_of(1, "[:r x 1]").contains(
@@ -105,7 +106,7 @@ fn a_cycle_omits_unrelated_transactions() {
     transactions.extend(start_times.map(|start| (start, start + 5000, "[:r 8 []]")));
     transactions.push((25_000, 25_001, "[:r 7 []]"));
     assert_eq!(
-        anomaly(ListAppend, &steps(&transactions)),
+        real_time_anomaly(ListAppend, &transaction_steps(&transactions)),
         "A stale read (G-single-realtime): The transaction on line 10003 read key 7 before the transaction on line 1 wrote it. The transaction on line 2 read the value of key 7 written by the transaction on line 1. \
          The transaction on line 2 completed before the transaction on line 10003 started."
     );

@@ -25,11 +25,11 @@ impl SequentialSpec for Registers {
     type Ret = Vec<u32>;
 
     fn invoke(&mut self, accesses: &Self::Op) -> Self::Ret {
-        let access = |(key, value): &Access| {
+        let apply_access = |(key, value): &Access| {
             self.0[*key] = value.unwrap_or(self.0[*key]);
             self.0[*key]
         };
-        accesses.iter().map(access).collect()
+        accesses.iter().map(apply_access).collect()
     }
 }
 
@@ -66,7 +66,7 @@ fn format_operation((_, print): Notation, accesses: &[Access], results: &[u32]) 
 }
 
 /// Generates a history as text, and feeds it to a Stateright tester. Some operations return stale values, and some never complete.
-fn history(
+fn generate_history(
     seed: u64,
     notation: Notation,
     tester: &mut impl ConsistencyTester<usize, Registers>,
@@ -91,8 +91,8 @@ fn history(
             ("ok", event)
         } else {
             let count = rng.between(1, notation.0);
-            let access = |_| (rng.pick(&[0, 1]), rng.pick(&[None, None, Some(1), Some(2)]));
-            let accesses = in_flight[client].insert((0..count).map(access).collect());
+            let random_access = |_| (rng.pick(&[0, 1]), rng.pick(&[None, None, Some(1), Some(2)]));
+            let accesses = in_flight[client].insert((0..count).map(random_access).collect());
             tester
                 .on_invoke(client, accesses.clone())
                 .expect("the client is free");
@@ -114,9 +114,9 @@ fn assert_agreement<T: ConsistencyTester<usize, Registers>>(
         ..Question::default()
     };
     let mut verdict_counts = [0, 0];
-    for seed in sample.of(0..HISTORY_COUNT) {
+    for seed in sample.select(0..HISTORY_COUNT) {
         let mut tester = tester(Registers::default());
-        let text = history(seed, notation, &mut tester);
+        let text = generate_history(seed, notation, &mut tester);
         let stateright_accepts = tester.is_consistent();
         let our_result = judge(text.as_bytes(), &question, |_| {}).expect("a sound history");
         let has_read = (text.lines()).any(|line| line.contains(":ok") && line.contains(":read"));

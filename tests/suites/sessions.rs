@@ -22,7 +22,7 @@ fn verdict_id(guarantee: &str) -> &str {
 }
 
 /// Combines 8 store modes, 3 paths to the store and 5 workloads.
-fn design(number: usize) -> Value {
+fn numbered_design(number: usize) -> Value {
     let modes = json!([
         { "mode": "single" },
         { "mode": "quorum", "read": 1, "write": 1 },
@@ -68,8 +68,8 @@ fn flaky_service() -> Value {
 }
 
 fn an_exported_history_gets_every_consistency_verdict_of_its_run(sample: Sample) {
-    let compare = |number: usize| {
-        let run = labs::run(&labs::document(design(number)), number as u32);
+    let compare_verdicts = |number: usize| {
+        let run = labs::run(&labs::document(numbered_design(number)), number as u32);
         let format = [Format::Edn, Format::Jsonl][number / 120];
         let history = format.write(&run).expect("a history");
         GUARANTEES.map(|(_, name)| {
@@ -90,9 +90,9 @@ fn an_exported_history_gets_every_consistency_verdict_of_its_run(sample: Sample)
         })
     };
     let results: BTreeSet<_> = sample
-        .of(0..240)
+        .select(0..240)
         .into_par_iter()
-        .flat_map_iter(compare)
+        .flat_map_iter(compare_verdicts)
         .collect();
     if !sample.is_whole {
         return;

@@ -38,7 +38,7 @@ fn with_changes(changes: &Value) -> Document {
     document
 }
 
-fn run(changes: &Value) -> Summary {
+fn run_with_changes(changes: &Value) -> Summary {
     experiment::summarise(&with_changes(changes), 1)
         .unwrap_or_else(|issues| panic!("{changes}: {issues}"))
 }
@@ -52,7 +52,7 @@ fn metric(summary: &Summary, id: &str) -> f64 {
 
 fn assert_notices(cases: &[(Value, &str)]) {
     for (changes, prefix) in cases {
-        let notices = run(changes).notices;
+        let notices = run_with_changes(changes).notices;
         assert!(
             notices.iter().any(|notice| notice.starts_with(prefix)),
             "{prefix}: {notices:?}"
@@ -110,7 +110,7 @@ fn traffic_without_effect_has_a_notice() {
     let both_types = json!({ "requests": ["view", "post"] });
     let bus = json!({ "kind": "broker", "topics": { "posted": { "to": ["fanout"] } } });
     let fanout = json!({ "kind": "service", "handlers": { "post": [{ "work": "1s" }] } });
-    let events = json!({
+    let event_settings = json!({
         "requests": request_types, "workload.users.mix": both_types, "nodes.bus": bus, "nodes.fanout": fanout,
         "nodes.app.handlers.post": [{ "publish": "posted", "to": "bus" }],
     });
@@ -140,11 +140,11 @@ fn traffic_without_effect_has_a_notice() {
             "nodes.app.handlers: no handler matches write requests",
         ),
         (
-            events.clone(),
+            event_settings.clone(),
             "nodes.fanout.handlers: no handler matches posted events",
         ),
         (
-            events,
+            event_settings,
             "nodes.fanout.handlers.post: no request of this type",
         ),
     ]);
@@ -182,9 +182,9 @@ fn a_prerequisite_appears_in_the_reference_and_the_inspector() {
             .contains("no effect without `backoff: exponential`"),
         "{help}"
     );
-    let inactive = inactive_parameters(&with_changes(&json!({})), "calls.app->db");
+    let inactive_settings = inactive_parameters(&with_changes(&json!({})), "calls.app->db");
     let reason = |path: &str| {
-        inactive
+        inactive_settings
             .iter()
             .find(|(setting, _)| setting == path)
             .map(|(_, reason)| reason.as_str())
@@ -201,7 +201,7 @@ fn request_types_take_the_keys_of_the_mix() {
     // With uniformly popular keys, a full LRU cache has a hit ratio of `capacity / keys`.
     for (request_type, expected) in [(json!({}), 0.1), (json!({ "keys": 2000 }), 0.5)] {
         let mix = json!({ "requests": ["view"], "keys": 10_000 });
-        let summary = run(
+        let summary = run_with_changes(
             &json!({ "requests.view": request_type, "workload.users.mix": mix, "nodes.redis.capacity": 1000 }),
         );
         assert!(
@@ -215,7 +215,7 @@ fn request_types_take_the_keys_of_the_mix() {
 #[ignore = "slow: cargo xtask test"]
 fn a_cache_has_its_stated_hit_ratio_whatever_the_keys() {
     for (keys, percent) in [(10, 30), (1_000_000, 95), (1000, 100), (1000, 0)] {
-        let summary = run(
+        let summary = run_with_changes(
             &json!({ "nodes.redis.hit_ratio": format!("{percent}%"), "workload.users.mix.keys": keys }),
         );
         // 4,500 lookups have a standard error of at most 0.75 points.
@@ -231,7 +231,7 @@ fn a_cache_has_its_stated_hit_ratio_whatever_the_keys() {
         );
     }
     let flush = json!([{ "fault": "flush", "at": "4s", "target": "redis" }]);
-    let after_flush = run(
+    let after_flush = run_with_changes(
         &json!({ "nodes.redis.hit_ratio": "95%", "workload.users.mix.keys": 1_000_000, "faults": flush }),
     );
     assert!(metric(&after_flush, "hit_ratio") < 0.02);
@@ -325,7 +325,7 @@ fn a_strict_bound_excludes_its_value() {
         ("p99 latency < 1ms", Holds::No),
         ("Durability of acknowledged writes", Holds::Yes),
     ];
-    let summary = run(&json!({ "slos": slos.map(|(want, _)| want) }));
+    let summary = run_with_changes(&json!({ "slos": slos.map(|(want, _)| want) }));
     let outcomes: Vec<_> = summary
         .objectives
         .iter()
@@ -409,8 +409,9 @@ fn a_hint_is_right_or_absent() {
 #[ignore = "slow: cargo xtask test"]
 fn text_and_labels_use_standard_terms_unless_the_file_does_not() {
     let fault = json!([{ "fault": "crash", "at": "1s", "lasts": "2s", "target": "app" }]);
-    let changed = with_changes(&json!({ "faults": fault, "slos": ["p99 < 1s", "converges"] }));
-    let edited_source = update_source(BASE_SCENARIO, &changed).expect("it is edited");
+    let edited_document =
+        with_changes(&json!({ "faults": fault, "slos": ["p99 < 1s", "converges"] }));
+    let edited_source = update_source(BASE_SCENARIO, &edited_document).expect("it is edited");
     assert!(
         edited_source.contains("duration: 2s")
             && edited_source.contains("slos: [p99 < 1s, converges]"),
@@ -420,11 +421,11 @@ fn text_and_labels_use_standard_terms_unless_the_file_does_not() {
         .replace("slos: [p99 < 200ms]", "objectives: []")
         .replace("lb->app:", "lb->app: {}");
     assert!(
-        update_source(&legacy_source, &changed)
+        update_source(&legacy_source, &edited_document)
             .expect("it is edited")
             .contains("lasts: 2s")
     );
-    let labels: Vec<_> = parameters(&changed, &changed, "faults.0")
+    let labels: Vec<_> = parameters(&edited_document, &edited_document, "faults.0")
         .into_iter()
         .map(|parameter| parameter.label)
         .collect();

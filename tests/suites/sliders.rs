@@ -11,7 +11,7 @@ use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::json;
 
-const SEEDS: u32 = 5;
+const SEED_COUNT: u32 = 5;
 
 /// Without `--full`, one lab in this many is tested.
 const SAMPLE_STEP: usize = 8;
@@ -27,7 +27,7 @@ fn changes_consistently(metric: &Metric, from: &[Summary], to: &[Summary]) -> bo
 }
 
 /// Describes each slider whose effect contradicts the lab's `immune_to` list. Compares the slider's two ends, and then each end with the midpoint.
-fn problems(document: &Document) -> Vec<String> {
+fn slider_problems(document: &Document) -> Vec<String> {
     let file = Source::File {
         name: "lab.json".to_owned(),
         text: document.pretty(),
@@ -48,7 +48,7 @@ fn problems(document: &Document) -> Vec<String> {
         let runs_at = |position| -> Vec<Summary> {
             let (mut changed, text) = (document.clone(), kind.print(scale.value(position)));
             apply(&mut changed, &control.name, &text).expect("the slider offers this value");
-            (1..=SEEDS)
+            (1..=SEED_COUNT)
                 .map(|seed| labs::run(&changed, seed).summary)
                 .collect()
         };
@@ -69,15 +69,15 @@ fn problems(document: &Document) -> Vec<String> {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn opening_sliders_move_a_shown_number() {
+fn opening_sliders_change_a_displayed_metric() {
     let step = if netsplit_tests::is_full() {
         1
     } else {
         SAMPLE_STEP
     };
-    let sample = crate::claims::labs().into_par_iter().step_by(step);
+    let sample = crate::claims::selected_labs().into_par_iter().step_by(step);
     let mut failures: Vec<_> = sample
-        .map(|lab| (lab.id, problems(&lab.document())))
+        .map(|lab| (lab.id, slider_problems(&lab.document())))
         .collect();
     failures.retain(|(_, problems)| !problems.is_empty());
     assert!(failures.is_empty(), "{failures:?}");
@@ -86,7 +86,7 @@ fn opening_sliders_move_a_shown_number() {
 /// Latency does not change which keys move. At the lowest migration rate, the run ends before they have all moved.
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn an_idle_slider_and_a_false_immunity_are_found() {
+fn an_ineffective_slider_and_a_wrong_immune_to_entry_are_reported() {
     let mut document = presets::find("partitioning").expect("a lab").document();
     for (path, value) in [
         ("story.tiles", json!(["keys_moved", "cost"])),
@@ -96,7 +96,7 @@ fn an_idle_slider_and_a_false_immunity_are_found() {
         document.set(path, value).expect("the path is there");
     }
     assert_eq!(
-        problems(&document),
+        slider_problems(&document),
         ["global.latency has no effect", "pace has an effect"]
     );
 }

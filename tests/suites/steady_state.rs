@@ -20,7 +20,7 @@ use rayon::prelude::*;
 use serde_json::Value;
 
 /// The metrics that cover only the measurement window, each with its absolute and relative tolerance.
-const METRICS: [(&str, f64, f64); 13] = [
+const METRIC_TOLERANCES: [(&str, f64, f64); 13] = [
     ("availability", 0.03, 0.0),
     ("fallbacks", 0.03, 0.0),
     ("stale_reads", 0.06, 0.2),
@@ -38,16 +38,16 @@ const METRICS: [(&str, f64, f64); 13] = [
 
 /// The results of a run in its measurement window, each with its tolerance.
 #[derive(PartialEq)]
-struct Results(BTreeMap<String, (f64, f64)>);
+struct WindowResults(BTreeMap<String, (f64, f64)>);
 
-impl Results {
-    fn of(document: &Document, seed: u32) -> Self {
+impl WindowResults {
+    fn measure(document: &Document, seed: u32) -> Self {
         let plan = labs::plan(document).expect("a valid scenario");
         let recording = labs::record(document, seed);
-        let ids = METRICS.map(|(id, ..)| id);
+        let ids = METRIC_TOLERANCES.map(|(id, ..)| id);
         let metrics = evaluation::measure_only(&Facts::new(&plan, &recording), Some(&ids));
         let mut results = BTreeMap::new();
-        for (id, absolute, relative) in METRICS {
+        for (id, absolute, relative) in METRIC_TOLERANCES {
             let value = metrics
                 .iter()
                 .find(|metric| metric.id == id)
@@ -79,36 +79,36 @@ impl Results {
 }
 
 /// Two scenarios that must end in the same steady state.
-struct Case {
+struct ScenarioPair {
     name: String,
     disturbed: Document,
     reference: Document,
     /// The scenario without the `set` fault. If the disturbed run matches it but not the reference, the `set` was ignored.
-    unchanged: Option<Document>,
+    without_set_fault: Option<Document>,
     /// A difference counts if it occurs on each of these seeds.
     seeds: std::ops::Range<u32>,
 }
 
-impl Case {
-    fn differences(&self) -> Vec<String> {
-        let compare = |seed| {
-            let [actual, expected] =
-                [&self.disturbed, &self.reference].map(|document| Results::of(document, seed));
+impl ScenarioPair {
+    fn consistent_differences(&self) -> Vec<String> {
+        let compare_on_seed = |seed| {
+            let [actual, expected] = [&self.disturbed, &self.reference]
+                .map(|document| WindowResults::measure(document, seed));
             let mut differences = actual.differences(&expected);
             if actual != expected
                 && self
-                    .unchanged
+                    .without_set_fault
                     .as_ref()
-                    .is_some_and(|document| Results::of(document, seed) == actual)
+                    .is_some_and(|document| WindowResults::measure(document, seed) == actual)
             {
                 differences.insert((String::new(), true), "no effect".to_owned());
             }
             differences
         };
-        let mut differences = compare(self.seeds.start);
+        let mut differences = compare_on_seed(self.seeds.start);
         for seed in self.seeds.clone().skip(1) {
             if !differences.is_empty() {
-                let seed_differences = compare(seed);
+                let seed_differences = compare_on_seed(seed);
                 differences.retain(|key, _| seed_differences.contains_key(key));
             }
         }
@@ -132,25 +132,25 @@ impl Case {
 }
 
 /// The seeds of one case. They depend only on its name, so a new design or parameter changes no other case.
-fn seeds(name: &str) -> impl Iterator<Item = u32> + use<> {
+fn case_seeds(name: &str) -> impl Iterator<Item = u32> + use<> {
     let hash = name
         .bytes()
         .fold(0, |hash, byte| (hash * 131 + u32::from(byte)) % 1_000_003);
     (0..netsplit_tests::seeds(1).div_ceil(25)).map(move |round| hash + 1_000_003 * round)
 }
 
-fn read(file: &str) -> Value {
+fn read_fixture(file: &str) -> Value {
     let path = format!("{}/suites/{file}", env!("CARGO_MANIFEST_DIR"));
     serde_json::from_str(&std::fs::read_to_string(path).expect("the file exists"))
         .expect("valid JSON")
 }
 
-fn check(cases: impl ParallelIterator<Item = Case>) {
-    let exceptions = read("steady_state/exceptions.json");
+fn assert_same_steady_state(cases: impl ParallelIterator<Item = ScenarioPair>) {
+    let exceptions = read_fixture("steady_state/exceptions.json");
     let exceptions = exceptions.as_array().expect("a list");
     let name_filter = std::env::var("NETSPLIT_CASE").ok();
-    let case_fails = |case: Case| {
-        let run = std::panic::AssertUnwindSafe(|| case.differences());
+    let case_fails = |case: ScenarioPair| {
+        let run = std::panic::AssertUnwindSafe(|| case.consistent_differences());
         let mut differences =
             std::panic::catch_unwind(run).unwrap_or_else(|_| vec!["panicked".to_owned()]);
         differences.retain(|difference| {

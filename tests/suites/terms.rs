@@ -73,7 +73,7 @@ fn every_term_stands_for_a_key_or_a_value_of_the_schema() {
     }
 }
 
-fn lab(id: &str) -> Document {
+fn lab_document(id: &str) -> Document {
     presets::find(id).expect("it is a lab").document()
 }
 
@@ -87,7 +87,7 @@ fn an_unknown_key_gets_the_nearest_key_or_alias() {
         ("calls.users->lb.outlierDetection", "outlier_detection"),
     ] {
         let suggestion = format!("did you mean `{key}`?");
-        let mut document = lab("start");
+        let mut document = lab_document("start");
         if path.contains('.') {
             let error = apply(&mut document, path, "1").expect_err("it is no key");
             assert!(error.problem.ends_with(&suggestion), "{error}");
@@ -111,7 +111,7 @@ fn an_error_in_a_file_has_its_line_and_column() {
 
 #[test]
 fn a_label_is_accepted_as_its_value() {
-    let mut document = lab("start");
+    let mut document = lab_document("start");
     apply(&mut document, "nodes.app.queue", "5").expect("it is allowed");
     apply(&mut document, "nodes.app.queue", "Unbounded").expect("it is the label");
     let states = parameters(&document, &document, "nodes.app");
@@ -154,7 +154,7 @@ fn a_typed_value_widens_its_slider() {
 
 #[test]
 fn an_slo_is_set_by_its_path_and_checked() {
-    let mut document = lab("start");
+    let mut document = lab_document("start");
     apply(&mut document, "objectives.0.want", "p99 <= 80ms").expect("it is an SLO");
     for (want, words) in [
         ("p99 = 80ms", "a comparison with <, <=, > or >="),
@@ -174,7 +174,7 @@ fn an_slo_is_set_by_its_path_and_checked() {
 }
 
 #[test]
-fn a_story_names_only_what_exists() {
+fn a_story_with_an_unknown_reference_is_refused() {
     let loss_control = |name: &str| json!({ "name": name, "label": name, "path": "network.loss", "replaces": "loss" });
     for (path, value, expected_path) in [
         ("story.figure", json!("consensus"), "story.figure"),
@@ -207,7 +207,7 @@ fn a_story_names_only_what_exists() {
             "controls.1.replaces",
         ),
     ] {
-        let mut document = lab("start");
+        let mut document = lab_document("start");
         document.set("story", json!({})).expect("the path is there");
         document.set(path, value).expect("the path is there");
         let issues = validate_tries(&document).expect_err("it names nothing");
@@ -239,7 +239,7 @@ const SEARCHES: &str = "2PC=two-phase-commit; two phase commit=two-phase-commit;
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn search_finds_labs_by_the_terms_of_engineers() {
+fn search_finds_labs_by_standard_terms() {
     let to_listing = |preset: &presets::Preset| {
         let scenario = preset.document().scenario().expect("a lab");
         let listing = Listed {
@@ -271,7 +271,7 @@ fn search_finds_labs_by_the_terms_of_engineers() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_tile_of_a_lab_has_a_value() {
-    for preset in crate::claims::labs() {
+    for preset in crate::claims::selected_labs() {
         let document = preset.document();
         let summary = netsplit_tests::labs::run(&document, 1).summary;
         for id in &document.scenario().expect("a lab").story.tiles {

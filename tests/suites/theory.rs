@@ -12,17 +12,17 @@ use netsplit_core::experiment::Run;
 use netsplit_core::scenario::Document;
 use netsplit_tests::labs;
 
-const SEEDS: u32 = 10;
+const SEED_COUNT: u32 = 10;
 const MAX_STANDARD_ERRORS: f64 = 4.0;
 
 /// The largest acceptable standard error, relative to the expected value. With a larger error, almost any result would pass.
 const MAX_RELATIVE_ERROR: f64 = 0.05;
 
 /// A function that measures one quantity in a run.
-type Reading<'a> = &'a dyn Fn(&Run) -> f64;
+type MeasureFn<'a> = &'a dyn Fn(&Run) -> f64;
 
 /// Runs a scenario on every seed.
-fn runs(document: &Document) -> Vec<Run> {
+fn run_all_seeds(document: &Document) -> Vec<Run> {
     let run = |seed| {
         let run = labs::run(document, seed);
         assert_eq!(
@@ -31,14 +31,14 @@ fn runs(document: &Document) -> Vec<Run> {
         );
         run
     };
-    (1..=SEEDS).map(run).collect()
+    (1..=SEED_COUNT).map(run).collect()
 }
 
 /// Asserts that each quantity matches theory. An entry of `figures` has a name, the theoretical value, and a function that measures it.
-fn check(system: &str, runs: &[Run], figures: &[(&str, f64, Reading<'_>)]) {
+fn assert_matches_theory(system: &str, runs: &[Run], figures: &[(&str, f64, MeasureFn<'_>)]) {
     for (name, expected, measure) in figures {
-        let readings: Vec<_> = runs.iter().map(measure).collect();
-        let (mean, error) = mean_and_error(&readings);
+        let measurements: Vec<_> = runs.iter().map(measure).collect();
+        let (mean, error) = mean_and_error(&measurements);
         println!("{system}, {name}: expected {expected:.6}, measured {mean:.6} +- {error:.6}");
         assert!(
             error <= MAX_RELATIVE_ERROR * expected,

@@ -14,16 +14,16 @@ use rayon::prelude::*;
 use serde_json::json;
 
 /// Results of a try on the default seed, before and after it.
-struct TryResult<'a> {
+struct StepResult<'a> {
     before: &'a Summary,
     after: Summary,
 }
 
-impl TryResult<'_> {
-    fn of<'a>(document: &Document, before: &'a Summary, step: &Try) -> TryResult<'a> {
+impl StepResult<'_> {
+    fn run_step<'a>(document: &Document, before: &'a Summary, step: &Try) -> StepResult<'a> {
         let document = changed(document, &step.set).expect("the settings are allowed");
         let after = labs::run(&document, 1).summary;
-        TryResult { before, after }
+        StepResult { before, after }
     }
 
     /// True if a metric has another value.
@@ -32,7 +32,7 @@ impl TryResult<'_> {
         value(self.before) != value(&self.after)
     }
 
-    fn verdicts(&self, id: &str) -> [Option<&Verdict>; 2] {
+    fn verdict_pair(&self, id: &str) -> [Option<&Verdict>; 2] {
         let find =
             |summary: &'_ Summary| summary.verdicts.iter().position(|verdict| verdict.id == id);
         [
@@ -42,25 +42,25 @@ impl TryResult<'_> {
     }
 
     fn verdict_changes(&self, id: &str) -> bool {
-        let [before, after] = self.verdicts(id);
+        let [before, after] = self.verdict_pair(id);
         before.map(|verdict| verdict.holds) != after.map(|verdict| verdict.holds)
     }
 
     /// True if a verdict is violated and has evidence.
     fn has_evidence(&self, id: &str) -> bool {
-        let [_, after] = self.verdicts(id);
+        let [_, after] = self.verdict_pair(id);
         after.is_some_and(|verdict| verdict.holds == Holds::No && verdict.evidence.is_some())
     }
 }
 
 /// Each metric of a try changes, each verdict changes or has evidence, and something changes at all.
-fn check(name: &str, result: &TryResult<'_>, step: &Try) {
-    let mut changes = false;
+fn assert_step_effects(name: &str, result: &StepResult<'_>, step: &Try) {
+    let mut has_changes = false;
     for shown in &step.shows {
         match shown {
             Shown::Metric(id) => {
                 assert!(result.metric_changes(id), "{name}: {id} is as before");
-                changes = true;
+                has_changes = true;
             }
             Shown::Verdict(id) => {
                 let is_other = result.verdict_changes(id);
@@ -68,22 +68,25 @@ fn check(name: &str, result: &TryResult<'_>, step: &Try) {
                     is_other || result.has_evidence(id),
                     "{name}: {id} shows nothing"
                 );
-                changes |= is_other;
+                has_changes |= is_other;
             }
             Shown::Tab(_) | Shown::Select(_) => {}
         }
     }
-    assert!(changes || step.set.is_empty(), "{name}: nothing changes");
+    assert!(
+        has_changes || step.set.is_empty(),
+        "{name}: nothing changes"
+    );
 }
 
 /// True if every SLO passes. A design that fails no SLO must not have an inconclusive one, such as a check of a part that it removes.
-fn is_cure(name: &str, summary: &Summary) -> bool {
-    let has = |holds| summary.objectives.iter().any(|slo| slo.holds == holds);
+fn meets_all_slos(name: &str, summary: &Summary) -> bool {
+    let has_outcome = |holds| summary.objectives.iter().any(|slo| slo.holds == holds);
     assert!(
-        has(Holds::No) || !has(Holds::Undecided),
+        has_outcome(Holds::No) || !has_outcome(Holds::Undecided),
         "{name}: an SLO is inconclusive"
     );
-    !has(Holds::No)
+    !has_outcome(Holds::No)
 }
 
 /// A lab may show a warning only if one of its answers explains warnings.
@@ -98,12 +101,12 @@ fn check_warnings(name: &str, summary: &Summary, tries: &[Try]) {
 /// Takes the two labs whose cures meet their SLOs with the least margin, or all labs under `--full`.
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_cure_passes_on_19_of_20_seeds() {
-    let mut all = crate::claims::labs();
-    let closest = ["multi-region", "service-discovery"];
-    all.retain(|lab| netsplit_tests::is_full() || closest.contains(&lab.id));
+fn a_fix_passes_on_19_of_20_seeds() {
+    let mut all_labs = crate::claims::selected_labs();
+    let borderline_labs = ["multi-region", "service-discovery"];
+    all_labs.retain(|lab| netsplit_tests::is_full() || borderline_labs.contains(&lab.id));
     let mut flaky = Vec::new();
-    for preset in all {
+    for preset in all_labs {
         let document = preset.document();
         for step in &document.scenario().expect("a preset").story.tries.0 {
             let design = changed(&document, &step.set).expect("the settings are allowed");
@@ -120,8 +123,8 @@ fn a_cure_passes_on_19_of_20_seeds() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn tries_have_their_effects_and_one_meets_every_slo() {
-    for preset in crate::claims::labs() {
+fn story_steps_have_their_effects_and_one_meets_every_slo() {
+    for preset in crate::claims::selected_labs() {
         let document = preset.document();
         validate_tries(&document).unwrap_or_else(|issues| panic!("{}: {issues}", preset.id));
         let before = labs::run(&document, 1).summary;
@@ -136,11 +139,11 @@ fn tries_have_their_effects_and_one_meets_every_slo() {
         let mut has_cure = false;
         for step in tries {
             let name = format!("{}: {}", preset.id, step.says);
-            let result = TryResult::of(&document, &before, step);
-            check(&name, &result, step);
-            answers::check(&name, step, &result.after);
+            let result = StepResult::run_step(&document, &before, step);
+            assert_step_effects(&name, &result, step);
+            answers::assert_no_misquotes(&name, step, &result.after);
             check_warnings(&name, &result.after, tries);
-            has_cure |= is_cure(&name, &result.after);
+            has_cure |= meets_all_slos(&name, &result.after);
         }
         assert!(has_cure, "{}: no try meets every SLO", preset.id);
     }
@@ -186,8 +189,8 @@ fn source_tables_match_the_measured_values() {
         let document = preset.document();
         let story = &document.scenario().expect("a preset").story;
         for row in story.table.iter().flat_map(|table| &table.rows) {
-            let set = changed(&document, &row.set).expect("the settings are allowed");
-            let summary = labs::run(&set, 1).summary;
+            let row_document = changed(&document, &row.set).expect("the settings are allowed");
+            let summary = labs::run(&row_document, 1).summary;
             let columns = story.table.iter().flat_map(|table| &table.columns);
             let measured = columns.map(|column| {
                 let metric = summary.metric(&column.metric).expect("it is measured");
@@ -206,29 +209,29 @@ fn source_tables_match_the_measured_values() {
     }
 }
 
-fn with_tries(tries: serde_json::Value) -> Document {
+fn lab_with_steps(tries: serde_json::Value) -> Document {
     let mut document = presets::first().document();
     document.set("story.tries", tries).expect("it is there");
     document
 }
 
 #[test]
-fn a_plain_string_is_a_try_without_settings() {
-    let document = with_tries(json!(["Drag it.", { "says": "Look.", "at": "3s" }]));
+fn a_plain_string_is_a_step_without_settings() {
+    let document = lab_with_steps(json!(["Drag it.", { "says": "Look.", "at": "3s" }]));
     let scenario = document.scenario().expect("both forms are read");
-    let says: Vec<_> = scenario
+    let step_texts: Vec<_> = scenario
         .story
         .tries
         .0
         .iter()
         .map(|step| step.says.as_str())
         .collect();
-    assert_eq!(says, ["Drag it.", "Look."]);
+    assert_eq!(step_texts, ["Drag it.", "Look."]);
     validate_tries(&document).expect("there is nothing to do wrong");
 }
 
 #[test]
-fn an_invalid_try_is_refused_with_its_path() {
+fn an_invalid_step_is_refused_with_its_path() {
     for (bad, path, words) in [
         (
             json!({ "set": { "colour": "red" } }),
@@ -271,7 +274,7 @@ fn an_invalid_try_is_refused_with_its_path() {
     ] {
         let mut step = bad.clone();
         step["says"] = json!("Try.");
-        let issues = validate_tries(&with_tries(json!([step]))).expect_err("it cannot be done");
+        let issues = validate_tries(&lab_with_steps(json!([step]))).expect_err("it cannot be done");
         assert_eq!(issues.0[0].path, format!("story.tries.0.{path}"));
         assert!(issues.0[0].problem.contains(words), "{issues}");
     }
@@ -280,6 +283,6 @@ fn an_invalid_try_is_refused_with_its_path() {
         json!([{}]),
         json!([{ "says": "Try.", "shows": [{ "tab": "moon" }] }]),
     ] {
-        assert!(with_tries(bad).scenario().is_err());
+        assert!(lab_with_steps(bad).scenario().is_err());
     }
 }

@@ -22,13 +22,16 @@ const SOURCES: [&str; 5] = [
 const CANONICAL_DOC: &str = "The keys of a scenario with the values that `parse` returns: options have their canonical spelling.";
 
 /// Calls `visit` with every object in a schema.
-fn each_object(schema: &mut Value, visit: &mut dyn FnMut(&mut Map<String, Value>)) {
+fn for_each_object(schema: &mut Value, visit: &mut dyn FnMut(&mut Map<String, Value>)) {
     match schema {
         Value::Object(map) => {
             visit(map);
-            map.values_mut().for_each(|inner| each_object(inner, visit));
+            map.values_mut()
+                .for_each(|inner| for_each_object(inner, visit));
         }
-        Value::Array(items) => items.iter_mut().for_each(|inner| each_object(inner, visit)),
+        Value::Array(items) => items
+            .iter_mut()
+            .for_each(|inner| for_each_object(inner, visit)),
         _ => {}
     }
 }
@@ -36,7 +39,7 @@ fn each_object(schema: &mut Value, visit: &mut dyn FnMut(&mut Map<String, Value>
 /// Overrides TypeScript types. Steps get `step_type`. A count that may be a percentage gets `any`, because releases differ on whether it is a number
 /// or a string.
 fn with_overrides(mut schema: Value, step_type: &str) -> Value {
-    each_object(&mut schema, &mut |part| {
+    for_each_object(&mut schema, &mut |part| {
         let types = part.get("anyOf").and_then(Value::as_array);
         if types.is_some_and(|forms| {
             forms[0]["type"] == "integer" && forms.iter().any(|form| form["pattern"] == "%$")
@@ -53,13 +56,13 @@ fn with_overrides(mut schema: Value, step_type: &str) -> Value {
 /// text.
 fn with_loose_spellings(mut schema: Value) -> Value {
     let mut loose_options = Vec::new();
-    each_object(&mut scenario::annotated_schema(), &mut |part| {
+    for_each_object(&mut scenario::annotated_schema(), &mut |part| {
         if let (Some(_), Some(Value::Array(words))) = (part.get("const"), part.get("spellings")) {
             let help = part.get("description");
             loose_options.extend(words.iter().map(|word| (word.clone(), help.cloned())));
         }
     });
-    each_object(&mut schema, &mut |part| {
+    for_each_object(&mut schema, &mut |part| {
         if let Some(word) = part.get("const")
             && loose_options.contains(&(word.clone(), part.get("description").cloned()))
         {
@@ -71,7 +74,7 @@ fn with_loose_spellings(mut schema: Value) -> Value {
 }
 
 fn without_help(mut schema: Value) -> Value {
-    each_object(&mut schema, &mut |part| {
+    for_each_object(&mut schema, &mut |part| {
         if part.get("description").is_some_and(Value::is_string) {
             part.retain(|keyword, _| keyword != "description" && keyword != "default");
         }

@@ -16,18 +16,20 @@ const MIN_STANDARD_ERRORS: f64 = 2.0;
 /// The default tests skip a reference whose runs total more events than this.
 const MAX_QUICK_EVENTS: u64 = 4_000_000;
 
-fn topic(id: &str) -> Topic {
+fn load_topic(id: &str) -> Topic {
     let source = TOPICS.iter().find(|source| source.id == id);
     let topic = Topic::parse(source.expect("there is such a topic").text);
     topic.unwrap_or_else(|issues| panic!("{id}: {issues}"))
 }
 
 /// Checks a topic's long-running references if `long_running` is true, and its short ones otherwise.
-fn check(id: &str, long_running: bool) {
-    let topic = topic(id);
+fn check_topic(id: &str, long_running: bool) {
+    let topic = load_topic(id);
     let references = topic.references.iter();
-    for reference in references.filter(|reference| is_long(&topic, reference) == long_running) {
-        let rows = rows(&topic, reference);
+    for reference in
+        references.filter(|reference| is_long_running(&topic, reference) == long_running)
+    {
+        let rows = measure_rows(&topic, reference);
         for (figure, row) in reference.figures.iter().zip(&rows) {
             assert_eq!(row.holds, !row.is_known_miss(), "{row:?}");
             assert!(
@@ -39,7 +41,7 @@ fn check(id: &str, long_running: bool) {
 }
 
 /// Runs a reference once and estimates whether all its runs together exceed [`MAX_QUICK_EVENTS`].
-fn is_long(topic: &Topic, reference: &Reference) -> bool {
+fn is_long_running(topic: &Topic, reference: &Reference) -> bool {
     let document = topic.document(reference, 1).expect("a valid reference");
     let run = netsplit_tests::labs::run(&document, 1);
     for figure in &reference.figures {
@@ -49,7 +51,7 @@ fn is_long(topic: &Topic, reference: &Reference) -> bool {
     run.summary.events * u64::from(reference.runs) > MAX_QUICK_EVENTS
 }
 
-fn rows(topic: &Topic, reference: &Reference) -> Vec<Row> {
+fn measure_rows(topic: &Topic, reference: &Reference) -> Vec<Row> {
     let sample = |run| {
         let sample = topic.sample(reference, run);
         sample.unwrap_or_else(|issues| panic!("{}, run {run}: {issues}", reference.name))
@@ -78,13 +80,13 @@ macro_rules! topics {
             #[test]
             #[ignore = "slow: cargo xtask test"]
             fn short_references() {
-                super::check(stringify!($name), false);
+                super::check_topic(stringify!($name), false);
             }
 
             #[test]
             #[ignore = "a long campaign; `cargo xtask test native --full` runs it"]
             fn long_references() {
-                super::check(stringify!($name), true);
+                super::check_topic(stringify!($name), true);
             }
         })+
 
@@ -130,10 +132,10 @@ fn short_references_of_calls() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn calls_give_the_same_figures_everywhere() {
-    let topic = topic("calls");
+fn call_references_give_identical_values_on_every_platform() {
+    let topic = load_topic("calls");
     let references = topic.references.iter();
-    let rows = references.flat_map(|reference| rows(&topic, reference));
+    let rows = references.flat_map(|reference| measure_rows(&topic, reference));
     let line = |row: Row| {
         let error = row.standard_error.unwrap_or_default();
         format!("{}\t{:?}\t{error:?}\n", row.name, row.measured)

@@ -4,7 +4,7 @@ use netsplit_core::summary::{Holds, Summary};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-fn summary(design: &Value, seed: u32) -> Summary {
+fn run_summary(design: &Value, seed: u32) -> Summary {
     labs::run(&labs::document(design.clone()), seed).summary
 }
 
@@ -13,7 +13,7 @@ fn service(step: &Value, concurrency: u32) -> Value {
 }
 
 /// Twenty requests per second to a service that works for 10 ms.
-fn design(faults: &Value) -> Value {
+fn service_scenario(faults: &Value) -> Value {
     json!({
         "v": 1, "duration": "40s", "warm_up": "1s", "cool_down": "2s",
         "nodes": { "users": { "kind": "client" }, "api": service(&json!({ "work": "10ms" }), 50) },
@@ -24,10 +24,12 @@ fn design(faults: &Value) -> Value {
 
 #[test]
 fn background_errors_do_not_change_the_recovery_time() {
-    let restart =
-        design(&json!([{ "fault": "crash", "at": "4s", "lasts": "1s", "target": "api" }]));
+    let restart = service_scenario(
+        &json!([{ "fault": "crash", "at": "4s", "lasts": "1s", "target": "api" }]),
+    );
     // The monitor needs its timeout of 5 s to replace a leader that never returns.
-    let mut failover = design(&json!([{ "fault": "crash", "at": "4s", "target": "leader:api" }]));
+    let mut failover =
+        service_scenario(&json!([{ "fault": "crash", "at": "4s", "target": "leader:api" }]));
     failover["nodes"]["api"] =
         json!({ "kind": "store", "replication": { "mode": "leader-follower", "timeout": "5s" } });
     failover["calls"] = json!({ "users->api": { "timeout": "500ms" } });
@@ -38,7 +40,7 @@ fn background_errors_do_not_change_the_recovery_time() {
         for errors in ["0%", "2%", max_errors] {
             design["global"] = json!({ "errors": errors });
             for seed in 1..=10 {
-                let recovery = summary(&design, seed)
+                let recovery = run_summary(&design, seed)
                     .metric("recovery")
                     .and_then(|metric| metric.value);
                 assert!(
@@ -52,10 +54,10 @@ fn background_errors_do_not_change_the_recovery_time() {
 
 #[test]
 fn probes_and_health_checks_are_not_requests() {
-    let mut design = design(&json!([]));
+    let mut design = service_scenario(&json!([]));
     design["nodes"]["api"]["readiness"] = json!({ "period": "1s" });
     design["calls"] = json!({ "users->api": { "health_check": { "interval": "100ms" } } });
-    let result = summary(&design, 1);
+    let result = run_summary(&design, 1);
     let api = result
         .nodes
         .iter()
@@ -77,21 +79,27 @@ fn containment_covers_indirect_and_already_saturated_callers() {
         (10, "10ms", Holds::No),
         (10, "1s", Holds::Undecided),
     ] {
-        let mut design =
-            design(&json!([{ "fault": "pause", "at": "10s", "lasts": "5s", "target": "backend" }]));
+        let mut design = service_scenario(
+            &json!([{ "fault": "pause", "at": "10s", "lasts": "5s", "target": "backend" }]),
+        );
         design["nodes"]["api"] = service(&json!({ "call": "middle" }), threads);
         design["nodes"]["middle"] = service(&json!({ "call": "backend" }), 500);
         design["nodes"]["backend"] = service(&json!({ "work": work }), 500);
         design["objectives"] = json!([{ "want": "contained" }]);
-        assert_eq!(summary(&design, 1).outcome(), expected, "{threads}, {work}");
+        assert_eq!(
+            run_summary(&design, 1).outcome(),
+            expected,
+            "{threads}, {work}"
+        );
     }
 }
 
 /// The worker publishes its output and crashes before it acknowledges its input.
 #[test]
 fn a_duplicate_output_in_the_warm_up_violates_exactly_once() {
-    let mut design =
-        design(&json!([{ "fault": "crash", "at": "3.02s", "lasts": "1s", "target": "worker" }]));
+    let mut design = service_scenario(
+        &json!([{ "fault": "crash", "at": "3.02s", "lasts": "1s", "target": "worker" }]),
+    );
     design["warm_up"] = json!("20s");
     design["objectives"] = json!([{ "want": "exactly-once" }]);
     let nodes = &mut design["nodes"];
@@ -99,5 +107,5 @@ fn a_duplicate_output_in_the_warm_up_violates_exactly_once() {
     nodes["broker"] = json!({ "kind": "broker", "topics": { "input": { "to": ["worker"] }, "output": { "to": ["sink"] } } });
     nodes["worker"] = json!({ "kind": "service", "handlers": { "any": [{ "publish": "output", "to": "broker" }, { "work": "30ms" }] } });
     nodes["sink"] = json!({ "kind": "service" });
-    assert_eq!(summary(&design, 1).outcome(), Holds::No);
+    assert_eq!(run_summary(&design, 1).outcome(), Holds::No);
 }

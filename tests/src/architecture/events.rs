@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{Architecture, ZONES};
+use super::{ArchitectureBuilder, ZONES};
 use crate::dice::Dice;
 
 /// The name of the broker.
@@ -11,28 +11,28 @@ const BROKER: &str = "events";
 /// The topics: events from services, and replies from the ledger.
 const TOPICS: [&str; 2] = ["news", "answers"];
 
-impl Architecture {
+impl ArchitectureBuilder {
     /// May add publishers and subscribers, without a cycle of events. Returns the faults to inject into them.
-    pub(super) fn events(&mut self) -> Vec<Value> {
+    pub(super) fn add_pub_sub(&mut self) -> Vec<Value> {
         let names = self.nodes.keys();
         let services: Vec<_> = names
             .filter(|name| name.starts_with("service"))
             .cloned()
             .collect();
-        if services.is_empty() || self.dice.chance(0.3) {
+        if services.is_empty() || self.rng.chance(0.3) {
             return Vec::new();
         }
-        let subscriber = self.dice.pick(&services);
+        let subscriber = self.rng.pick(&services);
         for topic in TOPICS {
-            let steps = json!([{ "work": self.time() }]);
+            let steps = json!([{ "work": self.random_duration() }]);
             self.nodes[&subscriber]["handlers"][topic] = steps;
         }
-        let publisher = self.dice.pick(&services);
-        self.publish(&publisher);
-        let news = self.topic(&[&subscriber, "stock"]);
-        let answers = self.topic(&[&subscriber]);
+        let publisher = self.rng.pick(&services);
+        self.add_publish_steps(&publisher);
+        let event_topic = self.random_topic(&[&subscriber, "stock"]);
+        let reply_topic = self.random_topic(&[&subscriber]);
         // Some subscribers publish a transactional reply. This is decided without a random draw, so that later draws are unaffected.
-        if news["parallel"]
+        if event_topic["parallel"]
             .as_u64()
             .is_some_and(|parallel| parallel % 2 == 0)
         {
@@ -40,17 +40,17 @@ impl Architecture {
             let steps = self.nodes[&subscriber]["handlers"]["news"].as_array_mut();
             steps.expect("a list").push(reply_step);
         }
-        let stock = self.stock();
+        let stock = self.random_stock_ledger();
         self.nodes.insert("stock".to_owned(), stock);
         let mut broker = json!({
                 "kind": "broker",
-                "topics": { "news": news, "answers": answers },
-                "keeps": self.dice.pick(&["disk", "memory"]),
-                "concurrency": self.dice.between(1, 10),
-                "queue": self.queue(),
-                "work": self.time(),
-                "fsync": self.time(),
-                "zone": self.dice.pick(&ZONES),
+                "topics": { "news": event_topic, "answers": reply_topic },
+                "keeps": self.rng.pick(&["disk", "memory"]),
+                "concurrency": self.rng.between(1, 10),
+                "queue": self.random_queue_limit(),
+                "work": self.random_duration(),
+                "fsync": self.random_duration(),
+                "zone": self.rng.pick(&ZONES),
         });
         add_broker_features(&mut broker);
         self.nodes.insert(BROKER.to_owned(), broker);
@@ -59,24 +59,22 @@ impl Architecture {
             json!({ "fault": "crash", "at": format!("{start}ms"), "lasts": format!("{duration}ms"), "target": target })
         };
         let targets = [BROKER, "stock", &subscriber];
-        let count = self.dice.between(0, 3) as usize;
+        let count = self.rng.between(0, 3) as usize;
         let targets = targets.into_iter().take(count);
-        targets
-            .map(|target| crash(&mut self.dice, target))
-            .collect()
+        targets.map(|target| crash(&mut self.rng, target)).collect()
     }
 
     /// Makes a service's handlers publish events, directly or through an outbox.
-    fn publish(&mut self, service: &str) {
+    fn add_publish_steps(&mut self, service: &str) {
         let publish_step = json!({ "publish": "news", "to": BROKER });
-        let step = if self.dice.chance(0.5) {
+        let step = if self.rng.chance(0.5) {
             let table = json!({
                 "kind": "table",
                 "outbox": publish_step,
-                "concurrency": self.dice.between(1, 8),
-                "queue": self.queue(),
-                "write": self.time(),
-                "fsync": self.time(),
+                "concurrency": self.rng.between(1, 8),
+                "queue": self.random_queue_limit(),
+                "write": self.random_duration(),
+                "fsync": self.random_duration(),
             });
             self.nodes.insert("rows".to_owned(), table);
             json!({ "call": "rows" })
@@ -91,26 +89,26 @@ impl Architecture {
         }
     }
 
-    fn topic(&mut self, subscribers: &[&str]) -> Value {
+    fn random_topic(&mut self, subscribers: &[&str]) -> Value {
         json!({
             "to": subscribers,
-            "delivery": self.dice.pick(&["log", "queue"]),
-            "parallel": self.dice.between(1, 9),
-            "acknowledge": self.dice.pick(&["before", "after"]),
-            "deliveries": self.dice.pick(&[Value::Null, json!(1), json!(3)]),
-            "pause": self.dice.pick(&["1ms", "100ms"]),
+            "delivery": self.rng.pick(&["log", "queue"]),
+            "parallel": self.rng.between(1, 9),
+            "acknowledge": self.rng.pick(&["before", "after"]),
+            "deliveries": self.rng.pick(&[Value::Null, json!(1), json!(3)]),
+            "pause": self.rng.pick(&["1ms", "100ms"]),
         })
     }
 
-    fn stock(&mut self) -> Value {
+    fn random_stock_ledger(&mut self) -> Value {
         json!({
             "kind": "ledger",
             "takes": "news",
-            "rule": self.dice.pick(&["trust", "deduplicate", "sequence", "state", "replay"]),
+            "rule": self.rng.pick(&["trust", "deduplicate", "sequence", "state", "replay"]),
             "refuse": "30%",
             "tells": { "to": BROKER, "taken": "answers", "refused": "answers" },
-            "work": self.time(),
-            "fsync": self.time(),
+            "work": self.random_duration(),
+            "fsync": self.random_duration(),
         })
     }
 }

@@ -53,7 +53,7 @@ impl LightDesign {
         self
     }
 
-    fn name(&self, node: u32) -> String {
+    fn node_name(&self, node: u32) -> String {
         if self.is_renamed {
             format!("part-{}", 9 - node)
         } else {
@@ -68,14 +68,14 @@ impl LightDesign {
             json!({ "v": 1, "duration": "7s", "warm_up": "4s", "cool_down": "500ms" });
         let tiers = dice.between(1, 3);
         for client in 7..7 + dice.between(1, 3) {
-            let (name, to) = (self.name(client), self.name(0));
+            let (name, to) = (self.node_name(client), self.node_name(0));
             scenario["nodes"][&name] = json!({ "kind": "client", "zone": CLIENT_ZONE });
             scenario["workload"][&name] =
                 json!({ "loop": "open", "to": to, "rate": "40/s", "mix": { "keys": 1000 } });
-            scenario["calls"][format!("{name}->{to}")] = call(&mut dice);
+            scenario["calls"][format!("{name}->{to}")] = failover_call_policies(&mut dice);
         }
         for tier in 0..tiers {
-            let (name, callee) = (self.name(tier), self.name(tier + 1));
+            let (name, callee) = (self.node_name(tier), self.node_name(tier + 1));
             let step = if tier + 1 < tiers {
                 json!({ "call": callee })
             } else {
@@ -85,7 +85,7 @@ impl LightDesign {
                 "kind": "service", "replicas": 3 * dice.between(1, 8), "zones": self.zones, "concurrency": 64,
                 "handlers": { "any": [{ "work": "exp(2ms)" }, step] }
             });
-            scenario["calls"][format!("{name}->{callee}")] = call(&mut dice);
+            scenario["calls"][format!("{name}->{callee}")] = failover_call_policies(&mut dice);
         }
         scenario
     }
@@ -107,10 +107,10 @@ impl LightDesign {
             }
             4 => {
                 step = json!({ "publish": "jobs", "to": name });
-                scenario["nodes"][self.name(5)] =
+                scenario["nodes"][self.node_name(5)] =
                     json!({ "kind": "service", "replicas": 3, "zones": zones });
                 let replication = json!({ "zones": zones, "lag": "1s", "timeout": "1s" });
-                json!({ "kind": "broker", "replicated": replication, "topics": { "jobs": { "to": [self.name(5)] } } })
+                json!({ "kind": "broker", "replicated": replication, "topics": { "jobs": { "to": [self.node_name(5)] } } })
             }
             // Each replica has one thread and a short queue, which overflows if callers pick replicas in lockstep.
             _ => {
@@ -119,15 +119,15 @@ impl LightDesign {
         };
         scenario["nodes"][name] = backend;
         if dice.chance(0.3) {
-            scenario["nodes"][self.name(6)] = json!({ "kind": "cache", "zone": CLIENT_ZONE });
-            step = json!({ "cached": self.name(6), "load": [step] });
+            scenario["nodes"][self.node_name(6)] = json!({ "kind": "cache", "zone": CLIENT_ZONE });
+            step = json!({ "cached": self.node_name(6), "load": [step] });
         }
         step
     }
 }
 
 /// Call policies that route around a process that refuses connections.
-fn call(dice: &mut Dice) -> Value {
+fn failover_call_policies(dice: &mut Dice) -> Value {
     json!({
         "balance": dice.pick(&BALANCE_POLICIES), "timeout": "1s",
         "retry": { "attempts": 4, "on": ["refused"] },

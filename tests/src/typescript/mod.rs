@@ -9,7 +9,7 @@ pub use rust::interfaces;
 pub use schema::alias;
 
 /// Formats a doc comment, indented by `level` levels. Returns an empty string if `text` is blank.
-fn comment(text: &str, level: usize) -> String {
+fn doc_comment(text: &str, level: usize) -> String {
     let text = text.trim().replace("*/", "* /");
     if text.is_empty() {
         return String::new();
@@ -20,7 +20,7 @@ fn comment(text: &str, level: usize) -> String {
 }
 
 /// The TypeScript array type of `item`.
-fn list(item: &str) -> String {
+fn array_type(item: &str) -> String {
     if is_union(item) {
         format!("({item})[]")
     } else {

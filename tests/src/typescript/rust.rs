@@ -8,7 +8,7 @@ use syn::{
     Type,
 };
 
-use super::{comment, list};
+use super::{array_type, doc_comment};
 
 /// Fields that serde skips because they are transferred separately, but that the JavaScript API restores. Each entry is (struct, field, description,
 /// type).
@@ -24,8 +24,10 @@ const RESTORED_FIELDS: [(&str, &str, &str, &str); 1] = [(
 /// # Panics
 /// If the sources are not Rust, a type is not defined in them, or one uses a feature that is not supported here.
 pub fn interfaces(sources: &[&str], roots: &[&str]) -> String {
-    let definitions: BTreeMap<String, Item> =
-        sources.iter().flat_map(|source| items(source)).collect();
+    let definitions: BTreeMap<String, Item> = sources
+        .iter()
+        .flat_map(|source| parse_items(source))
+        .collect();
     let mut type_queue: Vec<String> = roots.iter().map(|root| (*root).to_owned()).collect();
     let mut text = String::new();
     let mut next_index = 0;
@@ -34,8 +36,8 @@ pub fn interfaces(sources: &[&str], roots: &[&str]) -> String {
             .get(&name)
             .unwrap_or_else(|| panic!("no source defines {name}"));
         let (declaration, used_types) = match item {
-            Item::Struct(item) => interface(item),
-            Item::Enum(item) => (union(item), Vec::new()),
+            Item::Struct(item) => struct_to_interface(item),
+            Item::Enum(item) => (enum_to_union(item), Vec::new()),
             _ => panic!("{name} is neither a struct nor an enum"),
         };
         text += &declaration;
@@ -49,7 +51,7 @@ pub fn interfaces(sources: &[&str], roots: &[&str]) -> String {
     text
 }
 
-fn items(source: &str) -> Vec<(String, Item)> {
+fn parse_items(source: &str) -> Vec<(String, Item)> {
     let file = syn::parse_file(source).expect("the source is Rust");
     let with_name = |item: Item| match &item {
         Item::Struct(declaration) => Some((declaration.ident.to_string(), item)),
@@ -60,7 +62,7 @@ fn items(source: &str) -> Vec<(String, Item)> {
 }
 
 /// Converts a struct to an interface. Also returns the names of the types that its fields use.
-fn interface(item: &ItemStruct) -> (String, Vec<String>) {
+fn struct_to_interface(item: &ItemStruct) -> (String, Vec<String>) {
     let Fields::Named(fields) = &item.fields else {
         panic!("{} has fields without names", item.ident)
     };
@@ -68,7 +70,7 @@ fn interface(item: &ItemStruct) -> (String, Vec<String>) {
     let mut used_types = Vec::new();
     let mut text = format!(
         "\n{}export interface {struct_name} {{\n",
-        comment(&doc_text(&item.attrs), 0)
+        doc_comment(&doc_text(&item.attrs), 0)
     );
     for field in &fields.named {
         let name = field
@@ -79,7 +81,7 @@ fn interface(item: &ItemStruct) -> (String, Vec<String>) {
         let restored_field = RESTORED_FIELDS
             .iter()
             .find(|(parent, field, _, _)| *parent == struct_name && *field == name);
-        let (help, ts_type) = match (restored_field, serde(&field.attrs).as_deref()) {
+        let (help, ts_type) = match (restored_field, serde_arguments(&field.attrs).as_deref()) {
             (Some((_, _, help, kind)), Some("skip")) => ((*help).to_owned(), (*kind).to_owned()),
             (None, None) => (
                 doc_text(&field.attrs),
@@ -87,7 +89,7 @@ fn interface(item: &ItemStruct) -> (String, Vec<String>) {
             ),
             (_, other) => panic!("{struct_name}.{name}: serde's {other:?} is not known here"),
         };
-        text += &comment(&help, 1);
+        text += &doc_comment(&help, 1);
         let _ = writeln!(text, "  {name}: {ts_type};");
     }
     text += "}\n";
@@ -95,22 +97,22 @@ fn interface(item: &ItemStruct) -> (String, Vec<String>) {
 }
 
 /// A union of string literals for a fieldless enum.
-fn union(item: &ItemEnum) -> String {
+fn enum_to_union(item: &ItemEnum) -> String {
     assert_eq!(
-        serde(&item.attrs).as_deref(),
+        serde_arguments(&item.attrs).as_deref(),
         Some("rename_all = \"snake_case\""),
         "{} is written otherwise than is known here",
         item.ident
     );
     let mut text = format!(
         "\n{}export type {} =\n",
-        comment(&doc_text(&item.attrs), 0),
+        doc_comment(&doc_text(&item.attrs), 0),
         item.ident
     );
     let last_index = item.variants.len() - 1;
     for (index, variant) in item.variants.iter().enumerate() {
         assert_eq!(variant.fields, Fields::Unit, "{} holds values", item.ident);
-        text += &comment(&doc_text(&variant.attrs), 1);
+        text += &doc_comment(&doc_text(&variant.attrs), 1);
         let terminator = if index == last_index { ";" } else { "" };
         let _ = writeln!(
             text,
@@ -135,7 +137,7 @@ fn snake_case(name: &str) -> String {
 /// Converts a Rust type to the TypeScript type of its serialized form. Adds any referenced core types to `used_types`.
 fn to_typescript(rust_type: &Type, used_types: &mut Vec<String>) -> String {
     match rust_type {
-        Type::Array(array) => list(&to_typescript(&array.elem, used_types)),
+        Type::Array(array) => array_type(&to_typescript(&array.elem, used_types)),
         Type::Tuple(tuple) => {
             let parts: Vec<_> = tuple
                 .elems
@@ -167,7 +169,7 @@ fn named_type(name: &str, inner: Option<String>, used_types: &mut Vec<String>) -
         ("f64" | "u8" | "u16" | "u32" | "u64" | "i32" | "i64", None) => "number".to_owned(),
         ("bool", None) => "boolean".to_owned(),
         ("String", None) => "string".to_owned(),
-        ("Vec", Some(item)) => list(&item),
+        ("Vec", Some(item)) => array_type(&item),
         ("Option", Some(inner)) => format!("{inner} | null"),
         ("Box", Some(inner)) => inner,
         (name, None) => {
@@ -199,7 +201,7 @@ fn doc_text(attributes: &[Attribute]) -> String {
 }
 
 /// Arguments of the serde attribute, if there is one.
-fn serde(attributes: &[Attribute]) -> Option<String> {
+fn serde_arguments(attributes: &[Attribute]) -> Option<String> {
     attributes
         .iter()
         .find_map(|attribute| match &attribute.meta {

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Map, Value};
 
-use super::{comment, list};
+use super::{array_type, doc_comment};
 
 /// Declares a TypeScript type alias called `name` for a schema.
 ///
@@ -16,7 +16,7 @@ use super::{comment, list};
 pub fn alias(name: &str, help: &str, schema: &Value) -> String {
     format!(
         "\n{}export type {name} = {};\n",
-        comment(help, 0),
+        doc_comment(help, 0),
         to_typescript(schema, 0)
     )
 }
@@ -32,11 +32,11 @@ fn to_typescript(schema: &Value, level: usize) -> String {
         return value.to_string();
     }
     if let Some(Value::Array(words)) = schema.get("enum") {
-        return union(words.iter().map(ToString::to_string));
+        return union_type(words.iter().map(ToString::to_string));
     }
     for keyword in ["anyOf", "oneOf"] {
         if let Some(Value::Array(alternatives)) = schema.get(keyword) {
-            return union(
+            return union_type(
                 alternatives
                     .iter()
                     .map(|alternative| to_typescript(alternative, level)),
@@ -48,17 +48,17 @@ fn to_typescript(schema: &Value, level: usize) -> String {
         Some([long, short]) => format!(
             "{} | Shorthand<Short, {}>",
             convert_type(long, schema, level),
-            shorthand(short, schema, level)
+            shorthand_type(short, schema, level)
         ),
         _ => convert_type(kind, schema, level),
     }
 }
 
 /// The type of a shorthand, as literals if the schema allows only a few values.
-fn shorthand(kind: &Value, schema: &Map<String, Value>, level: usize) -> String {
+fn shorthand_type(kind: &Value, schema: &Map<String, Value>, level: usize) -> String {
     let pattern = schema.get("pattern").and_then(Value::as_str);
     if let Some(words) = pattern.and_then(|text| text.strip_prefix("^(")?.strip_suffix(")$")) {
-        union(words.split('|').map(|word| format!("\"{word}\"")))
+        union_type(words.split('|').map(|word| format!("\"{word}\"")))
     } else if schema.get("maximum").is_some_and(|maximum| maximum == 0) {
         "0".to_owned()
     } else {
@@ -72,17 +72,17 @@ fn convert_type(kind: &Value, schema: &Map<String, Value>, level: usize) -> Stri
         Some("integer" | "number") => "number".to_owned(),
         Some("boolean") => "boolean".to_owned(),
         Some("null") => "null".to_owned(),
-        Some("array") => list(&to_typescript(
+        Some("array") => array_type(&to_typescript(
             schema.get("items").unwrap_or(&Value::Bool(true)),
             level,
         )),
-        Some("object") => object(schema, level),
+        Some("object") => object_type(schema, level),
         None if schema.keys().all(|keyword| keyword == "description") => "unknown".to_owned(),
         other => panic!("a schema of type {other:?} is not known here"),
     }
 }
 
-fn union(alternatives: impl Iterator<Item = String>) -> String {
+fn union_type(alternatives: impl Iterator<Item = String>) -> String {
     let mut members: Vec<_> = alternatives.collect();
     members.dedup();
     if members.contains(&"unknown".to_owned()) {
@@ -91,7 +91,7 @@ fn union(alternatives: impl Iterator<Item = String>) -> String {
     members.join(" | ")
 }
 
-fn object(schema: &Map<String, Value>, level: usize) -> String {
+fn object_type(schema: &Map<String, Value>, level: usize) -> String {
     let Some(Value::Object(properties)) = schema.get("properties") else {
         let value_schema = schema
             .get("additionalProperties")
@@ -103,7 +103,7 @@ fn object(schema: &Map<String, Value>, level: usize) -> String {
     for (name, property) in properties {
         let is_required = required.is_some_and(|names| names.contains(&Value::from(name.as_str())));
         let optional_mark = if is_required { "" } else { "?" };
-        text += &comment(&help(property), level + 1);
+        text += &doc_comment(&property_doc(property), level + 1);
         let ts_type = to_typescript(property, level + 1);
         let _ = writeln!(
             text,
@@ -115,7 +115,7 @@ fn object(schema: &Map<String, Value>, level: usize) -> String {
 }
 
 /// Description of a property, with its default.
-fn help(property: &Value) -> String {
+fn property_doc(property: &Value) -> String {
     let description = property
         .get("description")
         .and_then(Value::as_str)

@@ -7,7 +7,7 @@ use netsplit_core::scenario::Document;
 use netsplit_core::summary::Holds;
 use serde_json::json;
 
-use super::{SEEDS, cases, design, simulator};
+use super::{SEEDS, cases, design_with, simulator};
 
 fn first_failure(document: &Document) -> Failure {
     let failures = diagnose(document, &simulator()).unwrap_or_else(|issues| panic!("{issues}"));
@@ -15,7 +15,7 @@ fn first_failure(document: &Document) -> Failure {
 }
 
 /// Asserts that the cure mentions `remedy` and makes every SLO pass. Reruns the scenario instead of trusting lint's measurement.
-fn assert_cured(document: &Document, failure: &Failure, remedy: &str) {
+fn assert_fix_passes_slos(document: &Document, failure: &Failure, remedy: &str) {
     let Some(cure) = &failure.cure else {
         panic!("no cure for {:?}: {:?}", failure.causes, failure.no_cure);
     };
@@ -39,15 +39,15 @@ fn assert_cured(document: &Document, failure: &Failure, remedy: &str) {
 
 #[test]
 fn a_healthy_design_has_no_failures() {
-    let failures = diagnose(&design(&json!({})), &simulator()).expect("it runs");
+    let failures = diagnose(&design_with(&json!({})), &simulator()).expect("it runs");
     assert!(failures.is_empty(), "{failures:?}");
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn common_failures_get_their_cause_and_a_cure() {
+fn common_failures_get_their_cause_and_a_fix() {
     for case in cases()["cases"].as_array().expect("a list") {
-        let document = design(&case["set"]);
+        let document = design_with(&case["set"]);
         let failure = first_failure(&document);
         assert_eq!(
             (failure.rule, failure.path.as_str()),
@@ -64,7 +64,7 @@ fn common_failures_get_their_cause_and_a_cure() {
             );
         }
         if let Some(remedy) = case["cure"].as_str() {
-            assert_cured(&document, &failure, remedy);
+            assert_fix_passes_slos(&document, &failure, remedy);
         } else {
             assert!(failure.cure.is_none(), "{}", case["name"]);
             assert!(
@@ -78,7 +78,7 @@ fn common_failures_get_their_cause_and_a_cure() {
 
 #[test]
 fn a_fault_that_does_not_matter_is_not_blamed() {
-    let failure = first_failure(&design(&json!({ "faults": [
+    let failure = first_failure(&design_with(&json!({ "faults": [
         { "name": "hiccup", "fault": "slow", "at": "2s", "lasts": "1s", "target": "api/1", "factor": 2 },
         { "name": "outage", "fault": "crash", "at": "4s", "target": "search/1" },
     ] })));
@@ -91,7 +91,7 @@ fn a_fault_that_does_not_matter_is_not_blamed() {
 
 #[test]
 fn an_objective_with_nothing_to_measure_is_inconclusive() {
-    let failure = first_failure(&design(&json!({
+    let failure = first_failure(&design_with(&json!({
         "nodes.search.handlers.any": [{ "fail": { "400": "100%" } }],
         "objectives": [{ "want": "p99_success <= 1s" }],
     })));
@@ -107,17 +107,17 @@ fn an_objective_with_nothing_to_measure_is_inconclusive() {
 }
 
 #[test]
-fn a_latency_slo_is_not_cured_by_failing_fast() {
+fn failing_fast_is_not_a_fix_for_a_latency_slo() {
     // One write in twenty takes 800 ms, so a short timeout would pass the SLO.
     let slow_handler = json!([{ "branch": [{ "weight": 19, "do": [{ "work": "5ms" }] }, { "weight": 1, "do": [{ "work": "800ms" }] }] }]);
-    let failure = first_failure(&design(&json!({
+    let failure = first_failure(&design_with(&json!({
         "nodes.search.handlers.any": slow_handler, "workload.users.mix.reads": "0%", "objectives": [{ "want": "p99 <= 300ms" }],
     })));
     assert!(failure.cure.is_none(), "{:?}", failure.cure);
 }
 
 #[test]
-fn an_exhausted_thread_pool_is_not_cured_by_waiting_out_the_outage() {
+fn waiting_out_an_outage_is_not_a_fix_for_thread_pool_exhaustion() {
     let document = netsplit_tests::labs::document(serde_json::json!({
         "v": 1, "duration": "40s",
         "requests": { "quote": {}, "browse": {} },
@@ -132,7 +132,7 @@ fn an_exhausted_thread_pool_is_not_cured_by_waiting_out_the_outage() {
         "slos": ["availability of browse >= 99%"],
     }));
     let failure = first_failure(&document);
-    assert_cured(&document, &failure, "");
+    assert_fix_passes_slos(&document, &failure, "");
     let fixed_document = failure.cure.expect("a cure").advice.mend(&document);
     let summary = summarise(&fixed_document.expect("it applies"), 1).expect("it runs");
     let p99 = summary.metric("p99").and_then(|metric| metric.value);

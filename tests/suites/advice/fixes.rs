@@ -6,7 +6,7 @@ use netsplit_core::scenario::Document;
 use netsplit_core::summary::Summary;
 use serde_json::json;
 
-use super::{SEEDS, design, run, simulator};
+use super::{SEEDS, design_with, run, simulator};
 
 fn availability_per_seed(document: &Document) -> Vec<f64> {
     let measure_seed = |seed| {
@@ -29,7 +29,7 @@ fn skipped_ratings(fixed: &Fixed) -> Vec<Rating> {
 }
 
 fn without_timeouts(work: &str) -> Document {
-    design(&json!({
+    design_with(&json!({
         "duration": "900s", "cool_down": "500s", "workload.users.rate": "0.1/s",
         "calls": {}, "nodes.search.concurrency": 100, "nodes.search.handlers.any": [{ "work": work }],
     }))
@@ -37,13 +37,13 @@ fn without_timeouts(work: &str) -> Document {
 
 #[test]
 fn a_timeout_is_made_long_enough_for_slow_work() {
-    let fixed = fix(&without_timeouts("2500ms"), &simulator()).expect("it runs");
+    let fix_result = fix(&without_timeouts("2500ms"), &simulator()).expect("it runs");
     assert_eq!(
-        availability_per_seed(&fixed.document),
+        availability_per_seed(&fix_result.document),
         [1.0; SEEDS as usize]
     );
     assert_eq!(
-        fixed.document.get("calls.api->search.timeout"),
+        fix_result.document.get("calls.api->search.timeout"),
         Some(&json!("5s"))
     );
 }
@@ -51,10 +51,10 @@ fn a_timeout_is_made_long_enough_for_slow_work() {
 #[test]
 fn a_harmful_fix_is_left_out_with_its_reason() {
     let document = without_timeouts("400s");
-    let fixed = fix(&document, &simulator()).expect("it runs");
-    assert_eq!(fixed.document, document);
-    assert_eq!(skipped_ratings(&fixed), [Rating::Harmful; 2]);
-    let warning = fixed.skipped[0].warning.as_deref().unwrap_or_default();
+    let fix_result = fix(&document, &simulator()).expect("it runs");
+    assert_eq!(fix_result.document, document);
+    assert_eq!(skipped_ratings(&fix_result), [Rating::Harmful; 2]);
+    let warning = fix_result.skipped[0].warning.as_deref().unwrap_or_default();
     assert!(
         warning.contains("availability 0.0 % instead of 100 %"),
         "{warning}"
@@ -62,14 +62,14 @@ fn a_harmful_fix_is_left_out_with_its_reason() {
 }
 
 #[test]
-fn harm_is_found_without_an_objective() {
+fn a_harmful_fix_is_detected_without_an_slo() {
     let mut document = without_timeouts("400s");
     document
         .set("objectives", json!([]))
         .expect("the path exists");
-    let fixed = fix(&document, &simulator()).expect("it runs");
+    let fix_result = fix(&document, &simulator()).expect("it runs");
     assert_eq!(
-        (skipped_ratings(&fixed), fixed.document),
+        (skipped_ratings(&fix_result), fix_result.document),
         (vec![Rating::Harmful; 2], document)
     );
 }
@@ -86,7 +86,7 @@ fn fix_with_edited_summaries(document: &Document, edit: impl Fn(&mut Summary)) -
 
 #[test]
 fn nothing_is_applied_without_evidence() {
-    let document = design(&json!({ "calls": {} }));
+    let document = design_with(&json!({ "calls": {} }));
     assert_eq!(
         fix(&document, &simulator()).expect("it runs").applied.len(),
         2
@@ -109,7 +109,7 @@ fn nothing_is_applied_without_evidence() {
 #[test]
 fn regressions_within_the_tolerance_do_not_add_up() {
     // Each of the two timeouts costs 4 % of p99 latency, and the tolerance is 5 %.
-    let document = design(&json!({ "calls": {} }));
+    let document = design_with(&json!({ "calls": {} }));
     let run_jobs = |jobs: &[Job]| {
         let run_with_penalty = |job: &Job| {
             let routes = job.plan().settings[0].routes.iter();
@@ -121,9 +121,9 @@ fn regressions_within_the_tolerance_do_not_add_up() {
         };
         jobs.iter().map(run_with_penalty).collect()
     };
-    let fixed = fix(&document, &Simulator::new(SEEDS, 4e7, &run_jobs)).expect("it runs");
-    assert_eq!((fixed.applied.len(), fixed.skipped.len()), (1, 1));
-    let warning = fixed.skipped[0].warning.as_deref().unwrap_or_default();
+    let fix_result = fix(&document, &Simulator::new(SEEDS, 4e7, &run_jobs)).expect("it runs");
+    assert_eq!((fix_result.applied.len(), fix_result.skipped.len()), (1, 1));
+    let warning = fix_result.skipped[0].warning.as_deref().unwrap_or_default();
     assert!(
         warning.starts_with("combined with the fixes already applied"),
         "{warning}"
@@ -131,18 +131,18 @@ fn regressions_within_the_tolerance_do_not_add_up() {
 }
 
 #[test]
-fn a_cure_is_applied() {
+fn a_fix_for_a_failing_slo_is_applied() {
     let document =
-        design(&json!({ "faults": [{ "fault": "crash", "at": "3s", "target": "search/1" }] }));
-    let fixed = fix(&document, &simulator()).expect("it runs");
-    assert_eq!(fixed.applied[0].advice.rule, "slo-failed");
+        design_with(&json!({ "faults": [{ "fault": "crash", "at": "3s", "target": "search/1" }] }));
+    let fix_result = fix(&document, &simulator()).expect("it runs");
+    assert_eq!(fix_result.applied[0].advice.rule, "slo-failed");
     assert!(
-        availability_per_seed(&fixed.document)
+        availability_per_seed(&fix_result.document)
             .iter()
             .all(|value| *value >= 0.99)
     );
     assert!(
-        diagnose(&fixed.document, &simulator())
+        diagnose(&fix_result.document, &simulator())
             .expect("it runs")
             .is_empty()
     );
@@ -150,7 +150,7 @@ fn a_cure_is_applied() {
 
 #[test]
 fn advice_is_ordered_by_benefit_not_by_rule() {
-    let document = design(&json!({
+    let document = design_with(&json!({
         "calls.users->api": null,
         "nodes.search.concurrency": 50,
         "nodes.api.handlers.any": vec![json!({ "call": "search" }); 5],

@@ -16,21 +16,21 @@ struct Design {
     scenario: Value,
     /// The service that calls the victim.
     caller: String,
-    random: u64,
+    rng_state: u64,
 }
 
 /// The expected weakness, its target, and the title prefix of the test that must not be reported as harmless.
 type ExpectedFinding = (Weakness, String, &'static str);
 
 const WEAKNESS_INJECTORS: [fn(&mut Design) -> ExpectedFinding; 8] = [
-    single_instance,
-    rare_endpoint,
-    silent_zone,
-    slow_dependency,
-    few_threads,
-    few_cores,
-    small_pool,
-    few_workers,
+    inject_single_instance,
+    inject_rare_endpoint,
+    inject_unresponsive_zone,
+    inject_slow_dependency,
+    inject_thread_bottleneck,
+    inject_cpu_bottleneck,
+    inject_pool_bottleneck,
+    inject_worker_bottleneck,
 ];
 
 impl Design {
@@ -46,7 +46,7 @@ impl Design {
         let mut design = Self {
             scenario,
             caller: "users".to_owned(),
-            random: seed,
+            rng_state: seed,
         };
         for index in 0..design.random_between(1, 4) {
             design.add_service(&format!("s{index}"));
@@ -58,11 +58,11 @@ impl Design {
 
     /// Returns a random number in `min..=max`, using Knuth's linear congruential generator.
     fn random_between(&mut self, min: u64, max: u64) -> u64 {
-        self.random = self
-            .random
+        self.rng_state = self
+            .rng_state
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
-        min + (self.random >> 33) % (max - min + 1)
+        min + (self.rng_state >> 33) % (max - min + 1)
     }
 
     fn add_service(&mut self, name: &str) {
@@ -89,7 +89,7 @@ impl Design {
         self.scenario["nodes"]["victim"][field] = value;
     }
 
-    fn route(&self) -> String {
+    fn victim_route(&self) -> String {
         format!("{}->victim", self.caller)
     }
 
@@ -106,7 +106,7 @@ impl Design {
     }
 }
 
-fn single_instance(design: &mut Design) -> ExpectedFinding {
+fn inject_single_instance(design: &mut Design) -> ExpectedFinding {
     design.set_victim_field("replicas", json!(1));
     (
         Weakness::SinglePointOfFailure,
@@ -115,14 +115,14 @@ fn single_instance(design: &mut Design) -> ExpectedFinding {
     )
 }
 
-fn rare_endpoint(design: &mut Design) -> ExpectedFinding {
+fn inject_rare_endpoint(design: &mut Design) -> ExpectedFinding {
     let steps = json!(design.caller_steps());
     design.caller_steps().pop();
     design.scenario["nodes"][&design.caller]["handlers"]["pay"] = steps;
-    single_instance(design)
+    inject_single_instance(design)
 }
 
-fn silent_zone(design: &mut Design) -> ExpectedFinding {
+fn inject_unresponsive_zone(design: &mut Design) -> ExpectedFinding {
     // Retries would survive refused connections, but there is no timeout.
     let nodes = design.scenario["nodes"].as_object_mut().expect("an object");
     for (name, node) in nodes.iter_mut().filter(|(name, _)| *name != "users") {
@@ -143,32 +143,32 @@ fn silent_zone(design: &mut Design) -> ExpectedFinding {
     (Weakness::Zone, "home/d".to_owned(), "Zone home/d")
 }
 
-fn slow_dependency(design: &mut Design) -> ExpectedFinding {
+fn inject_slow_dependency(design: &mut Design) -> ExpectedFinding {
     let work = format!("{}ms", design.random_between(90, 200));
     design.set_victim_field("handlers", json!({ "any": [{ "work": work }] }));
     (Weakness::SlowDependency, "victim".to_owned(), "victim is")
 }
 
-fn few_threads(design: &mut Design) -> ExpectedFinding {
+fn inject_thread_bottleneck(design: &mut Design) -> ExpectedFinding {
     design.set_victim_field("concurrency", json!(1));
     design.saturate("victim");
     (Weakness::Bottleneck, "victim".to_owned(), "The load")
 }
 
-fn few_cores(design: &mut Design) -> ExpectedFinding {
+fn inject_cpu_bottleneck(design: &mut Design) -> ExpectedFinding {
     design.set_victim_field("cpu", json!({ "cores": 1 }));
     design.saturate("victim");
     (Weakness::Bottleneck, "victim".to_owned(), "The load")
 }
 
-fn small_pool(design: &mut Design) -> ExpectedFinding {
-    let route = design.route();
+fn inject_pool_bottleneck(design: &mut Design) -> ExpectedFinding {
+    let route = design.victim_route();
     design.scenario["calls"][&route]["connections"] = json!({ "size": 1, "pause": "10ms" });
     design.saturate(&design.caller.clone());
     (Weakness::Bottleneck, route, "The load")
 }
 
-fn few_workers(design: &mut Design) -> ExpectedFinding {
+fn inject_worker_bottleneck(design: &mut Design) -> ExpectedFinding {
     design.caller_steps().pop();
     design
         .caller_steps()
@@ -177,12 +177,12 @@ fn few_workers(design: &mut Design) -> ExpectedFinding {
         "kind": "broker", "replicated": { "heartbeat": "50ms", "lag": "200ms", "timeout": "200ms" },
         "topics": { "jobs": { "to": ["victim"], "delivery": "queue", "parallel": 64, "deliveries": 20, "pause": "10ms" } },
     });
-    let route = design.route();
+    let route = design.victim_route();
     let calls = design.scenario["calls"].as_object_mut().expect("an object");
     calls.remove(&route);
     let retry = json!({ "retry": { "attempts": 10, "backoff": "exponential", "base": "20ms", "cap": "100ms" } });
     calls.insert(format!("{}->bus", design.caller), retry);
-    few_threads(design)
+    inject_thread_bottleneck(design)
 }
 
 fn a_planted_weakness_ranks_first_and_is_never_harmless(sample: Sample) {
@@ -192,7 +192,8 @@ fn a_planted_weakness_ranks_first_and_is_never_harmless(sample: Sample) {
         WEAKNESS_INJECTORS.len()
     };
     let mut misranked_designs = Vec::new();
-    for (seed, plant) in sample.of((0..).zip(WEAKNESS_INJECTORS.iter().cycle().take(design_count)))
+    for (seed, plant) in
+        sample.select((0..).zip(WEAKNESS_INJECTORS.iter().cycle().take(design_count)))
     {
         let mut design = Design::healthy(seed);
         let (weakness, target, title) = plant(&mut design);

@@ -5,10 +5,10 @@ use netsplit_core::params::Field;
 use netsplit_core::scenario::{Document, Step};
 use serde_json::{Value, json};
 
-use super::design;
+use super::design_with;
 
 /// Returns an example of each kind of step: a handler that ends with the step, the callee, and whether a retry may repeat a side effect.
-fn examples() -> Vec<(Value, Option<&'static str>, bool)> {
+fn step_examples() -> Vec<(Value, Option<&'static str>, bool)> {
     let write_steps = json!([{ "call": "search" }]);
     vec![
         (json!([{ "work": "1ms" }]), None, false),
@@ -59,7 +59,7 @@ fn examples() -> Vec<(Value, Option<&'static str>, bool)> {
     ]
 }
 
-/// Like [`examples`], for steps that contain steps.
+/// Like [`step_examples`], for steps that contain steps.
 fn nested_examples() -> Vec<(Value, Option<&'static str>, bool)> {
     let write_steps = json!([{ "call": "search" }]);
     vec![
@@ -105,7 +105,7 @@ fn nested_examples() -> Vec<(Value, Option<&'static str>, bool)> {
 
 /// A design with a node for every kind of step, in which `api` has these handlers.
 fn with_handlers(handlers: &Value) -> Document {
-    design(&json!({
+    design_with(&json!({
         "calls": {},
         "requests": { "order": { "does": "write" } },
         "workload.users.mix": { "requests": ["order"] },
@@ -140,7 +140,7 @@ fn every_kind_of_step_has_an_example() {
     assert!(kinds.len() >= 13, "{schema}");
     for kind in kinds {
         let required_fields = kind["required"].as_array().expect("required fields");
-        let is_covered = [examples(), nested_examples()]
+        let is_covered = [step_examples(), nested_examples()]
             .concat()
             .iter()
             .any(|(steps, ..)| {
@@ -159,7 +159,7 @@ fn every_kind_of_step_has_an_example() {
 
 #[test]
 fn the_call_of_every_kind_of_step_is_checked() {
-    for (steps, callee, has_effect) in [examples(), nested_examples()].concat() {
+    for (steps, callee, has_effect) in [step_examples(), nested_examples()].concat() {
         let Some(callee) = callee else { continue };
         let (call, is_awaited) = (format!("api->{callee}"), steps[0].get("async").is_none());
         for handlers in [

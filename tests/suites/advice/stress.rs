@@ -6,7 +6,7 @@ use netsplit_core::summary::Holds;
 use serde_json::{Value, json};
 
 /// A shop that sends 50 requests/s through three `web` replicas to a single `db` (capacity 200/s) and an optional `ads` service.
-fn shop() -> Value {
+fn shop_scenario() -> Value {
     json!({
         "v": 1, "duration": "13s",
         "nodes": {
@@ -45,7 +45,7 @@ fn findings_of_kind(report: &StressReport, weakness: Weakness) -> Vec<&Finding> 
 
 #[test]
 fn only_a_required_single_instance_is_a_single_point_of_failure() {
-    with_report(shop(), |report, simulator| {
+    with_report(shop_scenario(), |report, simulator| {
         let [db_finding] = findings_of_kind(&report, Weakness::SinglePointOfFailure)[..] else {
             panic!("{report:?}");
         };
@@ -63,7 +63,7 @@ fn only_a_required_single_instance_is_a_single_point_of_failure() {
 
 #[test]
 fn the_bottleneck_is_found_just_above_its_capacity() {
-    with_report(shop(), |report, _| {
+    with_report(shop_scenario(), |report, _| {
         // The capacity is 4 times the load. Bisecting the range 4 to 8 three times gives 4.5.
         let bottleneck = findings_of_kind(&report, Weakness::Bottleneck)[0];
         assert_eq!(
@@ -75,7 +75,7 @@ fn the_bottleneck_is_found_just_above_its_capacity() {
 
 #[test]
 fn assumed_capacity_and_unreached_nodes_are_not_tested() {
-    let mut scenario = shop();
+    let mut scenario = shop_scenario();
     scenario["provenance"] = json!({ "nodes.db.concurrency": "assumed" });
     scenario["nodes"]["idle"] = json!({ "kind": "service" });
     with_report(scenario, |report, _| {
@@ -97,7 +97,7 @@ fn assumed_capacity_and_unreached_nodes_are_not_tested() {
 
 #[test]
 fn a_write_gets_no_fallback_hedge_or_blind_retry() {
-    let mut scenario = shop();
+    let mut scenario = shop_scenario();
     (scenario["duration"], scenario["calls"]) = (json!("4s"), json!({}));
     scenario["workload"]["users"]["mix"] = json!({ "reads": "0%" });
     with_report(scenario, |report, simulator| {
@@ -125,7 +125,7 @@ fn a_write_gets_no_fallback_hedge_or_blind_retry() {
 
 #[test]
 fn scenario_faults_are_removed_and_missing_slos_are_assumed() {
-    let mut scenario = shop();
+    let mut scenario = shop_scenario();
     scenario["objectives"] = json!([]);
     scenario["faults"] = json!([{ "fault": "crash", "at": "1s", "target": "db" }]);
     with_report(scenario, |report, _| {
@@ -140,7 +140,7 @@ fn scenario_faults_are_removed_and_missing_slos_are_assumed() {
 
 #[test]
 fn replicas_that_an_autoscaler_may_add_do_not_count() {
-    let mut scenario = shop();
+    let mut scenario = shop_scenario();
     let db = &mut scenario["nodes"]["db"];
     db["cpu"] = json!({ "request": 1 });
     db["autoscale"] = json!({ "min": 1, "max": 4 });
@@ -158,7 +158,7 @@ fn replicas_that_an_autoscaler_may_add_do_not_count() {
 
 #[test]
 fn a_cpu_limit_is_a_bottleneck_although_threads_are_free() {
-    let mut scenario = shop();
+    let mut scenario = shop_scenario();
     scenario["nodes"]["db"]["concurrency"] = json!(10_000);
     scenario["nodes"]["db"]["cpu"] = json!({ "limit": 0.9 });
     with_report(scenario, |report, _| {
@@ -190,8 +190,10 @@ fn a_fix_passes_only_if_every_broken_slo_does() {
             let Some((fix, passes)) = finding.fix(simulator) else {
                 continue;
             };
-            let fixed = fix.advice.mend(&finding.document).unwrap();
-            let summary = netsplit_core::experiment::run(&fixed, 1).unwrap().summary;
+            let fixed_document = fix.advice.mend(&finding.document).unwrap();
+            let summary = netsplit_core::experiment::run(&fixed_document, 1)
+                .unwrap()
+                .summary;
             let failing_slos = summary
                 .objectives
                 .iter()
@@ -219,7 +221,7 @@ fn a_fix_passes_only_if_every_broken_slo_does() {
 #[test]
 fn a_traced_operation_gets_a_fallback_only_if_its_name_says_that_it_reads() {
     for (operation, is_read) in [("shop-cart-getcart", true), ("shop-cart-emptycart", false)] {
-        let mut scenario = shop();
+        let mut scenario = shop_scenario();
         scenario["duration"] = json!("4s");
         scenario["provenance"] = json!({ "nodes.db": "measured" });
         scenario["workload"]["users"]["mix"] = json!({ "reads": "100%" });
@@ -244,7 +246,7 @@ fn a_traced_operation_gets_a_fallback_only_if_its_name_says_that_it_reads() {
 
 #[test]
 fn an_overload_behind_a_bounded_queue_ranks_first() {
-    let mut scenario = shop();
+    let mut scenario = shop_scenario();
     scenario["nodes"]["db"]["handlers"]["any"] = json!([{ "work": "80ms" }]);
     scenario["nodes"]["db"]["queue"] = json!(1);
     with_report(scenario, |report, _| {
@@ -253,9 +255,9 @@ fn an_overload_behind_a_bounded_queue_ranks_first() {
 }
 
 #[test]
-fn dropped_asynchronous_writes_are_harm() {
+fn dropped_asynchronous_writes_are_reported() {
     for async_callee in ["audit", "ads"] {
-        let mut scenario = shop();
+        let mut scenario = shop_scenario();
         scenario["nodes"]["audit"] = json!({ "kind": "store" });
         scenario["nodes"]["ads"]["handlers"] = json!({ "any": [{ "call": "audit" }] });
         scenario["nodes"]["web"]["handlers"]["any"][1] = json!({ "async": [async_callee] });
@@ -274,9 +276,9 @@ fn dropped_asynchronous_writes_are_harm() {
 }
 
 #[test]
-fn a_write_that_fails_behind_a_fallback_is_harm_and_a_read_is_not() {
+fn a_fallback_excuses_failed_reads_but_not_failed_writes() {
     for (verb, is_harm) in [("write", true), ("read", false)] {
-        let mut scenario = shop();
+        let mut scenario = shop_scenario();
         scenario["requests"] = json!({ "order": { "does": verb } });
         scenario["workload"]["users"]["mix"] = json!({ "requests": ["order"] });
         scenario["calls"]["web->db"] = json!({ "fallback": "static" });
@@ -289,7 +291,7 @@ fn a_write_that_fails_behind_a_fallback_is_harm_and_a_read_is_not() {
 
 #[test]
 fn asynchronous_work_that_overflows_its_queue_is_an_overload() {
-    let mut scenario = shop();
+    let mut scenario = shop_scenario();
     // `ads` serves 20 of 50 calls/s.
     scenario["nodes"]["ads"] = json!({
         "kind": "service", "concurrency": 1, "queue": 5, "handlers": { "any": [{ "work": "50ms" }] },
@@ -307,7 +309,7 @@ fn asynchronous_work_that_overflows_its_queue_is_an_overload() {
 #[test]
 fn an_outage_that_ends_before_a_deep_probe_fails_is_not_harmless() {
     for (period, is_tested) in [("10s", false), ("500ms", true)] {
-        let mut scenario = shop();
+        let mut scenario = shop_scenario();
         scenario["nodes"]["web"]["handlers"]["deep"] = json!([{ "call": "ads" }]);
         scenario["nodes"]["web"]["readiness"] = json!({ "endpoint": "deep", "period": period });
         with_report(scenario, |report, _| {

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::release;
 
 /// Checks one line of `blocks.jsonl`. It lists only the properties that its block sets.
-fn check(frozen: &Value) {
+fn check_frozen_block(frozen: &Value) {
     let text = frozen["block"].as_str().unwrap();
     let block = Block::parse(text).unwrap_or_else(|errors| panic!("{text}: {errors:?}"));
     let source = match block.source() {
@@ -55,15 +55,17 @@ fn check(frozen: &Value) {
 
 #[test]
 fn released_blocks_resolve() {
-    let files = release::all()
-        .into_iter()
-        .map(|frozen| release::folder().join(frozen.name).join("blocks.jsonl"));
+    let files = release::all().into_iter().map(|frozen| {
+        release::releases_folder()
+            .join(frozen.name)
+            .join("blocks.jsonl")
+    });
     let lines: String = files
         .filter(|file| file.exists())
-        .map(|file| release::read(&file))
+        .map(|file| release::read_file(&file))
         .collect();
     assert!(lines.lines().count() >= 10);
     for line in lines.lines() {
-        check(&serde_json::from_str(line).unwrap());
+        check_frozen_block(&serde_json::from_str(line).unwrap());
     }
 }

@@ -37,10 +37,10 @@ fn released_lab_ids_and_control_names_are_in_the_current_labs() {
     for lab in release::all().iter().flat_map(Release::labs) {
         let id = &lab.id;
         let preset = presets::find(id).unwrap_or_else(|| panic!("the released lab {id} must stay"));
-        let current = controls(&preset.document(), &preset.document());
+        let current_controls = controls(&preset.document(), &preset.document());
         for (name, _) in &lab.controls {
             assert!(
-                current.iter().any(|control| control.name == *name),
+                current_controls.iter().any(|control| control.name == *name),
                 "{id}: the released control \"{name}\" must keep its name; its label may change"
             );
         }
@@ -55,11 +55,12 @@ fn released_links_apply_to_their_labs() {
     for release in &releases {
         let same_engine = releases
             .iter()
-            .rfind(|other| other.engine == release.engine);
-        let last = same_engine.unwrap_or(release);
+            .rfind(|other| other.engine_version == release.engine_version);
+        let last_release = same_engine.unwrap_or(release);
         let failure = |lab: &FrozenLab| {
-            let broken = broken_links(lab, release.engine, &Link::follow);
-            (!broken.is_empty()).then(|| instructions(lab, release, last, &broken))
+            let link_problems = broken_links(lab, release.engine_version, &Link::follow);
+            (!link_problems.is_empty())
+                .then(|| revision_instructions(lab, release, last_release, &link_problems))
         };
         failures.par_extend(release.labs().par_iter().filter_map(failure));
     }
@@ -67,9 +68,14 @@ fn released_links_apply_to_their_labs() {
 }
 
 /// Says how to add a revision. `last` is the last release with the same engine as `release`.
-fn instructions(lab: &FrozenLab, release: &Release, last: &Release, broken: &[String]) -> String {
-    let (id, engine) = (&lab.id, release.engine);
-    let raise = if engine == release::current_engine() {
+fn revision_instructions(
+    lab: &FrozenLab,
+    release: &Release,
+    last: &Release,
+    broken: &[String],
+) -> String {
+    let (id, engine) = (&lab.id, release.engine_version);
+    let engine_bump_hint = if engine == release::current_engine() {
         "  and raise ENGINE in core/engine/src/lib.rs, so that new links get the new lab.\n"
     } else {
         ""
@@ -78,7 +84,7 @@ fn instructions(lab: &FrozenLab, release: &Release, last: &Release, broken: &[St
         "Links to the lab {id} from release {} no longer apply ({} findings):\n    {}\n  \
          Undo the change, or keep the released lab as a revision:\n    \
          mkdir -p core/model/revisions && git show {}:{}/{} > core/model/revisions/{id}.e{engine}.json\n  \
-         then add the line `\"{id}\" @ {engine},` to REVISIONS in core/model/src/presets/revisions.rs\n{raise}",
+         then add the line `\"{id}\" @ {engine},` to REVISIONS in core/model/src/presets/revisions.rs\n{engine_bump_hint}",
         release.name,
         broken.len(),
         broken[..broken.len().min(5)].join("\n    "),
@@ -88,10 +94,10 @@ fn instructions(lab: &FrozenLab, release: &Release, last: &Release, broken: &[St
     )
 }
 
-type Follow<'a> = &'a dyn Fn(&str) -> Result<Link, Issues>;
+type LinkOpener<'a> = &'a dyn Fn(&str) -> Result<Link, Issues>;
 
 /// Everything that a link to a released lab could name and that no longer applies.
-fn broken_links(lab: &FrozenLab, engine: u32, follow: Follow<'_>) -> Vec<String> {
+fn broken_links(lab: &FrozenLab, engine: u32, follow: LinkOpener<'_>) -> Vec<String> {
     let open = |setting: &str| {
         let link = follow(&format!("?lab={}&e={engine}&{setting}", lab.id))?;
         experiment::plan(&link.document).map(|_| link.document)
@@ -105,23 +111,23 @@ fn broken_links(lab: &FrozenLab, engine: u32, follow: Follow<'_>) -> Vec<String>
         settings.extend(
             values
                 .iter()
-                .map(|value| format!("{name}={}", escaped(value))),
+                .map(|value| format!("{name}={}", percent_encode(value))),
         );
     }
-    settings.extend((lab.tries > 0).then(|| format!("step={}", lab.tries)));
-    let refused = |setting: &String| Some(format!("{setting}: {}", open(setting).err()?));
-    let (before, now) = (addressable(&lab.document), addressable(&opened));
+    settings.extend((lab.step_count > 0).then(|| format!("step={}", lab.step_count)));
+    let refusal_for = |setting: &String| Some(format!("{setting}: {}", open(setting).err()?));
+    let (before, now) = (addressable_names(&lab.document), addressable_names(&opened));
     let gone = before
         .difference(&now)
         .map(|name| format!("{name} is gone"));
-    let refused = settings.iter().filter_map(refused);
+    let refused = settings.iter().filter_map(refusal_for);
     refused
         .chain(gone)
         .chain(moved_faults(&lab.document, &opened))
         .collect()
 }
 
-fn escaped(value: &str) -> String {
+fn percent_encode(value: &str) -> String {
     value
         .replace('%', "%25")
         .replace('+', "%2B")
@@ -130,7 +136,7 @@ fn escaped(value: &str) -> String {
 }
 
 /// The parameter paths of a scenario, and the processes and calls that interventions and `select=` can name.
-fn addressable(document: &Document) -> BTreeSet<String> {
+fn addressable_names(document: &Document) -> BTreeSet<String> {
     let mut parameters = Vec::new();
     document
         .scenario()
@@ -183,7 +189,7 @@ fn moved_faults(before: &Document, now: &Document) -> Vec<String> {
 fn each_kind_of_breaking_change_is_found_and_a_revision_fixes_it() {
     let mut labs = release::all()[1].labs().into_iter();
     let lab = labs.find(|lab| lab.id == "start").expect("the first lab");
-    let released = super::revisions::released_start();
+    let released = super::revisions::released_start_lab();
     let pause =
         json!({ "name": "crash", "fault": "pause", "at": "1s", "lasts": "1s", "target": "db" });
     // A narrower slider breaks no link, because values beyond its ends are accepted. A list of options does.
@@ -200,16 +206,20 @@ fn each_kind_of_breaking_change_is_found_and_a_revision_fixes_it() {
     ] {
         let mut changed = released.clone();
         changed.set(path, value).expect("the lab has this path");
-        let broken = |revisions: &[(u32, Document)]| {
+        let broken_links_with = |revisions: &[(u32, Document)]| {
             let follow =
                 |text: &str| Link::follow_with_revisions(text, |_| Ok(changed.clone()), revisions);
             broken_links(&lab, 1, &follow)
         };
-        let problems = broken(&[]);
+        let problems = broken_links_with(&[]);
         assert!(
             problems.iter().any(|problem| problem.starts_with(finding)),
             "{path}: {problems:?}"
         );
-        assert_eq!(broken(&[(1, released.clone())]), [""; 0], "{path}");
+        assert_eq!(
+            broken_links_with(&[(1, released.clone())]),
+            [""; 0],
+            "{path}"
+        );
     }
 }

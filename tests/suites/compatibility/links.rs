@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 
 use super::release;
 
-fn rows() -> Vec<Value> {
+fn frozen_link_rows() -> Vec<Value> {
     let lines = include_str!("links.jsonl").lines();
     lines
         .map(|line| serde_json::from_str(line).expect("a line is JSON"))
@@ -22,14 +22,16 @@ fn address(row: &Value) -> &str {
 }
 
 /// The frozen link with this name.
-pub(super) fn frozen(name: &str) -> String {
-    let row = rows().into_iter().find(|row| row["name"] == name);
+pub(super) fn frozen_link(name: &str) -> String {
+    let row = frozen_link_rows()
+        .into_iter()
+        .find(|row| row["name"] == name);
     address(&row.expect("a link of this name")).to_owned()
 }
 
 #[test]
 fn released_links_open_with_all_their_settings() {
-    for row in rows() {
+    for row in frozen_link_rows() {
         let name = &row["name"];
         let link = Link::follow(address(&row)).unwrap_or_else(|issues| panic!("{name}: {issues}"));
         experiment::plan(&link.document).unwrap_or_else(|issues| panic!("{name}: {issues}"));
@@ -50,19 +52,19 @@ fn released_links_open_with_all_their_settings() {
         for (path, value) in row["values"].as_object().expect("values by path") {
             assert_eq!(link.document.get(path), Some(value), "{name}: {path}");
         }
-        let shared = Link::follow(&link.address()).expect("its own address opens");
+        let reopened_link = Link::follow(&link.address()).expect("its own address opens");
         assert_eq!(
-            shared.document.scenario(),
+            reopened_link.document.scenario(),
             link.document.scenario(),
             "{name}"
         );
-        assert_eq!(shared.baseline(), link.baseline(), "{name}");
+        assert_eq!(reopened_link.baseline(), link.baseline(), "{name}");
     }
 }
 
 #[test]
 fn every_link_parameter_is_in_a_frozen_link() {
-    let rows = rows();
+    let rows = frozen_link_rows();
     for name in RESERVED_NAMES.iter().chain(&VIEW_NAMES) {
         let has_parameter = |row: &Value| {
             let (query, _) = Link::parts(address(row));
@@ -79,7 +81,7 @@ fn every_link_parameter_is_in_a_frozen_link() {
 
 #[test]
 fn a_released_baseline_opens() {
-    let link = Link::follow(&frozen("comparison of 9019ed6")).expect("it opens");
+    let link = Link::follow(&frozen_link("comparison of 9019ed6")).expect("it opens");
     let (document, seed) = link.baseline().expect("it has a baseline");
     assert_eq!(
         (document.get("workload.users.rate"), seed),
@@ -93,14 +95,14 @@ fn a_control_may_have_the_name_of_a_later_view_setting() {
     for name in [
         "stretch", "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",
     ] {
-        let mut document = super::revisions::released_start();
+        let mut document = super::revisions::released_start_lab();
         document
             .set("controls.0.name", json!(name))
             .expect("it has a control");
         experiment::plan(&document).unwrap_or_else(|issues| panic!("{name}: {issues}"));
-        let packed = Link::to(document).address();
-        let link =
-            Link::follow(&packed.replacen('?', &format!("?{name}=50/s&"), 1)).expect("it opens");
+        let packed_url = Link::to(document).address();
+        let link = Link::follow(&packed_url.replacen('?', &format!("?{name}=50/s&"), 1))
+            .expect("it opens");
         assert_eq!(
             link.document.get("workload.users.rate"),
             Some(&json!("50/s")),
@@ -114,7 +116,7 @@ fn a_control_may_have_the_name_of_a_later_view_setting() {
 fn a_link_from_an_older_engine_opens_with_a_notice() {
     for text in [
         "?lab=quorum&seed=7&e=1".to_owned(),
-        frozen("packed start of 9019ed6"),
+        frozen_link("packed start of 9019ed6"),
     ] {
         let link = Link::follow(&text).expect("it opens");
         assert_eq!(
@@ -145,18 +147,22 @@ fn a_link_from_this_engine_or_without_one_has_no_notice() {
 
 #[test]
 fn a_link_from_a_newer_or_unreadable_engine_is_shown_but_not_followed() {
-    let newer = (release::current_engine() + 1).to_string();
+    let newer_engine = (release::current_engine() + 1).to_string();
     for (engine, words) in [
-        (newer.as_str(), "a newer Netsplit"),
+        (newer_engine.as_str(), "a newer Netsplit"),
         ("two", "an engine version"),
         ("", "an engine version"),
     ] {
         let query = format!("?lab=quorum&seed=7&e={engine}");
         let refusal = Link::follow(&query).expect_err("it is refused");
         assert!(refusal.to_string().contains(words), "{refusal}");
-        let shown = Link::open(&query, "");
+        let opened_link = Link::open(&query, "");
         assert_eq!(
-            (shown.lab.as_deref(), shown.seed, shown.problems),
+            (
+                opened_link.lab.as_deref(),
+                opened_link.seed,
+                opened_link.problems
+            ),
             (Some("quorum"), 7, refusal.0)
         );
     }

@@ -10,7 +10,7 @@ use serde_json::Value;
 pub(super) struct Release {
     /// Its git tag or commit.
     pub(super) name: String,
-    pub(super) engine: u32,
+    pub(super) engine_version: u32,
 }
 
 /// A released lab: one line of `labs.jsonl`.
@@ -23,18 +23,18 @@ pub(super) struct FrozenLab {
     /// Each control name, with every option or both ends of its range.
     pub(super) controls: Vec<(String, Vec<String>)>,
     /// Number of tries in its story, which `step=` refers to.
-    pub(super) tries: u64,
+    pub(super) step_count: u64,
 }
 
-pub(super) fn repository() -> PathBuf {
+pub(super) fn repository_root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-pub(super) fn folder() -> PathBuf {
-    repository().join("tests/suites/compatibility/releases")
+pub(super) fn releases_folder() -> PathBuf {
+    repository_root().join("tests/suites/compatibility/releases")
 }
 
-pub(super) fn read(file: &Path) -> String {
+pub(super) fn read_file(file: &Path) -> String {
     fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
 }
 
@@ -48,10 +48,10 @@ pub(super) fn all() -> Vec<Release> {
         let (name, engine) = line.split_once(' ').expect("a name and an engine");
         Release {
             name: name.to_owned(),
-            engine: engine.parse().expect("an engine is a number"),
+            engine_version: engine.parse().expect("an engine is a number"),
         }
     };
-    let index = read(&folder().join("index.txt"));
+    let index = read_file(&releases_folder().join("index.txt"));
     index.lines().map(release).collect()
 }
 
@@ -65,11 +65,11 @@ impl Release {
     }
 
     pub(super) fn digests(&self) -> String {
-        read(&folder().join(&self.name).join("digests.txt"))
+        read_file(&releases_folder().join(&self.name).join("digests.txt"))
     }
 
     pub(super) fn labs(&self) -> Vec<FrozenLab> {
-        let lines = read(&folder().join(&self.name).join("labs.jsonl"));
+        let lines = read_file(&releases_folder().join(&self.name).join("labs.jsonl"));
         lines.lines().map(FrozenLab::parse).collect()
     }
 }
@@ -89,7 +89,7 @@ impl FrozenLab {
             file: format!("{}/{id}.json", text(&row["scenario"]["family"])),
             document: document.unwrap_or_else(|issues| panic!("{id}: {issues}")),
             controls: controls.iter().map(control).collect(),
-            tries: row["tries"].as_u64().expect("a number of tries"),
+            step_count: row["tries"].as_u64().expect("a number of tries"),
             id,
         }
     }

@@ -13,14 +13,14 @@ use serde_json::json;
 use super::release;
 
 /// The lab `start` of the second release, whole.
-pub(super) fn released_start() -> Document {
-    let link = super::links::frozen("packed start of 9019ed6");
+pub(super) fn released_start_lab() -> Document {
+    let link = super::links::frozen_link("packed start of 9019ed6");
     Link::follow(&link).expect("it opens").document
 }
 
 /// A lab whose first control, the request rate, has this name.
-fn lab(control: &str) -> Document {
-    let mut document = released_start();
+fn lab_with_control(control: &str) -> Document {
+    let mut document = released_start_lab();
     document
         .set("controls.0.name", json!(control))
         .expect("it has a control");
@@ -31,27 +31,30 @@ fn lab(control: &str) -> Document {
 }
 
 /// Opens a link to a lab whose control is called `oldest` up to engine 0, `older` in engine 1, and `current` since.
-fn open(settings: &str) -> Link {
-    let revisions = [(0, lab("oldest")), (1, lab("older"))];
+fn open_revised_lab(settings: &str) -> Link {
+    let revisions = [
+        (0, lab_with_control("oldest")),
+        (1, lab_with_control("older")),
+    ];
     let query = format!("lab=start&{settings}");
-    Link::open_with_revisions(&query, "", |_| Ok(lab("current")), &revisions)
+    Link::open_with_revisions(&query, "", |_| Ok(lab_with_control("current")), &revisions)
 }
 
 #[test]
 fn the_engine_of_a_link_selects_the_revision() {
-    let now = format!("current=50/s&e={ENGINE}");
+    let current_query = format!("current=50/s&e={ENGINE}");
     for (settings, title, revision, notices) in [
         ("oldest=50/s&e=0", "oldest", Some(0), 2),
         ("older=50/s&e=1", "older", Some(1), 2),
         ("workload.users.rate=50/s&e=1", "older", Some(1), 2),
-        (now.as_str(), "current", None, 0),
+        (current_query.as_str(), "current", None, 0),
         ("workload.users.rate=50/s", "current", None, 0),
         ("older=50/s", "older", Some(1), 1),
         ("oldest=50/s", "oldest", Some(0), 1),
     ] {
-        let link = open(settings);
+        let link = open_revised_lab(settings);
         assert_eq!(link.problems, [], "{settings}");
-        assert_eq!(link.original, lab(title), "{settings}");
+        assert_eq!(link.original, lab_with_control(title), "{settings}");
         assert_eq!(
             link.document.get("workload.users.rate"),
             Some(&json!("50/s"))
@@ -67,17 +70,20 @@ fn a_revision_serves_every_earlier_engine() {
     let link = Link::open_with_revisions(
         "lab=start&e=0",
         "",
-        |_| Ok(lab("current")),
-        &[(1, lab("older"))],
+        |_| Ok(lab_with_control("current")),
+        &[(1, lab_with_control("older"))],
     );
-    assert_eq!(link.document, lab("older"));
+    assert_eq!(link.document, lab_with_control("older"));
 }
 
 #[test]
 fn a_link_that_fits_no_revision_reports_the_current_lab() {
     for settings in ["unknown=50/s".to_owned(), format!("older=50/s&e={ENGINE}")] {
-        let link = open(&settings);
-        assert_eq!((&link.document, link.revision()), (&lab("current"), None));
+        let link = open_revised_lab(&settings);
+        assert_eq!(
+            (&link.document, link.revision()),
+            (&lab_with_control("current"), None)
+        );
         assert!(
             link.problems[0].problem.contains("expected current, "),
             "{settings}"
@@ -87,20 +93,26 @@ fn a_link_that_fits_no_revision_reports_the_current_lab() {
 
 #[test]
 fn a_packed_scenario_ignores_revisions() {
-    let address = Link::to(lab("own")).address();
+    let address = Link::to(lab_with_control("own")).address();
     let (_, fragment) = Link::parts(&address);
     let link = Link::open_with_revisions(
         "e=1",
         fragment,
-        |_| Ok(lab("current")),
-        &[(1, lab("older"))],
+        |_| Ok(lab_with_control("current")),
+        &[(1, lab_with_control("older"))],
     );
-    assert_eq!((link.revision(), link.document), (None, lab("own")));
+    assert_eq!(
+        (link.revision(), link.document),
+        (None, lab_with_control("own"))
+    );
 }
 
 #[test]
 fn a_link_to_a_revision_is_shared_with_its_engine() {
-    assert_eq!(open("older=50/s").address(), "?lab=start&older=50/s&e=1");
+    assert_eq!(
+        open_revised_lab("older=50/s").address(),
+        "?lab=start&older=50/s&e=1"
+    );
 }
 
 #[test]
@@ -108,30 +120,33 @@ fn the_page_opens_a_revision_and_shares_it_whole() {
     let source = Source::LinkWithRevisions {
         query: "?lab=start&older=50/s&e=1".to_owned(),
         fragment: String::new(),
-        lab: lab("current").text(),
-        revisions: vec![(1, lab("older").text())],
+        lab: lab_with_control("current").text(),
+        revisions: vec![(1, lab_with_control("older").text())],
     };
-    let (opened, expected) = (source.open().expect("it opens"), open("older=50/s&e=1"));
+    let (opened, expected) = (
+        source.open().expect("it opens"),
+        open_revised_lab("older=50/s&e=1"),
+    );
     assert_eq!(opened.problems, expected.notices());
-    let wanted = WantedLink {
+    let link_request = WantedLink {
         lab: opened.lab,
         original: opened.original.text().to_owned(),
         scenario: opened.first.0.text().to_owned(),
         baseline: None,
     };
-    let shared = wanted
+    let shared_url = link_request
         .link(&Documents::default())
         .expect("a link")
         .address();
     assert_eq!(
-        Link::follow(&shared).expect("it opens").document,
+        Link::follow(&shared_url).expect("it opens").document,
         expected.document
     );
 }
 
 #[test]
 fn every_revision_is_listed_once_and_runs() {
-    let files = fs::read_dir(release::repository().join("core/model/revisions"));
+    let files = fs::read_dir(release::repository_root().join("core/model/revisions"));
     let names = files
         .into_iter()
         .flatten()
@@ -140,13 +155,13 @@ fn every_revision_is_listed_once_and_runs() {
     let files: BTreeSet<_> = names
         .map(|name| name.to_string_lossy().into_owned())
         .collect();
-    let mut listed: Vec<_> = presets::revisions()
+    let mut listed_files: Vec<_> = presets::revisions()
         .iter()
         .map(Revision::file_name)
         .collect();
-    listed.sort();
+    listed_files.sort();
     assert_eq!(
-        listed,
+        listed_files,
         Vec::from_iter(files),
         "REVISIONS, then the files in core/model/revisions"
     );

@@ -28,7 +28,7 @@ fn assert_each_contains(sentences: &[String; 2], expected: [&str; 2]) {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn packet_loss_is_named_and_the_crash_of_both_runs_is_not() {
+fn change_is_attributed_to_packet_loss_not_to_a_crash_in_both_runs() {
     let sentences = explain_both_ways("start", ("global.loss", "15%"), "availability");
     assert_each_contains(
         &sentences,
@@ -47,7 +47,7 @@ fn packet_loss_is_named_and_the_crash_of_both_runs_is_not() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_retry_that_hides_a_crash_is_named() {
+fn availability_gain_is_attributed_to_a_retry_that_masks_a_crash() {
     let sentences = explain_both_ways("start", ("attempts", "2"), "availability");
     assert_each_contains(
         &sentences,
@@ -60,7 +60,7 @@ fn a_retry_that_hides_a_crash_is_named() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_metric_without_parts_is_stated_without_a_cause() {
+fn a_metric_without_a_breakdown_is_reported_without_a_cause() {
     let sentences = explain_both_ways("caching", ("ttl", "1s"), "hit_ratio");
     assert_each_contains(
         &sentences,
@@ -73,7 +73,7 @@ fn a_metric_without_parts_is_stated_without_a_cause() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_broker_that_redelivers_is_named() {
+fn duplicates_are_attributed_to_broker_redelivery() {
     let sentences = explain_both_ways("exactly-once", ("global.loss", "10%"), "duplicates");
     assert_each_contains(
         &sentences,
@@ -86,7 +86,7 @@ fn a_broker_that_redelivers_is_named() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_saga_on_a_slow_network_is_named() {
+fn saga_latency_is_attributed_to_the_slow_network() {
     let sentences = explain_both_ways("saga-orchestration", ("global.latency", "10ms"), "saga_p99");
     assert_each_contains(
         &sentences,
@@ -96,7 +96,7 @@ fn a_saga_on_a_slow_network_is_named() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_store_whose_verdict_changes_gives_its_cause() {
+fn a_changed_store_verdict_is_reported_with_its_cause() {
     let sentences = explain_both_ways(
         "raft-partition",
         ("nodes.db.replication.reads", "leader-local"),
@@ -117,14 +117,14 @@ fn a_store_whose_verdict_changes_gives_its_cause() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_setting_without_effect_is_said_to_have_none() {
+fn a_negligible_change_is_reported_as_having_no_effect() {
     let sentences = explain_both_ways("start", ("global.load", "1.0001"), "availability");
     assert_each_contains(&sentences, ["Nothing changes", "Nothing changes"]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_median_that_falls_on_another_request_does_not_blame_its_work() {
+fn a_shifted_median_is_not_attributed_to_processing_time() {
     let sentences = explain_both_ways("load-balancing", ("global.loss", "10%"), "p50");
     assert!(
         sentences
@@ -143,7 +143,7 @@ fn packet_loss_that_acts_as_jitter_shortens_the_backoff() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn the_largest_effect_comes_before_the_number_on_screen() {
+fn the_largest_effect_is_reported_before_the_displayed_metric() {
     let sentences = explain_both_ways(
         "rolling-deployment",
         ("global.latency", "150ms"),
@@ -173,7 +173,7 @@ fn a_single_machine_saves_round_trips_on_the_same_network() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_verdict_that_depends_on_the_seed_is_reported_and_never_cured() {
+fn a_seed_dependent_verdict_is_never_reported_as_fixed() {
     let sentences = explain_both_ways("raft-membership", ("global.errors", "10%"), "availability");
     assert_each_contains(
         &sentences,
@@ -186,21 +186,21 @@ fn a_verdict_that_depends_on_the_seed_is_reported_and_never_cured() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_change_of_the_request_mix_is_not_a_shorter_wait() {
+fn a_changed_request_mix_is_not_reported_as_a_shorter_wait() {
     let sentences = explain_both_ways("timeline-fanout", ("readers", "5.2/s"), "p50");
     assert_each_contains(&sentences, ["smaller share", "larger share"]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_queue_limit_comes_before_the_retries_that_it_causes() {
+fn a_queue_limit_is_reported_before_the_retries_that_it_causes() {
     let sentences = explain_both_ways("retry-jitter", ("queue", "none"), "availability");
     assert_each_contains(&sentences, ["can queue more", "can queue fewer"]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn connection_setup_is_named() {
+fn latency_is_attributed_to_connection_setup() {
     let sentences = explain_both_ways("fallacies", ("tls", "new connections"), "p50");
     assert_each_contains(
         &sentences,
@@ -210,7 +210,7 @@ fn connection_setup_is_named() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_lagging_follower_is_not_a_lost_quorum() {
+fn a_lagging_follower_is_not_reported_as_a_lost_quorum() {
     let sentences = explain_both_ways("raft-replication", ("batch", "64"), "availability");
     assert_each_contains(&sentences, ["lagging follower"; 2]);
     assert!(
@@ -368,7 +368,7 @@ const MECHANISM_CASES: &[(&str, &str, &str, &str)] = &[
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn the_mechanism_that_a_lab_teaches_is_named_in_both_directions() {
+fn explanations_mention_the_lab_mechanism_in_both_directions() {
     let mismatches: Vec<_> = MECHANISM_CASES
         .iter()
         .filter_map(|(lab, setting, focus, words)| {
@@ -382,7 +382,7 @@ fn the_mechanism_that_a_lab_teaches_is_named_in_both_directions() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_shorter_timeout_does_not_make_requests_faster() {
+fn a_shorter_timeout_is_not_reported_as_a_speedup() {
     let sentences = explain_both_ways(
         "timeouts-and-deadlines",
         ("user_timeout", "390ms"),
@@ -402,7 +402,7 @@ fn a_shorter_timeout_does_not_make_requests_faster() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_harm_that_remains_on_some_seed_is_not_said_to_be_gone() {
+fn a_problem_that_remains_on_some_seed_is_not_reported_as_fixed() {
     let before = presets::find("raft-membership").unwrap().document();
     let mut after = before.clone();
     scenario::apply(&mut after, "trouble", "the leader crashes").unwrap();

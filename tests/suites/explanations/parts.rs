@@ -10,7 +10,7 @@ use netsplit_tests::architecture::architecture;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-use super::planted::plants;
+use super::planted::planted_weaknesses;
 use super::{design, document, service};
 
 fn profile(run: &Run) -> Profile {
@@ -19,7 +19,7 @@ fn profile(run: &Run) -> Profile {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn parts_add_up_to_their_metric() {
+fn attributed_causes_add_up_to_their_metric() {
     let sampled_labs = [
         "serializable-transfer",
         "idempotency-keys",
@@ -49,9 +49,9 @@ fn parts_add_up_to_their_metric() {
         .filter(|lab| netsplit_tests::is_full() || sampled_labs.contains(&lab.id))
         .map(presets::Preset::document);
     let random_designs = (1..=40 * u64::from(netsplit_tests::seeds(1))).map(architecture);
-    let planted_designs = plants()
+    let planted_designs = planted_weaknesses()
         .into_iter()
-        .map(|plant| plant.documents()[1].clone());
+        .map(|plant| plant.before_and_after()[1].clone());
     let mut uncovered_metrics: Vec<_> = Harm::ALL.iter().filter_map(|(_, id)| *id).collect();
     for document in planted_designs
         .chain(labs)
@@ -102,13 +102,13 @@ fn a_later_fault_changes_no_earlier_cause() {
         Harm::CommitAborts,
     ];
     let mut compared_count = 0;
-    for plant in plants() {
-        let [_, baseline] = plant.documents();
-        let mut faulty = baseline.clone();
-        faulty.intervene(
+    for plant in planted_weaknesses() {
+        let [_, baseline] = plant.before_and_after();
+        let mut faulty_document = baseline.clone();
+        faulty_document.intervene(
             json!({ "fault": "crash", "at": "5.5s", "duration": "1s", "target": "weak" }),
         );
-        let [baseline_causes, faulty_causes] = [baseline, faulty].map(|document| {
+        let [baseline_causes, faulty_causes] = [baseline, faulty_document].map(|document| {
             let profile = profile(&labs::run(&document, 1));
             // Requests from before 3.9 s have finished or timed out when the fault starts.
             let is_early = |part: &&Part| part.witness.at < Instant::from_secs(3.9);
@@ -131,7 +131,7 @@ fn a_later_fault_changes_no_earlier_cause() {
 
 /// Key 0 is stored on the first three nodes. A write needs all three, but the second node is too slow.
 #[test]
-fn only_a_replica_of_the_key_explains_a_wait_on_a_ring() {
+fn sharded_quorum_waits_are_attributed_only_to_replicas_of_the_key() {
     let ring =
         json!({ "mode": "quorum", "nodes": 6, "coordinators": 1, "write": 3, "timeout": "50ms" });
     let store = json!({ "kind": "store", "replication": ring });
@@ -213,7 +213,7 @@ fn the_name_of_a_request_type_changes_no_drawing() {
 }
 
 #[test]
-fn the_messages_of_a_lock_holder_are_not_the_network_time_of_its_waiter() {
+fn lock_holder_messages_do_not_count_as_waiter_network_time() {
     let scenario = json!({
         "v": 1, "duration": "20s", "network": { "links": { "front->a": { "latency": "10ms" }, "front->b": { "latency": "10ms" } } },
         "nodes": {

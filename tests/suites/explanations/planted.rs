@@ -13,7 +13,7 @@ pub(super) struct PlantedWeakness {
     pub(super) scenario: Value,
     pub(super) setting: (&'static str, String),
     /// A phrase that appears only in the explanation of the planted mechanism.
-    words: &'static str,
+    expected_phrase: &'static str,
 }
 
 fn design(front: &Value, node: &Value, read_ratio: &str, rng: &mut Dice) -> Value {
@@ -47,23 +47,28 @@ fn with_fault(mut scenario: Value, mut fault: Value, replica: u32) -> Value {
     scenario
 }
 
-fn plant(scenario: Value, path: &'static str, value: &str, words: &'static str) -> PlantedWeakness {
+fn planted_weakness(
+    scenario: Value,
+    path: &'static str,
+    value: &str,
+    words: &'static str,
+) -> PlantedWeakness {
     PlantedWeakness {
         scenario,
         setting: (path, value.to_owned()),
-        words,
+        expected_phrase: words,
     }
 }
 
-fn crash() -> Value {
+fn crash_fault() -> Value {
     json!({ "fault": "crash", "at": "3s", "duration": "2s" })
 }
 
 fn consensus_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
     let five_replicas = json!({ "mode": rng.pick(&["raft", "multi-paxos"]), "replicas": 5 });
     let degraded = with_fault(
-        with_fault(store_design(&five_replicas, "0%", rng), crash(), 1),
-        crash(),
+        with_fault(store_design(&five_replicas, "0%", rng), crash_fault(), 1),
+        crash_fault(),
         2,
     );
     let slow_election = json!({ "mode": "raft", "election_timeout": "500ms", "election_spread": "500ms", "heartbeat": "20ms" });
@@ -78,31 +83,31 @@ fn consensus_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
     duelling_proposers["nodes"]["weak"]["fsync"] = json!("5ms");
     let fsync = format!("{}ms", rng.between(15, 30));
     vec![
-        plant(
+        planted_weakness(
             degraded,
             "nodes.weak.replication.replicas",
             "3",
             "too few replicas are up",
         ),
-        plant(
+        planted_weakness(
             short_election_timeout,
             "global.latency",
             "55ms",
             "votes take longer",
         ),
-        plant(
+        planted_weakness(
             store_design(&slow_election, "0%", rng),
             "nodes.weak.replication.election_spread",
             "0s",
             "split votes",
         ),
-        plant(
+        planted_weakness(
             store_design(&five_replicas, "0%", rng),
             "nodes.weak.fsync",
             &fsync,
             "disk",
         ),
-        plant(
+        planted_weakness(
             duelling_proposers,
             "nodes.weak.replication.proposers",
             "5",
@@ -123,37 +128,37 @@ fn replication_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
     let slow_fault = json!({ "fault": "slow", "at": "0s", "factor": rng.between(30, 60) });
     let async_replication = json!({ "mode": "leader-follower", "acknowledge": "async", "reads": "leader", "lag": "300ms" });
     vec![
-        plant(
+        planted_weakness(
             large_read_quorum,
             "nodes.weak.replication.read",
             "1",
             "does not overlap",
         ),
-        plant(
+        planted_weakness(
             with_fault(store_design(&quorum, "60%", rng), clock_fault, 2),
             "faults.0.offset",
             "900ms",
             "clock skew",
         ),
-        plant(
+        planted_weakness(
             with_fault(store_design(&quorum, "100%", rng), slow_fault, 3),
             "nodes.weak.replication.read",
             "3",
             "slowest replica",
         ),
-        plant(
-            with_fault(store_design(&quorum, "0%", rng), crash(), 1),
+        planted_weakness(
+            with_fault(store_design(&quorum, "0%", rng), crash_fault(), 1),
             "nodes.weak.replication.write",
             "3",
             "reach a quorum",
         ),
-        plant(
+        planted_weakness(
             store_design(&async_replication, "60%", rng),
             "nodes.weak.replication.reads",
             "any",
             "has not applied",
         ),
-        plant(
+        planted_weakness(
             store_design(&async_replication, "0%", rng),
             "nodes.weak.replication.acknowledge",
             "semi-sync",
@@ -190,16 +195,16 @@ fn workflow_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
     );
     with_bulkhead["calls"]["front->weak"] = json!({ "bulkhead": { "permits": 50 }, "breaker": {} });
     vec![
-        plant(
+        planted_weakness(
             design(&call_saga, &service, "0%", rng),
             "calls.front->weak.timeout",
             "20ms",
             "rolled back after steps time out",
         ),
-        plant(saga, "nodes.weak.refuse", "50%", "rejected by"),
-        plant(two_phase_commit, "nodes.weak.refuse", "50%", "rejected by"),
-        plant(events, "nodes.weak.handlers.any.0.work", "90ms", "back up"),
-        plant(
+        planted_weakness(saga, "nodes.weak.refuse", "50%", "rejected by"),
+        planted_weakness(two_phase_commit, "nodes.weak.refuse", "50%", "rejected by"),
+        planted_weakness(events, "nodes.weak.handlers.any.0.work", "90ms", "back up"),
+        planted_weakness(
             with_bulkhead,
             "calls.front->weak.bulkhead.permits",
             "1",
@@ -209,7 +214,7 @@ fn workflow_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
 }
 
 /// One design for each kind of weakness and seed.
-pub(super) fn plants() -> Vec<PlantedWeakness> {
+pub(super) fn planted_weaknesses() -> Vec<PlantedWeakness> {
     let weaknesses_for_seed = |seed: u32| {
         let rng = &mut Dice::new(seed.into());
         [
@@ -232,10 +237,10 @@ fn with_setting(document: &Document, path: &str, value: &str) -> Document {
 
 impl PlantedWeakness {
     /// Returns the design before and after applying the setting that exposes its weakness.
-    pub(super) fn documents(&self) -> [Document; 2] {
-        let good = super::document(&self.scenario);
-        let bad = with_setting(&good, self.setting.0, &self.setting.1);
-        [good, bad]
+    pub(super) fn before_and_after(&self) -> [Document; 2] {
+        let healthy_document = super::document(&self.scenario);
+        let weakened_document = with_setting(&healthy_document, self.setting.0, &self.setting.1);
+        [healthy_document, weakened_document]
     }
 }
 
@@ -245,9 +250,9 @@ fn explain(before: &Document, after: &Document) -> Change {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_planted_cause_is_named_and_a_harmless_second_change_is_not() {
-    for (index, plant) in plants().iter().enumerate() {
-        let [good, bad] = plant.documents();
+fn change_is_attributed_to_the_planted_cause_not_a_harmless_setting() {
+    for (index, plant) in planted_weaknesses().iter().enumerate() {
+        let [good, bad] = plant.before_and_after();
         let (path, value) = [
             ("global.loss", "0.0001%"),
             ("global.load", "1.01"),
@@ -257,11 +262,11 @@ fn a_planted_cause_is_named_and_a_harmless_second_change_is_not() {
         for (change, is_better) in [(explain(&good, &bad), false), (explain(&bad, &good), true)] {
             let main_effect = change.says.split(". But").next().unwrap();
             assert!(
-                main_effect.contains(plant.words)
+                main_effect.contains(plant.expected_phrase)
                     && main_effect.contains(" weak")
                     && !main_effect.contains("sound"),
                 "{}: {change:?}",
-                plant.words
+                plant.expected_phrase
             );
             assert_eq!(change.settings, [plant.setting.0], "{change:?}");
             assert_eq!(change.is_better, Some(is_better), "{change:?}");
@@ -275,10 +280,10 @@ fn a_planted_cause_is_named_and_a_harmless_second_change_is_not() {
 #[ignore = "slow: cargo xtask test"]
 fn relabelling_changes_only_the_labels() {
     const LABEL: &str = "Hedge {retry|@} #1: ^crashed";
-    for mut plant in plants() {
+    for mut plant in planted_weaknesses() {
         let [plain_text, special_text] = ["Plain", LABEL].map(|label| {
             plant.scenario["nodes"]["weak"]["label"] = json!(label);
-            let [good, bad] = plant.documents();
+            let [good, bad] = plant.before_and_after();
             explain(&good, &bad).says
         });
         assert!(plain_text.contains("Plain"), "{plain_text}");
@@ -287,10 +292,10 @@ fn relabelling_changes_only_the_labels() {
 }
 
 #[test]
-fn a_trade_off_gives_both_sides() {
-    let mut plant = replication_weaknesses(&mut Dice::new(1)).remove(0);
-    plant.scenario["network"]["links"]["sound->sound"]["latency"] = json!("1ms");
-    let [fresh, stale] = plant.documents();
+fn a_trade_off_reports_both_the_gain_and_the_cost() {
+    let mut weakness = replication_weaknesses(&mut Dice::new(1)).remove(0);
+    weakness.scenario["network"]["links"]["sound->sound"]["latency"] = json!("1ms");
+    let [fresh, stale] = weakness.before_and_after();
     let explanation = explain(&stale, &fresh).says;
     let (gain, cost) = explanation.split_once(". But ").expect(&explanation);
     assert!(
@@ -304,8 +309,8 @@ fn a_trade_off_gives_both_sides() {
 }
 
 #[test]
-fn two_settings_that_harm_only_together_are_both_named() {
-    let good = super::document(&super::design(
+fn a_regression_from_two_interacting_settings_is_attributed_to_both() {
+    let healthy_document = super::document(&super::design(
         &json!([{ "call": "target" }]),
         &super::service(&json!([{ "work": "10ms" }])),
     ));
@@ -314,8 +319,12 @@ fn two_settings_that_harm_only_together_are_both_named() {
         "nodes.target.handlers.any.0.work",
     ];
     let mut change = explain(
-        &good,
-        &with_setting(&with_setting(&good, paths[0], "15ms"), paths[1], "20ms"),
+        &healthy_document,
+        &with_setting(
+            &with_setting(&healthy_document, paths[0], "15ms"),
+            paths[1],
+            "20ms",
+        ),
     );
     change.settings.sort();
     assert_eq!(change.settings, paths, "{change:?}");
@@ -323,7 +332,7 @@ fn two_settings_that_harm_only_together_are_both_named() {
 
 #[test]
 fn a_truncated_run_is_not_explained() {
-    let [good, bad] = plants()[0].documents();
+    let [good, bad] = planted_weaknesses()[0].before_and_after();
     let mut limits = bad.limits();
     limits.events = 500;
     assert_eq!(
@@ -334,7 +343,7 @@ fn a_truncated_run_is_not_explained() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn one_percent_more_load_claims_no_effect_that_thirty_seeds_do_not_confirm() {
+fn reported_effects_of_one_percent_more_load_hold_over_thirty_seeds() {
     let sampled_labs = [
         "raft-election",
         "raft-partition",
@@ -346,7 +355,7 @@ fn one_percent_more_load_claims_no_effect_that_thirty_seeds_do_not_confirm() {
         .iter()
         .filter(|lab| netsplit_tests::is_full() || sampled_labs.contains(&lab.id))
         .collect();
-    let unconfirmed = labs.par_iter().filter_map(|lab| {
+    let unconfirmed_effects = labs.par_iter().filter_map(|lab| {
         let before = lab.document();
         let (after, tiles) = (
             with_setting(&before, "global.load", "1.01"),
@@ -373,7 +382,7 @@ fn one_percent_more_load_claims_no_effect_that_thirty_seeds_do_not_confirm() {
             .any(|row| row.id == subject && row.word() == expected_rating);
         (!is_confirmed).then(|| format!("{}: {}", lab.id, change.says))
     });
-    let unconfirmed: Vec<_> = unconfirmed.collect();
+    let unconfirmed: Vec<_> = unconfirmed_effects.collect();
     println!(
         "{} of {} labs: {unconfirmed:#?}",
         unconfirmed.len(),

@@ -41,7 +41,7 @@ fn store_scenario(replication: &Value) -> Value {
     })
 }
 
-fn failover_after(timeout: &str) -> Value {
+fn failover_scenario(timeout: &str) -> Value {
     store_scenario(
         &json!({ "mode": "leader-follower", "replicas": 2, "lag": "1s", "timeout": timeout, "heartbeat": "1s" }),
     )
@@ -50,7 +50,12 @@ fn failover_after(timeout: &str) -> Value {
 #[test]
 fn an_outage_that_outlasts_the_failover_timeout_loses_writes() {
     for timeout in ["30s", "50s"] {
-        let search = run_search(&failover_after(timeout), 1000, (0, 3), Some("nothing-lost"));
+        let search = run_search(
+            &failover_scenario(timeout),
+            1000,
+            (0, 3),
+            Some("nothing-lost"),
+        );
         let finding = search
             .finding()
             .expect("asynchronous replication loses writes");
@@ -61,7 +66,7 @@ fn an_outage_that_outlasts_the_failover_timeout_loses_writes() {
 
 #[test]
 fn the_coverage_names_the_timeouts_that_no_fault_outlasts() {
-    let coverage = start_search(&failover_after("90s"), 1, (0, 3), None).coverage();
+    let coverage = start_search(&failover_scenario("90s"), 1, (0, 3), None).coverage();
     assert_eq!(
         coverage.timeouts_not_reached[0].path,
         "nodes.db.replication.timeout"
@@ -83,7 +88,7 @@ fn the_coverage_names_the_timeouts_that_no_fault_outlasts() {
 }
 
 #[test]
-fn zones_are_lost_and_every_node_keeps_a_replica() {
+fn generated_faults_include_zone_outages_and_spare_one_replica_per_node() {
     let mut scenario = design(
         &json!([{ "call": "target" }]),
         &service(&json!([{ "work": "1ms" }])),
@@ -116,7 +121,7 @@ fn zones_are_lost_and_every_node_keeps_a_replica() {
 }
 
 #[test]
-fn the_node_and_the_call_behind_every_kind_of_step_are_hit() {
+fn generated_faults_target_the_callee_and_call_of_every_step_kind() {
     for (step, scenario) in one_design_per_step() {
         let faults = generated_faults(&scenario, 60).concat();
         assert!(
@@ -135,7 +140,7 @@ fn the_node_and_the_call_behind_every_kind_of_step_are_hit() {
 }
 
 #[test]
-fn a_replica_that_is_down_at_the_end_is_no_failure_to_converge() {
+fn a_replica_that_is_down_at_the_end_does_not_fail_convergence() {
     let mut scenario = store_scenario(&json!({ "mode": "multi-leader", "replicas": 3 }));
     scenario["duration"] = json!("30s");
     let search = run_search(&scenario, 60, (1, 1), Some("converges"));
@@ -184,7 +189,7 @@ fn make_invalid(mut trial: Trial) -> Trial {
 }
 
 #[test]
-fn inconclusive_runs_do_not_add_to_the_bound() {
+fn inconclusive_runs_do_not_tighten_the_confidence_bound() {
     let mut search = start_search(&healthy_design(), 10, (0, 0), Some("availability >= 99%"));
     while let Some((number, trial)) = search.next_trial() {
         let trial = if number.place < 3 {
@@ -232,21 +237,25 @@ fn inconclusive_runs_do_not_lower_the_chance_of_a_failure() {
         (1, "The analysis is inconclusive: 8 of 8"),
     ] {
         let want = Some("availability >= 99%".to_owned());
-        let extent = Extent {
+        let analysis_bounds = Extent {
             moments: 2,
             lucks: 4,
             want,
         };
-        let mut inquest = Inquest::new(&document(&scenario), 1, extent).unwrap();
-        while let Some((number, trial)) = inquest.next_trial() {
+        let mut failure_analysis = Inquest::new(&document(&scenario), 1, analysis_bounds).unwrap();
+        while let Some((number, trial)) = failure_analysis.next_trial() {
             let trial = if number.place % invalid_interval == 0 {
                 make_invalid(trial)
             } else {
                 trial
             };
-            inquest.record(number, trial.evaluate());
+            failure_analysis.record(number, trial.evaluate());
         }
-        assert_eq!(inquest.inconclusive().runs, 8 / invalid_interval);
-        assert!(inquest.says().contains(expected_text), "{}", inquest.says());
+        assert_eq!(failure_analysis.inconclusive().runs, 8 / invalid_interval);
+        assert!(
+            failure_analysis.says().contains(expected_text),
+            "{}",
+            failure_analysis.says()
+        );
     }
 }

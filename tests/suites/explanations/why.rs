@@ -4,7 +4,7 @@ use netsplit_core::views::{EventDelays, EventStage, Explanation};
 use netsplit_core::{experiment, presets};
 use serde_json::{Value, json};
 
-use super::{design, document, one_design_per_step, service, with_events};
+use super::{broker_design, design, document, one_design_per_step, service};
 
 fn run_and_explain(scenario: &Value) -> Explanation {
     experiment::explain(
@@ -32,7 +32,7 @@ fn the_waterfall_shows_the_node_behind_every_kind_of_step() {
 }
 
 #[test]
-fn a_failure_is_found_behind_every_kind_of_step_that_passes_it_on() {
+fn failures_are_traced_through_every_step_kind_that_propagates_them() {
     for (step, mut scenario) in one_design_per_step() {
         scenario["faults"] = json!([{ "fault": "crash", "at": "0s", "target": "target" }]);
         let causes = run_and_explain(&scenario).failures.causes;
@@ -49,7 +49,7 @@ fn a_failure_is_found_behind_every_kind_of_step_that_passes_it_on() {
 }
 
 #[test]
-fn failures_are_split_by_where_they_began() {
+fn failures_are_grouped_by_origin() {
     let steps = json!([{ "call": "target" }, { "fail": { "404": "25%" } }]);
     let mut scenario = design(&steps, &service(&json!([{ "fail": { "503": "20%" } }])));
     scenario["workload"]["users"]["rate"] = json!("500/s");
@@ -74,7 +74,7 @@ fn failures_are_split_by_where_they_began() {
 }
 
 #[test]
-fn a_timeout_names_the_call_and_what_took_the_time() {
+fn a_timeout_is_attributed_to_its_call_and_the_source_of_the_delay() {
     let host_down = json!([{ "fault": "crash", "at": "0s", "target": "target", "scope": "host" }]);
     let partition = json!([{ "fault": "cut", "at": "0s", "from": ["target"] }]);
     for (call, faults, expected_suffix) in [
@@ -107,7 +107,7 @@ fn a_timeout_names_the_call_and_what_took_the_time() {
 }
 
 #[test]
-fn an_open_breaker_is_a_cause_of_its_own() {
+fn an_open_breaker_is_reported_as_a_separate_cause() {
     let mut scenario = design(
         &json!([{ "call": "target" }]),
         &service(&json!([{ "fail": { "500": "100%" } }])),
@@ -126,43 +126,44 @@ fn an_open_breaker_is_a_cause_of_its_own() {
 }
 
 /// The time that slow events spend in a stage.
-fn stage(events: &EventDelays, stage: EventStage) -> f64 {
+fn time_in_stage(events: &EventDelays, stage: EventStage) -> f64 {
     let parts = events.parts.iter().filter(|part| part.stage == stage);
     parts.map(|part| part.slow).sum()
 }
 
 #[test]
 fn an_undisturbed_event_takes_the_time_of_the_broker_and_the_handler() {
-    let events = run_and_explain(&with_events(json!({}), &json!([{ "work": "10ms" }])))
+    let events = run_and_explain(&broker_design(json!({}), &json!([{ "work": "10ms" }])))
         .events
         .unwrap();
     // The broker stage is one network hop, work and an fsync. The handler stage is one hop and the handler's work.
-    assert_near(stage(&events, EventStage::Broker), 0.005, 1e-6);
-    assert_near(stage(&events, EventStage::Handler), 0.011, 1e-6);
+    assert_near(time_in_stage(&events, EventStage::Broker), 0.005, 1e-6);
+    assert_near(time_in_stage(&events, EventStage::Handler), 0.011, 1e-6);
     assert_near(events.usual, 0.016, 1e-6);
 }
 
 #[test]
 fn each_cause_of_event_delay_lands_in_its_stage() {
     let work = json!([{ "work": "10ms" }]);
-    let mut paused = with_events(json!({ "parallel": 100, "delivery": "queue" }), &work);
-    paused["faults"] = json!([{ "fault": "pause", "at": "3s", "lasts": "2s", "target": "target" }]);
+    let mut paused_scenario = broker_design(json!({ "parallel": 100, "delivery": "queue" }), &work);
+    paused_scenario["faults"] =
+        json!([{ "fault": "pause", "at": "3s", "lasts": "2s", "target": "target" }]);
     let flaky_handler = json!([{ "fail": { "500": "20%" } }]);
     for (scenario, expected) in [
-        (paused, EventStage::Broker),
+        (paused_scenario, EventStage::Broker),
         (
-            with_events(json!({ "parallel": 1 }), &json!([{ "work": "100ms" }])),
+            broker_design(json!({ "parallel": 1 }), &json!([{ "work": "100ms" }])),
             EventStage::Backlog,
         ),
         (
-            with_events(
+            broker_design(
                 json!({ "parallel": 100, "delivery": "queue" }),
                 &flaky_handler,
             ),
             EventStage::Redelivery,
         ),
         (
-            with_events(
+            broker_design(
                 json!({ "parallel": 100, "delivery": "queue" }),
                 &json!([{ "work": "500ms" }]),
             ),
@@ -171,7 +172,7 @@ fn each_cause_of_event_delay_lands_in_its_stage() {
     ] {
         let events = run_and_explain(&scenario).events.unwrap();
         assert!(
-            stage(&events, expected) > 0.9 * events.slow,
+            time_in_stage(&events, expected) > 0.9 * events.slow,
             "{expected:?}: {events:?}"
         );
     }
@@ -179,7 +180,7 @@ fn each_cause_of_event_delay_lands_in_its_stage() {
 
 #[test]
 fn dead_letters_have_no_delay() {
-    let scenario = with_events(
+    let scenario = broker_design(
         json!({ "deliveries": 1 }),
         &json!([{ "fail": { "500": "100%" } }]),
     );

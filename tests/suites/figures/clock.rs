@@ -9,20 +9,20 @@ use netsplit_core::time::{Instant, Span};
 use netsplit_tests::labs;
 use serde_json::json;
 
-use super::drawings::{drawn, lab, playing};
+use super::drawings::{drawing_at, playback_query, run_lab};
 
 /// Instants that are no round numbers.
-fn instants(from: f64, to: f64) -> impl Iterator<Item = f64> {
+fn sample_times(from: f64, to: f64) -> impl Iterator<Item = f64> {
     (0..97).map(move |step| from + (to - from) * f64::from(step) / 97.0)
 }
 
 #[test]
 fn a_paused_system_has_the_requests_and_queues_of_that_instant() {
-    let (run, replay) = lab("start", &[("rate", "500/s")]);
+    let (run, replay) = run_lab("start", &[("rate", "500/s")]);
     let (mut tokens, mut queued) = (0, 0);
-    for seconds in instants(1.0, 25.0) {
+    for seconds in sample_times(1.0, 25.0) {
         let (drawing, at) = (
-            drawn(&replay, "system", seconds),
+            drawing_at(&replay, "system", seconds),
             Instant::from_secs(seconds),
         );
         for token in drawing
@@ -59,18 +59,18 @@ fn a_paused_system_has_the_requests_and_queues_of_that_instant() {
 
 #[test]
 fn no_failure_is_drawn_before_a_crash_or_after_the_restart() {
-    let (run, replay) = lab("start", &[]);
+    let (run, replay) = run_lab("start", &[]);
     let crash = &run.summary.faults[0];
-    for seconds in
-        instants(crash.from - 2.0, crash.from).chain(instants(crash.to + 0.05, crash.to + 2.0))
+    for seconds in sample_times(crash.from - 2.0, crash.from)
+        .chain(sample_times(crash.to + 0.05, crash.to + 2.0))
     {
-        let drawing = drawn(&replay, &playing("system"), seconds);
-        let mut inside = drawing
+        let drawing = drawing_at(&replay, &playback_query("system"), seconds);
+        let mut tokens_in_replica = drawing
             .tokens
             .iter()
             .filter(|token| !token.is_on_wire && drawing.cards[token.place as usize].id == "app/2");
         assert!(
-            inside.all(|token| token.label.style != Style::Bad),
+            tokens_in_replica.all(|token| token.label.style != Style::Bad),
             "{seconds}"
         );
         assert_ne!(drawing.callout.style, Style::Bad, "{seconds}");
@@ -79,17 +79,19 @@ fn no_failure_is_drawn_before_a_crash_or_after_the_restart() {
 
 #[test]
 fn the_raft_figure_matches_the_recorded_messages_and_logs() {
-    let (replay, mut total) = (lab("raft-replication", &[]).1, 0);
-    for at in instants(1.0, 2.0).map(Instant::from_secs) {
+    let (replay, mut total) = (run_lab("raft-replication", &[]).1, 0);
+    for at in sample_times(1.0, 2.0).map(Instant::from_secs) {
         let figure = replay.figure("consensus", at).unwrap();
         let (Body::Consensus(state), drawing) = (&figure.body, drawing::of(&figure)) else {
             panic!("no cluster")
         };
-        let real = replay.frame(at).messages.into_iter();
+        let recorded_messages = replay.frame(at).messages.into_iter();
         let progress: Vec<_> = drawing.tokens.iter().map(|token| token.progress).collect();
         assert_eq!(
             progress,
-            real.map(|flight| flight.progress).collect::<Vec<_>>()
+            recorded_messages
+                .map(|flight| flight.progress)
+                .collect::<Vec<_>>()
         );
         total += progress.len();
         for (card, member) in drawing.cards.iter().zip(&state.members) {
@@ -98,15 +100,15 @@ fn the_raft_figure_matches_the_recorded_messages_and_logs() {
                 .iter()
                 .filter_map(|chip| chip.text.parse().ok())
                 .collect();
-            let hidden = (drawing.logs.first - state.first_index) as usize;
-            let real: Vec<_> = member
+            let hidden_entry_count = (drawing.logs.first - state.first_index) as usize;
+            let recorded_terms: Vec<_> = member
                 .log
                 .iter()
-                .skip(hidden)
+                .skip(hidden_entry_count)
                 .take(10)
                 .map(|entry| entry.0)
                 .collect();
-            assert_eq!((&card.id, &terms), (&member.id, &real), "{at:?}");
+            assert_eq!((&card.id, &terms), (&member.id, &recorded_terms), "{at:?}");
             assert!(
                 drawing.logs.first + terms.len() as u32
                     > member.last_index.min(state.focus_index + 4),
@@ -126,7 +128,7 @@ fn the_cursor_is_on_the_axis_while_a_request_is_in_flight() {
         ("idempotency-keys", "request"),
         ("nines", "timeline"),
     ] {
-        let (run, replay) = lab(id, &[]);
+        let (run, replay) = run_lab(id, &[]);
         let is_drawn = |id: &u32| {
             episode(
                 &replay,
@@ -139,7 +141,7 @@ fn the_cursor_is_on_the_axis_while_a_request_is_in_flight() {
         for number in (20..).step_by(7).filter(is_drawn).take(10) {
             let request = &run.recording.operations[number as usize];
             let seconds = f64::midpoint(request.arrived.as_secs(), request.completed.as_secs());
-            let drawing = drawn(&replay, figure, seconds);
+            let drawing = drawing_at(&replay, figure, seconds);
             if drawing.now <= 0.0 || drawing.now > 1.0 {
                 missed.push((seconds, drawing.now));
             }
@@ -151,9 +153,9 @@ fn the_cursor_is_on_the_axis_while_a_request_is_in_flight() {
 
 #[test]
 fn a_crash_at_the_cursor_hits_the_saga_that_is_drawn() {
-    let (_, replay) = lab("saga-orchestration", &[]);
+    let (_, replay) = run_lab("saga-orchestration", &[]);
     let awaits_refund = |seconds: &f64| {
-        let drawing = drawn(&replay, "transaction", *seconds);
+        let drawing = drawing_at(&replay, "transaction", *seconds);
         let mut arrows = drawing.arrows.iter().map(|arrow| &arrow.bar);
         arrows
             .any(|bar| bar.label.text == "compensate" && (bar.from..bar.to).contains(&drawing.now))
@@ -162,7 +164,7 @@ fn a_crash_at_the_cursor_hits_the_saga_that_is_drawn() {
         .map(|millis| f64::from(millis) / 1e3)
         .find(awaits_refund)
         .unwrap();
-    let focus = drawn(&replay, "transaction", seconds).focus;
+    let focus = drawing_at(&replay, "transaction", seconds).focus;
 
     let mut document = presets::find("saga-orchestration").unwrap().document();
     document.intervene(json!({ "fault": "crash", "target": "a", "at": Span::from_secs(seconds).to_string(), "lasts": "1s" }));
@@ -173,9 +175,9 @@ fn a_crash_at_the_cursor_hits_the_saga_that_is_drawn() {
         is_playing: false,
         focus,
     };
-    let stuck = drawn(&replay, &query.to_string(), seconds + 0.5);
-    assert_eq!(stuck.focus, focus);
-    let callout = &stuck.callout.text;
+    let stuck_drawing = drawing_at(&replay, &query.to_string(), seconds + 0.5);
+    assert_eq!(stuck_drawing.focus, focus);
+    let callout = &stuck_drawing.callout.text;
     assert!(
         callout.starts_with("The compensation is stuck") && callout.contains("Service A"),
         "{callout}"

@@ -14,7 +14,7 @@ use netsplit_picture::internal::FittedDiagram;
 use netsplit_tests::labs;
 use serde_json::json;
 
-pub(super) fn lab(id: &str, settings: &[(&str, &str)]) -> (Run, Replay) {
+pub(super) fn run_lab(id: &str, settings: &[(&str, &str)]) -> (Run, Replay) {
     let settings = settings
         .iter()
         .map(|(name, value)| ((*name).to_owned(), (*value).into()));
@@ -28,7 +28,7 @@ pub(super) fn lab(id: &str, settings: &[(&str, &str)]) -> (Run, Replay) {
     (run, replay)
 }
 
-pub(super) fn drawn(replay: &Replay, id: &str, seconds: f64) -> Drawing {
+pub(super) fn drawing_at(replay: &Replay, id: &str, seconds: f64) -> Drawing {
     drawing::of(
         &replay
             .figure(id, Instant::from_secs(seconds))
@@ -37,7 +37,7 @@ pub(super) fn drawn(replay: &Replay, id: &str, seconds: f64) -> Drawing {
     .clone()
 }
 
-pub(super) fn playing(id: &str) -> String {
+pub(super) fn playback_query(id: &str) -> String {
     Query {
         id,
         is_playing: true,
@@ -56,14 +56,14 @@ fn animated_requests_have_their_recorded_outcomes_in_fair_proportions() {
         "circuit-breaker",
         "scaling-cost",
     ] {
-        let (run, replay) = lab(id, &[]);
+        let (run, replay) = run_lab(id, &[]);
         let requests = &run.recording.operations;
         // By request: true if its token last rests at its client as a success.
-        let mut ends = BTreeMap::new();
+        let mut drawn_outcomes = BTreeMap::new();
         for step in 0..1000 {
-            let drawing = drawn(
+            let drawing = drawing_at(
                 &replay,
-                &playing("system"),
+                &playback_query("system"),
                 run.summary.duration * f64::from(step) / 1e3,
             );
             for token in drawing
@@ -74,33 +74,42 @@ fn animated_requests_have_their_recorded_outcomes_in_fair_proportions() {
                 let is_at_client =
                     drawing.cards[token.place as usize].column == 0 && token.way == [Stop::Exit; 2];
                 if is_at_client && !matches!(token.label.style, Style::Active | Style::Repeat) {
-                    ends.insert(token.serial, token.label.style == Style::Good);
+                    drawn_outcomes.insert(token.serial, token.label.style == Style::Good);
                 }
             }
         }
-        assert!(ends.len() >= 20, "{id}: {}", ends.len());
-        for (request, is_good) in &ends {
+        assert!(drawn_outcomes.len() >= 20, "{id}: {}", drawn_outcomes.len());
+        for (request, is_good) in &drawn_outcomes {
             assert_eq!(
                 *is_good,
                 requests[*request as usize].is_success(),
                 "{id}: {request}"
             );
         }
-        let ended = requests.iter().filter(|request| request.outcome.is_some());
-        let real = ended.clone().filter(|request| request.is_success()).count() as f64
-            / ended.count() as f64;
-        let shown =
-            ends.values().filter(|succeeded| **succeeded).count() as f64 / ends.len() as f64;
-        assert!((shown - real).abs() < 0.1, "{id}: {shown} against {real}");
+        let completed_requests = requests.iter().filter(|request| request.outcome.is_some());
+        let recorded_success_ratio = completed_requests
+            .clone()
+            .filter(|request| request.is_success())
+            .count() as f64
+            / completed_requests.count() as f64;
+        let drawn_success_ratio = drawn_outcomes
+            .values()
+            .filter(|succeeded| **succeeded)
+            .count() as f64
+            / drawn_outcomes.len() as f64;
+        assert!(
+            (drawn_success_ratio - recorded_success_ratio).abs() < 0.1,
+            "{id}: {drawn_success_ratio} against {recorded_success_ratio}"
+        );
     }
 }
 
 #[test]
 fn the_callout_follows_the_run() {
     let callout = |id, settings: &[_], figure, seconds| {
-        let (run, replay) = lab(id, settings);
+        let (run, replay) = run_lab(id, settings);
         netsplit_core::internal::measure_causes(&replay, &run);
-        drawn(&replay, figure, seconds).callout.text
+        drawing_at(&replay, figure, seconds).callout.text
     };
     assert_eq!(callout("start", &[], "system", 8.0), "All requests succeed");
     assert_eq!(
@@ -128,14 +137,14 @@ fn the_callout_follows_the_run() {
 
 #[test]
 fn a_spare_is_not_drawn_as_a_replica() {
-    let (_, replay) = lab("connection-stampede", &[]);
-    let cards = drawn(&replay, "system", 60.0).cards;
+    let (_, replay) = run_lab("connection-stampede", &[]);
+    let cards = drawing_at(&replay, "system", 60.0).cards;
     let pods = cards.iter().find(|card| card.id == "app").unwrap();
     assert_eq!(pods.rows[0].chips.len(), 50);
     assert_eq!(pods.notes[0].text, "25 of 50 not ready");
 }
 
-fn five_nodes() -> Document {
+fn five_node_design() -> Document {
     let service = |callee| json!({ "kind": "service", "replicas": 3, "handlers": { "any": [{ "call": callee }] } });
     let scenario = json!({
         "v": 1,
@@ -153,7 +162,7 @@ fn five_nodes() -> Document {
 
 #[test]
 fn a_custom_design_opens_with_the_system_figure() {
-    let mut document = five_nodes();
+    let mut document = five_node_design();
     assert_eq!(opening_figure(&document), "system");
     document.set("story.figure", json!("diagram")).unwrap();
     assert_eq!(opening_figure(&document), "diagram");
@@ -161,7 +170,7 @@ fn a_custom_design_opens_with_the_system_figure() {
 
 #[test]
 fn a_diagram_is_laid_out_for_a_given_width() {
-    let document = five_nodes();
+    let document = five_node_design();
     let run = labs::run(&document, 1);
     for width in [340.0, 480.0, 624.0, 700.0] {
         let renderer =
@@ -173,7 +182,7 @@ fn a_diagram_is_laid_out_for_a_given_width() {
 
 #[test]
 fn five_nodes_fit_a_blog_column_and_a_phone() {
-    let run = labs::run(&five_nodes(), 1);
+    let run = labs::run(&five_node_design(), 1);
     let frame = Replay::first_frame(&run.plan, &run.recording, Instant::from_secs(5.0));
     let topology = &run.summary.topology;
     for size in [(624.0, 300.0), (360.0, 340.0)] {
@@ -183,7 +192,7 @@ fn five_nodes_fit_a_blog_column_and_a_phone() {
             scene.width * fitted.scale <= size.0 + 0.5
                 && scene.height * fitted.scale <= size.1 + 0.5
         );
-        let texts = super::texts(&scene.elements);
+        let texts = super::text_boxes(&scene.elements);
         for node in &topology.nodes {
             let (_, rect) = texts
                 .iter()

@@ -8,9 +8,9 @@ use netsplit_core::time::Span;
 use netsplit_tests::labs;
 use serde_json::json;
 
-use super::drawings::drawn;
+use super::drawings::drawing_at;
 
-fn cluster(transport: &str) -> Document {
+fn cluster_design(transport: &str) -> Document {
     let scenario = json!({
         "v": 1, "duration": "3s", "warm_up": "0s", "cool_down": "0s",
         "nodes": {
@@ -23,9 +23,14 @@ fn cluster(transport: &str) -> Document {
     Document::parse(&scenario.to_string()).expect("a scenario")
 }
 
-fn steps(replay: &Replay, figure: &str, mut cursor: f64, forward: bool) -> Vec<Message> {
+fn step_through_messages(
+    replay: &Replay,
+    figure: &str,
+    mut cursor: f64,
+    forward: bool,
+) -> Vec<Message> {
     let next = || {
-        let message = drawn(replay, figure, cursor)
+        let message = drawing_at(replay, figure, cursor)
             .adjacent_message(cursor, forward)?
             .clone();
         cursor = message.stop().as_secs();
@@ -35,12 +40,12 @@ fn steps(replay: &Replay, figure: &str, mut cursor: f64, forward: bool) -> Vec<M
 }
 
 #[test]
-fn each_step_draws_its_message_and_can_be_taken_back() {
-    let run = labs::run(&cluster("datagram"), 1);
+fn stepping_draws_each_message_and_is_reversible() {
+    let run = labs::run(&cluster_design("datagram"), 1);
     let replay = Replay::new(run.plan, run.recording);
-    let forward = steps(&replay, "consensus", 1.0, true);
-    for message in &forward {
-        let drawing = drawn(&replay, "consensus", message.stop().as_secs());
+    let forward_messages = step_through_messages(&replay, "consensus", 1.0, true);
+    for message in &forward_messages {
+        let drawing = drawing_at(&replay, "consensus", message.stop().as_secs());
         let mut tokens = drawing
             .tokens
             .iter()
@@ -50,13 +55,18 @@ fn each_step_draws_its_message_and_can_be_taken_back() {
             "{message:?}"
         );
     }
-    let back = steps(&replay, "consensus", forward[99].stop().as_secs(), false);
+    let backward_messages = step_through_messages(
+        &replay,
+        "consensus",
+        forward_messages[99].stop().as_secs(),
+        false,
+    );
     assert!(
-        forward[..99]
+        forward_messages[..99]
             .iter()
             .rev()
             .map(Message::stop)
-            .eq(back[..99].iter().map(Message::stop))
+            .eq(backward_messages[..99].iter().map(Message::stop))
     );
 }
 
@@ -67,9 +77,10 @@ fn losing_a_message_drops_only_that_one_and_only_a_stream_resends_it() {
         ("stream", "consensus", Delivery::Replication),
         ("stream", "system", Delivery::Stream),
     ] {
-        let mut document = cluster(transport);
+        let mut document = cluster_design(transport);
         let run = labs::run(&document, 1);
-        let messages = steps(&Replay::new(run.plan, run.recording), figure, 1.0, true);
+        let messages =
+            step_through_messages(&Replay::new(run.plan, run.recording), figure, 1.0, true);
         let message = messages
             .iter()
             .find(|message| message.delivery == delivery)
@@ -81,8 +92,8 @@ fn losing_a_message_drops_only_that_one_and_only_a_stream_resends_it() {
         document.intervene(json!({
             "fault": "cut", "at": Span(at.0).to_string(), "lasts": lasts.to_string(), "from": [from], "to": [to], "one_way": true
         }));
-        let broken = labs::run(&document, 1);
-        let losses = broken
+        let lossy_run = labs::run(&document, 1);
+        let losses = lossy_run
             .recording
             .entries
             .iter()
@@ -92,10 +103,10 @@ fn losing_a_message_drops_only_that_one_and_only_a_stream_resends_it() {
             [message.arrives],
             "{delivery:?}"
         );
-        assert!(broken.summary.faults[0].label.ends_with(" lost"));
+        assert!(lossy_run.summary.faults[0].label.ends_with(" lost"));
         if delivery == Delivery::Stream {
             let request =
-                &broken.recording.operations[message.request.unwrap().request.unwrap() as usize];
+                &lossy_run.recording.operations[message.request.unwrap().request.unwrap() as usize];
             assert!(request.is_success() && request.latency() >= Some(Span::from_millis(200)));
         }
     }

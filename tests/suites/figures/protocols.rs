@@ -9,10 +9,10 @@ use netsplit_core::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-use super::drawings::{drawn, lab};
+use super::drawings::{drawing_at, run_lab};
 
 /// Three seconds of requests to a store whose replicas are `latency` apart.
-fn store(replication: &Value, latency: &str, reads: &str, faults: &Value) -> (Run, Replay) {
+fn run_store(replication: &Value, latency: &str, reads: &str, faults: &Value) -> (Run, Replay) {
     let scenario = json!({
         "v": 1, "duration": "3s", "warm_up": "0s", "cool_down": "0s", "faults": faults,
         "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": replication } },
@@ -25,11 +25,11 @@ fn store(replication: &Value, latency: &str, reads: &str, faults: &Value) -> (Ru
 }
 
 /// The still frame of each request that a figure can follow. All its messages are in the trace.
-fn stills((run, replay): &(Run, Replay), id: &str) -> Vec<Drawing> {
+fn still_frames((run, replay): &(Run, Replay), id: &str) -> Vec<Drawing> {
     let still = |request| {
         let focus = Focus::request(&run.recording, request);
         let at = episode(replay, id, focus?)?.still.as_secs();
-        let drawing = drawn(
+        let drawing = drawing_at(
             replay,
             &Query {
                 id,
@@ -49,7 +49,7 @@ fn stills((run, replay): &(Run, Replay), id: &str) -> Vec<Drawing> {
         .collect()
 }
 
-fn says(lane: &Lane, start: &str) -> bool {
+fn has_bar_label(lane: &Lane, start: &str) -> bool {
     lane.bars
         .iter()
         .any(|bar| bar.label.text.starts_with(start))
@@ -61,32 +61,32 @@ fn a_write_commits_with_the_second_of_four_acknowledgements() {
         ("raft", "AppendEntries", "ack"),
         ("multi-paxos", "accept", "accepted"),
     ] {
-        let run = store(
+        let run = run_store(
             &json!({ "mode": mode, "replicas": 5 }),
             "uniform(1ms, 2ms)",
             "0%",
             &json!([]),
         );
         let is_textbook = |drawing: &&Drawing| {
-            let named = |name| {
+            let messages_named = |name| {
                 drawing
                     .messages
                     .iter()
                     .filter(move |message| message.name == name)
             };
-            let mut acks: Vec<_> = named(ack).collect();
+            let mut acks: Vec<_> = messages_named(ack).collect();
             acks.sort_by_key(|ack| ack.arrives);
-            let decisive = acks
+            let quorum_ack_index = acks
                 .iter()
                 .position(|ack| ack.sentence().contains("completes the quorum"));
             (
-                named(append).count(),
+                messages_named(append).count(),
                 acks.len(),
-                decisive,
-                named("success").count(),
+                quorum_ack_index,
+                messages_named("success").count(),
             ) == (4, 4, Some(1), 1)
         };
-        let stills = stills(&run, "consensus");
+        let stills = still_frames(&run, "consensus");
         // Writes that overlap share messages.
         let count = stills[30..60].iter().filter(is_textbook).count();
         assert!(count >= 24, "{mode}: {count}");
@@ -96,9 +96,14 @@ fn a_write_commits_with_the_second_of_four_acknowledgements() {
 
 #[test]
 fn servers_keep_their_places_in_a_partition() {
-    let cut = json!([{ "fault": "cut", "at": "1s", "from": ["db/2", "db/4"] }]);
-    let (_, replay) = store(&json!({ "mode": "raft", "replicas": 5 }), "2ms", "0%", &cut);
-    let cards = drawn(&replay, "consensus", 2.0).cards;
+    let partition = json!([{ "fault": "cut", "at": "1s", "from": ["db/2", "db/4"] }]);
+    let (_, replay) = run_store(
+        &json!({ "mode": "raft", "replicas": 5 }),
+        "2ms",
+        "0%",
+        &partition,
+    );
+    let cards = drawing_at(&replay, "consensus", 2.0).cards;
     let cut_off: Vec<_> = cards
         .iter()
         .map(|card| (&*card.id, card.side > 1))
@@ -119,18 +124,18 @@ fn servers_keep_their_places_in_a_partition() {
 #[test]
 fn a_leader_without_followers_names_the_measured_cause() {
     let crashes = json!([{ "fault": "crash", "at": "1s", "target": "db/1" }, { "fault": "crash", "at": "1s", "target": "db/2" }]);
-    let cuts = json!([{ "fault": "cut", "at": "1s", "from": ["db/1"] }, { "fault": "cut", "at": "1s", "from": ["db/2"] }]);
+    let partitions = json!([{ "fault": "cut", "at": "1s", "from": ["db/1"] }, { "fault": "cut", "at": "1s", "from": ["db/2"] }]);
     for (faults, text) in [
         (crashes, "Too few replicas are up for a quorum"),
-        (cuts, "No side of the partition has a quorum"),
+        (partitions, "No side of the partition has a quorum"),
     ] {
-        let (_, replay) = store(
+        let (_, replay) = run_store(
             &json!({ "mode": "raft", "replicas": 3 }),
             "2ms",
             "0%",
             &faults,
         );
-        let callout = drawn(&replay, "consensus", 2.0).callout;
+        let callout = drawing_at(&replay, "consensus", 2.0).callout;
         assert_eq!((callout.style, &*callout.text), (Style::Bad, text));
     }
 }
@@ -139,25 +144,25 @@ fn a_leader_without_followers_names_the_measured_cause() {
 fn a_proposer_adopts_only_a_value_that_a_promise_reported() {
     let replication = json!({ "mode": "paxos", "replicas": 3, "proposers": 3, "backoff": "20ms" });
     let mut adoptions = 0;
-    for drawing in stills(
-        &store(&replication, "exp(8ms)", "0%", &json!([])),
+    for drawing in still_frames(
+        &run_store(&replication, "exp(8ms)", "0%", &json!([])),
         "consensus",
     ) {
         if let Some((_, rest)) = drawing.callout.text.split_once(" has adopted ") {
-            let value = &rest[..1];
-            let report = format!("has accepted {value}.");
+            let adopted_value = &rest[..1];
+            let promise_text = format!("has accepted {adopted_value}.");
             assert!(
                 drawing
                     .messages
                     .iter()
-                    .any(|message| message.sentence().ends_with(&report)),
+                    .any(|message| message.sentence().ends_with(&promise_text)),
                 "{drawing:?}"
             );
             assert!(
                 drawing
                     .lanes
                     .iter()
-                    .any(|lane| says(lane, &format!("adopts {value}")))
+                    .any(|lane| has_bar_label(lane, &format!("adopts {adopted_value}")))
             );
             adoptions += 1;
         }
@@ -170,8 +175,8 @@ fn a_read_is_stale_only_if_its_set_misses_the_write_set() {
     for (nodes, write, read) in [(3, 1, 1), (3, 2, 2), (6, 1, 1), (6, 2, 2)] {
         let replication = json!({ "mode": "quorum", "nodes": nodes, "replicas": 3, "write": write, "read": read });
         let (mut reads, mut stale) = (0, 0);
-        for drawing in stills(
-            &store(&replication, "exp(40ms)", "60%", &json!([])),
+        for drawing in still_frames(
+            &run_store(&replication, "exp(40ms)", "60%", &json!([])),
             "replicas",
         ) {
             if let [writers, readers] = &drawing.quorums[..]
@@ -205,9 +210,9 @@ fn a_read_is_stale_only_if_its_set_misses_the_write_set() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn lost_writes_differ_from_the_new_writes_at_their_positions() {
-    let (run, replay) = lab("leader-follower", &[]);
-    let drawing = drawn(&replay, "replicas", 12.0);
-    let log = |tag| {
+    let (run, replay) = run_lab("leader-follower", &[]);
+    let drawing = drawing_at(&replay, "replicas", 12.0);
+    let log_row = |tag| {
         &drawing
             .cards
             .iter()
@@ -215,34 +220,37 @@ fn lost_writes_differ_from_the_new_writes_at_their_positions() {
             .unwrap()
             .rows[0]
     };
-    let (old, new) = (log("was leader"), log("leader"));
+    let (old, new) = (log_row("was leader"), log_row("leader"));
     for (index, chip) in old.chips.iter().enumerate() {
         let is_shared = index < 2;
         assert_eq!(chip.text == new.chips[index].text, is_shared);
         assert_eq!(old.terms[index] == new.terms[index], is_shared);
     }
     assert_eq!(old.chips[2].style, Style::Bad);
-    let lost = run.summary.metric("writes_lost").unwrap().value.unwrap();
+    let lost_writes = run.summary.metric("writes_lost").unwrap().value.unwrap();
     assert_eq!(
         drawing.callout.text,
-        format!("{lost} writes lost: missing on the new leader")
+        format!("{lost_writes} writes lost: missing on the new leader")
     );
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_healthy_coordinator_waits_for_the_locks_of_the_crashed_one() {
-    let drawing = drawn(
-        &lab("two-phase-commit", &[]).1,
+    let drawing = drawing_at(
+        &run_lab("two-phase-commit", &[]).1,
         "transaction:transfer",
         15.0,
     );
-    let names: Vec<_> = drawing.lanes.iter().map(|lane| &lane.name.text).collect();
+    let lane_names: Vec<_> = drawing.lanes.iter().map(|lane| &lane.name.text).collect();
     assert_eq!(
-        names,
+        lane_names,
         ["Coordinator 1", "Service A", "Service B", "Coordinator 2"]
     );
-    assert!(says(&drawing.lanes[0], "down") && says(&drawing.lanes[3], "waits for the lock"));
+    assert!(
+        has_bar_label(&drawing.lanes[0], "down")
+            && has_bar_label(&drawing.lanes[3], "waits for the lock")
+    );
     assert!(
         drawing
             .callout
@@ -250,7 +258,7 @@ fn the_healthy_coordinator_waits_for_the_locks_of_the_crashed_one() {
             .ends_with("Coordinator 2 needs the same lock")
     );
 
-    let (run, _) = lab(
+    let (run, _) = run_lab(
         "two-phase-commit",
         &[("protocol", "the same, three coordinators")],
     );
@@ -285,7 +293,7 @@ fn the_manuals_figure_8_overwrites_an_entry_that_a_majority_held() {
         (4.162, ["1", "2", "1"], "Entry 1 is on a majority"),
         (6.3, ["1", "2", "2"], "Entry 1 of term 1 is overwritten"),
     ] {
-        let drawing = drawn(&replay, "consensus", seconds);
+        let drawing = drawing_at(&replay, "consensus", seconds);
         assert_eq!(
             [0, 1, 2].map(|server| drawing.cards[server].rows[0].chips[0].text.as_str()),
             terms
@@ -301,9 +309,9 @@ fn the_manuals_figure_8_overwrites_an_entry_that_a_majority_held() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn an_acceptor_rejects_only_while_it_shows_a_higher_promise() {
-    let (replay, mut rejections) = (lab("paxos", &[]).1, 0);
+    let (replay, mut rejections) = (run_lab("paxos", &[]).1, 0);
     for seconds in [6.0, 7.3, 9.1, 12.7] {
-        let drawing = drawn(&replay, "consensus", seconds);
+        let drawing = drawing_at(&replay, "consensus", seconds);
         for arrow in drawing
             .arrows
             .iter()

@@ -9,9 +9,9 @@ use netsplit_core::{presets, scenario};
 use netsplit_picture::figure;
 use netsplit_tests::labs;
 
-use super::{drawing_problems, texts};
+use super::{drawing_problems, text_boxes};
 
-fn design(lab: &str, settings: &[(&str, &str)]) -> scenario::Document {
+fn lab_with_settings(lab: &str, settings: &[(&str, &str)]) -> scenario::Document {
     let mut document = presets::find(lab).expect("a lab").document();
     for (name, value) in settings {
         scenario::apply(&mut document, name, value).expect("a control");
@@ -19,8 +19,8 @@ fn design(lab: &str, settings: &[(&str, &str)]) -> scenario::Document {
     document
 }
 
-fn replay(lab: &str, seed: u32) -> Replay {
-    let run = labs::run(&design(lab, &[]), seed);
+fn replay_lab(lab: &str, seed: u32) -> Replay {
+    let run = labs::run(&lab_with_settings(lab, &[]), seed);
     Replay::new(run.plan, run.recording)
 }
 
@@ -39,16 +39,20 @@ impl RequestFigure {
     }
 
     /// The opening figure of a lab, whose headline must start with these words.
-    fn opening(lab: &str, settings: &[(&str, &str)], headline: &str) -> Self {
-        Self::found(&design(lab, settings), None, headline)
+    fn on_open(lab: &str, settings: &[(&str, &str)], headline: &str) -> Self {
+        Self::for_finding(&lab_with_settings(lab, settings), None, headline)
     }
 
     /// The figure after the reader has made these settings.
-    fn changed(lab: &str, settings: &[(&str, &str)], headline: &str) -> Self {
-        Self::found(&design(lab, settings), Some(&design(lab, &[])), headline)
+    fn after_change(lab: &str, settings: &[(&str, &str)], headline: &str) -> Self {
+        Self::for_finding(
+            &lab_with_settings(lab, settings),
+            Some(&lab_with_settings(lab, &[])),
+            headline,
+        )
     }
 
-    fn found(
+    fn for_finding(
         document: &scenario::Document,
         before: Option<&scenario::Document>,
         headline: &str,
@@ -58,27 +62,27 @@ impl RequestFigure {
             .find(document, &run, before, &Brief::default())
             .expect("a lab is valid");
         let (clip, replay) = (finding.clip, Replay::new(run.plan, run.recording));
-        let shown = Self::at(
+        let request_figure = Self::at(
             &replay,
             &clip.query(&finding.figure, clip.still, false),
             clip.still,
         );
         assert!(
-            shown.1.caption.headline.starts_with(headline),
+            request_figure.1.caption.headline.starts_with(headline),
             "{:#?}",
-            shown.1
+            request_figure.1
         );
-        shown
+        request_figure
     }
 
     /// The rows that contain a text.
-    fn rows(&self, text: &str) -> Vec<&Lane> {
+    fn rows_containing(&self, text: &str) -> Vec<&Lane> {
         let lanes = self.1.lanes.iter();
         lanes.filter(|lane| lane.text.contains(text)).collect()
     }
 
-    fn row(&self, text: &str) -> &Lane {
-        let rows = self.rows(text);
+    fn row_containing(&self, text: &str) -> &Lane {
+        let rows = self.rows_containing(text);
         assert_eq!(rows.len(), 1, "{text}: {}", self.0.description);
         rows[0]
     }
@@ -109,15 +113,18 @@ fn key_labels_are_drawn_at_phone_width() {
         ("outbox", &["write committed", "never published"]),
     ];
     for (lab, words) in labs {
-        let shown = RequestFigure::opening(lab, &[], "");
+        let request_figure = RequestFigure::on_open(lab, &[], "");
         for (width, height) in [(340.0, 260.0), (700.0, 300.0)] {
-            let scene = figure::draw(&shown.0, width, height);
-            let lines = texts(&scene.elements)
+            let scene = figure::draw(&request_figure.0, width, height);
+            let lines = text_boxes(&scene.elements)
                 .into_iter()
                 .map(|(text, _)| text.trim());
-            let drawn = lines.collect::<Vec<_>>().join(" ");
+            let drawn_text = lines.collect::<Vec<_>>().join(" ");
             for word in words {
-                assert!(drawn.contains(word), "{lab}, {width}: {word} in {drawn}");
+                assert!(
+                    drawn_text.contains(word),
+                    "{lab}, {width}: {word} in {drawn_text}"
+                );
             }
         }
     }
@@ -125,23 +132,32 @@ fn key_labels_are_drawn_at_phone_width() {
 
 #[test]
 fn a_retry_commits_twice_unless_its_key_is_known() {
-    let shown = RequestFigure::opening("idempotency-keys", &[], "Duplicate write");
-    let first = shown.row("timeout");
-    assert_near(first.to - first.from, 0.5);
-    assert_near(shown.row("waits").to, shown.row("retry 1").from);
-    assert_eq!(shown.rows("write committed").len(), 2);
-    shown.row("committed again");
-    let fixed = RequestFigure::changed("idempotency-keys", &[("keys", "on")], "Retry deduplicated");
-    assert!(fixed.row("write committed").to <= fixed.row("key known").to);
+    let without_keys = RequestFigure::on_open("idempotency-keys", &[], "Duplicate write");
+    let first_attempt = without_keys.row_containing("timeout");
+    assert_near(first_attempt.to - first_attempt.from, 0.5);
+    assert_near(
+        without_keys.row_containing("waits").to,
+        without_keys.row_containing("retry 1").from,
+    );
+    assert_eq!(without_keys.rows_containing("write committed").len(), 2);
+    without_keys.row_containing("committed again");
+    let with_keys =
+        RequestFigure::after_change("idempotency-keys", &[("keys", "on")], "Retry deduplicated");
+    assert!(
+        with_keys.row_containing("write committed").to <= with_keys.row_containing("key known").to
+    );
 }
 
 #[test]
 fn a_lost_update_reads_the_same_value_twice() {
     let lab = "serializable-transfer";
-    let shown = RequestFigure::opening(lab, &[], "Lost update");
-    let (reads, commits) = (shown.rows("read "), shown.rows("commit "));
+    let request_figure = RequestFigure::on_open(lab, &[], "Lost update");
+    let (reads, commits) = (
+        request_figure.rows_containing("read "),
+        request_figure.rows_containing("commit "),
+    );
     assert_eq!(
-        (reads.len(), commits.len(), shown.1.requests.len()),
+        (reads.len(), commits.len(), request_figure.1.requests.len()),
         (2, 2, 2)
     );
     assert_eq!(reads[0].text, reads[1].text);
@@ -151,61 +167,83 @@ fn a_lost_update_reads_the_same_value_twice() {
             .any(|account| reads[0].text.contains(account))
     );
     assert!(reads[1].from < commits[0].to);
-    RequestFigure::opening(lab, &[("isolation", "snapshot")], "Write skew");
-    RequestFigure::opening(lab, &[("isolation", "serializable")], "Deadlock").row("aborted");
+    RequestFigure::on_open(lab, &[("isolation", "snapshot")], "Write skew");
+    RequestFigure::on_open(lab, &[("isolation", "serializable")], "Deadlock")
+        .row_containing("aborted");
 }
 
 #[test]
 fn a_hedge_leaves_after_its_delay_for_another_replica() {
     for (after, seconds) in [("500ms", 0.5), ("20ms", 0.02)] {
-        let shown = RequestFigure::opening("hedged-requests", &[("after", after)], "Hedged");
-        let hedge = shown.row("hedge:");
-        assert_near(hedge.from - shown.row("100 calls").from, seconds);
-        assert_ne!(hedge.label, shown.row("cancelled").label);
+        let request_figure =
+            RequestFigure::on_open("hedged-requests", &[("after", after)], "Hedged");
+        let hedge = request_figure.row_containing("hedge:");
+        assert_near(
+            hedge.from - request_figure.row_containing("100 calls").from,
+            seconds,
+        );
+        assert_ne!(
+            hedge.label,
+            request_figure.row_containing("cancelled").label
+        );
     }
 }
 
 #[test]
 fn throttling_ends_once_per_period() {
-    let shown = RequestFigure::opening("cpu-throttling", &[], "Throttled");
-    assert!(shown.1.caption.reason.contains("25ms per 100ms"));
-    let stops = &shown.row("throttled").segments;
-    assert!(stops.len() > 1);
-    for pair in stops.windows(2) {
+    let request_figure = RequestFigure::on_open("cpu-throttling", &[], "Throttled");
+    assert!(request_figure.1.caption.reason.contains("25ms per 100ms"));
+    let throttled_segments = &request_figure.row_containing("throttled").segments;
+    assert!(throttled_segments.len() > 1);
+    for pair in throttled_segments.windows(2) {
         assert_near(pair[1].1 - pair[0].1, 0.1);
     }
-    let fixed = RequestFigure::opening("cpu-throttling", &[("limit", "2")], "Response");
-    assert!(fixed.rows("throttled").is_empty());
+    let with_higher_limit = RequestFigure::on_open("cpu-throttling", &[("limit", "2")], "Response");
+    assert!(with_higher_limit.rows_containing("throttled").is_empty());
 }
 
 #[test]
 fn a_stale_token_is_lower_and_is_rejected_only_with_fencing() {
-    let token = |lane: &Lane| -> u32 {
+    let parse_token = |lane: &Lane| -> u32 {
         let digits: String = lane.text.chars().filter(char::is_ascii_digit).collect();
         digits.parse().unwrap()
     };
     for (fencing, result) in [("false", "accepted"), ("true", "rejected")] {
-        let shown =
-            RequestFigure::changed("shard-coordinator", &[("fencing", fencing)], "Stale write");
-        let (old, new) = (shown.row("lease expired"), shown.row("released"));
-        assert_eq!(token(old), token(shown.row(result)));
-        assert!(token(old) < token(new) && old.to < new.to);
-        shown.row("paused 3");
+        let request_figure = RequestFigure::after_change(
+            "shard-coordinator",
+            &[("fencing", fencing)],
+            "Stale write",
+        );
+        let (old, new) = (
+            request_figure.row_containing("lease expired"),
+            request_figure.row_containing("released"),
+        );
+        assert_eq!(
+            parse_token(old),
+            parse_token(request_figure.row_containing(result))
+        );
+        assert!(parse_token(old) < parse_token(new) && old.to < new.to);
+        request_figure.row_containing("paused 3");
     }
 }
 
 #[test]
 fn a_dual_write_loses_the_event_that_an_outbox_keeps() {
-    let shown = RequestFigure::opening("outbox", &[], "Missing event");
-    assert!(shown.row("write committed").to < shown.row("refused").from);
-    shown.row("never published");
-    let fixed = RequestFigure::changed(
+    let dual_write = RequestFigure::on_open("outbox", &[], "Missing event");
+    assert!(
+        dual_write.row_containing("write committed").to < dual_write.row_containing("refused").from
+    );
+    dual_write.row_containing("never published");
+    let with_outbox = RequestFigure::after_change(
         "outbox",
         &[("way", "a row with an outbox")],
         "Event relayed",
     );
-    assert!(fixed.row("write committed").to < 9.0 && 9.0 < fixed.row("event published").to);
-    fixed.row("event handled");
+    assert!(
+        with_outbox.row_containing("write committed").to < 9.0
+            && 9.0 < with_outbox.row_containing("event published").to
+    );
+    with_outbox.row_containing("event handled");
 }
 
 #[test]
@@ -215,21 +253,23 @@ fn all_calls_of_a_chatty_page_are_drawn() {
         ("47, one by one", 47, 1),
         ("12, all at once", 12, 1),
     ] {
-        let shown = RequestFigure::opening(
+        let request_figure = RequestFigure::on_open(
             "chatty-services",
             &[("calls", calls)],
             &format!("{count} calls"),
         );
-        let groups = shown.rows("calls");
-        assert_eq!(groups.len(), rows);
-        let call = &groups[0].calls[0];
-        let network = call.iter().filter(|&&(_, _, spent)| spent == Spent::Travel);
+        let call_rows = request_figure.rows_containing("calls");
+        assert_eq!(call_rows.len(), rows);
+        let call = &call_rows[0].calls[0];
+        let network_segments = call.iter().filter(|&&(_, _, spent)| spent == Spent::Travel);
         assert!(
-            network.map(|&(start, end, _)| end - start).sum::<f64>()
+            network_segments
+                .map(|&(start, end, _)| end - start)
+                .sum::<f64>()
                 > 0.5 * (call[0].1 - call[0].0)
         );
         assert_eq!(
-            groups.iter().map(|lane| lane.calls.len()).sum::<usize>(),
+            call_rows.iter().map(|lane| lane.calls.len()).sum::<usize>(),
             count
         );
     }
@@ -237,8 +277,8 @@ fn all_calls_of_a_chatty_page_are_drawn() {
 
 #[test]
 fn a_lost_packet_is_followed_by_its_retransmission() {
-    let RequestFigure(_, trace) = RequestFigure::opening("fallacies", &[], "");
-    let at = |text| {
+    let RequestFigure(_, trace) = RequestFigure::on_open("fallacies", &[], "");
+    let lane_start = |text| {
         trace
             .lanes
             .iter()
@@ -246,11 +286,11 @@ fn a_lost_packet_is_followed_by_its_retransmission() {
             .unwrap()
             .from
     };
-    assert!(at("retransmitted") - at("lost") >= 0.2);
-    let slow = [("reliable", "yes"), ("network.latency", "210ms")];
+    assert!(lane_start("retransmitted") - lane_start("lost") >= 0.2);
+    let slow_network = [("reliable", "yes"), ("network.latency", "210ms")];
     assert!(
-        RequestFigure::opening("fallacies", &slow, "")
-            .rows("lost")
+        RequestFigure::on_open("fallacies", &slow_network, "")
+            .rows_containing("lost")
             .is_empty()
     );
 }
@@ -260,7 +300,7 @@ fn a_lost_packet_is_followed_by_its_retransmission() {
 #[ignore = "slow: cargo xtask test"]
 fn every_example_is_reachable_and_agrees_with_the_recording() {
     for (lab, seed) in [("idempotency-keys", 7), ("outbox", 2), ("double-spend", 3)] {
-        let replay = replay(lab, seed);
+        let replay = replay_lab(lab, seed);
         for id in [
             "request",
             "request:slow",
@@ -277,8 +317,8 @@ fn every_example_is_reachable_and_agrees_with_the_recording() {
                 let RequestFigure(_, trace) = RequestFigure::at(&replay, id, *at);
                 assert_eq!(trace.position, position);
                 let request = operations[trace.requests[0] as usize];
-                let first = trace.lanes.iter().find(|lane| lane.target.is_some());
-                assert_near(first.unwrap().from, request.arrived.as_secs());
+                let first_call_lane = trace.lanes.iter().find(|lane| lane.target.is_some());
+                assert_near(first_call_lane.unwrap().from, request.arrived.as_secs());
                 if position == 3 {
                     assert_eq!(
                         trace,
@@ -295,7 +335,7 @@ fn every_example_is_reachable_and_agrees_with_the_recording() {
 #[ignore = "slow: cargo xtask test"]
 fn two_leases_of_one_request_are_told_apart() {
     let RequestFigure(_, trace) =
-        RequestFigure::opening("double-spend", &[], "Stale write accepted");
+        RequestFigure::on_open("double-spend", &[], "Stale write accepted");
     let row = |text| {
         trace
             .lanes
@@ -305,5 +345,5 @@ fn two_leases_of_one_request_are_told_apart() {
     };
     let (token, _) = row("balance = -100").text.split_once(':').unwrap();
     assert!(row("lease expired").text.contains(token));
-    RequestFigure::opening("double-spend", &[("how", "no lock")], "Invariant violated");
+    RequestFigure::on_open("double-spend", &[("how", "no lock")], "Invariant violated");
 }

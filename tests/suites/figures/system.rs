@@ -11,19 +11,19 @@ use netsplit_picture::scene::{Element, Scene, Shape};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-use super::drawings::{drawn, lab, playing};
-use super::texts;
+use super::drawings::{drawing_at, playback_query, run_lab};
+use super::text_boxes;
 
 /// `app` calls `slow` for reads and `fast` for writes. From 4 s on, `slow` takes 10 s.
-fn design(policies: &Value, fault: Option<Value>) -> (Run, Replay) {
-    let callee =
+fn run_with_policies(policies: &Value, fault: Option<Value>) -> (Run, Replay) {
+    let callee_config =
         json!({ "kind": "service", "threads": 500, "handlers": { "any": [{ "work": "10ms" }] } });
     let mut document = Document::from_value(json!({
         "v": 1, "duration": "20s", "network": { "latency": "1ms" },
         "nodes": {
             "users": { "kind": "client" },
             "app": { "kind": "service", "threads": 20, "handlers": { "read": [{ "call": "slow" }], "write": [{ "call": "fast" }] } },
-            "slow": callee, "fast": callee,
+            "slow": callee_config, "fast": callee_config,
         },
         "calls": { "users->app": { "timeout": "4s" }, "app->slow": policies },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "40/s", "mix": { "reads": "50%" } } },
@@ -37,7 +37,7 @@ fn design(policies: &Value, fault: Option<Value>) -> (Run, Replay) {
     (run, replay)
 }
 
-fn card<'a>(drawing: &'a Drawing, node: &str) -> &'a Card {
+fn find_card<'a>(drawing: &'a Drawing, node: &str) -> &'a Card {
     drawing
         .cards
         .iter()
@@ -45,7 +45,7 @@ fn card<'a>(drawing: &'a Drawing, node: &str) -> &'a Card {
         .expect("drawn")
 }
 
-fn scene(replay: &Replay, id: &str, seconds: f64, (width, height): (f64, f64)) -> Scene {
+fn draw_scene(replay: &Replay, id: &str, seconds: f64, (width, height): (f64, f64)) -> Scene {
     figure::draw(
         &replay
             .figure(id, Instant::from_secs(seconds))
@@ -55,7 +55,7 @@ fn scene(replay: &Replay, id: &str, seconds: f64, (width, height): (f64, f64)) -
     )
 }
 
-fn layer<'a>(scene: &'a Scene, class: &str) -> &'a [Element] {
+fn layer_elements<'a>(scene: &'a Scene, class: &str) -> &'a [Element] {
     scene
         .elements
         .iter()
@@ -70,9 +70,9 @@ fn a_callout_blames_only_the_measured_cause() {
     let policies =
         json!({ "timeout": "30s", "bulkhead": { "permits": 5 }, "breaker": { "failures": 1000 } });
     let pause = json!({ "fault": "pause", "target": "fast", "at": "7s", "duration": "400ms" });
-    let (run, replay) = design(&policies, Some(pause));
+    let (run, replay) = run_with_policies(&policies, Some(pause));
     assert!(
-        drawn(&replay, "system", 7.39)
+        drawing_at(&replay, "system", 7.39)
             .callout
             .text
             .ends_with(" % of requests fail")
@@ -84,7 +84,7 @@ fn a_callout_blames_only_the_measured_cause() {
     );
     for id in ["system", "queue:app", "timeline:replicas"] {
         assert_eq!(
-            drawn(&replay, id, 7.39).callout.text,
+            drawing_at(&replay, id, 7.39).callout.text,
             "The bulkhead for slow is full, so requests fail",
             "{id}"
         );
@@ -92,15 +92,15 @@ fn a_callout_blames_only_the_measured_cause() {
 }
 
 #[test]
-fn a_compartment_holds_its_permits_and_its_queue() {
-    let (_, replay) = design(
+fn a_bulkhead_row_shows_its_permits_and_its_queue() {
+    let (_, replay) = run_with_policies(
         &json!({ "timeout": "30s", "bulkhead": { "permits": 5, "queue": 3, "wait": "5s" } }),
         None,
     );
-    let drawing = drawn(&replay, "system", 7.0);
-    let row = card(&drawing, "app").rows.last().unwrap();
-    let style = card(&drawing, "slow").name.style;
-    assert_ne!(style, card(&drawing, "fast").name.style);
+    let drawing = drawing_at(&replay, "system", 7.0);
+    let row = find_card(&drawing, "app").rows.last().unwrap();
+    let style = find_card(&drawing, "slow").name.style;
+    assert_ne!(style, find_card(&drawing, "fast").name.style);
     assert_eq!(
         (row.content, row.slots[0], row.queue[0]),
         (Content::Compartment, (5, style), (3, style))
@@ -116,27 +116,27 @@ fn a_compartment_holds_its_permits_and_its_queue() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_breaker_counts_failures_and_then_time() {
-    let (_, replay) = design(
+    let (_, replay) = run_with_policies(
         &json!({ "timeout": "500ms", "breaker": { "failures": 3, "open_duration": "8s" } }),
         None,
     );
-    let mut seen = Vec::new();
+    let mut seen_states = Vec::new();
     for millis in (4_000..5_500).chain((5_500..15_000).step_by(100)) {
-        let wires = drawn(&replay, "system", f64::from(millis) / 1e3).wires;
+        let wires = drawing_at(&replay, "system", f64::from(millis) / 1e3).wires;
         let gate = wires.into_iter().find_map(|wire| wire.gate).unwrap();
         let state = gate
             .states
             .iter()
             .find(|state| state.style != Style::Idle)
             .unwrap();
-        seen.push(format!("{}: {}", state.text, gate.gauges[0].0.text));
+        seen_states.push(format!("{}: {}", state.text, gate.gauges[0].0.text));
         if millis == 8_700 {
             assert_eq!(gate.gauges[1].0.text, "probe in 4 s");
         }
     }
-    seen.dedup();
+    seen_states.dedup();
     assert_eq!(
-        seen,
+        seen_states,
         [
             "closed: 0 of 3 failures",
             "closed: 1 of 3 failures",
@@ -150,12 +150,12 @@ fn a_breaker_counts_failures_and_then_time() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn the_parts_of_the_breaker_lab_are_named_once_on_every_screen() {
-    let (_, replay) = lab("circuit-breaker", &[]);
+fn breaker_lab_labels_appear_once_at_every_screen_size() {
+    let (_, replay) = run_lab("circuit-breaker", &[]);
     for size in [(1360.0, 480.0), (680.0, 300.0), (350.0, 340.0)] {
-        let scene = scene(&replay, &playing("system"), 20.0, size);
+        let scene = draw_scene(&replay, &playback_query("system"), 20.0, size);
         let count = |word: &str| {
-            texts(&scene.elements)
+            text_boxes(&scene.elements)
                 .iter()
                 .filter(|(text, _)| text.starts_with(word))
                 .count()
@@ -172,7 +172,7 @@ fn the_parts_of_the_breaker_lab_are_named_once_on_every_screen() {
         }
         assert!(count("queue") > 0, "{size:?}");
         assert_eq!(
-            layer(&scene, "f-shapes")
+            layer_elements(&scene, "f-shapes")
                 .iter()
                 .filter(|shape| shape.class == "p-icon")
                 .count(),
@@ -184,15 +184,15 @@ fn the_parts_of_the_breaker_lab_are_named_once_on_every_screen() {
 
 #[test]
 fn a_client_whose_requests_hang_does_not_look_healthy() {
-    let (run, replay) = design(&json!({ "timeout": "30s" }), None);
+    let (run, replay) = run_with_policies(&json!({ "timeout": "30s" }), None);
     let [due, at] = [5.4, 5.7].map(Instant::from_secs);
-    let hanging = run
+    let hanging_requests = run
         .recording
         .operations
         .iter()
         .filter(|request| request.arrived < due && at < request.completed);
-    let drawing = drawn(&replay, "system", 5.7);
-    let users = card(&drawing, "users");
+    let drawing = drawing_at(&replay, "system", 5.7);
+    let users = find_card(&drawing, "users");
     assert!(
         users.notes[0]
             .text
@@ -200,7 +200,7 @@ fn a_client_whose_requests_hang_does_not_look_healthy() {
             .unwrap()
             .parse::<usize>()
             .unwrap()
-            >= hanging.count()
+            >= hanging_requests.count()
     );
     assert_eq!(users.rows[0].chips[0].style, Style::Waiting);
 }
@@ -208,9 +208,9 @@ fn a_client_whose_requests_hang_does_not_look_healthy() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_retries_on_a_card_are_its_rate_less_the_arrivals() {
-    let (run, replay) = lab("metastable-retry", &[]);
-    let arrivals = run.recording.operations.len() as f64 / run.summary.duration;
-    let number = |text: &str| {
+    let (run, replay) = run_lab("metastable-retry", &[]);
+    let arrival_rate = run.recording.operations.len() as f64 / run.summary.duration;
+    let leading_number = |text: &str| {
         text.split([' ', '/'])
             .next()
             .unwrap()
@@ -218,15 +218,19 @@ fn the_retries_on_a_card_are_its_rate_less_the_arrivals() {
             .unwrap()
     };
     for seconds in [10.4, 11.0, 30.0] {
-        let users = &drawn(&replay, "system", seconds).cards[0];
-        let retries = users
+        let users_card = &drawing_at(&replay, "system", seconds).cards[0];
+        let retry_note = users_card
             .notes
             .iter()
             .find(|note| note.style == Style::Repeat)
             .unwrap();
         assert!(
-            (number(&retries.text) / 100.0 + arrivals / number(&users.tag.text) - 1.0).abs() < 0.08,
-            "{users:?}"
+            (leading_number(&retry_note.text) / 100.0
+                + arrival_rate / leading_number(&users_card.tag.text)
+                - 1.0)
+                .abs()
+                < 0.08,
+            "{users_card:?}"
         );
     }
 }
@@ -242,21 +246,21 @@ fn requests_cover_no_label() {
         "cap",
         "sync-or-events",
     ] {
-        let (run, replay) = lab(id, &[]);
+        let (run, replay) = run_lab(id, &[]);
         for (step, size) in (1..60).zip(
             [(1360.0, 480.0), (680.0, 220.0), (350.0, 340.0)]
                 .into_iter()
                 .cycle(),
         ) {
             let seconds = run.summary.duration * f64::from(step) / 60.0;
-            let scene = scene(&replay, &playing("system"), seconds, size);
+            let scene = draw_scene(&replay, &playback_query("system"), seconds, size);
             for (text, bounds) in [
-                texts(layer(&scene, "f-words")),
-                texts(layer(&scene, "f-labels")),
+                text_boxes(layer_elements(&scene, "f-words")),
+                text_boxes(layer_elements(&scene, "f-labels")),
             ]
             .concat()
             {
-                for token in layer(&scene, "f-tokens") {
+                for token in layer_elements(&scene, "f-tokens") {
                     if let Shape::Circle { center, radius } = token.shape {
                         assert!(
                             bounds.distance(center) > radius - 2.5,
@@ -270,10 +274,10 @@ fn requests_cover_no_label() {
 }
 
 #[test]
-fn each_queue_of_a_topic_stands_opposite_its_subscriber() {
-    let (_, replay) = lab("sync-or-events", &[("style", "publish an event")]);
-    let drawing = drawn(&replay, "log", 15.0);
-    let rows: Vec<_> = card(&drawing, "events")
+fn each_topic_queue_is_aligned_with_its_subscriber() {
+    let (_, replay) = run_lab("sync-or-events", &[("style", "publish an event")]);
+    let drawing = drawing_at(&replay, "log", 15.0);
+    let row_labels: Vec<_> = find_card(&drawing, "events")
         .rows
         .iter()
         .map(|row| &row.label)
@@ -282,18 +286,18 @@ fn each_queue_of_a_topic_stands_opposite_its_subscriber() {
         .iter()
         .map(|card| &card.name.text)
         .collect();
-    assert_eq!(rows, subscribers);
+    assert_eq!(row_labels, subscribers);
 }
 
 #[test]
 fn a_relayed_event_and_a_crash_are_on_the_lane_of_the_broker() {
-    let (_, replay) = lab("outbox", &[("way", "a row with an outbox")]);
-    let lanes = drawn(&replay, "request", 8.9).lanes;
+    let (_, replay) = run_lab("outbox", &[("way", "a row with an outbox")]);
+    let lanes = drawing_at(&replay, "request", 8.9).lanes;
     let names = |text: &str| {
-        let marked = lanes
+        let marked_lanes = lanes
             .iter()
             .filter(|lane| lane.bars.iter().any(|bar| bar.label.text == text));
-        let mut names: Vec<_> = marked.map(|lane| lane.name.text.as_str()).collect();
+        let mut names: Vec<_> = marked_lanes.map(|lane| lane.name.text.as_str()).collect();
         names.dedup();
         names
     };
@@ -306,7 +310,14 @@ fn a_relayed_event_and_a_crash_are_on_the_lane_of_the_broker() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn retry_lanes_show_only_real_backoff_and_include_a_failure() {
-    let lanes = |setting| drawn(&lab("retry-jitter", &[setting]).1, "timeline:retries", 1.0).lanes;
+    let lanes = |setting| {
+        drawing_at(
+            &run_lab("retry-jitter", &[setting]).1,
+            "timeline:retries",
+            1.0,
+        )
+        .lanes
+    };
     assert!(
         lanes(("backoff", "none"))
             .iter()
@@ -325,8 +336,8 @@ fn retry_lanes_show_only_real_backoff_and_include_a_failure() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_red_band_covers_only_the_loss_of_a_majority() {
-    let (run, replay) = lab("two-is-not-enough", &[("replicas", "3")]);
-    let mut bands = 0;
+    let (run, replay) = run_lab("two-is-not-enough", &[("replicas", "3")]);
+    let mut band_count = 0;
     for request in run
         .recording
         .operations
@@ -334,7 +345,7 @@ fn a_red_band_covers_only_the_loss_of_a_majority() {
         .filter(|request| !request.is_success())
         .take(20)
     {
-        let drawing = drawn(
+        let drawing = drawing_at(
             &replay,
             "timeline:replicas",
             request.arrived.as_secs() + 1e-3,
@@ -348,14 +359,14 @@ fn a_red_band_covers_only_the_loss_of_a_majority() {
                     .count()
                     >= 2
             );
-            bands += 1;
+            band_count += 1;
         }
     }
-    assert!(bands > 0);
+    assert!(band_count > 0);
 }
 
 /// A Raft store whose third replica leads.
-fn raft(faults: &Value) -> Replay {
+fn raft_replay(faults: &Value) -> Replay {
     let document = Document::from_value(json!({
         "v": 1, "duration": "3s", "faults": faults,
         "nodes": {
@@ -370,21 +381,21 @@ fn raft(faults: &Value) -> Replay {
 
 #[test]
 fn a_role_is_never_written_in_another_card() {
-    let (replay, mut written) = (raft(&json!([])), 0);
+    let (replay, mut written) = (raft_replay(&json!([])), 0);
     for size in [
         (624.0, 220.0),
         (624.0, 260.0),
         (500.0, 220.0),
         (840.0, 380.0),
     ] {
-        let scene = scene(&replay, "system", 2.0, size);
-        let texts = texts(&scene.elements);
-        let cards = layer(&scene, "f-shapes")
+        let scene = draw_scene(&replay, "system", 2.0, size);
+        let texts = text_boxes(&scene.elements);
+        let cards = layer_elements(&scene, "f-shapes")
             .iter()
             .filter(|shape| shape.class == "f-card");
         for (_, role) in texts.iter().filter(|(text, _)| *text == "leader") {
             written += 1;
-            for (shape, card) in cards.clone().zip(drawn(&replay, "system", 2.0).cards) {
+            for (shape, card) in cards.clone().zip(drawing_at(&replay, "system", 2.0).cards) {
                 let overlaps =
                     matches!(shape.shape, Shape::Rect { rect, .. } if rect.overlaps(role));
                 assert!(!overlaps || card.id == "db/3", "{size:?}: {}", card.id);
@@ -396,24 +407,24 @@ fn a_role_is_never_written_in_another_card() {
 
 #[test]
 fn a_partition_moves_no_server() {
-    let order = |faults| {
-        drawn(&raft(&faults), "system", 2.0)
+    let card_order = |faults| {
+        drawing_at(&raft_replay(&faults), "system", 2.0)
             .cards
             .into_iter()
             .map(|card| card.id)
             .collect::<Vec<_>>()
     };
     assert_eq!(
-        order(json!([{ "fault": "cut", "at": "1s", "from": ["db/2", "db/4"] }])),
-        order(json!([]))
+        card_order(json!([{ "fault": "cut", "at": "1s", "from": ["db/2", "db/4"] }])),
+        card_order(json!([]))
     );
 }
 
 #[test]
 fn an_earlier_burst_of_successes_hides_no_outage() {
-    let (_, replay) = lab("retry-jitter", &[("breaker", "true")]);
+    let (_, replay) = run_lab("retry-jitter", &[("breaker", "true")]);
     assert_eq!(
-        drawn(&replay, "system", 2.41).cards[0].notes[0].text,
+        drawing_at(&replay, "system", 2.41).cards[0].notes[0].text,
         "100 % fail"
     );
 }

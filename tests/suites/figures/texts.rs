@@ -14,33 +14,35 @@ use netsplit_picture::figure;
 use netsplit_tests::{is_full, labs};
 use rayon::prelude::*;
 
-fn narrated(document: &Document, seed: u32) -> (Run, Replay) {
+fn run_with_narration(document: &Document, seed: u32) -> (Run, Replay) {
     let mut run = labs::run(document, seed);
     narration::add(&mut run.summary, &run.plan, &run.recording);
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     (run, replay)
 }
 
-fn open(query: &str) -> (Run, Replay) {
+fn run_link(query: &str) -> (Run, Replay) {
     let link = Link::open(query, "");
     assert!(link.problems.is_empty(), "{query}");
-    narrated(&link.document, link.seed)
+    run_with_narration(&link.document, link.seed)
 }
 
 /// True for a text such as "4 of 3 votes".
 fn has_impossible_count(text: &str) -> bool {
-    let number = |word: &str| word.replace(',', "").parse::<u64>().ok();
+    let parse_count = |word: &str| word.replace(',', "").parse::<u64>().ok();
     let words: Vec<_> = text.split(' ').collect();
     words.windows(3).any(|words| {
-        let counts = number(words[0]).zip(number(words[2]));
+        let counts = parse_count(words[0]).zip(parse_count(words[2]));
         words[1] == "of" && counts.is_some_and(|(part, whole)| part > whole)
     })
 }
 
 fn check_figure(shown: &Figure, summary: &Summary, place: &str) {
     let scene = figure::draw(shown, 840.0, 380.0);
-    let drawn = super::texts(&scene.elements).into_iter().map(|text| text.0);
-    for text in drawn.chain([shown.description.as_str()]) {
+    let drawn_texts = super::text_boxes(&scene.elements)
+        .into_iter()
+        .map(|text| text.0);
+    for text in drawn_texts.chain([shown.description.as_str()]) {
         assert!(!has_impossible_count(text), "{place}: {text}");
     }
     let is_empty = shown.description.contains(", 0 queued.");
@@ -69,7 +71,7 @@ fn check_figure(shown: &Figure, summary: &Summary, place: &str) {
 }
 
 fn check_run(document: &Document, place: &str) {
-    let (run, replay) = narrated(document, 2);
+    let (run, replay) = run_with_narration(document, 2);
     let summary = &run.summary;
     let (events, cues) = (narration::events(summary), narration::cues(summary));
     assert!(
@@ -83,9 +85,9 @@ fn check_run(document: &Document, place: &str) {
     );
     let mut requests = run.recording.operations.iter();
     let has_failures = requests.any(|request| request.outcome.is_some() && !request.is_success());
-    let tells = |words| events.iter().any(|event| event.says.contains(words));
+    let narration_mentions = |words| events.iter().any(|event| event.says.contains(words));
     assert_eq!(
-        tells(" requests fail ") || tells("One request fails"),
+        narration_mentions(" requests fail ") || narration_mentions("One request fails"),
         has_failures,
         "{place}"
     );
@@ -109,8 +111,8 @@ fn texts_agree_with_the_runs_of_story_steps() {
         let scenario = lab.scenario().expect("a lab is valid");
         let tries = scenario.story.tries.0.iter().enumerate();
         for (index, step) in tries.take(if is_full() { usize::MAX } else { 1 }) {
-            let tried = changed(&lab, &step.set).expect("a try is valid");
-            check_run(&tried, &format!("{}, try {index}", preset.id));
+            let step_document = changed(&lab, &step.set).expect("a try is valid");
+            check_run(&step_document, &format!("{}, try {index}", preset.id));
         }
     });
 }
@@ -118,7 +120,7 @@ fn texts_agree_with_the_runs_of_story_steps() {
 #[test]
 fn retried_attempts_are_not_failed_requests() {
     for (attempts, tone) in [(1, Tone::Bad), (2, Tone::Busy)] {
-        let (_, replay) = open(&format!("lab=start&attempts={attempts}"));
+        let (_, replay) = run_link(&format!("lab=start&attempts={attempts}"));
         let (at, retries) = (Instant::from_secs(15.0), attempts > 1);
         let Body::Queue(queue) = replay.figure("queue:app", at).unwrap().body else {
             panic!("expected a queue figure");
@@ -149,12 +151,13 @@ fn retried_attempts_are_not_failed_requests() {
 #[test]
 fn the_narration_and_the_figure_name_the_same_leader() {
     for seed in 1..=3 {
-        let (run, replay) = open(&format!("lab=raft-election&seed={seed}"));
+        let (run, replay) = run_link(&format!("lab=raft-election&seed={seed}"));
         let mut elections = 0;
         for event in narration::events(&run.summary) {
             if let Some((leader, term)) = event.says.split_once(" becomes leader ") {
-                let shown = replay.figure("consensus", Instant::from_secs(event.from + 1e-6));
-                let text = shown.unwrap().description;
+                let consensus_figure =
+                    replay.figure("consensus", Instant::from_secs(event.from + 1e-6));
+                let text = consensus_figure.unwrap().description;
                 assert!(
                     text.starts_with(&format!("{leader} is the leader {term}")),
                     "{text}"
@@ -168,10 +171,10 @@ fn the_narration_and_the_figure_name_the_same_leader() {
 
 #[test]
 fn labels_and_checks_fit_the_scenario() {
-    let faults = open("lab=connection-stampede").0.summary.faults;
+    let faults = run_link("lab=connection-stampede").0.summary.faults;
     assert_eq!(faults[0].label, "Pod 51 not started (spare)");
     assert_eq!(faults[1].label, "recreate deployment of Pod");
-    let ring = open("lab=partitioning&by=on%20a%20ring").0.summary;
+    let ring = run_link("lab=partitioning&by=on%20a%20ring").0.summary;
     assert_eq!(ring.violated().count(), 0);
     assert!(
         ring.topology

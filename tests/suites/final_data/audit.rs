@@ -21,11 +21,11 @@ use netsplit_core::vocabulary::{
 use netsplit_tests::labs;
 use serde_json::json;
 
-use super::design::{BALANCE, Design, END, ROWS, millis, push};
+use super::design::{DURATION_MS, Design, INITIAL_BALANCE, ROW_COUNT, millis, push};
 
 /// The results of an audit.
 #[derive(Default)]
-pub(super) struct Findings {
+pub(super) struct AuditFindings {
     /// The first violation of each verdict's guarantee.
     pub(super) violations: BTreeMap<&'static str, String>,
     /// True if data or events still changed during the audit.
@@ -37,7 +37,7 @@ pub(super) struct Findings {
 struct Commit {
     request: u32,
     /// The version that was read, by item.
-    reads: BTreeMap<u32, u32>,
+    read_versions: BTreeMap<u32, u32>,
     writes: BTreeMap<u32, i64>,
 }
 
@@ -46,18 +46,18 @@ struct Audit<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
     /// The net change that each request made to each counter or participant.
-    changes: BTreeMap<u32, BTreeMap<String, i64>>,
-    findings: Findings,
+    net_changes: BTreeMap<u32, BTreeMap<String, i64>>,
+    findings: AuditFindings,
 }
 
 /// Audits the data left by `judged_run`, the run whose verdicts are under test.
-pub(super) fn audit(design: &Design, seed: u32, judged_run: &Recording) -> Findings {
+pub(super) fn audit(design: &Design, seed: u32, judged_run: &Recording) -> AuditFindings {
     let mut scenario = design.scenario.clone();
-    scenario["duration"] = millis(END + 2500);
+    scenario["duration"] = millis(DURATION_MS + 2500);
     for path in ["global.errors", "global.loss"] {
         push(
             &mut scenario["faults"],
-            json!({ "fault": "set", "at": millis(END + 1), "path": path, "value": "0%" }),
+            json!({ "fault": "set", "at": millis(DURATION_MS + 1), "path": path, "value": "0%" }),
         );
     }
     let mut plan = experiment::plan(&labs::document(scenario)).expect("a valid scenario");
@@ -73,13 +73,13 @@ pub(super) fn audit(design: &Design, seed: u32, judged_run: &Recording) -> Findi
         design,
         plan: &plan,
         recording: &recording,
-        changes: BTreeMap::new(),
-        findings: Findings::default(),
+        net_changes: BTreeMap::new(),
+        findings: AuditFindings::default(),
     };
     audit.findings.is_unsettled = later_observations
         .iter()
         .any(|observation| audit.is_progress(observation));
-    for (name, counters) in &design.databases {
+    for (name, counters) in &design.counters_by_database {
         audit.check_database(name, counters);
     }
     for name in &design.participants {
@@ -110,7 +110,7 @@ impl<'a> Audit<'a> {
         }
     }
 
-    fn observed_at(&self, name: &str) -> impl Iterator<Item = Observed> + use<'a> {
+    fn node_observations(&self, name: &str) -> impl Iterator<Item = Observed> + use<'a> {
         let shape = &self.plan.shape;
         let node = shape.node(name);
         let observations = self.recording.observations.iter();
@@ -123,7 +123,7 @@ impl<'a> Audit<'a> {
 
     fn record_change(&mut self, request: u32, name: &str, amount: i64) {
         *self
-            .changes
+            .net_changes
             .entry(request)
             .or_default()
             .entry(name.to_owned())
@@ -131,16 +131,16 @@ impl<'a> Audit<'a> {
     }
 
     /// Returns a database's commits by version, excluding read-only transactions.
-    fn commits(&self, name: &str) -> BTreeMap<u32, Commit> {
+    fn commits_by_version(&self, name: &str) -> BTreeMap<u32, Commit> {
         let (mut commits, mut pending_commit) = (BTreeMap::new(), Commit::default());
-        for observed in self.observed_at(name) {
+        for observed in self.node_observations(name) {
             let Observed::Transaction { request, change } = observed else {
                 continue;
             };
             pending_commit.request = request;
             match change {
                 TransactionChange::Read { item, commit } => {
-                    pending_commit.reads.extend([(item, commit)]);
+                    pending_commit.read_versions.extend([(item, commit)]);
                 }
                 TransactionChange::Wrote { item, value } => {
                     pending_commit.writes.extend([(item, value)]);
@@ -161,15 +161,15 @@ impl<'a> Audit<'a> {
 
     /// Returns the commits that produced the final values, in order. Reports a row as locked if no auditor could rewrite it.
     fn surviving_commits(&mut self, name: &str, columns: u32) -> Vec<Commit> {
-        let mut commits = self.commits(name);
+        let mut commits = self.commits_by_version(name);
         let mut surviving_versions = BTreeSet::new();
-        for item in 0..ROWS * columns {
+        for item in 0..ROW_COUNT * columns {
             let last_write = commits
                 .iter()
                 .rfind(|(_, commit)| commit.writes.contains_key(&item));
             if last_write.is_none_or(|(_, commit)| {
                 self.recording.operations[commit.request as usize].arrived.0
-                    < u64::from(END) * 1_000_000
+                    < u64::from(DURATION_MS) * 1_000_000
             }) {
                 self.record_violation(
                     "nobody-in-doubt",
@@ -179,7 +179,7 @@ impl<'a> Audit<'a> {
             let mut version = last_write.map_or(0, |(version, _)| *version);
             while version != 0 {
                 surviving_versions.insert(version);
-                version = commits[&version].reads[&item];
+                version = commits[&version].read_versions[&item];
             }
         }
         self.findings.has_lost_commits |= surviving_versions.len() < commits.len();
@@ -188,14 +188,14 @@ impl<'a> Audit<'a> {
     }
 
     fn check_database(&mut self, name: &str, counters: &[String]) {
-        let columns = counters.len() * 2;
-        let commits = self.surviving_commits(name, columns as u32);
-        let mut rows = vec![vec![0; columns]; ROWS as usize];
+        let column_count = counters.len() * 2;
+        let commits = self.surviving_commits(name, column_count as u32);
+        let mut rows = vec![vec![0; column_count]; ROW_COUNT as usize];
         let net_counts =
             |row: &[i64]| -> Vec<_> { row.chunks(2).map(|pair| pair[0] - pair[1]).collect() };
         for commit in &commits {
             for (&item, &value) in &commit.writes {
-                let (row, column) = (item as usize / columns, item as usize % columns);
+                let (row, column) = (item as usize / column_count, item as usize % column_count);
                 let change = value - std::mem::replace(&mut rows[row][column], value);
                 assert_eq!(
                     change.abs(),
@@ -207,11 +207,14 @@ impl<'a> Audit<'a> {
                     &counters[column / 2],
                     [change, -change][column % 2],
                 );
-                let nets = net_counts(&rows[row]);
-                if nets.iter().any(|net| !(0..=nets[0]).contains(net)) {
+                let row_net_counts = net_counts(&rows[row]);
+                if row_net_counts
+                    .iter()
+                    .any(|net| !(0..=row_net_counts[0]).contains(net))
+                {
                     self.record_violation(
                         "rules-hold",
-                        format!("row {row} of {name} was {nets:?}"),
+                        format!("row {row} of {name} was {row_net_counts:?}"),
                     );
                 }
             }
@@ -232,7 +235,7 @@ impl<'a> Audit<'a> {
         for commit in commits {
             counts.entry(commit.request).or_default().0 += 1;
         }
-        for observed in self.observed_at(broker) {
+        for observed in self.node_observations(broker) {
             if let Observed::Event {
                 change: EventChange::Published { request },
                 ..
@@ -253,7 +256,7 @@ impl<'a> Audit<'a> {
         }
     }
 
-    fn last_report(&self, node: &str, report_name: ReportName) -> i64 {
+    fn last_reported_value(&self, node: &str, report_name: ReportName) -> i64 {
         let shape = &self.plan.shape;
         let last_value = self
             .recording
@@ -278,7 +281,7 @@ impl<'a> Audit<'a> {
     /// Attributes the change of a participant's total balance to requests.
     fn check_participant(&mut self, name: &str) {
         let mut branches = BTreeSet::new();
-        for observed in self.observed_at(name) {
+        for observed in self.node_observations(name) {
             match observed {
                 Observed::Saga {
                     saga,
@@ -305,15 +308,15 @@ impl<'a> Audit<'a> {
             }
         }
         for (transaction, _) in branches {
-            self.record_change(transaction as u32, name, self.design.complete[name]);
+            self.record_change(transaction as u32, name, self.design.expected_changes[name]);
         }
-        if self.last_report(name, ReportName::InDoubt) > 0 {
+        if self.last_reported_value(name, ReportName::InDoubt) > 0 {
             self.record_violation("nobody-in-doubt", format!("{name} holds a lock"));
         }
-        let balance_change =
-            self.last_report(name, ReportName::Balance) - i64::from(ROWS * BALANCE);
+        let balance_change = self.last_reported_value(name, ReportName::Balance)
+            - i64::from(ROW_COUNT * INITIAL_BALANCE);
         let recorded_change: i64 = self
-            .changes
+            .net_changes
             .values()
             .filter_map(|changes| changes.get(name))
             .sum();
@@ -324,51 +327,52 @@ impl<'a> Audit<'a> {
     }
 
     /// For each request with a declared outcome, whether it succeeded. A response to the user overrides the orchestrator's log.
-    fn outcomes(&self) -> BTreeMap<u32, bool> {
+    fn success_by_request(&self) -> BTreeMap<u32, bool> {
         // A deposed leader may abandon a saga that its successor has finished.
-        let abandoned = self
-            .observed_at("order")
-            .filter_map(|observed| match observed {
-                Observed::Saga {
-                    saga,
-                    change: SagaChange::GivenUp,
-                } => Some((saga as u32, false)),
-                _ => None,
-            });
-        let logged = self
-            .observed_at("order")
-            .filter_map(|observed| match observed {
-                Observed::Saga {
-                    saga,
-                    change: SagaChange::Phase(Phase::Ended(outcome)),
-                } => Some((saga as u32, outcome == SagaOutcome::Completed)),
-                Observed::Commitment {
-                    transaction,
-                    change: CommitmentChange::Decided(Decision::Committed),
-                } => Some((transaction as u32, true)),
-                _ => None,
-            });
-        let acknowledged = (0..)
-            .zip(&self.recording.operations)
-            .filter(|(request, operation)| {
-                self.is_from_user(*request) && operation.outcome == Some(Outcome::Success)
-            });
-        abandoned
-            .chain(logged)
-            .chain(acknowledged.map(|(request, _)| (request, true)))
+        let abandoned_sagas =
+            self.node_observations("order")
+                .filter_map(|observed| match observed {
+                    Observed::Saga {
+                        saga,
+                        change: SagaChange::GivenUp,
+                    } => Some((saga as u32, false)),
+                    _ => None,
+                });
+        let logged_outcomes =
+            self.node_observations("order")
+                .filter_map(|observed| match observed {
+                    Observed::Saga {
+                        saga,
+                        change: SagaChange::Phase(Phase::Ended(outcome)),
+                    } => Some((saga as u32, outcome == SagaOutcome::Completed)),
+                    Observed::Commitment {
+                        transaction,
+                        change: CommitmentChange::Decided(Decision::Committed),
+                    } => Some((transaction as u32, true)),
+                    _ => None,
+                });
+        let acknowledged_requests =
+            (0..)
+                .zip(&self.recording.operations)
+                .filter(|(request, operation)| {
+                    self.is_from_user(*request) && operation.outcome == Some(Outcome::Success)
+                });
+        abandoned_sagas
+            .chain(logged_outcomes)
+            .chain(acknowledged_requests.map(|(request, _)| (request, true)))
             .collect()
     }
 
     /// Checks that each request applied either all of its changes exactly once or none, matching its outcome.
     fn check_atomicity(&mut self) {
-        let verdict = if self.design.is_saga {
+        let verdict_id = if self.design.is_saga {
             "all-or-compensated"
         } else {
             "atomic"
         };
-        let outcomes = self.outcomes();
+        let outcomes = self.success_by_request();
         for request in 0..self.recording.operations.len() as u32 {
-            let mut changes = self.changes.remove(&request).unwrap_or_default();
+            let mut changes = self.net_changes.remove(&request).unwrap_or_default();
             changes.retain(|_, change| *change != 0);
             // Check conservation per request, because opposite errors would cancel out in the total.
             let net_change: i64 = self
@@ -384,11 +388,11 @@ impl<'a> Audit<'a> {
                 );
             }
             let succeeded = outcomes.get(&request);
-            let is_complete = changes == self.design.complete && succeeded != Some(&false);
+            let is_complete = changes == self.design.expected_changes && succeeded != Some(&false);
             let is_undone = changes.is_empty() && succeeded != Some(&true);
             if !is_complete && !is_undone {
                 self.record_violation(
-                    verdict,
+                    verdict_id,
                     format!("request {request} (succeeded: {succeeded:?}) left {changes:?}"),
                 );
             }

@@ -8,12 +8,12 @@ use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
-use super::design::{self, Design, ROWS, millis};
-use super::stores::{AUDIT, TRAFFIC, add_auditor, writes};
-use super::{Agreement, audit, compare, verdict};
+use super::design::{self, Design, ROW_COUNT, millis};
+use super::stores::{AUDIT_START_MS, TRAFFIC_END_MS, add_auditor, write_requests};
+use super::{Agreement, audit, compare_with_audit, find_verdict};
 use crate::sample::{Sample, property_test};
 
-const ATOMICITY: &str = "all-or-compensated";
+const ATOMICITY_VERDICT_ID: &str = "all-or-compensated";
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum SagaShape {
@@ -65,7 +65,7 @@ fn move_to_consumer(scenario: &mut Value, transaction: &str) {
     scenario["nodes"]["worker"] = json!({ "kind": "service", "handlers": { "any": [moved_step] } });
 }
 
-fn reshape(scenario: &mut Value, shape: SagaShape) {
+fn apply_saga_shape(scenario: &mut Value, shape: SagaShape) {
     match shape {
         SagaShape::StepByEvent => move_to_consumer(scenario, "do-c0"),
         SagaShape::StepByEventWithoutUndo => {
@@ -86,23 +86,23 @@ fn reshape(scenario: &mut Value, shape: SagaShape) {
         SagaShape::UndoAtOtherDatabase => {
             transaction_step(scenario, "undo-c0")["at"] = json!("archive");
             scenario["nodes"]["archive"] = json!({
-                "kind": "database", "rows": ROWS, "values": { "c0": 0 }, "transactions": { "undo-c0": [{ "write": { "c0": "c0 - 1" } }] },
+                "kind": "database", "rows": ROW_COUNT, "values": { "c0": 0 }, "transactions": { "undo-c0": [{ "write": { "c0": "c0 - 1" } }] },
             });
         }
     }
 }
 
 /// Whether the data violates atomicity, and whether the verdict contradicts the data.
-fn check(mut design: Design, seed: u32, shape: SagaShape) -> (bool, bool) {
-    reshape(&mut design.scenario, shape);
+fn check_saga_shape(mut design: Design, seed: u32, shape: SagaShape) -> (bool, bool) {
+    apply_saga_shape(&mut design.scenario, shape);
     let run = labs::run(&labs::document(design.scenario.clone()), seed);
     let findings = audit::audit(&design, seed, &run.recording);
     let ((holds, message), violation) = (
-        verdict(&run.summary, ATOMICITY),
-        findings.violations.get(ATOMICITY),
+        find_verdict(&run.summary, ATOMICITY_VERDICT_ID),
+        findings.violations.get(ATOMICITY_VERDICT_ID),
     );
     let is_wrong = matches!(
-        compare(ATOMICITY, holds, &findings),
+        compare_with_audit(ATOMICITY_VERDICT_ID, holds, &findings),
         Agreement::FalsePass | Agreement::FalseAlarm
     );
     if is_wrong {
@@ -121,12 +121,16 @@ fn atomicity_agrees_with_the_data_of_events_and_wrong_compensations(sample: Samp
             && !design.loses_orchestrator
             && design.scenario["nodes"]["service0"].is_object()
     });
-    let count = netsplit_tests::seeds(10).max(10) as usize * SHAPES.len();
+    let case_count = netsplit_tests::seeds(10).max(10) as usize * SHAPES.len();
     let cases = sample
-        .of(safe_designs.zip(SHAPES.into_iter().cycle()).take(count))
+        .select(
+            safe_designs
+                .zip(SHAPES.into_iter().cycle())
+                .take(case_count),
+        )
         .into_par_iter();
     let results: Vec<_> = cases
-        .map(|((design, seed), shape)| (shape, check(design, seed, shape)))
+        .map(|((design, seed), shape)| (shape, check_saga_shape(design, seed, shape)))
         .collect();
     assert_eq!(
         results
@@ -151,7 +155,7 @@ property_test!(atomicity_agrees_with_the_data_of_events_and_wrong_compensations)
 fn run_plain_write(seed: u32, acknowledge: &str) -> (Holds, bool) {
     let crash_time = millis(Dice::new(u64::from(seed)).between(1000, 2500));
     let mut scenario = json!({
-        "v": 1, "duration": millis(AUDIT + 2000), "warm_up": "0s",
+        "v": 1, "duration": millis(AUDIT_START_MS + 2000), "warm_up": "0s",
         "nodes": {
             "users": { "kind": "client" },
             "order": { "kind": "orchestrator", "steps": [{ "call": "app", "compensate": "app" }] },
@@ -161,12 +165,12 @@ fn run_plain_write(seed: u32, acknowledge: &str) -> (Holds, bool) {
             } },
         },
         "workload": { "users": {
-            "loop": "open", "to": "order", "rate": "0.001/s", "spike": { "rate": "15/s", "at": "0s", "lasts": millis(TRAFFIC) },
+            "loop": "open", "to": "order", "rate": "0.001/s", "spike": { "rate": "15/s", "at": "0s", "lasts": millis(TRAFFIC_END_MS) },
             "mix": { "reads": "0%", "keys": 1_000_000 },
         } },
         "faults": [{ "fault": "crash", "target": "leader:db", "at": crash_time }],
     });
-    for write in writes(&labs::record(&labs::document(scenario.clone()), seed)) {
+    for write in write_requests(&labs::record(&labs::document(scenario.clone()), seed)) {
         add_auditor(&mut scenario, write.key);
     }
     let run = labs::run(&labs::document(scenario), seed);
@@ -174,9 +178,9 @@ fn run_plain_write(seed: u32, acknowledge: &str) -> (Holds, bool) {
     let mut empty_reads =
         requests.filter(|read| read.kind == Verb::Read && read.is_success() && read.value == 0);
     let is_lost = empty_reads.any(|read| {
-        writes(&run.recording).any(|write| write.is_success() && write.key == read.key)
+        write_requests(&run.recording).any(|write| write.is_success() && write.key == read.key)
     });
-    (verdict(&run.summary, ATOMICITY).0, is_lost)
+    (find_verdict(&run.summary, ATOMICITY_VERDICT_ID).0, is_lost)
 }
 
 #[test]

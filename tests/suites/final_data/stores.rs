@@ -15,15 +15,15 @@ use rayon::prelude::*;
 use serde_json::{Value, json};
 
 use super::Agreement;
-use super::design::{disruption, leader_burst, millis, push};
+use super::design::{double_failover_faults, millis, push, random_temporary_fault};
 use crate::sample::{Sample, property_test};
 
 /// The time at which traffic stops, in milliseconds. Every fault starts before it.
-pub(super) const TRAFFIC: u32 = 3000;
+pub(super) const TRAFFIC_END_MS: u32 = 3000;
 /// The time at which the audit starts, in milliseconds.
-pub(super) const AUDIT: u32 = 7000;
+pub(super) const AUDIT_START_MS: u32 = 7000;
 
-const MODES: [&str; 11] = [
+const REPLICATION_MODES: [&str; 11] = [
     r#"{ "mode": "single" }"#,
     r#"{ "mode": "single", "durability": "memory" }"#,
     r#"{ "mode": "leader-follower", "heartbeat": "100ms", "timeout": "400ms", "lag": "300ms" }"#,
@@ -37,12 +37,14 @@ const MODES: [&str; 11] = [
     r#"{ "mode": "multi-leader", "exchange": "200ms" }"#,
 ];
 
-fn design(seed: u32) -> Value {
+fn random_store_scenario(seed: u32) -> Value {
     let mut rng = Dice::new(u64::from(seed));
-    let mode: Value = serde_json::from_str(MODES[seed as usize % MODES.len()]).expect("JSON");
-    let name = mode["mode"].as_str().expect("a mode");
-    let has_leader = ["leader-follower", "raft", "multi-paxos"].contains(&name);
-    let targets: &[&str] = match name {
+    let mode: Value =
+        serde_json::from_str(REPLICATION_MODES[seed as usize % REPLICATION_MODES.len()])
+            .expect("JSON");
+    let mode_name = mode["mode"].as_str().expect("a mode");
+    let has_leader = ["leader-follower", "raft", "multi-paxos"].contains(&mode_name);
+    let fault_targets: &[&str] = match mode_name {
         "single" => &["db"],
         _ if has_leader => &["db/1", "db/2", "db/3", "leader:db", "leader:db"],
         _ => &["db/1", "db/2", "db/3"],
@@ -60,23 +62,29 @@ fn design(seed: u32) -> Value {
         "network": { "latency": "exp(3ms)" },
         "calls": { "users->db": { "timeout": "300ms" } },
         "workload": { "users": {
-            "loop": "open", "to": "db", "rate": "0.001/s", "spike": { "rate": "20/s", "at": "0s", "lasts": millis(TRAFFIC) },
+            "loop": "open", "to": "db", "rate": "0.001/s", "spike": { "rate": "20/s", "at": "0s", "lasts": millis(TRAFFIC_END_MS) },
             "mix": { "reads": "0%", "keys": 100_000 },
         } },
         "objectives": [{ "want": "nothing-lost" }],
     });
     let faults = &mut scenario["faults"];
     for _ in 0..rng.between(1, 3) {
-        let target = rng.pick(targets);
-        push(faults, disruption(&mut rng, target, TRAFFIC - 100));
+        let target = rng.pick(fault_targets);
+        push(
+            faults,
+            random_temporary_fault(&mut rng, target, TRAFFIC_END_MS - 100),
+        );
     }
     if has_leader && rng.chance(0.6) {
-        for fault in leader_burst(&mut rng, "leader:db") {
+        for fault in double_failover_faults(&mut rng, "leader:db") {
             push(faults, fault);
         }
     }
     if rng.chance(0.3) {
-        let (target, at) = (rng.pick(targets), millis(rng.between(1500, TRAFFIC - 50)));
+        let (target, at) = (
+            rng.pick(fault_targets),
+            millis(rng.between(1500, TRAFFIC_END_MS - 50)),
+        );
         let lost_host = json!({ "fault": "crash", "scope": "host", "target": target, "at": at });
         push(faults, lost_host);
     }
@@ -90,13 +98,13 @@ pub(super) fn add_auditor(scenario: &mut Value, key: u32) {
         json!({ "timeout": "300ms", "retry": { "attempts": 3 } });
     scenario["workload"][name] = json!({
         "loop": "open", "to": "db", "rate": "0.001/s", "arrivals": "constant",
-        "spike": { "rate": "3/s", "at": millis(AUDIT), "lasts": "1s" },
+        "spike": { "rate": "3/s", "at": millis(AUDIT_START_MS), "lasts": "1s" },
         "mix": { "reads": "100%", "keys": 1, "first": key },
     });
 }
 
 /// The recording of a run that ends at `end`, and its verdict.
-fn run(scenario: &Value, seed: u32, end: u32) -> (Recording, Holds) {
+fn run_until(scenario: &Value, seed: u32, end: u32) -> (Recording, Holds) {
     let mut scenario = scenario.clone();
     scenario["duration"] = millis(end);
     let document = labs::document(scenario);
@@ -107,7 +115,7 @@ fn run(scenario: &Value, seed: u32, end: u32) -> (Recording, Holds) {
     (recording, verdicts[0].holds)
 }
 
-pub(super) fn writes(recording: &Recording) -> impl Iterator<Item = &ClientRequest> {
+pub(super) fn write_requests(recording: &Recording) -> impl Iterator<Item = &ClientRequest> {
     let requests = recording.operations.iter();
     requests.filter(|request| request.kind != Verb::Read)
 }
@@ -129,10 +137,10 @@ fn may_restore_writes(judged: &Recording, audit: &Recording) -> bool {
     })
 }
 
-fn compare(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Value) -> Agreement {
+fn compare_with_audit(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Value) -> Agreement {
     let mut final_values = BTreeMap::<u32, BTreeSet<u32>>::new();
     for request in &audit.operations {
-        let is_during_audit = request.arrived.0 >= u64::from(AUDIT) * 1_000_000;
+        let is_during_audit = request.arrived.0 >= u64::from(AUDIT_START_MS) * 1_000_000;
         if request.kind == Verb::Read && request.is_success() && is_during_audit {
             final_values
                 .entry(request.key)
@@ -141,8 +149,11 @@ fn compare(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Value) -> Agre
         }
     }
     let (mut is_lost, mut is_unknown) = (false, false);
-    for write in writes(judged).filter(|write| write.is_success()) {
-        let is_only_write = writes(audit).filter(|other| other.key == write.key).count() == 1;
+    for write in write_requests(judged).filter(|write| write.is_success()) {
+        let is_only_write = write_requests(audit)
+            .filter(|other| other.key == write.key)
+            .count()
+            == 1;
         match final_values.get(&write.key) {
             Some(values) if is_only_write => is_lost |= !values.contains(&write.value),
             // An unreadable single store has lost its only host. An unreadable replicated store may merely lack a leader.
@@ -166,30 +177,33 @@ fn compare(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Value) -> Agre
 }
 
 /// Checks the design generated from `seed` twice: when traffic stops and when the system is idle. Prints the scenario on failure.
-fn check(seed: u32) -> [Agreement; 2] {
-    let mut scenario = design(seed);
-    let (traffic, _) = run(&scenario, seed, TRAFFIC);
-    for write in writes(&traffic) {
+fn check_seed(seed: u32) -> [Agreement; 2] {
+    let mut scenario = random_store_scenario(seed);
+    let (traffic, _) = run_until(&scenario, seed, TRAFFIC_END_MS);
+    for write in write_requests(&traffic) {
         add_auditor(&mut scenario, write.key);
     }
-    let (audit, _) = run(&scenario, seed, AUDIT + 2000);
+    let (audit, _) = run_until(&scenario, seed, AUDIT_START_MS + 2000);
     let mode = &scenario["nodes"]["db"]["replication"]["mode"];
-    [TRAFFIC, AUDIT].map(|end| {
-        let (judged, holds) = run(&scenario, seed, end);
-        let agreement = compare(holds, [&judged, &audit], mode);
+    [TRAFFIC_END_MS, AUDIT_START_MS].map(|end| {
+        let (judged, holds) = run_until(&scenario, seed, end);
+        let agreement = compare_with_audit(holds, [&judged, &audit], mode);
         if matches!(agreement, Agreement::FalsePass | Agreement::FalseAlarm) {
-            println!("seed {seed}, {end} ms: {agreement:?}\n{}", design(seed));
+            println!(
+                "seed {seed}, {end} ms: {agreement:?}\n{}",
+                random_store_scenario(seed)
+            );
         }
         agreement
     })
 }
 
 fn durability_agrees_with_the_final_data_of_every_store_mode(sample: Sample) {
-    let design_count = netsplit_tests::seeds(3).max(3) * 2 * MODES.len() as u32;
+    let design_count = netsplit_tests::seeds(3).max(3) * 2 * REPLICATION_MODES.len() as u32;
     let results: Vec<_> = sample
-        .of(1..=design_count)
+        .select(1..=design_count)
         .into_par_iter()
-        .flat_map_iter(check)
+        .flat_map_iter(check_seed)
         .collect();
     let count = |agreement| {
         results
@@ -229,15 +243,15 @@ property_test!(durability_agrees_with_the_final_data_of_every_store_mode);
 /// The leader acknowledges a write that both followers have, and loses its host before its own fsync.
 #[test]
 fn a_write_that_only_the_followers_of_a_raft_leader_have_is_kept() {
-    assert_eq!(check(841), [Agreement::TruePass; 2]);
+    assert_eq!(check_seed(841), [Agreement::TruePass; 2]);
 }
 
 #[test]
 fn a_write_whose_reply_never_arrived_is_not_lost() {
-    assert_eq!(check(1750), [Agreement::TruePass; 2]);
+    assert_eq!(check_seed(1750), [Agreement::TruePass; 2]);
 }
 
 #[test]
-fn the_audit_cannot_judge_a_loss_that_a_later_failover_undoes() {
-    assert_eq!(check(1927)[0], Agreement::Unverified);
+fn the_audit_cannot_check_a_loss_that_a_later_failover_undoes() {
+    assert_eq!(check_seed(1927)[0], Agreement::Unverified);
 }

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use wasm_bindgen_test::wasm_bindgen_test as test;
 
 use super::watchdog::with_timeout;
-use super::{open, with};
+use super::{parse_and_plan, scenario_with};
 
 /// Number of events after which a run may be truncated.
 const EVENT_BUDGET: u64 = 200_000;
@@ -53,7 +53,7 @@ fn assert_all_terminate(cases: &[(&str, Value)]) {
             .iter()
             .map(|(path, value)| (path.as_str(), value.clone()))
             .collect();
-        assert_terminates(name, with(&changes));
+        assert_terminates(name, scenario_with(&changes));
     }
 }
 
@@ -189,7 +189,7 @@ fn contradictory_faults_terminate() {
 /// Every delay is zero, so simulated time never advances and only the event budget ends the run.
 #[test]
 fn a_zero_delay_loop_stops_at_the_event_budget() {
-    let document = with(&[
+    let document = scenario_with(&[
         ("nodes.app.handlers.any", json!([{ "work": "0s" }])),
         ("network.latency", json!("0s")),
         ("calls", json!({})),
@@ -214,12 +214,12 @@ fn a_zero_delay_loop_stops_at_the_event_budget() {
 fn exponential_fan_out_terminates() {
     let mut scenario = super::valid_scenario();
     for index in 0..60 {
-        let next = if index == 59 {
+        let callee_name = if index == 59 {
             "db".to_owned()
         } else {
             format!("s{}", index + 1)
         };
-        scenario["nodes"][format!("s{index}")] = json!({ "kind": "service", "handlers": { "any": [{ "call": next }, { "call": next }] } });
+        scenario["nodes"][format!("s{index}")] = json!({ "kind": "service", "handlers": { "any": [{ "call": callee_name }, { "call": callee_name }] } });
     }
     scenario["workload"]["users"]["to"] = json!("s0");
     scenario["calls"] = json!({});
@@ -233,20 +233,20 @@ fn huge_handlers_terminate() {
         let steps = vec![step; 70_000];
         assert_terminates_or_is_refused(
             "many steps",
-            with(&[("nodes.app.handlers.any", json!(steps))]),
+            scenario_with(&[("nodes.app.handlers.any", json!(steps))]),
         );
     }
     let callees = vec!["db"; 70_000];
     assert_terminates_or_is_refused(
         "many calls",
-        with(&[("nodes.app.handlers.any", json!([{ "parallel": callees }]))]),
+        scenario_with(&[("nodes.app.handlers.any", json!([{ "parallel": callees }]))]),
     );
 }
 
 /// A very large scenario may be either refused or run.
 fn assert_terminates_or_is_refused(name: &str, document: Document) {
     let text = document.text();
-    match with_timeout(name, move || open(&text).err()) {
+    match with_timeout(name, move || parse_and_plan(&text).err()) {
         Some(issues) => issues.0.iter().for_each(super::check_sentence),
         None => assert_terminates(name, document),
     }
@@ -257,15 +257,15 @@ fn assert_terminates_or_is_refused(name: &str, document: Document) {
 fn one_region_per_process_terminates() {
     let zones =
         |prefix: &str| -> Vec<_> { (0..200).map(|index| format!("{prefix}{index}/a")).collect() };
-    let services = |zones: Vec<String>, handlers: Value| json!({ "kind": "service", "replicas": 200, "zones": zones, "handlers": handlers });
+    let zoned_service = |zones: Vec<String>, handlers: Value| json!({ "kind": "service", "replicas": 200, "zones": zones, "handlers": handlers });
     assert_terminates_or_is_refused(
         "regions",
-        with(&[
+        scenario_with(&[
             (
                 "nodes.app",
-                services(zones("x"), json!({ "any": [{ "call": "b" }] })),
+                zoned_service(zones("x"), json!({ "any": [{ "call": "b" }] })),
             ),
-            ("nodes.b", services(zones("y"), json!({ "any": [] }))),
+            ("nodes.b", zoned_service(zones("y"), json!({ "any": [] }))),
         ]),
     );
 }
@@ -279,7 +279,7 @@ fn a_thousand_partitions_terminate() {
     let partitions: Vec<_> = (0..1000).map(partition).collect();
     assert_terminates_or_is_refused(
         "cuts",
-        with(&[
+        scenario_with(&[
             ("nodes.app", large_service),
             (
                 "nodes.b",
@@ -298,7 +298,7 @@ fn a_thousand_set_faults_on_a_million_keys_terminate() {
     let faults: Vec<_> = (0..1000).map(set_fault).collect();
     assert_terminates_or_is_refused(
         "settings",
-        with(&[
+        scenario_with(&[
             (
                 "workload.users.mix",
                 json!({ "keys": 1_000_000, "skew": 1 }),
@@ -316,7 +316,7 @@ fn notices_of(document: &Document) -> Vec<String> {
 
 #[test]
 fn an_unknown_region_gets_a_notice() {
-    let document = with(&[("network.regions", json!({ "home~moon": "80ms" }))]);
+    let document = scenario_with(&[("network.regions", json!({ "home~moon": "80ms" }))]);
     let expected =
         "network.regions.home~moon: no node runs in the region moon, so this latency has no effect";
     assert_eq!(notices_of(&document), [expected]);
@@ -326,7 +326,7 @@ fn an_unknown_region_gets_a_notice() {
 fn a_lag_longer_than_the_run_gets_a_notice() {
     for mode in ["leader-follower", "multi-leader"] {
         let replication = json!({ "mode": mode, "lag": "1h" });
-        let document = with(&[("nodes.db.replication", replication)]);
+        let document = scenario_with(&[("nodes.db.replication", replication)]);
         let expected = "nodes.db.replication.lag: no write reaches another replica, because the replication lag is 3600s and the run ends after 2s";
         assert_eq!(notices_of(&document), [expected], "{mode}");
     }

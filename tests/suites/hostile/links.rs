@@ -11,7 +11,7 @@ use super::check_sentence;
 use super::watchdog::with_timeout;
 
 /// Opens a link and asserts that it yields a valid scenario, whatever the link contains.
-fn open(query: &str, fragment: &str) -> Link {
+fn open_link(query: &str, fragment: &str) -> Link {
     let (owned_query, owned_fragment) = (query.to_owned(), fragment.to_owned());
     let name = format!("{query}#{fragment}")
         .chars()
@@ -107,7 +107,7 @@ const BROKEN_LINKS: &[(&str, &str, &[&str])] = &[
 ];
 
 #[test]
-fn each_broken_part_is_named() {
+fn each_invalid_link_parameter_is_reported() {
     for (query, path, words) in BROKEN_LINKS {
         expect_problem(query, path, words);
     }
@@ -127,7 +127,7 @@ fn huge_values_are_refused_with_a_short_message() {
 }
 
 fn expect_problem(query: &str, path: &str, words: &[&str]) {
-    let link = open(query, "");
+    let link = open_link(query, "");
     let [problem] = link.problems.as_slice() else {
         panic!("{query}: {:?}", link.problems);
     };
@@ -148,7 +148,7 @@ fn malformed_interventions_are_reported() {
         json!([{ "fault": "earthquake", "at": "1s" }]),
         json!(vec![Value::Null; 1000]),
     ] {
-        let link = open(&format!("lab=start&x={}", pack(&intervention)), "");
+        let link = open_link(&format!("lab=start&x={}", pack(&intervention)), "");
         assert!(!link.problems.is_empty(), "accepted: {intervention}");
         assert_eq!(link.problems[0].path, "x");
         assert_eq!(link.document, link.original);
@@ -159,7 +159,7 @@ fn malformed_interventions_are_reported() {
 fn a_truncated_or_corrupt_packed_scenario_is_handled() {
     let packed = pack(presets::first().document().value());
     for end in (0..packed.len()).step_by(11) {
-        let link = open("", &format!("s1={}", &packed[..end]));
+        let link = open_link("", &format!("s1={}", &packed[..end]));
         assert!(
             !link.problems.is_empty(),
             "the first {end} of {} letters",
@@ -172,7 +172,7 @@ fn a_truncated_or_corrupt_packed_scenario_is_handled() {
         let mut chars: Vec<_> = packed.chars().collect();
         let index = rng.between(0, chars.len() as u32 - 1) as usize;
         chars[index] = rng.pick(&['A', 'z', '_', '%', '\u{0}', 'é']);
-        open("", &format!("s1={}", chars.into_iter().collect::<String>()));
+        open_link("", &format!("s1={}", chars.into_iter().collect::<String>()));
     }
 }
 
@@ -200,8 +200,8 @@ fn random_links_open_without_panic() {
     ];
     for _ in 0..500 {
         let random_text: String = (0..rng.between(0, 12)).map(|_| rng.pick(&parts)).collect();
-        open(&random_text, "");
-        open("", &random_text);
+        open_link(&random_text, "");
+        open_link("", &random_text);
     }
 }
 
@@ -215,12 +215,12 @@ fn decompression_bombs_and_deep_nesting_are_refused() {
             .to_string()
             .contains("decompresses to at most")
     );
-    open("", &format!("s1={bomb}"));
-    open(&format!("lab=start&x={bomb}"), "");
+    open_link("", &format!("s1={bomb}"));
+    open_link(&format!("lab=start&x={bomb}"), "");
     let keys: serde_json::Map<_, _> = (0..30_000)
         .map(|key| (format!("k{key}"), json!(1)))
         .collect();
-    open(
+    open_link(
         "",
         &format!("s1={}", pack(&json!({ "v": 1, "nodes": keys }))),
     );

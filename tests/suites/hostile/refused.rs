@@ -8,11 +8,11 @@ use serde_json::{Map, Value, json};
 use wasm_bindgen_test::wasm_bindgen_test as test;
 
 use super::watchdog::with_timeout;
-use super::{check_sentence, open, valid_scenario, with};
+use super::{check_sentence, parse_and_plan, scenario_with, valid_scenario};
 
 fn expect_errors(name: &str, document: &Document) -> Vec<Issue> {
     let text = document.text();
-    let issues = with_timeout(name, move || open(&text).err());
+    let issues = with_timeout(name, move || parse_and_plan(&text).err());
     let Some(issues) = issues else {
         panic!("accepted: {name}");
     };
@@ -27,7 +27,7 @@ fn assert_refused(row: &Value) {
         .map(|(path, value)| (path.as_str(), value.clone()))
         .collect();
     let name: String = row["set"].to_string().chars().take(200).collect();
-    let issues = expect_errors(&name, &with(&changes));
+    let issues = expect_errors(&name, &scenario_with(&changes));
     let phrases: Vec<_> = row["says"]
         .as_array()
         .expect("words")
@@ -113,7 +113,7 @@ fn control_characters_and_huge_values_are_refused() {
         for text in invalid_values {
             // A label may be any short text, and every output escapes it.
             if path != "nodes.app.label" || text.len() > 4000 {
-                expect_errors(path, &with(&[(path, json!(text))]));
+                expect_errors(path, &scenario_with(&[(path, json!(text))]));
             }
         }
     }
@@ -194,7 +194,7 @@ fn malformed_text_is_refused() {
     let small_inputs = MALFORMED_INPUTS.map(|(text, words)| (text.to_owned(), words));
     for (text, words) in small_inputs.into_iter().chain(large_inputs) {
         let name: String = text.chars().take(40).collect();
-        let issues = with_timeout(&name, move || open(&text).err());
+        let issues = with_timeout(&name, move || parse_and_plan(&text).err());
         let issues = issues.unwrap_or_else(|| panic!("accepted: {name}"));
         issues.0.iter().for_each(check_sentence);
         assert!(issues.to_string().contains(words), "{issues}");
@@ -208,7 +208,7 @@ fn a_truncated_preset_is_refused() {
         .step_by(7)
         .filter(|end| text.is_char_boundary(*end))
     {
-        let issues = open(&text[..end])
+        let issues = parse_and_plan(&text[..end])
             .err()
             .unwrap_or_else(|| panic!("accepted: the first {end} bytes"));
         issues.0.iter().for_each(check_sentence);

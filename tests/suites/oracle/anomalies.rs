@@ -2,10 +2,10 @@
 
 use netsplit_tests::dice::Dice;
 
-use super::generator::{self, Clock, Reads, Values};
-use super::isolation::{LEVELS, expected, level};
+use super::generator::{self, CommitOrder, ReadVisibility, ValueUniqueness};
+use super::isolation::{LEVELS, expected_verdict, level_by_name};
 use super::schedule::{Outcome, Timing};
-use super::tally::Expected;
+use super::tally::OracleVerdict;
 use super::transactions::{History, Model, Op, Transaction};
 
 const LIST: Model = Model::ListAppend;
@@ -13,7 +13,7 @@ const REGISTER: Model = Model::RwRegister { initial: None };
 
 /// Parses transactions that run one after another, such as `0 ok wx1 ry12; 1 fail wy3`: process, outcome, operations.
 /// Each digit after a key is one value.
-fn parse(model: Model, text: &str) -> History {
+fn parse_serial_history(model: Model, text: &str) -> History {
     let parse_op = |word: &str| {
         let key = usize::from(word.as_bytes()[1] - b'x');
         let values: Vec<u32> = word
@@ -30,8 +30,8 @@ fn parse(model: Model, text: &str) -> History {
         let words: Vec<&str> = text.split_whitespace().collect();
         let timing = Timing {
             process: words[0].parse().expect("a process"),
-            invoked: 2 * index,
-            completed: 2 * index + 1,
+            invoked_at: 2 * index,
+            completed_at: 2 * index + 1,
             outcome: match words[1] {
                 "fail" => Outcome::Fail,
                 "info" => Outcome::Info,
@@ -85,10 +85,10 @@ fn textbook_anomalies_get_their_published_verdicts() {
         for model in models {
             for (name, level) in LEVELS {
                 let verdict = match groups[level.0 as usize].as_bytes()[level.1 as usize] {
-                    b'?' => Expected::Disputed,
-                    sign => Expected::valid_if(sign == b'+'),
+                    b'?' => OracleVerdict::Disputed,
+                    sign => OracleVerdict::valid_if(sign == b'+'),
                 };
-                let actual = expected(&parse(*model, text), level);
+                let actual = expected_verdict(&parse_serial_history(*model, text), level);
                 assert_eq!(actual, verdict, "{anomaly}, {model:?}, {name}");
             }
         }
@@ -98,20 +98,41 @@ fn textbook_anomalies_get_their_published_verdicts() {
 #[test]
 fn correct_databases_satisfy_their_level() {
     let databases = [
-        (Clock::RealTime, Reads::Latest, "strict-serializable"),
-        (Clock::Skewed, Reads::Latest, "strong-session-serializable"),
-        (Clock::Arbitrary, Reads::Latest, "serializable"),
-        (Clock::Arbitrary, Reads::Snapshot, "snapshot-isolation"),
-        (Clock::RealTime, Reads::Snapshot, "strong-read-committed"),
+        (
+            CommitOrder::RealTime,
+            ReadVisibility::Latest,
+            "strict-serializable",
+        ),
+        (
+            CommitOrder::Skewed,
+            ReadVisibility::Latest,
+            "strong-session-serializable",
+        ),
+        (
+            CommitOrder::Arbitrary,
+            ReadVisibility::Latest,
+            "serializable",
+        ),
+        (
+            CommitOrder::Arbitrary,
+            ReadVisibility::Snapshot,
+            "snapshot-isolation",
+        ),
+        (
+            CommitOrder::RealTime,
+            ReadVisibility::Snapshot,
+            "strong-read-committed",
+        ),
     ];
     for seed in 0..500 {
         for (clock, reads, name) in databases {
             let rng = &mut Dice::new(seed);
             let model = rng.pick(&[LIST, REGISTER]);
-            let mut history = generator::workload(rng, model, Values::Unique);
-            generator::execute(rng, &mut history, clock, reads);
-            let actual = expected(&history, level(name));
-            let is_accepted = matches!(actual, Expected::Valid | Expected::NothingToCheck);
+            let mut history = generator::random_workload(rng, model, ValueUniqueness::Unique);
+            generator::execute_serially(rng, &mut history, clock, reads);
+            let actual = expected_verdict(&history, level_by_name(name));
+            let is_accepted =
+                matches!(actual, OracleVerdict::Valid | OracleVerdict::NothingToCheck);
             assert!(is_accepted, "{name}: {actual:?}\n{}", history.to_edn());
         }
     }
@@ -122,16 +143,16 @@ fn each_level_implies_the_weaker_ones() {
     for seed in 0..1_000 {
         let rng = &mut Dice::new(seed);
         let model = rng.pick(&[LIST, REGISTER]);
-        let history = generator::any(rng, model, Values::Unique);
-        let verdicts = LEVELS.map(|(name, level)| (name, level, expected(&history, level)));
+        let history = generator::random_history(rng, model, ValueUniqueness::Unique);
+        let verdicts = LEVELS.map(|(name, level)| (name, level, expected_verdict(&history, level)));
         for (name, strong_level, _) in verdicts
             .iter()
-            .filter(|(.., verdict)| *verdict == Expected::Valid)
+            .filter(|(.., verdict)| *verdict == OracleVerdict::Valid)
         {
             for (weak_name, weak_level, actual) in verdicts {
                 let is_implied = weak_level.0 <= strong_level.0 && weak_level.1 <= strong_level.1;
                 assert!(
-                    !is_implied || actual == Expected::Valid,
+                    !is_implied || actual == OracleVerdict::Valid,
                     "{name} but not {weak_name}\n{}",
                     history.to_edn()
                 );

@@ -3,18 +3,18 @@
 use netsplit_tests::dice::Dice;
 
 use super::schedule;
-use super::transactions::{History, KEYS, Model, Op, Transaction, writes};
+use super::transactions::{History, MAX_KEYS, Model, Op, Transaction, values_written_to};
 
 /// Whether a value can be written to a key more than once.
 #[derive(Clone, Copy)]
-pub(super) enum Values {
+pub(super) enum ValueUniqueness {
     Unique,
     Repeated,
 }
 
 /// The commit order of the database.
 #[derive(Clone, Copy)]
-pub(super) enum Clock {
+pub(super) enum CommitOrder {
     RealTime,
     /// Commits preserve the order within each process, but not across processes.
     Skewed,
@@ -23,7 +23,7 @@ pub(super) enum Clock {
 
 /// The state that reads observe.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Reads {
+pub(super) enum ReadVisibility {
     Latest,
     /// Reads use an old snapshot that includes all conflicting writes, which allows write skew.
     Snapshot,
@@ -34,20 +34,20 @@ pub(super) enum Reads {
 }
 
 /// Generates a history that may be valid, have stale reads, or have corrupted reads.
-pub(super) fn any(rng: &mut Dice, model: Model, values: Values) -> History {
-    use Reads::{Latest, Snapshot, StalePerRead, StaleSnapshot};
+pub(super) fn random_history(rng: &mut Dice, model: Model, values: ValueUniqueness) -> History {
+    use ReadVisibility::{Latest, Snapshot, StalePerRead, StaleSnapshot};
     let clock = rng.pick(&[
-        Clock::RealTime,
-        Clock::RealTime,
-        Clock::Skewed,
-        Clock::Arbitrary,
+        CommitOrder::RealTime,
+        CommitOrder::RealTime,
+        CommitOrder::Skewed,
+        CommitOrder::Arbitrary,
     ]);
     let reads = rng.pick(&[Latest, Snapshot, Snapshot, StaleSnapshot, StalePerRead]);
-    let mut history = workload(rng, model, values);
+    let mut history = random_workload(rng, model, values);
     if rng.chance(0.15) {
-        interleave(rng, &mut history);
+        execute_interleaved(rng, &mut history);
     } else {
-        execute(rng, &mut history, clock, reads);
+        execute_serially(rng, &mut history, clock, reads);
     }
     for _ in 0..rng.pick(&[0, 0, 0, 1, 1, 2]) {
         corrupt_read(rng, &mut history);
@@ -59,12 +59,12 @@ fn random_index(rng: &mut Dice, len: usize) -> usize {
     rng.between(0, len as u32 - 1) as usize
 }
 
-/// Generates transactions without read results; [`execute`] fills those in.
-pub(super) fn workload(rng: &mut Dice, model: Model, values: Values) -> History {
-    let (count, key_count) = (rng.between(2, 6), rng.pick(&[1, 2, 2, KEYS]));
-    let mut counters = [0; KEYS];
+/// Generates transactions without read results; [`execute_serially`] fills those in.
+pub(super) fn random_workload(rng: &mut Dice, model: Model, values: ValueUniqueness) -> History {
+    let (count, key_count) = (rng.between(2, 6), rng.pick(&[1, 2, 2, MAX_KEYS]));
+    let mut counters = [0; MAX_KEYS];
     let mut transactions = Vec::new();
-    for timing in schedule::random(rng, count) {
+    for timing in schedule::random_timings(rng, count) {
         // Each operation is a key and whether it writes.
         let read_all = (0..key_count).map(|key| (key, false));
         let accesses: Vec<(usize, bool)> = match rng.between(0, 7) {
@@ -79,8 +79,8 @@ pub(super) fn workload(rng: &mut Dice, model: Model, values: Values) -> History 
         };
         let to_op = |(key, is_write): (usize, bool)| match values {
             _ if !is_write => Op::Read(key, Vec::new()),
-            Values::Repeated => Op::Write(key, rng.between(1, 3)),
-            Values::Unique => {
+            ValueUniqueness::Repeated => Op::Write(key, rng.between(1, 3)),
+            ValueUniqueness::Unique => {
                 counters[key] += 1;
                 Op::Write(key, counters[key])
             }
@@ -95,18 +95,23 @@ pub(super) fn workload(rng: &mut Dice, model: Model, values: Values) -> History 
 }
 
 /// Commits the transactions atomically, one after another, and fills in their reads.
-pub(super) fn execute(rng: &mut Dice, history: &mut History, clock: Clock, reads: Reads) {
+pub(super) fn execute_serially(
+    rng: &mut Dice,
+    history: &mut History,
+    clock: CommitOrder,
+    reads: ReadVisibility,
+) {
     let model = history.model;
     let skews: Vec<u32> = (0..4).map(|_| rng.between(0, 200)).collect();
     history
         .transactions
         .sort_by_cached_key(|transaction| match clock {
-            Clock::RealTime => transaction.timing.point(rng),
-            Clock::Skewed => {
-                transaction.timing.point(rng)
+            CommitOrder::RealTime => transaction.timing.pick_linearization_point(rng),
+            CommitOrder::Skewed => {
+                transaction.timing.pick_linearization_point(rng)
                     + skews[transaction.timing.process as usize % skews.len()]
             }
-            Clock::Arbitrary => rng.between(0, 1000),
+            CommitOrder::Arbitrary => rng.between(0, 1000),
         });
     let mut states = vec![model.initial_state()];
     let mut committed: Vec<Transaction> = Vec::new();
@@ -115,19 +120,19 @@ pub(super) fn execute(rng: &mut Dice, history: &mut History, clock: Clock, reads
             .iter()
             .rposition(|earlier| earlier.conflicts_with(transaction));
         let oldest_snapshot = match reads {
-            Reads::Latest => committed.len(),
-            Reads::Snapshot => last_conflict.map_or(0, |position| position + 1),
-            Reads::StaleSnapshot | Reads::StalePerRead => 0,
+            ReadVisibility::Latest => committed.len(),
+            ReadVisibility::Snapshot => last_conflict.map_or(0, |position| position + 1),
+            ReadVisibility::StaleSnapshot | ReadVisibility::StalePerRead => 0,
         };
         let mut snapshot = rng.pick(&states[oldest_snapshot..]);
         for position in 0..transaction.ops.len() {
             let (before, rest) = transaction.ops.split_at_mut(position);
             if let Op::Read(key, version) = &mut rest[0] {
-                if reads == Reads::StalePerRead {
+                if reads == ReadVisibility::StalePerRead {
                     snapshot = rng.pick(&states);
                 }
                 version.clone_from(&snapshot[*key]);
-                writes(before, *key).for_each(|value| model.write(version, value));
+                values_written_to(before, *key).for_each(|value| model.write(version, value));
             }
         }
         if transaction.timing.takes_effect(rng) {
@@ -140,11 +145,13 @@ pub(super) fn execute(rng: &mut Dice, history: &mut History, clock: Clock, reads
 }
 
 /// Runs the operations with no isolation and no rollback: dirty writes, dirty reads and intermediate reads.
-fn interleave(rng: &mut Dice, history: &mut History) {
+fn execute_interleaved(rng: &mut Dice, history: &mut History) {
     let mut steps = Vec::new();
     for (owner, transaction) in history.transactions.iter().enumerate() {
         let ops = transaction.ops.iter();
-        let mut times: Vec<u32> = ops.map(|_| transaction.timing.point(rng)).collect();
+        let mut times: Vec<u32> = ops
+            .map(|_| transaction.timing.pick_linearization_point(rng))
+            .collect();
         times.sort_unstable();
         steps.extend(
             times
@@ -184,7 +191,7 @@ fn corrupt_read(rng: &mut Dice, history: &mut History) {
     // The candidate values include aborted, intermediate and future writes, and elements already in the list.
     let transactions = original.transactions.iter();
     let written_values: Vec<u32> = transactions
-        .flat_map(|transaction| writes(&transaction.ops, key))
+        .flat_map(|transaction| values_written_to(&transaction.ops, key))
         .collect();
     let value = if written_values.is_empty() || rng.chance(0.2) {
         rng.pick(&[0, 99])

@@ -6,9 +6,9 @@
 //! Below snapshot isolation, a dependency graph is acyclic if and only if some total order of the transactions contains
 //! it. So the commit orders enumerate all version orders that can be free of G0 and G1c.
 
-use super::schedule::{Outcome, Timing, any_order, subsets};
-use super::tally::Expected;
-use super::transactions::{History, Model, Read, Transaction, writes};
+use super::schedule::{Outcome, Timing, any_permutation, subsets};
+use super::tally::OracleVerdict;
+use super::transactions::{History, Model, Read, Transaction, values_written_to};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Isolation {
@@ -20,14 +20,14 @@ pub(super) enum Isolation {
 
 /// The order of transactions that a level must respect besides their data dependencies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Order {
+pub(super) enum OrderConstraint {
     Any,
     Session,
     RealTime,
 }
 
-impl Order {
-    fn requires(self, first: Timing, second: Timing) -> bool {
+impl OrderConstraint {
+    fn must_precede(self, first: Timing, second: Timing) -> bool {
         match self {
             Self::Any => false,
             Self::Session => first.process == second.process && first.precedes(second),
@@ -37,12 +37,12 @@ impl Order {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Level(pub(super) Isolation, pub(super) Order);
+pub(super) struct Level(pub(super) Isolation, pub(super) OrderConstraint);
 
 /// Without predicate reads, G2-item equals G2, so repeatable read equals serializability.
 pub(super) const LEVELS: [(&str, Level); 14] = {
     use Isolation::{ReadCommitted, ReadUncommitted, Serializable, Snapshot};
-    use Order::{Any, RealTime, Session};
+    use OrderConstraint::{Any, RealTime, Session};
     [
         ("read-uncommitted", Level(ReadUncommitted, Any)),
         (
@@ -70,7 +70,7 @@ pub(super) const LEVELS: [(&str, Level); 14] = {
     ]
 };
 
-pub(super) fn level(name: &str) -> Level {
+pub(super) fn level_by_name(name: &str) -> Level {
     let entry = LEVELS.iter().find(|(level_name, _)| *level_name == name);
     entry.expect("a known level").1
 }
@@ -85,28 +85,30 @@ pub(super) fn level(name: &str) -> Level {
 /// | appends of an aborted transaction are torn or reordered | read uncommitted |
 /// | an observed `info` transaction must have aborted | read uncommitted |
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Definition {
+enum IsolationDefinition {
     Strict,
     Lenient,
 }
 
-pub(super) fn expected(history: &History, level: Level) -> Expected {
+pub(super) fn expected_verdict(history: &History, level: Level) -> OracleVerdict {
     if !history
         .transactions
         .iter()
         .any(|transaction| transaction.timing.is_ok())
     {
-        Expected::NothingToCheck
-    } else if is_valid(history, level, Definition::Strict) {
-        Expected::Valid
-    } else if level.0 < Isolation::Snapshot && is_valid(history, level, Definition::Lenient) {
-        Expected::Disputed
+        OracleVerdict::NothingToCheck
+    } else if is_valid(history, level, IsolationDefinition::Strict) {
+        OracleVerdict::Valid
+    } else if level.0 < Isolation::Snapshot
+        && is_valid(history, level, IsolationDefinition::Lenient)
+    {
+        OracleVerdict::Disputed
     } else {
-        Expected::Invalid
+        OracleVerdict::Invalid
     }
 }
 
-fn is_valid(history: &History, level: Level, definition: Definition) -> bool {
+fn is_valid(history: &History, level: Level, definition: IsolationDefinition) -> bool {
     let with_outcome = |outcome| -> Vec<&Transaction> {
         let transactions = history.transactions.iter();
         transactions
@@ -129,20 +131,20 @@ fn is_valid(history: &History, level: Level, definition: Definition) -> bool {
 struct Execution<'a> {
     history: &'a History,
     level: Level,
-    definition: Definition,
+    definition: IsolationDefinition,
     committed: &'a [&'a Transaction],
 }
 
 impl Execution<'_> {
     fn has_valid_order(&self) -> bool {
         let Level(isolation, order) = self.level;
-        let is_possible = |read| isolation >= Isolation::Snapshot || self.is_possible(&read);
+        let is_possible = |read| isolation >= Isolation::Snapshot || self.is_possible_read(&read);
         self.history.reads().all(is_possible)
-            && any_order(self.committed, &|prefix, rest| {
+            && any_permutation(self.committed, &|prefix, rest| {
                 let (last, earlier) = prefix.split_last().expect("a non-empty prefix");
                 !rest
                     .iter()
-                    .any(|later| order.requires(later.timing, last.timing))
+                    .any(|later| order.must_precede(later.timing, last.timing))
                     && match isolation {
                         Isolation::Serializable => self.reads_match(last, earlier),
                         Isolation::Snapshot => self.has_snapshot(last, earlier),
@@ -160,18 +162,19 @@ impl Execution<'_> {
     fn reads_match(&self, transaction: &Transaction, visible: &[&Transaction]) -> bool {
         let model = self.history.model;
         transaction.reads().all(|read| {
-            let mut version = self.version(read.key, visible);
-            writes(read.before, read.key).for_each(|value| model.write(&mut version, value));
+            let mut version = self.visible_version(read.key, visible);
+            values_written_to(read.earlier_ops, read.key)
+                .for_each(|value| model.write(&mut version, value));
             version == read.version
         })
     }
 
-    fn version(&self, key: usize, visible: &[&Transaction]) -> Vec<u32> {
+    fn visible_version(&self, key: usize, visible: &[&Transaction]) -> Vec<u32> {
         let model = self.history.model;
-        let mut version = model.initial().into_iter().collect();
+        let mut version = model.initial_value().into_iter().collect();
         let values = visible
             .iter()
-            .flat_map(|transaction| writes(&transaction.ops, key));
+            .flat_map(|transaction| values_written_to(&transaction.ops, key));
         values.for_each(|value| model.write(&mut version, value));
         version
     }
@@ -183,15 +186,16 @@ impl Execution<'_> {
             let (visible, concurrent) = earlier.split_at(start);
             concurrent.iter().all(|other| {
                 !other.conflicts_with(transaction)
-                    && !self.level.1.requires(other.timing, transaction.timing)
+                    && !self.level.1.must_precede(other.timing, transaction.timing)
             }) && self.reads_match(transaction, visible)
         })
     }
 
     /// Whether the read is free of G1: apart from the reader's own writes, it returns a version that an earlier transaction installed.
     fn reads_committed(&self, read: &Read<'_>, earlier: &[&Transaction]) -> bool {
-        let is_own_write =
-            |value: &u32| writes(read.before, read.key).any(|written| written == *value);
+        let is_own_write = |value: &u32| {
+            values_written_to(read.earlier_ops, read.key).any(|written| written == *value)
+        };
         let local_writes = read
             .version
             .iter()
@@ -201,7 +205,7 @@ impl Execution<'_> {
         let foreign_writes = &read.version[..read.version.len() - local_writes];
         local_writes > 0 && self.history.model != Model::ListAppend
             || (0..=earlier.len())
-                .any(|end| self.version(read.key, &earlier[..end]) == foreign_writes)
+                .any(|end| self.visible_version(read.key, &earlier[..end]) == foreign_writes)
     }
 
     /// Whether the lists are free of G0: the committed elements of every list read match the version order that begins with `prefix`.
@@ -212,21 +216,21 @@ impl Execution<'_> {
                 let elements = elements.filter(|value| self.is_committed(read.key, *value));
                 let order = prefix
                     .iter()
-                    .flat_map(|transaction| writes(&transaction.ops, read.key));
+                    .flat_map(|transaction| values_written_to(&transaction.ops, read.key));
                 elements
                     .zip(order)
                     .all(|(actual, expected)| actual == expected)
-                    || self.is_exempt(read.key)
+                    || self.lacks_version_order(read.key)
             })
     }
 
     /// Whether `key` has no version order to check because its reads have incompatible orders, which Elle allows at read uncommitted.
-    fn is_exempt(&self, key: usize) -> bool {
-        let lists = || self.history.reads().filter(|read| read.key == key);
+    fn lacks_version_order(&self, key: usize) -> bool {
+        let key_reads = || self.history.reads().filter(|read| read.key == key);
         let diverge = |a: &[u32], b: &[u32]| !a.starts_with(b) && !b.starts_with(a);
-        self.definition == Definition::Lenient
+        self.definition == IsolationDefinition::Lenient
             && self.level.0 == Isolation::ReadUncommitted
-            && lists().any(|a| lists().any(|b| diverge(a.version, b.version)))
+            && key_reads().any(|a| key_reads().any(|b| diverge(a.version, b.version)))
     }
 
     fn is_committed(&self, key: usize, value: u32) -> bool {
@@ -236,7 +240,7 @@ impl Execution<'_> {
     }
 
     /// Checks the conditions on a read that do not depend on the commit order.
-    fn is_possible(&self, read: &Read<'_>) -> bool {
+    fn is_possible_read(&self, read: &Read<'_>) -> bool {
         let Read { key, version, .. } = *read;
         let transactions = &self.history.transactions;
         let is_written = |(index, value): (usize, &u32)| {
@@ -245,38 +249,45 @@ impl Execution<'_> {
                     .iter()
                     .any(|transaction| transaction.writes_value(key, *value))
         };
-        let version_exists = version == self.version(key, &[])
+        let version_exists = version == self.visible_version(key, &[])
             || !version.is_empty() && version.iter().enumerate().all(is_written);
         version_exists
-            && (self.definition == Definition::Lenient
-                || self.follows_program_order(read) && self.has_orderly_dirty_appends(read))
+            && (self.definition == IsolationDefinition::Lenient
+                || self.follows_program_order(read) && self.has_valid_dirty_appends(read))
     }
 
     /// Whether the read includes its transaction's earlier writes, and no value that only the transaction's later writes produce.
     fn follows_program_order(&self, read: &Read<'_>) -> bool {
         let (model, key) = (self.history.model, read.key);
         let mut local_writes = Vec::new();
-        writes(read.before, key).for_each(|value| model.write(&mut local_writes, value));
-        let count_writes =
-            |ops, value| writes(ops, key).filter(|written| *written == value).count();
+        values_written_to(read.earlier_ops, key)
+            .for_each(|value| model.write(&mut local_writes, value));
+        let count_writes = |ops, value| {
+            values_written_to(ops, key)
+                .filter(|written| *written == value)
+                .count()
+        };
         let is_future = |value: &u32| {
             let transactions = self.history.transactions.iter();
-            let total: usize = transactions
+            let total_writes: usize = transactions
                 .map(|transaction| count_writes(&transaction.ops, *value))
                 .sum();
-            model.initial() != Some(*value) && total == count_writes(read.after, *value)
+            model.initial_value() != Some(*value)
+                && total_writes == count_writes(read.later_ops, *value)
         };
         read.version.ends_with(&local_writes) && !read.version.iter().any(is_future)
     }
 
     /// Whether a list's uncommitted elements all come from `fail` transactions, each contributing a contiguous prefix of its appends.
-    fn has_orderly_dirty_appends(&self, read: &Read<'_>) -> bool {
+    fn has_valid_dirty_appends(&self, read: &Read<'_>) -> bool {
         let is_orderly = |writer: &Transaction| {
             let is_dirty = |value: &&u32| {
                 writer.writes_value(read.key, **value) && !self.is_committed(read.key, **value)
             };
             let dirty_count = read.version.iter().filter(is_dirty).count();
-            let append_prefix: Vec<u32> = writes(&writer.ops, read.key).take(dirty_count).collect();
+            let append_prefix: Vec<u32> = values_written_to(&writer.ops, read.key)
+                .take(dirty_count)
+                .collect();
             dirty_count == 0
                 || writer.timing.outcome == Outcome::Fail
                     && read

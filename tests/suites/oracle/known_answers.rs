@@ -8,7 +8,7 @@ use netsplit_core::verdicts::linearizability::{FailedCas, Nil};
 use netsplit_core::verdicts::workloads::WORKLOADS;
 
 /// Builds a single-process EDN history from operations separated by `;`. Each operation is a completion type, a function and a value.
-fn history(operations: &str) -> String {
+fn edn_history(operations: &str) -> String {
     let events = operations.split(';').flat_map(|operation| {
         let (completion, rest) = operation.trim().split_once(' ').expect("a type");
         let (function, value) = rest.split_once(' ').expect("a function and a value");
@@ -22,7 +22,7 @@ fn history(operations: &str) -> String {
 
 /// Checks transactions separated by `;` and returns Elle's names for the anomalies found. A transaction succeeds unless it begins with `fail` or
 /// `info`.
-fn anomalies(transactions: &str, level: &str) -> String {
+fn find_anomalies(transactions: &str, level: &str) -> String {
     let operations = transactions.split(';').map(|transaction| {
         let (completion, operations) =
             transaction.split_at(transaction.find('[').expect("an operation"));
@@ -33,7 +33,7 @@ fn anomalies(transactions: &str, level: &str) -> String {
         };
         format!("{completion} txn [{operations}]")
     });
-    let text = history(&operations.collect::<Vec<_>>().join(";"));
+    let text = edn_history(&operations.collect::<Vec<_>>().join(";"));
     let level = level.parse().expect("a known level");
     let report = check(text.as_bytes(), &Question::default(), Some(level), |_| {});
     let report = report.expect("a well-formed history");
@@ -72,12 +72,12 @@ fn every_element_of_a_list_is_validated() {
             "[:append x 1] [:append x 2]; [:append x 3]; [:r x [1 3 2]]",
         ),
     ] {
-        assert_eq!(anomalies(transactions, "read-committed"), expected);
+        assert_eq!(find_anomalies(transactions, "read-committed"), expected);
     }
 }
 
 /// An anomaly, the weakest level that forbids it, a level that allows it, and transactions that show it.
-const CYCLES: [(&str, &str, &str, &str); 10] = [
+const CYCLE_ANOMALIES: [(&str, &str, &str, &str); 10] = [
     (
         "G1c",
         "read-committed",
@@ -142,14 +142,14 @@ const CYCLES: [(&str, &str, &str, &str); 10] = [
 
 #[test]
 fn cycles_have_the_names_that_elle_gives_them() {
-    for (expected, forbidding_level, allowing_level, transactions) in CYCLES {
+    for (expected, forbidding_level, allowing_level, transactions) in CYCLE_ANOMALIES {
         assert_eq!(
-            anomalies(transactions, forbidding_level),
+            find_anomalies(transactions, forbidding_level),
             expected,
             "{transactions}"
         );
         assert_eq!(
-            anomalies(transactions, allowing_level),
+            find_anomalies(transactions, allowing_level),
             "",
             "{transactions}"
         );
@@ -161,7 +161,7 @@ fn unread_appends_do_not_hide_a_later_writer() {
     let unread_appends = (0..50).map(|element| format!("[:append x {element}];"));
     let write_skew = "[:r y nil] [:append x 50]; [:r x nil] [:append y 1]";
     let transactions = unread_appends.collect::<String>() + write_skew;
-    assert_eq!(anomalies(&transactions, "serializable"), "G2-item");
+    assert_eq!(find_anomalies(&transactions, "serializable"), "G2-item");
 }
 
 #[test]
@@ -171,7 +171,7 @@ fn every_level_is_parsed_from_its_name() {
     }
 }
 
-fn verdict(
+fn check_operations(
     model: &str,
     operations: &str,
     configure: impl Fn(&mut Question),
@@ -181,14 +181,14 @@ fn verdict(
         ..Question::default()
     };
     configure(&mut question);
-    let judged = judge(history(operations).as_bytes(), &question, |_| {});
-    judged
+    let check_result = judge(edn_history(operations).as_bytes(), &question, |_| {});
+    check_result
         .map(|judged| judged.holds())
         .map_err(|issue| issue.problem)
 }
 
 /// Each model with an example write and a read that observes the write.
-const MODELS: [(&str, &str, &str); 11] = [
+const MODEL_EXAMPLES: [(&str, &str, &str); 11] = [
     ("register", "write 1", "read 1"),
     ("cas-register", "write 1", "cas [1 2]"),
     ("kv", "append \"a\"", "read \"a\""),
@@ -204,8 +204,8 @@ const MODELS: [(&str, &str, &str); 11] = [
 
 #[test]
 fn no_model_passes_without_a_successful_read() {
-    for (model, write, read) in MODELS {
-        let verdict = |operations: String| verdict(model, &operations, |_| {});
+    for (model, write, read) in MODEL_EXAMPLES {
+        let verdict = |operations: String| check_operations(model, &operations, |_| {});
         let second_read = if model == "cas-register" {
             "read 2"
         } else {
@@ -230,7 +230,7 @@ fn no_model_passes_without_a_successful_read() {
         }
     }
     assert_eq!(
-        verdict("mutex", "fail acquire nil", |_| {}),
+        check_operations("mutex", "fail acquire nil", |_| {}),
         Ok(Holds::Undecided)
     );
 }
@@ -238,18 +238,21 @@ fn no_model_passes_without_a_successful_read() {
 #[test]
 fn no_workload_passes_an_empty_history() {
     for (_, model) in WORKLOADS {
-        assert!(MODELS.iter().any(|(name, ..)| *name == model), "{model}");
+        assert!(
+            MODEL_EXAMPLES.iter().any(|(name, ..)| *name == model),
+            "{model}"
+        );
         let question = Question {
             judge: model.parse().ok(),
             ..Question::default()
         };
-        let judged = judge(
+        let check_result = judge(
             b"{:process :nemesis, :type :info, :f :start}",
             &question,
             |_| {},
         );
         assert_eq!(
-            judged.expect("well-formed").holds(),
+            check_result.expect("well-formed").holds(),
             Holds::Undecided,
             "{model}"
         );
@@ -267,7 +270,7 @@ fn reads_that_could_not_have_failed_are_inconclusive() {
         ("long-fork", "ok txn [[:r x 1] [:r y nil]]"),
     ] {
         assert_eq!(
-            verdict(model, operations, |_| {}),
+            check_operations(model, operations, |_| {}),
             Ok(Holds::Undecided),
             "{operations}"
         );
@@ -277,7 +280,10 @@ fn reads_that_could_not_have_failed_are_inconclusive() {
 #[test]
 fn a_long_fork_read_of_a_failed_write_fails() {
     let operations = "fail txn [[:w x 1]]; ok txn [[:r x 1] [:r y nil]]";
-    assert_eq!(verdict("long-fork", operations, |_| {}), Ok(Holds::No));
+    assert_eq!(
+        check_operations("long-fork", operations, |_| {}),
+        Ok(Holds::No)
+    );
 }
 
 #[test]
@@ -290,39 +296,39 @@ fn the_initial_value_is_honoured_or_refused() {
         ("bank", "ok read {0 3, 1 7}", "ok read {0 3, 1 6}"),
     ] {
         assert_eq!(
-            verdict(model, valid, set_initial_five),
+            check_operations(model, valid, set_initial_five),
             Ok(Holds::Yes),
             "{model}"
         );
         assert_eq!(
-            verdict(model, invalid, set_initial_five),
+            check_operations(model, invalid, set_initial_five),
             Ok(Holds::No),
             "{model}"
         );
     }
     for model in ["list-append", "long-fork", "set", "queue", "mutex"] {
-        let error = verdict(model, "ok read nil", set_initial_five).expect_err(model);
+        let error = check_operations(model, "ok read nil", set_initial_five).expect_err(model);
         assert!(
             error.starts_with("expected nil ")
                 && error.ends_with(&format!("for model {model}, found --initial 5")),
             "{error}"
         );
     }
-    let ambiguous = verdict(
+    let ambiguous_result = check_operations(
         "rw-register",
         "ok txn [[:w x 5]]; ok txn [[:r x 5]]",
         set_initial_five,
     );
-    assert!(ambiguous.is_err_and(|problem| problem.contains("other than the initial 5")));
+    assert!(ambiguous_result.is_err_and(|problem| problem.contains("other than the initial 5")));
 }
 
 #[test]
 fn other_options_are_honoured_or_refused() {
     let nil_as_unknown = |question: &mut Question| question.options.nil = Nil::Unknown;
-    for (model, write, read) in &MODELS[3..] {
+    for (model, write, read) in &MODEL_EXAMPLES[3..] {
         let operations = format!("ok {write}; ok {read}");
         let is_refused =
-            |configure: fn(&mut Question)| verdict(model, &operations, configure).is_err();
+            |configure: fn(&mut Question)| check_operations(model, &operations, configure).is_err();
         assert!(is_refused(
             |question| question.options.failed_cas = FailedCas::NoEffect
         ));
@@ -334,12 +340,12 @@ fn other_options_are_honoured_or_refused() {
             let missed_own_write =
                 format!("ok {}; ok {read}", write.replace("]]", "] [:r x nil]]"));
             assert_eq!(
-                verdict(model, &missed_own_write, |_| {}),
+                check_operations(model, &missed_own_write, |_| {}),
                 Ok(Holds::No),
                 "{model}"
             );
             assert_eq!(
-                verdict(model, &missed_own_write, nil_as_unknown),
+                check_operations(model, &missed_own_write, nil_as_unknown),
                 Ok(Holds::Yes),
                 "{model}"
             );
@@ -364,7 +370,7 @@ fn a_completion_that_drops_the_operations_is_refused() {
 
 #[test]
 fn operations_that_touch_in_time_are_concurrent() {
-    let verdict = |reader: u32| {
+    let verdict_for_reader = |reader: u32| {
         let events = [
             (0, "invoke", "[:w x 1]", 1),
             (0, "ok", "[:w x 1]", 2),
@@ -383,5 +389,8 @@ fn operations_that_touch_in_time_are_concurrent() {
         );
         report.expect("well-formed").judged.holds()
     };
-    assert_eq!([verdict(1), verdict(0)], [Holds::Yes, Holds::No]);
+    assert_eq!(
+        [verdict_for_reader(1), verdict_for_reader(0)],
+        [Holds::Yes, Holds::No]
+    );
 }

@@ -11,28 +11,28 @@ use netsplit_tests::dice::Dice;
 #[derive(Clone, Copy, Debug)]
 struct Database {
     is_list: bool,
-    transactions: u32,
-    processes: u32,
-    keys: u32,
+    transaction_count: u32,
+    process_count: u32,
+    key_count: u32,
     /// Read-only transactions miss up to this many commits.
-    staleness: u32,
+    max_missed_commits: u32,
     /// True if transactions read at their invocation and the first committer wins; otherwise they run at one instant.
     uses_snapshots: bool,
 }
 
 const REGISTER_DATABASE: Database = Database {
     is_list: false,
-    transactions: 3_000,
-    processes: 10,
-    keys: 10,
-    staleness: 0,
+    transaction_count: 3_000,
+    process_count: 10,
+    key_count: 10,
+    max_missed_commits: 0,
     uses_snapshots: false,
 };
 
 /// A key and, for a write, its value.
 type Operation = (u32, Option<u32>);
 
-enum Client {
+enum ClientState {
     Idle,
     /// A transaction in flight, with its operations and the number of commits before its invocation.
     Invoked(Vec<Operation>, u32),
@@ -41,46 +41,50 @@ enum Client {
 }
 
 /// The writes to each key, as `(commit number, value)` pairs.
-type Versions = BTreeMap<u32, Vec<(u32, u32)>>;
+type VersionsByKey = BTreeMap<u32, Vec<(u32, u32)>>;
 
 impl Database {
-    fn history(self, seed: u64) -> String {
+    fn generate_history(self, seed: u64) -> String {
         let (mut rng, mut text) = (Dice::new(seed), String::new());
-        let mut clients: Vec<_> = (0..self.processes).map(|_| Client::Idle).collect();
-        let (mut versions, mut commits, mut last_value, mut completed) = (Versions::new(), 0, 0, 0);
-        while completed < self.transactions {
-            let process = rng.between(0, self.processes - 1) as usize;
-            let mut log = |kind: &str, value: &str| {
+        let mut clients: Vec<_> = (0..self.process_count).map(|_| ClientState::Idle).collect();
+        let (mut versions, mut commits, mut last_value, mut completed) =
+            (VersionsByKey::new(), 0, 0, 0);
+        while completed < self.transaction_count {
+            let process = rng.between(0, self.process_count - 1) as usize;
+            let mut log_event = |kind: &str, value: &str| {
                 let event = format!(":process {process}, :type :{kind}, :f :txn, :value [{value}]");
                 writeln!(text, "{{{event}}}").expect("a string");
             };
             clients[process] = match &clients[process] {
-                Client::Idle => {
+                ClientState::Idle => {
                     // Lists are retired as they grow, which leaves their last appends unread.
                     let first_key = if self.is_list { last_value / 16 } else { 0 };
                     let operations = (0..rng.between(1, 4)).map(|_| {
                         let is_write = rng.chance(0.5);
                         last_value += u32::from(is_write);
-                        let key = first_key + rng.between(0, self.keys - 1);
+                        let key = first_key + rng.between(0, self.key_count - 1);
                         (key, is_write.then_some(last_value))
                     });
                     let operations: Vec<_> = operations.collect();
-                    log("invoke", &self.execute(&operations, &Versions::new(), 0));
-                    Client::Invoked(operations, commits)
+                    log_event(
+                        "invoke",
+                        &self.results_as_edn(&operations, &VersionsByKey::new(), 0),
+                    );
+                    ClientState::Invoked(operations, commits)
                 }
-                Client::Invoked(operations, start) => {
+                ClientState::Invoked(operations, start) => {
                     let writes = operations
                         .iter()
                         .filter_map(|(key, value)| Some((*key, (*value)?)));
                     let mut snapshot = if self.uses_snapshots { *start } else { commits };
                     if writes.clone().next().is_none() {
-                        snapshot = snapshot.saturating_sub(rng.between(0, self.staleness));
+                        snapshot = snapshot.saturating_sub(rng.between(0, self.max_missed_commits));
                     }
-                    let result = self.execute(operations, &versions, snapshot);
+                    let result = self.results_as_edn(operations, &versions, snapshot);
                     let mut latest_versions = writes
                         .clone()
                         .filter_map(|(key, _)| versions.get(&key)?.last());
-                    let kind = if latest_versions.any(|(commit, _)| *commit > snapshot) {
+                    let completion_type = if latest_versions.any(|(commit, _)| *commit > snapshot) {
                         "fail"
                     } else {
                         commits += 1;
@@ -89,12 +93,12 @@ impl Database {
                         }
                         if rng.chance(0.02) { "info" } else { "ok" }
                     };
-                    Client::Executed(kind, result)
+                    ClientState::Executed(completion_type, result)
                 }
-                Client::Executed(kind, result) => {
-                    log(kind, result);
+                ClientState::Executed(kind, result) => {
+                    log_event(kind, result);
                     completed += 1;
-                    Client::Idle
+                    ClientState::Idle
                 }
             };
         }
@@ -102,7 +106,12 @@ impl Database {
     }
 
     /// The operations in EDN, with the results of reads from a snapshot.
-    fn execute(self, operations: &[Operation], versions: &Versions, snapshot: u32) -> String {
+    fn results_as_edn(
+        self,
+        operations: &[Operation],
+        versions: &VersionsByKey,
+        snapshot: u32,
+    ) -> String {
         let formatted_ops = operations.iter().enumerate().map(|(index, (key, value))| {
             let key_versions = versions.get(key).map_or(&[][..], Vec::as_slice);
             let visible_versions =
@@ -130,7 +139,7 @@ fn check_history(history: &str, level: &str, question: &Question) -> Report {
 }
 
 fn assert_verdicts(database: Database, verdicts: &[(&str, Holds)]) {
-    let history = database.history(1);
+    let history = database.generate_history(1);
     for (level, expected) in verdicts {
         let report = check_history(&history, level, &Question::default());
         assert_eq!(report.judged.holds(), *expected, "{level}: {database:?}");
@@ -141,7 +150,7 @@ fn assert_verdicts(database: Database, verdicts: &[(&str, Holds)]) {
 fn database_variants() -> [Database; 4] {
     [(false, 10), (false, 300), (true, 3), (true, 30)].map(|(is_list, keys)| Database {
         is_list,
-        keys,
+        key_count: keys,
         ..REGISTER_DATABASE
     })
 }
@@ -158,7 +167,7 @@ fn a_strictly_serializable_database_passes() {
 #[test]
 fn blind_writes_of_fifty_concurrent_processes_are_ordered() {
     let database = Database {
-        processes: 50,
+        process_count: 50,
         ..REGISTER_DATABASE
     };
     assert_verdicts(database, &[("serializable", Holds::Yes)]);
@@ -169,7 +178,7 @@ fn blind_writes_of_fifty_concurrent_processes_are_ordered() {
 fn stale_reads_are_serializable_but_not_strictly() {
     for database in database_variants() {
         let stale_database = Database {
-            staleness: 50,
+            max_missed_commits: 50,
             ..database
         };
         let verdicts = [
@@ -187,7 +196,7 @@ fn snapshots_pass_snapshot_isolation_and_show_write_skew() {
     for (is_list, keys) in [(false, 10), (true, 10)] {
         let database = Database {
             is_list,
-            keys,
+            key_count: keys,
             uses_snapshots: true,
             ..REGISTER_DATABASE
         };
@@ -225,7 +234,7 @@ fn one_fractured_read_is_found_after_thousands_of_blind_writes() {
         "[:w a 2] [:w b 2]",
         "[:r a 1] [:r b 2]",
     ];
-    let history = REGISTER_DATABASE.history(1)
+    let history = REGISTER_DATABASE.generate_history(1)
         + &sequential_history(fractured_read.map(String::from).into_iter());
     let report = check_history(&history, "serializable", &Question::default());
     assert_eq!(report.anomalies, ["G-single"]);
@@ -235,7 +244,11 @@ fn one_fractured_read_is_found_after_thousands_of_blind_writes() {
 fn an_exhausted_budget_is_inconclusive() {
     let mut question = Question::default();
     question.options.steps = 100;
-    let report = check_history(&REGISTER_DATABASE.history(1), "serializable", &question);
+    let report = check_history(
+        &REGISTER_DATABASE.generate_history(1),
+        "serializable",
+        &question,
+    );
     assert_eq!(report.judged.holds(), Holds::Undecided);
 }
 

@@ -14,8 +14,8 @@ pub(super) enum Outcome {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Timing {
     pub(super) process: u32,
-    pub(super) invoked: u32,
-    pub(super) completed: u32,
+    pub(super) invoked_at: u32,
+    pub(super) completed_at: u32,
     pub(super) outcome: Outcome,
 }
 
@@ -26,12 +26,12 @@ impl Timing {
 
     /// Whether this operation precedes `other` in real time. An `info` operation precedes nothing, because it may take effect at any later time.
     pub(super) fn precedes(self, other: Self) -> bool {
-        self.is_ok() && self.completed < other.invoked
+        self.is_ok() && self.completed_at < other.invoked_at
     }
 
     /// True if `reader` can have observed an effect of this operation.
     pub(super) fn may_affect(self, reader: Self) -> bool {
-        self.outcome != Outcome::Fail && self.invoked < reader.completed
+        self.outcome != Outcome::Fail && self.invoked_at < reader.completed_at
     }
 
     /// Decides whether the operation takes effect in a correct system.
@@ -40,24 +40,24 @@ impl Timing {
     }
 
     /// Picks a random linearization point between invocation and completion.
-    pub(super) fn point(self, rng: &mut Dice) -> u32 {
-        rng.between(self.invoked, self.completed)
+    pub(super) fn pick_linearization_point(self, rng: &mut Dice) -> u32 {
+        rng.between(self.invoked_at, self.completed_at)
     }
 }
 
 /// Schedules operations on up to four clients. As in Jepsen, a client gets a new process after `info`.
-pub(super) fn random(rng: &mut Dice, count: u32) -> Vec<Timing> {
+pub(super) fn random_timings(rng: &mut Dice, count: u32) -> Vec<Timing> {
     const MAX_CLIENTS: u32 = 4;
     let clients = rng.pick(&[1, 2, 2, 3, 3, MAX_CLIENTS]);
     let mut client_states: Vec<(u32, u32)> = (0..clients).map(|process| (process, 0)).collect();
-    let schedule = |index| {
+    let schedule_operation = |index| {
         let (process, tick) = &mut client_states[rng.between(0, clients - 1) as usize];
         let start = *tick + rng.between(1, 6);
         *tick = start + rng.between(1, 6);
         let timing = Timing {
             process: *process,
-            invoked: start * count + index,
-            completed: *tick * count + index,
+            invoked_at: start * count + index,
+            completed_at: *tick * count + index,
             outcome: match rng.between(0, 9) {
                 0 => Outcome::Fail,
                 1 => Outcome::Info,
@@ -69,11 +69,11 @@ pub(super) fn random(rng: &mut Dice, count: u32) -> Vec<Timing> {
         }
         timing
     };
-    (0..count).map(schedule).collect()
+    (0..count).map(schedule_operation).collect()
 }
 
 /// An operation with its values in EDN.
-pub(super) struct Entry {
+pub(super) struct EdnOperation {
     pub(super) timing: Timing,
     pub(super) function: &'static str,
     pub(super) argument: String,
@@ -82,7 +82,7 @@ pub(super) struct Entry {
 }
 
 /// Formats a history as EDN, with one event per line.
-pub(super) fn to_edn(entries: impl IntoIterator<Item = Entry>) -> String {
+pub(super) fn to_edn(entries: impl IntoIterator<Item = EdnOperation>) -> String {
     let mut events = Vec::new();
     for entry in entries {
         let (timing, function) = (entry.timing, entry.function);
@@ -95,15 +95,15 @@ pub(super) fn to_edn(entries: impl IntoIterator<Item = Entry>) -> String {
             Outcome::Fail => line("fail", &entry.argument),
             Outcome::Info => line("info", &entry.argument),
         };
-        events.push((timing.invoked, line("invoke", &entry.argument)));
-        events.push((timing.completed, completion));
+        events.push((timing.invoked_at, line("invoke", &entry.argument)));
+        events.push((timing.completed_at, completion));
     }
     events.sort();
     events.into_iter().map(|(_, line)| line).collect()
 }
 
 /// Joins items with spaces.
-pub(super) fn spaced<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+pub(super) fn join_with_spaces<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
     let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
     items.join(" ")
 }
@@ -117,8 +117,8 @@ pub(super) fn subsets<T: Copy>(items: &[T]) -> impl Iterator<Item = Vec<T>> {
 }
 
 /// True if some permutation of the items has `accepts(prefix, rest)` for each of its non-empty prefixes.
-pub(super) fn any_order<T: Copy>(items: &[T], accepts: &impl Fn(&[T], &[T]) -> bool) -> bool {
-    fn extend<T: Copy>(
+pub(super) fn any_permutation<T: Copy>(items: &[T], accepts: &impl Fn(&[T], &[T]) -> bool) -> bool {
+    fn extend_prefix<T: Copy>(
         items: &mut [T],
         placed: usize,
         accepts: &impl Fn(&[T], &[T]) -> bool,
@@ -127,10 +127,11 @@ pub(super) fn any_order<T: Copy>(items: &[T], accepts: &impl Fn(&[T], &[T]) -> b
             || (placed..items.len()).any(|next| {
                 items.swap(placed, next);
                 let (prefix, rest) = items.split_at(placed + 1);
-                let is_accepted = accepts(prefix, rest) && extend(items, placed + 1, accepts);
+                let is_accepted =
+                    accepts(prefix, rest) && extend_prefix(items, placed + 1, accepts);
                 items.swap(placed, next);
                 is_accepted
             })
     }
-    extend(&mut items.to_vec(), 0, accepts)
+    extend_prefix(&mut items.to_vec(), 0, accepts)
 }

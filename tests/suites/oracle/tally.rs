@@ -6,7 +6,7 @@ use netsplit_core::summary::Holds;
 use netsplit_core::verdicts::judge::{ConsistencyModel, Judged, Question, check};
 
 /// Returns the number of histories to generate per model.
-pub(super) fn histories() -> u64 {
+pub(super) fn history_count() -> u64 {
     std::env::var("NETSPLIT_HISTORIES").map_or(2_000, |count| {
         count.parse().expect("NETSPLIT_HISTORIES is a number")
     })
@@ -14,7 +14,7 @@ pub(super) fn histories() -> u64 {
 
 /// The verdict of an oracle.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Expected {
+pub(super) enum OracleVerdict {
     Valid,
     Invalid,
     /// Published definitions disagree, so both verdicts are right.
@@ -23,7 +23,7 @@ pub(super) enum Expected {
     NothingToCheck,
 }
 
-impl Expected {
+impl OracleVerdict {
     pub(super) fn valid_if(is_valid: bool) -> Self {
         if is_valid { Self::Valid } else { Self::Invalid }
     }
@@ -31,12 +31,12 @@ impl Expected {
 
 /// The number of histories with one kind of result, and the shortest of them.
 #[derive(Default)]
-struct Cases {
+struct CaseCounter {
     count: u64,
     shortest: Option<String>,
 }
 
-impl Cases {
+impl CaseCounter {
     fn add(&mut self, seed: u64, text: &str, note: &str) {
         self.count += 1;
         let case = format!("seed {seed} {note}\n{text}");
@@ -57,16 +57,16 @@ pub(super) struct Tally {
     question: Question,
     consistency: Option<ConsistencyModel>,
     total: u64,
-    valid: u64,
-    invalid: u64,
-    disputed: u64,
+    valid_count: u64,
+    invalid_count: u64,
+    disputed_count: u64,
     nothing_to_check: u64,
-    false_passes: Cases,
-    false_alarms: Cases,
+    false_passes: CaseCounter,
+    false_alarms: CaseCounter,
     /// Histories with nothing to check that passed.
-    empty_passes: Cases,
-    inconclusive: Cases,
-    refused: Cases,
+    empty_passes: CaseCounter,
+    inconclusive: CaseCounter,
+    refused: CaseCounter,
 }
 
 impl Tally {
@@ -90,11 +90,17 @@ impl Tally {
     }
 
     /// Checks a history and records the result. If `has_evidence` is false, the history has too few reads to fail, so a valid one may be inconclusive.
-    pub(super) fn check(&mut self, seed: u64, text: &str, expected: Expected, has_evidence: bool) {
+    pub(super) fn check_and_record(
+        &mut self,
+        seed: u64,
+        text: &str,
+        expected: OracleVerdict,
+        has_evidence: bool,
+    ) {
         self.total += 1;
-        self.valid += u64::from(expected == Expected::Valid);
-        self.invalid += u64::from(expected == Expected::Invalid);
-        self.disputed += u64::from(expected == Expected::Disputed);
+        self.valid_count += u64::from(expected == OracleVerdict::Valid);
+        self.invalid_count += u64::from(expected == OracleVerdict::Invalid);
+        self.disputed_count += u64::from(expected == OracleVerdict::Disputed);
         let assert_no_problems = check(text.as_bytes(), &self.question, self.consistency, |_| {});
         let (holds, message) =
             match assert_no_problems.map(|assert_no_problems| assert_no_problems.judged) {
@@ -103,13 +109,15 @@ impl Tally {
                 Err(issue) => return self.refused.add(seed, text, &issue.to_string()),
             };
         let cases = match (expected, holds) {
-            (Expected::Valid | Expected::Disputed, Holds::Yes)
-            | (Expected::Invalid | Expected::Disputed, Holds::No) => return,
-            (Expected::Invalid, Holds::Yes) => &mut self.false_passes,
-            (Expected::NothingToCheck, Holds::Yes) => &mut self.empty_passes,
-            (Expected::Valid | Expected::NothingToCheck, Holds::No) => &mut self.false_alarms,
-            (Expected::Invalid, Holds::Undecided) => &mut self.inconclusive,
-            (Expected::Valid | Expected::Disputed, Holds::Undecided) if has_evidence => {
+            (OracleVerdict::Valid | OracleVerdict::Disputed, Holds::Yes)
+            | (OracleVerdict::Invalid | OracleVerdict::Disputed, Holds::No) => return,
+            (OracleVerdict::Invalid, Holds::Yes) => &mut self.false_passes,
+            (OracleVerdict::NothingToCheck, Holds::Yes) => &mut self.empty_passes,
+            (OracleVerdict::Valid | OracleVerdict::NothingToCheck, Holds::No) => {
+                &mut self.false_alarms
+            }
+            (OracleVerdict::Invalid, Holds::Undecided) => &mut self.inconclusive,
+            (OracleVerdict::Valid | OracleVerdict::Disputed, Holds::Undecided) if has_evidence => {
                 &mut self.inconclusive
             }
             (_, Holds::Undecided) => return self.nothing_to_check += 1,
@@ -120,7 +128,7 @@ impl Tally {
     fn problems(&self, must_decide: bool) -> Vec<String> {
         let reaches_one_percent = |count: u64| count * 100 >= self.total;
         let too_many_undecided = must_decide && reaches_one_percent(self.inconclusive.count);
-        let kinds = [
+        let problem_kinds = [
             ("false pass", &self.false_passes, true),
             ("false alarm", &self.false_alarms, true),
             ("pass with nothing to check", &self.empty_passes, true),
@@ -132,12 +140,12 @@ impl Tally {
             ),
         ];
         let mut problems = Vec::new();
-        for (kind, cases, is_problem) in kinds {
+        for (kind, cases, is_problem) in problem_kinds {
             if let Some(case) = cases.shortest.as_ref().filter(|_| is_problem) {
                 problems.push(format!("{}: {kind}, {case}", self.name));
             }
         }
-        if !reaches_one_percent(self.valid) || !reaches_one_percent(self.invalid) {
+        if !reaches_one_percent(self.valid_count) || !reaches_one_percent(self.invalid_count) {
             problems.push(format!(
                 "{}: under 1 % valid or invalid histories",
                 self.name
@@ -155,9 +163,9 @@ impl fmt::Display for Tally {
              {} inconclusive, {} refused; nothing to check: {} inconclusive, {} passed",
             self.name,
             self.total,
-            self.valid,
-            self.invalid,
-            self.disputed,
+            self.valid_count,
+            self.invalid_count,
+            self.disputed_count,
             self.false_passes.count,
             self.false_alarms.count,
             self.inconclusive.count,

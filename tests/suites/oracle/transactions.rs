@@ -1,14 +1,14 @@
 //! Transactional histories and the sequential semantics of their operations.
 
-use super::schedule::{self, Entry, Timing, spaced};
+use super::schedule::{self, EdnOperation, Timing, join_with_spaces};
 
 /// The maximum number of keys in a history.
-pub(super) const KEYS: usize = 3;
+pub(super) const MAX_KEYS: usize = 3;
 
 /// The contents of a key: a list, or at most one value for a register. Empty is `nil`.
 pub(super) type Version = Vec<u32>;
 
-pub(super) type State = [Version; KEYS];
+pub(super) type State = [Version; MAX_KEYS];
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Model {
@@ -26,7 +26,7 @@ impl Model {
         }
     }
 
-    pub(super) fn initial(self) -> Option<u32> {
+    pub(super) fn initial_value(self) -> Option<u32> {
         match self {
             Self::RwRegister { initial } => initial,
             Self::ListAppend | Self::MultiRegister => None,
@@ -34,7 +34,7 @@ impl Model {
     }
 
     pub(super) fn initial_state(self) -> State {
-        std::array::from_fn(|_| self.initial().into_iter().collect())
+        std::array::from_fn(|_| self.initial_value().into_iter().collect())
     }
 
     pub(super) fn write(self, version: &mut Version, value: u32) {
@@ -53,7 +53,7 @@ impl Model {
         }
     }
 
-    fn print(self, op: &Op, has_result: bool) -> String {
+    fn format_op(self, op: &Op, has_result: bool) -> String {
         let (read, write) = match self {
             Self::ListAppend => ("r", "append"),
             Self::RwRegister { .. } => ("r", "w"),
@@ -65,7 +65,7 @@ impl Model {
             Op::Read(key, list)
                 if has_result && self == Self::ListAppend && (*key == 0 || !list.is_empty()) =>
             {
-                format!("[:{read} {key} [{}]]", spaced(list))
+                format!("[:{read} {key} [{}]]", join_with_spaces(list))
             }
             Op::Read(key, version) => match version.first().filter(|_| has_result) {
                 Some(value) => format!("[:{read} {key} {value}]"),
@@ -83,7 +83,7 @@ pub(super) enum Op {
 }
 
 /// The values that the operations write to a key, in program order.
-pub(super) fn writes(ops: &[Op], key: usize) -> impl Iterator<Item = u32> {
+pub(super) fn values_written_to(ops: &[Op], key: usize) -> impl Iterator<Item = u32> {
     ops.iter().filter_map(move |op| match op {
         Op::Write(written, value) if *written == key => Some(*value),
         Op::Write(..) | Op::Read(..) => None,
@@ -101,9 +101,9 @@ pub(super) struct Read<'a> {
     pub(super) key: usize,
     pub(super) version: &'a [u32],
     /// The earlier operations of its transaction.
-    pub(super) before: &'a [Op],
+    pub(super) earlier_ops: &'a [Op],
     /// The later operations of its transaction.
-    pub(super) after: &'a [Op],
+    pub(super) later_ops: &'a [Op],
 }
 
 impl Transaction {
@@ -114,21 +114,21 @@ impl Transaction {
             Op::Read(key, version) if self.timing.is_ok() => Some(Read {
                 key: *key,
                 version,
-                before: &self.ops[..index],
-                after: &self.ops[index + 1..],
+                earlier_ops: &self.ops[..index],
+                later_ops: &self.ops[index + 1..],
             }),
             Op::Read(..) | Op::Write(..) => None,
         })
     }
 
     pub(super) fn writes_value(&self, key: usize, value: u32) -> bool {
-        writes(&self.ops, key).any(|written| written == value)
+        values_written_to(&self.ops, key).any(|written| written == value)
     }
 
     /// True if both transactions write some key.
     pub(super) fn conflicts_with(&self, other: &Self) -> bool {
-        let writes_key = |ops, key| writes(ops, key).next().is_some();
-        (0..KEYS).any(|key| writes_key(&self.ops, key) && writes_key(&other.ops, key))
+        let writes_key = |ops, key| values_written_to(ops, key).next().is_some();
+        (0..MAX_KEYS).any(|key| writes_key(&self.ops, key) && writes_key(&other.ops, key))
     }
 }
 
@@ -153,10 +153,10 @@ impl History {
                 let ops = transaction.ops.iter();
                 format!(
                     "[{}]",
-                    spaced(ops.map(|op| self.model.print(op, has_result)))
+                    join_with_spaces(ops.map(|op| self.model.format_op(op, has_result)))
                 )
             };
-            Entry {
+            EdnOperation {
                 timing: transaction.timing,
                 function: "txn",
                 argument: format_ops(false),

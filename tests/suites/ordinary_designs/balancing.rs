@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::{metric, summarise, utilisation};
 
 /// 30 callers in front of 20 servers at 30 % load.
-fn two_tiers(call: &Value) -> Value {
+fn two_tier_scenario(call: &Value) -> Value {
     json!({
         "v": 1, "duration": "12s", "warm_up": "2s",
         "nodes": {
@@ -39,7 +39,7 @@ fn callers_do_not_move_in_lockstep() {
         "random",
         "weighted",
     ] {
-        assert_not_overloaded(&two_tiers(&json!({ "balance": policy })), 0.2);
+        assert_not_overloaded(&two_tier_scenario(&json!({ "balance": policy })), 0.2);
     }
 }
 
@@ -47,13 +47,13 @@ fn callers_do_not_move_in_lockstep() {
 fn connection_pools_do_not_crowd_on_the_first_servers() {
     for min_idle in [0, 2] {
         let pool = json!({ "connections": { "size": 4, "least": min_idle } });
-        assert_not_overloaded(&two_tiers(&pool), 0.3);
+        assert_not_overloaded(&two_tier_scenario(&pool), 0.3);
     }
 }
 
 #[test]
 fn separate_client_nodes_do_not_move_in_lockstep() {
-    let mut scenario = two_tiers(&json!({}));
+    let mut scenario = two_tier_scenario(&json!({}));
     scenario["nodes"] = json!({ "api": scenario["nodes"]["api"] });
     (scenario["calls"], scenario["workload"]) = (json!({}), json!({}));
     for number in 0..20 {

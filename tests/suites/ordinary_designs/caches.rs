@@ -13,7 +13,7 @@ const BACKENDS: [&str; 5] = [
 ];
 
 /// The nodes of a backend, with the steps that read and write it.
-fn backend(name: &str) -> (Value, Value, Value) {
+fn backend_nodes_and_steps(name: &str) -> (Value, Value, Value) {
     let database = json!({
         "kind": "database", "rows": 1000, "values": { "n": 0 }, "concurrency": 1000,
         "transactions": { "get": [{ "read": ["n"] }, { "work": "5ms" }], "put": [{ "write": { "n": "n + 1" } }] }
@@ -36,7 +36,7 @@ fn backend(name: &str) -> (Value, Value, Value) {
 }
 
 fn cached_scenario(name: &str, on_write: &str, cache: Value) -> Value {
-    let (mut nodes, read, write) = backend(name);
+    let (mut nodes, read, write) = backend_nodes_and_steps(name);
     let step = |load| json!([{ "cached": "cache", "load": [load], "on_write": on_write }]);
     nodes["users"] = json!({ "kind": "client" });
     nodes["cache"] = cache;
@@ -108,7 +108,7 @@ fn a_slow_load_from_a_database_may_overwrite_an_invalidation() {
 }
 
 #[test]
-fn writes_to_another_backend_make_no_answer_stale() {
+fn writes_to_another_backend_make_no_response_stale() {
     let mut scenario = cached_scenario("store", "invalidate", json!({ "kind": "cache" }));
     scenario["nodes"]["audit"] = json!({ "kind": "store" });
     scenario["nodes"]["app"]["handlers"]["write"] = json!([{ "call": "audit" }]);

@@ -26,7 +26,7 @@ fn an_event_that_is_never_acknowledged_in_time_is_a_dead_letter() {
 }
 
 #[test]
-fn readers_that_wait_for_a_coalesced_load_hold_no_slot() {
+fn readers_that_wait_for_a_coalesced_load_hold_no_thread() {
     let scenario = json!({
         "v": 1, "duration": "20s",
         "nodes": {
@@ -44,7 +44,7 @@ fn readers_that_wait_for_a_coalesced_load_hold_no_slot() {
 }
 
 #[test]
-fn lock_waiters_hold_no_slot() {
+fn lock_waiters_hold_no_thread() {
     let scenario = json!({
         "v": 1, "duration": "20s",
         "nodes": {

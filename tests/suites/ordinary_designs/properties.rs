@@ -15,7 +15,7 @@ use crate::sample::{Sample, property_test};
 const UNBOUNDED_RATIOS: [&str; 1] = ["error_budget"];
 
 /// Every ratio of a run with its name: metrics, utilisations, charts and curves.
-fn ratios(summary: &Summary) -> Vec<(String, f64)> {
+fn named_ratios(summary: &Summary) -> Vec<(String, f64)> {
     let mut ratios = Vec::new();
     for metric in summary
         .metrics
@@ -60,19 +60,23 @@ fn ratios(summary: &Summary) -> Vec<(String, f64)> {
 }
 
 /// Runs `check` on each sampled design number, and fails with all the problems it reports.
-fn for_designs(sample: Sample, default_count: u32, check: impl Fn(u64) -> Option<String> + Sync) {
-    let numbers = sample
-        .of(0..u64::from(seeds(default_count)))
+fn check_each_design(
+    sample: Sample,
+    default_count: u32,
+    check: impl Fn(u64) -> Option<String> + Sync,
+) {
+    let design_numbers = sample
+        .select(0..u64::from(seeds(default_count)))
         .into_par_iter();
-    let problems: Vec<_> = numbers
+    let problems: Vec<_> = design_numbers
         .filter_map(|number| Some(format!("design {number}: {}", check(number)?)))
         .collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
 fn ratios_stay_between_zero_and_one(sample: Sample) {
-    for_designs(sample, 60, |number| {
-        let ratios = ratios(&summarise(architecture(number).value(), 1));
+    check_each_design(sample, 60, |number| {
+        let ratios = named_ratios(&summarise(architecture(number).value(), 1));
         assert!(!ratios.is_empty());
         let out_of_range = ratios
             .into_iter()
@@ -83,7 +87,7 @@ fn ratios_stay_between_zero_and_one(sample: Sample) {
 property_test!(ratios_stay_between_zero_and_one);
 
 fn a_lightly_loaded_design_without_faults_serves_everything(sample: Sample) {
-    for_designs(sample, 40, |number| {
+    check_each_design(sample, 40, |number| {
         let scenario = LightDesign::new(number).scenario();
         let summary = summarise(&scenario, 1);
         let measured = (metric(&summary, "availability"), metric(&summary, "p99"));
@@ -94,12 +98,14 @@ fn a_lightly_loaded_design_without_faults_serves_everything(sample: Sample) {
 property_test!(a_lightly_loaded_design_without_faults_serves_everything);
 
 /// The number of seeds used to compare two variants of a design.
-const RUNS: u32 = 6;
+const SEED_COUNT: u32 = 6;
 
 /// Mean and squared standard error of availability and median latency.
-fn estimates(scenario: &Value) -> [(f64, f64); 2] {
-    let runs: Vec<_> = (1..=RUNS).map(|seed| summarise(scenario, seed)).collect();
-    let count = f64::from(RUNS);
+fn metric_estimates(scenario: &Value) -> [(f64, f64); 2] {
+    let runs: Vec<_> = (1..=SEED_COUNT)
+        .map(|seed| summarise(scenario, seed))
+        .collect();
+    let count = f64::from(SEED_COUNT);
     ["availability", "p50"].map(|id| {
         let values = runs.iter().map(|summary| metric(summary, id));
         let mean = values.clone().sum::<f64>() / count;
@@ -110,7 +116,9 @@ fn estimates(scenario: &Value) -> [(f64, f64); 2] {
 
 /// Describes a difference of more than five standard errors and more than 2 %.
 fn significant_difference(left: &Value, right: &Value) -> Option<String> {
-    let mut pairs = estimates(left).into_iter().zip(estimates(right));
+    let mut pairs = metric_estimates(left)
+        .into_iter()
+        .zip(metric_estimates(right));
     let mismatch = pairs.find(|((left, left_variance), (right, right_variance))| {
         (left - right).abs() > (5.0 * (left_variance + right_variance).sqrt()).max(0.02 * left)
     });
@@ -118,7 +126,7 @@ fn significant_difference(left: &Value, right: &Value) -> Option<String> {
 }
 
 fn renaming_nodes_changes_nothing_beyond_chance(sample: Sample) {
-    for_designs(sample, 8, |number| {
+    check_each_design(sample, 8, |number| {
         let design = LightDesign::new(number);
         significant_difference(&design.scenario(), &design.renamed().scenario())
     });
@@ -129,7 +137,7 @@ property_test!(renaming_nodes_changes_nothing_beyond_chance);
 ///
 /// The order of zones decides whether a leader is lost. Errors during the failover would make outlier detection eject healthy upstream instances for
 /// the rest of the run, so only refused connections trigger ejection here. `behaviour/proxies.json` tests ejection on such errors.
-fn lose_zone(scenario: &mut Value) {
+fn add_zone_crash(scenario: &mut Value) {
     scenario["faults"] = json!([{ "fault": "crash", "at": "500ms", "target": "zone:eu/a" }]);
     for call in scenario["calls"]
         .as_object_mut()
@@ -142,12 +150,12 @@ fn lose_zone(scenario: &mut Value) {
 
 /// Compares the designs twice: without faults, and after failing over from the loss of a zone.
 fn reordering_zones_changes_nothing_beyond_chance(sample: Sample) {
-    for_designs(sample, 24, |number| {
+    check_each_design(sample, 24, |number| {
         let design = LightDesign::new(number);
         let [mut left, mut right] = [design.scenario(), design.with_rotated_zones().scenario()];
         let without_faults = significant_difference(&left, &right);
-        lose_zone(&mut left);
-        lose_zone(&mut right);
+        add_zone_crash(&mut left);
+        add_zone_crash(&mut right);
         without_faults.or_else(|| significant_difference(&left, &right))
     });
 }

@@ -24,33 +24,37 @@ fn app_with_backend(backend: Value, step: &Value) -> Value {
     scenario
 }
 
-fn store(zones: &[&str], fencing: bool) -> Value {
+fn zoned_store_scenario(zones: &[&str], fencing: bool) -> Value {
     let replication =
         json!({ "mode": "leader-follower", "acknowledge": "semi-sync", "fencing": fencing });
     let store = json!({ "kind": "store", "zones": zones, "replication": replication });
     app_with_backend(store, &json!({ "call": "backend" }))
 }
 
-fn broker(zones: &[&str]) -> Value {
-    let replicated = json!({ "zones": zones, "lag": "2s", "timeout": "2s" });
-    let broker = json!({ "kind": "broker", "replicated": replicated, "topics": { "jobs": { "to": ["worker"] } } });
+fn zoned_broker_scenario(zones: &[&str]) -> Value {
+    let replication = json!({ "zones": zones, "lag": "2s", "timeout": "2s" });
+    let broker = json!({ "kind": "broker", "replicated": replication, "topics": { "jobs": { "to": ["worker"] } } });
     let mut scenario = app_with_backend(broker, &json!({ "publish": "jobs", "to": "backend" }));
     scenario["nodes"]["worker"] = json!({ "kind": "service", "zones": ["eu/d"] });
     scenario
 }
 
-fn crash(target: &str) -> Value {
+fn host_crash_fault(target: &str) -> Value {
     json!({ "fault": "crash", "at": "2s", "target": target, "scope": "host" })
 }
 
-fn availability(mut scenario: Value, faults: &[Value]) -> f64 {
+fn measure_availability(mut scenario: Value, faults: &[Value]) -> f64 {
     scenario["faults"] = json!(faults);
     metric(&summarise(&scenario, 1), "availability")
 }
 
 #[test]
 fn three_zones_survive_the_loss_or_the_partition_of_any_one() {
-    for scenario in [store(&ZONES, false), store(&ZONES, true), broker(&ZONES)] {
+    for scenario in [
+        zoned_store_scenario(&ZONES, false),
+        zoned_store_scenario(&ZONES, true),
+        zoned_broker_scenario(&ZONES),
+    ] {
         for zone in ZONES {
             let lost_zone = format!("zone:{zone}");
             let other_zones = ["eu/a", "eu/b", "eu/c", "eu/d"]
@@ -60,11 +64,11 @@ fn three_zones_survive_the_loss_or_the_partition_of_any_one() {
             let partition =
                 |to: Value| json!({ "fault": "cut", "at": "2s", "from": [lost_zone], "to": to });
             for fault in [
-                crash(&lost_zone),
+                host_crash_fault(&lost_zone),
                 partition(Value::Null),
                 partition(json!(other_zones)),
             ] {
-                let measured = availability(scenario.clone(), std::slice::from_ref(&fault));
+                let measured = measure_availability(scenario.clone(), std::slice::from_ref(&fault));
                 assert_eq!(measured, 1.0, "{fault}: {}", scenario["nodes"]["backend"]);
             }
         }
@@ -74,9 +78,9 @@ fn three_zones_survive_the_loss_or_the_partition_of_any_one() {
 #[test]
 fn three_regions_survive_the_loss_of_any_one() {
     for region in ["asia", "us", "africa"] {
-        let scenario = store(&["asia/a", "us/a", "africa/a"], true);
+        let scenario = zoned_store_scenario(&["asia/a", "us/a", "africa/a"], true);
         assert_eq!(
-            availability(scenario, &[crash(&format!("region:{region}"))]),
+            measure_availability(scenario, &[host_crash_fault(&format!("region:{region}"))]),
             1.0,
             "{region}"
         );
@@ -85,16 +89,25 @@ fn three_regions_survive_the_loss_of_any_one() {
 
 #[test]
 fn the_monitor_is_lost_with_a_majority_of_its_zones() {
-    let two_zones = [crash("zone:eu/a"), crash("zone:eu/b")];
-    assert_eq!(availability(store(&ZONES, false), &two_zones), 0.0);
-    let two_regions = store(&["us/a", "us/b", "eu/c"], false);
-    assert_eq!(availability(two_regions, &[crash("region:us")]), 0.0);
+    let two_zones = [host_crash_fault("zone:eu/a"), host_crash_fault("zone:eu/b")];
+    assert_eq!(
+        measure_availability(zoned_store_scenario(&ZONES, false), &two_zones),
+        0.0
+    );
+    let two_regions = zoned_store_scenario(&["us/a", "us/b", "eu/c"], false);
+    assert_eq!(
+        measure_availability(two_regions, &[host_crash_fault("region:us")]),
+        0.0
+    );
 }
 
 #[test]
 fn a_monitor_that_is_placed_in_a_zone_is_lost_with_it() {
-    let scenario = store(&["eu/a", "eu/b", "eu/c", "eu/a"], false);
-    assert_eq!(availability(scenario, &[crash("zone:eu/a")]), 0.0);
+    let scenario = zoned_store_scenario(&["eu/a", "eu/b", "eu/c", "eu/a"], false);
+    assert_eq!(
+        measure_availability(scenario, &[host_crash_fault("zone:eu/a")]),
+        0.0
+    );
 }
 
 /// The request types of a template that still fail once callers have noticed the loss of a zone.

@@ -38,7 +38,7 @@ struct KeySite<'a> {
 }
 
 /// Returns the labs, their suggested experiments and the behaviour cases, with controls removed, sorted by expected event count.
-fn scenarios() -> Vec<Document> {
+fn candidate_scenarios() -> Vec<Document> {
     let mut documents = Vec::new();
     for lab in presets::all().iter().map(presets::Preset::document) {
         let experiments = lab.scenario().expect("a lab").story.tries.0.clone();
@@ -72,9 +72,9 @@ fn scenarios() -> Vec<Document> {
 }
 
 /// Generalises a path by replacing names with the node kind, fault kind or store mode.
-fn key_of(with_defaults: &Document, path: &str) -> String {
+fn generalise_path(with_defaults: &Document, path: &str) -> String {
     let parts: Vec<_> = path.split('.').collect();
-    let tag = |depth: usize| {
+    let variant_at_depth = |depth: usize| {
         let owner = with_defaults.get(&parts[..=depth].join("."));
         ["kind", "fault", "mode", "by", "loop"]
             .iter()
@@ -85,7 +85,7 @@ fn key_of(with_defaults: &Document, path: &str) -> String {
             || depth > 0
                 && ["handlers", "topics", "links", "transactions"].contains(&parts[depth - 1])
             || part.parse::<u32>().is_ok();
-        tag(depth)
+        variant_at_depth(depth)
             .or((!is_name).then_some(*part))
             .map(str::to_owned)
     };
@@ -105,7 +105,7 @@ fn key_of(with_defaults: &Document, path: &str) -> String {
 }
 
 /// Returns the occurrences of each key. Scenarios that override the default come first, because they were probably written to test the key.
-fn sites(scenarios: &[Document]) -> BTreeMap<String, Vec<KeySite<'_>>> {
+fn sites_by_key(scenarios: &[Document]) -> BTreeMap<String, Vec<KeySite<'_>>> {
     let mut by_key = BTreeMap::<_, Vec<KeySite<'_>>>::new();
     for document in scenarios {
         let (scenario, mut params) = (document.scenario().expect("it was planned"), Vec::new());
@@ -117,9 +117,9 @@ fn sites(scenarios: &[Document]) -> BTreeMap<String, Vec<KeySite<'_>>> {
                 .any(|section| path.starts_with(section))
                 && !path.split('.').any(|key| IGNORED_KEYS.contains(&key));
             let value = with_defaults.get(&path).cloned().unwrap_or_default();
-            if is_simulated && !param.tag && !other_values(&param, &value).is_empty() {
+            if is_simulated && !param.tag && !distant_values(&param, &value).is_empty() {
                 by_key
-                    .entry(key_of(&with_defaults, &path))
+                    .entry(generalise_path(&with_defaults, &path))
                     .or_default()
                     .push(KeySite {
                         document,
@@ -142,7 +142,7 @@ fn sites(scenarios: &[Document]) -> BTreeMap<String, Vec<KeySite<'_>>> {
 }
 
 /// Returns values that differ widely from `current`. Returns none for names, or for groups with required keys.
-fn other_values(param: &Param, current: &Value) -> Vec<Value> {
+fn distant_values(param: &Param, current: &Value) -> Vec<Value> {
     let mut values = match param.kind {
         Kind::Flag => vec![json!(true), json!(false)],
         Kind::Choice(words) => words.iter().rev().take(3).map(|word| json!(word)).collect(),
@@ -169,7 +169,7 @@ fn other_values(param: &Param, current: &Value) -> Vec<Value> {
 }
 
 /// The results of a run, and whether a notice says that the setting at `path`, or its group, has no effect.
-fn outcome(document: &Document, path: &str) -> Option<(Vec<(String, String)>, bool)> {
+fn results_and_notice(document: &Document, path: &str) -> Option<(Vec<(String, String)>, bool)> {
     let plan = experiment::plan(document)
         .ok()
         .filter(|plan| plan.expected.events <= 4.0 * MAX_EVENTS)?;
@@ -185,15 +185,15 @@ fn outcome(document: &Document, path: &str) -> Option<(Vec<(String, String)>, bo
 }
 
 /// Returns whether changing the key affects the results, and whether it gets a "no effect" notice. Returns `None` if no other value is valid.
-fn effect(document: &Document, site: &KeySite<'_>) -> Option<(bool, bool)> {
-    let (before, mut is_reported) = outcome(document, &site.path)?;
+fn measure_key_effect(document: &Document, site: &KeySite<'_>) -> Option<(bool, bool)> {
+    let (before, mut is_reported) = results_and_notice(document, &site.path)?;
     let mut is_valid = false;
-    for value in other_values(&site.param, &site.value) {
+    for value in distant_values(&site.param, &site.value) {
         let mut changed = document.clone();
         let after = changed
             .set(&site.path, value)
             .ok()
-            .and_then(|()| outcome(&changed, &site.path));
+            .and_then(|()| results_and_notice(&changed, &site.path));
         match after {
             Some((after, has_notice)) if after != before => {
                 return Some((true, has_notice && is_reported));
@@ -206,11 +206,11 @@ fn effect(document: &Document, site: &KeySite<'_>) -> Option<(bool, bool)> {
 }
 
 /// Returns the missing or wrong notices for one key, or `None` if the key affects no run.
-fn search(key: &str, sites: &[KeySite<'_>]) -> Option<Vec<String>> {
+fn find_notice_problems(key: &str, sites: &[KeySite<'_>]) -> Option<Vec<String>> {
     let (mut findings, mut is_silent) = (Vec::new(), BTreeMap::new());
     let effects = sites
         .iter()
-        .filter_map(|site| Some((site, effect(site.document, site)?)));
+        .filter_map(|site| Some((site, measure_key_effect(site.document, site)?)));
     let witnesses: Vec<_> = effects
         .filter(|(_, (matters, _))| *matters)
         .take(MAX_WITNESSES)
@@ -234,7 +234,7 @@ fn search(key: &str, sites: &[KeySite<'_>]) -> Option<Vec<String>> {
                 && is_silent.get(sibling) != Some(&false)
                 && without_sibling.scenario() != site.document.scenario();
             if let Some((matters, is_reported)) = needs_check
-                .then(|| effect(&without_sibling, site))
+                .then(|| measure_key_effect(&without_sibling, site))
                 .flatten()
             {
                 findings.extend(
@@ -256,15 +256,15 @@ fn search(key: &str, sites: &[KeySite<'_>]) -> Option<Vec<String>> {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_key_that_can_no_longer_matter_has_a_notice() {
+fn a_key_without_effect_has_a_notice() {
     let is_full = std::env::var_os("NETSPLIT_FULL").is_some();
-    let scenarios = scenarios();
-    let mut keys = sites(&scenarios);
+    let scenarios = candidate_scenarios();
+    let mut key_sites = sites_by_key(&scenarios);
     let key_filter = std::env::var("NETSPLIT_KEYS").unwrap_or_else(|_| "nodes.cache.".to_owned());
-    keys.retain(|key, _| is_full || key_filter.split(' ').any(|word| key.contains(word)));
-    let results: Vec<_> = keys
+    key_sites.retain(|key, _| is_full || key_filter.split(' ').any(|word| key.contains(word)));
+    let results: Vec<_> = key_sites
         .par_iter()
-        .map(|(key, sites)| (key, search(key, sites)))
+        .map(|(key, sites)| (key, find_notice_problems(key, sites)))
         .collect();
     let ineffective_keys: Vec<_> = results
         .iter()
@@ -273,11 +273,11 @@ fn a_key_that_can_no_longer_matter_has_a_notice() {
         .collect();
     println!(
         "{} of {} keys change a run. The others: {ineffective_keys:?}",
-        keys.len() - ineffective_keys.len(),
-        keys.len()
+        key_sites.len() - ineffective_keys.len(),
+        key_sites.len()
     );
     assert!(
-        ineffective_keys.len() * 2 < keys.len(),
+        ineffective_keys.len() * 2 < key_sites.len(),
         "{ineffective_keys:?}"
     );
     let is_reviewed = |finding: &String| {

@@ -6,12 +6,12 @@ use rayon::prelude::*;
 use serde_json::{Value, json};
 
 use super::designs::{self, Design};
-use super::{Case, check};
+use super::{ScenarioPair, assert_same_steady_state};
 use crate::sample::{Sample, property_test};
 
-const FAULT_KINDS: usize = 16;
+const FAULT_KIND_COUNT: usize = 16;
 
-fn faults(target: &str, duration: &str) -> [(&'static str, Value); FAULT_KINDS] {
+fn faults_of_each_kind(target: &str, duration: &str) -> [(&'static str, Value); FAULT_KIND_COUNT] {
     let mut faults = [
         ("crash", json!({ "fault": "crash", "target": target })),
         (
@@ -79,10 +79,15 @@ fn faults(target: &str, duration: &str) -> [(&'static str, Value); FAULT_KINDS] 
 }
 
 /// Builds a case with a fault on a random node, instance or leader. Half the designs that test a node also get a random policy on a random call.
-fn case(design: &Design, policies: &[(String, Value)], kind: usize, seed: u32) -> Option<Case> {
+fn recovery_case(
+    design: &Design,
+    policies: &[(String, Value)],
+    kind: usize,
+    seed: u32,
+) -> Option<ScenarioPair> {
     let mut rng = Dice::new(u64::from(seed));
-    let with_random_policy = (design.focus.starts_with("nodes") && rng.chance(0.5))
-        .then(|| design.with_policy(&rng.pick(&design.routes()), &rng.pick(policies)));
+    let with_random_policy = (design.path_under_test.starts_with("nodes") && rng.chance(0.5))
+        .then(|| design.with_policy(&rng.pick(&design.route_names()), &rng.pick(policies)));
     let design = with_random_policy
         .flatten()
         .unwrap_or_else(|| design.clone());
@@ -96,7 +101,7 @@ fn case(design: &Design, policies: &[(String, Value)], kind: usize, seed: u32) -
     let nodes = &plan.shape.topology.nodes;
     let node_under_test = nodes
         .iter()
-        .find(|node| node.name == design.node())
+        .find(|node| node.name == design.node_under_test())
         .expect("a node");
     // Try up to ten targets, because some faults are invalid for some targets.
     (0..10).find_map(|_| {
@@ -113,11 +118,11 @@ fn case(design: &Design, policies: &[(String, Value)], kind: usize, seed: u32) -
             format!("leader:{}", node.name),
         ]);
         let (name, mut fault) =
-            faults(&target, &format!("{}ms", rng.between(200, 3000)))[kind].clone();
+            faults_of_each_kind(&target, &format!("{}ms", rng.between(200, 3000)))[kind].clone();
         fault["at"] = json!(format!("{}ms", rng.between(0, 4000)));
         let mut disturbed = reference.clone();
         disturbed.intervene(fault);
-        labs::plan(&disturbed).is_ok().then(|| Case {
+        labs::plan(&disturbed).is_ok().then(|| ScenarioPair {
             name: format!(
                 "{}: {name} at {target}{}",
                 design.name,
@@ -129,21 +134,23 @@ fn case(design: &Design, policies: &[(String, Value)], kind: usize, seed: u32) -
             ),
             disturbed,
             reference: reference.clone(),
-            unchanged: None,
+            without_set_fault: None,
             seeds: seed..seed + seed_count,
         })
     })
 }
 
 fn results_return_to_normal_after_a_short_fault(sample: Sample) {
-    let (designs, policies) = (designs::all(sample), designs::policies());
+    let (designs, policies) = (designs::sampled_designs(sample), designs::call_policies());
     let pairs = designs
         .iter()
-        .flat_map(|design| (0..FAULT_KINDS).map(move |kind| (design, kind)));
-    let rounds = pairs.flat_map(|pair| {
-        super::seeds(&format!("{} {}", pair.1, pair.0.name)).map(move |seed| (pair, seed))
+        .flat_map(|design| (0..FAULT_KIND_COUNT).map(move |kind| (design, kind)));
+    let seeded_pairs = pairs.flat_map(|pair| {
+        super::case_seeds(&format!("{} {}", pair.1, pair.0.name)).map(move |seed| (pair, seed))
     });
-    let cases = sample.of(rounds).into_par_iter();
-    check(cases.filter_map(|((design, kind), seed)| case(design, &policies, kind, seed)));
+    let cases = sample.select(seeded_pairs).into_par_iter();
+    assert_same_steady_state(
+        cases.filter_map(|((design, kind), seed)| recovery_case(design, &policies, kind, seed)),
+    );
 }
 property_test!(results_return_to_normal_after_a_short_fault);

@@ -12,17 +12,17 @@ use serde_json::json;
 
 use super::metric;
 
-const RUNS: u32 = 60;
+const RUN_COUNT: u32 = 60;
 
 /// Builds the validation table's election scenario for run number `run`, with election timeouts from `min_ms` to `max_ms`.
-fn election(min_ms: u32, max_ms: u32, run: u32) -> Document {
+fn election_scenario(min_ms: u32, max_ms: u32, run: u32) -> Document {
     let source = TOPICS.iter().find(|source| source.id == "elections");
     let topic = Topic::parse(source.expect("there is such a topic").text);
     let topic = topic.expect("a test reads every topic");
     let mut document = topic
         .document(&topic.references[0], run)
         .expect("a test runs every reference");
-    let shift = f64::from(min_ms) / 2.0 * (f64::from(run) - 0.5) / f64::from(RUNS);
+    let shift = f64::from(min_ms) / 2.0 * (f64::from(run) - 0.5) / f64::from(RUN_COUNT);
     for (path, value) in [
         ("duration", "12s".to_owned()),
         ("faults.0.lasts", format!("{:.3}ms", 10.0 + shift)),
@@ -44,14 +44,14 @@ fn election(min_ms: u32, max_ms: u32, run: u32) -> Document {
     document
 }
 
-fn median(min_ms: u32, max_ms: u32) -> f64 {
+fn median_election_time(min_ms: u32, max_ms: u32) -> f64 {
     let election_time = |run| {
         metric(
-            &labs::run(&election(min_ms, max_ms, run), run),
+            &labs::run(&election_scenario(min_ms, max_ms, run), run),
             "first_leader",
         )
     };
-    let mut times: Vec<_> = (1..=RUNS).map(election_time).collect();
+    let mut times: Vec<_> = (1..=RUN_COUNT).map(election_time).collect();
     times.sort_by(f64::total_cmp);
     times[times.len() / 2]
 }
@@ -60,7 +60,7 @@ fn median(min_ms: u32, max_ms: u32) -> f64 {
 fn assert_median_falls(timeouts: &[(u32, u32)]) {
     let medians: Vec<_> = timeouts
         .iter()
-        .map(|(low, high)| median(*low, *high))
+        .map(|(low, high)| median_election_time(*low, *high))
         .collect();
     println!("{timeouts:?}: {medians:?}");
     assert!(
@@ -85,8 +85,8 @@ fn shorter_timeouts_speed_up_elections() {
 #[test]
 fn followers_have_distinct_log_lengths_when_the_leader_crashes() {
     for (low, high) in [(150, 155), (12, 24)] {
-        for run in [1, RUNS / 2, RUNS] {
-            let run = labs::run(&election(low, high, run), run);
+        for run in [1, RUN_COUNT / 2, RUN_COUNT] {
+            let run = labs::run(&election_scenario(low, high, run), run);
             let replay = Replay::new(run.plan.clone(), run.recording.clone());
             let frame = replay.frame(Instant::from_secs(0.699));
             let log_length = |process: usize| -> u64 {

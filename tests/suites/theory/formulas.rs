@@ -10,7 +10,7 @@ use netsplit_core::validation::{TOPICS, Topic};
 const RELATIVE_PRECISION: f64 = 1e-5;
 
 /// Expected values of a topic, by reference and figure.
-fn expected(id: &str) -> BTreeMap<(String, String), f64> {
+fn expected_values(id: &str) -> BTreeMap<(String, String), f64> {
     let source = TOPICS.iter().find(|source| source.id == id);
     let topic = Topic::parse(source.expect("there is such a topic").text);
     let references = topic.expect("a test reads every topic").references;
@@ -23,8 +23,8 @@ fn expected(id: &str) -> BTreeMap<(String, String), f64> {
 }
 
 /// Asserts that a topic's expected values match formulas. Each entry has a reference name, a figure name and the formula's value.
-fn check(id: &str, figures: &[(&str, &str, f64)]) {
-    let table = expected(id);
+fn assert_matches_formulas(id: &str, figures: &[(&str, &str, f64)]) {
+    let table = expected_values(id);
     for (reference, figure, formula) in figures {
         let expected = table.get(&((*reference).to_owned(), (*figure).to_owned()));
         let expected = expected.unwrap_or_else(|| panic!("{reference}: {figure} is not there"));
@@ -35,8 +35,8 @@ fn check(id: &str, figures: &[(&str, &str, f64)]) {
     }
 }
 
-const MEAN_TIME: &str = "mean time in system / service time";
-const QUEUE_LENGTH: &str = "requests in the queue";
+const MEAN_TIME_LABEL: &str = "mean time in system / service time";
+const QUEUE_LENGTH_LABEL: &str = "requests in the queue";
 
 #[test]
 fn mm1_references_match_their_formulas() {
@@ -44,17 +44,17 @@ fn mm1_references_match_their_formulas() {
         let mean = 1.0 / (1.0 - load);
         let quantile = |p: f64| mean * libm::log(1.0 / (1.0 - p));
         let name = format!("M/M/1 at {load}");
-        let figures = [
-            (MEAN_TIME, mean),
+        let formula_values = [
+            (MEAN_TIME_LABEL, mean),
             ("median", quantile(0.5)),
             ("p90", quantile(0.9)),
             ("p99", quantile(0.99)),
             ("utilisation", load),
-            (QUEUE_LENGTH, load * load / (1.0 - load)),
+            (QUEUE_LENGTH_LABEL, load * load / (1.0 - load)),
         ];
-        check(
+        assert_matches_formulas(
             "queues",
-            &figures.map(|(figure, formula)| (name.as_str(), figure, formula)),
+            &formula_values.map(|(figure, formula)| (name.as_str(), figure, formula)),
         );
     }
 }
@@ -62,20 +62,28 @@ fn mm1_references_match_their_formulas() {
 /// The Pollaczek-Khinchine formula: the wait depends on the second moment of the service time.
 #[test]
 fn mg1_references_match_pollaczek_khinchine() {
-    let wait = |load: f64, second_moment: f64| load * second_moment / (2.0 * (1.0 - load));
+    let mean_wait = |load: f64, second_moment: f64| load * second_moment / (2.0 * (1.0 - load));
     let bimodal_name = "M/G/1 at 0.6, service time 5 ms, or 55 ms for one request in ten";
-    let figures = [
-        ("M/D/1 at 0.5", MEAN_TIME, 1.0 + wait(0.5, 1.0)),
-        ("M/D/1 at 0.5", QUEUE_LENGTH, 0.5 * wait(0.5, 1.0)),
-        ("M/D/1 at 0.9", MEAN_TIME, 1.0 + wait(0.9, 1.0)),
-        ("M/D/1 at 0.9", QUEUE_LENGTH, 0.9 * wait(0.9, 1.0)),
+    let formula_values = [
+        ("M/D/1 at 0.5", MEAN_TIME_LABEL, 1.0 + mean_wait(0.5, 1.0)),
+        (
+            "M/D/1 at 0.5",
+            QUEUE_LENGTH_LABEL,
+            0.5 * mean_wait(0.5, 1.0),
+        ),
+        ("M/D/1 at 0.9", MEAN_TIME_LABEL, 1.0 + mean_wait(0.9, 1.0)),
+        (
+            "M/D/1 at 0.9",
+            QUEUE_LENGTH_LABEL,
+            0.9 * mean_wait(0.9, 1.0),
+        ),
         (
             bimodal_name,
-            MEAN_TIME,
-            1.0 + wait(0.6, 0.9 * 0.25 + 0.1 * 30.25),
+            MEAN_TIME_LABEL,
+            1.0 + mean_wait(0.6, 0.9 * 0.25 + 0.1 * 30.25),
         ),
     ];
-    check("queues", &figures);
+    assert_matches_formulas("queues", &formula_values);
 }
 
 /// Erlang B: the probability that an arrival is blocked, B(c, a), by its recursion.
@@ -87,9 +95,9 @@ fn erlang_b(servers: u32, load: f64) -> f64 {
 
 /// Erlang C: the probability that an arrival has to wait, C(c, a).
 fn erlang_c(servers: u32, load: f64) -> f64 {
-    let blocking = erlang_b(servers, load);
+    let blocking_probability = erlang_b(servers, load);
     let idle_ratio = 1.0 - load / f64::from(servers);
-    blocking / (idle_ratio + blocking * (1.0 - idle_ratio))
+    blocking_probability / (idle_ratio + blocking_probability * (1.0 - idle_ratio))
 }
 
 #[test]
@@ -124,18 +132,18 @@ fn mmc_references_match_erlang_c() {
         let spare_capacity = f64::from(servers) - load;
         let wait_probability = erlang_c(servers, load);
         let name = format!("M/M/{servers} at {load} erlang");
-        let figures = [
-            (MEAN_TIME, 1.0 + wait_probability / spare_capacity),
+        let formula_values = [
+            (MEAN_TIME_LABEL, 1.0 + wait_probability / spare_capacity),
             (
                 "requests slower than three service times",
                 tail_probability(servers, load),
             ),
-            (QUEUE_LENGTH, wait_probability * load / spare_capacity),
+            (QUEUE_LENGTH_LABEL, wait_probability * load / spare_capacity),
             ("utilisation", load / f64::from(servers)),
         ];
-        check(
+        assert_matches_formulas(
             "queues",
-            &figures.map(|(figure, formula)| (name.as_str(), figure, formula)),
+            &formula_values.map(|(figure, formula)| (name.as_str(), figure, formula)),
         );
     }
 }
@@ -146,7 +154,7 @@ fn finite_queue_references_match_their_formulas() {
     let powers =
         |from: u32| (from..11).map(|power| (0..power).fold(1.0, |product, _| product * load));
     let blocking_probability = powers(10).sum::<f64>() / powers(0).sum::<f64>();
-    check(
+    assert_matches_formulas(
         "queues",
         &[("M/M/1/10 at 0.9", "blocked", blocking_probability)],
     );
@@ -154,7 +162,7 @@ fn finite_queue_references_match_their_formulas() {
         for work in ["exponential", "constant"] {
             let name =
                 format!("{servers} threads without a queue at {load} erlang, {work} service time");
-            check("queues", &[(&name, "blocked", erlang_b(servers, load))]);
+            assert_matches_formulas("queues", &[(&name, "blocked", erlang_b(servers, load))]);
         }
     }
 }
@@ -175,13 +183,13 @@ fn closed_loop_references_match_their_formulas() {
     for (users, label) in [(1, "1 user"), (5, "5 users"), (20, "20 users")] {
         let rate = closed_loop_utilisation(users) / 0.01;
         // By Little's law, users divided by rate is the cycle time, of which 90 ms is think time.
-        let time = f64::from(users) / rate - 0.09;
+        let response_time = f64::from(users) / rate - 0.09;
         let name = format!("{label} with a think time of 90 ms");
-        check(
+        assert_matches_formulas(
             "queues",
             &[
                 (&name, "requests per second", rate),
-                (&name, "mean latency", time),
+                (&name, "mean latency", response_time),
             ],
         );
     }
@@ -200,13 +208,13 @@ fn retry_chain_replica_and_fan_out_references_match_their_formulas() {
         );
         let all_fail = power(failure_rate, attempts);
         let mean_attempts = (1.0 - all_fail) / (1.0 - failure_rate);
-        let figures = [
+        let formula_values = [
             ("attempts per request", mean_attempts),
             ("success rate", 1.0 - all_fail),
         ];
-        check(
+        assert_matches_formulas(
             "calls",
-            &figures.map(|(figure, formula)| (name.as_str(), figure, formula)),
+            &formula_values.map(|(figure, formula)| (name.as_str(), figure, formula)),
         );
     }
     let success_label = "success rate";
@@ -214,7 +222,7 @@ fn retry_chain_replica_and_fan_out_references_match_their_formulas() {
     let fan_out = |servers: u32| {
         format!("fan-out to {servers} servers, each slow for one request in a hundred")
     };
-    let figures = [
+    let formula_values = [
         (
             "five services in series, each 99 % available",
             success_label,
@@ -233,7 +241,7 @@ fn retry_chain_replica_and_fan_out_references_match_their_formulas() {
         (&fan_out(100), slow_label, 1.0 - power(0.99, 100)),
         (&fan_out(10), slow_label, 1.0 - power(0.99, 10)),
     ];
-    check("calls", &figures);
+    assert_matches_formulas("calls", &formula_values);
 }
 
 /// With W = R = 1, a read misses the latest write if it reaches another replica while that write is still replicating.
@@ -244,7 +252,7 @@ fn minimal_quorum_staleness_matches_its_formula() {
     for replicas in [2, 3, 5] {
         let other_replica_ratio = f64::from(replicas - 1) / f64::from(replicas);
         let name = format!("N = {replicas}, W = R = 1, exponential delays");
-        check(
+        assert_matches_formulas(
             "staleness",
             &[(
                 &name,
@@ -254,7 +262,7 @@ fn minimal_quorum_staleness_matches_its_formula() {
         );
         if replicas > 2 {
             let name = format!("N = {replicas}, W = R = 1, writes that never propagate");
-            check("staleness", &[(&name, stale_label, other_replica_ratio)]);
+            assert_matches_formulas("staleness", &[(&name, stale_label, other_replica_ratio)]);
         }
     }
 }
@@ -266,9 +274,9 @@ fn two_leader_conflicts_match_their_formula() {
         let writes_per_lag = 10.0 * lag;
         let conflict_ratio = 1.0 - libm::exp(-2.0 * writes_per_lag);
         let lost_ratio = libm::exp(-writes_per_lag) * conflict_ratio / 2.0;
-        let millis = lag * 1000.0;
-        let name = format!("2 leaders, 10 writes per second each, lag of {millis:.0} ms");
-        let figures = [
+        let lag_ms = lag * 1000.0;
+        let name = format!("2 leaders, 10 writes per second each, lag of {lag_ms:.0} ms");
+        let formula_values = [
             (name.as_str(), "conflicting writes", conflict_ratio),
             (
                 &name,
@@ -276,6 +284,6 @@ fn two_leader_conflicts_match_their_formula() {
                 100.0 * lost_ratio,
             ),
         ];
-        check("replication", &figures);
+        assert_matches_formulas("replication", &formula_values);
     }
 }

@@ -5,9 +5,9 @@ use netsplit_core::scenario::Document;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-use super::{check, metric, runs};
+use super::{assert_matches_theory, metric, run_all_seeds};
 
-fn system(workload: &Value, duration: &str) -> Document {
+fn workload_scenario(workload: &Value, duration: &str) -> Document {
     labs::document(json!({
         "v": 1,
         "duration": duration,
@@ -27,9 +27,9 @@ fn system(workload: &Value, duration: &str) -> Document {
 #[ignore = "slow: cargo xtask test"]
 fn overload_grows_in_an_open_loop_and_is_bounded_in_a_closed_one() {
     let open_loop = json!({ "loop": "open", "to": "server", "rate": "150/s" });
-    let runs = runs(&system(&open_loop, "100s"));
+    let runs = run_all_seeds(&workload_scenario(&open_loop, "100s"));
     // Requests arrive at 150/s and leave at 100/s, so a third of all arrivals are still in flight at the end.
-    check(
+    assert_matches_theory(
         "open loop at 1.5",
         &runs,
         &[
@@ -43,9 +43,9 @@ fn overload_grows_in_an_open_loop_and_is_bounded_in_a_closed_one() {
         ],
     );
     let closed_loop = json!({ "loop": "closed", "to": "server", "users": 30, "think": "0s" });
-    let runs = super::runs(&system(&closed_loop, "100s"));
+    let runs = super::run_all_seeds(&workload_scenario(&closed_loop, "100s"));
     let mean = |run: &Run| metric(run, "mean");
-    check(
+    assert_matches_theory(
         "closed loop without a pause",
         &runs,
         &[("mean time", 0.3, &mean)],
@@ -55,7 +55,7 @@ fn overload_grows_in_an_open_loop_and_is_bounded_in_a_closed_one() {
 
 /// In an idle system with evenly spaced requests, each latency is exactly the sum of the configured delays.
 #[test]
-fn an_idle_system_adds_up_to_the_nanosecond() {
+fn idle_latency_is_the_exact_sum_of_its_delays() {
     let document = labs::document(json!({
         "v": 1,
         "duration": "10050ms",
@@ -74,12 +74,12 @@ fn an_idle_system_adds_up_to_the_nanosecond() {
     let run = labs::run(&document, 1);
     // The latency is four messages of 0.5 ms, plus 7 ms of work, plus the slower of the two parallel reads.
     let expected = 4 * 500_000 + 7_000_000 + (2 * 4_000_000 + 3_000_000);
-    let operations = run
+    let request_latencies = run
         .recording
         .operations
         .iter()
         .filter_map(netsplit_core::recording::ClientRequest::latency);
-    let latencies: Vec<_> = operations.map(|latency| latency.0).collect();
+    let latencies: Vec<_> = request_latencies.map(|latency| latency.0).collect();
     assert_eq!(latencies.len(), 100);
     assert!(
         latencies.iter().all(|latency| *latency == expected),

@@ -11,7 +11,7 @@ use netsplit_core::vocabulary::Status;
 use netsplit_tests::labs;
 use serde_json::json;
 
-use super::{check, metric, runs};
+use super::{assert_matches_theory, metric, run_all_seeds};
 
 const DURATION_SECS: f64 = 1000.0;
 
@@ -73,8 +73,8 @@ fn uptime_ratio(run: &Run, process: u32) -> f64 {
 #[ignore = "slow: cargo xtask test"]
 fn independent_outages_match_mttf_and_mttr() {
     for scope in ["process", "host"] {
-        let runs = runs(&outage_scenario(scope));
-        check(
+        let runs = run_all_seeds(&outage_scenario(scope));
+        assert_matches_theory(
             &format!("two at 0.9, {scope}"),
             &runs,
             &[
@@ -98,7 +98,7 @@ fn outages_stop_with_their_fault_and_vary_by_seed() {
     let mut document = outage_scenario("process");
     document.set("faults.0.lasts", json!("10s")).unwrap();
     document.set("duration", json!("30s")).unwrap();
-    let runs = runs(&document);
+    let runs = run_all_seeds(&document);
     for run in &runs {
         let last_change = |process| {
             status_changes(run, process)

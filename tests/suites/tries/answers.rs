@@ -7,7 +7,7 @@ use netsplit_core::summary::Summary;
 const MAX_QUOTE_RATIO: f64 = 1.35;
 
 /// Phrases that the check ignores, because their numbers are settings or predictions.
-const NOT_RESULTS: [&str; 9] = [
+const IGNORED_PHRASES: [&str; 9] = [
     "50 % uptime",
     "80 % target",
     "cannot exceed 100 %",
@@ -62,7 +62,7 @@ impl Quantity {
     }
 }
 
-fn quantities(text: &str) -> Vec<Quantity> {
+fn parse_quantities(text: &str) -> Vec<Quantity> {
     let padded = format!("- {text} -");
     let words: Vec<_> = padded
         .split_whitespace()
@@ -73,10 +73,10 @@ fn quantities(text: &str) -> Vec<Quantity> {
 }
 
 /// Returns true if the answer quotes a metric only with a wrong value. Numbers that match another metric are ignored.
-fn misquotes(answer: &str, tiles: &str) -> bool {
+fn misquotes_metric(answer: &str, tiles: &str) -> bool {
     let strip = |text: String, phrase: &&str| text.replace(phrase, "");
-    let quoted = quantities(&NOT_RESULTS.iter().fold(answer.to_owned(), strip));
-    let tiles = quantities(tiles);
+    let quoted = parse_quantities(&IGNORED_PHRASES.iter().fold(answer.to_owned(), strip));
+    let tiles = parse_quantities(tiles);
     let is_stray = |quantity: &&Quantity| !tiles.iter().any(|tile| quantity.agrees_with(tile));
     tiles.iter().any(|tile| {
         !quoted.iter().any(|quantity| quantity.agrees_with(tile))
@@ -87,18 +87,18 @@ fn misquotes(answer: &str, tiles: &str) -> bool {
     })
 }
 
-pub(super) fn check(name: &str, step: &Try, summary: &Summary) {
-    let printed = |shown: &Shown| {
+pub(super) fn assert_no_misquotes(name: &str, step: &Try, summary: &Summary) {
+    let format_tile = |shown: &Shown| {
         let Shown::Metric(id) = shown else {
             return None;
         };
         let metric = summary.metric(id)?;
         Some(metric.unit.print(metric.value?))
     };
-    let tiles: Vec<_> = step.shows.iter().filter_map(printed).collect();
+    let tiles: Vec<_> = step.shows.iter().filter_map(format_tile).collect();
     let tiles = tiles.join("; ");
     assert!(
-        !misquotes(&step.answer, &tiles),
+        !misquotes_metric(&step.answer, &tiles),
         "{name}: the tiles show {tiles}, but the answer is {:?}",
         step.answer
     );
@@ -106,9 +106,18 @@ pub(super) fn check(name: &str, step: &Try, summary: &Summary) {
 
 #[test]
 fn a_slightly_misquoted_number_is_detected() {
-    assert!(misquotes("The run leaks 1,195 reservations.", "1,197"));
-    assert!(misquotes("It rises from 19 ms to about 130 ms.", "113 ms"));
-    assert!(misquotes("31.5 % of reads are stale.", "8.97 s; 33.9 %"));
-    assert!(!misquotes("It rises from 95 % to 99 %.", "99.26 %"));
-    assert!(!misquotes("It falls from 2 s to 0.6 s.", "596 ms"));
+    assert!(misquotes_metric(
+        "The run leaks 1,195 reservations.",
+        "1,197"
+    ));
+    assert!(misquotes_metric(
+        "It rises from 19 ms to about 130 ms.",
+        "113 ms"
+    ));
+    assert!(misquotes_metric(
+        "31.5 % of reads are stale.",
+        "8.97 s; 33.9 %"
+    ));
+    assert!(!misquotes_metric("It rises from 95 % to 99 %.", "99.26 %"));
+    assert!(!misquotes_metric("It falls from 2 s to 0.6 s.", "596 ms"));
 }

@@ -17,10 +17,10 @@ struct Screen {
     run: Run,
     finding: Finding,
     /// The length of the loop, in seconds of playback.
-    seconds: f64,
+    loop_seconds: f64,
     /// Frames that are evenly spaced in playback.
     frames: Vec<Drawing>,
-    still: Drawing,
+    still_frame: Drawing,
 }
 
 impl Screen {
@@ -61,14 +61,14 @@ impl Screen {
         };
         let speed = clip.speed(&design.outline);
         Self {
-            seconds: speed.distance(clip.range.0, clip.range.1)
+            loop_seconds: speed.distance(clip.range.0, clip.range.1)
                 / SpeedProfile::default_speed(run.summary.duration),
             frames: speed
                 .instants(clip.range, 24)
                 .into_iter()
                 .map(|at| draw(at, true))
                 .collect(),
-            still: draw(clip.still, false),
+            still_frame: draw(clip.still, false),
             run,
             finding,
         }
@@ -119,8 +119,8 @@ impl Screen {
         if finding.cause.is_some() && !self.draws_witness() {
             problems.push("the loop does not draw the witness".to_owned());
         }
-        if !(2.0..=25.0).contains(&self.seconds) {
-            problems.push(format!("the loop plays for {:.1} s", self.seconds));
+        if !(2.0..=25.0).contains(&self.loop_seconds) {
+            problems.push(format!("the loop plays for {:.1} s", self.loop_seconds));
         }
         if self.frames.windows(2).any(|pair| pair[1].now < pair[0].now) {
             problems.push("the figure's time runs backwards".to_owned());
@@ -132,8 +132,8 @@ impl Screen {
 /// The problems of a lab's opening screen, which is step 0, and of its steps.
 fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
     let mut finder = Finder::default();
-    let opening = Screen::new(&mut finder, lab, None, None);
-    let mut by_step = vec![opening.problems()];
+    let opening_screen = Screen::new(&mut finder, lab, None, None);
+    let mut by_step = vec![opening_screen.problems()];
     for (step, index) in lab.scenario().expect("a lab").story.tries.0.iter().zip(0..) {
         let (screen, taught) = (
             Screen::of_step(&mut finder, lab, index),
@@ -186,24 +186,38 @@ fn every_step_shows_a_witness_of_its_cause() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_fix_shows_the_same_request_succeeding() {
-    let broken = Screen::new(
+    let failing_screen = Screen::new(
         &mut Finder::default(),
         &presets::find("quorum").unwrap().document(),
         None,
         None,
     );
-    let cured = Screen::of_lab("quorum", 1);
-    assert!(broken.still.callout.text.starts_with("Stale read") && cured.finding.is_cure);
+    let fixed_screen = Screen::of_lab("quorum", 1);
+    assert!(
+        failing_screen
+            .still_frame
+            .callout
+            .text
+            .starts_with("Stale read")
+            && fixed_screen.finding.is_cure
+    );
     assert_eq!(
-        (cured.still.focus, cured.still.callout.style),
-        (broken.still.focus, Style::Good)
+        (
+            fixed_screen.still_frame.focus,
+            fixed_screen.still_frame.callout.style
+        ),
+        (failing_screen.still_frame.focus, Style::Good)
     );
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_write_fails_beside_the_replica_that_is_down() {
-    let Screen { still, run, .. } = Screen::of_lab("quorum", 5);
+    let Screen {
+        still_frame: still,
+        run,
+        ..
+    } = Screen::of_lab("quorum", 5);
     assert_eq!(still.callout.text, "The write fails: it needs 5 replicas");
     assert!(
         still.lanes[5]
@@ -214,7 +228,7 @@ fn a_write_fails_beside_the_replica_that_is_down() {
     assert!(!run.recording.operations[still.focus.unwrap().request.unwrap() as usize].is_success());
 }
 
-fn design(nodes: Value, rate: &str, slos: &[&str]) -> Document {
+fn custom_design(nodes: Value, rate: &str, slos: &[&str]) -> Document {
     let mut scenario = json!({
         "v": 1, "duration": "10s", "slos": slos, "network": { "latency": "20ms" },
         "workload": { "users": { "loop": "open", "to": "front", "rate": rate, "mix": { "reads": "50%", "keys": 2 } } },
@@ -226,12 +240,12 @@ fn design(nodes: Value, rate: &str, slos: &[&str]) -> Document {
 
 #[test]
 fn a_custom_design_opens_on_its_failing_slo() {
-    let mut stale = design(
+    let mut stale_read_design = custom_design(
         json!({ "front": { "kind": "store", "replication": { "mode": "quorum", "replicas": 3, "read": 1, "write": 1 } } }),
         "40/s",
         &["availability >= 90%", "stale_reads <= 0%"],
     );
-    stale
+    stale_read_design
         .set(
             "network.links",
             json!({ "front->front": { "latency": "90ms" } }),
@@ -245,19 +259,19 @@ fn a_custom_design_opens_on_its_failing_slo() {
     });
     for (document, metric, figure, setting) in [
         (
-            stale,
+            stale_read_design,
             "stale_reads",
             "replicas:front",
             "nodes.front.replication.read",
         ),
         (
-            design(pipeline, "20/s", &["p99 < 1s", "backlog < 20"]),
+            custom_design(pipeline, "20/s", &["p99 < 1s", "backlog < 20"]),
             "backlog",
             "log:bus",
             "nodes.worker.concurrency",
         ),
         (
-            design(json!({ "front": worker("any") }), "9/s", &["p99 < 300ms"]),
+            custom_design(json!({ "front": worker("any") }), "9/s", &["p99 < 300ms"]),
             "p99",
             "system",
             "nodes.front.concurrency",
@@ -283,7 +297,7 @@ fn a_custom_design_opens_on_its_failing_slo() {
 
 #[test]
 fn a_loop_stops_short_of_the_next_steps_event() {
-    let mut document = design(json!({ "front": { "kind": "service" } }), "20/s", &[]);
+    let mut document = custom_design(json!({ "front": { "kind": "service" } }), "20/s", &[]);
     document.intervene(json!({ "fault": "crash", "target": "front", "at": "4s" }));
     document.set("story.tries", json!([{ "says": "All is well.", "at": "3s" }, { "says": "It is down.", "at": "4.2s" }])).unwrap();
     let [healthy, down] =

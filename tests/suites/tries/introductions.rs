@@ -9,7 +9,7 @@ use netsplit_tests::labs;
 use serde_json::json;
 
 /// The first lab of each protocol.
-const INTRODUCED: [&str; 7] = [
+const LABS_WITH_INTRODUCTION: [&str; 7] = [
     "raft-election",
     "paxos",
     "multi-paxos",
@@ -19,7 +19,7 @@ const INTRODUCED: [&str; 7] = [
     "two-phase-commit",
 ];
 
-const FRAMES: u32 = 16;
+const FRAME_COUNT: u32 = 16;
 
 /// The terms with a digit, such as `v7` or `$100`. A bare number is joined to a preceding name, as in `Database 2`.
 fn numbered_terms(text: &str) -> Vec<String> {
@@ -39,25 +39,25 @@ fn numbered_terms(text: &str) -> Vec<String> {
 }
 
 /// The names of the messages that travel during a loop, and all that the figure says meanwhile.
-fn shown(replay: &Replay, figure: &str, clip: &Clip) -> (Vec<String>, String) {
+fn clip_messages_and_text(replay: &Replay, figure: &str, clip: &Clip) -> (Vec<String>, String) {
     let ((from, to), mut names, mut sentences) = (clip.range, Vec::new(), Vec::new());
-    for frame in 0..FRAMES {
-        let at = from + (to - from) * f64::from(frame) / f64::from(FRAMES);
+    for frame in 0..FRAME_COUNT {
+        let at = from + (to - from) * f64::from(frame) / f64::from(FRAME_COUNT);
         let figure = replay
             .figure(&clip.query(figure, at, true), Instant::from_secs(at))
             .expect("the lab's figure");
         let drawn = drawing::of(&figure);
-        let mut said = vec![drawn.callout.text.clone()];
+        let mut frame_texts = vec![drawn.callout.text.clone()];
         let bars = drawn.lanes.iter().flat_map(|lane| &lane.bars);
-        said.extend(bars.map(|bar| bar.label.text.clone()));
+        frame_texts.extend(bars.map(|bar| bar.label.text.clone()));
         for message in drawn.all_messages() {
             if (from..to).contains(&message.stop().as_secs()) && message.delivery != Delivery::Lost
             {
                 names.push(message.name.to_lowercase());
-                said.push(message.sentence());
+                frame_texts.push(message.sentence());
             }
         }
-        for sentence in said {
+        for sentence in frame_texts {
             if !sentences.contains(&sentence) {
                 sentences.push(sentence);
             }
@@ -70,7 +70,7 @@ fn shown(replay: &Replay, figure: &str, clip: &Clip) -> (Vec<String>, String) {
 #[ignore = "slow: cargo xtask test"]
 fn a_page_names_its_message_and_only_values_of_the_run() {
     let mut problems = Vec::new();
-    for id in INTRODUCED {
+    for id in LABS_WITH_INTRODUCTION {
         let document = presets::find(id).expect("a lab").document();
         let (run, pages) = (labs::run(&document, 1), Clip::introduction(&document));
         assert!((3..=6).contains(&pages.len()), "{id}");
@@ -87,10 +87,10 @@ fn a_page_names_its_message_and_only_values_of_the_run() {
             Replay::new(run.plan, run.recording),
             document.scenario().expect("a lab"),
         );
-        let mut introduced = Vec::new();
+        let mut introduced_labs = Vec::new();
         for (text, clip) in pages {
-            let (names, said) = shown(&replay, &scenario.story.figure, &clip);
-            introduced.extend(numbered_terms(&format!("- {said}")));
+            let (names, said) = clip_messages_and_text(&replay, &scenario.story.figure, &clip);
+            introduced_labs.extend(numbered_terms(&format!("- {said}")));
             let lowercase = text.to_lowercase();
             let names_message = names
                 .iter()
@@ -99,7 +99,7 @@ fn a_page_names_its_message_and_only_values_of_the_run() {
             if !names_message
                 || numbered_terms(&text)
                     .iter()
-                    .any(|term| !introduced.contains(term))
+                    .any(|term| !introduced_labs.contains(term))
             {
                 problems.push(format!("{id}: {text}\n  the run: {said}"));
             }
