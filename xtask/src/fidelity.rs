@@ -1,7 +1,7 @@
 //! Compares predictions with real servers on loopback. The cases are in `tests/fidelity`.
 
-use crate::run::{command, step};
-use crate::{Outcome, paths, setup};
+use crate::run::{command, run_step};
+use crate::{TaskResult, paths, setup};
 
 /// Options of `cargo xtask fidelity`.
 #[derive(clap::Args)]
@@ -18,17 +18,17 @@ pub(crate) struct Options {
 }
 
 /// Installs the servers, measures them, and prints the predictions beside the results.
-pub(crate) fn fidelity(options: &Options) -> Outcome {
+pub(crate) fn run_fidelity_tests(options: &Options) -> TaskResult {
     let mut node = command("node", ["tests/fidelity/run.mjs"]);
     if !options.recorded {
         setup::for_fidelity()?;
-        node.envs(setup::consul().map(|program| ("CONSUL", program)));
+        node.envs(setup::install_consul().map(|program| ("CONSUL", program)));
     }
     let mut build = command("cargo", ["build", "--package", "netsplit"]);
-    step(&mut build, "Does `cargo xtask lint` pass?")?;
+    run_step(&mut build, "Does `cargo xtask lint` pass?")?;
     node.env("NETSPLIT", paths::target().join("debug/netsplit"))
         .args(options.only.iter().map(|only| format!("--only={only}")))
         .args(options.recorded.then_some("--recorded"))
         .args(options.record.then_some("--record"));
-    step(&mut node, "Run one case with `--only TEXT`.")
+    run_step(&mut node, "Run one case with `--only TEXT`.")
 }

@@ -1,7 +1,7 @@
 //! Runs the fuzz targets for a long time. The regular tests include a short run.
 
-use crate::Outcome;
-use crate::run::{command, step};
+use crate::TaskResult;
+use crate::run::{command, run_step};
 use clap::ValueEnum;
 
 /// Target of fuzzing.
@@ -23,7 +23,7 @@ pub(crate) enum Target {
 
 impl Target {
     /// Returns the path prefix of this target's tests.
-    fn module(self) -> &'static str {
+    fn test_prefix(self) -> &'static str {
         match self {
             Self::Links => "links::",
             Self::Scenarios => "scenarios::",
@@ -36,13 +36,13 @@ impl Target {
 }
 
 /// Fuzzes one target, or all, for a number of seconds.
-pub(crate) fn fuzz(target: Option<Target>, seconds: u64) -> Outcome {
+pub(crate) fn fuzz(target: Option<Target>, seconds: u64) -> TaskResult {
     // `--workspace` selects the features of the native tests, so the libraries are not compiled again.
     let mut cargo = command("cargo", ["test", "--workspace"]);
     cargo.args(["--test", "fuzz", "--"]);
-    cargo.args(target.map(Target::module));
+    cargo.args(target.map(Target::test_prefix));
     cargo.env("BOLERO_RANDOM_TEST_TIME_MS", (seconds * 1000).to_string());
-    step(
+    run_step(
         &mut cargo,
         "The input that broke it is printed above. Keep it as a file in tests/fuzz/found/ and fix the cause.",
     )

@@ -20,12 +20,12 @@ mod test;
 mod tidy;
 mod toolchain;
 
-use build::Optimised;
+use build::OptimisationScope;
 use clap::{Parser, Subcommand};
 use std::process::ExitCode;
 
 /// The result of a task. An error message states the problem and its fix.
-type Outcome<T = ()> = Result<T, String>;
+type TaskResult<T = ()> = Result<T, String>;
 
 /// Runs the development tasks.
 #[derive(Parser)]
@@ -104,18 +104,18 @@ fn main() -> ExitCode {
     }
 }
 
-fn run_task(task: Task) -> Outcome {
+fn run_task(task: Task) -> TaskResult {
     match task {
-        Task::Setup => setup::everything(),
+        Task::Setup => setup::install_all(),
         Task::Serve {
             port, dev: true, ..
-        } => serve::serve(port, Optimised::Nothing),
+        } => serve::serve(port, OptimisationScope::Nothing),
         Task::Serve {
             port,
             release: true,
             ..
-        } => serve::serve(port, Optimised::Everything),
-        Task::Serve { port, .. } => serve::serve(port, Optimised::Engine),
+        } => serve::serve(port, OptimisationScope::Everything),
+        Task::Serve { port, .. } => serve::serve(port, OptimisationScope::Engine),
         Task::Build => build::build(),
         Task::Test(options) => test::test(&options),
         Task::Lint => lint::lint(),
@@ -125,12 +125,14 @@ fn run_task(task: Task) -> Outcome {
             wanted,
             named: true,
             ..
-        } => mutants::named(&wanted),
-        Task::Mutants { wanted, shard, .. } => mutants::mutants(&wanted, shard.as_deref()),
+        } => mutants::run_named_mutants(&wanted),
+        Task::Mutants { wanted, shard, .. } => {
+            mutants::run_mutation_tests(&wanted, shard.as_deref())
+        }
         Task::Audit => audit::audit(),
-        Task::Package => package::package(),
+        Task::Package => package::test_packaging(),
         Task::FreezeApi { release } => freeze_api::freeze_api(&release),
         Task::Bench(options) => bench::bench(&options),
-        Task::Fidelity(options) => fidelity::fidelity(&options),
+        Task::Fidelity(options) => fidelity::run_fidelity_tests(&options),
     }
 }

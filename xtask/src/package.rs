@@ -1,7 +1,7 @@
 //! Packages the libraries and the CLI, and checks that an installed CLI works outside the checkout.
 
-use crate::run::{command, run, stdout_of, step};
-use crate::{Outcome, paths, python};
+use crate::run::{command, run, run_step, stdout_of};
+use crate::{TaskResult, paths, python};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::process::{self, Command};
@@ -13,7 +13,7 @@ const CLI: &str = "netsplit";
 /// The lab that each installed CLI runs, on seed 1.
 const LAB: &str = "start";
 
-const DIGESTS: &str = "tests/suites/digests.txt";
+const DIGESTS_FILE: &str = "tests/suites/digests.txt";
 
 /// A publishable member of the workspace.
 struct Package {
@@ -25,32 +25,32 @@ struct Package {
 /// Installs the CLI from the packages and from a git URL, and compares a lab's digest with the recorded digest.
 ///
 /// Both installs include uncommitted changes. After a failure the temporary folder is kept for inspection.
-pub(crate) fn package() -> Outcome {
+pub(crate) fn test_packaging() -> TaskResult {
     let digest = recorded_digest()?;
     let packages = publishable_packages()?;
     let scratch = env::temp_dir().join(format!("netsplit-package-{}", process::id()));
     fs::create_dir(&scratch)
         .map_err(|cause| format!("cannot create {}: {cause}", scratch.display()))?;
-    unpack(&packages, &scratch)?;
-    run_lab(&install_from_packages(&packages, &scratch)?, &digest)?;
+    package_and_unpack(&packages, &scratch)?;
+    check_lab_digest(&install_from_packages(&packages, &scratch)?, &digest)?;
     let url = format!("file://{}", snapshot_repository()?.display());
-    run_lab(&install_from_git(&packages, &scratch, &url)?, &digest)?;
+    check_lab_digest(&install_from_git(&packages, &scratch, &url)?, &digest)?;
     python::package(&scratch, &url, &unoptimised_flags(&packages))?;
-    remove(&scratch)
+    remove_folder(&scratch)
 }
 
-/// The digest of the lab on seed 1, from [`DIGESTS`].
-fn recorded_digest() -> Outcome<String> {
-    let text = fs::read_to_string(paths::root().join(DIGESTS))
-        .map_err(|cause| format!("cannot read {DIGESTS}: {cause}"))?;
+/// The digest of the lab on seed 1, from [`DIGESTS_FILE`].
+fn recorded_digest() -> TaskResult<String> {
+    let text = fs::read_to_string(paths::root().join(DIGESTS_FILE))
+        .map_err(|cause| format!("cannot read {DIGESTS_FILE}: {cause}"))?;
     let prefix = format!("{LAB} 1 ");
     let digest = text.lines().find_map(|line| line.strip_prefix(&prefix));
     digest.map(str::to_owned).ok_or_else(|| {
-        format!("expected a line that starts with `{prefix}` in {DIGESTS}, found none")
+        format!("expected a line that starts with `{prefix}` in {DIGESTS_FILE}, found none")
     })
 }
 
-fn publishable_packages() -> Outcome<Vec<Package>> {
+fn publishable_packages() -> TaskResult<Vec<Package>> {
     let arguments = ["metadata", "--no-deps", "--format-version", "1"];
     let metadata: Value = stdout_of(&mut command("cargo", arguments))
         .and_then(|text| serde_json::from_str(&text).ok())
@@ -68,14 +68,14 @@ fn publishable_packages() -> Outcome<Vec<Package>> {
 }
 
 /// Builds the archives and unpacks them into `scratch`.
-fn unpack(packages: &[Package], scratch: &Path) -> Outcome {
+fn package_and_unpack(packages: &[Package], scratch: &Path) -> TaskResult {
     let target = scratch.join("target");
     let mut cargo = command("cargo", ["package", "--no-verify", "--allow-dirty"]);
     cargo.arg("--target-dir").arg(&target);
     for package in packages {
         cargo.args(["--package", &package.name]);
     }
-    step(&mut cargo, "Fix the manifest named above.")?;
+    run_step(&mut cargo, "Fix the manifest named above.")?;
     for package in packages {
         let archive = target.join(format!("package/{}.crate", package.folder));
         let mut tar = command("tar", ["-xzf"]);
@@ -88,7 +88,7 @@ fn unpack(packages: &[Package], scratch: &Path) -> Outcome {
 }
 
 /// Installs the unpacked CLI, with the unpacked libraries in place of crates.io. Returns the install root.
-fn install_from_packages(packages: &[Package], scratch: &Path) -> Outcome<PathBuf> {
+fn install_from_packages(packages: &[Package], scratch: &Path) -> TaskResult<PathBuf> {
     let cli = packages.iter().find(|package| package.name == CLI);
     let cli =
         cli.ok_or("expected the CLI to be publishable, found `publish` set in cli/Cargo.toml")?;
@@ -102,13 +102,13 @@ fn install_from_packages(packages: &[Package], scratch: &Path) -> Outcome<PathBu
     let patches: Vec<_> = libraries.map(patch).collect();
     // Records the patches in the packaged lock file; other dependencies keep their locked versions.
     let mut update = command("cargo", ["update", "--workspace"]);
-    step(
+    run_step(
         update.args(&patches).current_dir(&source),
         "A package depends on a crate that is not packaged.",
     )?;
     let root = scratch.join("from-packages");
     let mut cargo = install_command(packages, scratch, &root);
-    step(
+    run_step(
         cargo.args(&patches).arg("--path").arg(source),
         "A package may need a file outside its folder: see `cargo package --list`.",
     )?;
@@ -116,9 +116,9 @@ fn install_from_packages(packages: &[Package], scratch: &Path) -> Outcome<PathBu
 }
 
 /// Installs the CLI from a git URL. Returns the install root.
-fn install_from_git(packages: &[Package], scratch: &Path, url: &str) -> Outcome<PathBuf> {
+fn install_from_git(packages: &[Package], scratch: &Path, url: &str) -> TaskResult<PathBuf> {
     let root = scratch.join("from-git");
-    step(
+    run_step(
         install_command(packages, scratch, &root).args(["--git", url, CLI]),
         "The build may need a file that git ignores, or Cargo.lock may be outdated.",
     )?;
@@ -126,11 +126,11 @@ fn install_from_git(packages: &[Package], scratch: &Path, url: &str) -> Outcome<
 }
 
 /// Commits the working tree to a new bare repository. Its path is fixed because Cargo caches a clone of each URL.
-fn snapshot_repository() -> Outcome<PathBuf> {
+fn snapshot_repository() -> TaskResult<PathBuf> {
     const ADVICE: &str = "Check that git can write to the target folder.";
     let repository = paths::target().join("package-snapshot.git");
     if repository.exists() {
-        remove(&repository)?;
+        remove_folder(&repository)?;
     }
     let mut init = command("git", ["init", "--quiet", "--bare"]);
     run(init.arg(&repository), ADVICE)?;
@@ -171,7 +171,7 @@ fn unoptimised_flags(packages: &[Package]) -> Vec<String> {
 }
 
 /// Runs the lab with the CLI installed under `root`, and checks that its digest equals `expected`.
-fn run_lab(root: &Path, expected: &str) -> Outcome {
+fn check_lab_digest(root: &Path, expected: &str) -> TaskResult {
     let binary = root.join("bin").join(CLI);
     let command_line = format!("{} run {LAB} --seed 1 --json", binary.display());
     println!("\n== {command_line}");
@@ -184,17 +184,17 @@ fn run_lab(root: &Path, expected: &str) -> Outcome {
     let report: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
     let actual = report["digest"].as_str().unwrap_or("none");
     if actual == expected {
-        println!("The digest matches {DIGESTS}: {expected}");
+        println!("The digest matches {DIGESTS_FILE}: {expected}");
         return Ok(());
     }
     Err(format!(
-        "expected the digest {expected} of {DIGESTS} from `{command_line}`, found {actual} ({}). {}",
+        "expected the digest {expected} of {DIGESTS_FILE} from `{command_line}`, found {actual} ({}). {}",
         output.status,
         String::from_utf8_lossy(&output.stderr)
     ))
 }
 
-fn remove(folder: &Path) -> Outcome {
+fn remove_folder(folder: &Path) -> TaskResult {
     fs::remove_dir_all(folder)
         .map_err(|cause| format!("cannot remove {}: {cause}", folder.display()))
 }

@@ -1,6 +1,6 @@
 //! Paths to the checkout, the tool cache and the build output.
 
-use crate::Outcome;
+use crate::TaskResult;
 use std::env;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -52,7 +52,7 @@ pub(crate) fn cargo() -> Option<PathBuf> {
 }
 
 /// The cache folder for pinned tools, shared by all checkouts.
-pub(crate) fn cache() -> Outcome<PathBuf> {
+pub(crate) fn cache() -> TaskResult<PathBuf> {
     if let Some(dir) = env::var_os("NETSPLIT_CACHE") {
         return Ok(PathBuf::from(dir));
     }
@@ -65,12 +65,12 @@ pub(crate) fn cache() -> Outcome<PathBuf> {
 }
 
 /// Folder of one tool in the cache.
-pub(crate) fn tool(name: &str, version: &str) -> Outcome<PathBuf> {
+pub(crate) fn tool_folder(name: &str, version: &str) -> TaskResult<PathBuf> {
     Ok(cache()?.join("tools").join(format!("{name}-{version}")))
 }
 
 /// The first program of this name on the search path.
-pub(crate) fn on_path(program: &str) -> Option<PathBuf> {
+pub(crate) fn find_on_path(program: &str) -> Option<PathBuf> {
     // On Windows, `npm` without a suffix is a shell script that cannot be started.
     let suffixes: &[&str] = if cfg!(windows) {
         &[".exe", ".cmd"]

@@ -1,6 +1,6 @@
 //! Runs external commands, with error messages that suggest a fix.
 
-use crate::{Outcome, paths};
+use crate::{TaskResult, paths};
 use std::process::{Child, Command, Output, Stdio};
 use std::thread::sleep;
 use std::time::Duration;
@@ -13,7 +13,7 @@ pub(crate) fn command<const N: usize>(program: &str, arguments: [&str; N]) -> Co
 }
 
 /// Runs a command to completion. On failure, the error includes the command line and `advice`.
-pub(crate) fn run(command: &mut Command, advice: &str) -> Outcome {
+pub(crate) fn run(command: &mut Command, advice: &str) -> TaskResult {
     let status = command
         .status()
         .map_err(|cause| spawn_error(command, &cause))?;
@@ -25,7 +25,7 @@ pub(crate) fn run(command: &mut Command, advice: &str) -> Outcome {
 
 /// Like [`run`], but also prints the command before it starts and its duration afterwards.
 #[expect(clippy::disallowed_types, reason = "a build takes real time")]
-pub(crate) fn step(command: &mut Command, advice: &str) -> Outcome {
+pub(crate) fn run_step(command: &mut Command, advice: &str) -> TaskResult {
     println!("\n== {}", command_line(command));
     let start = std::time::Instant::now();
     let outcome = run(command, advice);
@@ -38,7 +38,7 @@ pub(crate) fn step(command: &mut Command, advice: &str) -> Outcome {
 }
 
 /// Runs every check, even if an earlier one fails. The error lists all failures.
-pub(crate) fn check_all(checks: impl ExactSizeIterator<Item = Outcome>) -> Outcome {
+pub(crate) fn check_all(checks: impl ExactSizeIterator<Item = TaskResult>) -> TaskResult {
     let count = checks.len();
     let failures: Vec<String> = checks.filter_map(Result::err).collect();
     let pass_count = count - failures.len();

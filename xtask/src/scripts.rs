@@ -1,37 +1,40 @@
 //! Lints JavaScript with `ESLint`, and type-checks the non-test scripts with `tsc`.
 
-use crate::run::{command, stdout_of, step};
-use crate::{Outcome, paths};
+use crate::run::{command, run_step, stdout_of};
+use crate::{TaskResult, paths};
 use std::process::Command;
 
 /// Files that are neither linted nor type-checked, one per line.
 const EXEMPT_FILES: &str = include_str!("unlinted-scripts.txt");
 
 /// The published types, which are always checked.
-const TYPES: &str = "static/netsplit.d.ts";
+const PUBLISHED_TYPES_FILE: &str = "static/netsplit.d.ts";
 
 /// The folders whose scripts may use Node's modules.
 const NODE_FOLDERS: [&str; 2] = ["bindings/npm/", "web/"];
 
 /// Runs `ESLint` on every script that is not exempt.
-pub(crate) fn lint() -> Outcome {
+pub(crate) fn lint() -> TaskResult {
     let mut eslint = node_tool("eslint/bin/eslint.js");
     eslint.args([
         "--config",
         "tests/e2e/eslint.config.mjs",
         "--max-warnings=0",
     ]);
-    step(eslint.args(scripts()?), "Fix what is reported above.")
+    run_step(
+        eslint.args(checked_scripts()?),
+        "Fix what is reported above.",
+    )
 }
 
 /// Runs `tsc` on the published types and on every script that is neither exempt nor a test, and compares the types with each release.
-pub(crate) fn type_check() -> Outcome {
-    let mut sources = scripts()?;
+pub(crate) fn type_check() -> TaskResult {
+    let mut sources = checked_scripts()?;
     sources.retain(|file| !file.starts_with("tests/"));
     let (node_scripts, browser_scripts): (Vec<_>, Vec<_>) = sources
         .into_iter()
         .partition(|file| NODE_FOLDERS.iter().any(|folder| file.starts_with(folder)));
-    tsc(&[TYPES], &browser_scripts)?;
+    tsc(&[PUBLISHED_TYPES_FILE], &browser_scripts)?;
     tsc(
         &[
             "--typeRoots",
@@ -41,18 +44,18 @@ pub(crate) fn type_check() -> Outcome {
         ],
         &node_scripts,
     )?;
-    step(
+    run_step(
         &mut command("node", ["tests/e2e/types/check.mjs"]),
         "Keep the TypeScript types compatible with every release.",
     )
 }
 
-fn tsc(arguments: &[&str], sources: &[String]) -> Outcome {
+fn tsc(arguments: &[&str], sources: &[String]) -> TaskResult {
     let mut tsc = node_tool("typescript/bin/tsc");
     tsc.args(["--noEmit", "--strict", "--allowJs", "--checkJs"]);
     tsc.args(["--target", "esnext", "--module", "preserve"])
         .args(arguments);
-    step(
+    run_step(
         tsc.args(sources),
         "Add JSDoc types. Give an exempt script that typed code imports a `.d.ts` file.",
     )
@@ -65,7 +68,7 @@ fn node_tool(script: &str) -> Command {
 }
 
 /// The scripts of the checkout that are not exempt, untracked ones included.
-fn scripts() -> Outcome<Vec<String>> {
+fn checked_scripts() -> TaskResult<Vec<String>> {
     let mut git = command(
         "git",
         ["ls-files", "--cached", "--others", "--exclude-standard"],

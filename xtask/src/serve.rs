@@ -1,8 +1,8 @@
 //! The development server, which rebuilds the page when its sources change.
 
-use crate::build::{self, Optimised};
+use crate::build::{self, OptimisationScope};
 use crate::run::{command, stdout_of};
-use crate::{Outcome, paths};
+use crate::{TaskResult, paths};
 use std::fs;
 use std::net::{Ipv4Addr, TcpListener};
 use std::process::{Command, Stdio};
@@ -15,14 +15,14 @@ const MAX_PORT_ATTEMPTS: u16 = 100;
 const SITE_FOLDER: &str = "served-site";
 
 /// Serves the page until it is interrupted. `web/serve.mjs` handles the changes that need no WebAssembly build.
-pub(crate) fn serve(port: u16, optimised: Optimised) -> Outcome {
-    let port = free_port(port)?;
+pub(crate) fn serve(port: u16, optimised: OptimisationScope) -> TaskResult {
+    let port = find_free_port(port)?;
     let address = format!("http://127.0.0.1:{port}/");
     let sites = paths::target().join(SITE_FOLDER);
     fs::create_dir_all(&sites)
         .map_err(|cause| format!("cannot create {}: {cause}", sites.display()))?;
     let site = sites.join(port.to_string());
-    let mut trunk = build::trunk("serve", optimised, &site)?;
+    let mut trunk = build::trunk_command("serve", optimised, &site)?;
     // Remove any previous site, because it would trigger the generator before the page is built.
     let _ = fs::remove_dir_all(&site);
     let css_listing = stdout_of(&mut command("git", ["ls-files", "*.css"])).unwrap_or_default();
@@ -35,7 +35,7 @@ pub(crate) fn serve(port: u16, optimised: Optimised) -> Outcome {
         .arg(&address)
         .args(stylesheets.clone())
         .stdin(Stdio::piped());
-    node.envs((optimised == Optimised::Everything).then_some(("TRUNK_PROFILE", "release")));
+    node.envs((optimised == OptimisationScope::Everything).then_some(("TRUNK_PROFILE", "release")));
     let watcher = node
         .spawn()
         .map_err(|cause| format!("expected Node 20 or newer, but it does not start: {cause}"))?;
@@ -50,7 +50,7 @@ pub(crate) fn serve(port: u16, optimised: Optimised) -> Outcome {
 
 /// Replaces this process with the server, so that signals reach the server directly.
 #[cfg(unix)]
-fn exec_server(server: &mut Command) -> Outcome {
+fn exec_server(server: &mut Command) -> TaskResult {
     use std::os::unix::process::CommandExt;
     let cause = server.exec();
     Err(format!(
@@ -64,7 +64,7 @@ fn exec_server(server: &mut Command) -> Outcome {
 }
 
 /// Returns the first free port at or above `start_port`.
-fn free_port(start_port: u16) -> Outcome<u16> {
+fn find_free_port(start_port: u16) -> TaskResult<u16> {
     (start_port..=start_port.saturating_add(MAX_PORT_ATTEMPTS))
         .find(|port| TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).is_ok())
         .ok_or_else(|| {
@@ -90,6 +90,6 @@ mod tests {
     fn a_port_in_use_is_skipped() {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("some port is free");
         let port = listener.local_addr().expect("it is bound").port();
-        assert_ne!(free_port(port), Ok(port));
+        assert_ne!(find_free_port(port), Ok(port));
     }
 }

@@ -1,31 +1,31 @@
 //! Size of the site, uncompressed and compressed.
 
-use crate::Outcome;
+use crate::TaskResult;
 use std::fs;
 use std::path::Path;
 
 /// Bytes that gzip adds to the compressed data.
 const GZIP_OVERHEAD: usize = 18;
 
-struct File {
+struct FileSize {
     name: String,
-    raw: usize,
-    gzip: usize,
-    first: bool,
+    raw_bytes: usize,
+    gzip_bytes: usize,
+    is_initial_load: bool,
 }
 
 /// The budget of the first paint in compressed bytes: a lab's page, its style sheets and `boot.js`.
 const FIRST_PAINT_BUDGET: usize = 45_000;
 
 /// Summarises the site's total size, the size of the files that the home page loads, and the largest first-paint download.
-pub(crate) fn summary(site: &Path) -> Outcome<String> {
-    Ok(render(&measure_site(site)?))
+pub(crate) fn summary(site: &Path) -> TaskResult<String> {
+    Ok(format_summary(&measure_site(site)?))
 }
 
 /// Fails if the first paint of any lab exceeds its budget. `tests/e2e/suites/visit.mjs` checks the download of a whole visit.
-pub(crate) fn within_budget(site: &Path) -> Outcome {
+pub(crate) fn check_first_paint_budget(site: &Path) -> TaskResult {
     let files = measure_site(site)?;
-    for page in files.iter().filter(|file| file.is_lab()) {
+    for page in files.iter().filter(|file| file.is_lab_page()) {
         let first_paint_bytes = first_paint_bytes(&files, page);
         check_budget(
             &format!("what {} paints first", page.name),
@@ -36,7 +36,7 @@ pub(crate) fn within_budget(site: &Path) -> Outcome {
     Ok(())
 }
 
-fn check_budget(subject: &str, bytes: usize, budget: usize) -> Outcome {
+fn check_budget(subject: &str, bytes: usize, budget: usize) -> TaskResult {
     if bytes <= budget {
         return Ok(());
     }
@@ -47,16 +47,16 @@ fn check_budget(subject: &str, bytes: usize, budget: usize) -> Outcome {
 }
 
 /// The compressed size of a page and the files that block its first paint.
-fn first_paint_bytes(files: &[File], page: &File) -> usize {
+fn first_paint_bytes(files: &[FileSize], page: &FileSize) -> usize {
     let blocking_files = files
         .iter()
-        .filter(|file| file.first && file.blocks_first_paint());
-    page.gzip + blocking_files.map(|file| file.gzip).sum::<usize>()
+        .filter(|file| file.is_initial_load && file.blocks_first_paint());
+    page.gzip_bytes + blocking_files.map(|file| file.gzip_bytes).sum::<usize>()
 }
 
-impl File {
+impl FileSize {
     /// True for a pre-rendered lab page.
-    fn is_lab(&self) -> bool {
+    fn is_lab_page(&self) -> bool {
         let lab_path = self.name.strip_prefix("labs/");
         self.name == "index.html" || lab_path.is_some_and(|path| path.ends_with("/index.html"))
     }
@@ -70,28 +70,28 @@ impl File {
     }
 }
 
-fn measure_site(site: &Path) -> Outcome<Vec<File>> {
+fn measure_site(site: &Path) -> TaskResult<Vec<FileSize>> {
     let mut files = Vec::new();
     let page = read(&site.join("index.html"))?;
-    collect(site, site, &String::from_utf8_lossy(&page), &mut files)?;
+    collect_sizes(site, site, &String::from_utf8_lossy(&page), &mut files)?;
     Ok(files)
 }
 
-fn collect(site: &Path, folder: &Path, page: &str, files: &mut Vec<File>) -> Outcome {
+fn collect_sizes(site: &Path, folder: &Path, page: &str, files: &mut Vec<FileSize>) -> TaskResult {
     let entries = fs::read_dir(folder)
         .map_err(|cause| format!("{} cannot be read: {cause}", folder.display()))?;
     for entry in entries.flatten() {
         let path = entry.path();
         if path.is_dir() {
-            collect(site, &path, page, files)?;
+            collect_sizes(site, &path, page, files)?;
         } else {
-            files.push(measure(site, &path, page)?);
+            files.push(measure_file(site, &path, page)?);
         }
     }
     Ok(())
 }
 
-fn measure(site: &Path, path: &Path, page: &str) -> Outcome<File> {
+fn measure_file(site: &Path, path: &Path, page: &str) -> TaskResult<FileSize> {
     let bytes = read(path)?;
     let name = path
         .strip_prefix(site)
@@ -100,11 +100,11 @@ fn measure(site: &Path, path: &Path, page: &str) -> Outcome<File> {
         .replace('\\', "/");
     let gzip = miniz_oxide::deflate::compress_to_vec(&bytes, 9).len() + GZIP_OVERHEAD;
     let is_initial_load = is_loaded_by_page(&name, page);
-    Ok(File {
+    Ok(FileSize {
         name,
-        raw: bytes.len(),
-        gzip,
-        first: is_initial_load,
+        raw_bytes: bytes.len(),
+        gzip_bytes: gzip,
+        is_initial_load,
     })
 }
 
@@ -113,18 +113,18 @@ fn is_loaded_by_page(name: &str, page: &str) -> bool {
     name == "index.html" || name == "worker-boot.js" || page.contains(&format!("\"./{name}\""))
 }
 
-fn read(path: &Path) -> Outcome<Vec<u8>> {
+fn read(path: &Path) -> TaskResult<Vec<u8>> {
     fs::read(path).map_err(|cause| format!("{} cannot be read: {cause}", path.display()))
 }
 
-fn render(files: &[File]) -> String {
-    let total: usize = files.iter().map(|file| file.raw).sum();
+fn format_summary(files: &[FileSize]) -> String {
+    let total: usize = files.iter().map(|file| file.raw_bytes).sum();
     let home_bytes: usize = files
         .iter()
-        .filter(|file| file.first)
-        .map(|file| file.gzip)
+        .filter(|file| file.is_initial_load)
+        .map(|file| file.gzip_bytes)
         .sum();
-    let pages = files.iter().filter(|file| file.is_lab());
+    let pages = files.iter().filter(|file| file.is_lab_page());
     let max_first_paint = pages.map(|page| first_paint_bytes(files, page)).max();
     format!(
         "{} files, {:.1} MB. With gzip, the page and its engine are {:.2} MB, and a first paint needs at most {} kB.",
@@ -162,14 +162,14 @@ mod tests {
     }
 
     #[test]
-    fn the_sum_counts_the_first_page_only() {
-        let file = |name: &str, is_initial_load| File {
+    fn the_home_page_size_counts_only_the_initial_load() {
+        let file = |name: &str, is_initial_load| FileSize {
             name: name.into(),
-            raw: 100_000,
-            gzip: 40_000,
-            first: is_initial_load,
+            raw_bytes: 100_000,
+            gzip_bytes: 40_000,
+            is_initial_load,
         };
-        let text = render(&[
+        let text = format_summary(&[
             file("index.html", true),
             file("boot.js", true),
             file("engine.wasm", true),

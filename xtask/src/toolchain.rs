@@ -1,7 +1,7 @@
 //! Selects a toolchain that can target WebAssembly: the default toolchain if possible, otherwise Debian's.
 
 use crate::run::stdout_of;
-use crate::{Outcome, paths, setup};
+use crate::{TaskResult, paths, setup};
 use std::env;
 use std::ffi::{OsStr, OsString};
 use std::fs;
@@ -9,10 +9,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// The compilation target of the web page.
-pub(crate) const WASM: &str = "wasm32-unknown-unknown";
+pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
 /// A file next to the WebAssembly standard library built for Debian's Rust. It records the compiler version that built the library.
-pub(crate) const STAMP: &str = "netsplit-built-with";
+pub(crate) const STAMP_FILE: &str = "netsplit-built-with";
 
 /// A Rust toolchain that may have the WebAssembly standard library.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,9 +42,10 @@ impl Toolchain {
     }
 
     /// Returns the expected folder of the WebAssembly standard library, whether or not it exists.
-    pub(crate) fn wasm_library(self) -> Option<PathBuf> {
+    pub(crate) fn wasm_library_folder(self) -> Option<PathBuf> {
         let mut rustc = self.command("rustc");
-        stdout_of(rustc.args(["--print", "target-libdir", "--target", WASM])).map(PathBuf::from)
+        stdout_of(rustc.args(["--print", "target-libdir", "--target", WASM_TARGET]))
+            .map(PathBuf::from)
     }
 
     /// The version of the compiler.
@@ -54,10 +55,10 @@ impl Toolchain {
 
     /// Returns true if this toolchain has a WebAssembly standard library that matches its compiler version.
     pub(crate) fn compiles_wasm(self) -> bool {
-        let Some(library) = self.wasm_library() else {
+        let Some(library) = self.wasm_library_folder() else {
             return false;
         };
-        let stamp = fs::read_to_string(library.join(STAMP)).ok();
+        let stamp = fs::read_to_string(library.join(STAMP_FILE)).ok();
         contains_std(&library) && (stamp.is_none() || stamp == self.version())
     }
 }
@@ -78,7 +79,7 @@ pub(crate) fn wasm_toolchain() -> Option<Toolchain> {
 }
 
 /// Creates a command for building the web page, with the WebAssembly toolchain selected and the pinned tools first on `PATH`.
-pub(crate) fn page_command(program: &str) -> Outcome<Command> {
+pub(crate) fn page_command(program: &str) -> TaskResult<Command> {
     let toolchain =
         wasm_toolchain().ok_or("no Rust here compiles for WebAssembly: run `cargo xtask setup`")?;
     let mut command = toolchain.command(program);
@@ -94,9 +95,9 @@ pub(crate) fn page_command(program: &str) -> Outcome<Command> {
 /// remapped to a fixed name to make builds reproducible. The v0 symbol mangling includes generic type names, which sorts similar code together and
 /// improves gzip compression.
 fn page_flags() -> Option<OsString> {
-    let folder = paths::cargo()?;
+    let cargo_home = paths::cargo()?;
     let mut remap_flag = OsString::from("--remap-path-prefix=");
-    remap_flag.push(folder);
+    remap_flag.push(cargo_home);
     remap_flag.push("=cargo");
     let user_flags = env::var("RUSTFLAGS").unwrap_or_default();
     let mut flags: Vec<OsString> = user_flags.split_whitespace().map(OsString::from).collect();
@@ -105,7 +106,7 @@ fn page_flags() -> Option<OsString> {
     Some(flags.join(OsStr::new("\x1f")))
 }
 
-fn path_with_tools() -> Outcome<OsString> {
+fn path_with_tools() -> TaskResult<OsString> {
     let mut dirs = setup::tool_folders()?;
     dirs.extend(env::split_paths(&env::var_os("PATH").unwrap_or_default()));
     env::join_paths(dirs).map_err(|cause| format!("the search path cannot be extended: {cause}"))

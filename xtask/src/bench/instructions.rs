@@ -1,13 +1,13 @@
 //! Instruction counts of the CLI under Callgrind. Unlike times, they do not depend on the machine's load.
 
 use crate::run::command;
-use crate::{Outcome, paths};
+use crate::{TaskResult, paths};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::{env, fs, process};
 
 /// The baseline file: a JSON object that maps each command line to its instruction count.
-const BASELINE: &str = "core/benches/instructions.json";
+const BASELINE_FILE: &str = "core/benches/instructions.json";
 
 /// The measured command lines.
 const CASES: [&str; 6] = [
@@ -22,9 +22,10 @@ const CASES: [&str; 6] = [
 type Counts = BTreeMap<String, u64>;
 
 /// Prints each count beside the baseline, and replaces the baseline if `save` is set.
-pub(super) fn print_counts(cli: &Path, save: bool) -> Outcome {
-    let file = paths::root().join(BASELINE);
-    let baseline = read(&file).map_err(|cause| format!("{BASELINE} cannot be read: {cause}"))?;
+pub(super) fn print_counts(cli: &Path, save: bool) -> TaskResult {
+    let file = paths::root().join(BASELINE_FILE);
+    let baseline =
+        read_baseline(&file).map_err(|cause| format!("{BASELINE_FILE} cannot be read: {cause}"))?;
     println!("\n| command | instructions | baseline | ratio |\n|---|---|---|---|");
     let mut counts = Counts::new();
     for case in CASES {
@@ -34,17 +35,17 @@ pub(super) fn print_counts(cli: &Path, save: bool) -> Outcome {
     }
     if save {
         fs::write(&file, format!("{:#}\n", serde_json::json!(counts)))
-            .map_err(|cause| format!("{BASELINE} cannot be written: {cause}"))?;
-        println!("\nSaved as {BASELINE}.");
+            .map_err(|cause| format!("{BASELINE_FILE} cannot be written: {cause}"))?;
+        println!("\nSaved as {BASELINE_FILE}.");
     }
     Ok(())
 }
 
-fn read(file: &Path) -> std::io::Result<Counts> {
+fn read_baseline(file: &Path) -> std::io::Result<Counts> {
     Ok(serde_json::from_slice(&fs::read(file)?)?)
 }
 
-fn measure(cli: &Path, case: &str) -> Outcome<u64> {
+fn measure(cli: &Path, case: &str) -> TaskResult<u64> {
     let file = env::temp_dir().join(format!("netsplit-{}.callgrind", process::id()));
     let output = command("valgrind", ["--tool=callgrind", "--quiet"])
         .arg(format!("--callgrind-out-file={}", file.display()))
@@ -115,7 +116,7 @@ mod tests {
 
     #[test]
     fn the_baseline_has_exactly_the_measured_commands() {
-        let baseline = read(&paths::root().join(BASELINE)).unwrap();
+        let baseline = read_baseline(&paths::root().join(BASELINE_FILE)).unwrap();
         assert!(baseline.keys().all(|case| CASES.contains(&case.as_str())));
         assert_eq!(baseline.len(), CASES.len());
     }

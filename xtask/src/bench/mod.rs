@@ -4,16 +4,16 @@ mod advice;
 mod instructions;
 mod sweep;
 
-use crate::run::{command, step};
-use crate::test::in_browser;
-use crate::{Outcome, build, paths, python, setup};
+use crate::run::{command, run_step};
+use crate::test::browser_cargo_command;
+use crate::{TaskResult, build, paths, python, setup};
 use clap::ValueEnum;
 use std::env::consts::EXE_SUFFIX;
 use std::path::{self, PathBuf};
 
 /// A part of the benchmarks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum Part {
+enum Benchmark {
     /// Instruction counts of the CLI, beside the stored baseline.
     Instructions,
     /// The speed-up of a sweep on two cores.
@@ -36,7 +36,7 @@ enum Part {
 #[derive(clap::Args)]
 pub(crate) struct Options {
     /// The parts to run; without any, all of them.
-    parts: Vec<Part>,
+    parts: Vec<Benchmark>,
     /// Stores the instruction counts as the new baseline.
     #[arg(long)]
     save_baseline: bool,
@@ -46,21 +46,21 @@ pub(crate) struct Options {
 }
 
 impl Options {
-    fn selects(&self, part: Part) -> bool {
+    fn selects(&self, part: Benchmark) -> bool {
         self.parts.is_empty() || self.parts.contains(&part)
     }
 
     /// Refuses an option that no selected part uses.
-    fn check(&self) -> Outcome {
-        let counts_instructions = self.selects(Part::Instructions);
+    fn validate(&self) -> TaskResult {
+        let counts_instructions = self.selects(Benchmark::Instructions);
         if self.save_baseline && !counts_instructions {
             return Err("--save-baseline needs the part `instructions`".into());
         }
         if self.cli.is_some()
             && !counts_instructions
-            && !self.selects(Part::Sweep)
-            && !self.selects(Part::Advice)
-            && !self.selects(Part::Python)
+            && !self.selects(Benchmark::Sweep)
+            && !self.selects(Benchmark::Advice)
+            && !self.selects(Benchmark::Python)
         {
             return Err(
                 "--cli needs the part `instructions`, `sweep`, `advice` or `python`".into(),
@@ -70,7 +70,7 @@ impl Options {
     }
 
     /// Returns the binary to measure: the `--cli` file if given, otherwise a fresh release build.
-    fn cli(&self) -> Outcome<PathBuf> {
+    fn resolve_or_build_cli(&self) -> TaskResult<PathBuf> {
         if let Some(file) = &self.cli {
             return path::absolute(file)
                 .ok()
@@ -78,32 +78,34 @@ impl Options {
                 .ok_or_else(|| format!("--cli: expected a file, found {}", file.display()));
         }
         let mut build = command("cargo", ["build", "--release", "--package", "netsplit"]);
-        step(&mut build, "Does `cargo xtask lint` pass?")?;
+        run_step(&mut build, "Does `cargo xtask lint` pass?")?;
         Ok(paths::target().join(format!("release/netsplit{EXE_SUFFIX}")))
     }
 }
 
 /// Runs the selected benchmarks.
-pub(crate) fn bench(options: &Options) -> Outcome {
-    options.check()?;
-    let parts = Part::value_variants().iter().copied();
+pub(crate) fn bench(options: &Options) -> TaskResult {
+    options.validate()?;
+    let parts = Benchmark::value_variants().iter().copied();
     parts
         .filter(|part| options.selects(*part))
         .try_for_each(|part| match part {
-            Part::Instructions => count_instructions(options),
-            Part::Sweep => sweep::print_speed_up(&options.cli()?),
-            Part::Advice => advice::print_times(&options.cli()?),
-            Part::Python => python::bench(&options.cli()?),
-            Part::Native => bench_native(),
-            Part::Peers => peers(),
-            Part::Worker => worker(),
-            Part::Page => bench_page(),
+            Benchmark::Instructions => count_instructions(options),
+            Benchmark::Sweep => sweep::print_speed_up(&options.resolve_or_build_cli()?),
+            Benchmark::Advice => advice::print_times(&options.resolve_or_build_cli()?),
+            Benchmark::Python => python::bench(&options.resolve_or_build_cli()?),
+            Benchmark::Native => bench_native(),
+            Benchmark::Peers => bench_peers(),
+            Benchmark::Worker => bench_worker(),
+            Benchmark::Page => bench_page(),
         })
 }
 
-fn count_instructions(options: &Options) -> Outcome {
-    match setup::for_instructions() {
-        Ok(()) => instructions::print_counts(&options.cli()?, options.save_baseline),
+fn count_instructions(options: &Options) -> TaskResult {
+    match setup::for_instruction_counts() {
+        Ok(()) => {
+            instructions::print_counts(&options.resolve_or_build_cli()?, options.save_baseline)
+        }
         Err(reason) if options.save_baseline => Err(reason),
         Err(reason) => {
             println!("\nskipped: the instruction counts, because {reason}");
@@ -112,14 +114,14 @@ fn count_instructions(options: &Options) -> Outcome {
     }
 }
 
-fn bench_native() -> Outcome {
-    step(
+fn bench_native() -> TaskResult {
+    run_step(
         &mut command("cargo", ["bench", "--package", "netsplit-core"]),
         "See the message above.",
     )
 }
 
-fn peers() -> Outcome {
+fn bench_peers() -> TaskResult {
     let peers = [
         "run",
         "--locked",
@@ -127,19 +129,19 @@ fn peers() -> Outcome {
         "--manifest-path",
         "peers/Cargo.toml",
     ];
-    step(
+    run_step(
         &mut command("cargo", peers),
         "Is crates.io reachable? If the lock file is outdated, run `cargo update --workspace` in `peers`.",
     )
 }
 
-fn worker() -> Outcome {
-    let mut worker = in_browser("bench")?;
+fn bench_worker() -> TaskResult {
+    let mut worker = browser_cargo_command("bench")?;
     worker.args(["--package", "netsplit-tests", "--bench", "worker"]);
-    step(&mut worker, "Does `cargo xtask test wasm` pass?")
+    run_step(&mut worker, "Does `cargo xtask test wasm` pass?")
 }
 
-fn bench_page() -> Outcome {
+fn bench_page() -> TaskResult {
     let browser = setup::for_end_to_end()?;
     let mut scripts = vec!["tests/e2e/bench.mjs"];
     if cfg!(target_os = "linux") {
@@ -151,6 +153,6 @@ fn bench_page() -> Outcome {
         let mut node = command("node", [script]);
         node.env("CHROME", &browser)
             .env("NETSPLIT_DIST", paths::dist());
-        step(&mut node, "Does `cargo xtask test e2e` pass?")
+        run_step(&mut node, "Does `cargo xtask test e2e` pass?")
     })
 }

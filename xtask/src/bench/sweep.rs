@@ -1,6 +1,6 @@
 //! The speed-up of a sweep on two cores.
 
-use crate::Outcome;
+use crate::TaskResult;
 use crate::run::run;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -12,7 +12,7 @@ const SWEEP: &str = "sweep start --over nodes.app.replicas=2,3,4,5 --seeds 100";
 const MEASUREMENT_PAIRS: usize = 5;
 
 /// Prints the median and the range of the speed-up.
-pub(super) fn print_speed_up(cli: &Path) -> Outcome {
+pub(super) fn print_speed_up(cli: &Path) -> TaskResult {
     if available_parallelism().is_ok_and(|cores| cores.get() < 2) {
         println!("\nskipped: the speed-up of a sweep, because this machine has one core");
         return Ok(());
@@ -20,7 +20,7 @@ pub(super) fn print_speed_up(cli: &Path) -> Outcome {
     println!("\n== netsplit {SWEEP}\n\n| one job | two jobs | speed-up |\n|---|---|---|");
     let mut ratios = [0.0; MEASUREMENT_PAIRS];
     for ratio in &mut ratios {
-        let time_with_jobs = |jobs| seconds(cli, &format!("{SWEEP} --jobs {jobs}"), jobs);
+        let time_with_jobs = |jobs| time_command(cli, &format!("{SWEEP} --jobs {jobs}"), jobs);
         let (serial, parallel) = (time_with_jobs("1")?, time_with_jobs("2")?);
         *ratio = serial / parallel;
         println!("| {serial:.2} s | {parallel:.2} s | {ratio:.2} |");
@@ -33,7 +33,7 @@ pub(super) fn print_speed_up(cli: &Path) -> Outcome {
 }
 
 #[expect(clippy::disallowed_types, reason = "a benchmark measures real time")]
-pub(super) fn seconds(cli: &Path, arguments: &str, jobs: &str) -> Outcome<f64> {
+pub(super) fn time_command(cli: &Path, arguments: &str, jobs: &str) -> TaskResult<f64> {
     let mut command = Command::new(cli);
     command
         .args(arguments.split(' '))

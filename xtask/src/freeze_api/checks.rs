@@ -1,16 +1,16 @@
 //! The macro calls that check each kind of item.
 
-use super::api::{Api, Id, identifier, list, variant};
-use super::syntax::{ImplTrait, Scope, enclosed};
+use super::api::{Api, ItemId, array_items, identifier, split_variant};
+use super::syntax::{GenericScope, ImplTrait, delimited_list};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// Generates imports for the types that the checks use unqualified.
 pub(super) fn imports(api: &Api) -> Vec<String> {
     let mut modules: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for (id, paths) in &api.paths {
+    for (id, paths) in &api.public_paths {
         if let Some((module, name)) = paths[0].rsplit_once("::")
-            && api.name(*id) == Some(name)
+            && api.generated_name(*id) == Some(name)
         {
             modules.entry(module).or_default().push(name);
         }
@@ -24,7 +24,11 @@ pub(super) fn imports(api: &Api) -> Vec<String> {
 
 /// The checks of the items that a crate defines, in the order of their paths.
 pub(super) fn crate_checks(api: &Api, index: usize) -> Vec<String> {
-    let mut items: Vec<_> = api.paths.iter().filter(|(id, _)| id.0 == index).collect();
+    let mut items: Vec<_> = api
+        .public_paths
+        .iter()
+        .filter(|(id, _)| id.0 == index)
+        .collect();
     items.sort_by_key(|(_, paths)| *paths);
     items
         .into_iter()
@@ -32,10 +36,10 @@ pub(super) fn crate_checks(api: &Api, index: usize) -> Vec<String> {
         .collect()
 }
 
-fn item_checks(api: &Api, id: Id) -> Vec<String> {
-    let (scope, item) = (Scope::new(api, id.0), api.item(id));
-    let name = api.name(id).unwrap_or_default();
-    match variant(&item["inner"]) {
+fn item_checks(api: &Api, id: ItemId) -> Vec<String> {
+    let (scope, item) = (GenericScope::new(api, id.0), api.item(id));
+    let name = api.generated_name(id).unwrap_or_default();
+    match split_variant(&item["inner"]) {
         ("module", _) => module_checks(&scope, id),
         ("struct" | "enum", inner) => {
             let mut checks = Vec::from_iter(pattern_check(scope.clone(), name, item));
@@ -44,40 +48,44 @@ fn item_checks(api: &Api, id: Id) -> Vec<String> {
                 .map(|block| &block["inner"]["impl"]);
             for block in blocks.filter(|block| block["trait"].is_null()) {
                 let mut scope = scope.clone();
-                scope.self_type = scope.ty(&block["for"]);
-                scope.declare(&block["generics"]);
+                scope.self_type = scope.format_type(&block["for"]);
+                scope.declare_generics(&block["generics"]);
                 checks.extend(associated_checks(&scope, &scope.self_type, block));
             }
             checks
         }
         ("trait", inner) => trait_checks(scope, name, inner),
-        ("type_alias", inner) => vec![alias(scope, name, inner)],
+        ("type_alias", inner) => vec![alias_check(scope, name, inner)],
         // Functions and constants are checked with their module.
         _ => Vec::new(),
     }
 }
 
 /// Generates checks that reference every export under each of the module's paths, and that use its functions and constants.
-fn module_checks(scope: &Scope<'_>, id: Id) -> Vec<String> {
-    let (api, paths) = (scope.api, &scope.api.paths[&id]);
+fn module_checks(scope: &GenericScope<'_>, id: ItemId) -> Vec<String> {
+    let (api, paths) = (scope.api, &scope.api.public_paths[&id]);
     let mut checks = vec![format!(
         "exports! {{ {} {{{}}} }}",
         paths.join(", "),
         api.exports[&id].join(", ")
     )];
-    let values = api.paths.iter().filter_map(|(member, member_paths)| {
-        let (module, name) = member_paths[0].rsplit_once("::")?;
-        paths.iter().find(|path| *path == module)?;
-        value(Scope::new(api, member.0), name, api.item(*member))
-    });
+    let values = api
+        .public_paths
+        .iter()
+        .filter_map(|(member, member_paths)| {
+            let (module, name) = member_paths[0].rsplit_once("::")?;
+            paths.iter().find(|path| *path == module)?;
+            value_signature(GenericScope::new(api, member.0), name, api.item(*member))
+        });
     checks.extend(usage_checks(&paths[0], values));
     checks
 }
 
 /// Generates checks that use the methods and constants of an `impl` block or a trait.
-fn associated_checks(scope: &Scope<'_>, owner: &str, block: &Value) -> Vec<String> {
+fn associated_checks(scope: &GenericScope<'_>, owner: &str, block: &Value) -> Vec<String> {
     let items = scope.api.items(scope.crate_index, &block["items"]);
-    let values = items.filter_map(|item| value(scope.clone(), &identifier(&item["name"]), item));
+    let values =
+        items.filter_map(|item| value_signature(scope.clone(), &identifier(&item["name"]), item));
     usage_checks(&format!("<{owner}>"), values)
 }
 
@@ -95,36 +103,42 @@ fn usage_checks(owner: &str, values: impl Iterator<Item = (String, String)>) -> 
 }
 
 /// The generics and the signature of a function or constant.
-fn value(mut scope: Scope<'_>, name: &str, item: &Value) -> Option<(String, String)> {
-    let signature = match variant(&item["inner"]) {
+fn value_signature(
+    mut scope: GenericScope<'_>,
+    name: &str,
+    item: &Value,
+) -> Option<(String, String)> {
+    let signature = match split_variant(&item["inner"]) {
         ("function", function) => {
-            let mut generic_names = scope.declare(&function["generics"]);
+            let mut generic_names = scope.declare_generics(&function["generics"]);
             generic_names.retain(|name| !name.starts_with('\''));
             scope.impl_trait = ImplTrait::Parameter;
-            let inputs = scope.inputs(&function["sig"]).join(", ");
+            let inputs = scope.format_argument_types(&function["sig"]).join(", ");
             scope.impl_trait = ImplTrait::Inferred;
             format!(
                 "{}({inputs}){}",
-                enclosed("<", &generic_names, ">"),
-                scope.output(&function["sig"])
+                delimited_list("<", &generic_names, ">"),
+                scope.format_return_type(&function["sig"])
             )
         }
-        ("constant" | "assoc_const", constant) => format!(" -> {}", scope.ty(&constant["type"])),
+        ("constant" | "assoc_const", constant) => {
+            format!(" -> {}", scope.format_type(&constant["type"]))
+        }
         _ => return None,
     };
-    Some((generics(&scope), format!("{name}{signature}")))
+    Some((generics_prefix(&scope), format!("{name}{signature}")))
 }
 
-fn generics(scope: &Scope<'_>) -> String {
+fn generics_prefix(scope: &GenericScope<'_>) -> String {
     if scope.parameters.is_empty() {
         return String::new();
     }
-    format!("[{}] ", scope.around("()"))
+    format!("[{}] ", scope.wrap_in_generics("()"))
 }
 
-fn alias(mut scope: Scope<'_>, name: &str, alias: &Value) -> String {
-    let arguments = enclosed("<", &scope.declare(&alias["generics"]), ">");
-    let target = scope.ty(&alias["type"]);
+fn alias_check(mut scope: GenericScope<'_>, name: &str, alias: &Value) -> String {
+    let arguments = delimited_list("<", &scope.declare_generics(&alias["generics"]), ">");
+    let target = scope.format_type(&alias["type"]);
     // An alias need not repeat the bounds of its target, so only its name and arity can be checked in general.
     if arguments.is_empty() {
         format!("alias! {{ {name} = {target} }}")
@@ -134,22 +148,25 @@ fn alias(mut scope: Scope<'_>, name: &str, alias: &Value) -> String {
 }
 
 fn is_non_exhaustive(item: &Value) -> bool {
-    list(&item["attrs"]).any(|attribute| attribute == "non_exhaustive")
+    array_items(&item["attrs"]).any(|attribute| attribute == "non_exhaustive")
 }
 
 /// Generates a check that destructures a struct or matches an enum. Returns `None` for a struct with only private fields.
-fn pattern_check(mut scope: Scope<'_>, name: &str, item: &Value) -> Option<String> {
-    let (kind, inner) = variant(&item["inner"]);
-    let ty = name.to_owned() + &enclosed("<", &scope.declare(&inner["generics"]), ">");
+fn pattern_check(mut scope: GenericScope<'_>, name: &str, item: &Value) -> Option<String> {
+    let (kind, inner) = split_variant(&item["inner"]);
+    let ty =
+        name.to_owned() + &delimited_list("<", &scope.declare_generics(&inner["generics"]), ">");
     scope.self_type.clone_from(&ty);
-    let generics = generics(&scope);
+    let generics = generics_prefix(&scope);
     if kind == "struct" {
-        let fields = fields(&mut scope, item);
+        let fields = format_fields(&mut scope, item);
         return (fields != REST_MARKER).then(|| format!("fields! {{ {generics}{ty}{fields} }}"));
     }
     let variants = scope.api.items(scope.crate_index, &inner["variants"]);
     let variants: Vec<_> = variants
-        .map(|enum_variant| identifier(&enum_variant["name"]) + &fields(&mut scope, enum_variant))
+        .map(|enum_variant| {
+            identifier(&enum_variant["name"]) + &format_fields(&mut scope, enum_variant)
+        })
         .collect();
     let wildcard = if is_non_exhaustive(item) { " _" } else { "" };
     Some(format!(
@@ -162,12 +179,12 @@ fn pattern_check(mut scope: Scope<'_>, name: &str, item: &Value) -> Option<Strin
 const REST_MARKER: &str = " [..]";
 
 /// The public fields of a struct or variant.
-fn fields(scope: &mut Scope<'_>, item: &Value) -> String {
-    let (_, layout) = variant(&variant(&item["inner"]).1["kind"]);
+fn format_fields(scope: &mut GenericScope<'_>, item: &Value) -> String {
+    let (_, layout) = split_variant(&split_variant(&item["inner"]).1["kind"]);
     let ids = layout.get("fields").unwrap_or(layout);
     let may_gain_fields = is_non_exhaustive(item)
         || layout["has_stripped_fields"] == true
-        || list(ids).any(Value::is_null);
+        || array_items(ids).any(Value::is_null);
     let fields = scope
         .api
         .items(scope.crate_index, ids)
@@ -176,17 +193,18 @@ fn fields(scope: &mut Scope<'_>, item: &Value) -> String {
         format!(
             "{}: {}",
             identifier(&field["name"]),
-            scope.ty(&field["inner"]["struct_field"])
+            scope.format_type(&field["inner"]["struct_field"])
         )
     });
-    enclosed(" {", &fields.collect::<Vec<_>>(), "}")
+    delimited_list(" {", &fields.collect::<Vec<_>>(), "}")
         + if may_gain_fields { REST_MARKER } else { "" }
 }
 
 /// Generates checks that implement a trait and use all its items.
-fn trait_checks(mut scope: Scope<'_>, name: &str, inner: &Value) -> Vec<String> {
-    let name = name.to_owned() + &enclosed("<", &scope.declare(&inner["generics"]), ">");
-    let mut checks = vec![implementation(scope.clone(), &name, inner)];
+fn trait_checks(mut scope: GenericScope<'_>, name: &str, inner: &Value) -> Vec<String> {
+    let name =
+        name.to_owned() + &delimited_list("<", &scope.declare_generics(&inner["generics"]), ">");
+    let mut checks = vec![minimal_impl(scope.clone(), &name, inner)];
     "This".clone_into(&mut scope.self_type);
     scope.parameters.push(format!("This: {name}"));
     checks.extend(associated_checks(&scope, &format!("This as {name}"), inner));
@@ -194,15 +212,15 @@ fn trait_checks(mut scope: Scope<'_>, name: &str, inner: &Value) -> Vec<String> 
 }
 
 /// An `impl` with only the required items. Supertraits become bounds, and associated types become type parameters.
-fn implementation(mut scope: Scope<'_>, name: &str, inner: &Value) -> String {
+fn minimal_impl(mut scope: GenericScope<'_>, name: &str, inner: &Value) -> String {
     let (mut types, mut items) = (vec!["This".to_owned()], Vec::new());
-    scope.constrain("Self", inner);
+    scope.add_bounds("Self", inner);
     for item in scope.api.items(scope.crate_index, &inner["items"]) {
         let name = identifier(&item["name"]);
-        match variant(&item["inner"]) {
+        match split_variant(&item["inner"]) {
             ("function", function) if function["has_body"] == false => {
-                items.push(method(
-                    Scope::new(scope.api, scope.crate_index),
+                items.push(method_stub(
+                    GenericScope::new(scope.api, scope.crate_index),
                     &name,
                     function,
                 ));
@@ -210,12 +228,12 @@ fn implementation(mut scope: Scope<'_>, name: &str, inner: &Value) -> String {
             ("assoc_const", constant) if constant["value"].is_null() => {
                 items.push(format!(
                     "const {name}: {} = any!();",
-                    scope.ty(&constant["type"])
+                    scope.format_type(&constant["type"])
                 ));
             }
             ("assoc_type", declaration) => {
                 let parameter = format!("T{}", types.len());
-                scope.constrain(&parameter, declaration);
+                scope.add_bounds(&parameter, declaration);
                 items.push(format!("type {name} = {parameter};"));
                 types.push(parameter);
             }
@@ -226,18 +244,21 @@ fn implementation(mut scope: Scope<'_>, name: &str, inner: &Value) -> String {
     scope.parameters.extend(types);
     format!(
         "implement! {{ impl{} {{ {} }} }}",
-        scope.around(&head),
+        scope.wrap_in_generics(&head),
         items.join(" ")
     )
 }
 
-fn method(mut scope: Scope<'_>, name: &str, function: &Value) -> String {
-    scope.declare(&function["generics"]);
-    let inputs = list(&function["sig"]["inputs"]).map(|input| {
+fn method_stub(mut scope: GenericScope<'_>, name: &str, function: &Value) -> String {
+    scope.declare_generics(&function["generics"]);
+    let inputs = array_items(&function["sig"]["inputs"]).map(|input| {
         let binding = if input[0] == "self" { "self" } else { "_" };
-        format!("{binding}: {}", scope.ty(&input[1]))
+        format!("{binding}: {}", scope.format_type(&input[1]))
     });
     let inputs = inputs.collect::<Vec<_>>().join(", ");
-    let signature = format!("({inputs}){}", scope.output(&function["sig"]));
-    format!("fn {name}{} {{ any!() }}", scope.around(&signature))
+    let signature = format!("({inputs}){}", scope.format_return_type(&function["sig"]));
+    format!(
+        "fn {name}{} {{ any!() }}",
+        scope.wrap_in_generics(&signature)
+    )
 }

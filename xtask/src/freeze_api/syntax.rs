@@ -1,6 +1,6 @@
 //! Prints the types and generics of rustdoc JSON as Rust source.
 
-use super::api::{Api, list, text, variant};
+use super::api::{Api, array_items, split_variant, str_or_empty};
 use serde_json::Value;
 
 /// How `impl Trait` is printed.
@@ -16,7 +16,7 @@ pub(super) enum ImplTrait {
 
 /// The generic parameters and bounds under which types are printed.
 #[derive(Clone)]
-pub(super) struct Scope<'a> {
+pub(super) struct GenericScope<'a> {
     pub(super) api: &'a Api,
     pub(super) crate_index: usize,
     /// The type that replaces `Self`.
@@ -27,7 +27,7 @@ pub(super) struct Scope<'a> {
 }
 
 /// A comma-separated list between two delimiters, or nothing if it is empty.
-pub(super) fn enclosed(open: &str, items: &[String], close: &str) -> String {
+pub(super) fn delimited_list(open: &str, items: &[String], close: &str) -> String {
     if items.is_empty() {
         return String::new();
     }
@@ -36,11 +36,12 @@ pub(super) fn enclosed(open: &str, items: &[String], close: &str) -> String {
 
 /// The `for<'a>` of a higher-ranked bound.
 fn binder(bound: &Value) -> String {
-    let names = list(&bound["generic_params"]).map(|parameter| text(&parameter["name"]).to_owned());
-    enclosed("for<", &names.collect::<Vec<_>>(), "> ")
+    let names = array_items(&bound["generic_params"])
+        .map(|parameter| str_or_empty(&parameter["name"]).to_owned());
+    delimited_list("for<", &names.collect::<Vec<_>>(), "> ")
 }
 
-impl<'a> Scope<'a> {
+impl<'a> GenericScope<'a> {
     pub(super) fn new(api: &'a Api, crate_index: usize) -> Self {
         Self {
             api,
@@ -53,34 +54,34 @@ impl<'a> Scope<'a> {
     }
 
     /// Adds generic parameters with their bounds, and returns their names.
-    pub(super) fn declare(&mut self, generics: &Value) -> Vec<String> {
+    pub(super) fn declare_generics(&mut self, generics: &Value) -> Vec<String> {
         let mut names = Vec::new();
-        for parameter in list(&generics["params"]) {
-            let name = text(&parameter["name"]);
-            let declaration = match variant(&parameter["kind"]) {
+        for parameter in array_items(&generics["params"]) {
+            let name = str_or_empty(&parameter["name"]);
+            let declaration = match split_variant(&parameter["kind"]) {
                 (_, inner) if inner["is_synthetic"] == true => continue,
-                ("const", inner) => format!("const {name}: {}", self.ty(&inner["type"])),
+                ("const", inner) => format!("const {name}: {}", self.format_type(&inner["type"])),
                 (_, inner) => {
-                    self.constrain(name, inner);
+                    self.add_bounds(name, inner);
                     name.to_owned()
                 }
             };
             self.parameters.push(declaration);
             names.push(name.to_owned());
         }
-        for (_, predicate) in list(&generics["where_predicates"]).map(variant) {
+        for (_, predicate) in array_items(&generics["where_predicates"]).map(split_variant) {
             let subject = match predicate["lifetime"].as_str() {
                 Some(lifetime) => lifetime.to_owned(),
-                None => binder(predicate) + &self.ty(&predicate["type"]),
+                None => binder(predicate) + &self.format_type(&predicate["type"]),
             };
-            self.constrain(&subject, predicate);
+            self.add_bounds(&subject, predicate);
         }
         names
     }
 
     /// Gives a type or lifetime the bounds of a declaration.
-    pub(super) fn constrain(&mut self, subject: &str, declaration: &Value) {
-        let bounds = self.bounds(
+    pub(super) fn add_bounds(&mut self, subject: &str, declaration: &Value) {
+        let bounds = self.format_bounds(
             declaration
                 .get("bounds")
                 .unwrap_or(&declaration["outlives"]),
@@ -91,75 +92,88 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns `middle` preceded by the generic parameter list and followed by the `where` clause.
-    pub(super) fn around(&self, middle: &str) -> String {
+    pub(super) fn wrap_in_generics(&self, middle: &str) -> String {
         let mut parameters = self.parameters.clone();
         parameters.sort_by_key(|parameter| !parameter.starts_with('\''));
-        enclosed("<", &parameters, ">") + middle + &enclosed(" where ", &self.predicates, "")
+        delimited_list("<", &parameters, ">")
+            + middle
+            + &delimited_list(" where ", &self.predicates, "")
     }
 
-    fn bounds(&mut self, bounds: &Value) -> String {
-        let bounds = list(bounds).filter_map(|bound| match variant(bound) {
-            ("trait_bound", inner) => Some(self.trait_bound(inner)),
-            ("outlives", lifetime) => Some(text(lifetime).to_owned()),
+    fn format_bounds(&mut self, bounds: &Value) -> String {
+        let bounds = array_items(bounds).filter_map(|bound| match split_variant(bound) {
+            ("trait_bound", inner) => Some(self.format_trait_bound(inner)),
+            ("outlives", lifetime) => Some(str_or_empty(lifetime).to_owned()),
             ("use", _) => None,
             (lifetime, _) => Some(lifetime.to_owned()),
         });
         bounds.collect::<Vec<_>>().join(" + ")
     }
 
-    fn trait_bound(&mut self, bound: &Value) -> String {
+    fn format_trait_bound(&mut self, bound: &Value) -> String {
         let modifier = if bound["modifier"] == "maybe" {
             "?"
         } else {
             ""
         };
-        binder(bound) + modifier + &self.path(&bound["trait"])
+        binder(bound) + modifier + &self.format_path(&bound["trait"])
     }
 
     /// Prints a type. A type that users cannot name is printed as `_`.
-    pub(super) fn ty(&mut self, ty: &Value) -> String {
-        match variant(ty) {
-            ("resolved_path", path) => self.path(path),
+    pub(super) fn format_type(&mut self, ty: &Value) -> String {
+        match split_variant(ty) {
+            ("resolved_path", path) => self.format_path(path),
             ("generic", name) if name == "Self" => self.self_type.clone(),
-            ("generic" | "primitive", name) => text(name).to_owned(),
-            ("tuple", types) => match &self.types(list(types))[..] {
+            ("generic" | "primitive", name) => str_or_empty(name).to_owned(),
+            ("tuple", types) => match &self.format_types(array_items(types))[..] {
                 [only] => format!("({only},)"),
                 elements => format!("({})", elements.join(", ")),
             },
-            ("slice", element) => format!("[{}]", self.ty(element)),
-            ("array", array) => format!("[{}; {}]", self.ty(&array["type"]), text(&array["len"])),
-            ("borrowed_ref", reference) => self.reference(reference),
+            ("slice", element) => format!("[{}]", self.format_type(element)),
+            ("array", array) => format!(
+                "[{}; {}]",
+                self.format_type(&array["type"]),
+                str_or_empty(&array["len"])
+            ),
+            ("borrowed_ref", reference) => self.format_reference(reference),
             ("dyn_trait", object) => {
-                let mut bounds: Vec<_> = list(&object["traits"])
-                    .map(|bound| self.trait_bound(bound))
+                let mut bounds: Vec<_> = array_items(&object["traits"])
+                    .map(|bound| self.format_trait_bound(bound))
                     .collect();
                 bounds.extend(object["lifetime"].as_str().map(str::to_owned));
                 format!("(dyn {})", bounds.join(" + "))
             }
             ("function_pointer", pointer) => {
-                let inputs = self.inputs(&pointer["sig"]).join(", ");
+                let inputs = self.format_argument_types(&pointer["sig"]).join(", ");
                 format!(
                     "{}fn({inputs}){}",
                     binder(pointer),
-                    self.output(&pointer["sig"])
+                    self.format_return_type(&pointer["sig"])
                 )
             }
             ("qualified_path", path) if path["trait"]["path"] == "" => {
-                format!("{}::{}", self.ty(&path["self_type"]), text(&path["name"]))
+                format!(
+                    "{}::{}",
+                    self.format_type(&path["self_type"]),
+                    str_or_empty(&path["name"])
+                )
             }
             ("qualified_path", path) => {
-                let (owner, trait_path) = (self.ty(&path["self_type"]), self.path(&path["trait"]));
-                format!("<{owner} as {trait_path}>::{}", text(&path["name"]))
+                let (owner, trait_path) = (
+                    self.format_type(&path["self_type"]),
+                    self.format_path(&path["trait"]),
+                );
+                format!("<{owner} as {trait_path}>::{}", str_or_empty(&path["name"]))
             }
-            ("impl_trait", bounds) => self.opaque(bounds),
+            ("impl_trait", bounds) => self.format_impl_trait(bounds),
             (other, _) => {
                 format!("compile_error!(\"freeze-api cannot print a type of kind {other}\")")
             }
         }
     }
 
-    fn reference(&mut self, reference: &Value) -> String {
-        let target = self.ty(&reference["type"]);
+    fn format_reference(&mut self, reference: &Value) -> String {
+        let target = self.format_type(&reference["type"]);
         let mut_keyword = if reference["is_mutable"] == true {
             "mut "
         } else {
@@ -177,8 +191,8 @@ impl<'a> Scope<'a> {
         format!("&{lifetime} {mut_keyword}{target}")
     }
 
-    fn opaque(&mut self, bounds: &Value) -> String {
-        let bounds = self.bounds(bounds);
+    fn format_impl_trait(&mut self, bounds: &Value) -> String {
+        let bounds = self.format_bounds(bounds);
         match self.impl_trait {
             ImplTrait::Inferred => "_".to_owned(),
             ImplTrait::Verbatim => format!("impl {bounds}"),
@@ -190,45 +204,45 @@ impl<'a> Scope<'a> {
         }
     }
 
-    fn types<'v>(&mut self, types: impl Iterator<Item = &'v Value>) -> Vec<String> {
-        types.map(|ty| self.ty(ty)).collect()
+    fn format_types<'v>(&mut self, types: impl Iterator<Item = &'v Value>) -> Vec<String> {
+        types.map(|ty| self.format_type(ty)).collect()
     }
 
     /// The argument types of a signature.
-    pub(super) fn inputs(&mut self, signature: &Value) -> Vec<String> {
-        self.types(list(&signature["inputs"]).map(|input| &input[1]))
+    pub(super) fn format_argument_types(&mut self, signature: &Value) -> Vec<String> {
+        self.format_types(array_items(&signature["inputs"]).map(|input| &input[1]))
     }
 
     /// The return type of a signature with its arrow, if it has one.
-    pub(super) fn output(&mut self, signature: &Value) -> String {
+    pub(super) fn format_return_type(&mut self, signature: &Value) -> String {
         match &signature["output"] {
             Value::Null => String::new(),
-            output => format!(" -> {}", self.ty(output)),
+            output => format!(" -> {}", self.format_type(output)),
         }
     }
 
-    fn path(&mut self, path: &Value) -> String {
-        let Some(name) = self.api.reference(self.crate_index, &path["id"]) else {
+    fn format_path(&mut self, path: &Value) -> String {
+        let Some(name) = self.api.referenced_name(self.crate_index, &path["id"]) else {
             return "_".to_owned();
         };
-        let (style, inner) = variant(&path["args"]);
+        let (style, inner) = split_variant(&path["args"]);
         if style == "parenthesized" {
-            let inputs = self.types(list(&inner["inputs"])).join(", ");
-            return format!("{name}({inputs}){}", self.output(inner));
+            let inputs = self.format_types(array_items(&inner["inputs"])).join(", ");
+            return format!("{name}({inputs}){}", self.format_return_type(inner));
         }
-        let arguments = list(&inner["args"]).map(|argument| match variant(argument) {
-            ("type", ty) => self.ty(ty),
-            ("const", constant) => text(&constant["expr"]).to_owned(),
-            (_, lifetime) => text(lifetime).to_owned(),
+        let arguments = array_items(&inner["args"]).map(|argument| match split_variant(argument) {
+            ("type", ty) => self.format_type(ty),
+            ("const", constant) => str_or_empty(&constant["expr"]).to_owned(),
+            (_, lifetime) => str_or_empty(lifetime).to_owned(),
         });
         let mut arguments: Vec<_> = arguments.collect();
-        for constraint in list(&inner["constraints"]) {
-            let name = text(&constraint["name"]);
-            arguments.push(match variant(&constraint["binding"]) {
-                ("equality", term) => format!("{name} = {}", self.ty(&term["type"])),
-                (_, bounds) => format!("{name}: {}", self.bounds(bounds)),
+        for constraint in array_items(&inner["constraints"]) {
+            let name = str_or_empty(&constraint["name"]);
+            arguments.push(match split_variant(&constraint["binding"]) {
+                ("equality", term) => format!("{name} = {}", self.format_type(&term["type"])),
+                (_, bounds) => format!("{name}: {}", self.format_bounds(bounds)),
             });
         }
-        name + &enclosed("<", &arguments, ">")
+        name + &delimited_list("<", &arguments, ">")
     }
 }

@@ -1,13 +1,13 @@
 //! The scope of mutation testing: areas of the core, or files in them.
 
-use crate::Outcome;
+use crate::TaskResult;
 use std::path::Path;
 
 /// A source folder in a core crate that is mutation-tested as a unit.
 #[derive(PartialEq, Debug)]
 pub(super) struct Area {
     /// The crate's folder, relative to `core/`.
-    member: &'static str,
+    crate_folder: &'static str,
     /// Path below the crate's `src/`.
     folder: &'static str,
 }
@@ -29,28 +29,35 @@ static AREAS: [Area; 10] = [
 
 impl Area {
     const fn new(member: &'static str, folder: &'static str) -> Self {
-        Self { member, folder }
+        Self {
+            crate_folder: member,
+            folder,
+        }
     }
 
     /// Returns the name of the area's Cargo package.
     pub(super) fn package(&self) -> String {
-        format!("netsplit-{}", self.member)
+        format!("netsplit-{}", self.crate_folder)
     }
 
     /// Returns the `src/` folder of the area's crate, relative to the workspace.
-    fn sources(&self) -> String {
-        format!("core/{}/src/", self.member)
+    fn source_folder(&self) -> String {
+        format!("core/{}/src/", self.crate_folder)
     }
 
     /// Returns the path prefix of the area's unit tests.
-    pub(super) fn tests(&self) -> String {
-        let separator = if self.member == "scenario" { "" } else { "::" };
+    pub(super) fn unit_test_prefix(&self) -> String {
+        let separator = if self.crate_folder == "scenario" {
+            ""
+        } else {
+            "::"
+        };
         self.folder.replace('/', "::") + separator
     }
 
     /// The Cargo options that select the area's integration tests, if any.
-    pub(super) fn test_binary(&self) -> &'static [&'static str] {
-        match self.member {
+    pub(super) fn integration_test_options(&self) -> &'static [&'static str] {
+        match self.crate_folder {
             "scenario" => &[
                 "--cargo-arg=--package=netsplit-model",
                 "--cargo-arg=--test=model",
@@ -69,29 +76,29 @@ impl Area {
             .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     }
 
-    fn part(&'static self) -> Part {
-        Part {
+    fn all_files(&'static self) -> FileSet {
+        FileSet {
             area: self,
-            files: format!("{}{}/**/*.rs", self.sources(), self.folder),
+            glob: format!("{}{}/**/*.rs", self.source_folder(), self.folder),
         }
     }
 }
 
 /// The files that are mutated together.
 #[derive(PartialEq, Debug)]
-pub(super) struct Part {
+pub(super) struct FileSet {
     pub(super) area: &'static Area,
     /// A glob that matches the files.
-    pub(super) files: String,
+    pub(super) glob: String,
 }
 
-impl Part {
+impl FileSet {
     /// Returns the cargo-mutants options that select these files.
-    pub(super) fn selection(&self) -> Vec<String> {
-        let mut options = vec!["--file".to_string(), self.files.clone()];
+    pub(super) fn file_options(&self) -> Vec<String> {
+        let mut options = vec!["--file".to_string(), self.glob.clone()];
         for other_area in AREAS.iter().filter(|area| *area != self.area) {
             if self.area.contains_path(other_area.folder) {
-                options.extend(["--exclude".to_string(), other_area.part().files]);
+                options.extend(["--exclude".to_string(), other_area.all_files().glob]);
             }
         }
         options
@@ -99,11 +106,11 @@ impl Part {
 }
 
 /// Resolves area names or paths from the command line. The default is all areas.
-pub(super) fn parts(selectors: &[String]) -> Outcome<Vec<Part>> {
+pub(super) fn resolve_selectors(selectors: &[String]) -> TaskResult<Vec<FileSet>> {
     if selectors.is_empty() {
-        return Ok(AREAS.iter().map(Area::part).collect());
+        return Ok(AREAS.iter().map(Area::all_files).collect());
     }
-    let parts: Outcome<Vec<Vec<Part>>> = selectors
+    let parts: TaskResult<Vec<Vec<FileSet>>> = selectors
         .iter()
         .map(|selector| resolve_selector(selector))
         .collect();
@@ -111,10 +118,10 @@ pub(super) fn parts(selectors: &[String]) -> Outcome<Vec<Part>> {
 }
 
 /// Resolves one selector to an area and its nested areas, or to a folder or file within an area.
-fn resolve_selector(selector: &str) -> Outcome<Vec<Part>> {
+fn resolve_selector(selector: &str) -> TaskResult<Vec<FileSet>> {
     let relative_path = |area: &Area| {
         selector
-            .strip_prefix(&area.sources())
+            .strip_prefix(&area.source_folder())
             .filter(|path| area.contains_path(path))
     };
     let path = AREAS.iter().find_map(relative_path).unwrap_or(selector);
@@ -123,14 +130,14 @@ fn resolve_selector(selector: &str) -> Outcome<Vec<Part>> {
         let areas = AREAS
             .iter()
             .filter(|area| parent_area.contains_path(area.folder));
-        return Ok(areas.map(Area::part).collect());
+        return Ok(areas.map(Area::all_files).collect());
     }
     let area = AREAS.iter().find(|area| area.contains_path(path));
     let area = area.ok_or_else(|| unknown_area_error(selector))?;
     let is_file = Path::new(path).extension().is_some();
     let glob_suffix = if is_file { "" } else { "/**/*.rs" };
-    let files = format!("{}{path}{glob_suffix}", area.sources());
-    Ok(vec![Part { area, files }])
+    let files = format!("{}{path}{glob_suffix}", area.source_folder());
+    Ok(vec![FileSet { area, glob: files }])
 }
 
 fn unknown_area_error(selector: &str) -> String {
@@ -147,7 +154,7 @@ mod tests {
 
     fn files(selector: &str) -> Vec<(&'static str, String)> {
         let parts = resolve_selector(selector).expect("it is there");
-        let pairs = parts.into_iter().map(|part| (part.area.folder, part.files));
+        let pairs = parts.into_iter().map(|part| (part.area.folder, part.glob));
         pairs.collect()
     }
 
@@ -182,7 +189,7 @@ mod tests {
     #[test]
     fn every_area_is_a_folder_of_its_package() {
         for area in &AREAS {
-            let sources = crate::paths::root().join(area.sources());
+            let sources = crate::paths::root().join(area.source_folder());
             assert!(sources.join(area.folder).is_dir(), "{area:?}");
             let manifest = std::fs::read_to_string(sources.with_file_name("Cargo.toml"));
             let name = format!("name = \"{}\"", area.package());
@@ -195,7 +202,7 @@ mod tests {
         let parts = resolve_selector("verdicts").expect("it is an area");
         let options: Vec<_> = parts
             .iter()
-            .map(|part| part.selection().join(" "))
+            .map(|part| part.file_options().join(" "))
             .collect();
         let nested_glob = "core/checker/src/verdicts/linearizability/**/*.rs";
         let parent_options =

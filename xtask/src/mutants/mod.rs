@@ -7,10 +7,10 @@ mod workspace_copy;
 
 use crate::run::command;
 use crate::test::WITH_SLOW_TESTS;
-use crate::{Outcome, paths, setup};
-use area::Part;
-use counts::Counts;
-pub(crate) use named::named;
+use crate::{TaskResult, paths, setup};
+use area::FileSet;
+use counts::MutantCounts;
+pub(crate) use named::run_named_mutants;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -36,16 +36,16 @@ const MIN_MUTATION_SCORE: f64 = 0.85;
 ///
 /// The first pass compiles only the area's crate and runs its quick tests, which catch most mutants. The second pass runs the unit tests of all core
 /// crates on the survivors.
-pub(crate) fn mutants(selectors: &[String], shard: Option<&str>) -> Outcome {
-    let parts = area::parts(selectors)?;
+pub(crate) fn run_mutation_tests(selectors: &[String], shard: Option<&str>) -> TaskResult {
+    let parts = area::resolve_selectors(selectors)?;
     let program = setup::for_mutants()?;
-    let mut total = Counts::default();
+    let mut total = MutantCounts::default();
     for part in &parts {
-        let counts = test(part, &program, shard)?;
-        println!("\n{}: {}", part.files, counts.sentence());
-        total = total.and(&counts);
+        let counts = test_file_set(part, &program, shard)?;
+        println!("\n{}: {}", part.glob, counts.describe());
+        total = total.plus(&counts);
     }
-    println!("\nTogether: {}", total.sentence());
+    println!("\nTogether: {}", total.describe());
     if total.score() < MIN_MUTATION_SCORE {
         return Err(format!(
             "tests notice fewer than {:.0} % of the mutants: add tests for those listed as missed",
@@ -55,32 +55,32 @@ pub(crate) fn mutants(selectors: &[String], shard: Option<&str>) -> Outcome {
     Ok(())
 }
 
-fn test(part: &Part, program: &Path, shard: Option<&str>) -> Outcome<Counts> {
+fn test_file_set(part: &FileSet, program: &Path, shard: Option<&str>) -> TaskResult<MutantCounts> {
     let base = paths::target().join("mutants");
     let workspace_root = workspace_copy::with_unit_tests(&base)?;
     let shard_options = shard.map(|shard| ["--sharding", "round-robin", "--shard", shard]);
-    let area_tests = part.area.tests();
+    let area_tests = part.area.unit_test_prefix();
     let quick_pass = Pass {
         name: "quick",
         // `netsplit-scenario` is so large that optimising it for each mutant would take longer than running the tests.
-        level: u8::from(part.area.package() != "netsplit-scenario"),
+        opt_level: u8::from(part.area.package() != "netsplit-scenario"),
         workspace_root: &workspace_root,
         selection_options: shard_options
             .into_iter()
             .flatten()
             .map(String::from)
             .collect(),
-        tests: &[&area_tests, "--", "--skip", SLOW_TEST_FILTER],
+        test_arguments: &[&area_tests, "--", "--skip", SLOW_TEST_FILTER],
     };
     let output = quick_pass.run(part, program)?;
-    let quick_counts = Counts::read(&output.join("outcomes.json"))?;
-    let quick_survivors = missed(&output.join("missed.txt"))?;
+    let quick_counts = MutantCounts::read(&output.join("outcomes.json"))?;
+    let quick_survivors = read_missed_names(&output.join("missed.txt"))?;
     if quick_survivors.is_empty() {
         return Ok(quick_counts);
     }
     let thorough_pass = Pass {
         name: "thorough",
-        level: 1,
+        opt_level: 1,
         workspace_root: &workspace_root,
         // Unlike `--test-workspace`, this also widens the baseline run, from which the timeout is derived.
         selection_options: [
@@ -88,13 +88,13 @@ fn test(part: &Part, program: &Path, shard: Option<&str>) -> Outcome<Counts> {
             vec!["--cargo-arg=--workspace".into()],
         ]
         .concat(),
-        tests: &[["--"].as_slice(), WITH_SLOW_TESTS.as_slice()].concat(),
+        test_arguments: &[["--"].as_slice(), WITH_SLOW_TESTS.as_slice()].concat(),
     };
     let output = thorough_pass.run(part, program)?;
-    let missed = missed(&output.join("missed.txt"))?;
+    let missed = read_missed_names(&output.join("missed.txt"))?;
     // Match survivors by name, because cargo-mutants also runs field-deletion mutants regardless of the filter.
     let survivors = quick_survivors.iter().filter(|name| missed.contains(name));
-    Ok(quick_counts.after(survivors.count()))
+    Ok(quick_counts.after_second_pass(survivors.count()))
 }
 
 /// One run of cargo-mutants with a selection of tests.
@@ -103,17 +103,21 @@ struct Pass<'a> {
     name: &'a str,
     workspace_root: &'a Path,
     /// Optimisation level of the core.
-    level: u8,
+    opt_level: u8,
     /// Options that select mutants and the packages to test.
     selection_options: Vec<String>,
     /// Arguments that select tests. An empty list selects all tests.
-    tests: &'a [&'a str],
+    test_arguments: &'a [&'a str],
 }
 
 impl Pass<'_> {
     /// Runs cargo-mutants and returns the folder with its results.
-    fn run(&self, part: &Part, program: &Path) -> Outcome<PathBuf> {
-        println!("\n== {}, tests: {}", part.files, self.tests.join(" "));
+    fn run(&self, part: &FileSet, program: &Path) -> TaskResult<PathBuf> {
+        println!(
+            "\n== {}, tests: {}",
+            part.glob,
+            self.test_arguments.join(" ")
+        );
         let output = self.workspace_root.join(self.name).join(part.area.name());
         fs::create_dir_all(&output)
             .map_err(|cause| format!("{} cannot be written: {cause}", output.display()))?;
@@ -131,7 +135,7 @@ impl Pass<'_> {
         }
     }
 
-    fn command(&self, part: &Part, program: &Path, output: &Path) -> Command {
+    fn command(&self, part: &FileSet, program: &Path, output: &Path) -> Command {
         let mut cargo = command(&program.to_string_lossy(), ["mutants", "--in-place"]);
         cargo
             .current_dir(self.workspace_root)
@@ -139,20 +143,23 @@ impl Pass<'_> {
         cargo
             .args(["--package", &part.area.package()])
             .args(FAST_BUILD_OPTIONS);
-        cargo.args(part.area.test_binary());
+        cargo.args(part.area.integration_test_options());
         cargo.args(
-            workspace_copy::opt_level(self.level).map(|option| format!("--cargo-arg={option}")),
+            workspace_copy::opt_level_options(self.opt_level)
+                .map(|option| format!("--cargo-arg={option}")),
         );
         cargo.args(["--minimum-test-timeout", MIN_TIMEOUT_SECS]);
         cargo.arg("--output").arg(output);
-        cargo.args(part.selection()).args(&self.selection_options);
-        cargo.arg("--").args(self.tests);
+        cargo
+            .args(part.file_options())
+            .args(&self.selection_options);
+        cargo.arg("--").args(self.test_arguments);
         cargo
     }
 }
 
 /// Names of missed mutants.
-fn missed(file: &Path) -> Outcome<Vec<String>> {
+fn read_missed_names(file: &Path) -> TaskResult<Vec<String>> {
     let names = fs::read_to_string(file)
         .map_err(|cause| format!("{} cannot be read: {cause}", file.display()))?;
     Ok(names.lines().map(ToString::to_string).collect())

@@ -2,7 +2,7 @@
 //!
 //! The copy has a fixed path so that builds are incremental. Mutations never touch the checkout.
 
-use crate::{Outcome, paths};
+use crate::{TaskResult, paths};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -14,14 +14,14 @@ const CRATES: [&str; 12] = [
 ];
 
 /// Copies the core crates, and `tests/`, from which their unit tests may include files.
-pub(super) fn with_unit_tests(base: &Path) -> Outcome<PathBuf> {
+pub(super) fn with_unit_tests(base: &Path) -> TaskResult<PathBuf> {
     let workspace_root = base.join("whole");
     copy_workspace(&workspace_root, &["core"], &["tests"]).map_err(write_error(&workspace_root))?;
     Ok(workspace_root)
 }
 
 /// Copies the core crates, the test suites for their public API, and the files that the suites read.
-pub(super) fn with_suites(base: &Path) -> Outcome<PathBuf> {
+pub(super) fn with_suites(base: &Path) -> TaskResult<PathBuf> {
     let workspace_root = base.join("suites");
     copy_workspace(&workspace_root, &["core", "tests"], &["static"])
         .map_err(write_error(&workspace_root))?;
@@ -29,7 +29,7 @@ pub(super) fn with_suites(base: &Path) -> Outcome<PathBuf> {
 }
 
 /// Cargo options that override the optimisation level of every core crate.
-pub(super) fn opt_level(level: u8) -> [String; CRATES.len()] {
+pub(super) fn opt_level_options(level: u8) -> [String; CRATES.len()] {
     CRATES.map(|name| format!("--config=profile.dev.package.netsplit-{name}.opt-level={level}"))
 }
 

@@ -1,14 +1,14 @@
 //! Installs packages on Debian and its derivatives.
 
 use super::{is_on_path, root};
-use crate::Outcome;
+use crate::TaskResult;
 use crate::run::run;
 use std::sync::OnceLock;
 
 /// Installs `packages`. Error messages refer to them by `description`.
-pub(crate) fn install(packages: &[&str], description: &str) -> Outcome {
+pub(crate) fn install(packages: &[&str], description: &str) -> TaskResult {
     // A fresh machine has no package lists.
-    static REFRESHED: OnceLock<Outcome> = OnceLock::new();
+    static REFRESHED: OnceLock<TaskResult> = OnceLock::new();
     let names = packages.join(" ");
     if !is_on_path("apt-get") {
         return Err(format!(
@@ -19,9 +19,9 @@ pub(crate) fn install(packages: &[&str], description: &str) -> Outcome {
         "apt-get update".to_owned(),
         format!("apt-get install {names}"),
     ];
-    let root = root::obtain(&format!("{description} is missing"), &commands)?;
+    let root_access = root::obtain(&format!("{description} is missing"), &commands)?;
     let apt_get = |subcommand: &str| {
-        let mut apt = root.command("env");
+        let mut apt = root_access.command("env");
         apt.args([
             "DEBIAN_FRONTEND=noninteractive",
             "apt-get",

@@ -1,7 +1,7 @@
 //! Finds or installs the test browsers and their drivers.
 
 use super::apt;
-use crate::{Outcome, paths};
+use crate::{TaskResult, paths};
 use std::env;
 use std::path::PathBuf;
 
@@ -38,7 +38,7 @@ const CHROME_INSTALL_PATHS: [&str; 3] = [
 ];
 
 /// Finds the browser and its driver, and installs them if they are missing.
-pub(crate) fn install() -> Outcome<Browser> {
+pub(crate) fn install() -> TaskResult<Browser> {
     if let Some(browser) = find_browser() {
         return Ok(browser);
     }
@@ -49,13 +49,13 @@ pub(crate) fn install() -> Outcome<Browser> {
 }
 
 /// The browser for end-to-end tests: any Chrome, without a driver. Debian's headless shell is preferred, because it needs a quarter less CPU time.
-pub(crate) fn install_lightest() -> Outcome<PathBuf> {
+pub(crate) fn install_without_driver() -> TaskResult<PathBuf> {
     const SHELL: &str = "chromium-headless-shell";
     let install_shell = || {
         apt::install(&[SHELL], "Chrome or Chromium (or set CHROME to its path)")?;
-        paths::on_path(SHELL).ok_or_else(|| format!("{SHELL} is not on PATH: set CHROME"))
+        paths::find_on_path(SHELL).ok_or_else(|| format!("{SHELL} is not on PATH: set CHROME"))
     };
-    let existing_path = path_from_env("CHROME").or_else(|| paths::on_path(SHELL));
+    let existing_path = path_from_env("CHROME").or_else(|| paths::find_on_path(SHELL));
     existing_path
         .or_else(find_chrome)
         .map_or_else(install_shell, Ok)
@@ -71,12 +71,12 @@ fn find_chrome() -> Option<PathBuf> {
     let mut files = roots
         .chain(["/".into()])
         .flat_map(|root| CHROME_INSTALL_PATHS.map(|file| root.join(file)));
-    let on_path = CHROME_NAMES.into_iter().find_map(paths::on_path);
+    let on_path = CHROME_NAMES.into_iter().find_map(paths::find_on_path);
     on_path.or_else(|| files.find(|file| file.is_file()))
 }
 
 /// Finds Firefox, and installs it if it is missing.
-pub(crate) fn install_firefox() -> Outcome<PathBuf> {
+pub(crate) fn install_firefox() -> TaskResult<PathBuf> {
     if let Some(program) = find_firefox() {
         return Ok(program);
     }
@@ -85,7 +85,7 @@ pub(crate) fn install_firefox() -> Outcome<PathBuf> {
 }
 
 /// Installs the driver of `WebKitGTK`, and the display and the message bus that its browser needs.
-pub(crate) fn install_webkit() -> Outcome {
+pub(crate) fn install_webkit() -> TaskResult {
     let programs = ["WebKitWebDriver", "xvfb-run", "xauth", "dbus-run-session"];
     if programs.into_iter().all(super::is_on_path) {
         return Ok(());
@@ -98,14 +98,14 @@ pub(crate) fn install_webkit() -> Outcome {
 
 fn find_firefox() -> Option<PathBuf> {
     let program_names = ["firefox", "firefox-esr"];
-    path_from_env("FIREFOX").or_else(|| program_names.into_iter().find_map(paths::on_path))
+    path_from_env("FIREFOX").or_else(|| program_names.into_iter().find_map(paths::find_on_path))
 }
 
 fn find_browser() -> Option<Browser> {
     let program = path_from_env("CHROME").or_else(find_chrome)?;
     let driver = path_from_env("CHROMEDRIVER")
-        .or_else(hosted_driver)
-        .or_else(|| paths::on_path("chromedriver"))?;
+        .or_else(github_runner_driver)
+        .or_else(|| paths::find_on_path("chromedriver"))?;
     Some(Browser { program, driver })
 }
 
@@ -116,7 +116,7 @@ fn path_from_env(variable: &str) -> Option<PathBuf> {
 }
 
 /// Finds the driver on GitHub-hosted runners, which set `CHROMEWEBDRIVER` to the folder of the driver that matches their Chrome.
-fn hosted_driver() -> Option<PathBuf> {
+fn github_runner_driver() -> Option<PathBuf> {
     let folder = env::var_os("CHROMEWEBDRIVER")?;
     Some(PathBuf::from(folder).join(format!("chromedriver{}", env::consts::EXE_SUFFIX)))
         .filter(|file| file.is_file())

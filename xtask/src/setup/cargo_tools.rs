@@ -4,7 +4,7 @@
 use super::conda;
 use super::prebuilt::Release;
 use crate::run::{command, run};
-use crate::{Outcome, paths};
+use crate::{TaskResult, paths};
 use std::fs;
 use std::path::PathBuf;
 
@@ -14,10 +14,10 @@ pub(crate) struct CargoTool {
     package: &'static str,
     version: &'static str,
     program: &'static str,
-    options: &'static [&'static str],
+    install_options: &'static [&'static str],
     /// The approximate compile time in minutes.
-    minutes: u32,
-    published: Option<Release>,
+    compile_minutes: u32,
+    prebuilt: Option<Release>,
     /// True if conda-forge has a package of this name and version.
     is_on_conda_forge: bool,
 }
@@ -29,11 +29,11 @@ pub(crate) const TRUNK: CargoTool = CargoTool {
     version: "0.21.14",
     program: "trunk",
     // Disabling the default features (self-update and TLS) halves the number of dependencies.
-    options: &["--locked", "--no-default-features"],
-    minutes: 5,
-    published: Some(Release {
-        address: "https://github.com/trunk-rs/trunk/releases/download/v0.21.14/trunk-",
-        folders: 0,
+    install_options: &["--locked", "--no-default-features"],
+    compile_minutes: 5,
+    prebuilt: Some(Release {
+        url_prefix: "https://github.com/trunk-rs/trunk/releases/download/v0.21.14/trunk-",
+        strip_components: 0,
         archives: &[
             (
                 "x86_64-unknown-linux-gnu",
@@ -64,7 +64,7 @@ pub(crate) const WASM_BINDGEN: CargoTool = CargoTool {
     program: "wasm-bindgen",
     // `--locked` is omitted because the tool's lock file names a yanked crate. Only the crates that process WebAssembly are optimised; most others
     // provide HTTP and TLS for the test runner.
-    options: &[
+    install_options: &[
         "--config=profile.release.package.'*'.opt-level=0",
         "--config=profile.release.package.walrus.opt-level=1",
         "--config=profile.release.package.wasmparser.opt-level=1",
@@ -72,10 +72,10 @@ pub(crate) const WASM_BINDGEN: CargoTool = CargoTool {
         "--config=profile.release.package.wasm-bindgen-cli-support.opt-level=1",
         "--config=profile.release.package.wasm-bindgen-cli.opt-level=0",
     ],
-    minutes: 3,
-    published: Some(Release {
-        address: "https://github.com/wasm-bindgen/wasm-bindgen/releases/download/0.2.130/wasm-bindgen-0.2.130-",
-        folders: 1,
+    compile_minutes: 3,
+    prebuilt: Some(Release {
+        url_prefix: "https://github.com/wasm-bindgen/wasm-bindgen/releases/download/0.2.130/wasm-bindgen-0.2.130-",
+        strip_components: 1,
         archives: &[
             (
                 "x86_64-unknown-linux-musl",
@@ -102,96 +102,99 @@ pub(crate) const WASM_BINDGEN: CargoTool = CargoTool {
 pub(crate) const BINDGEN_ONLY: CargoTool = CargoTool {
     name: "wasm-bindgen-only",
     package: "netsplit-bindgen",
-    options: &["--locked", "--path", "xtask/bindgen"],
-    minutes: 2,
-    published: None,
+    install_options: &["--locked", "--path", "xtask/bindgen"],
+    compile_minutes: 2,
+    prebuilt: None,
     ..WASM_BINDGEN
 };
 
 /// Installs the `wasm-bindgen` command, without compiling its test runner.
-pub(crate) fn install_bindgen() -> Outcome {
-    if WASM_BINDGEN.is_installed()? || BINDGEN_ONLY.is_installed()? || WASM_BINDGEN.download()? {
+pub(crate) fn install_bindgen() -> TaskResult {
+    if WASM_BINDGEN.is_installed()?
+        || BINDGEN_ONLY.is_installed()?
+        || WASM_BINDGEN.install_prebuilt()?
+    {
         return Ok(());
     }
     BINDGEN_ONLY.compile()
 }
 
 /// The mutation testing tool.
-pub(crate) const MUTANTS: CargoTool = CargoTool {
+pub(crate) const CARGO_MUTANTS: CargoTool = CargoTool {
     name: "cargo-mutants",
     package: "cargo-mutants",
     version: "27.1.0",
     program: "cargo-mutants",
-    options: &["--locked"],
-    minutes: 3,
-    published: None,
+    install_options: &["--locked"],
+    compile_minutes: 3,
+    prebuilt: None,
     is_on_conda_forge: false,
 };
 
 /// Looks for dependencies with known vulnerabilities, or with a licence or source that is not accepted.
-pub(crate) const DENY: CargoTool = CargoTool {
+pub(crate) const CARGO_DENY: CargoTool = CargoTool {
     name: "cargo-deny",
     package: "cargo-deny",
     version: "0.20.2",
     program: "cargo-deny",
-    options: &["--locked"],
-    minutes: 8,
-    published: None,
+    install_options: &["--locked"],
+    compile_minutes: 8,
+    prebuilt: None,
     is_on_conda_forge: false,
 };
 
 impl CargoTool {
     /// Path of the program, which is installed if it is missing.
-    pub(crate) fn ensure_installed(&self) -> Outcome<PathBuf> {
+    pub(crate) fn ensure_installed(&self) -> TaskResult<PathBuf> {
         self.install()?;
-        Ok(self.folder()?.join(self.program))
+        Ok(self.bin_folder()?.join(self.program))
     }
 
     /// Folder of the installed program.
-    pub(crate) fn folder(&self) -> Outcome<PathBuf> {
-        Ok(paths::tool(self.name, self.version)?.join("bin"))
+    pub(crate) fn bin_folder(&self) -> TaskResult<PathBuf> {
+        Ok(paths::tool_folder(self.name, self.version)?.join("bin"))
     }
 
-    fn is_installed(&self) -> Outcome<bool> {
-        let program = self.folder()?.join(self.program);
+    fn is_installed(&self) -> TaskResult<bool> {
+        let program = self.bin_folder()?.join(self.program);
         Ok(program.is_file() || program.with_extension("exe").is_file())
     }
 
     /// Installs the tool if it is missing.
-    pub(crate) fn install(&self) -> Outcome {
-        if self.is_installed()? || self.download()? {
+    pub(crate) fn install(&self) -> TaskResult {
+        if self.is_installed()? || self.install_prebuilt()? {
             return Ok(());
         }
         self.compile()
     }
 
     /// Installs a prebuilt binary. Returns false if none is available.
-    fn download(&self) -> Outcome<bool> {
+    fn install_prebuilt(&self) -> TaskResult<bool> {
         let (package, version) = (self.package, self.version);
-        if let Some(release) = &self.published {
+        if let Some(release) = &self.prebuilt {
             println!("downloading {package} {version}, once");
-            if release.install(&self.folder()?, self.program) {
+            if release.install(&self.bin_folder()?, self.program) {
                 return Ok(true);
             }
         }
         Ok(self.is_on_conda_forge
-            && conda::install(package, version, &paths::tool(self.name, version)?))
+            && conda::install(package, version, &paths::tool_folder(self.name, version)?))
     }
 
-    fn compile(&self) -> Outcome {
+    fn compile(&self) -> TaskResult {
         let Self {
             package,
             version,
-            minutes,
+            compile_minutes: minutes,
             ..
         } = self;
         println!("compiling {package} {version}, about {minutes} minutes, once");
         let scratch = paths::cache()?.join("build").join(self.name);
         let mut cargo = command("cargo", ["install", package, "--version", version]);
-        cargo.args(self.options);
+        cargo.args(self.install_options);
         cargo
             .arg("--root")
-            .arg(paths::tool(self.name, self.version)?);
+            .arg(paths::tool_folder(self.name, self.version)?);
         cargo.arg("--target-dir").arg(&scratch);
         // These tools run for seconds, so full optimisation would cost more time than it saves.
         cargo.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "1");
@@ -212,26 +215,28 @@ mod tests {
 
     #[test]
     fn the_bindgen_cli_and_crate_versions_match() {
-        let workspace = include_str!("../../../Cargo.toml");
-        assert!(workspace.contains(&format!("wasm-bindgen = \"={}\"", WASM_BINDGEN.version)));
+        let workspace_manifest = include_str!("../../../Cargo.toml");
+        assert!(
+            workspace_manifest.contains(&format!("wasm-bindgen = \"={}\"", WASM_BINDGEN.version))
+        );
         let bindgen_manifest = include_str!("../../bindgen/Cargo.toml");
         assert_eq!(bindgen_manifest.matches(WASM_BINDGEN.version).count(), 2);
     }
 
     #[test]
-    fn the_bundler_asks_for_the_pinned_tools() {
-        let settings = include_str!("../../../Trunk.toml");
-        assert!(settings.contains(&format!("wasm_bindgen = \"{}\"", WASM_BINDGEN.version)));
-        assert!(settings.contains(&format!("trunk-version = \"={}\"", TRUNK.version)));
+    fn trunk_config_names_the_pinned_tool_versions() {
+        let trunk_config = include_str!("../../../Trunk.toml");
+        assert!(trunk_config.contains(&format!("wasm_bindgen = \"{}\"", WASM_BINDGEN.version)));
+        assert!(trunk_config.contains(&format!("trunk-version = \"={}\"", TRUNK.version)));
     }
 
     #[test]
-    fn published_programs_have_the_pinned_version() {
-        for tool in [TRUNK, WASM_BINDGEN, MUTANTS, DENY] {
-            let Some(release) = tool.published else {
+    fn prebuilt_binaries_have_the_pinned_version() {
+        for tool in [TRUNK, WASM_BINDGEN, CARGO_MUTANTS, CARGO_DENY] {
+            let Some(release) = tool.prebuilt else {
                 continue;
             };
-            assert!(release.address.contains(tool.version), "{}", tool.name);
+            assert!(release.url_prefix.contains(tool.version), "{}", tool.name);
         }
     }
 }

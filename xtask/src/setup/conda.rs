@@ -14,11 +14,11 @@ pub(super) fn install(package: &str, version: &str, folder: &Path) -> bool {
     if !is_on_path("micromamba") {
         return false;
     }
-    let mut create = command("micromamba", ["create", "--yes", "--quiet", "--no-rc"]);
-    create.args(["--override-channels", "--channel", "conda-forge"]);
-    create.arg("--prefix").arg(folder);
-    create.arg(format!("{package}={version}"));
-    let is_installed = succeeds_within(&mut create, DOWNLOAD_TIMEOUT);
+    let mut create_command = command("micromamba", ["create", "--yes", "--quiet", "--no-rc"]);
+    create_command.args(["--override-channels", "--channel", "conda-forge"]);
+    create_command.arg("--prefix").arg(folder);
+    create_command.arg(format!("{package}={version}"));
+    let is_installed = succeeds_within(&mut create_command, DOWNLOAD_TIMEOUT);
     if !is_installed {
         // A partial install would be mistaken for a complete tool.
         let _ = fs::remove_dir_all(folder);

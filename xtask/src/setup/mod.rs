@@ -14,14 +14,14 @@ mod wasm_std;
 
 pub(crate) use browser::{Browser, FLAGS};
 pub(crate) use generators::for_generators;
-pub(crate) use venv::{for_python, python_of};
+pub(crate) use venv::{for_python, interpreter_path};
 
-use crate::{Outcome, paths};
+use crate::{TaskResult, paths};
 use std::path::PathBuf;
 
 /// Installs everything that `serve` and `.ci/run` need.
-pub(crate) fn everything() -> Outcome {
-    prerequisites::for_page()?;
+pub(crate) fn install_all() -> TaskResult {
+    prerequisites::check_for_page()?;
     for_end_to_end()?;
     for_browser_tests()?;
     for_page()?;
@@ -32,54 +32,54 @@ pub(crate) fn everything() -> Outcome {
 }
 
 /// Installs the tools for building the web page.
-pub(crate) fn for_page() -> Outcome {
-    prerequisites::for_page()?;
+pub(crate) fn for_page() -> TaskResult {
+    prerequisites::check_for_page()?;
     wasm_std::install()?;
-    npm::install_page()?;
+    npm::install_page_packages()?;
     cargo_tools::install_bindgen()?;
     cargo_tools::TRUNK.install()
 }
 
 /// Installs the tools for a release build of the web page.
-pub(crate) fn for_release() -> Outcome {
+pub(crate) fn for_release() -> TaskResult {
     for_page()?;
     npm::install_wasm_opt()
 }
 
 /// Installs the tools for the WebAssembly tests: a browser and the wasm-bindgen test runner.
-pub(crate) fn for_browser_tests() -> Outcome<Browser> {
-    prerequisites::for_page()?;
+pub(crate) fn for_browser_tests() -> TaskResult<Browser> {
+    prerequisites::check_for_page()?;
     wasm_std::install()?;
     cargo_tools::WASM_BINDGEN.install()?;
     browser::install()
 }
 
 /// Installs the tools for the end-to-end tests, and returns the browser's path.
-pub(crate) fn for_end_to_end() -> Outcome<PathBuf> {
-    npm::install_end_to_end()?;
-    browser::install_lightest()
+pub(crate) fn for_end_to_end() -> TaskResult<PathBuf> {
+    npm::install_e2e_packages()?;
+    browser::install_without_driver()
 }
 
 /// Installs the tools for the end-to-end tests in Firefox, and returns Firefox's path.
-pub(crate) fn for_firefox() -> Outcome<PathBuf> {
-    npm::install_end_to_end()?;
+pub(crate) fn for_firefox() -> TaskResult<PathBuf> {
+    npm::install_e2e_packages()?;
     browser::install_firefox()
 }
 
 /// Installs the tools for the tests in Safari's engine.
-pub(crate) fn for_webkit() -> Outcome {
-    npm::install_end_to_end()?;
+pub(crate) fn for_webkit() -> TaskResult {
+    npm::install_e2e_packages()?;
     browser::install_webkit()
 }
 
 /// Installs the npm tools that lint and type-check scripts.
-pub(crate) fn for_lint() -> Outcome {
-    npm::install_page()?;
-    npm::install_end_to_end()
+pub(crate) fn for_lint() -> TaskResult {
+    npm::install_page_packages()?;
+    npm::install_e2e_packages()
 }
 
 /// Installs the real servers that the fidelity tests compare predictions with.
-pub(crate) fn for_fidelity() -> Outcome {
+pub(crate) fn for_fidelity() -> TaskResult {
     npm::install_locked(paths::fidelity(), "the traced services")?;
     if !(is_on_path("nft") && is_on_path("ip"))
         && let Err(problem) = apt::install(&["nftables", "iproute2"], "nftables or iproute2")
@@ -100,18 +100,18 @@ pub(crate) fn for_fidelity() -> Outcome {
 }
 
 /// Returns Consul's path, installing it from conda-forge if possible, because Debian does not package it.
-pub(crate) fn consul() -> Option<PathBuf> {
-    let program = generators::from_conda("consul", "1.7.3")
+pub(crate) fn install_consul() -> Option<PathBuf> {
+    let program = generators::install_with_conda("consul", "1.7.3")
         .ok()?
         .join("consul");
     program
         .exists()
         .then_some(program)
-        .or_else(|| paths::on_path("consul"))
+        .or_else(|| paths::find_on_path("consul"))
 }
 
 /// Installs Valgrind, which counts instructions.
-pub(crate) fn for_instructions() -> Outcome {
+pub(crate) fn for_instruction_counts() -> TaskResult {
     if is_on_path("valgrind") {
         return Ok(());
     }
@@ -119,17 +119,17 @@ pub(crate) fn for_instructions() -> Outcome {
 }
 
 /// Installs cargo-mutants and returns its path.
-pub(crate) fn for_mutants() -> Outcome<PathBuf> {
-    cargo_tools::MUTANTS.ensure_installed()
+pub(crate) fn for_mutants() -> TaskResult<PathBuf> {
+    cargo_tools::CARGO_MUTANTS.ensure_installed()
 }
 
 /// Installs cargo-deny and returns its path.
-pub(crate) fn for_audit() -> Outcome<PathBuf> {
-    cargo_tools::DENY.ensure_installed()
+pub(crate) fn for_audit() -> TaskResult<PathBuf> {
+    cargo_tools::CARGO_DENY.ensure_installed()
 }
 
 /// Folders of the pinned tools, to be put first on the search path.
-pub(crate) fn tool_folders() -> Outcome<Vec<PathBuf>> {
+pub(crate) fn tool_folders() -> TaskResult<Vec<PathBuf>> {
     let tools = [
         &cargo_tools::TRUNK,
         &cargo_tools::WASM_BINDGEN,
@@ -137,13 +137,13 @@ pub(crate) fn tool_folders() -> Outcome<Vec<PathBuf>> {
     ];
     let mut folders: Vec<PathBuf> = tools
         .into_iter()
-        .map(cargo_tools::CargoTool::folder)
-        .collect::<Outcome<_>>()?;
+        .map(cargo_tools::CargoTool::bin_folder)
+        .collect::<TaskResult<_>>()?;
     folders.push(npm::wasm_opt_folder()?);
     Ok(folders)
 }
 
 /// True if a program is on the search path.
 fn is_on_path(program: &str) -> bool {
-    paths::on_path(program).is_some()
+    paths::find_on_path(program).is_some()
 }

@@ -13,9 +13,9 @@ const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(120);
 /// The prebuilt binaries of one version of a tool.
 pub(super) struct Release {
     /// The URL prefix of the archives, before the platform name.
-    pub(super) address: &'static str,
+    pub(super) url_prefix: &'static str,
     /// The number of leading path components to strip when unpacking.
-    pub(super) folders: u8,
+    pub(super) strip_components: u8,
     /// The platform name and hexadecimal SHA-256 checksum of each archive.
     pub(super) archives: &'static [(&'static str, &'static str)],
 }
@@ -28,8 +28,9 @@ impl Release {
         let Some((platform, digest)) = self.archives.iter().find(is_for_host) else {
             return false;
         };
-        let url = format!("{}{platform}.tar.gz", self.address);
-        let is_installed = self.unpack(&url, digest, folder) && can_run(&folder.join(program));
+        let url = format!("{}{platform}.tar.gz", self.url_prefix);
+        let is_installed =
+            self.download_and_unpack(&url, digest, folder) && can_run(&folder.join(program));
         if !is_installed {
             // A partial install would be mistaken for a complete tool.
             let _ = fs::remove_dir_all(folder);
@@ -37,7 +38,7 @@ impl Release {
         is_installed
     }
 
-    fn unpack(&self, url: &str, digest: &str, folder: &Path) -> bool {
+    fn download_and_unpack(&self, url: &str, digest: &str, folder: &Path) -> bool {
         let file = folder.join("archive.tar.gz");
         if fs::create_dir_all(folder).is_err() || !download(url, &file) {
             return false;
@@ -49,7 +50,7 @@ impl Release {
         }
         let mut tar = command("tar", ["-xzf"]);
         tar.arg(&file).arg("-C").arg(folder);
-        tar.arg(format!("--strip-components={}", self.folders));
+        tar.arg(format!("--strip-components={}", self.strip_components));
         succeeds_within(&mut tar, DOWNLOAD_TIMEOUT) && fs::remove_file(file).is_ok()
     }
 }
@@ -93,7 +94,7 @@ mod tests {
     use std::thread;
 
     /// Creates an empty temporary folder for a test.
-    fn scratch(name: &str) -> PathBuf {
+    fn create_scratch_folder(name: &str) -> PathBuf {
         let folder = std::env::temp_dir().join(format!("netsplit-{name}-{}", std::process::id()));
         let _ = fs::remove_dir_all(&folder);
         fs::create_dir_all(&folder).expect("there is room for temporary files");
@@ -102,7 +103,7 @@ mod tests {
 
     /// An archive that holds the program `greet` in one folder.
     fn build_archive(name: &str, script: &str) -> Vec<u8> {
-        let folder = scratch(name);
+        let folder = create_scratch_folder(name);
         let (tool, archive) = (folder.join("greet-1"), folder.join("greet.tar.gz"));
         fs::create_dir(&tool).expect("the folder is empty");
         fs::write(tool.join("greet"), script).expect("the folder is there");
@@ -140,18 +141,18 @@ mod tests {
     fn release(address: &'static str, digest: String) -> Release {
         let platform: &str = format!("{ARCH}-{}", target_os_name()).leak();
         Release {
-            address,
-            folders: 1,
+            url_prefix: address,
+            strip_components: 1,
             archives: vec![(platform, &*digest.leak())].leak(),
         }
     }
 
     #[test]
-    fn a_published_program_is_installed() {
-        let file = build_archive("greets", "#!/bin/sh\necho greet 1\n");
-        let digest = sha256(&file);
-        let folder = scratch("installed");
-        assert!(release(serve_once(file), digest).install(&folder, "greet"));
+    fn a_prebuilt_binary_is_installed() {
+        let archive = build_archive("greets", "#!/bin/sh\necho greet 1\n");
+        let digest = sha256(&archive);
+        let folder = create_scratch_folder("installed");
+        assert!(release(serve_once(archive), digest).install(&folder, "greet"));
         let names: Vec<_> = fs::read_dir(&folder)
             .expect("it is there")
             .flatten()
@@ -163,7 +164,7 @@ mod tests {
 
     #[test]
     fn a_checksum_mismatch_is_rejected() {
-        let folder = scratch("other");
+        let folder = create_scratch_folder("other");
         let digest = sha256(b"another file");
         assert!(
             !release(
@@ -177,16 +178,16 @@ mod tests {
 
     #[test]
     fn a_program_that_does_not_run_here_is_not_kept() {
-        let file = build_archive("fails", "#!/bin/sh\nexit 1\n");
-        let digest = sha256(&file);
-        let folder = scratch("broken");
-        assert!(!release(serve_once(file), digest).install(&folder, "greet"));
+        let archive = build_archive("fails", "#!/bin/sh\nexit 1\n");
+        let digest = sha256(&archive);
+        let folder = create_scratch_folder("broken");
+        assert!(!release(serve_once(archive), digest).install(&folder, "greet"));
         assert!(!folder.exists());
     }
 
     #[test]
     fn without_a_network_nothing_is_installed() {
-        let folder = scratch("nothing");
+        let folder = create_scratch_folder("nothing");
         let closed_address = release("http://127.0.0.1:1/greet-", sha256(b""));
         assert!(!closed_address.install(&folder, "greet"));
         assert!(!folder.exists());

@@ -1,17 +1,17 @@
 //! Checks for the programs that set-up cannot install. All are checked at once, before any long build.
 
 use super::is_on_path;
-use crate::Outcome;
+use crate::TaskResult;
 use crate::run::{command, stdout_of};
-use crate::toolchain::{self, WASM};
+use crate::toolchain::{self, WASM_TARGET};
 
 /// The oldest supported major version of Node.
 const MIN_NODE_VERSION: u32 = 20;
 
 /// Checks the prerequisites for building the web page. The error lists every missing program.
-pub(super) fn for_page() -> Outcome {
+pub(super) fn check_for_page() -> TaskResult {
     let has_wasm = is_on_path("rustup") || toolchain::wasm_toolchain().is_some();
-    report(&missing(
+    fail_if_missing(&missing_programs(
         has_wasm,
         node_version().as_deref(),
         is_on_path("npm"),
@@ -19,19 +19,23 @@ pub(super) fn for_page() -> Outcome {
 }
 
 /// Checks the prerequisites for installing npm packages.
-pub(super) fn for_npm() -> Outcome {
-    report(&missing(true, node_version().as_deref(), is_on_path("npm")))
+pub(super) fn check_for_npm() -> TaskResult {
+    fail_if_missing(&missing_programs(
+        true,
+        node_version().as_deref(),
+        is_on_path("npm"),
+    ))
 }
 
 fn node_version() -> Option<String> {
     stdout_of(&mut command("node", ["--version"]))
 }
 
-fn missing(has_wasm: bool, node: Option<&str>, has_npm: bool) -> Vec<String> {
+fn missing_programs(has_wasm: bool, node: Option<&str>, has_npm: bool) -> Vec<String> {
     let mut missing = Vec::new();
     if !has_wasm {
         missing.push(format!(
-            "rustup, because this Rust lacks the target {WASM}. Install it from https://rustup.rs"
+            "rustup, because this Rust lacks the target {WASM_TARGET}. Install it from https://rustup.rs"
         ));
     }
     let major = node.and_then(|version| version.strip_prefix('v')?.split('.').next()?.parse().ok());
@@ -47,7 +51,7 @@ fn missing(has_wasm: bool, node: Option<&str>, has_npm: bool) -> Vec<String> {
     missing
 }
 
-fn report(missing: &[String]) -> Outcome {
+fn fail_if_missing(missing: &[String]) -> TaskResult {
     if missing.is_empty() {
         return Ok(());
     }
@@ -63,7 +67,7 @@ mod tests {
 
     #[test]
     fn one_error_names_every_missing_program() {
-        let error = report(&missing(false, None, false)).unwrap_err();
+        let error = fail_if_missing(&missing_programs(false, None, false)).unwrap_err();
         for expected in [
             "https://rustup.rs",
             "Node 20 or newer; found none",
@@ -76,10 +80,13 @@ mod tests {
     #[test]
     fn node_versions_are_compared_as_numbers() {
         for version in ["v20.0.0", "v24.1.0", "v100.0.0"] {
-            assert_eq!(report(&missing(true, Some(version), true)), Ok(()));
+            assert_eq!(
+                fail_if_missing(&missing_programs(true, Some(version), true)),
+                Ok(())
+            );
         }
         for version in ["v18.19.0", "v8.17.0", "unknown"] {
-            let error = report(&missing(true, Some(version), true)).unwrap_err();
+            let error = fail_if_missing(&missing_programs(true, Some(version), true)).unwrap_err();
             assert!(error.contains(&format!("found {version}.")), "{error}");
         }
     }

@@ -1,7 +1,7 @@
 //! Runs commands as root. `sudo` needs the user's consent, except in CI.
 
 use super::is_on_path;
-use crate::Outcome;
+use crate::TaskResult;
 use crate::run::{command, stdout_of};
 use std::env;
 use std::io::{self, IsTerminal};
@@ -9,13 +9,13 @@ use std::process::Command;
 
 /// Permission to run commands as root.
 #[derive(Clone, Copy)]
-pub(super) enum Root {
+pub(super) enum RootAccess {
     /// The user is root.
     User,
     Sudo,
 }
 
-impl Root {
+impl RootAccess {
     pub(super) fn command(self, program: &str) -> Command {
         match self {
             Self::User => command(program, []),
@@ -25,19 +25,19 @@ impl Root {
 }
 
 /// Obtains permission to run `commands` as root. Without permission, the error lists the commands so that the user can run them.
-pub(super) fn obtain(reason: &str, commands: &[String]) -> Outcome<Root> {
+pub(super) fn obtain(reason: &str, commands: &[String]) -> TaskResult<RootAccess> {
     if stdout_of(&mut command("id", ["-u"])).is_some_and(|id| id == "0") {
-        return Ok(Root::User);
+        return Ok(RootAccess::User);
     }
-    let request = format!(
+    let consent_prompt = format!(
         "{reason}. These commands need root:\n\n    sudo {}\n\n",
         commands.join("\n    sudo ")
     );
     let ci = env::var("CI").unwrap_or_default();
-    if is_on_path("sudo") && has_consent(&ci, || ask(&request)) {
-        return Ok(Root::Sudo);
+    if is_on_path("sudo") && has_consent(&ci, || prompt_user(&consent_prompt)) {
+        return Ok(RootAccess::Sudo);
     }
-    Err(format!("{request}Run them, then try again."))
+    Err(format!("{consent_prompt}Run them, then try again."))
 }
 
 fn has_consent(ci: &str, ask: impl FnOnce() -> Option<String>) -> bool {
@@ -46,7 +46,7 @@ fn has_consent(ci: &str, ask: impl FnOnce() -> Option<String>) -> bool {
 }
 
 /// The user's answer; `None` without a terminal.
-fn ask(request: &str) -> Option<String> {
+fn prompt_user(request: &str) -> Option<String> {
     if !io::stdin().is_terminal() || !io::stderr().is_terminal() {
         return None;
     }

@@ -2,7 +2,7 @@
 
 use super::{apt, is_on_path};
 use crate::run::{command, run, stdout_of};
-use crate::{Outcome, paths};
+use crate::{TaskResult, paths};
 use sha2::{Digest, Sha256};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,17 +12,17 @@ const REQUIREMENTS: &str = "bindings/python/requirements.txt";
 const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
 /// Returns a Python interpreter that has the development tools for the Python package.
-pub(crate) fn for_python() -> Outcome<PathBuf> {
+pub(crate) fn for_python() -> TaskResult<PathBuf> {
     install("python", REQUIREMENTS)
 }
 
 /// Creates an environment if it is missing, and returns its interpreter.
-pub(super) fn install(name: &str, requirements: &str) -> Outcome<PathBuf> {
+pub(super) fn install(name: &str, requirements: &str) -> TaskResult<PathBuf> {
     let contents = fs::read(paths::root().join(requirements))
         .map_err(|cause| format!("cannot read {requirements}: {cause}"))?;
     let hash = format!("{:x}", Sha256::digest(&contents));
-    let folder = paths::tool(name, &hash[..12])?;
-    let (python, stamp) = (python_of(&folder), folder.join("installed.txt"));
+    let folder = paths::tool_folder(name, &hash[..12])?;
+    let (python, stamp) = (interpreter_path(&folder), folder.join("installed.txt"));
     if stamp.exists() && python.exists() {
         return Ok(python);
     }
@@ -45,7 +45,7 @@ pub(super) fn install(name: &str, requirements: &str) -> Outcome<PathBuf> {
 }
 
 /// The interpreter of a virtual environment.
-pub(crate) fn python_of(environment: &Path) -> PathBuf {
+pub(crate) fn interpreter_path(environment: &Path) -> PathBuf {
     environment.join(if cfg!(windows) {
         "Scripts/python.exe"
     } else {

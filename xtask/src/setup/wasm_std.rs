@@ -5,49 +5,49 @@
 
 use super::{apt, is_on_path, root};
 use crate::run::{command, run, stdout_of, succeeds_within};
-use crate::toolchain::{STAMP, Toolchain, WASM, wasm_toolchain};
-use crate::{Outcome, paths};
+use crate::toolchain::{STAMP_FILE, Toolchain, WASM_TARGET, wasm_toolchain};
+use crate::{TaskResult, paths};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// The Debian packages of a current Rust toolchain.
-const DEBIAN_RUST: [&str; 4] = ["rustc-web", "cargo-web", "rust-web-src", "rust-web-llvm"];
+const DEBIAN_RUST_PACKAGES: [&str; 4] = ["rustc-web", "cargo-web", "rust-web-src", "rust-web-llvm"];
 
 /// The download timeout. It allows 30 MB over a slow connection, but limits the wait if packets are silently dropped.
 const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// Installs a Rust toolchain that can target WebAssembly, if none is present.
-pub(crate) fn install() -> Outcome {
+pub(crate) fn install() -> TaskResult {
     if wasm_toolchain().is_some() || try_rustup_add() {
         return Ok(());
     }
     if !is_on_path("apt-get") {
         return Err(format!(
-            "`rustup target add {WASM}` failed: check the network connection, then run this command again"
+            "`rustup target add {WASM_TARGET}` failed: check the network connection, then run this command again"
         ));
     }
     println!(
-        "rustup cannot add {WASM} here: taking Debian's Rust and compiling its library, about 3 minutes, once"
+        "rustup cannot add {WASM_TARGET} here: taking Debian's Rust and compiling its library, about 3 minutes, once"
     );
     install_debian_rust()?;
     compile_library()?;
-    wasm_toolchain()
-        .map(|_| ())
-        .ok_or_else(|| format!("no Rust here compiles for {WASM}: run `rustup target add {WASM}`"))
+    wasm_toolchain().map(|_| ()).ok_or_else(|| {
+        format!("no Rust here compiles for {WASM_TARGET}: run `rustup target add {WASM_TARGET}`")
+    })
 }
 
 fn try_rustup_add() -> bool {
-    println!("adding {WASM} to the Rust toolchain, once");
+    println!("adding {WASM_TARGET} to the Rust toolchain, once");
     succeeds_within(
-        &mut command("rustup", ["target", "add", WASM]),
+        &mut command("rustup", ["target", "add", WASM_TARGET]),
         DOWNLOAD_TIMEOUT,
     ) && wasm_toolchain().is_some()
 }
 
-fn install_debian_rust() -> Outcome {
-    let description = format!("the Rust standard library for {WASM}");
-    apt::install(&DEBIAN_RUST, &description)?;
+fn install_debian_rust() -> TaskResult {
+    let description = format!("the Rust standard library for {WASM_TARGET}");
+    apt::install(&DEBIAN_RUST_PACKAGES, &description)?;
     apt::install(&[&linker_package()?], "the linker for WebAssembly")?;
     run(
         &mut command("rustup", ["toolchain", "link", "debian", "/usr"]),
@@ -56,7 +56,7 @@ fn install_debian_rust() -> Outcome {
 }
 
 /// Returns the name of the `lld` package that matches the compiler's LLVM version.
-fn linker_package() -> Outcome<String> {
+fn linker_package() -> TaskResult<String> {
     let version =
         stdout_of(&mut command("/usr/bin/rustc", ["--version", "--verbose"])).unwrap_or_default();
     let major = llvm_major(&version).ok_or("Debian's rustc does not say which LLVM it uses")?;
@@ -71,12 +71,12 @@ fn llvm_major(version: &str) -> Option<&str> {
 }
 
 /// Compiles the standard library by building an empty crate with `-Zbuild-std`, and installs it next to the host's library.
-fn compile_library() -> Outcome {
+fn compile_library() -> TaskResult {
     let scratch = paths::cache()?.join("build").join("wasm-std");
     write_empty_crate(&scratch)
         .map_err(|cause| format!("{} cannot be written: {cause}", scratch.display()))?;
     let mut cargo = Toolchain::Debian.command("cargo");
-    cargo.args(["build", "--release", "--target", WASM]);
+    cargo.args(["build", "--release", "--target", WASM_TARGET]);
     // Browser tests need the `test` crate, and link-time optimisation of the page needs embedded bitcode.
     cargo.arg("-Zbuild-std=std,panic_abort,panic_unwind,proc_macro,test");
     cargo
@@ -99,17 +99,17 @@ fn write_empty_crate(folder: &Path) -> std::io::Result<()> {
     fs::write(folder.join("Cargo.toml"), manifest)
 }
 
-fn install_library(scratch: &Path) -> Outcome {
-    let library = Toolchain::Debian
-        .wasm_library()
+fn install_library(scratch: &Path) -> TaskResult {
+    let library_folder = Toolchain::Debian
+        .wasm_library_folder()
         .ok_or("Debian's rustc does not run")?;
-    let stamp = scratch.join(STAMP);
+    let stamp = scratch.join(STAMP_FILE);
     fs::write(&stamp, Toolchain::Debian.version().unwrap_or_default())
         .map_err(|cause| format!("{} cannot be written: {cause}", stamp.display()))?;
     let files = library_files(
         &scratch
             .join("target")
-            .join(WASM)
+            .join(WASM_TARGET)
             .join("release")
             .join("deps"),
     )?;
@@ -119,23 +119,33 @@ fn install_library(scratch: &Path) -> Outcome {
         .map(|file| format!("'{}'", file.display()))
         .collect();
     let copy = format!("cp {}", sources.join(" "));
-    let commands =
-        ["rm -rf", "mkdir -p", &copy].map(|prefix| format!("{prefix} '{}'", library.display()));
-    let root = root::obtain(
+    let commands = ["rm -rf", "mkdir -p", &copy]
+        .map(|prefix| format!("{prefix} '{}'", library_folder.display()));
+    let root_access = root::obtain(
         "The standard library for WebAssembly is compiled, but not installed",
         &commands,
     )?;
     let advice = "Run `cargo xtask setup` as a user who may write there.";
     // The library of an older compiler must not stay beside the new one.
-    run(root.command("rm").arg("-rf").arg(&library), advice)?;
-    run(root.command("mkdir").arg("-p").arg(&library), advice)?;
     run(
-        root.command("cp").args(files).arg(stamp).arg(&library),
+        root_access.command("rm").arg("-rf").arg(&library_folder),
+        advice,
+    )?;
+    run(
+        root_access.command("mkdir").arg("-p").arg(&library_folder),
+        advice,
+    )?;
+    run(
+        root_access
+            .command("cp")
+            .args(files)
+            .arg(stamp)
+            .arg(&library_folder),
         advice,
     )
 }
 
-fn library_files(folder: &Path) -> Outcome<Vec<PathBuf>> {
+fn library_files(folder: &Path) -> TaskResult<Vec<PathBuf>> {
     let files = fs::read_dir(folder)
         .map_err(|cause| format!("{} cannot be read: {cause}", folder.display()))?;
     let files = files.flatten().map(|file| file.path());

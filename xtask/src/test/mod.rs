@@ -4,11 +4,11 @@ mod native;
 
 pub(crate) use native::WITH_SLOW_TESTS;
 
-use crate::build::{self, Optimised};
-use crate::run::{check_all, command, step};
+use crate::build::{self, OptimisationScope};
+use crate::run::{check_all, command, run_step};
 use crate::setup::{self, Browser, FLAGS};
-use crate::toolchain::{self, WASM};
-use crate::{Outcome, fuzz, lint, package, paths, python, size};
+use crate::toolchain::{self, WASM_TARGET};
+use crate::{TaskResult, fuzz, lint, package, paths, python, size};
 use clap::{Args, ValueEnum};
 use serde_json::json;
 use std::ffi::OsString;
@@ -92,11 +92,11 @@ const FULL_TEST_ENV: [(&str, &str); 3] = [
 ];
 
 /// Runs the stages in order. A failure does not stop the later ones.
-pub(crate) fn test(options: &Options) -> Outcome {
-    let run = Run {
+pub(crate) fn test(options: &Options) -> TaskResult {
+    let run = TestRun {
         options,
-        served: OnceLock::new(),
-        released: OnceLock::new(),
+        serve_build: OnceLock::new(),
+        release_build: OnceLock::new(),
     };
     let stages = options.stages();
     let needs_site = stages.contains(&Stage::Journeys) || stages.contains(&Stage::E2e);
@@ -111,9 +111,9 @@ pub(crate) fn test(options: &Options) -> Outcome {
     let outcome = thread::scope(|scope| {
         // Build the site in parallel with the stages, because each build is a chain of large crates that leaves a CPU core idle.
         if needs_site {
-            scope.spawn(|| run.site(Optimised::Engine));
+            scope.spawn(|| run.build_site_once(OptimisationScope::Engine));
         }
-        check_all(stages.iter().map(|stage| run.stage(*stage)))
+        check_all(stages.iter().map(|stage| run.run_stage(*stage)))
     });
     if !options.full {
         println!("Tests over labs, seeds and histories took samples; `--full` takes all.");
@@ -144,38 +144,40 @@ impl Options {
 }
 
 /// The state of one `cargo xtask test` invocation, which builds each site at most once.
-struct Run<'a> {
+struct TestRun<'a> {
     options: &'a Options,
-    served: OnceLock<Outcome>,
-    released: OnceLock<Outcome>,
+    serve_build: OnceLock<TaskResult>,
+    release_build: OnceLock<TaskResult>,
 }
 
-impl Run<'_> {
-    fn stage(&self, stage: Stage) -> Outcome {
+impl TestRun<'_> {
+    fn run_stage(&self, stage: Stage) -> TaskResult {
         let browser = self.options.browser;
         match stage {
             Stage::Lint => lint::lint(),
-            Stage::Native => native::all(self.options.full),
-            Stage::Slow => native::non_default_tests(self.options.full),
+            Stage::Native => native::run_all(self.options.full),
+            Stage::Slow => native::run_non_default_tests(self.options.full),
             Stage::Python => python::test(),
-            Stage::Journeys => self.end_to_end(Optimised::Engine, "journeys", browser),
+            Stage::Journeys => self.test_end_to_end(OptimisationScope::Engine, "journeys", browser),
             // In a full run, `release` covers every end-to-end test except the test of `serve`.
             Stage::E2e if self.options.stages.is_empty() => {
-                self.end_to_end(Optimised::Engine, "serve", browser)
+                self.test_end_to_end(OptimisationScope::Engine, "serve", browser)
             }
-            Stage::E2e => self.end_to_end(Optimised::Engine, "rest", browser),
+            Stage::E2e => self.test_end_to_end(OptimisationScope::Engine, "rest", browser),
             Stage::Page => test_page(),
-            Stage::Release => self.end_to_end(Optimised::Everything, "all", browser),
+            Stage::Release => self.test_end_to_end(OptimisationScope::Everything, "all", browser),
             Stage::Growth => test_growth(),
             Stage::Wasm => test_wasm(),
-            Stage::Firefox => self.end_to_end(Optimised::Everything, "all", BrowserKind::Firefox),
-            Stage::Webkit => self.webkit(),
+            Stage::Firefox => {
+                self.test_end_to_end(OptimisationScope::Everything, "all", BrowserKind::Firefox)
+            }
+            Stage::Webkit => self.test_webkit(),
             Stage::Fuzz => fuzz::fuzz(None, FUZZ_SECONDS),
-            Stage::Package => package::package(),
+            Stage::Package => package::test_packaging(),
         }
     }
 
-    fn webkit(&self) -> Outcome {
+    fn test_webkit(&self) -> TaskResult {
         setup::for_webkit()?;
         let mut node = command("node", ["--test-reporter=spec"]);
         node.args(
@@ -186,25 +188,28 @@ impl Run<'_> {
         )
         .arg("tests/e2e/webkit/tests.mjs")
         .envs(full_test_env(self.options.full))
-        .env("NETSPLIT_DIST", self.site(Optimised::Everything)?);
-        step(&mut node, "Run one test with `--only <name>`.")
+        .env(
+            "NETSPLIT_DIST",
+            self.build_site_once(OptimisationScope::Everything)?,
+        );
+        run_step(&mut node, "Run one test with `--only <name>`.")
     }
 
-    fn site(&self, optimised: Optimised) -> Outcome<PathBuf> {
-        let (build_result, folder) = if optimised == Optimised::Everything {
-            (&self.released, paths::dist())
+    fn build_site_once(&self, optimised: OptimisationScope) -> TaskResult<PathBuf> {
+        let (build_result, folder) = if optimised == OptimisationScope::Everything {
+            (&self.release_build, paths::dist())
         } else {
-            (&self.served, paths::target().join("tested-site"))
+            (&self.serve_build, paths::target().join("tested-site"))
         };
         let reuses_tests = self.options.builds_native_tests();
         build_result
-            .get_or_init(|| build::site(optimised, &folder, reuses_tests))
+            .get_or_init(|| build::build_site(optimised, &folder, reuses_tests))
             .clone()?;
         Ok(folder)
     }
 
     /// Returns the search path for the `posts` suite, which needs the site generators and the CLI.
-    fn programs_for_posts(&self) -> Outcome<OsString> {
+    fn posts_search_path(&self) -> TaskResult<OsString> {
         let mut folders = setup::for_generators(self.options.full)?;
         // Selecting a test target lets Cargo reuse the native test build. Without that build, an unoptimised build is quickest.
         let (folder, selection) = if self.options.builds_native_tests() {
@@ -213,27 +218,32 @@ impl Run<'_> {
             ("draft", ["--package=netsplit", "--profile=draft"])
         };
         let mut cargo = command("cargo", ["build", "--bin=netsplit"]);
-        step(cargo.args(selection), "Fix what is reported above.")?;
+        run_step(cargo.args(selection), "Fix what is reported above.")?;
         folders.push(paths::target().join(folder));
         env::join_paths(folders).map_err(|cause| format!("cannot build a search path: {cause}"))
     }
 
-    fn end_to_end(&self, optimised: Optimised, tier: &str, browser: BrowserKind) -> Outcome {
+    fn test_end_to_end(
+        &self,
+        optimised: OptimisationScope,
+        tier: &str,
+        browser: BrowserKind,
+    ) -> TaskResult {
         let (variable, program) = match browser {
             BrowserKind::Chromium => ("CHROME", setup::for_end_to_end()?),
             BrowserKind::Firefox => ("FIREFOX", setup::for_firefox()?),
         };
-        let site = self.site(optimised)?;
+        let site = self.build_site_once(optimised)?;
         let mut node = command("node", ["tests/e2e/run.mjs"]);
-        if optimised == Optimised::Everything {
-            size::within_budget(&site)?;
+        if optimised == OptimisationScope::Everything {
+            size::check_first_paint_budget(&site)?;
             node.env("NETSPLIT_RELEASE", "1");
         }
         let name_filter = self.options.only.as_ref();
         if name_filter.map_or(matches!(tier, "rest" | "all"), |name| {
             name.starts_with("posts")
         }) {
-            node.env("NETSPLIT_PROGRAMS", self.programs_for_posts()?);
+            node.env("NETSPLIT_PROGRAMS", self.posts_search_path()?);
         }
         // The test of `serve` runs the site generator.
         node.envs(
@@ -247,7 +257,7 @@ impl Run<'_> {
             .env(variable, program)
             .env("NETSPLIT_TIER", tier)
             .env("NETSPLIT_DIST", site);
-        step(
+        run_step(
             &mut node,
             "Pictures of the failing tests are in tests/e2e/results; run one with `--only <name>`.",
         )
@@ -259,18 +269,18 @@ fn full_test_env(full: bool) -> impl Iterator<Item = (&'static str, &'static str
 }
 
 /// Runs the web page's browser tests. They use the same profile and features as `serve`, so only the tests need compiling.
-fn test_page() -> Outcome {
-    let mut cargo = in_browser("test")?;
+fn test_page() -> TaskResult {
+    let mut cargo = browser_cargo_command("test")?;
     cargo.args([
         "--profile=serve",
         "--package=netsplit-web",
         "--test=browser",
     ]);
-    step(&mut cargo, "The tests are in web/tests/browser.rs.")
+    run_step(&mut cargo, "The tests are in web/tests/browser.rs.")
 }
 
 /// Builds the core with coverage counters in a separate target folder, and runs the tests that compare execution counts.
-fn test_growth() -> Outcome {
+fn test_growth() -> TaskResult {
     let folder = paths::target().join("counted");
     let mut tests = command("cargo", ["test", "--package", "netsplit-growth"]);
     // The counters are placed before optimisation, so an unoptimised build gives the same counts.
@@ -280,7 +290,7 @@ fn test_growth() -> Outcome {
         // Programs that run during the build are instrumented too, so send their unused profiles to the target folder.
         .env("LLVM_PROFILE_FILE", folder.join("build.profraw"))
         .env("CARGO_TARGET_DIR", &folder);
-    step(
+    run_step(
         &mut tests,
         "Something looks at more than it has to: add `--nocapture` to see all counts.",
     )
@@ -288,21 +298,21 @@ fn test_growth() -> Outcome {
 
 /// Runs the core's suites as WebAssembly. This recompiles the core, so by default only `--full` runs it; the end-to-end tests also check digests and
 /// links in the browser.
-fn test_wasm() -> Outcome {
-    let mut cargo = in_browser("test")?;
+fn test_wasm() -> TaskResult {
+    let mut cargo = browser_cargo_command("test")?;
     cargo.args(["--no-fail-fast", "--lib", "--bins", "--tests"]);
     cargo.args(["--package=netsplit-tests", "--", "--include-ignored"]);
-    step(
+    run_step(
         &mut cargo,
         "What holds natively must hold in the browser: compare with `cargo xtask test native`.",
     )
 }
 
 /// Returns a Cargo command that runs tests or benchmarks in a browser.
-pub(crate) fn in_browser(subcommand: &str) -> Outcome<Command> {
+pub(crate) fn browser_cargo_command(subcommand: &str) -> TaskResult<Command> {
     let browser = setup::for_browser_tests()?;
     let mut cargo = toolchain::page_command("cargo")?;
-    cargo.args([subcommand, "--target", WASM]);
+    cargo.args([subcommand, "--target", WASM_TARGET]);
     cargo.env(
         "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER",
         "wasm-bindgen-test-runner",
@@ -319,7 +329,7 @@ pub(crate) fn in_browser(subcommand: &str) -> Outcome<Command> {
 }
 
 /// Writes the file that tells the runner which browser to start, and how.
-fn write_capabilities(browser: &Browser) -> Outcome<PathBuf> {
+fn write_capabilities(browser: &Browser) -> TaskResult<PathBuf> {
     let file = paths::target().join("webdriver.json");
     let options = json!({ "goog:chromeOptions": { "binary": browser.program, "args": FLAGS } });
     fs::create_dir_all(paths::target())

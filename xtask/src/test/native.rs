@@ -3,14 +3,14 @@
 //! A plain `cargo test` leaves out the slow tests, which are ignored, and the packages that are not default members.
 
 use super::full_test_env;
-use crate::run::{check_all, command, stdout_of, step};
-use crate::{Outcome, paths};
+use crate::run::{check_all, command, run_step, stdout_of};
+use crate::{TaskResult, paths};
 use std::process::Command;
 
-const ADVICE: &str = "A failing test prints its seed or its input: run it alone with `cargo test NAME -- --include-ignored`.";
+const FAILURE_ADVICE: &str = "A failing test prints its seed or its input: run it alone with `cargo test NAME -- --include-ignored`.";
 
 /// The packages with tests that are not default members. The growth tests have their own stage.
-const OTHER_PACKAGES: [&str; 5] = [
+const NON_DEFAULT_PACKAGES: [&str; 5] = [
     "netsplit-site",
     "netsplit-tools",
     "netsplit-web",
@@ -35,23 +35,24 @@ pub(crate) const WITH_SLOW_TESTS: [&str; 7] = [
 ];
 
 /// Runs a plain `cargo test`, then all other native tests.
-pub(super) fn all(full: bool) -> Outcome {
+pub(super) fn run_all(full: bool) -> TaskResult {
     let mut default_tests = command("cargo", ["test", "--no-fail-fast"]);
     check_all(
         [
-            step(default_tests.envs(full_test_env(full)), ADVICE),
-            non_default_tests(full),
+            run_step(default_tests.envs(full_test_env(full)), FAILURE_ADVICE),
+            run_non_default_tests(full),
         ]
         .into_iter(),
     )
 }
 
 /// Runs the native tests that a plain `cargo test` leaves out.
-pub(super) fn non_default_tests(full: bool) -> Outcome {
+pub(super) fn run_non_default_tests(full: bool) -> TaskResult {
     let mut other_packages = test_command(full);
     if has_nextest() {
         // Use a nextest filter, because `--package` would change the features and recompile the core. Without nextest, the quick tests run twice.
-        other_packages.args(OTHER_PACKAGES.map(|name| format!("--filterset=package(={name})")));
+        other_packages
+            .args(NON_DEFAULT_PACKAGES.map(|name| format!("--filterset=package(={name})")));
     }
     let mut slow_tests = test_command(full);
     slow_tests.args(["--", "--ignored", "--skip", FREEZE_TESTS]);
@@ -69,7 +70,7 @@ pub(super) fn non_default_tests(full: bool) -> Outcome {
     check_all(
         [other_packages, slow_tests]
             .iter_mut()
-            .map(|tests| step(tests, ADVICE)),
+            .map(|tests| run_step(tests, FAILURE_ADVICE)),
     )
 }
 
@@ -94,7 +95,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     /// The packages of a build, each with its features.
-    fn packages(selection: &[&str]) -> BTreeSet<String> {
+    fn packages_with_features(selection: &[&str]) -> BTreeSet<String> {
         let mut tree = command("cargo", ["tree", "--prefix=none", "--format={p} [{f}]"]);
         let lines = stdout_of(tree.args(selection)).expect("cargo tree runs");
         lines
@@ -105,7 +106,8 @@ mod tests {
 
     #[test]
     fn the_workspace_reuses_the_build_of_the_default_members() {
-        let rebuilt_packages = &packages(&[]) - &packages(&["--workspace"]);
+        let rebuilt_packages =
+            &packages_with_features(&[]) - &packages_with_features(&["--workspace"]);
         assert!(
             rebuilt_packages.is_empty(),
             "enable their other features in tests/consumer/Cargo.toml: {rebuilt_packages:#?}"
@@ -114,12 +116,13 @@ mod tests {
 
     #[test]
     fn every_package_is_tested_in_some_stage() {
-        let members = &packages(&["--workspace", "--depth=0"]) - &packages(&["--depth=0"]);
+        let members = &packages_with_features(&["--workspace", "--depth=0"])
+            - &packages_with_features(&["--depth=0"]);
         let mut names: Vec<_> = members
             .iter()
             .filter_map(|line| line.split(' ').next())
             .collect();
         names.retain(|name| !["netsplit-growth", "netsplit-python"].contains(name));
-        assert_eq!(names, OTHER_PACKAGES);
+        assert_eq!(names, NON_DEFAULT_PACKAGES);
     }
 }

@@ -3,7 +3,7 @@
 use super::Finding;
 
 /// Manifests under each folder must not list these crates.
-pub(super) const BANNED: [(&str, &[&str]); 2] = [
+pub(super) const BANNED_CRATES: [(&str, &[&str]); 2] = [
     (
         "core/",
         &[
@@ -26,7 +26,9 @@ pub(super) fn check_manifest(path: &str, text: &str, banned: &[&str]) -> Vec<Fin
         banned.contains(&name).then(|| Finding {
             file: path.into(),
             line: index + 1,
-            what: format!("this crate must not depend on `{name}`: take its result as an argument"),
+            message: format!(
+                "this crate must not depend on `{name}`: take its result as an argument"
+            ),
         })
     });
     findings.collect()
@@ -39,7 +41,7 @@ mod tests {
     #[test]
     fn core_does_not_depend_on_the_browser() {
         let manifest = "[dependencies]\nlibm.workspace = true\nweb-sys = \"0.3\"\n";
-        let findings = check_manifest("core/base/Cargo.toml", manifest, BANNED[0].1);
+        let findings = check_manifest("core/base/Cargo.toml", manifest, BANNED_CRATES[0].1);
         assert_eq!((findings.len(), findings[0].line), (1, 3));
     }
 }

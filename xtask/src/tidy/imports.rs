@@ -1,15 +1,15 @@
 //! Resolves the paths that a source file under `core/` refers to.
 
-use super::tokens::{Token, before_tests, strip};
+use super::tokens::{Token, before_tests, strip_prefix};
 
 /// The import name of the crate that exports the patterns (store modes, node kinds and call policies).
-pub(super) const MODEL: &str = "netsplit_model";
+pub(super) const MODEL_CRATE: &str = "netsplit_model";
 
 /// The internal crate that `netsplit_model` re-exports under the same module names.
-const SCENARIO: &str = "netsplit_scenario";
+const SCENARIO_CRATE: &str = "netsplit_scenario";
 
 /// First segments of the paths that are resolved.
-const ROOTS: [&str; 5] = ["crate", "super", "self", MODEL, SCENARIO];
+const PATH_ROOTS: [&str; 5] = ["crate", "super", "self", MODEL_CRATE, SCENARIO_CRATE];
 
 const SEPARATOR: &[&str] = &[":", ":"];
 
@@ -21,7 +21,7 @@ pub(super) fn module(path: &str) -> Option<Vec<String>> {
         .or((folder == "core").then_some(folder))?;
     let file = file.strip_suffix(".rs")?;
     let segments = file.strip_suffix("/mod").unwrap_or(file).split('/');
-    let mut module_path = vec![format!("netsplit_{name}").replace(SCENARIO, MODEL)];
+    let mut module_path = vec![format!("netsplit_{name}").replace(SCENARIO_CRATE, MODEL_CRATE)];
     module_path.extend(segments.map(str::to_owned));
     let is_test = module_path.iter().any(|word| word == "tests");
     (!is_test && file != "lib" && !["deprecated", "internal"].contains(&module_path[1].as_str()))
@@ -31,44 +31,46 @@ pub(super) fn module(path: &str) -> Option<Vec<String>> {
 /// Returns the absolute form of every path in non-test code that starts with one of `ROOTS`.
 pub(super) fn imports(tokens: &[Token], importer: &[String]) -> Vec<Vec<String>> {
     let mut paths = Vec::new();
-    collect(before_tests(tokens), importer, &mut paths);
+    collect_imports(before_tests(tokens), importer, &mut paths);
     paths
 }
 
-fn collect(mut tokens: &[Token], importer: &[String], paths: &mut Vec<Vec<String>>) {
+fn collect_imports(mut tokens: &[Token], importer: &[String], paths: &mut Vec<Vec<String>>) {
     // Skip the facade's re-exports. They preserve published paths, and new patterns do not add to them.
     let is_facade = importer[0] == "netsplit_core";
     while let [first, rest @ ..] = tokens {
-        if is_facade && strip(tokens, &["pub", "use"]).is_some() {
+        if is_facade && strip_prefix(tokens, &["pub", "use"]).is_some() {
             let end = rest.iter().position(|token| token.text == ";");
             tokens = &rest[end.unwrap_or(rest.len())..];
-        } else if strip(rest, SEPARATOR).is_some() && ROOTS.contains(&first.text.as_str()) {
+        } else if strip_prefix(rest, SEPARATOR).is_some()
+            && PATH_ROOTS.contains(&first.text.as_str())
+        {
             paths.extend(
-                expand(tokens)
+                expand_use_tree(tokens)
                     .iter()
-                    .filter_map(|path| resolve(importer, path)),
+                    .filter_map(|path| absolute_path(importer, path)),
             );
             tokens = rest;
-            while let Some([_segment, rest @ ..]) = strip(tokens, SEPARATOR) {
+            while let Some([_segment, rest @ ..]) = strip_prefix(tokens, SEPARATOR) {
                 tokens = rest;
             }
         } else {
-            collect(&first.inner, importer, paths);
+            collect_imports(&first.children, importer, paths);
             tokens = rest;
         }
     }
 }
 
 /// The paths of the use tree that the tokens start with: `a::{b, c}` gives `a::b` and `a::c`.
-pub(super) fn expand(tokens: &[Token]) -> Vec<Vec<&str>> {
+pub(super) fn expand_use_tree(tokens: &[Token]) -> Vec<Vec<&str>> {
     let [first, rest @ ..] = tokens else {
         return Vec::new();
     };
     if first.text == "{" {
-        let trees = first.inner.split(|token| token.text == ",");
-        return trees.flat_map(expand).collect();
+        let trees = first.children.split(|token| token.text == ",");
+        return trees.flat_map(expand_use_tree).collect();
     }
-    let mut paths = strip(rest, SEPARATOR).map_or_else(|| vec![Vec::new()], expand);
+    let mut paths = strip_prefix(rest, SEPARATOR).map_or_else(|| vec![Vec::new()], expand_use_tree);
     for path in &mut paths {
         path.insert(0, &first.text);
     }
@@ -76,15 +78,15 @@ pub(super) fn expand(tokens: &[Token]) -> Vec<Vec<&str>> {
 }
 
 /// The absolute form of a path that begins with one of `ROOTS`.
-fn resolve(importer: &[String], path: &[&str]) -> Option<Vec<String>> {
+fn absolute_path(importer: &[String], path: &[&str]) -> Option<Vec<String>> {
     let path: Vec<_> = path
         .iter()
-        .map(|word| word.replace(SCENARIO, MODEL))
+        .map(|word| word.replace(SCENARIO_CRATE, MODEL_CRATE))
         .collect();
     let super_count = path.iter().take_while(|word| *word == "super").count();
     let rest = path.get(super_count.max(1)..)?;
     let base = match path.first()?.as_str() {
-        MODEL => &path[..1],
+        MODEL_CRATE => &path[..1],
         "crate" => importer.get(..1)?,
         _ => importer.get(..importer.len().checked_sub(super_count)?)?,
     };
@@ -99,7 +101,7 @@ mod tests {
     fn groups_relative_paths_and_paths_in_code_are_resolved() {
         let importer = module("core/analysis/src/views/why/mod.rs").expect("a module");
         let code = "use crate::{a::{B, C}, d};\nuse super::e;\nfn f() -> netsplit_model::g::H {}\n#[cfg(test)]\nmod tests {\n    use crate::i;\n}\n";
-        let paths: Vec<_> = imports(&crate::tidy::Source::new("", code).tokens, &importer)
+        let paths: Vec<_> = imports(&crate::tidy::SourceFile::new("", code).tokens, &importer)
             .iter()
             .map(|path| path.join("::"))
             .collect();

@@ -1,7 +1,7 @@
 //! The top-level modules of `netsplit-scenario` follow the data flow: a module imports only from the layers below it.
 
 use super::imports::{imports, module};
-use super::{Finding, Source};
+use super::{Finding, SourceFile};
 
 /// The layers, from the bottom up.
 const LAYERS: [&[&str]; 7] = [
@@ -15,7 +15,7 @@ const LAYERS: [&[&str]; 7] = [
 ];
 
 /// Returns the layer index of an absolute module path. A pattern's `params` module is part of the scenario format, so it is in the bottom layer.
-fn layer(path: &[String]) -> Option<usize> {
+fn layer_index(path: &[String]) -> Option<usize> {
     let is_declaration = path.get(3).is_some_and(|word| word == "params");
     let module_layer = LAYERS.iter().position(|layer| {
         path.get(1)
@@ -24,18 +24,18 @@ fn layer(path: &[String]) -> Option<usize> {
     Some(if is_declaration { 0 } else { module_layer })
 }
 
-pub(super) fn imports_point_down(source: &Source) -> Vec<Finding> {
+pub(super) fn check_import_layers(source: &SourceFile) -> Vec<Finding> {
     let Some(importer) = module(&source.path) else {
         return Vec::new();
     };
-    let Some(importer_layer) = layer(&importer[..2]) else {
+    let Some(importer_layer) = layer_index(&importer[..2]) else {
         return vec![source.finding(
             1,
             "add this module to the layers in xtask/src/tidy/layers.rs",
         )];
     };
     let paths = imports(&source.tokens, &importer).into_iter();
-    let upward_imports = paths.filter(|path| layer(path) > Some(importer_layer));
+    let upward_imports = paths.filter(|path| layer_index(path) > Some(importer_layer));
     let message = |path: Vec<String>| {
         format!(
             "`{}` must not import `{}`: see core/scenario/src/lib.rs",
@@ -71,8 +71,8 @@ mod tests {
             ("runner/mod.rs", "use crate::planner;", 0),
             ("unlisted.rs", "", 1),
         ] {
-            let source = Source::new(&format!("core/scenario/src/{file}"), text);
-            assert_eq!(imports_point_down(&source).len(), count, "{file}: {text}");
+            let source = SourceFile::new(&format!("core/scenario/src/{file}"), text);
+            assert_eq!(check_import_layers(&source).len(), count, "{file}: {text}");
         }
     }
 }

@@ -10,7 +10,7 @@ mod page;
 mod pattern_locality;
 mod tokens;
 
-use crate::{Outcome, paths};
+use crate::{TaskResult, paths};
 use proc_macro2::LexError;
 use std::fmt;
 use std::fs;
@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 use tokens::Token;
 
 /// Folders with Rust sources.
-const CRATES: [&str; 8] = [
+const SOURCE_FOLDERS: [&str; 8] = [
     "core",
     "picture",
     "web",
@@ -37,25 +37,25 @@ const IGNORED_FOLDERS: [&str; 4] = ["target", "node_modules", "dist", "results"]
 struct Finding {
     file: String,
     line: usize,
-    what: String,
+    message: String,
 }
 
 impl fmt::Display for Finding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}: {}", self.file, self.line, self.what)
+        write!(f, "{}:{}: {}", self.file, self.line, self.message)
     }
 }
 
 /// A Rust source file.
-struct Source {
+struct SourceFile {
     /// The path relative to the checkout root, with `/` as the separator.
     path: String,
-    lines: usize,
+    line_count: usize,
     tokens: Vec<Token>,
 }
 
-impl Source {
-    fn parse(path: &str, text: &str) -> Outcome<Self> {
+impl SourceFile {
+    fn parse(path: &str, text: &str) -> TaskResult<Self> {
         let stream = text.parse().map_err(|error: LexError| {
             let line = error.span().start().line;
             format!(
@@ -64,8 +64,8 @@ impl Source {
         })?;
         Ok(Self {
             path: path.into(),
-            lines: text.lines().count(),
-            tokens: tokens::of(stream),
+            line_count: text.lines().count(),
+            tokens: tokens::parse_stream(stream),
         })
     }
 
@@ -78,7 +78,7 @@ impl Source {
         Finding {
             file: self.path.clone(),
             line,
-            what: what.into(),
+            message: what.into(),
         }
     }
 
@@ -95,7 +95,7 @@ impl Source {
     }
 }
 
-type Rule = fn(&Source) -> Vec<Finding>;
+type Rule = fn(&SourceFile) -> Vec<Finding>;
 
 /// The rules for the Rust files under each folder. Every folder must contain at least one such file.
 const RULES: [(&str, &[Rule]); 4] = [
@@ -107,22 +107,22 @@ const RULES: [(&str, &[Rule]); 4] = [
             names::check_modules,
         ],
     ),
-    ("core/scenario/src/", &[layers::imports_point_down]),
-    ("core/machines/src/", &[matches::no_catch_all]),
+    ("core/scenario/src/", &[layers::check_import_layers]),
+    ("core/machines/src/", &[matches::check_wildcard_arms]),
     (
         "web/src/",
         &[
-            page::names_no_pattern,
-            page::reads_no_scenario,
+            page::check_pattern_names,
+            page::check_scenario_parsing,
             page::imports_point_down,
         ],
     ),
 ];
 
 /// Reports everything that breaks a rule.
-pub(crate) fn tidy() -> Outcome {
+pub(crate) fn tidy() -> TaskResult {
     println!("\n== tidy");
-    let findings = findings(&paths::root())?;
+    let findings = collect_findings(&paths::root())?;
     for finding in &findings {
         println!("{finding}");
     }
@@ -134,22 +134,22 @@ pub(crate) fn tidy() -> Outcome {
     }
 }
 
-fn findings(root: &Path) -> Outcome<Vec<Finding>> {
+fn collect_findings(root: &Path) -> TaskResult<Vec<Finding>> {
     let mut findings = Vec::new();
     let (mut sources, mut manifests) = (Vec::new(), Vec::new());
-    for file in files(root)? {
+    for file in list_crate_files(root)? {
         let path = relative_path(root, &file);
         findings.extend(names::check_path(&path));
         if file.extension().is_some_and(|extension| extension == "rs") {
-            sources.push(Source::parse(&path, &read(&file)?)?);
+            sources.push(SourceFile::parse(&path, &read(&file)?)?);
         } else if file.ends_with("Cargo.toml") {
             manifests.push((path, read(&file)?));
         }
     }
     for (folder, rules) in RULES {
-        findings.extend(apply(folder, rules, &sources)?);
+        findings.extend(apply_rules(folder, rules, &sources)?);
     }
-    for (folder, banned) in dependencies::BANNED {
+    for (folder, banned) in dependencies::BANNED_CRATES {
         for (path, text) in files_under(folder, &manifests, |(path, _)| path)? {
             findings.extend(dependencies::check_manifest(path, text, banned));
         }
@@ -158,7 +158,7 @@ fn findings(root: &Path) -> Outcome<Vec<Finding>> {
     Ok(findings)
 }
 
-fn apply(folder: &str, rules: &[Rule], sources: &[Source]) -> Outcome<Vec<Finding>> {
+fn apply_rules(folder: &str, rules: &[Rule], sources: &[SourceFile]) -> TaskResult<Vec<Finding>> {
     let sources = files_under(folder, sources, |source| &source.path)?.into_iter();
     let findings = sources.flat_map(|source| rules.iter().flat_map(|rule| rule(source)));
     Ok(findings.collect())
@@ -169,7 +169,7 @@ fn files_under<'a, T>(
     folder: &str,
     files: &'a [T],
     path: fn(&T) -> &String,
-) -> Outcome<Vec<&'a T>> {
+) -> TaskResult<Vec<&'a T>> {
     let matching_files: Vec<_> = files
         .iter()
         .filter(|file| path(file).starts_with(folder))
@@ -186,16 +186,16 @@ fn no_input_error(path: &str) -> String {
 }
 
 /// Returns every file in the crates, sorted by path.
-fn files(root: &Path) -> Outcome<Vec<PathBuf>> {
+fn list_crate_files(root: &Path) -> TaskResult<Vec<PathBuf>> {
     let mut file_paths = Vec::new();
-    for folder in CRATES {
-        collect(&root.join(folder), &mut file_paths)?;
+    for folder in SOURCE_FOLDERS {
+        collect_files(&root.join(folder), &mut file_paths)?;
     }
     file_paths.sort();
     Ok(file_paths)
 }
 
-fn collect(folder: &Path, file_paths: &mut Vec<PathBuf>) -> Outcome {
+fn collect_files(folder: &Path, file_paths: &mut Vec<PathBuf>) -> TaskResult {
     let entries = fs::read_dir(folder)
         .map_err(|cause| format!("{} cannot be read: {cause}", folder.display()))?;
     for entry in entries.flatten() {
@@ -203,7 +203,7 @@ fn collect(folder: &Path, file_paths: &mut Vec<PathBuf>) -> Outcome {
         if !path.is_dir() {
             file_paths.push(path);
         } else if !IGNORED_FOLDERS.contains(&&*entry.file_name().to_string_lossy()) {
-            collect(&path, file_paths)?;
+            collect_files(&path, file_paths)?;
         }
     }
     Ok(())
@@ -216,7 +216,7 @@ fn relative_path(root: &Path, file: &Path) -> String {
         .replace('\\', "/")
 }
 
-fn read(file: &Path) -> Outcome<String> {
+fn read(file: &Path) -> TaskResult<String> {
     fs::read_to_string(file).map_err(|cause| format!("{} cannot be read: {cause}", file.display()))
 }
 
@@ -226,31 +226,31 @@ mod tests {
 
     #[test]
     fn a_finding_prints_its_location_and_message() {
-        let finding = Source::new("core/src/a.rs", "").finding(3, "mend this");
+        let finding = SourceFile::new("core/src/a.rs", "").finding(3, "mend this");
         assert_eq!(finding.to_string(), "core/src/a.rs:3: mend this");
     }
 
     #[test]
     fn a_file_that_cannot_be_tokenized_is_an_error() {
-        let error = Source::parse("a.rs", "\nfn f() {").err().unwrap();
+        let error = SourceFile::parse("a.rs", "\nfn f() {").err().unwrap();
         assert!(error.starts_with("a.rs:2: expected Rust"), "{error}");
     }
 
     #[test]
     fn a_rule_checks_only_its_folder_and_fails_without_input() {
-        let rules: &[Rule] = &[page::reads_no_scenario];
+        let rules: &[Rule] = &[page::check_scenario_parsing];
         let sources = ["web/src/view/a.rs", "web/src/sampler.rs"]
-            .map(|path| Source::new(path, "Document::parse(text);\n"));
-        let findings = apply("web/src/view/", rules, &sources).expect("there is a file");
+            .map(|path| SourceFile::new(path, "Document::parse(text);\n"));
+        let findings = apply_rules("web/src/view/", rules, &sources).expect("there is a file");
         let files: Vec<_> = findings.iter().map(|finding| &finding.file).collect();
         assert_eq!(files, ["web/src/view/a.rs"]);
-        let error = apply("web/src/moved/", rules, &sources).unwrap_err();
+        let error = apply_rules("web/src/moved/", rules, &sources).unwrap_err();
         assert!(error.contains("`web/src/moved/`, found none"), "{error}");
     }
 
     #[test]
     fn rules_cover_every_crate_and_skip_downloaded_files() {
-        let files = files(&paths::root()).expect("the checkout can be read");
+        let files = list_crate_files(&paths::root()).expect("the checkout can be read");
         let paths: Vec<String> = files
             .iter()
             .map(|file| relative_path(&paths::root(), file))

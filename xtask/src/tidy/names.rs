@@ -1,7 +1,7 @@
 //! Rejects vague names of files and modules.
 
-use super::tokens::strip;
-use super::{Finding, Source};
+use super::tokens::strip_prefix;
+use super::{Finding, SourceFile};
 
 const VAGUE_NAMES: [&str; 7] = [
     "util", "utils", "helper", "helpers", "common", "manager", "managers",
@@ -18,15 +18,15 @@ pub(super) fn check_path(path: &str) -> Vec<Finding> {
     let finding = |part| Finding {
         file: path.into(),
         line: 1,
-        what: format!("`{part}` {VAGUE_NAME_MESSAGE}"),
+        message: format!("`{part}` {VAGUE_NAME_MESSAGE}"),
     };
     vague_part.map(finding).into_iter().collect()
 }
 
 /// Checks the names of the modules that a file declares.
-pub(super) fn check_modules(source: &Source) -> Vec<Finding> {
+pub(super) fn check_modules(source: &SourceFile) -> Vec<Finding> {
     source.scan(&source.tokens, |tokens| {
-        let module = &strip(tokens, &["mod"])?.first()?.text;
+        let module = &strip_prefix(tokens, &["mod"])?.first()?.text;
         is_vague(module).then(|| format!("`{module}` {VAGUE_NAME_MESSAGE}"))
     })
 }
@@ -50,7 +50,7 @@ mod tests {
 
     #[test]
     fn modules_are_named_after_concepts() {
-        let findings = check_modules(&Source::new(
+        let findings = check_modules(&SourceFile::new(
             "a.rs",
             "mod laws;\npub(crate) mod test_helpers;\n// mod utils;\n",
         ));

@@ -1,11 +1,11 @@
 //! Keeps each pattern local: a store mode, node kind or call policy has its own folder, which few other files
 //! may import.
 
-use super::imports::{MODEL, imports, module};
-use super::{Finding, Source};
-use crate::Outcome;
+use super::imports::{MODEL_CRATE, imports, module};
+use super::{Finding, SourceFile};
+use crate::TaskResult;
 
-const FOLDER: &str = "core/scenario/src/";
+const SCENARIO_FOLDER: &str = "core/scenario/src/";
 
 /// Subfolders of `FOLDER` that hold a folder for each pattern.
 const FAMILIES: [&str; 3] = ["stores", "node_kinds", "policies"];
@@ -14,7 +14,7 @@ const FAMILIES: [&str; 3] = ["stores", "node_kinds", "policies"];
 const MAX_OUTSIDE_REFERENCES: usize = 2;
 
 /// Reports the patterns that too many files import.
-pub(super) fn check_outside_imports(sources: &[Source]) -> Outcome<Vec<Finding>> {
+pub(super) fn check_outside_imports(sources: &[SourceFile]) -> TaskResult<Vec<Finding>> {
     let patterns: Vec<_> = sources
         .iter()
         .filter_map(|source| declared_pattern(&source.path))
@@ -25,7 +25,7 @@ pub(super) fn check_outside_imports(sources: &[Source]) -> Outcome<Vec<Finding>>
             .any(|(pattern_family, _)| *pattern_family == family)
         {
             return Err(super::no_input_error(&format!(
-                "{FOLDER}{family}/*/params.rs"
+                "{SCENARIO_FOLDER}{family}/*/params.rs"
             )));
         }
     }
@@ -52,18 +52,20 @@ pub(super) fn check_outside_imports(sources: &[Source]) -> Outcome<Vec<Finding>>
 
 /// Family and name of the pattern whose parameters a file declares.
 fn declared_pattern(path: &str) -> Option<(&str, &str)> {
-    let folder = path.strip_prefix(FOLDER)?.strip_suffix("/params.rs")?;
+    let folder = path
+        .strip_prefix(SCENARIO_FOLDER)?
+        .strip_suffix("/params.rs")?;
     let (family, pattern) = folder.split_once('/')?;
     FAMILIES.contains(&family).then_some((family, pattern))
 }
 
 /// Returns the paths that a file imports from the model's top-level modules, excluding the module that contains the file.
-fn foreign_imports(source: &Source) -> Vec<Vec<String>> {
+fn foreign_imports(source: &SourceFile) -> Vec<Vec<String>> {
     let Some(importer) = module(&source.path) else {
         return Vec::new();
     };
     let mut paths = imports(&source.tokens, &importer);
-    paths.retain(|path| path.len() > 2 && path[0] == MODEL && path[..2] != importer[..2]);
+    paths.retain(|path| path.len() > 2 && path[0] == MODEL_CRATE && path[..2] != importer[..2]);
     paths
 }
 
@@ -74,7 +76,7 @@ mod tests {
     fn count_findings(files: &[(&str, &str)]) -> usize {
         let sources: Vec<_> = files
             .iter()
-            .map(|(path, text)| Source::new(path, text))
+            .map(|(path, text)| SourceFile::new(path, text))
             .collect();
         check_outside_imports(&sources)
             .expect("every family has a pattern")
@@ -83,7 +85,10 @@ mod tests {
 
     #[test]
     fn a_family_without_patterns_is_an_error() {
-        let sources = [Source::new("core/scenario/src/stores/raft/params.rs", "")];
+        let sources = [SourceFile::new(
+            "core/scenario/src/stores/raft/params.rs",
+            "",
+        )];
         let error = check_outside_imports(&sources).unwrap_err();
         assert!(error.contains("node_kinds/*/params.rs"), "{error}");
     }

@@ -10,7 +10,7 @@ pub(super) struct Token {
     pub(super) text: String,
     pub(super) span: Span,
     /// The contents of a group.
-    pub(super) inner: Vec<Token>,
+    pub(super) children: Vec<Token>,
 }
 
 impl Token {
@@ -20,7 +20,7 @@ impl Token {
 }
 
 /// The tokens of a stream, without doc comments.
-pub(super) fn of(stream: TokenStream) -> Vec<Token> {
+pub(super) fn parse_stream(stream: TokenStream) -> Vec<Token> {
     let mut tokens = Vec::new();
     let mut trees = stream.into_iter();
     while let Some(tree) = trees.next() {
@@ -37,11 +37,15 @@ pub(super) fn of(stream: TokenStream) -> Vec<Token> {
                     Delimiter::Bracket => "[",
                     Delimiter::Parenthesis | Delimiter::None => "(",
                 };
-                (opening.to_owned(), of(group.stream()))
+                (opening.to_owned(), parse_stream(group.stream()))
             }
             leaf => (leaf.to_string(), Vec::new()),
         };
-        tokens.push(Token { text, span, inner });
+        tokens.push(Token {
+            text,
+            span,
+            children: inner,
+        });
     }
     tokens
 }
@@ -50,16 +54,18 @@ pub(super) fn of(stream: TokenStream) -> Vec<Token> {
 pub(super) fn walk<'a>(mut tokens: &'a [Token], visit: &mut impl FnMut(&'a [Token])) {
     while let [first, rest @ ..] = tokens {
         visit(tokens);
-        walk(&first.inner, visit);
+        walk(&first.children, visit);
         tokens = rest;
     }
 }
 
 /// Returns the tokens after `prefix`, or `None` if `tokens` does not start with it.
-pub(super) fn strip<'a>(tokens: &'a [Token], prefix: &[&str]) -> Option<&'a [Token]> {
+pub(super) fn strip_prefix<'a>(tokens: &'a [Token], prefix: &[&str]) -> Option<&'a [Token]> {
     match (tokens, prefix) {
         (_, []) => Some(tokens),
-        ([token, tokens @ ..], [text, prefix @ ..]) if token.text == *text => strip(tokens, prefix),
+        ([token, tokens @ ..], [text, prefix @ ..]) if token.text == *text => {
+            strip_prefix(tokens, prefix)
+        }
         _ => None,
     }
 }
@@ -67,7 +73,7 @@ pub(super) fn strip<'a>(tokens: &'a [Token], prefix: &[&str]) -> Option<&'a [Tok
 /// The tokens of a file up to its inline `tests` module.
 pub(super) fn before_tests(tokens: &[Token]) -> &[Token] {
     let starts_tests =
-        |index: &usize| strip(&tokens[*index..], &["#", "[", "mod", "tests", "{"]).is_some();
+        |index: &usize| strip_prefix(&tokens[*index..], &["#", "[", "mod", "tests", "{"]).is_some();
     &tokens[..(0..tokens.len()).find(starts_tests).unwrap_or(tokens.len())]
 }
 
@@ -79,7 +85,7 @@ mod tests {
     fn comments_are_dropped_and_attributes_and_macro_bodies_are_kept() {
         let text = "//! a\n/// b\n#[c] /* d */ e! { /** f */ \"// g\" }";
         let mut texts = Vec::new();
-        walk(&of(text.parse().unwrap()), &mut |rest| {
+        walk(&parse_stream(text.parse().unwrap()), &mut |rest| {
             texts.push(rest[0].text.clone());
         });
         assert_eq!(texts, ["#", "[", "c", "e", "!", "{", "\"// g\""]);

@@ -17,7 +17,7 @@ use std::process::Command;
 use super::workspace_copy;
 use crate::run::{command, run};
 use crate::test::WITH_SLOW_TESTS;
-use crate::{Outcome, paths};
+use crate::{TaskResult, paths};
 
 /// The families, by name.
 static FAMILIES: [(&str, &[Mutant]); 2] =
@@ -44,9 +44,9 @@ struct Mutant {
     /// The file to mutate, relative to `core/`.
     file: &'static str,
     /// The expression to replace. It must occur exactly once in the file.
-    from: &'static str,
+    original: &'static str,
     /// The faulty replacement, of the same type.
-    to: &'static str,
+    replacement: &'static str,
     /// The test that must fail.
     killed_by: KillingTest,
 }
@@ -69,18 +69,20 @@ enum KillingTest {
 }
 
 /// Runs the named mutants that match `filters`, or all of them if there are no filters.
-pub(crate) fn named(filters: &[String]) -> Outcome {
+pub(crate) fn run_named_mutants(filters: &[String]) -> TaskResult {
     let mutants = select_mutants(filters)?;
     let workspace_root = workspace_copy::with_suites(&paths::target().join("mutants"))?;
     inject_mutants(&workspace_root, &mutants)?;
     run(
-        suites(&workspace_root).arg("--no-run"),
+        suites_command(&workspace_root).arg("--no-run"),
         "A mutant does not compile.",
     )?;
     check_baseline(&workspace_root, &mutants)?;
     let mut missed_count = 0;
     for (number, mutant) in mutants.iter().enumerate() {
-        let failure = mutant.killed_by.failure(&workspace_root, Some(number))?;
+        let failure = mutant
+            .killed_by
+            .run_for_failure(&workspace_root, Some(number))?;
         missed_count += u32::from(failure.is_none());
         let evidence = failure.unwrap_or_else(|| "MISSED".to_string());
         println!("\n{} ({:?})\n    {evidence}", mutant.name, mutant.killed_by);
@@ -93,7 +95,7 @@ pub(crate) fn named(filters: &[String]) -> Outcome {
 }
 
 /// Returns the mutants whose family equals a filter or whose name contains a filter.
-fn select_mutants(filters: &[String]) -> Outcome<Vec<&'static Mutant>> {
+fn select_mutants(filters: &[String]) -> TaskResult<Vec<&'static Mutant>> {
     let all_mutants = || {
         let families = FAMILIES.iter();
         families.flat_map(|(family, mutants)| mutants.iter().map(move |mutant| (*family, mutant)))
@@ -117,7 +119,7 @@ fn select_mutants(filters: &[String]) -> Outcome<Vec<&'static Mutant>> {
 }
 
 /// Injects the mutants into the workspace copy.
-fn inject_mutants(workspace_root: &Path, mutants: &[&Mutant]) -> Outcome {
+fn inject_mutants(workspace_root: &Path, mutants: &[&Mutant]) -> TaskResult {
     let roots: BTreeSet<_> = mutants
         .iter()
         .map(|mutant| mutant.crate_root(workspace_root))
@@ -138,14 +140,14 @@ fn inject_mutants(workspace_root: &Path, mutants: &[&Mutant]) -> Outcome {
     Ok(())
 }
 
-fn edit_file(file: &Path, transform: impl Fn(&str) -> Outcome<String>) -> Outcome {
+fn edit_file(file: &Path, transform: impl Fn(&str) -> TaskResult<String>) -> TaskResult {
     let io_error = |cause| format!("{} cannot be changed: {cause}", file.display());
     let text = fs::read_to_string(file).map_err(io_error)?;
     fs::write(file, transform(&text)?).map_err(io_error)
 }
 
 /// Checks that the tests pass without a mutant. Otherwise their failures would prove nothing.
-fn check_baseline(workspace_root: &Path, mutants: &[&Mutant]) -> Outcome {
+fn check_baseline(workspace_root: &Path, mutants: &[&Mutant]) -> TaskResult {
     let mut tests: Vec<KillingTest> = Vec::new();
     for mutant in mutants {
         if !tests.contains(&mutant.killed_by) {
@@ -153,7 +155,7 @@ fn check_baseline(workspace_root: &Path, mutants: &[&Mutant]) -> Outcome {
         }
     }
     for test in tests {
-        if let Some(failure) = test.failure(workspace_root, None)? {
+        if let Some(failure) = test.run_for_failure(workspace_root, None)? {
             return Err(format!("{test:?} fails without a mutant: {failure}"));
         }
     }
@@ -161,7 +163,7 @@ fn check_baseline(workspace_root: &Path, mutants: &[&Mutant]) -> Outcome {
 }
 
 /// Returns a Cargo command that runs the `suites` tests in a workspace copy.
-fn suites(workspace_root: &Path) -> Command {
+fn suites_command(workspace_root: &Path) -> Command {
     let test = [
         "test",
         "--quiet",
@@ -171,7 +173,7 @@ fn suites(workspace_root: &Path) -> Command {
         "suites",
     ];
     let mut cargo = command("cargo", test);
-    cargo.args(workspace_copy::opt_level(1));
+    cargo.args(workspace_copy::opt_level_options(1));
     // Share the checkout's target folder, so that dependencies are not compiled again.
     cargo
         .current_dir(workspace_root)
@@ -191,8 +193,12 @@ impl Mutant {
     }
 
     /// The file's text, with a runtime switch between the original and the faulty expression.
-    fn mutated_source(&self, number: usize, text: &str) -> Outcome<String> {
-        let Self { from, to, .. } = self;
+    fn mutated_source(&self, number: usize, text: &str) -> TaskResult<String> {
+        let Self {
+            original: from,
+            replacement: to,
+            ..
+        } = self;
         let occurrences = text.matches(from).count();
         if occurrences != 1 {
             return Err(format!(
@@ -208,7 +214,7 @@ impl Mutant {
 
 impl KillingTest {
     /// Returns the test's path, and an optional environment variable that narrows it to one mode or lab.
-    fn test(self) -> (String, Option<(&'static str, &'static str)>) {
+    fn path_and_env(self) -> (String, Option<(&'static str, &'static str)>) {
         match self {
             Self::Promises(mode) => ("promises::".to_string(), Some(("NETSPLIT_MODE", mode))),
             Self::Deliveries => ("deliveries::".to_string(), None),
@@ -220,9 +226,13 @@ impl KillingTest {
     }
 
     /// Runs the test with `mutant` active, and returns its failure message if it fails.
-    fn failure(self, workspace_root: &Path, mutant: Option<usize>) -> Outcome<Option<String>> {
-        let (test, filter_variable) = self.test();
-        let mut suites = suites(workspace_root);
+    fn run_for_failure(
+        self,
+        workspace_root: &Path,
+        mutant: Option<usize>,
+    ) -> TaskResult<Option<String>> {
+        let (test, filter_variable) = self.path_and_env();
+        let mut suites = suites_command(workspace_root);
         suites.args(["--", &test]).args(WITH_SLOW_TESTS);
         suites.envs(mutant.map(|number| (MUTANT_VARIABLE, number.to_string())));
         suites.envs(filter_variable);
