@@ -59,6 +59,8 @@ pub struct RequestTotals {
     pub types: Vec<TypeTotals>,
     /// The number of arrivals in each bin.
     pub offered: Vec<u64>,
+    /// The number of requests that completed with a fallback response in each bin.
+    pub fallbacks: Vec<u64>,
     /// The latencies of the requests that completed in each bin.
     pub latencies: Vec<LatencySet>,
     /// The request counts for each second of the measurement window.
@@ -118,6 +120,7 @@ impl RequestTotals {
                 .collect(),
             types: vec![empty_totals; plan.request_types.len() + 1],
             offered: vec![0; bins],
+            fallbacks: vec![0; bins],
             latencies: vec![empty_set.clone(); bins],
             seconds: Vec::new(),
             before_faults: BeforeFaults::default(),
@@ -167,6 +170,8 @@ impl RequestTotals {
         );
         type_totals.ended[bin].0 += 1;
         type_totals.ended[bin].1 += u64::from(is_success);
+        let is_fallback = request.outcome == Some(Outcome::Fallback);
+        self.fallbacks[bin] += u64::from(is_fallback);
         self.latencies[bin].push(latency);
         self.last_completion[client] = self.last_completion[client].max(request.completed);
         if self.is_closed[client] && request.arrived < self.window.1 {
@@ -178,7 +183,7 @@ impl RequestTotals {
         }
         if is_success {
             type_totals.successes.push(latency);
-            type_totals.fallbacks += u64::from(request.outcome == Some(Outcome::Fallback));
+            type_totals.fallbacks += u64::from(is_fallback);
             let contains_arrival =
                 |second: &&mut Second| second.end.0 - SECOND <= request.arrived.0;
             match self.seconds.last_mut().filter(contains_arrival) {
@@ -215,6 +220,7 @@ impl RequestTotals {
     /// Drops the bins that a truncated run did not reach.
     pub(super) fn truncate(&mut self, bins: usize) {
         self.offered.truncate(bins);
+        self.fallbacks.truncate(bins);
         self.latencies.truncate(bins);
         for type_totals in &mut self.types {
             type_totals.ended.truncate(bins);
