@@ -24,7 +24,7 @@ pub fn standalone(scene: &Scene, theme: Theme) -> String {
 /// Like [`standalone`], but follows the browser's light or dark colour scheme.
 pub fn in_both_themes(scene: &Scene) -> String {
     render_with_style(scene, &light_and_dark_css(), 1.0, |out| {
-        write_elements(out, scene)
+        write_elements(out, scene);
     })
 }
 

@@ -74,7 +74,7 @@ fn save_failing_scenario(finding: &Finding, file: &Path) -> Result<String, Issue
 fn show_progress(search: &Search, progress: &Progress) {
     match search.wants() {
         [want] if search.shrinks() => {
-            progress.switch_to_spinner(&format!("shrinking a violation of {want}"))
+            progress.switch_to_spinner(&format!("shrinking a violation of {want}"));
         }
         _ => progress.set_position(search.tried() as usize),
     }

@@ -59,7 +59,7 @@ fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dis
         Report::Update(update) => dispatch.dispatch(Action::Updated(update)),
         Report::Response(response) => match (*response, &*player.borrow()) {
             (Response::Written { format, text, .. }, _) => {
-                files::download_export(format, text, dispatch)
+                files::download_export(format, text, dispatch);
             }
             (response, Some(player)) => player.receive(response),
             (response, None) => dispatch.dispatch(Action::Received(Box::new(response))),

@@ -254,7 +254,7 @@ fn Slider(props: &SliderProps) -> Html {
     let oninput = {
         let slide = move_slider.clone();
         Callback::from(move |event: InputEvent| {
-            slide(input_value(&event).parse().unwrap_or(0), true)
+            slide(input_value(&event).parse().unwrap_or(0), true);
         })
     };
     let onkeydown = Callback::from(move |event: KeyboardEvent| {

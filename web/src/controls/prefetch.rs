@@ -58,7 +58,7 @@ pub(crate) fn use_hint(state: &StateHandle, client: &SessionClient, is_visible: 
                 client.hint(
                     &hint::prefetch_hint(&state, is_visible, MAX_POSITIONS),
                     curve_run,
-                )
+                );
             };
             hint.expects_move.then(|| Timeout::new(IDLE_MS, send_all))
         },

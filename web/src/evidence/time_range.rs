@@ -122,7 +122,7 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
     let on_move = {
         let (drag_state, dispatch) = (Rc::clone(&drag_state), props.dispatch.clone());
         Callback::from(move |event: PointerEvent| {
-            pan_or_pinch(&drag_state, &event, axis, &dispatch)
+            pan_or_pinch(&drag_state, &event, axis, &dispatch);
         })
     };
     let on_up = {

@@ -105,7 +105,7 @@ impl Figures {
             }
             FiguresMessage::Reset => self.chosen_id = None,
             FiguresMessage::ResetIfAmong(ids) => {
-                drop(self.chosen_id.take_if(|id| ids.contains(id)))
+                drop(self.chosen_id.take_if(|id| ids.contains(id)));
             }
             FiguresMessage::Received(run, names, figure) => {
                 if self.accepts_response(run, figure.as_deref(), rules, runs) {

@@ -163,7 +163,7 @@ impl Playback {
             }
             PlaybackMessage::Page(page) => self.set_page(page, design),
             PlaybackMessage::Loop { .. } if self.introduction_page.is_some() => {
-                self.loop_state = LoopState::Found
+                self.loop_state = LoopState::Found;
             }
             PlaybackMessage::Loop { clip, moves_cursor } => {
                 return self.adopt_loop(clip, moves_cursor, design, view);

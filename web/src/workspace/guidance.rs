@@ -55,7 +55,7 @@ fn open_chosen(event: &Event, dispatch: &Dispatch) {
     let texts = scripts::texts_of(event, "scenarios");
     match texts.as_slice() {
         [design] => {
-            files::open_own_design("New design", design, Ownership::in_workspace(), dispatch)
+            files::open_own_design("New design", design, Ownership::in_workspace(), dispatch);
         }
         [before, after] => dispatch.dispatch(Action::Compare(before.clone(), after.clone())),
         _ => {}

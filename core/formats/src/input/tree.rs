@@ -312,7 +312,7 @@ impl Builder {
             }
             Event::SequenceEnd => self.close_collection(|items| Ok(Content::List(items)))?,
             Event::MappingEnd => {
-                self.close_collection(|children| build_entries(&children).map(Content::Map))?
+                self.close_collection(|children| build_entries(&children).map(Content::Map))?;
             }
             Event::Nothing
             | Event::StreamStart

@@ -135,7 +135,7 @@ impl Importer {
                 contents,
             }),
             Err(FileError::Unrelated(problem)) => {
-                self.skipped_files.push(issue(problem.to_owned()))
+                self.skipped_files.push(issue(problem.to_owned()));
             }
             Err(FileError::Invalid(problem)) => return Err(issue(problem).into()),
         }

@@ -233,7 +233,7 @@ impl<T: Copy> Pairs<T> {
         match state.work {
             Work::Single(_) => out.push(Output::Admit(request, ticket)),
             Work::Write(pair) if self.committed.contains(&pair) => {
-                self.release_and_reply(ticket, Some(0), out)
+                self.release_and_reply(ticket, Some(0), out);
             }
             Work::Read(pair) | Work::Write(pair) => {
                 out.extend(

@@ -62,7 +62,7 @@ impl fmt::Display for Backlog {
         match self.kind {
             BacklogKind::Queue => write!(f, "the backlog in the queue of {name}")?,
             BacklogKind::ConsumerLag if name == TOTAL_LINE => {
-                f.write_str("the backlog (consumer lag)")?
+                f.write_str("the backlog (consumer lag)")?;
             }
             BacklogKind::ConsumerLag => write!(f, "the backlog (consumer lag) of {name}")?,
             BacklogKind::InFlight => write!(f, "the backlog of unfinished work in {name}")?,

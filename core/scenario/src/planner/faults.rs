@@ -442,7 +442,7 @@ impl TargetResolver<'_> {
                 second: is_to_side,
             }),
             Lookup::MissingInstance => {
-                self.report_missing_target(Notice::vanished(self.path, target))
+                self.report_missing_target(Notice::vanished(self.path, target));
             }
             Lookup::Unknown if target::is_declared_area(self.scenario, target) => {
                 self.report_missing_target(Notice::empty_area(self.path, target));

@@ -250,14 +250,14 @@ impl Session {
                 });
             }
             Request::Figure { run, at, id } => {
-                self.query_run(run, |entry| entry.figure_response(&id, at))
+                self.query_run(run, |entry| entry.figure_response(&id, at));
             }
             Request::Read(reading) => {
                 self.prepare_next_run(&reading, reading.answer(&self.documents));
             }
             Request::Why { run, wanted } => self.start_tracing_rerun(run, wanted, latency_response),
             Request::Explain { run, wanted } => {
-                self.start_tracing_rerun(run, wanted, full_response)
+                self.start_tracing_rerun(run, wanted, full_response);
             }
             Request::Write { run, format } => self.query_run(run, |entry| Response::Written {
                 run,

@@ -79,12 +79,15 @@ fn the_fragments_fit_the_schema() {
             .any(|validator| validator.is_valid(fragment))
     };
     let mut checked = 0;
-    for page in pages().iter().filter(|page| page.is_in(&FORMAT_REFERENCE)) {
+    for page in pages()
+        .iter()
+        .filter(|page| page.is_listed_under(&FORMAT_REFERENCE))
+    {
         let blocks = page
             .blocks
             .iter()
             .filter(|(language, text)| language == "yaml" && !is_scenario(language, text));
-        let spans = page.spans.iter().filter(|span| is_fragment(span));
+        let spans = page.code_spans.iter().filter(|span| is_fragment(span));
         for text in blocks.map(|(_, text)| text).chain(spans) {
             assert!(fits(&fragment(text)), "{}: {text}", page.path);
             checked += 1;

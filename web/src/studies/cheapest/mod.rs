@@ -141,7 +141,7 @@ fn parameter_row(form: &Form, index: usize, suggestions: &Rc<Suggestions>) -> Ht
         }
     });
     let set_values = form.edit_callback(move |request, event: InputEvent| {
-        request.over[index].values = input_value(&event)
+        request.over[index].values = input_value(&event);
     });
     let remove = form.edit_callback(move |request, _: MouseEvent| drop(request.over.remove(index)));
     html! {

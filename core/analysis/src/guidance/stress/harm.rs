@@ -96,7 +96,7 @@ impl Degradation {
             match (old, new) {
                 (Holds::Yes, Holds::No) => degradation.violated_slos.push(slo.to_owned()),
                 (Holds::Yes, Holds::Undecided) => {
-                    degradation.inconclusive_slos.push(slo.to_owned())
+                    degradation.inconclusive_slos.push(slo.to_owned());
                 }
                 (Holds::No | Holds::Undecided, _) | (_, Holds::Yes) => {}
             }

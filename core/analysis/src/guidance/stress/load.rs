@@ -62,7 +62,7 @@ pub(super) fn find_breaking_load(
         let middle = f64::midpoint(low, high);
         match search.run_at_load(middle)? {
             worse @ (ExperimentOutcome::Harmed(_), _) => {
-                (high, (outcome, sample)) = (middle, worse)
+                (high, (outcome, sample)) = (middle, worse);
             }
             _ => low = middle,
         }

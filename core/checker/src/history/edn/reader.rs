@@ -46,7 +46,7 @@ impl<'a> Reader<'a> {
                 self.enclosing_bracket = Some((closing_bracket, self.line));
             }
             (Some(close), Some((expected, _))) if close == expected => {
-                self.enclosing_bracket = None
+                self.enclosing_bracket = None;
             }
             _ => return Ok(false),
         }

@@ -320,7 +320,7 @@ impl<'d> Search<'d> {
                     self.unordered_count += 1;
                 }
                 Choice::IndeterminateWrite(index) => {
-                    self.indeterminate_used[index as usize] = false
+                    self.indeterminate_used[index as usize] = false;
                 }
             }
             self.update_pending(access, matches!(entry.choice, Choice::Client(_)), true);

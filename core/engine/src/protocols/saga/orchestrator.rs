@@ -179,7 +179,7 @@ impl OrchestratorDriver {
                 None => self.send_command(to as u16, message, run),
             },
             Output::SetTimer { timer, min, max } => {
-                self.restart_command_timer(timer, (min, max), run)
+                self.restart_command_timer(timer, (min, max), run);
             }
             Output::CancelTimer(saga) => self.cancel_timer(saga),
             Output::Reply { request, answer } => {

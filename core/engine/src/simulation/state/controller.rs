@@ -148,7 +148,7 @@ impl Controller {
             Input::ReplicaChanged => self.reconcile_later(cx),
             Input::Reconcile => self.reconcile(cx),
             Input::Analyse(version) if version == self.deployment.target() => {
-                self.analyse_rollout(cx)
+                self.analyse_rollout(cx);
             }
             Input::Analyse(_) => {}
             Input::Usage { totals, requested } => {

@@ -140,7 +140,7 @@ impl Simulation {
             Op::Raise => self.continue_or_fail(id, task.caught_failure()),
             Op::Act => self.submit_to_driver(id, &task),
             Op::Pass { reach, .. } => {
-                self.forward_via_driver(task.process, id, *reach, &task.request)
+                self.forward_via_driver(task.process, id, *reach, &task.request);
             }
             Op::Consult(deed) => self.send_cache_op(id, &task, *deed),
             Op::Jump(place) | Op::EndArm(place) => self.jump_to(id, *place),

@@ -89,13 +89,13 @@ impl ProxySettings {
                 Some(1..=100) => statement.report_invalid("0 or a percentage above 100", value),
                 factor => {
                     self.hashing.balance_factor_percent =
-                        factor.unwrap_or(self.hashing.balance_factor_percent)
+                        factor.unwrap_or(self.hashing.balance_factor_percent);
                 }
             },
             "mode" => self.is_http = value == "http",
             "maxconn" => self.max_connections = statement.read_count(value).filter(|max| *max > 0),
             "default-server" => {
-                self.default_server = self.default_server.with_overrides(statement, 0)
+                self.default_server = self.default_server.with_overrides(statement, 0);
             }
             "option tcp-check" => self.checks_response = false,
             "tcp-check expect" => self.checks_response = true,
@@ -430,7 +430,7 @@ fn read_retry_on(statement: LocatedDirective<'_>) -> Vec<&'static str> {
             }
             (_, Ok(status)) => failures.extend(failures_of_status(status)),
             (_, Err(_)) => {
-                statement.report_invalid("a condition such as conn-failure or 503", word)
+                statement.report_invalid("a condition such as conn-failure or 503", word);
             }
         }
     }

@@ -56,7 +56,7 @@ impl ServerOptions {
                 "backup" | "no-backup" => self.server.is_backup = key == "backup",
                 "disabled" | "enabled" => self.server.is_disabled = key == "disabled",
                 "inter" => {
-                    self.check.interval = super::syntax::read_duration(statement, next_value())
+                    self.check.interval = super::syntax::read_duration(statement, next_value());
                 }
                 "rise" => self.check.rise = statement.read_count(next_value()),
                 "fall" => self.check.fall = statement.read_count(next_value()),

@@ -272,7 +272,7 @@ impl ModuleSettings {
             }
             "next_upstream" => self.retry_conditions = Some(read_retry_conditions(statement)),
             "next_upstream_tries" => {
-                self.max_tries = statement.read_count(value).unwrap_or(self.max_tries)
+                self.max_tries = statement.read_count(value).unwrap_or(self.max_tries);
             }
             "next_upstream_timeout" => {
                 self.retry_timeout = statement.read_duration(value).unwrap_or(self.retry_timeout);

@@ -127,7 +127,7 @@ impl<'a> Interpreter<'a> {
                     break;
                 }
                 (BlockExit::MayThrow, BlockExit::Next | BlockExit::MayThrow) => {
-                    flow = BlockExit::MayThrow
+                    flow = BlockExit::MayThrow;
                 }
                 (BlockExit::Return(_), BlockExit::MayThrow) => {
                     flow = BlockExit::Return(Value::Unknown);

@@ -62,7 +62,7 @@ fn read_envelope<R: Read>(
         let mismatch = &mut zipkin.type_error;
         match key {
             Key::Data if matches!(json.peek()?, Some(b'{' | b'[')) => {
-                read_envelope(json, spans, false)?
+                read_envelope(json, spans, false)?;
             }
             Key::ResourceSpans => read_envelope(json, spans, true)?,
             Key::Resource => resource = json.read_value()?,

@@ -177,7 +177,7 @@ impl SpanForest {
                 {
                     Some(parent) => self.parent_child_pairs.push((parent, child)),
                     None if span.parent_id == 0 && span.duration.is_some() => {
-                        self.roots.push(child)
+                        self.roots.push(child);
                     }
                     None => {
                         self.orphan_count += 1;

@@ -134,7 +134,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
                 seen,
             } => self.handle_read(request, (query, seen), out),
             Input::Persisted { records } => {
-                self.unsynced_records -= records.min(self.unsynced_records)
+                self.unsynced_records -= records.min(self.unsynced_records);
             }
         }
     }
@@ -147,7 +147,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     ) {
         match message {
             MultiPaxosMessage::Prepare { ballot, after } => {
-                self.handle_prepare(from, ballot, after, out)
+                self.handle_prepare(from, ballot, after, out);
             }
             MultiPaxosMessage::Promise { ballot, accepted } => {
                 self.count_promise(from, ballot, accepted, out);

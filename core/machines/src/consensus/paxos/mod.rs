@@ -121,7 +121,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     fn receive(&mut self, from: u32, message: PaxosMessage<C>, out: &mut Effects<C, S::Reply, R>) {
         match message {
             PaxosMessage::Prepare { decree, ballot } => {
-                self.handle_prepare(from, decree, ballot, out)
+                self.handle_prepare(from, decree, ballot, out);
             }
             PaxosMessage::Accept {
                 decree,

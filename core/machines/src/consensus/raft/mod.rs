@@ -237,7 +237,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 | RaftMessage::AppendEntriesReply { .. } => {}
             },
             Input::Timer(Timer::Election) if self.retain_live_leader(now) => {
-                self.set_election_timer(out)
+                self.set_election_timer(out);
             }
             Input::Timer(Timer::Election) => self.on_election_timeout(out),
             Input::Timer(Timer::Heartbeat | Timer::Quorum) => {}

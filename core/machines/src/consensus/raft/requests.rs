@@ -40,7 +40,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                     out.push(self.read_reply(request, &query));
                 }
                 ReadMode::ReadIndex | ReadMode::Causal => {
-                    self.start_read_index(request, query, out)
+                    self.start_read_index(request, query, out);
                 }
             },
         }

@@ -67,7 +67,7 @@ impl Log {
         for record in &records[checkpoint.record_count..] {
             match record {
                 Record::Appointed { term, .. } => {
-                    checkpoint.appointed_term = checkpoint.appointed_term.max(*term)
+                    checkpoint.appointed_term = checkpoint.appointed_term.max(*term);
                 }
                 Record::Appended(entry) => checkpoint.entries.push(*entry),
                 Record::Truncated(after) => checkpoint.entries.truncate(*after as usize),

@@ -362,7 +362,7 @@ impl<T: Clone> Quorum<T> {
                 copy,
             } => self.hints.write(from, round, (home, key), copy, out),
             QuorumMessage::Compare { node, sums } => {
-                self.replica.compare_subtrees(from, node, sums, out)
+                self.replica.compare_subtrees(from, node, sums, out);
             }
             QuorumMessage::Value { round, copy } => {
                 self.coordinator

@@ -108,7 +108,7 @@ impl AdaptiveLimit {
         let is_half_used = u64::from(in_flight) * 2000 >= self.limit_thousandths;
         match self.settings.search {
             _ if !is_fast_success => {
-                self.set_clamped(self.limit_thousandths * DECREASE_FACTOR / 1000)
+                self.set_clamped(self.limit_thousandths * DECREASE_FACTOR / 1000);
             }
             Search::Aimd if is_half_used => self.set_clamped(self.limit_thousandths + 1000),
             Search::Gradient if is_half_used => self.apply_gradient(latency),

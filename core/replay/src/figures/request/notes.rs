@@ -97,7 +97,7 @@ pub(super) fn for_request(facts: &Facts<'_>, request: u32, finding: &Finding) ->
             at,
             process,
             kind: fact,
-        })
+        });
     };
     for access in accesses(facts, request, contended_item) {
         add_note(access.at, access.process, NoteKind::Transaction(access));

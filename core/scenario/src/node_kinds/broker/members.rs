@@ -120,7 +120,7 @@ impl GroupMembership {
                 }
             }
             GroupInput::PollDue(delivery) => {
-                stalled_process = self.evict_if_stalled(delivery, &mut changes)
+                stalled_process = self.evict_if_stalled(delivery, &mut changes);
             }
             GroupInput::Left(process) => {
                 if let Some(member) = self.member_index(process) {

@@ -198,7 +198,7 @@ impl Driver for CacheDriver {
                 match delay {
                     Some(delay) => self.write_behind(request, delay, run),
                     None if request.payload() == Payload::Invalidate => {
-                        self.invalidate(request, run)
+                        self.invalidate(request, run);
                     }
                     None => self.store_value(request, run),
                 }

@@ -412,7 +412,7 @@ impl Driver for RouterDriver {
                 self.release_lock(request, run);
             }
             CallPurpose::Part(part, call) => {
-                self.handle_part_result(part, call, (outcome, value), run)
+                self.handle_part_result(part, call, (outcome, value), run);
             }
             CallPurpose::Query { task, has_key } => {
                 self.gather_response(task, has_key, (forwarded_outcome(outcome), value), run);

@@ -83,14 +83,14 @@ impl BrokerDriver {
             }
             Output::Commit(event) => self.log.commit_consumption(index, event, run),
             Output::Done(event) => {
-                self.release_event(event, EventChange::Acknowledged { to: route }, run)
+                self.release_event(event, EventChange::Acknowledged { to: route }, run);
             }
             Output::Dead(event) => self.release_event(event, EventChange::Dead { to: route }, run),
             Output::Lost(event) => {
-                self.release_event(event, EventChange::Dropped { to: route }, run)
+                self.release_event(event, EventChange::Dropped { to: route }, run);
             }
             Output::Expired(event) => {
-                self.release_event(event, EventChange::Expired { to: route }, run)
+                self.release_event(event, EventChange::Expired { to: route }, run);
             }
         }
     }

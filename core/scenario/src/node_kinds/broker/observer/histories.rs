@@ -168,7 +168,7 @@ impl HistoryBuilder<'_> {
         let at = observation.at;
         match change {
             EventChange::Published { request } => {
-                self.record_publication(at, event, request, key(request))
+                self.record_publication(at, event, request, key(request));
             }
             EventChange::Delivered { to } => {
                 if let Some(history) = self.history_mut(event, self.callee(to)) {

@@ -244,7 +244,7 @@ impl DatabaseDriver {
         };
         match (state.owner, state.standby_snapshot) {
             (TransactionOwner::Branch(branch), _) => {
-                self.vote(branch, transaction, state.request, end, run)
+                self.vote(branch, transaction, state.request, end, run);
             }
             (TransactionOwner::Caller(query, value), None) => {
                 self.end_on_primary(transaction, (query, value), end, run);

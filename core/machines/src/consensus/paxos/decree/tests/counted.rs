@@ -126,7 +126,7 @@ impl ModelState {
         }
         match payload {
             ModelMessage::Put if server.current_client.is_none() => {
-                self.start_ballot(me, from - SERVERS)
+                self.start_ballot(me, from - SERVERS);
             }
             ModelMessage::Prepare(ballot) => {
                 let Ok(accepted) = server.decree.prepare(ballot) else {
