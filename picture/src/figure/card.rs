@@ -276,7 +276,7 @@ impl<'a> CardLayout<'a> {
     }
 
     /// Draws the box, the name and the content.
-    pub(super) fn draw(&self, canvas: &mut Canvas) {
+    pub(super) fn draw(&self, canvas: &mut Canvas, longest_log: usize) {
         let (card, corner) = (self.card, (canvas.em * 0.75).min(self.rect.height / 3.0));
         if card.id.is_empty() {
             return;
@@ -309,7 +309,7 @@ impl<'a> CardLayout<'a> {
             .zip(&self.rows)
             .filter(|_| self.keeps_content())
         {
-            rows::draw(canvas, card, row, places);
+            rows::draw(canvas, card, row, places, longest_log);
             let label = Rect {
                 x: self.body.x,
                 width: places.rect.x - self.body.x - 2.0,

@@ -93,8 +93,9 @@ pub(super) fn draw(
         .collect();
     draw_wires(canvas, drawing, &frames, &tracks);
     canvas.layer = Layer::Shapes;
+    let longest_log = super::logs::longest_log(&drawing.cards);
     for frame in &frames {
-        frame.draw(canvas);
+        frame.draw(canvas, longest_log);
         if let Some(shard) = frame.card.shard {
             keys::draw_shard_stripe(canvas, shard, frame.rect);
         }

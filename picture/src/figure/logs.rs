@@ -50,7 +50,7 @@ fn draw_entry(canvas: &mut Canvas, rect: Rect, (style, term): (Style, u32), text
 }
 
 /// Draws a log inside a card. If its entries do not fit on one line, they wrap, and the oldest are left out.
-pub(super) fn draw_in_card(canvas: &mut Canvas, row: &Row, rect: Rect) {
+pub(super) fn draw_in_card(canvas: &mut Canvas, row: &Row, rect: Rect, longest_log: usize) {
     let (font, count) = (canvas.label_font(Style::Plain), row.chips.len().max(1));
     let is_tight = rect.width < font.width("#0000") * 3.0;
     let widest = if is_tight { "0000" } else { "#0000" };
@@ -65,7 +65,8 @@ pub(super) fn draw_in_card(canvas: &mut Canvas, row: &Row, rect: Rect) {
         .chips
         .iter()
         .zip(&row.terms)
-        .skip(count.saturating_sub(columns * lines));
+        .skip(longest_log.saturating_sub(columns * lines))
+        .take(columns * lines);
     for (index, (chip, term)) in visible_entries.enumerate() {
         let cell = Rect::new(
             rect.x + (index % columns) as f64 * width,
@@ -85,6 +86,15 @@ pub(super) fn draw_in_card(canvas: &mut Canvas, row: &Row, rect: Rect) {
             text.unwrap_or(&chip.text),
         );
     }
+}
+
+/// The number of positions up to the last entry of any card's log. A card with room for fewer shows the last of those.
+pub(super) fn longest_log(cards: &[Card]) -> usize {
+    let rows = cards.iter().flat_map(|card| &card.rows);
+    rows.filter(|row| !row.terms.is_empty())
+        .filter_map(|row| row.chips.iter().rposition(|chip| !chip.text.is_empty()))
+        .max()
+        .map_or(0, |last| last + 1)
 }
 
 /// The geometry of a table of logs.

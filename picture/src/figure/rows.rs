@@ -247,7 +247,13 @@ fn full_queue_length(row: &Row) -> u32 {
     (f64::from(queue_length(row)) * f64::from(row.queue_scale)).sqrt() as u32
 }
 
-pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &RowLayout) {
+pub(super) fn draw(
+    canvas: &mut Canvas,
+    card: &Card,
+    row: &Row,
+    places: &RowLayout,
+    longest_log: usize,
+) {
     let rect = places.rect;
     match row.content {
         Content::Work | Content::Pool | Content::Compartment => {
@@ -303,7 +309,9 @@ pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &RowLayo
             }
         }
         Content::Replicas => draw_replicas(canvas, card, &row.chips, rect),
-        Content::Log if !row.terms.is_empty() => super::logs::draw_in_card(canvas, row, rect),
+        Content::Log if !row.terms.is_empty() => {
+            super::logs::draw_in_card(canvas, row, rect, longest_log)
+        }
         Content::Log => draw_log(canvas, &row.chips, rect),
         Content::Value => {
             let width =

@@ -1,4 +1,4 @@
-//! Invisible buttons over the processes, connections and messages of a figure.
+//! The buttons over the processes, connections and messages of a figure.
 
 use netsplit_model::internal::drawing::Message;
 
@@ -13,6 +13,8 @@ pub(super) type IdAndLabel<'a> = (&'a str, &'a str);
 
 #[derive(Default)]
 pub(super) struct ClickTargets {
+    /// The lanes of processes. Only a pointer needs them, because each name is a button.
+    lanes: Vec<Element>,
     processes: Vec<ClickTarget>,
     connections: Vec<ClickTarget>,
     messages: Vec<ClickTarget>,
@@ -28,6 +30,18 @@ impl ClickTargets {
     pub(super) fn add_process(&mut self, (id, label): IdAndLabel<'_>, rect: Rect, radius: f64) {
         let shape = Element::rect("f-target", rect, radius);
         add_target_shape(&mut self.processes, id.to_owned(), label.to_owned(), shape);
+    }
+
+    /// Adds a process that the figure draws as a name beside a lane.
+    pub(super) fn add_lane(&mut self, (id, label): IdAndLabel<'_>, name: Rect, lane: Rect) {
+        let shape = Element::rect("f-target f-button", name, 7.0);
+        add_target_shape(&mut self.processes, id.to_owned(), label.to_owned(), shape);
+        let group = Group {
+            data: Some(("data-lane", id.to_owned())),
+            ..Group::of(vec![Element::rect("f-target", lane, 7.0)])
+        };
+        self.lanes
+            .push(Element::group("p-press", group).titled(label.to_owned()));
     }
 
     /// Adds a connection that the figure draws along this path.
@@ -65,12 +79,13 @@ impl ClickTargets {
         );
     }
 
-    /// The drawing, the connections, the processes and the messages, from back to front. The first process is the only tab stop.
+    /// The drawing, the lanes, the connections, the processes and the messages, from back to front. The first process is the only tab stop.
     ///
     /// Separate groups keep a virtual DOM from moving a button when the drawing changes, which would drop its focus.
     pub(super) fn stack_layers(self, drawing: Vec<Element>) -> Vec<Element> {
         let layers = [
             drawing,
+            self.lanes,
             buttons(self.connections, "data-part", -1),
             buttons(self.processes, "data-part", 0),
             buttons(self.messages, "data-message", -1),

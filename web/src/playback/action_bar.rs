@@ -74,7 +74,7 @@ fn click_hint(state: &State) -> &'static str {
             "Click a server or message to break it."
         }
         Some(drawing) if drawing.lanes.iter().any(|lane| !lane.id.is_empty()) => {
-            "Click a server's name to break it."
+            "Click a server to break it."
         }
         Some(drawing) if drawing.cards.is_empty() => "",
         _ => "Click a server or connection to break it.",

@@ -132,7 +132,7 @@ fn FigureView(props: &FigureProps) -> Html {
 
 /// The part or message that a DOM event targets, with the menu anchored below it.
 fn menu_target(event: &Event, figure: &Figure) -> Option<MenuTarget> {
-    let button = pointer::closest_element(event, BUTTON_SELECTOR)?;
+    let button = pointer::closest_element(event, ".figure .p-press")?;
     let (rect, key) = (
         button.get_bounding_client_rect(),
         button.get_attribute("data-message"),
@@ -143,6 +143,7 @@ fn menu_target(event: &Event, figure: &Figure) -> Option<MenuTarget> {
     Some(MenuTarget {
         part: button
             .get_attribute("data-part")
+            .or(button.get_attribute("data-lane"))
             .or(message.map(|_| String::new()))?,
         message: message.cloned(),
         label: button.text_content()?,

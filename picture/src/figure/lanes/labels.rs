@@ -106,7 +106,10 @@ impl<'a> LabelWriter<'a> {
                 text: bar.short.clone(),
             };
             self.write(label, |writer| {
-                writer.write_inside(label, rect)
+                let prefers_short = writer.canvas.is_narrow()
+                    && !short.text.is_empty()
+                    && writer.times_written(label) > 0;
+                !prefers_short && writer.write_inside(label, rect)
                     || !short.text.is_empty() && writer.write_inside(&short, rect)
                     || is_urgent
                         && writer.times_written(label) == 0
@@ -147,7 +150,7 @@ impl<'a> LabelWriter<'a> {
 
     fn label_arrow(&mut self, label: &'a Label, [from, to]: [Point; 2]) {
         // The width that the arrow covers within the height of a label.
-        let slant = ((to.x - from.x).abs() / (to.y - from.y).abs().max(1.0)).min(2.0)
+        let slant = ((to.x - from.x).abs() / (to.y - from.y).abs().max(1.0)).min(4.0)
             * self.canvas.em
             * 1.3;
         // A long arrow has room for a label only in the gaps between the lanes that it passes.
@@ -162,13 +165,24 @@ impl<'a> LabelWriter<'a> {
         let places: Vec<Rect> = fractions
             .map(|share| Rect::around(from.towards(to, share), slant, 0.0))
             .collect();
-        let sides = [(0.0, 0.0), (1.0, 0.0), (-1.0, 0.0)];
+        let sides = [(1.0, 0.0), (-1.0, 0.0), (0.0, 0.0)];
+        let mut place = |canvas: &mut Canvas| {
+            places
+                .iter()
+                .any(|at| canvas.try_label_beside(label, *at, &sides))
+        };
         self.write(label, |writer| {
-            writer.canvas.place_label_over_lines(None, &mut |canvas| {
-                places
-                    .iter()
-                    .any(|at| canvas.try_label_beside(label, *at, &sides))
-            })
+            // Only the first mention of a name may hide lines.
+            let is_placed = if writer.times_written(label) == 0 {
+                writer.canvas.place_label_over_lines(None, &mut place)
+            } else {
+                place(writer.canvas)
+            };
+            // Without a margin, two names would read as a phrase.
+            if let Some(text) = writer.canvas.taken.last_mut().filter(|_| is_placed) {
+                *text = Rect::around(text.center(), text.width + 14.0, text.height + 4.0);
+            }
+            is_placed
         });
     }
 

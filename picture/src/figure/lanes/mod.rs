@@ -91,20 +91,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
             ..chart_area
         },
     );
-    for &(_, lane, y) in &plot.lanes {
-        let rect = Rect::new(
-            area.x,
-            y - plot.lane_spacing / 2.0,
-            gutter - em * 0.4,
-            plot.lane_spacing,
-        );
-        canvas.draw_name(&lane.name, (rect, Anchor::Start));
-        if !lane.id.is_empty() {
-            canvas
-                .targets
-                .add_process((&lane.id, &lane.name.text), rect.grown(-1.0), 6.0);
-        }
-    }
+    draw_names(canvas, &plot, area.x);
     canvas.taken.push(Rect::new(
         0.0,
         chart_area.bottom() + 3.0,
@@ -130,6 +117,26 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     draw_playhead(canvas, drawing, &plot, &tracks, chart_area);
 }
 
+/// Writes the names between `left` and the lanes, and makes each process clickable.
+fn draw_names(canvas: &mut Canvas, plot: &Plot<'_>, left: f64) {
+    let (em, spacing) = (canvas.em, plot.lane_spacing);
+    for &(_, lane, y) in &plot.lanes {
+        let row =
+            |x: f64, right: f64, height: f64| Rect::new(x, y - height / 2.0, right - x, height);
+        let name = row(left + em * 0.1, plot.rect.x - em * 0.7, spacing);
+        canvas.draw_name(&lane.name, (name, Anchor::Start));
+        if !lane.id.is_empty() {
+            let text_height = canvas.taken.last().map_or(em, |text| text.height);
+            let height = (text_height + 14.0).min(spacing - 2.0);
+            canvas.targets.add_lane(
+                (&lane.id, &lane.name.text),
+                row(left - 5.0, plot.rect.x - em * 0.35, height),
+                row(plot.rect.x, plot.rect.right(), plot.bar_height).grown(2.0),
+            );
+        }
+    }
+}
+
 /// The width of the lane names. The column may exceed a fifth of the area slightly if that avoids wrapping.
 fn gutter_width(canvas: &Canvas, drawing: &Drawing, area: Rect) -> f64 {
     let names = drawing
@@ -145,12 +152,27 @@ fn gutter_width(canvas: &Canvas, drawing: &Drawing, area: Rect) -> f64 {
     } else {
         area.width * 0.2
     };
-    width.max(canvas.em * 3.0) + canvas.em * 0.7
+    width.max(canvas.em * 3.0) + canvas.em * 1.1
 }
 
 fn lay_out_lanes<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<'a> {
     let em = canvas.em;
     let mut visible_lanes: Vec<_> = (0..).zip(&drawing.lanes).collect();
+    // A crowded sequence diagram gives the room of its empty lanes to the messages.
+    if canvas.is_narrow()
+        && !drawing.arrows.is_empty()
+        && visible_lanes.len() as f64 * em * 4.0 > rect.height
+    {
+        visible_lanes.retain(|(index, lane)| {
+            lane.rank == 0
+                || !lane.bars.is_empty()
+                || !lane.strands.is_empty()
+                || drawing
+                    .arrows
+                    .iter()
+                    .any(|arrow| arrow.lanes.contains(index))
+        });
+    }
     while visible_lanes.len() > 1 && visible_lanes.len() as f64 * em * 1.15 > rect.height {
         let least_important =
             (0..visible_lanes.len()).max_by_key(|index| visible_lanes[*index].1.rank);
@@ -340,9 +362,8 @@ fn draw_arrows<'a>(
                 width,
             );
             symbols::draw_status_disc(canvas, Style::Bad, ends[1], plot.mark_radius * 0.65);
-            canvas
-                .taken
-                .push(Rect::around(ends[1], plot.mark_radius, plot.mark_radius));
+            let size = plot.mark_radius * 1.4;
+            canvas.taken.push(Rect::around(ends[1], size, size));
         } else {
             add_arrow(&mut path, ends, canvas.em * 0.55);
             canvas.stroke(Paint::Line(message.bar.label.style), path, width);
@@ -453,11 +474,9 @@ fn draw_playhead(
     draw_cursor_line(canvas, x, whole);
     let is_now = |bar: &Bar| (bar.from..bar.to).contains(&now);
     for (bar, [from, to]) in tracks.iter().filter(|track| is_now(track.0)) {
-        canvas.draw_circle(
-            Paint::Solid(bar.label.style),
-            from.towards(*to, (now - bar.from) / (bar.to - bar.from)),
-            plot.mark_radius * 0.7,
-        );
+        let place = from.towards(*to, (now - bar.from) / (bar.to - bar.from));
+        let (center, radius) = symbols::disc_avoiding_text(canvas, place, plot.mark_radius * 0.7);
+        canvas.draw_circle(Paint::Solid(bar.label.style), center, radius);
     }
     if let Some((bar, y)) = plot
         .bars_or_marks(false)
