@@ -109,7 +109,7 @@ export const tests = {
     await reader.click(button(reader.page, "Next message"));
     await shows(reader.page.locator(".c-actions"), /“compensate” to Service A. It does not arrive/);
     assert.equal((await reader.messages())[0], first);
-    await reader.shares(world, /compensation is stuck.*\$9,900/);
+    await reader.shares(world, /refund is stuck.*\$9,900/);
   },
 
   "a blocked two-phase commit": async (world) => {

@@ -40,7 +40,7 @@ export const tests = {
     await shows(page.locator(".because"), /click Service A/);
     await afterRun(page, () => page.locator(".is-goal").first().press("Enter"));
     const figure = page.locator(".figure");
-    await shows(figure, /\$9,900.*The compensation is stuck: Service A is down/s);
+    await shows(figure, /\$9,900.*The refund is stuck: Service A is down/s);
     await page.waitForURL(/&step=7/);
     await page.reload();
     await settled(page);

@@ -179,7 +179,7 @@ fn a_crash_at_the_cursor_hits_the_saga_that_is_drawn() {
     assert_eq!(stuck_drawing.focus, focus);
     let callout = &stuck_drawing.callout.text;
     assert!(
-        callout.starts_with("The compensation is stuck") && callout.contains("Service A"),
+        callout.starts_with("The refund is stuck:") && callout.contains("Service A"),
         "{callout}"
     );
     assert!(

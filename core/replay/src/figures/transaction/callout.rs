@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Moment;
-use netsplit_engine::vocabulary::Status;
+use netsplit_engine::vocabulary::{MessageKind, Status};
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
 
 use super::Lane;
@@ -60,13 +60,7 @@ pub(super) fn build(
             veto.or_else(|| unresponsive_at(change(State::DecidedAbort)?.at)),
         ),
         Stage::PartlyApplied => (Style::Bad, "Saga partly applied", unresponsive_at(at)),
-        Stage::Compensating => (
-            Style::Bad,
-            "The compensation is stuck",
-            unavailable_participant(index, moment, record, at, |state| {
-                state == Some(State::Done)
-            }),
-        ),
+        Stage::Compensating => stuck_compensation(index, moment, record, at),
         // A participant of a choreography may still act on an order that another has rejected.
         Stage::Compensated if record.changes.iter().any(|change| at < change.at) => {
             (Style::Waiting, "The saga must be undone", veto)
@@ -95,13 +89,49 @@ fn unavailable_participant(
         .participants
         .iter()
         .filter(|process| is_awaited(record.state_at(**process, at)));
-    awaited.find_map(|&process| {
-        let is_cut = at == moment.at && is_partitioned(moment, record, process);
-        let delay = index
-            .outage_delay(process, at)
-            .or(is_cut.then_some(Delay::Partition))?;
-        Some(Mechanism::Spent(delay).at(process))
-    })
+    awaited.find_map(|&process| unavailability(index, moment, record, at, process))
+}
+
+/// The reason why a process cannot respond to the transaction's coordinator.
+fn unavailability(
+    index: &TransactionIndex,
+    moment: &Moment<'_>,
+    record: &TransactionRecord,
+    at: Instant,
+    process: u32,
+) -> Option<Cause> {
+    let is_cut = at == moment.at && is_partitioned(moment, record, process);
+    let delay = index
+        .outage_delay(process, at)
+        .or(is_cut.then_some(Delay::Partition))?;
+    Some(Mechanism::Spent(delay).at(process))
+}
+
+/// Compensations run in reverse order, so an unavailable participant also holds up the refunds of earlier steps.
+fn stuck_compensation(
+    index: &TransactionIndex,
+    moment: &Moment<'_>,
+    record: &TransactionRecord,
+    at: Instant,
+) -> (Style, &'static str, Option<Cause>) {
+    let awaited = record
+        .messages
+        .iter()
+        .rfind(|message| message.kind == MessageKind::Compensate && message.sent <= at)
+        .map(|message| message.to);
+    let unrefunded_debit = record.changes.iter().rfind(|change| {
+        change.is_debit() && record.state_at(change.process, at) == Some(State::Done)
+    });
+    let effect = match unrefunded_debit {
+        Some(debit) if Some(debit.process) == awaited => "The refund is stuck",
+        Some(_) => "The refund is stuck behind another compensation",
+        None => "The compensation is stuck",
+    };
+    (
+        Style::Bad,
+        effect,
+        awaited.and_then(|process| unavailability(index, moment, record, at, process)),
+    )
 }
 
 /// True if a network partition separates a process from the transaction's coordinator.

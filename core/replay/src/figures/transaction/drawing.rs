@@ -68,6 +68,13 @@ pub(super) fn of(
     drawing
 }
 
+impl StateChange {
+    /// True for a saga step that takes money from its account.
+    pub(super) fn is_debit(&self) -> bool {
+        self.state == State::Done && self.balance_change.is_some_and(|(amount, _)| amount < 0)
+    }
+}
+
 fn empty_lane(plan: &Plan, process: u32, rank: u32) -> Lane {
     let process_info = &plan.shape.topology.processes[process as usize];
     Lane {
@@ -124,8 +131,17 @@ fn add_states(
                 ),
                 _ => (Style::Active, if amount < 0 { "debit" } else { "credit" }),
             };
-            lane.bars
-                .push(style.label(format_dollars(balance)).bar_over(from, to));
+            let refund_due = record
+                .changes
+                .iter()
+                .find(|other| other.state == State::Compensating && change.is_debit())
+                .map_or(to, |start| axis.x_at(start.at).max(from).min(to));
+            let balance_bar = style
+                .label(format_dollars(balance))
+                .bar_over(from, refund_due);
+            let refund_bar = Style::Waiting.label("refund due").bar_over(refund_due, to);
+            lane.bars.extend((from < refund_due).then_some(balance_bar));
+            lane.bars.extend((refund_due < to).then_some(refund_bar));
             let mark = match verb {
                 "" => Style::Bad.label("rejects"),
                 _ => Style::Good.label(format!("{verb} {}", format_dollars(amount.abs().into()))),

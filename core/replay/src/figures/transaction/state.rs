@@ -138,7 +138,7 @@ pub(super) fn explain_message(kind: MessageKind, protocol: Protocol) -> &'static
         MessageKind::Commit => "Every participant has voted yes.",
         MessageKind::Inquiry => "The participant is in doubt.",
         MessageKind::Acted => "The step is committed, and visible to other requests.",
-        MessageKind::Compensate => "It asks the participant to undo its step.",
+        MessageKind::Compensate => "It asks the participant to undo its step, if that ran.",
         _ => "",
     }
 }
