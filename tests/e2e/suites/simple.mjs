@@ -120,7 +120,7 @@ export const tests = {
 
   "the home page has curves, and they and the timeline have scales": async (world) => {
     const page = await home(world);
-    await shows(control(page, "latency").locator(".c-note"), /^From \d+ms: .* (above|below) \d/);
+    await shows(control(page, "latency").locator(".c-note"), / (above|below) \d.* at \d+ms or more$/);
     await shows(control(page, "global.loss").locator(".c-scale"), /^100 %\s*0$/);
     await shows(page.locator(".c-time .c-scale"), /^100 %\s*99 %$/);
     assert.deepEqual(await page.locator(".c-tick").allTextContents(), ["0", "5 s", "10 s", "15 s", "20 s", "25 s"]);

@@ -1,9 +1,9 @@
 //! The controls of the simple view, and a lab's precomputed slider curves.
 
 use js_sys::futures::spawn_local;
-use netsplit_base::summary::Metric;
+use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::{ControlState, Editor};
-use netsplit_session::internal::{Curve, coarse_scale, is_immune};
+use netsplit_session::internal::{Curve, coarse_scale, is_immune, is_slider, slider_paths};
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
@@ -12,7 +12,7 @@ use crate::browser::{address, download};
 use crate::controls::field::Control;
 use crate::store::sliders::Sliders;
 use crate::store::target::Target;
-use crate::store::{Action, Dispatch, FieldInput, StateHandle};
+use crate::store::{Action, Dispatch, FaultList, FieldInput, StateHandle};
 use crate::ui::lock;
 use crate::ui::setting_name::setting_name;
 use crate::ui::shared::Shared;
@@ -22,7 +22,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     html! {
         <Controls controls={state.shown_controls()} original={state.settings.original().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
             curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} is_race={state.race.is_active()}
-            dispatch={state.dispatcher()} />
+            design={state.design().clone()} summary={state.runs.summary().cloned()} dispatch={state.dispatcher()} />
     }
 }
 
@@ -30,6 +30,8 @@ pub(super) fn draw(state: &StateHandle) -> Html {
 struct ControlsProps {
     controls: Vec<ControlState>,
     original: Shared<Design>,
+    design: Shared<Design>,
+    summary: Option<Shared<Summary>>,
     entries: Shared<Vec<FieldInput>>,
     target: Option<Target>,
     /// The current curves, and the curves from before the last gesture.
@@ -41,13 +43,35 @@ struct ControlsProps {
     dispatch: Dispatch,
 }
 
+/// The reason why a slider has no effect, if all its parameters belong to inactive faults.
+fn inactive_reason(
+    props: &ControlsProps,
+    faults: &FaultList,
+    control: &ControlState,
+) -> Option<&'static str> {
+    let summary = props
+        .summary
+        .as_ref()
+        .filter(|_| is_slider(control) && !props.is_race)?;
+    let mut reason = None;
+    for path in slider_paths(&props.design, &control.name) {
+        reason = Some(faults.inactive_reason(path, summary)?);
+    }
+    reason
+}
+
 #[component]
 fn Controls(props: &ControlsProps) -> Html {
     let mut previous_metric = None;
+    let faults = FaultList::of(&props.design);
     let fields = props.controls.iter().map(|control| {
+        let inactive_reason = inactive_reason(props, &faults, control);
         let curve = coarse_scale(&props.original, control).map(|(kind, scale)| {
             if props.is_race {
                 return (scale, html! { <div class="c-curve"><div class="c-track" /></div> });
+            }
+            if let Some(reason) = inactive_reason {
+                return (scale, html! { <div class="c-curve" data-points="0"><div class="c-track" /><p class="c-note">{ reason }</p></div> });
             }
             let curve_index = |curves: &'_ [Curve]| curves.iter().position(|curve| curve.control == control.name);
             let [current, previous] = props.curves.each_ref().map(|curves| SliderSamples::of(curve_index(curves).map(|index| &curves[index]), kind, &scale));
@@ -62,7 +86,7 @@ fn Controls(props: &ControlsProps) -> Html {
         let field = html! {
             <Control control={control.clone()} entry={FieldInput::find(&props.entries, &control.name)} {target} {curve} dispatch={props.dispatch.clone()} />
         };
-        html! { <div key={control.name.clone()}>{ lock::disable_if_locked(&props.original, &control.name, field) }</div> }
+        html! { <div key={control.name.clone()} class={classes!(inactive_reason.map(|_| "is-inactive"))}>{ lock::disable_if_locked(&props.original, &control.name, field) }</div> }
     });
     let fields: Vec<_> = fields.collect();
     html! { if !fields.is_empty() { <section class="controls c-controls" aria-label="Controls">{ for fields }</section> } }

@@ -23,9 +23,8 @@ struct FailureBoundary<'a> {
     /// The position on the failing side of the boundary.
     position: u32,
     value_text: &'a str,
-    /// The label's prefix: `From` if the check also fails at all higher positions, `Up to` if it also fails at all lower positions, and otherwise
-    /// `At`.
-    label_prefix: &'static str,
+    /// The label's suffix, if the check also fails at all higher or all lower positions.
+    extent: &'static str,
 }
 
 impl<'a> SliderSamples<'a> {
@@ -63,8 +62,8 @@ impl<'a> SliderSamples<'a> {
             for check in &point.failed {
                 let fails = |other: &(u32, &str, &Point)| other.2.failed.contains(check);
                 let sides = [
-                    (below.last(), above, "From"),
-                    (above.first(), below, "Up to"),
+                    (below.last(), above, " or more"),
+                    (above.first(), below, " or less"),
                 ];
                 // Next to a position that has not been run, the exact boundary is unknown.
                 let is_passing_neighbour =
@@ -78,7 +77,7 @@ impl<'a> SliderSamples<'a> {
                         check,
                         position,
                         value_text: text,
-                        label_prefix: if fails_beyond { extent } else { "At" },
+                        extent: if fails_beyond { extent } else { "" },
                     });
                 }
             }
@@ -134,28 +133,15 @@ impl<'a> SliderSamples<'a> {
 }
 
 /// The label of the failure boundary nearest to `position`, and its offset on the track.
-fn nearest_boundary_label(
-    current: &SliderSamples<'_>,
-    previous: &SliderSamples<'_>,
-    position: u32,
-) -> Option<(String, f64)> {
+fn nearest_boundary_label(current: &SliderSamples<'_>, position: u32) -> Option<(String, f64)> {
     let boundary = current
         .failure_boundaries()
         .into_iter()
         .min_by_key(|boundary| boundary.position.abs_diff(position))?;
-    let mut old_boundaries = previous.failure_boundaries().into_iter();
-    let old_boundary = old_boundaries.find(|other| {
-        other.check == boundary.check
-            && other.label_prefix == boundary.label_prefix
-            && boundary.label_prefix != "At"
-    });
-    let old_value_note = old_boundary
-        .filter(|other| other.value_text != boundary.value_text)
-        .map_or_else(String::new, |other| format!(" (was {})", other.value_text));
     Some((
         format!(
-            "{} {}{old_value_note}: {}",
-            boundary.label_prefix, boundary.value_text, boundary.check
+            "{} at {}{}",
+            boundary.check, boundary.value_text, boundary.extent
         ),
         current.track_fraction(boundary.position.into()),
     ))
@@ -188,16 +174,17 @@ pub(super) fn draw(
         let (current, earlier) = (samples.series(metric), old_samples.series(metric));
         let range = ValueRange::covering(metric.unit, metric.better, [&current, &earlier]);
         let has_points = !current.is_empty() || !earlier.is_empty();
+        let ends_low = current.last().is_some_and(|(_, value)| range.fraction_from_top(*value) > 0.5);
         html! {
             <>
                 { plot::draw(&current, &earlier, range) }
                 if has_points { { range.draw_labels(metric.unit) } }
-                if has_points && shows_legend { <span class={classes!("c-legend", (index == 0).then_some("is-headline"))} aria-hidden="true">{ &metric.name }</span> }
+                if has_points && shows_legend { <span class={classes!("c-legend", (index == 0).then_some("is-headline"), ends_low.then_some("is-above"))} aria-hidden="true">{ &metric.name }</span> }
                 <span class="unseen">{ samples.describe(metric) }</span>
             </>
         }
     });
-    let (note, at) = nearest_boundary_label(samples, old_samples, position).unzip();
+    let (note, at) = nearest_boundary_label(samples, position).unzip();
     let is_flat = is_immune
         && varying_index.is_none()
         && samples.points.len() > samples.last_position as usize;
@@ -242,29 +229,21 @@ mod tests {
         }
     }
 
-    fn note_text(pattern: &str, old_pattern: &str, position: u32) -> Option<String> {
+    fn note_text(pattern: &str, position: u32) -> Option<String> {
         let scale = Scale::new(Kind::Count, (1.0, 5.0), false, None);
-        let curves = [pattern, old_pattern].map(curve_from_pattern);
-        let [samples, old_samples] = curves
-            .each_ref()
-            .map(|curve| SliderSamples::of(Some(curve), Kind::Count, &scale));
-        nearest_boundary_label(&samples, &old_samples, position).map(|(text, _)| text)
+        let curve = curve_from_pattern(pattern);
+        let samples = SliderSamples::of(Some(&curve), Kind::Count, &scale);
+        nearest_boundary_label(&samples, position).map(|(text, _)| text)
     }
 
     #[test]
     fn a_failure_note_covers_only_simulated_positions() {
-        assert_eq!(
-            note_text("..xxx", "...xx", 0).unwrap(),
-            "From 3 (was 4): Stale reads"
-        );
-        assert_eq!(note_text("xx...", "", 4).unwrap(), "Up to 2: Stale reads");
-        assert_eq!(note_text(".x.xx", "", 0).unwrap(), "At 2: Stale reads");
-        assert_eq!(note_text(".x.xx", "", 4).unwrap(), "From 4: Stale reads");
-        assert_eq!(note_text(".??xx", "", 0), None);
-        assert_eq!(note_text("xxxxx", "", 0), None);
-        assert_eq!(
-            [note_text("x?x?x", "", 0), note_text(".....", "..xxx", 0)],
-            [None, None]
-        );
+        assert_eq!(note_text("..xxx", 0).unwrap(), "Stale reads at 3 or more");
+        assert_eq!(note_text("xx...", 4).unwrap(), "Stale reads at 2 or less");
+        assert_eq!(note_text(".x.xx", 0).unwrap(), "Stale reads at 2");
+        assert_eq!(note_text(".x.xx", 4).unwrap(), "Stale reads at 4 or more");
+        for pattern in [".??xx", "xxxxx", "x?x?x", "....."] {
+            assert_eq!(note_text(pattern, 0), None);
+        }
     }
 }

@@ -3,6 +3,7 @@
 //! Each of these sliders edits a named fault that lasts for the whole run. The fault exists only while the slider is above zero.
 
 use netsplit_base::params::Kind;
+use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_model::scenario::{ControlState, Editor, read_json};
 use netsplit_session::session::{Design, Intention};
 use serde_json::{Value, json};
@@ -70,6 +71,48 @@ impl FaultList {
         };
         let is_targeted = targets.any(|target| part.split("->").any(|end| may_match(target, end)));
         fault["fault"].as_str().filter(|_| is_targeted)
+    }
+
+    /// The reason why the parameter at `path` has no effect, if it belongs to a fault that is switched off or overridden.
+    pub(crate) fn inactive_reason(&self, path: &str, summary: &Summary) -> Option<&'static str> {
+        let (name, _) = path.strip_prefix("faults.")?.split_once('.')?;
+        let index = self.index_of(name).or(name.parse().ok())?;
+        if !self.is_enabled(index) {
+            return Some("No effect: this fault is switched off");
+        }
+        let span = summary
+            .faults
+            .iter()
+            .find(|span| span.origin as usize == index)?;
+        let mut others = summary.faults.iter();
+        others
+            .any(|other| self.overrides(other, span, summary))
+            .then_some("Overridden by a longer crash")
+    }
+
+    /// True if `crash` keeps every process that `span` may hit down for all of `span`.
+    fn overrides(&self, crash: &FaultSpan, span: &FaultSpan, summary: &Summary) -> bool {
+        let field = |span: &FaultSpan, key: &str| {
+            let fault = self.0.get(span.origin as usize);
+            fault
+                .and_then(|fault| fault[key].as_str())
+                .unwrap_or_default()
+        };
+        let includes = |target: &str, process: &str| {
+            process == target || process.split('/').next() == Some(target)
+        };
+        let target = field(span, "target").trim_start_matches("leader:");
+        let mut victims = summary
+            .topology
+            .processes
+            .iter()
+            .filter(|process| includes(target, &process.name));
+        crash.origin != span.origin
+            && field(crash, "fault") == "crash"
+            && (crash.from..crash.to).contains(&span.from)
+            && span.to <= crash.to
+            && victims.clone().next().is_some()
+            && victims.all(|process| includes(field(crash, "target"), &process.name))
     }
 
     /// True if the last fault was created by the slider of a node or call.

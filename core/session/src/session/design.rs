@@ -32,6 +32,8 @@ pub struct Design {
     pub standard: Vec<ControlState>,
     /// The sliders of all `global` settings, including sliders that one of the scenario's own controls replaces.
     global: Vec<ControlState>,
+    /// The name of each control, paired with each path that it sets.
+    pub(super) control_paths: Vec<(String, String)>,
     try_settings: Vec<TrySetting>,
     /// Number of faults in the scenario.
     pub faults: u32,
@@ -80,6 +82,12 @@ impl Design {
             controls(document, original),
             global_controls(document, original),
         );
+        let mut control_paths = Vec::new();
+        for control in &scenario.controls {
+            for path in control.path.iter().chain(&control.also) {
+                control_paths.push((control.name.clone(), path.clone()));
+            }
+        }
         let positions = document.positions();
         Ok(Arc::new(Self {
             text,
@@ -87,6 +95,7 @@ impl Design {
             standard: standard_among(&controls, &global),
             controls,
             global,
+            control_paths,
             try_settings: steps::step_settings(&scenario.story.tries.0, document, original),
             faults: faults.map_or(0, Vec::len) as u32,
             fault_list: document

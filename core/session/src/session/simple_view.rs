@@ -73,6 +73,17 @@ pub fn opening_controls(design: &Design, count: usize) -> Vec<&ControlState> {
     }
 }
 
+/// The paths of the parameters that a slider sets. A slider that the scenario does not declare is named after its path.
+pub fn slider_paths<'a>(design: &'a Design, name: &'a str) -> Vec<&'a str> {
+    let mut paths = Vec::new();
+    for (control, path) in &design.control_paths {
+        if control == name {
+            paths.push(path.as_str());
+        }
+    }
+    if paths.is_empty() { vec![name] } else { paths }
+}
+
 /// True if the scenario lists the control under `immune_to`.
 pub fn is_immune(design: &Design, control: &ControlState) -> bool {
     let immune_sliders = named_controls(design, &design.immune_to);

@@ -1,13 +1,16 @@
 //! Splits a lab's story into lesson steps: the pages of its introduction, and the settings of its suggested experiments (tries).
 
 use netsplit_model::internal::Lesson;
-use netsplit_model::scenario::{ControlState, Document, Try, parameters};
+use netsplit_model::scenario::{ControlState, Document, Editor, Try, parameters};
 use serde::{Deserialize, Serialize};
 
 /// The welcome sentence that the UI shows above the introductory scenario.
 pub const WELCOME: &str = "Netsplit simulates distributed systems in your browser.";
 
 const SENTENCES_PER_PAGE: usize = 2;
+
+/// A step's slider ends at this multiple of the largest value in the lesson.
+const SLIDER_HEADROOM: f64 = 2.0;
 
 /// Splits an introduction into pages of two sentences. An empty text has one page.
 pub fn introduction_pages(text: &str) -> Vec<&str> {
@@ -59,7 +62,8 @@ pub(super) fn step_settings(
         for (name, value) in &step.set {
             let parameter = match assignments.iter().find(|earlier| earlier.name == *name) {
                 Some(earlier) => earlier.parameter.clone(),
-                None => changed_parameter(name, document, original),
+                None => changed_parameter(name, document, original)
+                    .map(|control| with_lesson_range(control, tries)),
             };
             let is_control = lesson.control.as_ref() == Some(name);
             assignments.push(TrySetting {
@@ -91,6 +95,25 @@ fn changed_parameter(path: &str, document: &Document, original: &Document) -> Op
     }
     let mut siblings = parameters(document, original, parent).into_iter();
     siblings.find(|parameter| parameter.name == path)
+}
+
+/// Shortens a slider to the values that the steps use, because a parameter's limit may be thousands of times larger.
+fn with_lesson_range(mut control: ControlState, tries: &[Try]) -> ControlState {
+    if let Editor::Slider { kind, min, max, .. } = &mut control.editor {
+        // In a group that a step adds, the original value follows the current value.
+        let original = kind
+            .parse(&control.original)
+            .ok()
+            .filter(|_| control.original != control.text);
+        let largest = tries
+            .iter()
+            .filter_map(|step| kind.parse(&value_text(step.set.get(&control.name)?)).ok())
+            .fold(original.unwrap_or(0.0), f64::max);
+        if largest > *min {
+            *max = max.min(largest * SLIDER_HEADROOM);
+        }
+    }
+    control
 }
 
 #[cfg(test)]
