@@ -19,11 +19,12 @@ pub(crate) fn draw(state: &StateHandle, on_step: &Callback<bool>) -> Html {
     }
     let figure = state.stage().drawn_figure();
     let step_button = |forward: bool, icon, name| {
-        let has_step = figure.as_ref().is_none_or(|figure| {
-            drawing::of(figure)
-                .step_time(playback.cursor(), forward)
-                .is_some()
-        });
+        let has_step = playback.is_playing()
+            || figure.as_ref().is_none_or(|figure| {
+                drawing::of(figure)
+                    .step_time(playback.cursor(), forward)
+                    .is_some()
+            });
         button(
             icon,
             name,
@@ -43,7 +44,8 @@ pub(crate) fn draw(state: &StateHandle, on_step: &Callback<bool>) -> Html {
         describe_current_event(state),
         !effective_faults(state).is_empty(),
     );
-    let can_reset = settings.can_undo() || settings.is_changed() && !state.view.is_embed();
+    let can_reset = settings.can_undo()
+        || settings.is_changed() && !state.view.is_embed() && !settings.awaits_target_change();
     html! {
         <div class="c-actions" role="group" aria-label="Step and undo">
             { step_button(false, Some(Icon::Previous), back_label) }

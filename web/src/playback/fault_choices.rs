@@ -11,6 +11,9 @@ use crate::store::{FaultList, Intervention};
 /// The maximum number of buttons in a row.
 const MAX_BUTTONS: usize = 6;
 
+/// The resolution of the time of a fault in a link.
+const LINK_RESOLUTION_SECONDS: f64 = 1e-6;
+
 /// A row of the menu: a leading label, buttons and a trailing note.
 #[derive(Default)]
 pub(super) struct MenuRow {
@@ -93,22 +96,26 @@ pub(super) fn message_rows(
     rows
 }
 
-/// Buttons that crash a process just before it receives a message: one button for the first message of each kind in the sequence diagram.
+/// Buttons that crash a process just before it receives a message or sends a reaction: one button for the first message of each kind in the sequence diagram.
 pub(super) fn timed_crash_row(run: &DisplayedRun, part: &str, crash: &str) -> Option<MenuRow> {
     let mut row = MenuRow {
-        lead: "Crash just before",
+        lead: "Crash just before it",
         ..MenuRow::default()
     };
     let arrows = &drawing::of(run.figure.as_ref()?).arrows;
     for message in arrows.iter().filter_map(|arrow| arrow.message.as_ref()) {
-        let is_received =
-            run.process_name(message.ends[1]) == part && message.delivery != Delivery::Lost;
-        if is_received
-            && row.buttons.len() < MAX_BUTTONS
-            && row.buttons.iter().all(|(name, _)| *name != message.name)
-        {
+        let [from, to] = message.ends.map(|process| run.process_name(process));
+        let (verb, at) = if to == part && message.delivery != Delivery::Lost {
+            ("receives", message.stop().as_secs())
+        } else if from == part && !row.buttons.is_empty() {
+            ("sends", message.sent.as_secs() - LINK_RESOLUTION_SECONDS)
+        } else {
+            continue;
+        };
+        let label = format!("{verb} \u{201c}{}\u{201d}", message.name);
+        if row.buttons.len() < MAX_BUTTONS && row.buttons.iter().all(|(other, _)| *other != label) {
             row.buttons
-                .push((message.name.clone(), inject_before_arrival(message, crash)));
+                .push((label, message_intervention(message, crash.to_owned(), at)));
         }
     }
     (!row.buttons.is_empty()).then_some(row)

@@ -3,6 +3,7 @@
 use netsplit_base::internal::run_notices;
 use netsplit_base::summary::{Holds, Metric, Summary};
 use netsplit_base::time::Span;
+use netsplit_model::internal::cause::Harm;
 use netsplit_model::scenario::Editor;
 use netsplit_session::internal::{Check, Point, checks};
 use yew::prelude::*;
@@ -12,10 +13,11 @@ use crate::evidence::tiles::value_with_previous;
 use crate::evidence::verdicts::warning_list;
 use crate::playback::cues::story_cue;
 use crate::store::target::Target;
-use crate::store::{State, Tab};
+use crate::store::{Action, State, StateHandle, Tab};
 use crate::ui::icon::Icon;
+use crate::ui::popup::Popup;
 
-pub(super) fn draw(state: &State) -> Html {
+pub(super) fn draw(state: &StateHandle) -> Html {
     let Some(summary) = state.runs.summary() else {
         return html! { <section class="c-results" /> };
     };
@@ -173,9 +175,20 @@ fn initial_prompt(state: &State) -> Html {
     }
 }
 
+/// The button that shows an occurrence of a failed check in the figure. A metric without a measured cause, such as cost, has none.
+fn witness_button(state: &StateHandle, check: &Check<'_>) -> Html {
+    let has_witness = check.evidence.is_some() || Harm::of(check.subject()).is_some();
+    if check.holds != Holds::No || !has_witness || state.race.is_active() {
+        return Html::default();
+    }
+    let (dispatch, subject) = (state.dispatcher(), check.subject().to_owned());
+    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::ShowCheck(subject.clone()));
+    html! { <button type="button" aria-label={format!("Show example: {}", check.failure)} {onclick}>{ "Show example" }</button> }
+}
+
 /// Renders the worst check outcome, which expands to the list of all checks and notices.
 pub(super) fn check_summary(
-    state: &State,
+    state: &StateHandle,
     summary: &Summary,
     baseline: Option<&Summary>,
     is_open: bool,
@@ -222,15 +235,15 @@ pub(super) fn check_summary(
             .iter()
             .find(|pinned| pinned.name == check.name);
         let baseline_note = baseline_check.map(|pinned| format!(" (A: {})", pinned.outcome()));
-        html! { <li><b>{ format!("{}: {}", check.name, check.outcome()) }{ baseline_note }</b>{ check.says }{ warning_list(&check.warnings) }</li> }
+        html! { <li>{ witness_button(state, check) }<b>{ format!("{}: {}", check.name, check.outcome()) }{ baseline_note }</b>{ check.says }{ warning_list(&check.warnings) }</li> }
     };
     html! {
-        <details class="c-checks" open={is_open}>
+        <Popup class="c-checks" {is_open}>
             <summary {class}>{ icon.draw() }<span><b>{ count_label }</b>{ " " }<span>{ text }</span>{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for current_checks.iter().map(line) }
                 { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::format_notice(&notice.text) }</li> }) }
             </ul>
-        </details>
+        </Popup>
     }
 }

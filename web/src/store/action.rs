@@ -113,6 +113,8 @@ pub enum Action {
     Seek(f64),
     /// Pauses at the next (true) or previous message of the figure.
     StepMessage(bool),
+    /// Pauses at a witness of the failed check on this metric or verdict.
+    ShowCheck(String),
     /// Advances playback to this frame. The number is the seek count at which the player started.
     Tick(Shared<Frame>, u32),
     /// Starts (true) or pauses playback.

@@ -220,7 +220,12 @@ impl Lesson {
         let has_no_settings = index.is_some() && !position.step.has_settings(&design);
         let reference_edit =
             preparation_edit(&design, position.step).filter(|_| *design == *position.described);
-        let mut effects = effects![SettingsMessage::EnterStep(position, design)];
+        let is_home = index.is_none() && position.prepared.is_some();
+        let mut effects = effects![if is_linked || is_home {
+            SettingsMessage::OpenAtStep(position, design)
+        } else {
+            SettingsMessage::EnterStep(position, design)
+        }];
         effects.extend(reference_edit.map(|edit| ComparisonMessage::StepDone(edit).into()));
         // A step without settings restores the defaults. That change is not the step's subject, so do not compare with the previous run.
         if !is_linked && !view.is_embed() && has_no_settings {

@@ -41,6 +41,8 @@ pub struct Playback {
     earlier_faults: Shared<Vec<(String, InjectedFault)>>,
     /// The request that stays in the figure until the next seek, or until a finding's loop plays.
     followed_request: Option<Focus>,
+    /// The metric or verdict of the failed check whose witness the reader has asked for in this run.
+    shown_check: Option<String>,
     /// The value of `seeks` when a paused view opened. Until the next seek, a finding may move the cursor to its evidence.
     seeks_at_rest: u32,
     /// True if the reader or the link has stopped playback at the cursor. Only then does a link include the time.
@@ -75,6 +77,8 @@ pub(super) enum PlaybackMessage {
     /// The reader has started or ended a fault. The fields are the time and the request that the figure shows.
     Fault(f64, Option<Focus>),
     ForgetFault,
+    /// Asks for the finding of a failed check, and pauses at its witness.
+    ShowCheck(String),
     /// Undo or redo has restored a design.
     RecallFault,
     /// Keeps a request in the paused figure.
@@ -129,6 +133,7 @@ impl Playback {
             followed_request: view_param(link, FOLLOW)
                 .and_then(read_follow)
                 .or(drawn_request.flatten()),
+            shown_check: None,
             seeks_at_rest: 0,
             is_held: link.at.is_some(),
             follows_result: false,
@@ -172,6 +177,7 @@ impl Playback {
             PlaybackMessage::RecallFault => self.recall_fault(design),
             PlaybackMessage::Follow(request) => self.followed_request = request,
             PlaybackMessage::ForgetFault => self.injected_fault = None,
+            PlaybackMessage::ShowCheck(subject) => self.show_check(subject),
             PlaybackMessage::Seek(at) => return self.seek(at, design),
             PlaybackMessage::Scrub(at) => {
                 self.is_held = !self.is_playing;
@@ -206,15 +212,29 @@ impl Playback {
             PlaybackMessage::FollowResult(follows) => self.follows_result = follows,
             PlaybackMessage::RunArrived { at, duration } => {
                 self.remember_fault(design);
-                self.cursor = self.cursor.min(duration);
-                if std::mem::take(&mut self.follows_result) && self.is_looping(view) {
-                    let (from, to) = self.clip.range;
-                    self.cursor = if (from..to).contains(&at) { at } else { from };
-                }
+                self.enter_run(at, duration, view);
             }
             PlaybackMessage::RunRefused => self.is_playing &= view.is_simple(),
         }
         Effects::new()
+    }
+
+    fn enter_run(&mut self, frame_time: f64, duration: f64, view: &View) {
+        (self.cursor, self.shown_check) = (self.cursor.min(duration), None);
+        if std::mem::take(&mut self.follows_result) && self.is_looping(view) {
+            let (from, to) = self.clip.range;
+            self.cursor = if (from..to).contains(&frame_time) {
+                frame_time
+            } else {
+                from
+            };
+        }
+    }
+
+    fn show_check(&mut self, subject: String) {
+        (self.shown_check, self.loop_state) = (Some(subject), LoopState::Provisional);
+        (self.injected_fault, self.introduction_page) = (None, None);
+        (self.is_playing, self.is_held) = (false, true);
     }
 
     fn begin(&mut self, needs_panel: bool, design: &Design, view: &View) -> Effects {
@@ -232,6 +252,7 @@ impl Playback {
     }
 
     fn present_step(&mut self, step: Step, design: &Design, view: &View) -> Effects {
+        self.shown_check = None;
         let start = self.step_start_time(step, design, view);
         (self.clip, self.introduction_page) = (self.initial_clip(step, design), None);
         (self.step, self.injected_fault, self.loop_state) = (step, None, LoopState::Provisional);
@@ -242,6 +263,7 @@ impl Playback {
 
     fn start_fault(&mut self, at: f64, drawn_request: Option<Focus>, design: &Design) -> Effects {
         let effects = self.seek(at, design);
+        self.shown_check = None;
         (self.injected_fault, self.followed_request, self.loop_state) = (
             Some((at, drawn_request)),
             drawn_request,
@@ -322,7 +344,13 @@ impl Playback {
     ) -> Effects {
         let ((from, to), still_time) = (clip.range, clip.still);
         let can_continue = !clip.has_slow_motion() || clip.focus == self.clip.focus;
+        let is_requested = self.shown_check.is_some() && self.is_loop_provisional() && self.is_held;
         (self.clip, self.loop_state) = (Shared::new(clip), LoopState::Found);
+        if is_requested {
+            let effects = self.seek(still_time, design);
+            self.followed_request = self.clip.focus;
+            return effects;
+        }
         self.unfollow_request();
         let is_untouched_pause = !self.is_playing
             && self.seeks_at_rest == self.seek_count

@@ -159,6 +159,7 @@ impl State {
             Action::Seek(at) => effects![PlaybackMessage::Scrub(at)],
             Action::Tick(frame, seeks) => effects![PlaybackMessage::Tick(frame, seeks)],
             Action::StepMessage(forward) => self.step_to_message(forward),
+            Action::ShowCheck(subject) => effects![PlaybackMessage::ShowCheck(subject)],
             Action::Play(should_play) => self.playback_effects(should_play),
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],
             Action::Select(selection) => effects![InspectorMessage::Select(selection)],
@@ -224,7 +225,15 @@ impl State {
 
     fn step_to_message(&self, forward: bool) -> Effects {
         let step = self.drawing().and_then(|drawing| {
-            let cursor = self.playback.cursor();
+            let mut cursor = self.playback.cursor();
+            // Playback loops, so the first message follows the last.
+            if self.playback.is_playing() && drawing.step_time(cursor, forward).is_none() {
+                cursor = if forward {
+                    0.0
+                } else {
+                    self.settings.duration()
+                };
+            }
             let request = drawing
                 .adjacent_message(cursor, forward)
                 .and_then(|message| message.request);
@@ -234,7 +243,7 @@ impl State {
                 PlaybackMessage::Follow(request.or(drawing.focus))
             ])
         });
-        step.unwrap_or_default()
+        step.unwrap_or_else(|| self.playback_effects(false))
     }
 
     /// Converts a worker response to messages. The result of a pending comparison run is stored for the comparison, and is never drawn.

@@ -38,6 +38,8 @@ pub(super) enum SettingsMessage {
     Replace(Shared<Design>, u32),
     /// Goes to a step with its design, as one undo step.
     EnterStep(LessonPosition, Shared<Design>),
+    /// Goes to the step at which a link opens. The reader has not acted, so there is nothing to undo.
+    OpenAtStep(LessonPosition, Shared<Design>),
     /// Goes to another page of the introduction, without an undo step.
     TurnPage(Step),
     /// Records typed text. An invalid draft keeps the last valid design.
@@ -86,6 +88,11 @@ impl Settings {
             SettingsMessage::Replace(design, seed) => (next.design, next.seed) = (design, seed),
             SettingsMessage::EnterStep(position, design) => {
                 (next.lesson_position, next.design) = (position, design);
+            }
+            SettingsMessage::OpenAtStep(position, design) => {
+                let current = self.history.current_mut();
+                (current.lesson_position, current.design) = (position, design);
+                return self.effects_since(&next, None, true);
             }
             SettingsMessage::Write(text, validation) => {
                 let is_valid = validation.is_ok();
