@@ -165,10 +165,9 @@ impl CombinationMatrix {
         let baseline =
             run(&baseline).unwrap_or_else(|issues| panic!("{kind} without {path}: {issues}"));
         let display_path = netsplit_core::internal::standard_path(&path);
-        let caveats = netsplit_core::internal::Caveat::all_of(&with_setting);
-        let notice = caveats
+        let notice = with_setting
+            .notices
             .iter()
-            .map(|caveat| &caveat.text)
             .find(|notice| notice.starts_with(&display_path));
         let notice = notice.and_then(|notice| notice.split_once(": "));
         if common_results(&with_setting) == common_results(&baseline) {

@@ -2,7 +2,8 @@
 
 use netsplit_core::experiment;
 use netsplit_core::internal::tested::confidence;
-use netsplit_core::internal::{Caveat, CaveatCode, Diagnosis, slo_warnings};
+use netsplit_core::internal::{CaveatCode, Diagnosis, evaluate, slo_warnings};
+use netsplit_core::observer::Facts;
 use netsplit_core::summary::{Holds, Summary};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
@@ -37,7 +38,6 @@ fn metric_value(summary: &Summary, id: &str) -> f64 {
 fn warnings(summary: &Summary) -> Vec<String> {
     let slos = summary.objectives.iter();
     slos.flat_map(|slo| slo_warnings(summary, &slo.want))
-        .map(|warning| warning.text)
         .collect()
 }
 
@@ -304,7 +304,8 @@ fn at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults(sample: Sa
     let caveat_for_seed = |seed| {
         let run = experiment::run(&labs::document(design_with_defaults(seed)), seed)
             .expect("a valid scenario");
-        let mut caveats = Caveat::all_of(&run.summary)
+        let mut caveats = evaluate(&Facts::new(&run.plan, &run.recording))
+            .1
             .into_iter()
             .chain(Diagnosis::of(&run, seed).caveats);
         caveats.find(|caveat| {

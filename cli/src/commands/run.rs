@@ -79,7 +79,7 @@ pub(super) fn run_with_progress(link: &Link) -> Result<(experiment::Run, Vec<Cav
     Ok((run, diagnosis.caveats))
 }
 
-/// Simulates and diagnoses a run. The run's summary and the diagnosis each contain all the caveats.
+/// Simulates and diagnoses a run. The diagnosis contains all the caveats.
 pub(super) fn simulate_and_diagnose(
     plan: Arc<Plan>,
     simulation: Simulation,
@@ -89,15 +89,12 @@ pub(super) fn simulate_and_diagnose(
     let recording = Arc::new(simulate_in_slices(simulation, time_limit));
     let _progress = Progress::spinner("checking the run");
     let (summary, caveats) = evaluate(&Facts::new(&plan, &recording));
-    let mut run = experiment::Run {
+    let run = experiment::Run {
         plan,
         recording,
         summary,
     };
     let mut diagnosis = Diagnosis::of(&run, seed);
-    for caveat in &diagnosis.caveats {
-        caveat.add_to(&mut run.summary);
-    }
     diagnosis.caveats.splice(0..0, caveats);
     (run, diagnosis)
 }

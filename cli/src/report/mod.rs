@@ -12,9 +12,8 @@ pub(crate) use judged::{
 pub(crate) use junit::junit_xml;
 pub(crate) use text::text_report;
 
-use netsplit_core::internal::Caveat;
+use netsplit_core::internal::{Caveat, report_with_codes};
 use netsplit_core::recording::Digest;
-use netsplit_core::run_export;
 use netsplit_core::summary::Summary;
 
 /// The results of a run, with its title and seed.
@@ -44,5 +43,5 @@ impl Report {
 
 /// The run as a one-page Markdown report.
 pub(crate) fn markdown_report(report: &Report) -> String {
-    run_export::report(&report.title, report.seed, &report.summary)
+    report_with_codes(&report.title, report.seed, &report.summary, &report.caveats)
 }

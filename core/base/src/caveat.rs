@@ -1,16 +1,16 @@
 //! Caveats: the warnings and notices that qualify the results of a run.
 //!
-//! The released [`Summary`] can hold them only as strings. Each of its `notices` therefore ends in a tag, `[CODE]` or `[CODE, SLO N]`,
-//! from which [`Caveat::all_of`] restores the typed value. No other module reads these strings.
+//! The evaluation of a run returns them beside its [`Summary`], whose released `notices` hold only their text. Code that receives just a summary
+//! can group that text by SLO, with [`slo_warnings`] and [`run_notices`].
 
 use std::fmt;
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use crate::summary::{Holds, Summary};
 
 /// The kind of a caveat. `docs/caveats.md` lists the codes.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CaveatCode {
     /// A resource limit ended the run.
@@ -75,44 +75,7 @@ fn warning_prefix(slo: &str) -> String {
 }
 
 impl Caveat {
-    /// The caveats of a run, apart from its truncation. A notice that a program has added without a tag counts as a `Setting`.
-    pub fn all_of(summary: &Summary) -> Vec<Self> {
-        let restore = |notice: &String| {
-            Self::decode(notice, summary)
-                .unwrap_or_else(|| CaveatCode::Setting.with(notice.clone()))
-        };
-        summary.notices.iter().map(restore).collect()
-    }
-
-    /// Stores this caveat in a summary that has its SLO.
-    pub fn add_to(&self, summary: &mut Summary) {
-        let mut slos = summary.objectives.iter();
-        let index = slos.position(|slo| Some(&slo.want) == self.slo.as_ref());
-        let slo = index.map_or_else(String::new, |index| format!(", SLO {}", index + 1));
-        summary.notices.extend(
-            self.notice()
-                .map(|text| format!("{text} [{}{slo}]", self.code)),
-        );
-    }
-
-    fn decode(notice: &str, summary: &Summary) -> Option<Self> {
-        let (text, tag) = notice.strip_suffix(']')?.rsplit_once(" [")?;
-        let (code, slo) = match tag.split_once(", SLO ") {
-            Some((code, number)) => {
-                let index = number.parse::<usize>().ok()?.checked_sub(1)?;
-                (code, Some(summary.objectives.get(index)?.want.clone()))
-            }
-            None => (tag, None),
-        };
-        let start = slo.as_deref().map_or(0, |slo| warning_prefix(slo).len());
-        Some(Self {
-            code: serde_json::from_value(code.into()).ok()?,
-            text: text.get(start..)?.to_owned(),
-            slo,
-        })
-    }
-
-    /// The caveat as a released notice, without a tag; `None` for a truncation, which has a separate field.
+    /// The caveat as a released notice; `None` for a truncation, which has a separate field.
     pub fn notice(&self) -> Option<String> {
         (self.code != CaveatCode::Truncated).then(|| match &self.slo {
             Some(slo) => warning_prefix(slo) + &self.text,
@@ -129,21 +92,26 @@ impl fmt::Display for Caveat {
 }
 
 /// The reasons why the pass of the SLO `want` may mislead.
-pub fn slo_warnings(summary: &Summary, want: &str) -> Vec<Caveat> {
+pub fn slo_warnings(summary: &Summary, want: &str) -> Vec<String> {
     let has_passed = summary
         .objectives
         .iter()
         .any(|slo| slo.want == want && slo.holds == Holds::Yes);
-    let mut caveats = Caveat::all_of(summary);
-    caveats.retain(|caveat| has_passed && caveat.slo.as_deref() == Some(want));
-    caveats
+    let prefix = warning_prefix(want);
+    let notices = summary.notices.iter().filter(|_| has_passed);
+    notices
+        .filter_map(|notice| notice.strip_prefix(&prefix).map(str::to_owned))
+        .collect()
 }
 
-/// The caveats on a whole run.
-pub fn run_notices(summary: &Summary) -> Vec<Caveat> {
-    let mut caveats = Caveat::all_of(summary);
-    caveats.retain(|caveat| caveat.slo.is_none());
-    caveats
+/// The notices on a whole run.
+pub fn run_notices(summary: &Summary) -> Vec<String> {
+    let mut notices = summary.notices.clone();
+    for slo in &summary.objectives {
+        let prefix = warning_prefix(&slo.want);
+        notices.retain(|notice| !notice.starts_with(&prefix));
+    }
+    notices
 }
 
 #[cfg(test)]
@@ -152,7 +120,7 @@ mod tests {
     use crate::summary::ObjectiveResult;
 
     #[test]
-    fn a_summary_restores_caveats_whatever_their_wording() {
+    fn notices_are_plain_text_and_group_by_slo() {
         let passed_slo = |want: &str| ObjectiveResult {
             want: want.to_owned(),
             holds: Holds::Yes,
@@ -166,12 +134,12 @@ mod tests {
             slo: Some("p99 <= 10".to_owned()),
             ..CaveatCode::SmallSample.with("Few.".to_owned())
         };
-        let lookalike = CaveatCode::ModelLimit
-            .with("Warning for p99 <= 1: a label [sampled, SLO 1]".to_owned());
-        warning.add_to(&mut summary);
-        lookalike.add_to(&mut summary);
-        assert_eq!(slo_warnings(&summary, "p99 <= 1"), []);
-        assert_eq!(slo_warnings(&summary, "p99 <= 10"), [warning]);
-        assert_eq!(run_notices(&summary), [lookalike]);
+        let lookalike = CaveatCode::ModelLimit.with("Warning for db: a label".to_owned());
+        summary.notices.extend(warning.notice());
+        summary.notices.extend(lookalike.notice());
+        assert_eq!(summary.notices[0], "Warning for p99 <= 10: Few.");
+        assert_eq!(slo_warnings(&summary, "p99 <= 1"), [""; 0]);
+        assert_eq!(slo_warnings(&summary, "p99 <= 10"), [warning.text]);
+        assert_eq!(run_notices(&summary), [lookalike.text]);
     }
 }

@@ -8,3 +8,4 @@ pub use crate::block::expectation::{page_truncation, run_case};
 pub use crate::block::poster::poster_name;
 pub use crate::block::write::block_text;
 pub use crate::input::refusal::ambiguous;
+pub use crate::run_export::report::report_with_codes;

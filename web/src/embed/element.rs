@@ -107,10 +107,7 @@ fn result_json(state: &State, design: &Design, summary: &Summary) -> Value {
     }
     for slo in &summary.objectives {
         result["objectives"][slo.want.as_str()] = outcome_word(slo.holds).into();
-        result["warnings"][slo.want.as_str()] = slo_warnings(summary, &slo.want)
-            .into_iter()
-            .map(|warning| warning.text)
-            .collect();
+        result["warnings"][slo.want.as_str()] = slo_warnings(summary, &slo.want).into();
     }
     for control in all_controls(design) {
         result["controls"][control.name.as_str()] = control.text.as_str().into();

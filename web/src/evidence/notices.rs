@@ -63,12 +63,7 @@ pub(crate) fn notices(state: &State) -> Html {
         return Html::default();
     };
     let caveats = [finding::caveats(state), run_notices(summary)].concat();
-    let messages: Vec<_> = summary
-        .truncated
-        .iter()
-        .cloned()
-        .chain(caveats.into_iter().map(|caveat| caveat.text))
-        .collect();
+    let messages: Vec<_> = summary.truncated.iter().cloned().chain(caveats).collect();
     if messages.is_empty() {
         return Html::default();
     }

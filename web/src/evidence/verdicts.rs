@@ -1,6 +1,5 @@
 //! SLOs and verdicts as badges that open their evidence.
 
-use netsplit_base::internal::Caveat;
 use netsplit_base::summary::{Evidence, Holds, Summary};
 use netsplit_model::scenario::Editor;
 use netsplit_session::internal::{checks, outcome_word};
@@ -43,7 +42,7 @@ struct Badge<'a> {
     name: String,
     status: Holds,
     status_label: &'static str,
-    warnings: Vec<Caveat>,
+    warnings: Vec<String>,
     /// The baseline's outcome, if it differs.
     baseline_status: Option<Holds>,
     is_highlighted: bool,
@@ -197,8 +196,8 @@ fn badge_details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
 }
 
 /// The warnings of an SLO, to show below its result.
-pub(crate) fn warning_list(caveats: &[Caveat]) -> Html {
-    html! { { for caveats.iter().map(|caveat| html! { <p class="caution">{ crate::ui::format_notice(&caveat.text) }</p> }) } }
+pub(crate) fn warning_list(caveats: &[String]) -> Html {
+    html! { { for caveats.iter().map(|caveat| html! { <p class="caution">{ crate::ui::format_notice(caveat) }</p> }) } }
 }
 
 fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {

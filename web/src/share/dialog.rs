@@ -201,9 +201,9 @@ fn save_report_on_click(props: &ShareProps, link: &str) -> Callback<MouseEvent> 
     Callback::from(move |_| {
         if let Some(summary) = state.runs.summary() {
             let mut summary = (**summary).clone();
-            for caveat in crate::store::finding::caveats(&state) {
-                caveat.add_to(&mut summary);
-            }
+            summary
+                .notices
+                .extend(crate::store::finding::caveats(&state));
             let text = run_export::report(&state.outline().title, state.seed(), &summary);
             let text = format!("{text}\n[Open this run]({link})\n");
             browser::save("report.md", "text/markdown", &text);

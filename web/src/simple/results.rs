@@ -242,7 +242,7 @@ pub(super) fn check_summary(
             <summary {class}>{ icon.draw() }<span><b>{ count_label }</b>{ " " }<span>{ text }</span>{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for current_checks.iter().map(line) }
-                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::format_notice(&notice.text) }</li> }) }
+                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::format_notice(notice) }</li> }) }
             </ul>
         </Popup>
     }

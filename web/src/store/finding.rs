@@ -1,7 +1,6 @@
 //! The finding (the automatic explanation) of the run on screen. The worker computes it, and it determines the page's metrics, sentence, figure and
 //! playback loop.
 
-use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::summary::Holds;
 use netsplit_session::internal::{
     Brief, Finding, FindingKey, FindingRequest, opening_metrics, worst_run,
@@ -104,16 +103,11 @@ fn is_for_current_step(answer: &KeyedFinding, settings: &Settings) -> bool {
 }
 
 /// Warnings about unset defaults in the run on screen. They come from the run's finding, so the list is empty until that arrives.
-pub(crate) fn caveats(state: &State) -> Vec<Caveat> {
+pub(crate) fn caveats(state: &State) -> Vec<String> {
     let latest = state.findings.latest.as_deref();
     let current_finding =
         latest.filter(|(key, _)| key.run == state.runs.shown_id() && key.variant.is_none());
-    let texts = current_finding
-        .into_iter()
-        .flat_map(|(_, finding)| &finding.defaults);
-    texts
-        .map(|text| CaveatCode::UnsetDefault.with(text.clone()))
-        .collect()
+    current_finding.map_or_else(Vec::new, |(_, finding)| finding.defaults.clone())
 }
 
 /// True if a custom design misses an SLO, which a parameter left at its default may explain.

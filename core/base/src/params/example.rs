@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{Declaration, Issues, Object, Path, expected};
+use super::{Declaration, Issues, Kind, Object, Path, expected, is_name};
 
 /// The maximum number of keys in an example.
 const MAX_EXAMPLE_KEYS: usize = 3;
@@ -51,6 +51,26 @@ pub fn open_tagged<'a>(
             .or(tag_values.first());
         format!("{tag}: {}", tag_value.unwrap_or(&"..."))
     })
+}
+
+/// An example entry of the map at `path`, whose values are of this kind. A name that was written in place of the map becomes the key.
+pub(super) fn map_entry(kind: Kind, value: &Value, path: &Path) -> String {
+    let name = value
+        .get(0)
+        .unwrap_or(value)
+        .as_str()
+        .filter(|name| is_name(name));
+    let (key, example) = match (kind, path.as_str().rsplit('.').next()) {
+        (Kind::Share, _) => ("503", "1%"),
+        (Kind::Count | Kind::Factor, _) => (name.unwrap_or("NAME"), "1"),
+        (_, Some("calls")) => ("users->app", "{ timeout: 1s }"),
+        (_, Some("links")) => ("users->app", "{ latency: 5ms }"),
+        (_, Some("handlers")) => ("any", "[{ work: 5ms }]"),
+        (_, Some("nodes")) => (name.unwrap_or("app"), "{ kind: service }"),
+        (_, Some("workload")) => ("users", "{ loop: open, to: app, rate: 100/s }"),
+        _ => (name.unwrap_or("NAME"), "..."),
+    };
+    format!("{key}: {example}")
 }
 
 fn expect_object<'a>(

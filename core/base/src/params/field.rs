@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Value, json};
 
 use super::issue::shorten;
+use super::key_log::UnknownKey;
 use super::suggestion::{
     NameSource, describe_valid_names, nearest, nearest_key, unknown_key, unknown_name_message,
 };
@@ -259,8 +260,18 @@ impl<'a> Object<'a> {
             self.known_keys.contains(&name.as_str())
                 || *name == SCHEMA && self.path.as_str().is_empty()
         };
-        for name in self.map.keys().filter(|name| !is_known(name)) {
-            issues.add(&self.path.child(name), unknown_key(name, &self.known_keys));
+        for name in self
+            .map
+            .keys()
+            .filter(|name| !is_known(name))
+            .take(issues.room())
+        {
+            let path = self.path.child(name);
+            issues.add(&path, unknown_key(name, &self.known_keys));
+            path.key_log.record(UnknownKey {
+                path: path.as_str().to_owned(),
+                known_keys: self.known_keys.clone(),
+            });
         }
     }
 }
@@ -523,11 +534,7 @@ impl<T: Field> Field for BTreeMap<String, T> {
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         let Value::Object(map) = value else {
-            let example = match (T::KIND, path.as_str()) {
-                (Kind::Share, _) => "503: 1%",
-                (_, "calls" | "network.links") => "users->app: ...",
-                _ => "name: ...",
-            };
+            let example = super::example::map_entry(T::KIND, value, path);
             expected(
                 value,
                 &format!("an object such as {{ {example} }}"),

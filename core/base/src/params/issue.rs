@@ -4,9 +4,16 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::key_log::KeyLog;
+
 /// The dotted path of a value in a JSON document, such as `nodes.app.concurrency`.
 #[derive(Clone, PartialEq, Eq, Hash, Default, Debug, Serialize, Deserialize)]
-pub struct Path(String);
+#[serde(transparent)]
+pub struct Path {
+    text: String,
+    #[serde(skip)]
+    pub(super) key_log: KeyLog,
+}
 
 /// A validation error and its location.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -34,16 +41,20 @@ impl Path {
     #[must_use]
     pub fn child(&self, name: &str) -> Self {
         let name = shorten(name);
-        if self.0.is_empty() {
-            Self(name)
+        let text = if self.text.is_empty() {
+            name
         } else {
-            Self([self.0.as_str(), &name].join("."))
+            [self.text.as_str(), &name].join(".")
+        };
+        Self {
+            text,
+            key_log: self.key_log.clone(),
         }
     }
 
     /// The path as text.
     pub fn as_str(&self) -> &str {
-        &self.0
+        &self.text
     }
 }
 
@@ -52,7 +63,7 @@ impl Issues {
     pub fn add(&mut self, path: &Path, problem: impl Into<String>) {
         if self.0.len() < MAX_ISSUES {
             self.0.push(Issue {
-                path: path.0.clone(),
+                path: path.text.clone(),
                 problem: problem.into(),
             });
         }

@@ -13,6 +13,7 @@ pub mod declared;
 pub(crate) mod example;
 mod field;
 mod issue;
+pub(crate) mod key_log;
 pub(crate) mod suggestion;
 mod terms;
 mod unit;

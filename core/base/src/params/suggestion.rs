@@ -3,7 +3,7 @@
 use super::{Issue, STANDARD_TERMS, listed, shorten};
 
 /// The largest number of alternatives that an error lists in full.
-const MAX_LISTED_NAMES: usize = 20;
+pub const MAX_LISTED_NAMES: usize = 20;
 
 /// The number of names that an error shows from a longer list.
 const EXAMPLE_COUNT: usize = 4;
@@ -164,11 +164,9 @@ pub enum KeyHint<'a> {
 }
 
 impl Issue {
-    /// Parses the suggested keys out of an [`unknown_key`] message; `None` for any other error. Callers that know more keys use the result to improve
-    /// the message.
-    ///
-    /// The hint cannot be stored in `Issue`, because adding a field would break the public API.
+    /// Parses the suggested keys out of an [`unknown_key`] message; `None` for any other error.
     #[doc(hidden)]
+    #[deprecated = "depends on the wording of the message; `Field::schema` lists the valid keys"]
     pub fn key_hint(&self) -> Option<KeyHint<'_>> {
         let rest = self.problem.strip_prefix("found the unknown key \"")?;
         let (_, hint) = rest.rsplit_once("; ")?;
@@ -191,6 +189,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[expect(deprecated, reason = "released programs still call it")]
     fn key_hint_parses_every_message_form() {
         for (input, known, hint) in [
             ("too", &["to", "from"][..], KeyHint::Nearest("to")),

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{self, Issue, Issues, Path, declare, nearest, shorten};
+use netsplit_base::internal::{logged_keys, nearest_key, with_key_log};
+use netsplit_base::params::{self, Field, Issue, Issues, Path, declare, nearest, shorten};
 use netsplit_base::time::Span;
-use netsplit_model::scenario::Shown;
+use netsplit_model::scenario::{Scenario, Shown};
 use serde_json::{Map, Value};
 
 use super::Source;
@@ -146,14 +147,24 @@ fn is_block_key(key: &str, value: &Value) -> bool {
 pub(super) fn add_suggestions(mut issues: Issues) -> Issues {
     let names = block_key_names();
     for issue in &mut issues.0 {
-        let hint = issue.key_hint();
-        let lacks_suggestion =
-            hint.is_some_and(|hint| !matches!(hint, params::KeyHint::Nearest(_)));
-        if lacks_suggestion && !issue.path.contains('.') && nearest(&issue.path, &names).is_some() {
+        if !issue.path.contains('.')
+            && nearest(&issue.path, &names).is_some()
+            && resembles_no_scenario_key(&issue.path)
+        {
             issue.problem = params::unknown_key(&issue.path, &names);
         }
     }
     issues
+}
+
+fn resembles_no_scenario_key(key: &str) -> bool {
+    let root = with_key_log(&Path::root());
+    let mut probe = Value::Null;
+    probe[key] = true.into();
+    Scenario::read(&probe, &root, &mut Issues::default());
+    logged_keys(&root)
+        .iter()
+        .any(|unknown| nearest_key(key, &unknown.known_keys).is_none())
 }
 
 /// Expands the short forms used in HTML attributes: `a,b` for a list, and 0 or 1 for a boolean.

@@ -6,7 +6,7 @@ mod account;
 mod jepsen;
 mod mermaid;
 mod perfetto;
-mod report;
+pub(crate) mod report;
 mod series;
 #[cfg(test)]
 mod tests;

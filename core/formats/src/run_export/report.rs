@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use netsplit_base::internal::{Caveat, run_notices, slo_warnings};
+use netsplit_base::internal::{Caveat, CaveatCode, run_notices, slo_warnings};
 use netsplit_base::summary::{Holds, Summary};
 
 use super::account;
@@ -12,6 +12,28 @@ const MARKUP_CHARACTERS: [char; 12] = ['\\', '|', '*', '_', '`', '<', '[', ']', 
 
 /// A Markdown report of a run's SLOs, metrics and notable events.
 pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
+    write_report(title, seed, summary, &|slo| {
+        let texts = slo.map_or_else(|| run_notices(summary), |slo| slo_warnings(summary, slo));
+        texts.iter().map(|text| markdown_text(text)).collect()
+    })
+}
+
+/// Like [`report`], with the code of each of the run's `caveats`.
+pub fn report_with_codes(title: &str, seed: u32, summary: &Summary, caveats: &[Caveat]) -> String {
+    write_report(title, seed, summary, &|slo| {
+        let applies =
+            |caveat: &&Caveat| caveat.slo.as_deref() == slo && caveat.code != CaveatCode::Truncated;
+        caveats.iter().filter(applies).map(format_caveat).collect()
+    })
+}
+
+/// `caveats_of` returns the Markdown of an SLO's warnings, or of the run's notices for `None`.
+fn write_report(
+    title: &str,
+    seed: u32,
+    summary: &Summary,
+    caveats_of: &dyn Fn(Option<&str>) -> Vec<String>,
+) -> String {
     let mut text = format!("## {}\n\n", markdown_text(title));
     if let Some(reason) = &summary.truncated {
         let _ = writeln!(text, "{}\n", markdown_text(reason));
@@ -19,15 +41,17 @@ pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
     text += "| Result | SLO | Details |\n|---|---|---|\n";
     for slo in &summary.objectives {
         let (mut status, mut details) = (status_label(slo.holds), markdown_text(&slo.says));
-        for warning in slo_warnings(summary, &slo.want) {
-            status = "passed, with a **warning**";
-            let _ = write!(details, " **Warning:** {}", format_caveat(&warning));
+        for warning in caveats_of(Some(&slo.want)) {
+            if slo.holds == Holds::Yes {
+                status = "passed, with a **warning**";
+            }
+            let _ = write!(details, " **Warning:** {warning}");
         }
         let slo_text = markdown_text(&slo.want);
         let _ = writeln!(text, "| {status} | {slo_text} | {details} |");
     }
-    for notice in run_notices(summary) {
-        let _ = writeln!(text, "\n**Notice:** {}", format_caveat(&notice));
+    for notice in caveats_of(None) {
+        let _ = writeln!(text, "\n**Notice:** {notice}");
     }
     text += "\n| Metric | Value |\n|---|---|\n";
     for metric in &summary.metrics {

@@ -1,6 +1,6 @@
 //! Evaluates recordings: metrics, charts, verdicts and objectives.
 
-use netsplit_base::internal::{Caveat, CaveatCode, SortedMap};
+use netsplit_base::internal::{Caveat, SortedMap};
 use netsplit_base::summary::{FaultSpan, Holds, Metric, ObjectiveResult, Summary, Verdict};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
@@ -43,7 +43,7 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
         &charts,
         &objectives,
     ));
-    let mut summary = Summary {
+    let summary = Summary {
         engine: ENGINE.to_owned(),
         topology: plan.shape.topology.clone(),
         duration: plan.duration.as_secs(),
@@ -58,15 +58,12 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
         verdicts,
         objectives,
         faults: fault_spans(plan, recording),
-        notices: Vec::new(),
+        notices: caveats.iter().filter_map(Caveat::notice).collect(),
         truncated: caveats::truncation_warning(plan, recording),
         events: recording.events,
         // The digest costs more than the rest of the summary, and is seldom needed.
         digest: None,
     };
-    for caveat in &caveats {
-        caveat.add_to(&mut summary);
-    }
     (summary, caveats)
 }
 
@@ -284,10 +281,10 @@ pub fn objective(
 /// True if `run` met the SLO `plan.goals[index]`, which is inconclusive only because of [`Assumptions::capacity`].
 pub fn is_unconfirmed_pass(plan: &Plan, run: &Summary, index: usize) -> bool {
     let has_successes = || run.metric("availability").and_then(|metric| metric.value) > Some(0.0);
-    plan.goals.get(index).is_some_and(|(want, _)| {
-        let withholds_pass = |caveat: &Caveat| {
-            caveat.code == CaveatCode::Assumption && caveat.slo.as_ref() == Some(want)
-        };
-        Caveat::all_of(run).iter().any(withholds_pass) && has_successes()
+    plan.goals.get(index).is_some_and(|(want, goal)| {
+        let mut result = objective(want, goal, &run.metrics, &run.verdicts);
+        assumptions::downgrade_assumed_pass(Assumptions::of(plan), goal, &mut result).is_some()
+            && run.objectives.get(index) == Some(&result)
+            && has_successes()
     })
 }

@@ -302,9 +302,7 @@ pub(crate) fn unknown_path_error(scenario: &Scenario, path: &str) -> String {
         if !known_keys.is_empty() {
             let parent: Vec<_> = group.split_terminator('.').collect();
             let aliases = super::aliases::aliases_at(&scenario.write(), &parent);
-            let problem =
-                super::unknown_keys::unknown_key_error(key, known_keys.clone(), true, &aliases);
-            return problem.unwrap_or_else(|| unknown_key(key, &known_keys));
+            return super::unknown_keys::unknown_key_error(key, known_keys, &aliases);
         }
     }
     let controls = super::control_names(&scenario.controls);

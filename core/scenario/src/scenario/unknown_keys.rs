@@ -1,7 +1,7 @@
 //! Improves "unknown key" errors using the object's aliases and extension keys, which its declared struct does not know about.
 
-use netsplit_base::internal::nearest_key;
-use netsplit_base::params::{Issues, KeyHint, STANDARD_TERMS, is_same_term, shorten, unknown_key};
+use netsplit_base::internal::{MAX_LISTED_NAMES, UnknownKey, nearest_key};
+use netsplit_base::params::{Issues, STANDARD_TERMS, is_same_term, shorten, unknown_key};
 use serde_json::Value;
 
 use super::{aliases, extension};
@@ -35,31 +35,26 @@ const NEARBY_KEYS: &[(&str, &str, &str)] = &[
     ("store", "reads election_timeout heartbeat read_quorum write_quorum", "its `replication`"),
 ];
 
-pub(super) fn improve_messages(scenario: &Value, issues: &mut Issues) {
+pub(super) fn improve_messages(scenario: &Value, keys: &[UnknownKey], issues: &mut Issues) {
     for issue in &mut issues.0 {
-        if let Some(hint) = issue.key_hint()
-            && let Some(problem) = improved_message(scenario, &issue.path, hint)
+        if let Some(key) = keys.iter().find(|key| key.path == issue.path)
+            && let Some(problem) = improved_message(scenario, &key.path, &key.known_keys)
         {
             issue.problem = problem;
         }
     }
 }
 
-fn improved_message(scenario: &Value, path: &str, hint: KeyHint<'_>) -> Option<String> {
+fn improved_message(scenario: &Value, path: &str, declared_keys: &[&str]) -> Option<String> {
     let (parent, key) = path.rsplit_once('.').unwrap_or(("", path));
     let parts: Vec<_> = parent.split_terminator('.').collect();
-    // Skip unknown handler steps, whose error path ends in the step's index rather than a key.
-    super::document::value_at(scenario, path).filter(|_| key.parse::<usize>().is_err())?;
+    super::document::value_at(scenario, path)?;
     let aliases = aliases::aliases_at(scenario, &parts);
     if let Some([_, canonical, _]) = aliases.iter().find(|[alias, ..]| *alias == key) {
         return Some(aliases::duplicate_key_error(key, canonical));
     }
     let extensions = extension::keys_at(scenario, parent);
-    let (mut known_keys, is_complete) = match hint {
-        KeyHint::Nearest(key) => (vec![key], false),
-        KeyHint::All(keys) => (keys, true),
-        _ => (Vec::new(), false),
-    };
+    let mut known_keys = declared_keys.to_vec();
     known_keys.extend(extensions.iter().map(String::as_str));
     let name = parts
         .last()
@@ -72,7 +67,7 @@ fn improved_message(scenario: &Value, path: &str, hint: KeyHint<'_>) -> Option<S
         .find(|(objects, keys, _)| applies_here(objects) && has_word(keys, key));
     match nearby_key {
         Some((.., location)) => Some(misplaced_key_error(key, location)),
-        None => unknown_key_error(key, known_keys, is_complete, &aliases),
+        None => Some(unknown_key_error(key, known_keys, &aliases)),
     }
 }
 
@@ -84,13 +79,12 @@ fn misplaced_key_error(key: &str, location: &str) -> String {
     format!("found the unknown key \"{key}\"; it is a key of {location}")
 }
 
-/// Builds the error message for an unknown key, using standard terms. Returns `None` if there is nothing to suggest and `known_keys` is incomplete.
+/// Builds the error message for an unknown key, using standard terms.
 pub(super) fn unknown_key_error<'a>(
     key: &str,
     mut known_keys: Vec<&'a str>,
-    is_complete: bool,
     aliases: &[[&'a str; 3]],
-) -> Option<String> {
+) -> String {
     let mut terms = STANDARD_TERMS.iter();
     let term_match =
         terms.find(|(canonical, term)| known_keys.contains(canonical) && is_same_term(term, key));
@@ -102,26 +96,28 @@ pub(super) fn unknown_key_error<'a>(
             .find(|[_, canonical, _]| *canonical == spelling);
         alias.map_or(spelling, |[.., preferred]| preferred)
     };
-    if let Some(closest_key) =
-        nearest_key(key, &spellings).or(term_match.map(|(canonical, _)| *canonical))
+    if let Some(closest_key) = term_match
+        .map(|(canonical, _)| *canonical)
+        .or_else(|| nearest_key(key, &spellings))
+        .or_else(|| nearest_key(key, &known_keys))
     {
         let (key, suggestion) = (shorten(key), shorten(standard_name(closest_key)));
-        return Some(format!(
-            "found the unknown key \"{key}\"; did you mean `{suggestion}`?"
-        ));
+        return format!("found the unknown key \"{key}\"; did you mean `{suggestion}`?");
     }
     for name in &mut known_keys {
         *name = standard_name(name);
     }
-    let list_message = is_complete.then(|| unknown_key(key, &known_keys));
-    match (
-        list_message,
-        KEY_OWNERS.iter().find(|(keys, _)| has_word(keys, key)),
-    ) {
-        (Some(message), Some((_, location))) => {
-            Some(format!("{message}; elsewhere, it is a key of {location}"))
-        }
-        (None, Some((_, location))) => Some(misplaced_key_error(key, location)),
-        (message, None) => message,
+    let is_long = known_keys.len() > MAX_LISTED_NAMES;
+    let message = unknown_key(key, &known_keys);
+    match KEY_OWNERS.iter().find(|(keys, _)| has_word(keys, key)) {
+        Some((_, location)) if is_long => misplaced_key_error(key, location),
+        Some((_, location)) => format!("{message}; elsewhere, it is a key of {location}"),
+        // All node kinds start with the same keys, so the first few would not help.
+        None if is_long && known_keys.contains(&"kind") => format!(
+            "found the unknown key \"{}\"; expected one of {}",
+            shorten(key),
+            known_keys.join(", ")
+        ),
+        None => message,
     }
 }

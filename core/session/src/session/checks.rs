@@ -1,7 +1,7 @@
 //! Combines the SLOs and verdicts of a run into one list with display names.
 
 use netsplit_base::internal::{
-    COMPARISON_SIGNS, Caveat, names_verdict, result_id, result_names, slo_warnings,
+    COMPARISON_SIGNS, names_verdict, result_id, result_names, slo_warnings,
 };
 use netsplit_base::summary::{Evidence, Holds, Summary, Verdict};
 use netsplit_model::internal::is_accounting;
@@ -24,7 +24,7 @@ pub struct Check<'a> {
     /// The violation, if the verdict has found one.
     pub evidence: Option<&'a Evidence>,
     /// The reasons why a passing SLO may be misleading.
-    pub warnings: Vec<Caveat>,
+    pub warnings: Vec<String>,
 }
 
 /// Lists the SLOs, then the other verdicts. A self-check of the simulator is listed only if it fails or leaves an SLO inconclusive.

@@ -139,8 +139,9 @@ fn run_scenario(
     let run = experiment::run_sampled(&link.document, link.seed, sample_interval)?;
     let diagnosis = Diagnosis::of(&run, link.seed);
     let mut summary = run.summary;
-    let caveats = [Caveat::all_of(&summary), diagnosis.caveats].concat();
-    summary.notices = caveats.iter().filter_map(Caveat::notice).collect();
+    summary
+        .notices
+        .extend(diagnosis.caveats.iter().filter_map(Caveat::notice));
     summary.digest = Some(run.recording.digest().to_string());
     summary.notices.splice(0..0, link.notices());
     Ok(summary)

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use netsplit_base::internal::{logged_keys, with_key_log};
 use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared};
 use serde_json::{Map, Value, json};
 
@@ -54,6 +55,7 @@ impl Field for Scenario {
     const KIND: Kind = Kind::Group;
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
+        let path = &with_key_log(path);
         let mut base_value = Cow::Borrowed(value);
         super::fault::set_default_restart_order(&mut base_value);
         let settings = take(&GROUPS, &mut base_value, path, issues);
@@ -65,7 +67,7 @@ impl Field for Scenario {
         recorded::check(&mut object, issues);
         question::check_keys(&mut object, issues);
         object.close(issues);
-        unknown_keys::improve_messages(value, issues);
+        unknown_keys::improve_messages(value, &logged_keys(path), issues);
         let mut scenario = scenario?;
         storage::reject_reserved_entries(&scenario, issues);
         storage::store_settings(&mut scenario, &settings?);
