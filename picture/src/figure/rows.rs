@@ -310,7 +310,7 @@ pub(super) fn draw(
         }
         Content::Replicas => draw_replicas(canvas, card, &row.chips, rect),
         Content::Log if !row.terms.is_empty() => {
-            super::logs::draw_in_card(canvas, row, rect, longest_log)
+            super::logs::draw_in_card(canvas, row, rect, longest_log);
         }
         Content::Log => draw_log(canvas, &row.chips, rect),
         Content::Value => {

@@ -4,7 +4,7 @@
 /** @import { World } from "../harness.mjs" */
 
 import assert from "node:assert/strict";
-import { BUTTON, afterRun, button, cursor, end, settled, shared, shows, slider, violations } from "../page.mjs";
+import { BUTTON, afterRun, button, control, cursor, end, settled, shared, shows, slider, violations } from "../page.mjs";
 
 const MAX_CLICKS = 8;
 
@@ -119,6 +119,49 @@ export const tests = {
     await reader.act(/^“yes”/, "Crash Coordinator 1");
     assert.equal((await reader.messages())[0], first);
     await reader.shares(world, /Blocked/);
+  },
+
+  "a click on a lane crashes its server, which holds up a refund and overrides a slider": async (world) => {
+    const reader = new Reader(await world.open("?lab=saga-orchestration", PAUSED));
+    const { page, menu } = reader;
+    await reader.figure.locator("[data-lane]", { hasText: "Service B" }).click({ position: { x: 30, y: 10 } });
+    await menu.getByRole("button", { name: "until end" }).click();
+    await afterRun(page, () => menu.getByRole("button", { name: "receives “execute”" }).click());
+    await shows(control(page, "down"), /Overridden by a longer crash/);
+    await reader.seek(25);
+    await shows(reader.figure, /refund due.*The refund is stuck behind another compensation: Service B is down/s);
+    await afterRun(page, () => button(page, "Clear faults").click());
+    await shows(control(page, "down"), /switched off/);
+    await afterRun(page, () => button(page, "Reset").click());
+    assert.equal(await page.locator(".is-inactive").count(), 0);
+  },
+
+  "a coordinator crashes before it sends its decision": async (world) => {
+    const reader = new Reader(await world.open("?lab=two-phase-commit", PAUSED));
+    await reader.act("Coordinator 1", "sends “commit”");
+    await reader.sees(/Blocked/);
+  },
+
+  "a failed check leads to its witness, and its list closes": async (world) => {
+    const reader = new Reader(await world.open("?lab=quorum", PAUSED));
+    const [outcome, list] = ["summary", "ul"].map((part) => reader.page.locator(`.c-checks ${part}`));
+    for (const dismiss of [() => outcome.press("Escape"), () => reader.seek(1), () => button(reader.page, "Show example: Stale reads").click()]) {
+      await outcome.click();
+      await list.waitFor();
+      await dismiss();
+      await list.waitFor({ state: "hidden" });
+    }
+    await reader.shares(world, /Read: read, stale/);
+  },
+
+  "opening a page leaves nothing to undo, and a step's slider spans the lesson": async (world) => {
+    world.moves = true;
+    const home = await world.open("");
+    await home.locator(".is-goal").first().waitFor();
+    await home.locator(".c-actions.is-hint").waitFor();
+    const step = await world.open("?lab=bulkhead&step=3", PAUSED);
+    await shows(step.locator(".c-ends").first(), /^0\s*400$/);
+    assert.ok(await button(step, BUTTON.undo).isDisabled());
   },
 
   "playback continues through the recovery, for the recipient too": async (world) => {
