@@ -1,5 +1,7 @@
 //! Totals of nodes over the measured window, and of routes over the whole run.
 
+use std::ops::Range;
+
 use netsplit_base::summary::{NodeSummary, RouteSummary};
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
@@ -96,12 +98,19 @@ pub(super) fn peer_message_count(facts: &Facts<'_>) -> u64 {
 
 /// The peak attempt rate of any call in one bin, per second.
 pub(super) fn peak_attempt_rate(facts: &Facts<'_>) -> Option<f64> {
+    peak_attempt_rate_in(facts, 0..usize::MAX)
+}
+
+/// Like [`peak_attempt_rate`], within a range of bins.
+pub(super) fn peak_attempt_rate_in(facts: &Facts<'_>, range: Range<usize>) -> Option<f64> {
     let is_call = |index: &usize| !is_between_replicas(facts.plan, *index);
     let calls = (0..facts.recording.routes.len()).filter(is_call);
     let sent = calls.flat_map(|index| {
         let series = &facts.recording.routes[index];
         let bins = series.attempts.iter().zip(&series.refused);
-        bins.map(|(attempts, refused)| attempts - refused)
+        bins.skip(range.start)
+            .take(range.len())
+            .map(|(attempts, refused)| attempts - refused)
     });
     let max_attempts = f64::from(sent.max()?);
     Some(max_attempts / facts.recording.bin.as_secs())

@@ -273,6 +273,51 @@ fn protocol_messages_do_not_count_as_attempts() {
         let lines = chart(&summary, id).lines.iter();
         lines.map(|line| line.name.clone()).collect::<Vec<_>>()
     };
-    assert_eq!(line_names("attempts"), ["all", "users->app"]);
+    assert_eq!(line_names("attempts"), ["all", "users->app", "peak"]);
     assert_eq!(line_names("messages"), ["app->app"]);
+}
+
+fn line_values<'a>(summary: &'a Summary, id: &str) -> &'a [f64] {
+    &summary
+        .line_of(summary.metric(id).unwrap())
+        .unwrap()
+        .1
+        .values
+}
+
+#[test]
+fn the_goodput_line_excludes_fallbacks() {
+    let app = json!({ "kind": "service", "handlers": { "any": [{ "try": [{ "call": "extra" }], "else": [{ "work": "1ms" }] }] } });
+    let crash = json!([{ "fault": "crash", "at": "10s", "target": "extra" }]);
+    let document = scenario(
+        "50/s",
+        &app,
+        &[("nodes.extra", service("1ms", 5, 1)), ("faults", crash)],
+    );
+    let summary = run(&document, 1).unwrap().summary;
+    let (goodput, requests) = (line_values(&summary, "goodput"), chart(&summary, "answers"));
+    let [before, after] = [8.0, 15.0].map(|seconds| requests.place(seconds).unwrap());
+    assert_near(goodput[before], 50.0, 0.01);
+    assert!(goodput[after] == 0.0);
+    assert_eq!(requests.lines[3].name, "fallback");
+    assert_near(requests.lines[3].values[after], 50.0, 0.01);
+}
+
+#[test]
+fn the_line_of_the_peak_reaches_the_peak() {
+    let errors = json!([{ "fault": "errors", "at": "9.995s", "lasts": "100ms", "target": "app", "share": "100%" }]);
+    let calls = json!({ "users->app": { "retry": { "attempts": 4 } } });
+    let document = scenario(
+        "100/s",
+        &service("0.1ms", 5, 1),
+        &[("calls", calls), ("faults", errors)],
+    );
+    let summary = run(&document, 1).unwrap().summary;
+    let highest = line_values(&summary, "peak")
+        .iter()
+        .copied()
+        .fold(0.0, f64::max);
+    assert_near(highest, metric_value(&summary, "peak"), 1e-9);
+    // For one chart interval, each request makes four attempts.
+    assert_near(highest, 400.0, 0.01);
 }

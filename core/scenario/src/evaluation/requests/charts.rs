@@ -9,7 +9,7 @@ use netsplit_engine::observer::{ChartDefinition, Course, Derived, Facts, always,
 use netsplit_engine::plan::{Capacity, Plan};
 use netsplit_engine::recording::ProcessBin;
 
-use crate::evaluation::replica_counts;
+use crate::evaluation::{replica_counts, totals};
 
 use super::counts::Totals;
 use super::of_types;
@@ -132,17 +132,26 @@ impl Derived for CompletionCounts {
     }
 }
 
-/// Rates of offered requests by arrival time, and of successes and failures by completion time.
+/// Rates of offered requests by arrival time, and of each outcome by completion time. As in goodput, a fallback is not a success.
 fn request_rates(facts: &Facts<'_>) -> Vec<Line> {
     let time_axis = Course::of(facts.recording);
     let offered = &facts.get::<Totals>().0.offered;
     let ends = facts.get::<CompletionCounts>();
     let failures: Vec<_> = ends.failures().collect();
-    vec![
+    let fallbacks = &facts.get::<Totals>().0.fallbacks;
+    let mut successes = ends.successes.clone();
+    for (count, fallback_count) in successes.iter_mut().zip(fallbacks) {
+        *count -= fallback_count;
+    }
+    let mut lines = vec![
         Line::new("offered", time_axis.rates(offered)),
-        Line::new("success", time_axis.rates(&ends.successes)),
+        Line::new("success", time_axis.rates(&successes)),
         Line::new("failure", time_axis.rates(&failures)),
-    ]
+    ];
+    if fallbacks.iter().any(|count| *count > 0) {
+        lines.push(Line::new("fallback", time_axis.rates(fallbacks)));
+    }
+    lines
 }
 
 /// A line for each node with a concurrency limit. `value` gets the sum of an area over the node's processes, for each window.
@@ -231,9 +240,17 @@ fn peer_message_lines(facts: &Facts<'_>) -> Vec<Line> {
 
 fn attempt_lines(facts: &Facts<'_>) -> Vec<Line> {
     let mut lines = route_rate_lines(facts, false);
-    let moments = Course::of(facts.recording).moments();
+    let time_axis = Course::of(facts.recording);
     let sum_at = |moment| lines.iter().map(|line| line.values[moment]).sum();
-    let total = Line::new("all", moments.map(sum_at).collect());
+    let total = Line::new("all", time_axis.moments().map(sum_at).collect());
     lines.insert(0, total);
+    // The other lines are moving averages, which stay far below a burst.
+    let peak_at = |moment| {
+        totals::peak_attempt_rate_in(facts, time_axis.bins_before(moment)).unwrap_or(f64::NAN)
+    };
+    lines.push(Line::new(
+        "peak",
+        time_axis.moments().map(peak_at).collect(),
+    ));
     lines
 }

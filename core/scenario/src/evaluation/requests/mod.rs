@@ -251,7 +251,7 @@ const METRICS: [MetricDefinition; 21] = [
         unit: Unit::PerSecond,
         better: Better::Lower,
         shown: Shown::Later,
-        line: Some(("attempts", "all")),
+        line: Some(("attempts", "peak")),
         text: "Highest rate of attempts, including retries, between any single caller-callee pair. The peak attempt rate is averaged over one chart interval, so bursts shorter than that interval are smoothed out.",
         applies: always,
         measure: totals::peak_attempt_rate,

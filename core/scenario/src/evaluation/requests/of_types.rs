@@ -72,7 +72,8 @@ pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
                 definition: format!("For `{name}` requests only. {}", definition.text),
                 better: definition.better,
                 note,
-                line: None,
+                line: (definition.id == "availability")
+                    .then(|| (definition.id.to_owned(), name.clone())),
             });
         }
     }

@@ -78,7 +78,7 @@ const METRICS: [MetricDefinition; 8] = [
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::First,
-        line: None,
+        line: Some(("backlog", "all")),
         text: "The 99th percentile of the time from a broker storing an event until a subscriber processed it. If an event is still waiting to be processed when the run ends, its latency is the time that it has waited so far. Lost and dead-lettered events are excluded from event latency. Event latency excludes the time that an event waits in an outbox, which the metric `outbox_p99` reports.",
         applies: has_brokers,
         measure: |facts| {
@@ -94,7 +94,7 @@ const METRICS: [MetricDefinition; 8] = [
         unit: Unit::Seconds,
         better: Better::Lower,
         shown: Shown::Later,
-        line: None,
+        line: Some(("backlog", "all")),
         text: "The mean time from a broker storing an event until a subscriber processed it. Event latency excludes the time that an event waits in an outbox.",
         applies: has_brokers,
         measure: |facts| mean(&event_latencies(facts)),
