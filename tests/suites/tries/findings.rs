@@ -265,6 +265,12 @@ fn a_custom_design_opens_on_its_failing_slo() {
             "nodes.front.replication.read",
         ),
         (
+            custom_design(pipeline.clone(), "20/s", &["event_p99 < 1s"]),
+            "event_p99",
+            "log:bus",
+            "nodes.worker.concurrency",
+        ),
+        (
             custom_design(pipeline, "20/s", &["p99 < 1s", "backlog < 20"]),
             "backlog",
             "log:bus",

@@ -159,6 +159,19 @@ impl<'a> FindingSearch<'a> {
         self.inputs.design.outline.tries.is_empty() || self.inputs.document.get("family").is_none()
     }
 
+    /// The main cause of a subject. In a custom design, a subject without a cause takes that of an underlying metric.
+    fn attribution(&self, profile: &Profile, id: &str) -> Option<(Attribution, String)> {
+        let underlying = subjects::underlying_metrics(id)
+            .iter()
+            .filter(|_| self.is_unscripted());
+        let (mut cause, reason) = [&id]
+            .into_iter()
+            .chain(underlying)
+            .find_map(|id| profile.attribution(id))?;
+        id.clone_into(&mut cause.subject);
+        Some((cause, reason))
+    }
+
     /// Where the harm of the first subject arises, or arose before the change.
     fn cause_location(&self) -> Option<CauseLocation<'a>> {
         let subject = self.subject_ids.first().filter(|_| self.is_unscripted())?;
@@ -167,7 +180,7 @@ impl<'a> FindingSearch<'a> {
             .flatten();
         profiles.find_map(|profile| {
             Some(CauseLocation::of(
-                profile.attribution(subject)?.0.cause,
+                self.attribution(profile, subject)?.0.cause,
                 profile.plan(),
             ))
         })
@@ -243,7 +256,7 @@ impl<'a> FindingSearch<'a> {
             .iter()
             .chain(&design.outline.tiles)
             .filter(|_| allows_unchanged);
-        for (cause, reason) in ids.filter_map(|id| self.shown_profile?.attribution(id)) {
+        for (cause, reason) in ids.filter_map(|id| self.attribution(self.shown_profile?, id)) {
             let is_new = changed_causes
                 .iter()
                 .all(|other| other.cause.mechanism != cause.cause.mechanism);
