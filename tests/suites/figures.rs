@@ -1,5 +1,6 @@
 //! Every lab opens with a figure and tiles that exist, answers its questions, and draws each of its figures within the sheet.
 
+mod agreement;
 mod clock;
 mod drawings;
 mod messages;

@@ -315,7 +315,7 @@ pub(super) fn draw(
         Content::Log => draw_log(canvas, &row.chips, rect),
         Content::Value => {
             let width =
-                (canvas.label_font(Style::Plain).width("serves v000") + canvas.em).min(rect.width);
+                (canvas.label_font(Style::Plain).width("served v000") + canvas.em).min(rect.width);
             let rect = Rect::around(rect.center(), width, rect.height.min(canvas.em * 2.0));
             for label in &row.chips {
                 draw_chip(canvas, label, rect);

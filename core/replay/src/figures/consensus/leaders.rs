@@ -12,6 +12,7 @@ use netsplit_engine::vocabulary::{GroupMembers, Observed, ReplicaRole};
 use netsplit_machines::consensus::{multi_paxos, raft};
 
 use super::elections::{Election, Elections};
+use super::stale_reads::StaleReads;
 use super::{
     Caption, Consensus, Event, Member, Timeline, format_elapsed, join_names, link_endpoints,
     outage_label, time_fraction,
@@ -42,6 +43,7 @@ pub(super) struct LeadershipHistory {
     leaderless_periods: Vec<VacantPeriod>,
     /// Installed snapshots, in order of time.
     snapshots: Vec<InstalledSnapshot>,
+    stale_reads: StaleReads,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -95,6 +97,7 @@ impl LeadershipHistory {
                 .map(|(_, periods)| periods)
                 .unwrap_or_default(),
             snapshots: snapshots.collect(),
+            stale_reads: StaleReads::new(plan, recording, &processes),
             quorums: paxos.map(|paxos| (paxos.election_quorum, paxos.commit_quorum)),
             max_timeout: paxos.map_or(max_timeout.unwrap_or(Span::ZERO), |paxos| {
                 paxos.election_max
@@ -171,7 +174,9 @@ impl Source for LeadershipHistory {
         let Body::Consensus(state) = body else {
             return Drawing::default();
         };
-        super::cluster::draw(&StoreView::new(self, moment), moment, state)
+        let mut drawing = super::cluster::draw(&StoreView::new(self, moment), moment, state);
+        self.stale_reads.mark(moment, &mut drawing);
+        drawing
     }
 }
 

@@ -8,6 +8,7 @@ mod network;
 mod pace;
 mod proposal;
 mod sequence;
+mod stale_reads;
 
 use std::ops::Range;
 

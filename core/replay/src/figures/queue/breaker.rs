@@ -36,11 +36,15 @@ pub(super) fn shown_caller(moment: &Moment<'_>, route: u16) -> u32 {
 }
 
 impl GateHistory {
-    /// The last time at which any breaker opened or closed.
-    pub(in crate::figures) fn last_transition_time(&self, at: Instant) -> Instant {
+    /// The last time at which any breaker entered a state.
+    pub(in crate::figures) fn last_transition_to(
+        &self,
+        target: BreakerState,
+        at: Instant,
+    ) -> Instant {
         let mut changes = self.0.iter();
         changes
-            .rfind(|&&(time, .., state)| time <= at && state != BreakerState::HalfOpen)
+            .rfind(|&&(time, .., state)| time <= at && state == target)
             .map_or(Instant::ZERO, |change| change.0)
     }
 

@@ -1,6 +1,5 @@
 //! The callout: the measured cause while requests are harmed, and otherwise the most notable state in the picture.
 
-use netsplit_base::time::Instant;
 use netsplit_scenario::internal::cause::{Delay, Mechanism, Place, words};
 
 use super::SystemSource;
@@ -61,18 +60,6 @@ impl Symptom {
 }
 
 impl SystemSource {
-    /// The time range over which outcomes are counted. Like a fault, a breaker that opens or closes starts a new one.
-    pub(super) fn recent_time_range(&self, cursor: &Cursor<'_>) -> (Instant, Instant) {
-        let ((from, to), switched) = (
-            cursor.recent_time_range(),
-            self.gates.last_transition_time(cursor.at),
-        );
-        (
-            from.max(switched),
-            if switched < to { to } else { cursor.at },
-        )
-    }
-
     pub(super) fn set_callout(
         &self,
         cursor: &Cursor<'_>,
@@ -86,11 +73,7 @@ impl SystemSource {
             .iter()
             .filter(|vertex| shape.traits[vertex.node].sends)
         {
-            tally.add(
-                &self
-                    .requests
-                    .recent_tally(vertex.node, self.recent_time_range(cursor)),
-            );
+            tally.add(&self.recent_tally(cursor, vertex.node));
             is_storm |= retry_percent(cursor, vertex.node) > 50;
         }
         if let Some(trouble) = tally.dominant_harm() {
@@ -134,9 +117,9 @@ impl SystemSource {
             harm,
             percent,
             label,
+            range,
         } = trouble;
-        let Some((cause, text)) = cursor.cause_and_callout(*harm, self.recent_time_range(cursor))
-        else {
+        let Some((cause, text)) = cursor.cause_and_callout(*harm, *range) else {
             drawing.callout = label
                 .style
                 .label(format!("{percent} % of requests {}", label.text));

@@ -17,6 +17,9 @@ use crate::figures::queue::{GateState, gate};
 use crate::figures::request::journey::outages;
 use crate::replay::spares::shown_status;
 
+/// Fewer undelivered events are ordinary, and get no note.
+const MIN_NOTED_LAG: u64 = 10;
+
 /// Builds one card from the state at the cursor.
 pub(super) struct CardBuilder<'a> {
     pub system: &'a SystemSource,
@@ -173,7 +176,7 @@ impl CardBuilder<'_> {
             };
             (self.row.content, self.row.chips) = (
                 Content::Value,
-                vec![style.label(format!("serves v{}", read.version))],
+                vec![style.label(format!("served v{}", read.version))],
             );
         }
     }
@@ -243,6 +246,9 @@ impl CardBuilder<'_> {
             None if self.system.limits_connections[node] => self.show_connections(process),
             None if moment.plan.shape.traits[node].forwards => {}
             None => self.add_threads(process),
+        }
+        if let Some(lag @ MIN_NOTED_LAG..) = moment.report(process, ReportName::Backlog) {
+            self.add_note(Style::Waiting, format!("{lag} events waiting"));
         }
         if !moment.condition(process).is_running() || state.status == Status::Absent {
             self.card.notes.clear();

@@ -1,13 +1,63 @@
 //! The card of a client: its load, and how its latest requests fared.
 
+use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{Course, Moment};
+use netsplit_engine::vocabulary::BreakerState;
 
+use super::SystemSource;
 use super::cards::CardBuilder;
-use super::requests::DominantHarm;
+use super::requests::{DominantHarm, OutcomeTally};
+use crate::figures::cursor::{Cursor, playback_second};
 use crate::figures::drawing::{Content, Style};
 use crate::figures::queue::source::recent_rate;
 use crate::replay::retries::RepeatKind;
+
+/// The minimum number of requests from which the window of the charts gives a percentage.
+const MIN_WINDOW_REQUESTS: u32 = 8;
+
+/// A harm is sporadic if fewer requests than this are expected to suffer it within the window of the charts.
+const MIN_EXPECTED_HARMS: u32 = 3;
+
+impl SystemSource {
+    /// The longest time range over which outcomes are counted. Like a fault, a breaker that closes starts a new range.
+    pub(super) fn recent_time_range(&self, cursor: &Cursor<'_>) -> (Instant, Instant) {
+        let (from, to) = cursor.recent_time_range();
+        let [opened, closed] = [BreakerState::Open, BreakerState::Closed]
+            .map(|state| self.gates.last_transition_to(state, cursor.at));
+        (
+            from.max(closed),
+            if opened.max(closed) < to {
+                to
+            } else {
+                cursor.at
+            },
+        )
+    }
+
+    /// A client's outcomes within the window of the charts, so that its card agrees with the timeline. Light traffic and a sporadic
+    /// harm need the longer range, because the card would flicker.
+    pub(super) fn recent_tally(&self, cursor: &Cursor<'_>, client: usize) -> OutcomeTally {
+        let ((from, to), second) = (self.recent_time_range(cursor), playback_second(cursor.plan));
+        let tally = |from, to| self.requests.tally_in_range(client, (from, to));
+        // No request may fall between two samples of playback.
+        let window = Course::of(cursor.recording)
+            .window()
+            .max(second.scaled(0.2));
+        let latest = tally(from.max(Instant(to.0.saturating_sub(window.0))), to);
+        let longer = tally(from, to);
+        let is_sporadic = longer.dominant_harm().is_some_and(|harm| {
+            latest.dominant_harm().is_none()
+                && harm.percent * latest.ended_count() < 100 * MIN_EXPECTED_HARMS
+                && tally(to, to + second).dominant_harm().is_some()
+        });
+        if is_sporadic || latest.ended_count() < MIN_WINDOW_REQUESTS {
+            longer
+        } else {
+            latest
+        }
+    }
+}
 
 /// The percentage of retries and hedges in the attempt rate on a client's card.
 pub(super) fn retry_percent(moment: &Moment<'_>, client: usize) -> u32 {
@@ -36,7 +86,7 @@ pub(super) fn retry_percent(moment: &Moment<'_>, client: usize) -> u32 {
 impl CardBuilder<'_> {
     pub(super) fn show_client(&mut self) {
         let (moment, requests, node) = (self.moment, &self.system.requests, self.vertex.node);
-        let tally = requests.recent_tally(node, self.system.recent_time_range(moment));
+        let tally = self.system.recent_tally(moment, node);
         if let Some(DominantHarm { percent, label, .. }) = tally.dominant_harm() {
             self.add_note(label.style, format!("{percent} % {}", label.text));
         }

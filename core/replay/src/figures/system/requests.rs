@@ -42,11 +42,14 @@ pub(super) struct DominantHarm {
     pub percent: u32,
     /// A predicate, such as `time out`.
     pub label: Label,
+    /// The time range in which the requests ended.
+    pub range: (Instant, Instant),
 }
 
 /// The requests that ended in a time range, and those that are overdue at its end.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct OutcomeTally {
+    range: (Instant, Instant),
     counts: [u32; OUTCOME_COUNT],
     /// The total latency of the successful requests, in seconds.
     total_latency: f64,
@@ -184,32 +187,22 @@ impl RequestIndex {
         self.reads.get(position.ok()?)
     }
 
-    /// Like [`Self::tally_in_range`], but only the later half of the range counts if most outcomes have changed by then.
-    pub(super) fn recent_tally(
+    /// The requests of a client that ended in a time range.
+    pub(super) fn tally_in_range(
         &self,
         client: usize,
         (from, to): (Instant, Instant),
     ) -> OutcomeTally {
-        let [whole, half] = [from, from + (to - from).scaled(0.5)]
-            .map(|start| self.tally_in_range(client, (start, to)));
-        let percent =
-            |tally: OutcomeTally| tally.dominant_harm().map_or(0, |trouble| trouble.percent);
-        if half.ended_count() >= 5 && percent(whole).abs_diff(percent(half)) > 50 {
-            half
-        } else {
-            whole
-        }
-    }
-
-    /// The requests of a client that ended in a time range.
-    fn tally_in_range(&self, client: usize, (from, to): (Instant, Instant)) -> OutcomeTally {
         let [first, last] = [from, to].map(|at| (at.0 / self.bin_width.0) as usize);
         let nearby_completions = self.completions[client]
             .iter()
             .take(last + 1)
             .skip(first)
             .flatten();
-        let mut tally = OutcomeTally::default();
+        let mut tally = OutcomeTally {
+            range: (from, to),
+            ..OutcomeTally::default()
+        };
         for completion in
             nearby_completions.filter(|completion| (from..=to).contains(&completion.at))
         {
@@ -278,7 +271,11 @@ impl OutcomeTally {
         self.counts[client_outcome as usize]
     }
 
+    /// Adds another client's tally, whose time range ends at the same instant.
     pub(super) fn add(&mut self, other: &Self) {
+        if self.ended_count() == 0 || other.range.0 < self.range.0 {
+            self.range = other.range;
+        }
         for (sum, count) in self.counts.iter_mut().zip(other.counts) {
             *sum += count;
         }
@@ -359,6 +356,7 @@ impl OutcomeTally {
         Some(DominantHarm {
             harm,
             percent: percent as u32,
+            range: self.range,
             label,
         })
     }

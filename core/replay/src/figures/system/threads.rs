@@ -15,8 +15,8 @@ impl CardBuilder<'_> {
     pub(super) fn add_threads(&mut self, process: u32) {
         let (moment, node, shape) = (self.moment, self.vertex.node, &self.moment.plan.shape);
         let pool = settings_at(moment.plan, moment.at).nodes[node].pool;
-        let (peak_busy, peak_queue) = self.system.peak_loads[node];
-        let (at, busy, queued) = self.system.history.load_at(process, moment);
+        let (mut peak_busy, peak_queue) = self.system.peak_loads[node];
+        let (at, mut busy, queued) = self.system.history.load_at(process, moment);
         let mut replica = Replica {
             busy,
             queued,
@@ -33,6 +33,12 @@ impl CardBuilder<'_> {
             &outbound_routes,
             &mut replica,
         );
+        if shape.traits[node].calls_later {
+            // The load of a broker includes undelivered events, which hold no thread. Only a queue proves that all threads are busy.
+            let threads = pool.slots.unwrap_or(0);
+            busy = (served_requests.0.len() as u32).max(threads * u32::from(queued > 0));
+            (replica.busy, peak_busy) = (busy, threads * u32::from(peak_queue > 0));
+        }
         let thread_limit = pool
             .slots
             .filter(|slots| *slots <= 8 || peak_busy >= *slots);
@@ -67,13 +73,29 @@ impl CardBuilder<'_> {
         {
             self.add_compartments(bulkheads, at, &served_requests);
         }
+        self.note_thread_use(
+            &replica,
+            &outbound_routes,
+            &served_requests,
+            (blocked_threads > 0, is_long),
+        );
+    }
+
+    /// Notes what keeps the threads busy.
+    fn note_thread_use(
+        &mut self,
+        replica: &Replica,
+        outbound_routes: &[u16],
+        served_requests: &(Vec<u32>, Vec<u32>),
+        (is_blocked, is_long): (bool, bool),
+    ) {
+        let busy = replica.busy;
         let main_blocker = outbound_routes
             .iter()
             .zip(replica.blocked)
             .max_by_key(|&(_, waiting)| waiting);
-        let main_blocker = main_blocker.filter(|&(_, waiting)| {
-            blocked_threads > 0 && waiting * 2 > busy && (is_long || busy > 8)
-        });
+        let main_blocker = main_blocker
+            .filter(|&(_, waiting)| is_blocked && waiting * 2 > busy && (is_long || busy > 8));
         if let Some((route, count)) = main_blocker {
             self.note_blocked_threads(*route, count, is_long);
         } else if is_long {

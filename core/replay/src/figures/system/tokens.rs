@@ -5,6 +5,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::BreakerState;
 
 use super::SystemSource;
 use super::script::{self, Leg};
@@ -79,7 +80,10 @@ impl SystemSource {
         };
         let now = cursor.at.as_secs();
         for leg in others.iter().chain(sample) {
-            if (leg.from..leg.to).contains(&now) && !self.is_leg_outdated(cursor, drawing, leg) {
+            if (leg.from..leg.to).contains(&now)
+                && !self.is_leg_outdated(cursor, drawing, leg)
+                && !self.has_failed_before_recovery(cursor, leg)
+            {
                 let mut token = leg.token_at(now, playback_second.as_secs());
                 // The queue's grey dots already represent abandoned requests, whose tokens would hide the queue.
                 if token.way[1] == Stop::QueueHead
@@ -122,6 +126,24 @@ impl SystemSource {
         sort::ascending(&mut shown_requests);
         shown_requests.dedup();
         shown_requests
+    }
+
+    /// True if a slowed-down move belongs to a request that failed during a fault or at a breaker, which has since ended or closed.
+    fn has_failed_before_recovery(&self, cursor: &Cursor<'_>, leg: &Leg) -> bool {
+        let request = cursor.recording.operations.get(leg.token.serial as usize);
+        request
+            .filter(|request| !request.is_success())
+            .is_some_and(|request| {
+                let (ended, mut faults) =
+                    (request.completed.max(leg.real.1), cursor.plan.faults.iter());
+                ended
+                    < self
+                        .gates
+                        .last_transition_to(BreakerState::Closed, cursor.at)
+                    || faults.any(|fault| {
+                        (fault.from..fault.to).contains(&ended) && fault.to <= cursor.at
+                    })
+            })
     }
 
     /// True if the place of a slowed-down move has changed its state between the real move and the cursor.
@@ -171,10 +193,15 @@ impl SystemSource {
         if cursor.at < request.arrived {
             return is_drawn.then(|| Style::Plain.label(format!("Follow request #{id}")));
         }
-        // A harm is no longer reported once it has left the picture and the clients' cards.
-        if style == Style::Bad && !is_drawn && request.completed < self.recent_time_range(cursor).0
-        {
-            return None;
+        // The clients' cards show no harm any more, so a harmed request is past, even while its slowed-down token travels.
+        if style == Style::Bad && request.completed < self.recent_time_range(cursor).1 {
+            let ended = Unit::Seconds.print(request.completed.as_secs());
+            return is_drawn.then(|| {
+                Style::Plain.label(format!(
+                    "Earlier, at {ended}, request #{id} {} {latency}",
+                    verbs[1]
+                ))
+            });
         }
         let verb = verbs[usize::from(!is_drawn && request.completed <= cursor.at)];
         Some(style.label(format!("Request #{id} {verb} {latency}")))

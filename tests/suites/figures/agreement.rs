@@ -1,0 +1,145 @@
+//! A figure agrees with the timeline and the numbers beside it.
+
+use netsplit_core::internal::drawing::{Drawing, Style};
+use netsplit_core::internal::{Focus, Query};
+use netsplit_core::replay::Replay;
+use netsplit_core::scenario::Document;
+use netsplit_core::summary::Summary;
+use netsplit_tests::labs;
+use serde_json::json;
+
+use super::drawings::{drawing_at, playback_query, run_lab};
+
+fn timeline_value(summary: &Summary, metric: &str, seconds: f64) -> f64 {
+    let (chart, line) = summary
+        .line_of(summary.metric(metric).expect("measured"))
+        .expect("plotted");
+    line.values[chart.place(seconds).expect("in the run")]
+}
+
+fn failure_percent(drawing: &Drawing) -> f64 {
+    let note = drawing.cards[0]
+        .notes
+        .first()
+        .and_then(|note| note.text.split_once(" % "));
+    match note {
+        Some((percent, "fail" | "time out")) => percent.parse().expect("a number"),
+        _ => 0.0,
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_client_fails_as_often_as_the_timeline_says() {
+    for (lab, settings, times) in [
+        (
+            "retry-jitter",
+            &[("breaker", "true")][..],
+            [2.241, 2.281, 2.401],
+        ),
+        (
+            "circuit-breaker",
+            &[("breaker", "false"), ("timeout", "500ms")],
+            [40.0, 70.5, 71.6],
+        ),
+    ] {
+        let (run, replay) = run_lab(lab, settings);
+        for seconds in times {
+            let expected = 100.0 * (1.0 - timeline_value(&run.summary, "availability", seconds));
+            for query in ["system", &playback_query("system")] {
+                let shown = failure_percent(&drawing_at(&replay, query, seconds));
+                assert!(
+                    (shown - expected).abs() < 3.0,
+                    "{lab}, {query} at {seconds}: {shown}, not {expected}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_failed_witness_leaves_with_its_cause() {
+    for (lab, setting, failed_by, recovered) in [
+        ("cap", ("third", "east"), 12.9, 15.0),
+        ("circuit-breaker", ("open", "5s"), 59.5, 62.0),
+    ] {
+        let (run, replay) = run_lab(lab, &[setting]);
+        let mut requests = run.recording.operations.iter();
+        let id = requests
+            .rposition(|request| !request.is_success() && request.completed.as_secs() < failed_by)
+            .unwrap();
+        let query = Query {
+            id: "system",
+            is_playing: true,
+            focus: Focus::request(&run.recording, id as u32),
+        };
+        for step in 0..10 {
+            let drawing = drawing_at(
+                &replay,
+                &query.to_string(),
+                recovered + 0.3 * f64::from(step),
+            );
+            assert!(
+                drawing.focus.is_none() && drawing.callout.style != Style::Bad,
+                "{lab}, {step}: {:?}",
+                drawing.callout
+            );
+        }
+    }
+}
+
+#[test]
+fn consumer_lag_holds_no_thread_of_the_broker() {
+    let document = Document::from_value(json!({
+        "v": 1, "duration": "10s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "shop": { "kind": "service", "handlers": { "any": [{ "publish": "orders", "to": "bus" }] } },
+            "bus": { "kind": "broker", "concurrency": 4, "topics": { "orders": { "to": ["mail"] } } },
+            "mail": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }] } },
+        },
+        "faults": [{ "fault": "pause", "at": "2.05s", "duration": "6s", "target": "mail" }],
+        "workload": { "users": { "loop": "open", "to": "shop", "rate": "10/s", "arrivals": "constant" } },
+    }));
+    let run = labs::run(&document.unwrap(), 1);
+    let broker = &drawing_at(&Replay::new(run.plan, run.recording), "system", 5.05).cards[2];
+    assert_eq!(broker.notes[0].text, "30 events waiting");
+    assert!(broker.rows[0].slots.iter().all(|(count, _)| *count == 0));
+}
+
+#[test]
+fn only_a_deposed_leader_is_marked_for_stale_reads() {
+    for (reads, seconds, is_stale) in [
+        ("leader-local", 6.0, true),
+        ("leader-local", 3.0, false),
+        ("leader-local", 9.0, false),
+        ("read-index", 6.0, false),
+    ] {
+        let (run, replay) = run_lab("raft-partition", &[("reads", reads)]);
+        let drawing = drawing_at(&replay, "consensus", seconds);
+        let marked = drawing
+            .cards
+            .iter()
+            .filter(|card| card.notes.iter().any(|note| note.text == "stale reads"));
+        let terms: Vec<_> = marked.map(|card| card.notes[0].text.as_str()).collect();
+        assert_eq!(terms, vec!["term 1"; usize::from(is_stale)]);
+        assert_eq!(
+            drawing.callout.text.ends_with("serves stale reads"),
+            is_stale
+        );
+        assert_eq!(
+            timeline_value(&run.summary, "stale_reads", seconds) > 0.0,
+            is_stale
+        );
+    }
+}
+
+#[test]
+fn the_line_of_a_request_type_covers_only_that_type() {
+    let (run, _) = run_lab("two-phase-commit", &[]);
+    // Every transfer fails while its coordinator is down.
+    let value = |metric| timeline_value(&run.summary, metric, 14.0);
+    assert!(value("availability of transfer") == 0.0);
+    assert!(value("availability of payment") > value("availability"));
+}
