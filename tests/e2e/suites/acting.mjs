@@ -202,8 +202,26 @@ export const tests = {
     await afterRun(page, () => spread.press("End"));
     await afterRun(page, () => spread.press("Control+z"));
     assert.equal(await spread.inputValue(), before);
+    const answer = page.locator(".step-details summary");
+    assert.equal(await answer.isVisible(), false, "the lost message has replaced the question");
+    await afterRun(page, () => spread.press("Control+z"));
+    await answer.press("Enter");
+    await shows(page.locator(".answer"), /vote/);
+  },
+
+  "a step's answer offers to restore its settings": async (world) => {
+    const page = await world.open("?lab=raft-election&step=1&t=1.5s");
+    await afterRun(page, () => slider(page, "spread").press("End"));
     await page.locator(".step-details summary").press("Enter");
     await afterRun(page, () => button(page, /^Apply them/).press("Enter"));
     await shows(page.locator(".answer"), /vote/);
+  },
+
+  "a slider moves a paused figure to its witness": async (world) => {
+    const page = await world.open("?lab=quorum", { reducedMotion: "no-preference" });
+    await button(page, /^Pause/).click();
+    await afterRun(page, () => slider(page, "r").press("Home"));
+    await shows(page.locator(".figure"), /Stale read/);
+    await button(page, /^Play/).waitFor();
   },
 };

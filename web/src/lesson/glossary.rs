@@ -65,20 +65,22 @@ fn with_tooltips(text: &str, props: &ExplainedProps) -> Html {
     parts.into_iter().collect()
 }
 
-/// Gives each name the colour that it has in the figure. Names of up to two characters, such as `A`, are matched case-sensitively.
-fn color_names(text: &str, names: &[(String, &'static str)]) -> Html {
+/// Finds a node's name. A single word must match in case, because "events" or "payment" is also an ordinary noun; "service B" is not.
+fn find_name(text: &str, name: &str) -> Option<Range<usize>> {
     let lowercase_text = text.to_ascii_lowercase();
-    let find = |(name, class): &(String, &'static str)| {
-        let lowercase_name = name.to_ascii_lowercase();
-        let mut ranges = lowercase_text
-            .match_indices(&lowercase_name)
-            .map(|(from, _)| from..from + name.len());
-        let is_match = |range: &Range<usize>| {
-            is_whole_word(&lowercase_text, range.start, range.end)
-                && (name.len() > 2 || text[range.clone()] == **name)
-        };
-        Some((ranges.find(is_match)?, *class))
-    };
+    let lowercase_name = name.to_ascii_lowercase();
+    let mut ranges = lowercase_text
+        .match_indices(&lowercase_name)
+        .map(|(from, _)| from..from + name.len());
+    let last_word = name.rsplit(' ').next()?;
+    ranges.find(|range| {
+        is_whole_word(text, range.start, range.end) && text[range.clone()].ends_with(last_word)
+    })
+}
+
+/// Gives each name the colour that it has in the figure.
+fn color_names(text: &str, names: &[(String, &'static str)]) -> Html {
+    let find = |(name, class): &(String, &'static str)| Some((find_name(text, name)?, *class));
     match names.iter().find_map(find) {
         Some((range, class)) => html! {
             <>{ color_names(&text[..range.start], names) }<span {class}>{ &text[range.clone()] }</span>{ color_names(&text[range.end..], names) }</>
@@ -137,6 +139,14 @@ mod tests {
             also: also.iter().map(|form| (*form).to_owned()).collect(),
             says: String::new(),
         }
+    }
+
+    #[test]
+    fn an_ordinary_noun_is_not_a_name() {
+        assert_eq!(find_name("Where do the events wait?", "Events"), None);
+        assert_eq!(find_name("Do events reach Events?", "Events"), Some(16..22));
+        assert_eq!(find_name("Crash service B.", "Service B"), Some(6..15));
+        assert_eq!(find_name("Give the service a queue.", "Service A"), None);
     }
 
     #[test]

@@ -134,20 +134,30 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
     }
 }
 
+/// True if the current run is not the run that the scenario's question asks about.
+fn is_question_outdated(state: &State) -> bool {
+    let settings = &state.settings;
+    let has_changed_control = || {
+        all_controls(state.design())
+            .iter()
+            .any(|control| control.is_changed())
+    };
+    // An injected fault alone does not make this another run if the step asks for one, as on the home page. A link with a whole scenario may show
+    // another run even though no control differs, because the sender's change is part of that scenario.
+    !settings.has_step_settings()
+        && (settings.lesson_position().prepared.is_none() || has_changed_control())
+        || settings.lab().is_none() && state.view.options().shows_change
+}
+
 /// Shows the scenario's question if the current run is the run that it asks about, and a generated question otherwise. The replaced question still
 /// takes up its space, so the layout does not shift during a drag.
 pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
+    if !is_question_outdated(state) {
+        return question;
+    }
     let settings = &state.settings;
     let mut changed_controls = all_controls(state.design());
     changed_controls.retain(|control| control.is_changed());
-    // An injected fault alone does not make this another run if the step asks for one, as on the home page. A link with a whole scenario may show
-    // another run even though no control differs, because the sender's change is part of that scenario.
-    let is_other_run = !settings.has_step_settings()
-        && (settings.lesson_position().prepared.is_none() || !changed_controls.is_empty())
-        || settings.lab().is_none() && state.view.options().shows_change;
-    if !is_other_run {
-        return question;
-    }
     let replacement = match changed_controls[..] {
         [control] if state.design().fault_list == settings.original().fault_list => {
             let value = match (&control.editor, control.text.as_str()) {
@@ -233,11 +243,13 @@ fn answer_and_links(state: &StateHandle, number: u32) -> Html {
         .prepared
         .as_ref()
         .is_some_and(|prepared| **prepared == **state.design());
+    // A generated question has no written answer.
+    let is_hidden = !answer_applies && is_untouched || number == 0 && is_question_outdated(state);
     // The `key` collapses the answer when the step changes. The answer is a sibling of `details`, not a child, so that it can fill its own row.
     html! {
         <div class="step-details" key={number}>
             if !answer.is_empty() {
-                <details class={(!answer_applies && is_untouched).then_some("other-run")}>
+                <details class={is_hidden.then_some("other-run")}>
                     <summary>{ if state.view.is_simple() { "Answer" } else { "Show the answer" } }</summary>
                 </details>
                 <div class="answer">if answer_applies { <p>{ super::inline::draw(answer, |text| html! { { text } }) }</p>{ inside_answer } } else { { restore_prompt(state) } }</div>

@@ -66,7 +66,10 @@ pub(super) fn format_axis_value(unit: Unit, value: f64) -> String {
     } else {
         &number
     };
-    match number.strip_suffix(",000") {
+    match number
+        .strip_suffix(",000")
+        .filter(|_| unit != Unit::Seconds)
+    {
         Some(thousands) => format!("{thousands}k {symbol}"),
         None => format!("{number} {symbol}"),
     }
@@ -125,6 +128,7 @@ mod tests {
             (Unit::Share, Better::Higher, 1.0, ["99 %", "100 %"]),
             (Unit::Share, Better::Higher, 0.1, ["0", "100 %"]),
             (Unit::Seconds, Better::Lower, 0.282, ["0", "300 ms"]),
+            (Unit::Seconds, Better::Lower, 990.0, ["0", "1,000 s"]),
             (Unit::Seconds, Better::Lower, 0.9, ["0", "1 s"]),
             (Unit::PerSecond, Better::Lower, 50_350.0, ["0", "60k /s"]),
         ] {

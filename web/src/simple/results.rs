@@ -81,7 +81,11 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
             })
         };
         let is_failing = checks.iter().any(|check| {
-            check.subject() == metric.id && fails(check) && !is_decided_later(state, summary, check)
+            let counts_violations =
+                Harm::metric_of_verdict(check.subject()) == Some(&metric.id) && value > Some(0.0);
+            (check.subject() == metric.id || counts_violations)
+                && fails(check)
+                && !is_decided_later(state, summary, check)
         });
         metric_tile(
             metric,

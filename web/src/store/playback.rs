@@ -43,7 +43,7 @@ pub struct Playback {
     followed_request: Option<Focus>,
     /// The metric or verdict of the failed check whose witness the reader has asked for in this run.
     shown_check: Option<String>,
-    /// The value of `seeks` when a paused view opened. Until the next seek, a finding may move the cursor to its evidence.
+    /// The value of `seek_count` when playback stopped or a paused view opened. Until the next seek, a finding may move the cursor to its evidence.
     seeks_at_rest: u32,
     /// True if the reader or the link has stopped playback at the cursor. Only then does a link include the time.
     is_held: bool,
@@ -209,7 +209,7 @@ impl Playback {
                 self.is_playing = view.autoplays() && !self.is_held;
                 self.unfollow_request();
             }
-            PlaybackMessage::FollowResult(follows) => self.follows_result = follows,
+            PlaybackMessage::FollowResult(follows) => self.follow_result(follows, view),
             PlaybackMessage::RunArrived { at, duration } => {
                 self.remember_fault(design);
                 self.enter_run(at, duration, view);
@@ -261,7 +261,21 @@ impl Playback {
         self.seek(start, design)
     }
 
+    /// A changed control lets the next finding move a paused figure to its witness, unless the reader or the link has chosen the time.
+    fn follow_result(&mut self, follows: bool, view: &View) {
+        self.follows_result = follows;
+        if follows
+            && view.is_simple()
+            && self.injected_fault.is_none()
+            && self.seeks_at_rest == self.seek_count
+        {
+            (self.is_held, self.followed_request) = (false, None);
+        }
+    }
+
     fn start_fault(&mut self, at: f64, drawn_request: Option<Focus>, design: &Design) -> Effects {
+        // This seek is not a choice of time that should outlast the fault.
+        self.seeks_at_rest += 1;
         let effects = self.seek(at, design);
         self.shown_check = None;
         (self.injected_fault, self.followed_request, self.loop_state) = (
@@ -280,6 +294,9 @@ impl Playback {
     }
 
     fn set_playing(&mut self, should_play: bool, design: &Design, runs: &Runs) -> Effects {
+        if self.is_playing {
+            self.seeks_at_rest = self.seek_count;
+        }
         self.is_playing = should_play && runs.summary().is_some();
         self.is_held = !self.is_playing;
         self.unfollow_request();
