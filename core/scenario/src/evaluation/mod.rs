@@ -7,7 +7,7 @@ pub(crate) mod confidence;
 mod cost;
 pub(crate) mod defaults;
 mod deployments;
-mod duplicates;
+pub(crate) mod duplicates;
 mod effects;
 pub(crate) mod fault_free;
 mod forgery;
