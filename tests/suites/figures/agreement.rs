@@ -1,10 +1,13 @@
 //! A figure agrees with the timeline and the numbers beside it.
 
+use netsplit_core::figures::Body;
 use netsplit_core::internal::drawing::{Drawing, Style};
 use netsplit_core::internal::{Focus, Query};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::Summary;
+use netsplit_core::time::Instant;
+use netsplit_picture::scene::Shape;
 use netsplit_tests::labs;
 use serde_json::json;
 
@@ -142,4 +145,54 @@ fn the_line_of_a_request_type_covers_only_that_type() {
     let value = |metric| timeline_value(&run.summary, metric, 14.0);
     assert!(value("availability of transfer") == 0.0);
     assert!(value("availability of payment") > value("availability"));
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn the_selected_example_is_the_request_that_is_drawn() {
+    let (_, replay) = run_lab("outbox", &[]);
+    for seconds in [3.3, 8.95, 18.5] {
+        let Body::Request(trace) = replay
+            .figure("request", Instant::from_secs(seconds))
+            .unwrap()
+            .body
+        else {
+            panic!("no request")
+        };
+        let (_, entry) = &trace.examples[trace.position as usize];
+        assert!(
+            entry.contains(&format!("#{},", trace.requests[0])),
+            "{entry}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn an_event_waits_in_the_outbox_while_the_broker_is_down() {
+    let (run, replay) = run_lab(
+        "outbox",
+        &[("way", "a row with an outbox"), ("broker", "8s")],
+    );
+    let request = run
+        .recording
+        .operations
+        .partition_point(|request| request.arrived.as_secs() < 8.68);
+    let query = Query {
+        id: "request",
+        is_playing: true,
+        focus: Focus::request(&run.recording, request as u32),
+    };
+    let figure = replay
+        .figure(&query.to_string(), Instant::from_secs(10.0))
+        .unwrap();
+    let scene = netsplit_picture::figure::draw(&figure, 840.0, 380.0);
+    let texts = super::text_boxes(&scene.elements);
+    let (_, label) = texts.iter().find(|(text, _)| *text == "queued").unwrap();
+    let tokens = scene
+        .elements
+        .iter()
+        .find(|layer| layer.class == "f-tokens")
+        .unwrap();
+    assert!(tokens.children().iter().any(|token| matches!(token.shape, Shape::Circle { center, .. } if (label.y..label.bottom()).contains(&center.y))));
 }

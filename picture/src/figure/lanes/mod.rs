@@ -63,6 +63,17 @@ impl Plot<'_> {
             .flat_map(|(_, lane, y)| lane.bars.iter().map(|bar| (bar, *y)));
         bars.filter(move |(bar, _)| (bar.to <= bar.from) == marks)
     }
+
+    /// The bar in which the request is at `now`: that of the last lane that is not down.
+    fn occupied_bar(&self, now: f64) -> Option<(&Bar, f64)> {
+        self.lanes.iter().rev().find_map(|(_, lane, y)| {
+            let top_bar = lane
+                .bars
+                .iter()
+                .rfind(|bar| (bar.from..bar.to).contains(&now))?;
+            (top_bar.label.style != Style::Bad).then_some((top_bar, *y))
+        })
+    }
 }
 
 pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
@@ -479,8 +490,7 @@ fn draw_playhead(
         canvas.draw_circle(Paint::Solid(bar.label.style), center, radius);
     }
     if let Some((bar, y)) = plot
-        .bars_or_marks(false)
-        .rfind(|&(bar, _)| is_now(bar) && bar.label.style != Style::Bad)
+        .occupied_bar(now)
         .filter(|_| tracks.is_empty() && drawing.histogram.is_empty())
     {
         let style = if bar.label.style == Style::Repeat {

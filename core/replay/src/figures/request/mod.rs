@@ -60,7 +60,7 @@ pub struct RequestTrace {
     /// The example requests available for this run, as `(playback time in seconds, description)`. Seeking to an example's time shows
     /// that request.
     pub examples: Vec<(f64, String)>,
-    /// The index in `examples` of the request shown or, if it is not listed, of the example for the same part of the run.
+    /// The index in `examples` of the request shown.
     pub position: u32,
 }
 

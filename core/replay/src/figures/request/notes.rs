@@ -7,6 +7,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::vocabulary::{LeaseChange, Observed, TransactionChange};
 use netsplit_machines::events::EventChange;
 use netsplit_machines::transactions::database::Abort;
+use netsplit_scenario::internal::max_duplicates;
 
 use super::examples::Finding;
 use super::row::{Remark, RowEnding};
@@ -132,7 +133,12 @@ fn add_observation_notes(
                 request,
                 change: TransactionChange::Lost { .. },
             } if request == traced_request => LOST_WRITE,
-            Observed::Repeated { request } if request == traced_request => NoteKind::Duplicate,
+            Observed::Repeated { request }
+                if request == traced_request
+                    && max_duplicates(facts, observation.process, request) > 0 =>
+            {
+                NoteKind::Duplicate
+            }
             Observed::Outdated {
                 request,
                 refused: false,

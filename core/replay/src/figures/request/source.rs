@@ -119,6 +119,16 @@ impl WaterfallSource {
         waterfall
     }
 
+    /// The list of examples, and the position of `shown`. It replaces the example for its part of the run.
+    fn example_list(&self, shown: &Example, recording: &Recording) -> (Vec<(f64, String)>, u32) {
+        let position = self.candidates.example_index_at(shown.from);
+        let examples = self.candidates.best_per_range.iter().enumerate();
+        let entries = examples.map(|(index, best)| {
+            list_entry(if index == position { shown } else { best }, recording)
+        });
+        (entries.collect(), position as u32)
+    }
+
     fn build_waterfall(&self, facts: &Facts<'_>, example: &Example) -> Waterfall {
         let (plan, recording) = (facts.plan, facts.recording);
         let mut requests: Vec<_> = example
@@ -163,18 +173,14 @@ impl WaterfallSource {
         let traced: Vec<_> = requests.iter().zip(notes).map(trace).collect();
         let (caption, topic) = caption::caption_and_topic(&traced, example);
         let (rows, omitted) = lanes::build_rows(&traced, example, last_event);
+        let (examples, position) = self.example_list(example, recording);
         let figure = RequestTrace {
             caption,
             requests,
             lanes: rows.iter().map(|row| row.lane.clone()).collect(),
             omitted,
-            examples: self
-                .candidates
-                .best_per_range
-                .iter()
-                .map(|example| list_entry(example, recording))
-                .collect(),
-            position: self.candidates.example_index_at(example.from) as u32,
+            examples,
+            position,
         };
         let drawing = super::drawing::of(&figure, &rows, topic, &example.finding);
         Waterfall {

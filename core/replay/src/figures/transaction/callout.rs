@@ -5,11 +5,11 @@ use netsplit_engine::observer::Moment;
 use netsplit_engine::vocabulary::{MessageKind, Status};
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
 
-use super::Lane;
 use super::caption::{self, Stage};
 use super::contention::LockWaiter;
 use super::index::{TransactionIndex, TransactionRecord};
 use super::state::State;
+use super::{Lane, Protocol};
 use crate::figures::consensus::outage_label;
 use crate::figures::drawing::{Label, Style};
 use crate::figures::victims::effect_with_cause;
@@ -70,11 +70,22 @@ pub(super) fn build(
     };
     match (cause, stage) {
         (Some(_), _) => style.label(effect_with_cause(moment.plan, effect, cause)),
+        (None, Stage::Running | Stage::PartlyApplied) if is_stuck_order(index, record, at) => {
+            Style::Bad.label("Saga partly applied: no further step follows")
+        }
         (None, Stage::Preparing | Stage::PreCommitting | Stage::Committing | Stage::Running) => {
             Style::Active.label(caption.headline)
         }
         (None, _) => Style::from(caption.tone).label(caption.headline),
     }
+}
+
+/// True once an order that stays open until the end of the run has had its last step and message.
+fn is_stuck_order(index: &TransactionIndex, record: &TransactionRecord, at: Instant) -> bool {
+    index.protocol == Protocol::Choreography
+        && record.ended == Instant::NEVER
+        && record.changes.iter().all(|change| change.at <= at)
+        && record.messages.iter().all(|message| message.sent <= at)
 }
 
 /// A participant that the transaction waits for at an instant, and the reason why it cannot respond.
