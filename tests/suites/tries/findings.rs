@@ -323,3 +323,54 @@ fn a_loop_stops_short_of_the_next_steps_event() {
                 .all(|frame| frame.callout.style == Style::Bad)
     );
 }
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_failed_check_shows_its_counterexample() {
+    let document = presets::find("quorum").unwrap().document();
+    let run = labs::run(&document, 1);
+    let brief = Brief {
+        check: Some("linearizable".to_owned()),
+        ..Brief::default()
+    };
+    let focus = Finding::of(&document, &run, &brief)
+        .unwrap()
+        .clip
+        .focus
+        .unwrap();
+    let evidence = run
+        .summary
+        .verdict("linearizable")
+        .unwrap()
+        .evidence
+        .as_ref()
+        .unwrap();
+    assert!(
+        evidence.requests.contains(&focus.request.unwrap()),
+        "{focus:?}: {evidence:?}"
+    );
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn an_order_that_never_ends_is_not_in_progress() {
+    let screen = Screen::of_lab("out-of-order-events", 3);
+    assert_eq!(screen.frames[0].callout.style, Style::Active);
+    assert_eq!(screen.still_frame.callout.style, Style::Bad);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn an_aborted_transactional_publish_is_no_duplicate() {
+    let Screen {
+        run, still_frame, ..
+    } = Screen::of_lab("exactly-once", 3);
+    // Only Shipping repeats its writes, and the verdict counts those from the deliveries.
+    let duplicates = run.summary.metric("duplicates").unwrap().value.unwrap();
+    let verdict = &run.summary.verdict("exactly-once").unwrap().says;
+    assert!(
+        verdict.contains(&format!("more than once: {duplicates};")),
+        "{duplicates}: {verdict}"
+    );
+    assert_ne!(still_frame.callout.text, "Duplicate write");
+}

@@ -209,19 +209,21 @@ pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
         let index = worst_run(results.iter().map(|run| &*run.summary), metrics.first());
         (run, variant) = (results[index].run, Some(index as u32));
     }
-    let is_later_run = findings
-        .first_of_step(settings)
-        .is_some_and(|answer| answer.0.run != run);
+    let constraints = state
+        .playback
+        .finding_constraints(settings.lesson_position().step);
+    let keeps_figure = constraints.check.is_some()
+        || findings
+            .first_of_step(settings)
+            .is_some_and(|answer| answer.0.run != run);
     let figure = state
         .figures
         .chosen_id()
-        .or(findings.suggested_figure(settings).filter(|_| is_later_run));
+        .or(findings.suggested_figure(settings).filter(|_| keeps_figure));
     let brief = Brief {
         metrics,
         figure: figure.map(str::to_owned),
-        ..state
-            .playback
-            .finding_constraints(settings.lesson_position().step)
+        ..constraints
     };
     Some(FindingKey {
         run,

@@ -489,6 +489,7 @@ impl Playback {
             step: step.step_index(),
             window: self.play_range,
             fault: self.injected_fault,
+            check: self.shown_check.clone(),
             ..Brief::default()
         }
     }

@@ -126,12 +126,15 @@ pub(super) struct ClipTiming<'a> {
 
 impl<'a> ClipTiming<'a> {
     pub(super) fn of(design: &'a Design, brief: &Brief) -> Self {
-        let step = brief.step.filter(|_| brief.fault.is_none());
+        let step = brief
+            .step
+            .filter(|_| brief.fault.is_none() && brief.check.is_none());
         let step_time = |index: u32| design.outline.tries.get(index as usize)?.at;
         let mut timing = Self {
             design,
             moment: step.and_then(step_time).unwrap_or(design.first_moment),
-            is_stated: design.has_opening_time || step.and_then(step_time).is_some(),
+            is_stated: design.has_opening_time && brief.check.is_none()
+                || step.and_then(step_time).is_some(),
             start: step.and_then(step_time),
             latest_end: design.outline.duration,
             is_fixed: false,

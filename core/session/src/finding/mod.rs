@@ -46,6 +46,8 @@ pub struct Brief {
     pub window: Option<(f64, f64)>,
     /// The time of the reader's last fault in seconds, and the request that was drawn then.
     pub fault: Option<(f64, Option<Focus>)>,
+    /// The metric or verdict of the failed check whose witness the reader has asked for.
+    pub check: Option<String>,
 }
 
 impl Brief {
@@ -63,6 +65,7 @@ impl Brief {
             figure: link.shown("figure").map(str::to_owned),
             window: link.window(),
             fault: link.shown(ACTED).and_then(read_acted),
+            check: None,
         }
     }
 }

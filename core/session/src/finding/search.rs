@@ -37,7 +37,10 @@ impl<'a> FindingSearch<'a> {
         headline: Option<&String>,
     ) -> Self {
         let (outline, brief) = (&question.design.outline, &question.brief);
-        let mut subjects = subjects::highlighted_ids(outline, brief.step);
+        let mut subjects = match &brief.check {
+            Some(subject) => vec![subject.clone()],
+            None => subjects::highlighted_ids(outline, brief.step),
+        };
         if let Some(summary) = shown.map(Profile::summary).filter(|_| subjects.is_empty()) {
             subjects.extend(headline.cloned());
             // A verdict has no numeric value, so it can be a subject alongside any metric.
@@ -105,13 +108,8 @@ impl<'a> FindingSearch<'a> {
             Some(reason) => format!("{}.", capital(reason)),
             None => self.slo_result_text().unwrap_or_default(),
         };
-        let followed_episode = self
-            .followed_request()
-            .and_then(|focus| picker.episode(focus))
-            .filter(|episode| episode.is_excerpt);
-        let followed_clip =
-            followed_episode.map(|episode| timing.clip_for_episode(&episode, episode.still));
-        let clip = followed_clip
+        let clip = self
+            .requested_clip(&picker)
             .or(clip)
             .or_else(|| self.violation_clip(&picker))
             .unwrap_or_else(|| picker.default_clip());
@@ -140,6 +138,17 @@ impl<'a> FindingSearch<'a> {
             .flatten()
             .map(|caveat| caveat.text)
             .collect()
+    }
+
+    /// The loop that the reader or the step asks for: the counterexample of a failed check, or a followed request.
+    fn requested_clip(&self, picker: &WitnessPicker<'_>) -> Option<Clip> {
+        if self.inputs.brief.check.is_some() {
+            return self.violation_clip(picker);
+        }
+        let episode = picker.episode(self.followed_request()?)?;
+        episode
+            .is_excerpt
+            .then(|| picker.timing.clip_for_episode(&episode, episode.still))
     }
 
     /// The request that was drawn at the reader's fault, or else the one that the step names.
@@ -237,8 +246,10 @@ impl<'a> FindingSearch<'a> {
         let is_taught = |cause: &Attribution| Some(cause.cause.mechanism.name()) == taught_cause;
         let is_subject = |cause: &Attribution| self.subject_ids.contains(&cause.subject);
         // A lab's step that names no cause shows only what has changed.
-        let allows_unchanged =
-            brief.step.is_none() || taught_cause.is_some() || self.is_unscripted();
+        let allows_unchanged = brief.step.is_none()
+            || brief.check.is_some()
+            || taught_cause.is_some()
+            || self.is_unscripted();
         let changed_causes: Vec<_> = changed
             .iter()
             .flat_map(|cause| {
@@ -265,6 +276,9 @@ impl<'a> FindingSearch<'a> {
             }
         }
         candidates.retain(|(cause, _)| {
+            if brief.check.is_some() {
+                return is_subject(cause) && !cause.is_before;
+            }
             !(cause.is_before && self.has_worsened()) || is_subject(cause) || is_taught(cause)
         });
         sort::by_key(&mut candidates, |(cause, _)| {
