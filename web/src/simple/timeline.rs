@@ -74,16 +74,17 @@ pub(super) fn draw(state: &StateHandle) -> Html {
         ..10.0 => 2,
         _ => 1,
     };
+    let time = state.playback.timeline_time(state.design());
     let chart = html! {
         <>
             <div class="c-course">
                 <TimelinePlot runs={runs.clone()} {duration} earlier={reference_summary} metric={metric.cloned()} />
-                <i class="c-cursor" style={format!("--at:{:.4}", cursor / duration)} />
+                <i class="c-cursor" style={format!("--at:{:.4}", time / duration)} />
             </div>
             <div class="c-axis">
                 <span>{ time_series.map_or("", |(metric, chart, _)| caption(metric, chart)) }</span>
                 <span class="c-fault">{ for fault.map(|fault| html! { <><i />{ &fault.label }</> }) }</span>
-                <span><b>{ format!("{cursor:.decimals$}") }</b>{ " / " }{ trimmed(&format!("{duration:.3}")).to_owned() }{ " s" }</span>
+                <span><b>{ format!("{time:.decimals$}") }</b>{ " / " }{ trimmed(&format!("{duration:.3}")).to_owned() }{ " s" }</span>
             </div>
         </>
     };

@@ -20,6 +20,8 @@ type InjectedFault = Option<(f64, Option<Focus>)>;
 pub struct Playback {
     /// The displayed time.
     cursor: f64,
+    /// The time that the timeline showed in the last frame of playback.
+    last_timeline_time: f64,
     /// The time and description of the event last stepped to.
     stepped_event: Option<(f64, String)>,
     /// Number of seeks. Each one restarts the player.
@@ -119,6 +121,7 @@ impl Playback {
         };
         Self {
             cursor: link.at.or(fault_time).unwrap_or(link.first_moment),
+            last_timeline_time: f64::INFINITY,
             stepped_event: None,
             seek_count: u32::from(link.at.is_some()),
             play_range: link.window,
@@ -396,6 +399,7 @@ impl Playback {
             return Effects::new();
         }
         let previous_cursor = std::mem::replace(&mut self.cursor, frame.at);
+        self.last_timeline_time = self.timeline_time(design);
         let has_ended = self.cursor >= self.end_time(design);
         let mut effects = effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
         if !view.is_simple() {
@@ -439,6 +443,16 @@ impl Playback {
     /// The displayed time.
     pub fn cursor(&self) -> f64 {
         self.cursor
+    }
+
+    /// The time on the simple view's timeline, which follows every third frame of playback. Without a GPU, a browser redraws the bounding box of
+    /// all changes, so a frame that changes both the figure and the timeline costs much more.
+    pub(crate) fn timeline_time(&self, design: &Design) -> f64 {
+        const MAX_LAG_SECONDS: f64 = 0.1;
+        let (last, profile) = (self.last_timeline_time, self.clip.speed(&design.outline));
+        let lag = profile.distance(last, self.cursor) / self.speed(design);
+        let is_recent = self.is_playing && last <= self.cursor && lag < MAX_LAG_SECONDS;
+        if is_recent { last } else { self.cursor }
     }
 
     pub(crate) fn stepped_event(&self) -> Option<&(f64, String)> {

@@ -256,3 +256,29 @@ fn a_change_is_compared_with_the_run_before_its_gesture() {
         .after(set_control("rate", "400/s", true));
     assert_eq!(reference_run(&state), Some(3));
 }
+
+#[test]
+fn the_timeline_follows_every_third_frame_and_is_exact_when_paused() {
+    let mut state = start_lab()
+        .after(run_result(1, 2.0))
+        .after(Action::Play(true));
+    let profile = state.playback.clip().speed(state.outline());
+    let step = state.playback.speed(state.design()) / 24.0;
+    let mut times = Vec::new();
+    for index in 0..8 {
+        let at = profile.advance(state.playback.cursor(), step);
+        times.push(at);
+        let frame = crate::ui::shared::Shared::new(Frame {
+            at,
+            ..Frame::default()
+        });
+        let seeks = state.playback.seek_count();
+        state = state.after(Action::Tick(frame, seeks));
+        assert_eq!(
+            state.playback.timeline_time(state.design()),
+            times[index - index % 3]
+        );
+    }
+    let state = state.after(Action::Play(false));
+    assert_eq!(state.playback.timeline_time(state.design()), times[7]);
+}
