@@ -113,10 +113,10 @@ impl Incident {
         let limit = match self.incidents_per_year {
             Some(count) if count > 0.0 => {
                 let count = Unit::Count.print(count);
-                format!("the SLO allows {at_most}{count} such incidents a year")
+                format!("the availability SLO allows {at_most}{count} such incidents a year")
             }
-            Some(_) => "the SLO's yearly error budget has no room for it".to_owned(),
-            None => "this run shows no limit on such incidents".to_owned(),
+            Some(_) => "the availability SLO's yearly error budget has no room for it".to_owned(),
+            None => "uses none of the availability SLO's error budget".to_owned(),
         };
         format!(
             "The incident costs {at_least}{} of full outage, and {limit}. This assumes that the fault lasts as long as simulated.",

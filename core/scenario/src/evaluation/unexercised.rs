@@ -6,11 +6,11 @@ use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::measured_downtime;
 use netsplit_engine::observer::{Facts, share};
-use netsplit_engine::plan::{Plan, PlannedFault, ResolvedTarget, Shape, Turns};
+use netsplit_engine::plan::{Effect, Plan, PlannedFault, ResolvedTarget, Shape, Turns};
 use netsplit_engine::vocabulary::Outcome;
 
 use crate::assumptions::document_of;
-use crate::node_kinds::transaction_counts;
+use crate::node_kinds::{exposed_periods, transaction_counts};
 use crate::scenario::{Document, FaultKind};
 
 /// The read ratios at an orchestrator above which a caveat is raised: `.0` if a default causes the reads, `.1` otherwise.
@@ -31,6 +31,7 @@ pub(super) fn run_caveats(facts: &Facts<'_>) -> Vec<Caveat> {
     if let Some(document) = document_of(facts.plan) {
         messages.extend(idle_chaos_warning(facts.plan, document));
         if facts.recording.sampled == 0 {
+            messages.extend(idle_coordinator_warning(facts, document));
             messages.extend(
                 skipped_steps_warning(facts, document)
                     .or_else(|| no_writes_warning(facts, document)),
@@ -118,6 +119,38 @@ fn idle_chaos_warning(plan: &Plan, document: &Document) -> Option<String> {
                 .any(|drawn| drawn.origin as usize == *index && drawn.does_something())
     })?;
     Some(format!("`{}` drew no fault.", fault.path(index).as_str()))
+}
+
+/// Warns if every crash of an orchestrator fell between its transactions, so that no recovery was tested.
+fn idle_coordinator_warning(facts: &Facts<'_>, document: &Document) -> Option<String> {
+    let (scenario, mut warning) = (document.scenario().ok()?, None);
+    for fault in &facts.plan.faults {
+        if !matches!(fault.effect, Some(Effect::Crash | Effect::HostDown))
+            || fault.turns.is_some()
+            || fault.from >= facts.window().1
+        {
+            continue;
+        }
+        let mut periods = exposed_periods(facts, &fault.processes);
+        periods.retain(|(from, _)| *from <= fault.from);
+        if periods.iter().any(|(_, to)| *to >= fault.from) {
+            return None;
+        }
+        let is_random = matches!(
+            scenario.faults.get(fault.origin as usize)?.kind,
+            FaultKind::Chaos(_)
+        );
+        if let Some(&(from, to)) = periods.last().filter(|_| warning.is_none() && !is_random) {
+            // A third of the way in, participants are at work and the outcome is still open.
+            let at = Instant((from + (to - from).scaled(0.3)).0.next_multiple_of(10_000));
+            warning = Some(format!(
+                "`{}` stops the orchestrator between transactions, so the run does not test an interrupted one. On this seed, `at: {}` interrupts a transaction.",
+                fault.path.as_str(),
+                at - Instant::ZERO
+            ));
+        }
+    }
+    warning
 }
 
 /// Warns if many calls to an orchestrator were reads, which skip its steps.

@@ -41,7 +41,7 @@ pub(crate) use cache::unconfirmed_flushes;
 pub(crate) use hosting::{initial_hosting, monthly_cost};
 pub(crate) use router::routed_keys;
 pub(crate) use table::outbox_backlog;
-pub(crate) use transaction_counts::transaction_counts;
+pub(crate) use transaction_counts::{exposed_periods, transaction_counts};
 
 use netsplit_base::params::Issues;
 use netsplit_engine::observer::Observer;

@@ -37,3 +37,34 @@ pub(crate) fn transaction_counts(facts: &Facts<'_>) -> Vec<(u16, u64, u64)> {
     }
     counts
 }
+
+/// The periods in which a crash of these coordinators interrupts a transaction: from its start until a saga's end, or until no participant is in doubt.
+pub(crate) fn exposed_periods(facts: &Facts<'_>, coordinators: &[u32]) -> Vec<(Instant, Instant)> {
+    let (plan, recording, mut periods) = (facts.plan, facts.recording, Vec::new());
+    let is_orchestrator = |process: &u32| {
+        plan.shape.topology.nodes[usize::from(plan.shape.processes[*process as usize].node)].kind
+            == "orchestrator"
+    };
+    if !coordinators.iter().any(is_orchestrator) {
+        return periods;
+    }
+    for saga in sagas(plan, recording, Instant::NEVER) {
+        if coordinators.contains(&saga.process) {
+            periods.push((
+                saga.begun,
+                saga.outcome().map_or(Instant::NEVER, |_| saga.progress),
+            ));
+        }
+    }
+    for transaction in transactions(plan, recording, Instant::NEVER) {
+        if coordinators.contains(&transaction.process) {
+            let doubts = transaction
+                .parts
+                .iter()
+                .filter_map(|part| part.doubt(Instant::NEVER));
+            let end = doubts.map(|doubt| doubt.until).max();
+            periods.extend(end.map(|end| (transaction.begun, end)));
+        }
+    }
+    periods
+}

@@ -31,6 +31,8 @@ const NEARBY_KEYS: &[(&str, &str, &str)] = &[
     ("limiter ->", "rate burst window by", "its `limit`, as in `limit: { by: token-bucket, rate: 100/s }`"),
     ("limit", "rate burst", "a limit with `by: token-bucket`"),
     ("limit", "limit window", "a limit with `by: fixed-window`"),
+    ("cache", "to", "a workload or load balancer; a cache names its backing store with `store`, as in `store: db`"),
+    ("service", "to", "a workload or load balancer; a service calls a node in a step, as in `handlers: { any: [{ call: db }] }`"),
     ("broker", "replicas acks min_isr", "its `replicated`"),
     ("store", "reads election_timeout heartbeat read_quorum write_quorum", "its `replication`"),
 ];

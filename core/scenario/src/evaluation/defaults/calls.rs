@@ -3,7 +3,7 @@
 use netsplit_base::params::capital;
 use netsplit_base::time::Span;
 
-use super::symptom::Symptom;
+use super::symptom::{MetricFamily, Symptom};
 use super::{Context, Finding, settings};
 use crate::cause::{Cause, Delay, Factor, Mechanism, Place};
 
@@ -73,5 +73,37 @@ pub(super) fn default_behind_factor(
         evidence: capital(clause),
         path,
         suggested_value: Some(value),
+    })
+}
+
+/// The default budget of a hedged call, if requests fail or are slow because of a wait. A call to the node of the cause takes precedence.
+pub(super) fn hedge_budget(
+    context: &Context<'_>,
+    symptom: &Symptom<'_>,
+    cause: Cause,
+    clause: &str,
+) -> Option<Finding> {
+    let plan = context.facts.plan;
+    cause.mechanism.delay().filter(|_| {
+        matches!(
+            symptom.family,
+            MetricFamily::Failures | MetricFamily::Latency
+        )
+    })?;
+    let calls = plan.settings[0]
+        .routes
+        .iter()
+        .zip(&plan.shape.topology.routes);
+    let (hedge, route) = calls
+        .filter_map(|(call, route)| Some((call.hedge?, route)))
+        .max_by_key(|(_, route)| route.to == u32::from(cause.place.node(&plan.shape)))?;
+    Some(Finding {
+        evidence: format!(
+            "{}; the hedge budget covers only {} % of the calls",
+            capital(clause),
+            hedge.budget / 10
+        ),
+        path: context.path_if_unset(format!("calls.{}.hedge.budget", route.name))?,
+        suggested_value: Some("100%".to_owned()),
     })
 }

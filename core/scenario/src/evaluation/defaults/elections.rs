@@ -28,7 +28,7 @@ impl Derived for LeaderlessPeriods {
 }
 
 /// The time by which every store has its first leader, if that takes an election and precedes the end of the measurement.
-pub(in crate::evaluation) fn first_election_end(facts: &Facts<'_>) -> Option<Instant> {
+pub fn first_election_end(facts: &Facts<'_>) -> Option<Instant> {
     let extend = |end, period: &VacantPeriod| if period.from == end { period.to } else { end };
     let vacancies = facts.get::<LeaderlessPeriods>();
     let ends = vacancies

@@ -1,7 +1,7 @@
 //! Notices of defaults that decide a result.
 //!
 //! The main measured cause of each [`Symptom`] selects the settings that it rests on (`settings`). Where the right value follows from
-//! the run, as for elections and placement, the notice gives it.
+//! the run, as for elections and placement, the notice gives it. Advice on a call policy must pass a `trial`.
 
 mod calls;
 mod capacity;
@@ -9,11 +9,13 @@ mod elections;
 mod placement;
 mod settings;
 mod symptom;
+mod trial;
 
 use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::params::Field;
-use netsplit_base::summary::Summary;
+use netsplit_base::summary::{NodeSummary, Summary};
 use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::{Distance, PlannedFault};
 use serde_json::Value;
 
 use crate::assumptions::document_of;
@@ -22,8 +24,8 @@ use crate::scenario::aliases::standard::standard_path;
 use crate::scenario::document::value_at;
 use crate::scenario::typed::input_text;
 use crate::scenario::{Document, Scenario};
-pub(super) use elections::first_election_end;
-use symptom::Symptom;
+pub use elections::first_election_end;
+use symptom::{MetricFamily, Symptom};
 
 /// The main cause of a metric or verdict by its id, with its contributing factor and the clause that states both.
 type MainCauseLookup<'a> = &'a dyn Fn(&str) -> Option<(Cause, Option<Factor>, String)>;
@@ -80,27 +82,77 @@ impl Context<'_> {
     }
 }
 
-/// The unwritten default behind a symptom. Elections and deliveries are timed in the recording itself, and need no trace.
-fn default_behind_symptom(
+/// The unwritten defaults that may be behind a symptom, the most specific first, each with true if it needs a trial.
+fn candidates(
     context: &Context<'_>,
     symptom: &Symptom<'_>,
     main_cause: MainCauseLookup<'_>,
-) -> Option<Finding> {
-    elections::first_election_finding(context, symptom)
+) -> [(Option<Finding>, bool); 4] {
+    // Elections and deliveries are timed in the recording itself, and need no trace.
+    let recorded = elections::first_election_finding(context, symptom)
         .or_else(|| elections::timer_finding(context, symptom))
-        .or_else(|| capacity::low_topic_parallelism(context, symptom))
-        .or_else(|| {
-            let (cause, factor, clause) = main_cause(&symptom.id)?;
-            placement::default_behind_cause(context, symptom, cause.mechanism, &clause)
-                .or_else(|| calls::default_behind_factor(context, symptom, cause, factor?, &clause))
-                .or_else(|| settings::of_cause(context, symptom, cause, &clause))
-        })
+        .or_else(|| capacity::low_topic_parallelism(context, symptom));
+    let Some((cause, factor, clause)) = main_cause(&symptom.id) else {
+        return [
+            (recorded, false),
+            (None, false),
+            (None, false),
+            (None, false),
+        ];
+    };
+    let policy = factor
+        .and_then(|factor| calls::default_behind_factor(context, symptom, cause, factor, &clause));
+    let has_advice = policy
+        .as_ref()
+        .is_some_and(|finding| finding.suggested_value.is_some());
+    [
+        (
+            recorded.or_else(|| {
+                placement::default_behind_cause(context, symptom, cause.mechanism, &clause)
+            }),
+            false,
+        ),
+        (policy, has_advice),
+        (calls::hedge_budget(context, symptom, cause, &clause), true),
+        (settings::of_cause(context, symptom, cause, &clause), false),
+    ]
 }
 
-/// The ids of the metrics and verdicts that need an explanation.
+/// A p99 above this multiple of the median is a tail that needs an explanation.
+const LONG_TAIL_FACTOR: f64 = 10.0;
+
+/// True if the latency is plain service and network time: no long tail, fault, other region, connection pool or default thread limit adds to it.
+fn has_plain_latency(facts: &Facts<'_>, summary: &Summary) -> bool {
+    let (plan, value) = (facts.plan, |id| {
+        summary.metric(id).and_then(|metric| metric.value)
+    });
+    let queues_by_default = |node: &NodeSummary| {
+        node.queue_max > 0
+            && document_of(plan).is_some_and(|document| {
+                document.value()["nodes"][&node.node]["concurrency"].is_null()
+            })
+    };
+    !(value("p99") > value("p50").map(|median| LONG_TAIL_FACTOR * median)
+        || plan.faults.iter().any(PlannedFault::does_something)
+        || plan.shape.link_profiles.iter().any(|profile| {
+            matches!(
+                plan.shape.distances[usize::from(*profile)].1,
+                Distance::Wide(..)
+            )
+        })
+        || plan.settings[0].routes.iter().any(|route| route.has_pool)
+        || summary.nodes.iter().any(queues_by_default))
+}
+
+/// The ids of the metrics and verdicts that need an explanation. A plain latency needs one only if it fails an SLO.
 pub fn symptom_ids(facts: &Facts<'_>, summary: &Summary) -> Vec<String> {
     Symptom::all(facts, summary)
         .into_iter()
+        .filter(|symptom| {
+            symptom.is_violation
+                || symptom.family != MetricFamily::Latency
+                || !has_plain_latency(facts, summary)
+        })
         .map(|symptom| symptom.id)
         .collect()
 }
@@ -111,7 +163,7 @@ pub fn default_notices(
     summary: &Summary,
     main_cause: MainCauseLookup<'_>,
 ) -> Vec<Caveat> {
-    let (mut caveats, mut paths) = (Vec::new(), Vec::new());
+    let (mut caveats, mut reported, mut rejected) = (Vec::new(), Vec::new(), Vec::new());
     if let Some(document) = document_of(facts.plan)
         && let Ok(scenario) = &document.scenario()
     {
@@ -120,13 +172,29 @@ pub fn default_notices(
             document,
             scenario,
         };
-        for symptom in Symptom::all(facts, summary) {
-            if let Some(finding) = default_behind_symptom(&context, &symptom, main_cause)
-                && !paths.contains(&finding.path)
-                && let Some(text) = context.describe(&finding)
-            {
-                caveats.push(CaveatCode::UnsetDefault.with(text));
-                paths.push(finding.path);
+        let symptoms = Symptom::all(facts, summary);
+        for symptom in &symptoms {
+            for (finding, needs_trial) in candidates(&context, symptom, main_cause) {
+                let Some(finding) = finding.filter(|finding| !rejected.contains(&finding.path))
+                else {
+                    continue;
+                };
+                if !reported.contains(&finding.path)
+                    && let Some(mut text) = context.describe(&finding)
+                {
+                    if needs_trial {
+                        let Some(result) =
+                            trial::improvement(&context, &finding, summary, &symptoms)
+                        else {
+                            rejected.push(finding.path);
+                            continue;
+                        };
+                        text = format!("{text} With that line, {result}.");
+                    }
+                    caveats.push(CaveatCode::UnsetDefault.with(text));
+                    reported.push(finding.path);
+                }
+                break;
             }
         }
     }
