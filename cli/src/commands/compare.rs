@@ -1,7 +1,7 @@
 //! `compare`: compares two designs on the same seeds.
 
 use netsplit_core::experiment::seeds::{self, Answers, Compared, Design, Domain, Estimate};
-use netsplit_core::internal::{ChangeStudy, Scope};
+use netsplit_core::internal::{Caveat, ChangeStudy, Scope};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::products;
 use netsplit_core::scenario::Document;
@@ -10,8 +10,8 @@ use rayon::prelude::*;
 use serde::Serialize;
 
 use super::study::{
-    format_estimate, print_assumptions, print_first_and_last_caveats, print_notices,
-    report_outcome, warn_unused_seed,
+    format_estimate, print_assumptions, print_notices, print_seed_notices, report_outcome,
+    run_seed, warn_unused_seed,
 };
 use crate::arguments::Compare;
 use crate::output;
@@ -68,17 +68,25 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     let designs = [Design::new(&link.document)?, Design::new(&other_document)?];
     let named_designs = || ["A", "B"].map(str::to_owned).into_iter().zip(&designs);
     print_notices(named_designs());
-    // A lab does not model a real system, so omit the notice about assumed prices.
-    print_assumptions(named_designs(), link.document.get("id").is_none());
     let progress = Progress::bar("comparing", designs.len() * compare.seeds as usize, "runs");
-    let [a, b] = designs
+    let [(a, a_caveats), (b, b_caveats)] = designs
         .each_ref()
         .map(|design| run_seeds(design, compare, &progress));
     drop(progress);
-    if !a.iter().chain(&b).any(Answers::is_truncated) {
-        print_first_and_last_caveats(named_designs());
-    }
     let comparisons = seeds::compare(&a, &b);
+    // Prices matter only if the designs differ in cost, and a lab does not model a real system.
+    let costs_differ = comparisons
+        .iter()
+        .any(|row| row.id == "cost" && row.difference.mean.abs() > 0.005);
+    print_assumptions(
+        named_designs(),
+        costs_differ && link.document.get("id").is_none(),
+    );
+    print_seed_notices(
+        named_designs()
+            .map(|(name, _)| name)
+            .zip([a_caveats, b_caveats]),
+    );
     if compare.json {
         output::print_json(&comparisons.iter().map(comparison_json).collect::<Vec<_>>())?;
     } else {
@@ -105,10 +113,15 @@ fn explain_difference(
     Ok(ChangeStudy::explain(documents, Scope::Means(runs), key_metrics)?.says)
 }
 
-fn run_seeds(design: &Design, compare: &Compare, progress: &Progress) -> Vec<Answers> {
+fn run_seeds(
+    design: &Design,
+    compare: &Compare,
+    progress: &Progress,
+) -> (Vec<Answers>, Vec<Caveat>) {
     let runs = (1..=compare.seeds).into_par_iter();
-    let runs = runs.map(|seed| progress.run_step(|| design.run(seed)));
-    trials::with_threads(compare.jobs, || runs.collect())
+    let runs = runs.map(|seed| progress.run_step(|| run_seed(design, seed, None)));
+    let (answers, caveats): (Vec<_>, Vec<_>) = trials::with_threads(compare.jobs, || runs.unzip());
+    (answers, caveats.into_iter().flatten().flatten().collect())
 }
 
 fn comparison_json(comparison: &Compared) -> ComparisonJson<'_> {

@@ -1,5 +1,7 @@
 //! `lint`: checks a scenario, explains its failed SLOs and verdicts, and lists advice by measured benefit.
 
+use std::sync::OnceLock;
+
 use netsplit_core::experiment;
 use netsplit_core::guidance::advisor::{self, Advice};
 use netsplit_core::guidance::{self, Assessment, Failure, Fixed, Job, Rating, Simulator};
@@ -9,10 +11,9 @@ use netsplit_core::params::counted;
 use netsplit_core::plan::{Notice, Plan};
 use netsplit_core::products;
 use netsplit_core::scenario::Document;
-use rayon::prelude::*;
 use serde_json::{Value, json};
 
-use super::study::{assumption_caveats, print_run_caveats, simulate_for_caveats};
+use super::study::{assumption_caveats, print_run_caveats, run_jobs};
 use crate::arguments::Lint;
 use crate::progress::Progress;
 use crate::{output, source};
@@ -38,11 +39,8 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
         .seeds
         .unwrap_or_else(|| guidance::affordable(&plan, MEASUREMENT_EVENT_BUDGET));
     let progress = Progress::counter("measuring advice", "runs");
-    let run = |jobs: &[Job]| {
-        jobs.par_iter()
-            .map(|job| progress.run_step(|| job.run()))
-            .collect()
-    };
+    let baseline_caveats = OnceLock::new();
+    let run = |jobs: &[Job]| run_jobs(jobs, &progress, &baseline_caveats);
     let simulator = Simulator::new(seeds, SEARCH_EVENT_BUDGET, &run);
     let skip_reason = (seeds == 0).then_some(match lint.seeds {
         Some(_) => "The simulation was not run (--seeds 0)",
@@ -68,11 +66,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     }
     let failures = guidance::diagnose(&document, &simulator)?;
     let print = |text: &str| progress.suspend(|| output::print(&output::sanitize(text)));
-    let run_notices = if seeds == 0 {
-        Vec::new()
-    } else {
-        progress.suspend(|| simulate_for_caveats(&plan))
-    };
+    let run_notices = baseline_caveats.get().cloned().unwrap_or_default();
     if lint.json {
         print_run_caveats(&plan, &run_notices);
     } else {

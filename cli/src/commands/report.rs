@@ -1,6 +1,7 @@
 //! `report`: stress tests a scenario, and prints the findings with their fixes.
 
 use std::fmt::Write as _;
+use std::sync::OnceLock;
 
 use netsplit_core::experiment;
 use netsplit_core::guidance::{self, Assessment, Finding, Job, Simulator, StressReport, Weakness};
@@ -9,10 +10,9 @@ use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::run_export::markdown_text;
 use netsplit_core::summary::Holds;
-use rayon::prelude::*;
 use serde_json::{Value, json};
 
-use super::study::{assumption_caveats, simulate_for_caveats};
+use super::study::{assumption_caveats, run_jobs};
 use crate::arguments::Report;
 use crate::output;
 use crate::progress::Progress;
@@ -46,19 +46,16 @@ pub(super) fn print_stress_report(options: &Report) -> Result<Holds, Issues> {
         return Err(Issue::whole(problem).into());
     }
     let progress = Progress::counter("stress testing", "runs");
-    let run_jobs = |jobs: &[Job]| {
-        jobs.par_iter()
-            .map(|job| progress.run_step(|| job.run()))
-            .collect()
-    };
-    let simulator = Simulator::for_stress_test(&run_jobs);
+    let baseline_caveats = OnceLock::new();
+    let run = |jobs: &[Job]| run_jobs(jobs, &progress, &baseline_caveats);
+    let simulator = Simulator::for_stress_test(&run);
     let announce =
         |finding: &Finding| progress.print_above_bar(&format!("Harm: {}", finding.title));
     let report = guidance::stress_test_with(&link.document, &simulator, &announce)?;
     let mut caveats = assumption_caveats(&report.assumptions);
     let baseline = experiment::plan(&without_incidents(&link.document)?.0)?;
     caveats.extend(plan_caveats(&baseline));
-    caveats.extend(progress.suspend(|| simulate_for_caveats(&baseline)));
+    caveats.extend(baseline_caveats.get().cloned().unwrap_or_default());
     let entries = report.findings.iter().enumerate().map(|(rank, finding)| {
         let is_searched = options
             .fixes

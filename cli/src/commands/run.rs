@@ -40,16 +40,21 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     if let Some(events) = max_events() {
         simulation = simulation.with_budget(events);
     }
-    let (finished_run, Diagnosis { causes, caveats }) =
-        simulate_and_diagnose(plan, simulation, link.seed, time_limit);
+    let (finished_run, diagnosis) = simulate_and_diagnose(plan, simulation, link.seed, time_limit);
+    let notes = if run.json {
+        Vec::new()
+    } else {
+        report::reading_notes(&finished_run, &link.document, diagnosis.is_too_large)
+    };
     let report = Report {
         title: scenario.title.clone(),
         key_metric_ids: scenario.story.tiles.clone(),
         seed: link.seed,
         summary: finished_run.summary,
         digest: finished_run.recording.digest(),
-        causes,
-        caveats,
+        causes: diagnosis.causes,
+        caveats: diagnosis.caveats,
+        notes,
     };
     let write_results = [
         junit.map(|file| files::write(file, &report::junit_xml(&report))),
@@ -80,7 +85,7 @@ pub(super) fn run_with_progress(link: &Link) -> Result<(experiment::Run, Vec<Cav
 }
 
 /// Simulates and diagnoses a run. The diagnosis contains all the caveats.
-pub(super) fn simulate_and_diagnose(
+fn simulate_and_diagnose(
     plan: Arc<Plan>,
     simulation: Simulation,
     seed: u32,

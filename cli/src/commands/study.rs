@@ -1,19 +1,23 @@
 //! Output shared by the commands that simulate many runs: `compare`, `sweep` and `optimize`.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::OnceLock;
 
 use netsplit_core::assumptions::Assumptions;
-use netsplit_core::experiment;
 use netsplit_core::experiment::seeds::{Answers, Design, Domain, Estimate};
-use netsplit_core::internal::{Caveat, CaveatCode, plan_caveats};
+use netsplit_core::guidance::Job;
+use netsplit_core::internal::{
+    Caveat, CaveatCode, plan_caveats, run_design_with_caveats, run_job_with_caveats,
+};
 use netsplit_core::link::DEFAULT_SEED;
 use netsplit_core::plan::Plan;
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::{Holds, Summary};
 use netsplit_core::unit::Unit;
+use rayon::prelude::*;
 
 use crate::output;
+use crate::progress::Progress;
 
 /// Warns that the seed from the link or `--seed` is ignored, because the study runs seeds 1 to N.
 pub(super) fn warn_unused_seed(seed: u32, seeds: u32) {
@@ -24,21 +28,37 @@ pub(super) fn warn_unused_seed(seed: u32, seeds: u32) {
     }
 }
 
-/// Prints each distinct notice once, with the name of the first affected design unless all designs are affected.
+/// Prints the notices that need no run.
 pub(super) fn print_notices<'a>(designs: impl Iterator<Item = (String, &'a Design)>) {
+    print_grouped(
+        designs.map(|(name, design)| (name, plan_caveats(design.plan()))),
+        "",
+    );
+}
+
+/// Prints the notices that [`run_seed`] returned for each named design.
+pub(super) fn print_seed_notices(designs: impl Iterator<Item = (String, Vec<Caveat>)>) {
+    print_grouped(designs, &format!(" on seed {DEFAULT_SEED}"));
+}
+
+/// Prints each distinct notice once, with the name of the first affected design unless all designs are affected.
+fn print_grouped(designs: impl Iterator<Item = (String, Vec<Caveat>)>, scope: &str) {
     let (mut notices, mut design_count) = (BTreeMap::new(), 0);
-    for (name, design) in designs {
+    for (name, caveats) in designs {
         design_count += 1;
-        for notice in plan_caveats(design.plan()) {
+        for notice in caveats {
             let entry = notices.entry(notice.to_string());
             entry.or_insert_with(|| (name.clone(), 0)).1 += 1;
         }
     }
     for (notice, (first_design, count)) in notices {
         output::print_note(&match count {
-            _ if count >= design_count => format!("Notice: {notice}"),
-            1 => format!("Notice for {first_design}: {notice}"),
-            _ => format!("Notice for {first_design} and {} more: {notice}", count - 1),
+            _ if count >= design_count => format!("Notice{scope}: {notice}"),
+            1 => format!("Notice for {first_design}{scope}: {notice}"),
+            _ => format!(
+                "Notice for {first_design} and {} more{scope}: {notice}",
+                count - 1
+            ),
         });
     }
 }
@@ -105,36 +125,40 @@ pub(super) fn print_run_caveats(plan: &Plan, caveats: &[Caveat]) {
     }
 }
 
-/// Runs a plan on the first seed, and returns the caveats that only a run shows.
-pub(super) fn simulate_for_caveats(plan: &Plan) -> Vec<Caveat> {
-    let plan = Arc::new(plan.clone());
-    let simulation = experiment::simulation(&plan, DEFAULT_SEED, None);
-    let (run, diagnosis) = super::run::simulate_and_diagnose(plan, simulation, DEFAULT_SEED, None);
-    run_only_caveats(&run.plan, &diagnosis.caveats)
+/// Runs a design for these metrics, or for all. The first seed also returns the caveats that only a run shows.
+pub(super) fn run_seed(
+    design: &Design,
+    seed: u32,
+    metrics: Option<&[&str]>,
+) -> (Answers, Option<Vec<Caveat>>) {
+    if seed != DEFAULT_SEED {
+        return (
+            metrics.map_or_else(|| design.run(seed), |ids| design.run_for(seed, ids)),
+            None,
+        );
+    }
+    let (answers, caveats) = run_design_with_caveats(design, seed, metrics);
+    (answers, Some(run_only_caveats(design.plan(), &caveats)))
 }
 
-/// Prints the [`simulate_for_caveats`] of the first and the last design, which are the extremes of a sweep.
-pub(super) fn print_first_and_last_caveats<'a>(
-    mut designs: impl DoubleEndedIterator<Item = (String, &'a Design)>,
-) {
-    let extremes = [designs.next(), designs.next_back()].into_iter().flatten();
-    let caveats_by_design: Vec<_> = extremes
-        .map(|(name, design)| (name, simulate_for_caveats(design.plan())))
-        .collect();
-    for (index, (name, caveats)) in caveats_by_design.iter().enumerate() {
-        for caveat in caveats {
-            if caveats_by_design
-                .iter()
-                .any(|(_, others)| !others.contains(caveat))
-            {
-                output::print_note(&format!(
-                    "Notice for {name} on seed {DEFAULT_SEED}: {caveat}"
-                ));
-            } else if index == 0 {
-                output::print_note(&format!("Notice on seed {DEFAULT_SEED}: {caveat}"));
-            }
+/// Runs the jobs of `lint` or `report` in parallel. Their very first job is the baseline, whose caveats go into `baseline_caveats`.
+pub(super) fn run_jobs(
+    jobs: &[Job],
+    progress: &Progress,
+    baseline_caveats: &OnceLock<Vec<Caveat>>,
+) -> Vec<Summary> {
+    let run = |index: usize, job: &Job| {
+        if index > 0 || baseline_caveats.get().is_some() {
+            return job.run();
         }
-    }
+        let (summary, caveats) = run_job_with_caveats(job);
+        baseline_caveats.get_or_init(|| run_only_caveats(job.plan(), &caveats));
+        summary
+    };
+    jobs.par_iter()
+        .enumerate()
+        .map(|(index, job)| progress.run_step(|| run(index, job)))
+        .collect()
 }
 
 /// Wraps each assumption text in a caveat.

@@ -6,6 +6,7 @@ use netsplit_core::assumptions::is_cost;
 use netsplit_core::experiment::seeds::{Answers, Design, Domain, Estimate};
 use netsplit_core::experiment::space::{Axis, Space, label};
 use netsplit_core::experiment::sweep::Limit;
+use netsplit_core::internal::Caveat;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::run_export::cell;
 use netsplit_core::summary::{Holds, Metric};
@@ -13,8 +14,8 @@ use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
 use super::study::{
-    format_estimate, print_assumptions, print_first_and_last_caveats, print_notices,
-    report_outcome, warn_unused_seed,
+    format_estimate, print_assumptions, print_notices, print_seed_notices, report_outcome,
+    run_seed, warn_unused_seed,
 };
 use crate::arguments::{OutputFormat, Sweep};
 use crate::output;
@@ -37,9 +38,35 @@ struct SweepRun<'a> {
     design: &'a Design,
     seed: u32,
     results: Answers,
+    /// The caveats of the run, if they were collected.
+    caveats: Option<Vec<Caveat>>,
 }
 
-impl SweepRun<'_> {
+impl<'a> SweepRun<'a> {
+    fn new(
+        (settings, design): &'a (&Settings, Design),
+        seed: u32,
+        metrics: &[&str],
+        wants_caveats: bool,
+    ) -> Self {
+        let (results, caveats) = if wants_caveats {
+            run_seed(design, seed, Some(metrics))
+        } else {
+            (design.run_for(seed, metrics), None)
+        };
+        Self {
+            settings,
+            design,
+            seed,
+            results,
+            caveats,
+        }
+    }
+
+    fn named_caveats(&self) -> Option<(String, Vec<Caveat>)> {
+        Some((label(self.settings), self.caveats.clone()?))
+    }
+
     fn is_inconclusive(&self) -> bool {
         self.design.is_inconclusive(&self.results)
     }
@@ -79,14 +106,15 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     let shard_tasks: Vec<_> = shard_tasks.map(|(task, _)| task).collect();
     let requested_metrics = metric_ids(&sweep.metrics);
     let progress = Progress::bar("sweeping", shard_tasks.len(), "runs");
-    let runs = shard_tasks
-        .into_par_iter()
-        .map(|((settings, design), seed)| SweepRun {
-            settings,
-            design,
-            seed,
-            results: progress.run_step(|| design.run_for(seed, &requested_metrics)),
-        });
+    let extremes = [combinations.first(), combinations.last()];
+    let runs = shard_tasks.into_par_iter().map(|(point, seed)| {
+        let is_extreme = extremes
+            .iter()
+            .flatten()
+            .any(|end| end.as_slice() == point.0);
+        let wants_caveats = is_extreme && sweep.batch.is_none() && !sweep.describe;
+        progress.run_step(|| SweepRun::new(point, seed, &requested_metrics, wants_caveats))
+    });
     let runs: Vec<_> = trials::with_threads(sweep.jobs, || runs.collect());
     drop(progress);
     if sweep.batch.is_some() {
@@ -102,13 +130,7 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
             let sweep_json = json!({ "axes": space.axes(), "seeds": sweep.seeds, "metrics": ids });
             return output::print_json(&sweep_json).map(|_| Holds::Yes);
         }
-        if !runs.iter().any(|run| run.results.is_truncated()) {
-            print_first_and_last_caveats(
-                designs
-                    .iter()
-                    .map(|(settings, design)| (label(settings), design)),
-            );
-        }
+        print_seed_notices(runs.iter().filter_map(SweepRun::named_caveats));
         output::print(&output::sanitize(&match sweep.output {
             OutputFormat::Text => format_table(space.axes(), &combinations, &metrics, &runs),
             OutputFormat::Csv => format_csv(space.axes(), &metrics, &runs),

@@ -3,6 +3,7 @@
 mod json;
 mod judged;
 mod junit;
+mod notes;
 mod text;
 
 pub(crate) use json::run_json;
@@ -10,6 +11,7 @@ pub(crate) use judged::{
     check_result_json as judged_json, counted, format_check_result as judged_text,
 };
 pub(crate) use junit::junit_xml;
+pub(crate) use notes::reading_notes;
 pub(crate) use text::text_report;
 
 use netsplit_core::internal::{Caveat, report_with_codes};
@@ -30,6 +32,8 @@ pub(crate) struct Report {
     pub(crate) causes: Vec<(String, String)>,
     /// The warnings and notices of the run.
     pub(crate) caveats: Vec<Caveat>,
+    /// Sentences on how to read the numbers.
+    pub(crate) notes: Vec<String>,
 }
 
 impl Report {

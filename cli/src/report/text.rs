@@ -34,7 +34,7 @@ pub(crate) fn text_report(report: &Report, verbose: bool) -> String {
         ("Other metrics", format_metrics(&other_metrics, verbose)),
         ("Nodes", format_nodes(summary)),
         ("Routes", format_routes(&summary.routes)),
-        ("Measurement", measurement_note(summary)),
+        ("Measurement", format_notes(&report.notes)),
     ];
     let non_empty_sections = sections.iter().filter(|(_, section)| !section.is_empty());
     let body: Vec<_> = non_empty_sections
@@ -279,19 +279,12 @@ fn format_causes(causes: &[(String, String)]) -> String {
     text
 }
 
-/// Describes the measurement window and the precision of the metrics.
-fn measurement_note(summary: &Summary) -> String {
-    let (from, to) = summary.window;
-    let Some(rate) = summary.metric("offered").and_then(|metric| metric.value) else {
-        return String::new();
-    };
-    let request_count = Unit::Count.print((rate * (to - from)).round());
-    let [from, to] = [from, to].map(|time| Unit::Seconds.print(time));
-    format!(
-        "  Metrics cover {from} to {to}, with {request_count} requests. The counts in verdicts and routes cover the whole run.\n  \
-         One seed is a random sample, also of the arrivals; a longer `duration` reduces the noise.\n  \
-         `--verbose` defines each metric, and `netsplit why` splits the latency into its parts.\n"
-    )
+fn format_notes(notes: &[String]) -> String {
+    let mut text = String::new();
+    for note in notes {
+        let _ = writeln!(text, "  {}", sanitize_line(note));
+    }
+    text
 }
 
 /// Formats the note that gives the cost of the run's faults and the assumption behind it.
@@ -351,6 +344,7 @@ mod tests {
         let report = Report {
             caveats: Vec::new(),
             causes: Vec::new(),
+            notes: Vec::new(),
             title: String::new(),
             key_metric_ids: vec!["p99".to_owned(), "cost".to_owned()],
             seed: 1,
@@ -386,6 +380,7 @@ mod tests {
         let report = Report {
             caveats: Vec::new(),
             causes: Vec::new(),
+            notes: Vec::new(),
             title: "\x1b[2Jgone\nObjectives\n  holds \u{202e}".to_owned(),
             key_metric_ids: Vec::new(),
             seed: 1,

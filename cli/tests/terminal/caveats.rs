@@ -51,6 +51,11 @@ fn the_suggested_setting_fixes_the_slo() {
             "slos: [availability ≥ 99%, p50 < 1s]\ncalls: { users->app: { timeout: 500ms } }\nfaults: [{ fault: crash, target: \"region:us\", at: 5s, duration: 5s }]",
             "balance",
         ),
+        (
+            "app: { kind: service, replicas: 2, handlers: { any: [{ work: 5ms }] } }",
+            "slos: [availability >= 99%]\ncalls: { users->app: { timeout: 1s, hedge: { after: 20ms } } }\nfaults: [{ fault: pause, target: app/2, at: 4s, duration: 8s }]",
+            "budget",
+        ),
         (queue_nodes, "slos: [backlog < 50]", "partitions"),
         (
             "app: { kind: store, replication: { mode: quorum, read: 1, write: 1 } }",
@@ -108,7 +113,7 @@ fn only_an_implicit_default_is_named_as_a_cause() {
         ),
         (
             "app: { kind: service, threads: 1, handlers: { any: [{ call: db }] } }, db: { kind: store }",
-            "calls: { users->app: { timeout: 200ms } }\nfaults: [{ fault: network-partition, from: [db], at: 5s }]",
+            "calls: { users->app: { timeout: 200ms } }\nfaults: [{ fault: network-partition, from: [db], at: 5s, duration: 1s }]",
             "calls.app->db.timeout=10s",
             "partition between app and db, and `timeout` is not set. Add `timeout: 200ms` to `calls.app->db`",
         ),
@@ -238,7 +243,7 @@ fn a_run_without_slos_names_the_cause_of_its_failures_and_its_window() {
     let output = run(&text, &[]).stdout;
     for expected_text in [
         "too few replicas are up for a quorum",
-        "Metrics cover 5.00 s to 19.0 s",
+        "Most metrics cover 5.00 s to 19.0 s",
     ] {
         assert!(output.contains(expected_text), "{output}");
     }
@@ -357,6 +362,13 @@ fn an_error_shows_the_correct_syntax() {
             "calls: { users->app: { breaker: { rate: 50% } } }",
             "such as { failures: 50%,",
         ),
+        (
+            "app: { kind: load-balancer, to: web }",
+            "",
+            "such as { web: 1 }",
+        ),
+        ("app: { kind: cache, to: db }", "", "`store: db`"),
+        ("app: { kind: cache, colour: red }", "", " ttl, "),
         ("app: service", "", "such as { kind: service }"),
         (
             "app: { kind: limiter, rate: 5/s }",
@@ -401,4 +413,85 @@ fn any_http_error_status_counts_as_its_class() {
             "{status}"
         );
     }
+}
+
+#[test]
+fn a_line_that_changes_nothing_is_not_recommended() {
+    let text = scenario_yaml(
+        "app: { kind: service, handlers: { any: [{ call: db }] } }, db: { kind: store }",
+        "calls: { users->app: { timeout: 1s } }\nfaults: [{ fault: pause, target: db, at: 5s, duration: 8s }]",
+    );
+    let output = run(&text, &[]).stdout;
+    assert!(
+        output.contains("its threads spend their time waiting for db")
+            && !output.contains("unset-default"),
+        "{output}"
+    );
+}
+
+#[test]
+fn a_crash_between_transactions_gets_a_time_that_interrupts_one() {
+    for (protocol, verdict) in [("two-phase", "nobody-in-doubt"), ("saga", "nothing-stuck")] {
+        let text = scenario_yaml(
+            &SAGA_NODES.replace("steps", &format!("protocol: {protocol}, steps")),
+            &format!("slos: [{verdict}]\nfaults: [{{ fault: crash, target: app, at: 3s }}]"),
+        )
+        .replace("40 req/s", "5/s, mix: { reads: 0% }");
+        let warning = caveat_messages(&run(&text, &["--json"]).json(), "not-exercised");
+        let time = warning
+            .split('`')
+            .find_map(|part| part.strip_prefix("at: "))
+            .expect(&text);
+        let output = run(&text, &["--set", &format!("faults.0.at={time}")]);
+        assert!(
+            output.exit_code == 1 && !output.stdout.contains("not-exercised"),
+            "{}",
+            output.stdout
+        );
+    }
+}
+
+#[test]
+fn the_notes_on_round_robin_and_the_window_match_the_metrics() {
+    let text = scenario_yaml(
+        &SERVICE_NODES.replace("handlers", "replicas: 3, handlers"),
+        "calls: { users->app: { retry: { attempts: 2 } } }\nfaults: [{ fault: crash, target: app/1, at: 0s }, { fault: crash, target: app/2, at: 0s }]",
+    );
+    let metric = |id: &str, setting: &str| {
+        run(&text, &["--json", "--set", setting]).json()["summary"][id]
+            .as_f64()
+            .unwrap()
+    };
+    let output = run(&text, &[]).stdout;
+    assert!(
+        output.contains("every second request fails") && output.contains("including peak, wasted")
+    );
+    assert!((metric("availability", "warm_up=0s") - 0.5).abs() < 0.03);
+    assert!((metric("amplification", "faults.1.enabled=false") - 1.5).abs() < 0.03);
+    assert_eq!(
+        metric("peak", "warm_up=0s"),
+        metric("peak", "warm_up=18.9s")
+    );
+}
+
+#[test]
+fn notes_name_default_delays_and_an_election_in_the_warm_up() {
+    let text = scenario_yaml(
+        "app: { kind: store, replication: { mode: raft } }",
+        "warm_up: 2s",
+    );
+    for (note, setting) in [
+        ("`fsync: 1ms` at app", "nodes.app.fsync=2ms"),
+        ("count from the end of the warm-up", "warm_up=0s"),
+    ] {
+        assert!(run(&text, &[]).stdout.contains(note), "{note}");
+        assert!(!run(&text, &["--set", setting]).stdout.contains(note));
+    }
+}
+
+#[test]
+fn designs_of_equal_cost_get_no_notice_about_prices() {
+    let arguments = ["compare", "-", "--with=duration=4s", "--seeds=2", "--json"];
+    let output = run_with_stdin(&arguments, scenario_yaml(SERVICE_NODES, "").as_bytes());
+    assert_eq!((output.exit_code, &*output.stderr), (0, ""));
 }

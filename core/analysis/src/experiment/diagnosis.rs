@@ -1,15 +1,20 @@
 //! Finds the main causes of a run's bad results, and the implicit default settings that contribute to them.
 
+use std::sync::Arc;
+
 use netsplit_base::internal::Caveat;
 use netsplit_engine::observer::Facts;
-use netsplit_engine::recording::Recording;
-use netsplit_model::internal::{default_notices, symptom_ids};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Level, Recording};
+use netsplit_model::internal::{default_notices, evaluate, skip_fault_free_run, symptom_ids};
+use netsplit_model::runner::record;
 
 use super::Run;
-use crate::views::why::change::{Profile, Profiler};
+use super::seeds::{Answers, Design};
+use crate::views::why::change::Profile;
 
-/// A run with more events than this is not repeated with tracing unless the user asks.
-const MAX_EVENTS_TO_TRACE: u64 = 5_000_000;
+/// The most events that a diagnosis repeats with tracing.
+const MAX_EVENTS_TO_TRACE: f64 = 1e6;
 
 /// The explanation of a run. It is empty for a healthy run, and for a lab, because the lab's text already explains the run.
 #[derive(Debug, Default)]
@@ -18,20 +23,33 @@ pub struct Diagnosis {
     pub causes: Vec<(String, String)>,
     /// Notices about settings that the scenario left at their defaults.
     pub caveats: Vec<Caveat>,
+    /// True if the causes were not measured, because tracing them would take too long.
+    pub is_too_large: bool,
 }
 
 impl Diagnosis {
-    /// Repeats `run` with tracing if it has a bad result. `seed` must be the seed that produced `run`.
+    /// Explains the bad results of `run`, and repeats as much of it as that needs. `seed` must be the seed that produced `run`.
     pub fn of(run: &Run, seed: u32) -> Self {
         let ids = symptom_ids(&Facts::new(&run.plan, &run.recording), &run.summary);
-        if ids.is_empty() || run.recording.events > MAX_EVENTS_TO_TRACE {
+        if ids.is_empty() {
             return Self::default();
         }
-        let profile = Profiler::new(&run.plan, &run.recording, run.summary.clone(), seed).finish();
+        let Some(profile) = Profile::of_results(run, seed, &ids, MAX_EVENTS_TO_TRACE) else {
+            return Self {
+                causes: Vec::new(),
+                caveats: default_notices(
+                    &Facts::new(&run.plan, &run.recording),
+                    &run.summary,
+                    &|_| None,
+                ),
+                is_too_large: true,
+            };
+        };
         let cause = |id: String| profile.diagnose(&id).map(|(.., clause)| (id, clause));
         Self {
             causes: ids.into_iter().filter_map(cause).collect(),
             caveats: unset_defaults(&profile, &run.recording),
+            is_too_large: false,
         }
     }
 }
@@ -42,5 +60,34 @@ pub fn unset_defaults(profile: &Profile, recording: &Recording) -> Vec<Caveat> {
         &Facts::new(profile.plan(), recording),
         profile.summary(),
         &|id| profile.diagnose(id),
+    )
+}
+
+/// Simulates one run of a study, and returns it with all its caveats.
+pub(crate) fn diagnosed_run(plan: &Arc<Plan>, seed: u32) -> (Run, Vec<Caveat>) {
+    let recording = Arc::new(record(plan, seed, Level::Full));
+    let facts = Facts::new(plan, &recording);
+    skip_fault_free_run(&facts);
+    let (summary, mut caveats) = evaluate(&facts);
+    let run = Run {
+        plan: Arc::clone(plan),
+        recording: Arc::clone(&recording),
+        summary,
+    };
+    caveats.extend(Diagnosis::of(&run, seed).caveats);
+    (run, caveats)
+}
+
+/// Like [`Design::run`], or [`Design::run_for`] if `metrics` are given, with the caveats of the run.
+pub fn run_design_with_caveats(
+    design: &Design,
+    seed: u32,
+    metrics: Option<&[&str]>,
+) -> (Answers, Vec<Caveat>) {
+    let (run, caveats) = diagnosed_run(&design.0, seed);
+    let ids = metrics.map(|metrics| design.with_slo_metrics(metrics));
+    (
+        Design::evaluate_facts(&Facts::new(&run.plan, &run.recording), ids.as_deref()),
+        caveats,
     )
 }

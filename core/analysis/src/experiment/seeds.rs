@@ -20,7 +20,7 @@ use super::violated::bounded_metric;
 
 /// A validated, compiled scenario that can run on many seeds. A run returns only its metrics and check outcomes.
 #[derive(Clone, Debug)]
-pub struct Design(Arc<Plan>);
+pub struct Design(pub(super) Arc<Plan>);
 
 /// Name of the inconclusive entry in [`Answers::holds`] that marks a truncated run.
 const COMPLETION_CHECK: &str = "Run completion";
@@ -89,7 +89,7 @@ impl Design {
     }
 
     /// `metrics`, plus every metric that an SLO limits.
-    fn with_slo_metrics<'a>(&'a self, metrics: &[&'a str]) -> Vec<&'a str> {
+    pub(super) fn with_slo_metrics<'a>(&'a self, metrics: &[&'a str]) -> Vec<&'a str> {
         let goals = self.0.goals.iter();
         let mut ids: Vec<_> = goals.filter_map(|(_, goal)| bounded_metric(goal)).collect();
         ids.extend(metrics);

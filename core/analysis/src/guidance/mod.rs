@@ -12,7 +12,7 @@ mod fix;
 pub mod guide;
 mod measurements;
 mod needs;
-mod simulator;
+pub(crate) mod simulator;
 pub(crate) mod stress;
 
 pub use advisor::diagnosis::{Failure, diagnose};

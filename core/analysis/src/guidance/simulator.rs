@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::{Arc, OnceLock};
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::internal::{Caveat, SortedMap};
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_engine::observer::Facts;
@@ -83,6 +83,14 @@ impl Job {
             .get_or_init(|| Arc::new(Measurements::of(&self.plan, &recording, &summary)));
         summary
     }
+}
+
+/// Like [`Job::run`], with the caveats of the run.
+pub fn run_job_with_caveats(job: &Job) -> (Summary, Vec<Caveat>) {
+    let (run, caveats) = experiment::diagnosis::diagnosed_run(&job.plan, job.seed);
+    job.measurements
+        .get_or_init(|| Arc::new(Measurements::of(&run.plan, &run.recording, &run.summary)));
+    (run.summary, caveats)
 }
 
 /// Simulates scenarios on a fixed set of seeds, and caches the results. A caller-supplied function executes the runs, and may do so in

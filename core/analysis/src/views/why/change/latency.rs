@@ -11,7 +11,7 @@ use super::tally::{CauseGrowth, CauseTotals};
 use super::{Clause, RunPair};
 
 /// The number of traces around a percentile that are averaged.
-const TRACES_PER_PERCENTILE: usize = 24;
+pub(super) const TRACES_PER_PERCENTILE: usize = 24;
 
 /// The smallest factor by which the mean time of an activity must grow to explain a median.
 const MIN_FACTOR: f64 = 1.08;

@@ -1,5 +1,7 @@
 //! The measured parts of one run's harms and latencies.
 
+mod focus;
+
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
@@ -130,16 +132,8 @@ impl Profiler {
                 continue;
             }
             let parts = harm.parts(&facts);
-            let (unknown, mut known): (Vec<Part>, Vec<Part>) = parts
-                .iter()
-                .partition(|part| part.cause.mechanism == Mechanism::Unknown);
-            let sample = stratified_sample(&unknown, MAX_WITNESSES);
-            followed.extend(sample.iter().filter_map(|part| part.witness.request));
-            let weight = unknown.len() as f64 / sample.len() as f64;
-            known.extend(sample.iter().map(|part| Part {
-                amount: part.amount * weight,
-                ..*part
-            }));
+            let known = sample_parts(&parts, MAX_WITNESSES);
+            followed.extend(untraced_witnesses(&known));
             harms.push((harm, parts, known));
         }
         let latency = |id: &u32| {
@@ -267,6 +261,28 @@ impl Profiler {
             summary,
         }
     }
+}
+
+/// The parts whose mechanism is known, and a weighted sample of at most `max` others.
+fn sample_parts(parts: &[Part], max: usize) -> Vec<Part> {
+    let (unknown, mut known): (Vec<Part>, Vec<Part>) = parts
+        .iter()
+        .partition(|part| part.cause.mechanism == Mechanism::Unknown);
+    let sample = stratified_sample(&unknown, max);
+    let weight = unknown.len() as f64 / sample.len() as f64;
+    known.extend(sample.iter().map(|part| Part {
+        amount: part.amount * weight,
+        ..*part
+    }));
+    known
+}
+
+/// The requests whose traces must show the mechanisms of these parts.
+fn untraced_witnesses(parts: &[Part]) -> Vec<u32> {
+    let unknown = parts
+        .iter()
+        .filter(|part| part.cause.mechanism == Mechanism::Unknown);
+    unknown.filter_map(|part| part.witness.request).collect()
 }
 
 /// The mean number of threads of each node, over a measurement window of `seconds`.

@@ -1,0 +1,152 @@
+//! Profiles only some results of a run. The rerun ends soon after their last witness, and does not start if the recording has their causes.
+
+use std::sync::Arc;
+
+use netsplit_base::sort;
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::internal::Lineage;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::simulation::Progress;
+use netsplit_model::internal::cause::Harm;
+
+use super::super::latency::{LatencyBand, TRACES_PER_PERCENTILE};
+use super::{
+    MAX_WITNESSES, Profile, Profiler, first_timeout, sample_parts, split_metric_id,
+    stratified_sample, untraced_witnesses,
+};
+use crate::experiment::{Run, traced_rerun};
+
+/// The number of traced requests, and of traced failures. A main cause needs fewer than a comparison of two runs.
+const SAMPLE_SIZE: usize = 100;
+
+/// The number of events between checks for the end of the rerun.
+const EVENTS_PER_SLICE: u32 = 200;
+
+impl Profile {
+    /// A profile that can diagnose the metrics and verdicts `ids`; `None` if that means repeating more than about `max_events` events.
+    pub(crate) fn of_results(
+        run: &Run,
+        seed: u32,
+        ids: &[String],
+        max_events: f64,
+    ) -> Option<Self> {
+        let mut profiler = Profiler::untraced(run, seed, ids);
+        let (followed, end) = profiler.select_requests(run, ids);
+        let fraction = end.as_secs() / run.recording.end.as_secs();
+        if fraction.min(1.0) * run.recording.events as f64 > max_events {
+            return None;
+        }
+        profiler.simulation = profiler.simulation.following(&followed);
+        while profiler.simulation.progress() < fraction
+            && profiler.advance(EVENTS_PER_SLICE) == Progress::Running
+        {}
+        profiler.simulation.cut_short();
+        Some(profiler.finish())
+    }
+}
+
+impl Profiler {
+    /// A profiler with the harms that may explain `ids`, which follows no request yet.
+    fn untraced(run: &Run, seed: u32, ids: &[String]) -> Self {
+        let (facts, mut harms) = (Facts::new(&run.plan, &run.recording), Vec::new());
+        let has_verdict = ids.iter().any(|id| run.summary.verdict(id).is_some());
+        for (harm, metric) in Harm::ALL {
+            let may_violate = has_verdict
+                && harm < Harm::Failures
+                && metric.is_none_or(|id| run.summary.metric(id).is_some());
+            if may_violate || ids.iter().any(|id| Some(split_metric_id(id).0) == metric) {
+                // The failures of one request type may be a small part of the sample.
+                let is_plain =
+                    harm == Harm::Failures && ids.iter().all(|id| split_metric_id(id).1.is_none());
+                let parts = harm.parts(&facts);
+                let sample =
+                    sample_parts(&parts, if is_plain { SAMPLE_SIZE } else { MAX_WITNESSES });
+                harms.push((harm, parts, sample));
+            }
+        }
+        Self {
+            plan: Arc::clone(&run.plan),
+            recording: Arc::clone(&run.recording),
+            summary: run.summary.clone(),
+            sampled_requests: Default::default(),
+            latencies: Vec::new(),
+            harms,
+            simulation: traced_rerun(&run.plan, &run.recording, seed, &[]),
+            lineage: Lineage::default(),
+        }
+    }
+
+    /// Selects the requests to follow, and returns them with the time by which the rerun may end.
+    fn select_requests(&mut self, run: &Run, ids: &[String]) -> (Vec<u32>, Instant) {
+        let (operations, violations) = (&run.recording.operations, self.harm_by_verdict());
+        let count_before =
+            |moment| operations.partition_point(|request| request.arrived < moment) as u32;
+        let (from, to) = run.plan.window;
+        let mut measured: Vec<_> = (count_before(from)..count_before(to)).collect();
+        let (mut followed, mut end) = (Vec::new(), Instant::ZERO);
+        for id in ids {
+            let (base, kind) = split_metric_id(id);
+            let harm = Harm::of(base).or_else(|| violations.get(id).copied());
+            if let Some(band) = LatencyBand::of(base, kind) {
+                if band.statistic == "mean" {
+                    end = Instant::NEVER;
+                }
+                self.sampled_requests[1].extend(requests_near(
+                    run,
+                    &measured,
+                    id,
+                    band.only_successes,
+                ));
+            } else if let Some((harm, _, sample)) =
+                self.harms.iter().find(|entry| Some(entry.0) == harm)
+            {
+                let witnesses = untraced_witnesses(sample);
+                // Other harms can outlast the response to their request.
+                if *harm != Harm::Failures && !witnesses.is_empty() {
+                    end = Instant::NEVER;
+                }
+                followed.extend(witnesses);
+            }
+        }
+        followed.extend(&self.sampled_requests[1]);
+        for request in followed.iter().map(|id| &operations[*id as usize]) {
+            // The margin lets a callee finish the work that its caller has abandoned.
+            end = end.max(request.arrived + request.latency_until(run.recording.end) * 2 + Span(1));
+        }
+        measured.retain(|id| operations[*id as usize].arrived < end);
+        self.sampled_requests[0] = stratified_sample(&measured, SAMPLE_SIZE);
+        followed.extend(&self.sampled_requests[0]);
+        followed.extend(first_timeout(&run.recording));
+        (followed, end)
+    }
+}
+
+/// The requests whose latency is closest to the metric `id`. Ties, such as timeouts, are sampled evenly over time.
+fn requests_near(run: &Run, measured: &[u32], id: &str, only_successes: bool) -> Vec<u32> {
+    let (recording, kind) = (&run.recording, split_metric_id(id).1);
+    let latency = run
+        .summary
+        .metric(id)
+        .and_then(|metric| metric.value)
+        .unwrap_or(0.0);
+    let target = Span::from_secs(latency);
+    let distance = |request: &u32| {
+        let actual = recording.operations[*request as usize].latency_until(recording.end);
+        Span(actual.0.abs_diff(target.0))
+    };
+    let type_name = |request: u32| {
+        let index = usize::from(recording.kinds.get(request as usize)?.0).checked_sub(1)?;
+        run.plan.request_types.get(index).map(String::as_str)
+    };
+    let (mut requests, max_distance) = (measured.to_vec(), Span::from_secs(latency / 4.0));
+    requests.retain(|request| {
+        distance(request) <= max_distance
+            && (!only_successes || recording.operations[*request as usize].is_success())
+            && (kind.is_none() || kind == type_name(*request))
+    });
+    sort::by_key(&mut requests, distance);
+    if let Some(limit) = requests.get(TRACES_PER_PERCENTILE - 1).map(distance) {
+        requests.retain(|request| distance(request) <= limit);
+    }
+    stratified_sample(&requests, TRACES_PER_PERCENTILE)
+}
