@@ -7,7 +7,8 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::internal::first_value;
 use netsplit_engine::observer::{Derived, Facts};
-use netsplit_engine::vocabulary::{DecreeChange, EventChange, Observed, written_by};
+use netsplit_engine::vocabulary::{DecreeChange, Observed, written_by};
+use netsplit_machines::events::EventChange;
 
 use crate::cause::{Mechanism, Part};
 use crate::stores::leadership::final_log;
