@@ -12,7 +12,7 @@ pub fn episode(replay: &crate::replay::Replay, id: &str, focus: Focus) -> Option
 
 /// Gives a replay the causes that its figures may name, unless it has them already.
 pub fn set_causes(replay: &crate::replay::Replay, measure: &dyn Fn() -> Vec<RequestCause>) {
-    replay.request_causes.get_or_init(measure);
+    replay.set_causes(measure);
 }
 
 /// What a figure draws.

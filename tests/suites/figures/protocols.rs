@@ -3,7 +3,7 @@
 use netsplit_core::block::Block;
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::drawing::{Delivery, Drawing, Lane, Style};
-use netsplit_core::internal::{Focus, Query, episode};
+use netsplit_core::internal::{Focus, Query, episode, measure_causes};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_tests::labs;
@@ -21,6 +21,7 @@ fn run_store(replication: &Value, latency: &str, reads: &str, faults: &Value) ->
     });
     let run = labs::run(&Document::from_value(scenario).expect("valid"), 1);
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
+    measure_causes(&replay, &run);
     (run, replay)
 }
 
@@ -211,6 +212,9 @@ fn a_read_is_stale_only_if_its_set_misses_the_write_set() {
 #[ignore = "slow: cargo xtask test"]
 fn lost_writes_differ_from_the_new_writes_at_their_positions() {
     let (run, replay) = run_lab("leader-follower", &[]);
+    let untraced = drawing_at(&replay, "replicas", 12.0).callout.text;
+    assert!(untraced.starts_with("The new leader lacks"), "{untraced}");
+    measure_causes(&replay, &run);
     let drawing = drawing_at(&replay, "replicas", 12.0);
     let log_row = |tag| {
         &drawing
@@ -230,7 +234,7 @@ fn lost_writes_differ_from_the_new_writes_at_their_positions() {
     let lost_writes = run.summary.metric("writes_lost").unwrap().value.unwrap();
     assert_eq!(
         drawing.callout.text,
-        format!("{lost_writes} writes lost: missing on the new leader")
+        format!("{lost_writes} writes lost: the new leader's log is incomplete")
     );
 }
 

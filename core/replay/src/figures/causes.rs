@@ -2,12 +2,19 @@
 //!
 //! Measuring causes needs a traced rerun, which would slow down dragging. Until a replay receives the causes, its figures state only the harm.
 
-use netsplit_base::time::Instant;
-use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
-use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place, words};
+mod state;
 
-use super::cursor::Cursor;
+use netsplit_base::params::capital;
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_engine::vocabulary::{HealthChange, Observed};
+use netsplit_scenario::internal::cause::words::{callouts, locate};
+use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Place, VacantPeriod, vacancies};
+
+use super::cursor::{Cursor, playback_second};
 use super::request::journey::Outage;
 
 /// The cause of a harm to one request.
@@ -19,6 +26,67 @@ pub struct RequestCause {
     pub harm: Harm,
     /// The cause that the traced rerun has measured.
     pub cause: Cause,
+    /// The place where the harm shows, such as a store or the route to a subscriber.
+    pub origin: Place,
+    /// The time of the harm.
+    pub at: Instant,
+}
+
+/// The measured causes of a run, indexed so that a frame reads only those near its cursor.
+#[derive(Debug)]
+pub(crate) struct CauseIndex {
+    /// Sorted by harm, then by time.
+    by_time: Vec<RequestCause>,
+    by_request: Vec<RequestCause>,
+    /// The leaderless periods of each store, if a cause depends on them.
+    vacancies: Vec<(u32, Vec<VacantPeriod>)>,
+}
+
+impl CauseIndex {
+    pub(crate) fn new(plan: &Plan, recording: &Recording, mut causes: Vec<RequestCause>) -> Self {
+        let mut has_vacancy = false;
+        for known in &mut causes {
+            has_vacancy |= matches!(known.cause.mechanism.delay(), Some(Delay::Leaderless(_)));
+            // A client sees a harm when its request ends.
+            if known.harm != Harm::Backlog
+                && let Some(request) = recording.operations.get(known.request as usize)
+            {
+                known.at = request.completed;
+            }
+        }
+        sort::by_key(&mut causes, |known| (known.harm, known.at));
+        let mut by_request = causes.clone();
+        sort::by_key(&mut by_request, |known| known.request);
+        Self {
+            by_time: causes,
+            by_request,
+            vacancies: if has_vacancy {
+                vacancies(&Facts::new(plan, recording))
+            } else {
+                Vec::new()
+            },
+        }
+    }
+}
+
+/// An effect, followed by its cause if that is known: `Aborted: Shard 1 is down`.
+pub(super) fn effect_with_cause(plan: &Plan, effect: &str, cause: Option<Cause>) -> String {
+    let suffix = cause.and_then(|cause| {
+        Some(locate(
+            &callouts::suffix(cause.mechanism)?,
+            cause.place,
+            true,
+            &plan.shape,
+        ))
+    });
+    format!("{effect}{}", suffix.unwrap_or_default())
+}
+
+/// A full sentence for the cause of a harm; empty if the mechanism is unknown.
+pub(super) fn cause_sentence(plan: &Plan, harm: Harm, cause: Cause) -> String {
+    callouts::sentence(harm, cause.mechanism).map_or_else(String::new, |phrase| {
+        locate(&phrase, cause.place, true, &plan.shape) + "."
+    })
 }
 
 /// True if a liveness probe began the latest of a process's outages.
@@ -37,61 +105,108 @@ pub fn was_killed(recording: &Recording, outages: &[Outage], process: u32, at: I
 }
 
 impl Cursor<'_> {
+    /// The causes of the harms to a request. A frequent harm is traced for only a sample of its requests.
+    pub(super) fn causes_of(&self, request: u32) -> &[RequestCause] {
+        let all = self.causes.map_or(&[][..], |index| &index.by_request);
+        let rest = &all[all.partition_point(|known| known.request < request)..];
+        &rest[..rest.partition_point(|known| known.request == request)]
+    }
+
+    /// The cause of a harm to a request, at the store whose first process is `store`.
+    pub(super) fn cause_at_store(&self, harm: Harm, request: u32, store: u32) -> Option<Cause> {
+        let mut causes = self.causes_of(request).iter();
+        Some(
+            causes
+                .find(|known| known.harm == harm && known.origin == Place::Process(store))?
+                .cause,
+        )
+    }
+
+    fn causes_between(&self, harm: Harm, (from, to): (Instant, Instant)) -> &[RequestCause] {
+        let all = self.causes.map_or(&[][..], |index| &index.by_time);
+        let rest = &all[all.partition_point(|known| (known.harm, known.at) < (harm, from))..];
+        &rest[..rest.partition_point(|known| (known.harm, known.at) <= (harm, to))]
+    }
+
+    /// The activity that limits the deliveries on a route, while the run's largest backlog builds up.
+    pub(super) fn backlog_cause(&self, route: u16) -> Option<Cause> {
+        let mut recent = self
+            .causes_between(Harm::Backlog, self.recent_time_range())
+            .iter();
+        let cause = recent
+            .rfind(|known| known.origin == Place::Call(route))?
+            .cause;
+        (state::holds(self, cause) != Some(false)).then_some(cause)
+    }
+
     /// The cause of a harm to the requests that ended in a time range, and its callout. The witness's cause is preferred to the most frequent.
+    ///
+    /// A cause that has ended by the cursor is left out.
     pub(super) fn cause_and_callout(
         &self,
         harm: Harm,
-        (from, to): (Instant, Instant),
+        time_range: (Instant, Instant),
     ) -> Option<(Cause, String)> {
-        let shape = &self.plan.shape;
-        let group_key = |cause: Cause| (cause.mechanism, cause.place.of_node(shape));
-        // Each group's first cause, its size, and whether all of it is at one place.
-        let (mut groups, mut witness_group) = (Vec::<(Cause, u32, bool)>::new(), None);
-        for &RequestCause { request, cause, .. } in
-            self.causes.iter().filter(|known| known.harm == harm)
-        {
-            if Some(request) == self.focused_request() {
-                witness_group = Some(group_key(cause));
-            }
-            let ended = self.recording.operations[request as usize].completed;
-            if !(from..=to).contains(&ended) || self.has_recovered(cause) {
-                continue;
-            }
-            match groups
+        // The latest occurrence of each cause, and the number of its occurrences.
+        let mut counts = Vec::<(&RequestCause, u32)>::new();
+        for known in self.causes_between(harm, time_range) {
+            match counts
                 .iter_mut()
-                .find(|(first, ..)| group_key(*first) == group_key(cause))
+                .find(|(latest, _)| latest.cause == known.cause)
             {
-                Some((first, count, is_exact)) => {
-                    *count += 1;
-                    *is_exact &= *first == cause;
-                }
-                None => groups.push((cause, 1, true)),
+                Some(entry) => *entry = (known, entry.1 + 1),
+                None => counts.push((known, 1)),
             }
         }
-        let (cause, _, is_exact) = groups
-            .into_iter()
-            .max_by_key(|&(cause, count, _)| (Some(group_key(cause)) == witness_group, count))?;
-        let phrase = words::requests::callout(harm, cause.mechanism)?;
-        let text = words::locate(&phrase, cause.place, is_exact, shape);
-        Some((
-            cause,
-            if is_exact {
-                text
-            } else {
-                netsplit_base::params::capital(&text)
-            },
-        ))
+        counts.retain(|(latest, _)| {
+            state::holds(self, latest.cause).unwrap_or_else(|| self.recurs(latest, time_range.1))
+        });
+        let of_witness = self
+            .focused_request()
+            .map_or(&[][..], |request| self.causes_of(request));
+        let ranked = counts.iter().map(|&(&RequestCause { cause, .. }, count)| {
+            let alike = counts
+                .iter()
+                .filter(|(other, _)| self.are_alike(other.cause, cause));
+            let total: u32 = alike.map(|(_, count)| count).sum();
+            let is_witnessed = of_witness
+                .iter()
+                .any(|known| known.harm == harm && self.are_alike(known.cause, cause));
+            (is_witnessed, total, cause, count == total)
+        });
+        let (.., cause, is_exact) = ranked.max()?;
+        let text = locate(
+            &callouts::callout(harm, cause.mechanism)?,
+            cause.place,
+            is_exact,
+            &self.plan.shape,
+        );
+        Some((cause, if is_exact { text } else { capital(&text) }))
     }
 
-    /// True if a cause is the outage of a process that is up again.
-    fn has_recovered(&self, cause: Cause) -> bool {
-        let is_outage = matches!(
-            cause.mechanism,
-            Mechanism::Down
-                | Mechanism::Crashed
-                | Mechanism::TimedOut(Delay::Downtime | Delay::Pause)
-        );
-        is_outage
-            && matches!(cause.place, Place::Process(process) if self.status(process) == Status::Up)
+    /// True if two causes differ at most in the replica.
+    fn are_alike(&self, left: Cause, right: Cause) -> bool {
+        let shape = &self.plan.shape;
+        left.mechanism == right.mechanism && left.place.of_node(shape) == right.place.of_node(shape)
+    }
+
+    /// True if a momentary cause, such as a full bulkhead, has just occurred or soon occurs again.
+    ///
+    /// A request from before the end of a fault is no evidence, because its cause may have ended with that fault.
+    fn recurs(&self, latest: &RequestCause, now: Instant) -> bool {
+        let faults =
+            self.plan.faults.iter().filter(|fault| {
+                fault.from < fault.to && fault.to <= self.at && fault.does_something()
+            });
+        let healed = faults.map(|fault| fault.to).max().unwrap_or_default();
+        let second = playback_second(self.plan);
+        let nearby = (Instant(now.0.saturating_sub(second.0 / 5)), now + second);
+        self.causes_between(latest.harm, nearby)
+            .iter()
+            .any(|known| {
+                self.are_alike(known.cause, latest.cause)
+                    && (known.cause.mechanism.is_queueing()
+                        || healed <= self.recording.operations[known.request as usize].arrived)
+            })
     }
 }

@@ -115,8 +115,8 @@ impl fmt::Display for Query<'_> {
 /// The moment that a figure draws.
 pub(super) struct Cursor<'a> {
     pub moment: &'a Moment<'a>,
-    /// Empty until the causes have been measured.
-    pub causes: &'a [super::causes::RequestCause],
+    /// `None` until the causes have been measured.
+    pub causes: Option<&'a super::causes::CauseIndex>,
     pub is_playing: bool,
     pub focus: Option<Focus>,
 }

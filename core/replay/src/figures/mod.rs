@@ -23,7 +23,6 @@ mod timeline;
 mod traffic;
 pub mod transaction;
 mod transmissions;
-mod victims;
 
 use std::fmt;
 use std::sync::OnceLock;
@@ -200,7 +199,7 @@ impl Figures {
         &self,
         query: &str,
         moment: &Moment<'_>,
-        causes: &[causes::RequestCause],
+        causes: Option<&causes::CauseIndex>,
     ) -> Option<Figure> {
         let Query {
             id,

@@ -21,7 +21,7 @@ use netsplit_engine::observer::{Course, FlightState, Moment, NodeTable, State, r
 use netsplit_engine::plan::{Capacity, Plan};
 use netsplit_engine::recording::Recording;
 
-use crate::figures::causes::RequestCause;
+use crate::figures::causes::{CauseIndex, RequestCause};
 use crate::figures::cursor::Focus;
 use crate::figures::episode::Episode;
 use crate::figures::{Figure, FigureName, Figures};
@@ -40,7 +40,7 @@ pub struct Replay {
     /// State tables, each with its node; built on first use.
     tables: OnceLock<Vec<(u32, Box<dyn NodeTable>)>>,
     figures: Figures,
-    pub(crate) request_causes: OnceLock<Vec<RequestCause>>,
+    request_causes: OnceLock<Arc<CauseIndex>>,
     keyframes: Vec<State>,
 }
 
@@ -138,8 +138,13 @@ impl Replay {
     /// The data of a figure at `at`. `id` is a full id such as `consensus:db`, or a family such as `consensus`, which
     /// selects that family's first figure.
     pub fn figure(&self, id: &str, at: Instant) -> Option<Figure> {
-        let causes = self.request_causes.get().map_or(&[][..], Vec::as_slice);
+        let causes = self.request_causes.get().map(Arc::as_ref);
         self.with_moment(at, |moment| self.figures.at(id, moment, causes))
+    }
+
+    pub(crate) fn set_causes(&self, measure: &dyn Fn() -> Vec<RequestCause>) {
+        self.request_causes
+            .get_or_init(|| Arc::new(CauseIndex::new(&self.plan, &self.recording, measure())));
     }
 
     pub(crate) fn episode(&self, id: &str, focus: Focus) -> Option<Episode> {

@@ -215,6 +215,9 @@ pub enum Mechanism {
     /// The run ends, mostly during this activity.
     #[serde(skip)]
     Unfinished(Delay),
+    /// A request gets no response while its saga compensates, mostly during this activity.
+    #[serde(skip)]
+    Compensating(Delay),
     /// A callee or a call policy fails an attempt.
     #[serde(skip)]
     Failed(Outcome),
@@ -293,6 +296,16 @@ pub enum Mechanism {
     Reordered,
     /// Events that were held up before the broker arrive together.
     Burst,
+    /// A consumer group reassigns its partitions.
+    Rebalancing,
+    /// Events wait until their consumer polls.
+    PollInterval,
+    /// An event that fails repeatedly blocks its partition.
+    FailingEvent,
+    /// One partition gets far more events than the others.
+    HotPartition,
+    /// A consumer group has more members than partitions.
+    TooFewPartitions,
     /// The replicas' views of the membership allow two majorities with no replica in common.
     DisjointMajorities,
     /// A write in flight has reached the replicas of one read, and not those of a later read.

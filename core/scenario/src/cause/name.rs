@@ -10,7 +10,10 @@ impl Mechanism {
     /// The activity that takes the time, if the harm arises from one.
     pub fn delay(self) -> Option<Delay> {
         match self {
-            Self::Spent(delay) | Self::TimedOut(delay) | Self::Unfinished(delay) => Some(delay),
+            Self::Spent(delay)
+            | Self::TimedOut(delay)
+            | Self::Unfinished(delay)
+            | Self::Compensating(delay) => Some(delay),
             Self::NoLeader(reason) => Some(Delay::Leaderless(reason)),
             _ => None,
         }

@@ -3,8 +3,7 @@
 //! In a phrase, `@` is the node or callee, `#` is the process if only one is involved, and `^` is the two ends of a route.
 //! `*` is like `#`, but never stands for a whole replicated node.
 
-pub mod protocols;
-pub mod requests;
+pub mod callouts;
 
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
@@ -230,7 +229,8 @@ fn general_predicate(mechanism: Mechanism) -> String {
         Mechanism::TimedOut(Delay::FailedAttempt) => "time out without a successful response from #",
         Mechanism::TimedOut(Delay::Timer) => "time out at @",
         Mechanism::TimedOut(delay) => return format!("time out {}", activity(delay)),
-        Mechanism::Unfinished(delay) => return format!("end the run {}", activity(delay)),
+        Mechanism::Unfinished(delay) => return format!("get stuck {}", activity(delay)),
+        Mechanism::Compensating(delay) => return format!("get stuck in their saga's compensation, {}", activity(delay)),
         Mechanism::NoLeader(reason) => return format!("fail for lack of a leader at @ {}", vacancy(reason)),
         Mechanism::Failed(outcome) => return failure_phrase(outcome),
         Mechanism::Minority => "fail at a replica of @ that a partition cuts off from the majority",
@@ -274,6 +274,11 @@ fn general_predicate(mechanism: Mechanism) -> String {
         Mechanism::Resent => "get sent again when * restarts",
         Mechanism::AppliedTwice => "get delivered twice and applied twice by @",
         Mechanism::Reordered => "reach @ out of order",
+        Mechanism::Rebalancing => "wait in unassigned partitions until every consumer of @ has rejoined",
+        Mechanism::PollInterval => "wait for the next poll of @",
+        Mechanism::FailingEvent => "wait behind a failing event, as behind a poison message, until it is acknowledged or dead-lettered",
+        Mechanism::HotPartition => "back up in the busiest partition, which @ consumes one event at a time",
+        Mechanism::TooFewPartitions => "back up while the consumers of @ without a partition are idle",
         Mechanism::Burst => "back up when they are published late and in one burst",
         Mechanism::FaultyHandler => "keep a wrong balance from a faulty event handler of @ that no replay corrects",
     };

@@ -8,8 +8,17 @@ use netsplit_model::replay::Replay;
 use super::change::{Profile, Profiler};
 use crate::experiment::Run;
 
-/// The harms that a client's card shows.
-const HARMS: [Harm; 3] = [Harm::Failures, Harm::Fallbacks, Harm::StaleReads];
+/// The harms that figures show.
+const HARMS: [Harm; 8] = [
+    Harm::Failures,
+    Harm::Fallbacks,
+    Harm::StaleReads,
+    Harm::LostWrites,
+    Harm::Duplicates,
+    Harm::UnpublishedRows,
+    Harm::PhantomEvents,
+    Harm::Backlog,
+];
 
 impl Profile {
     /// Adds this run's causes to the figures of its replay.
@@ -20,12 +29,13 @@ impl Profile {
     fn request_causes(&self) -> Vec<RequestCause> {
         let mut causes = Vec::new();
         for harm in HARMS {
-            for part in self.parts(harm) {
-                let cause = part.cause;
+            for (part, origin) in self.harms.get(&harm).into_iter().flatten() {
                 causes.extend(part.witness.request.map(|request| RequestCause {
                     request,
                     harm,
-                    cause,
+                    cause: part.cause,
+                    origin: *origin,
+                    at: part.witness.at,
                 }));
             }
         }
@@ -35,11 +45,16 @@ impl Profile {
 
 /// Like [`Profile::annotate`], without a profile. It repeats the run at most once, and only if a request is harmed.
 pub fn measure_causes(replay: &Replay, run: &Run) {
+    if run.recording.truncated.is_some() || run.recording.sampled > 0 {
+        return;
+    }
     set_causes(replay, &|| {
         let (recording, facts) = (&run.recording, Facts::new(&run.plan, &run.recording));
-        let is_needed = recording.truncated.is_none()
-            && recording.sampled == 0
-            && HARMS.iter().any(|harm| !harm.parts(&facts).is_empty());
+        let is_needed = HARMS.iter().any(|harm| {
+            harm.metric()
+                .is_some_and(|id| run.summary.metric(id).is_some())
+                && !harm.parts(&facts).is_empty()
+        });
         recording
             .seed()
             .filter(|_| is_needed)

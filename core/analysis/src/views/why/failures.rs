@@ -11,7 +11,8 @@ use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::Outcome;
+use netsplit_engine::vocabulary::{Observed, Outcome, SagaChange};
+use netsplit_machines::transactions::saga::Phase;
 use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism};
 use netsplit_model::internal::was_killed;
 use serde::{Deserialize, Serialize};
@@ -230,7 +231,15 @@ impl TracedRun<'_> {
         if let Some(journey) = self.request_trace(request)
             && let Some(call) = journey.calls.first()
         {
-            return self.call_root_cause(request, journey, call);
+            let mut root = self.call_root_cause(request, journey, call);
+            if let Some(delay) = root.cause.mechanism.delay()
+                && (root.outcome.is_none()
+                    || root.outcome == Some(Outcome::Timeout) && root.cause.mechanism.is_stall())
+                && self.is_compensating(request)
+            {
+                root.cause.mechanism = Mechanism::Compensating(delay);
+            }
+            return root;
         }
         let operation = &self.recording.operations[request as usize];
         let cause = Mechanism::Unknown
@@ -240,6 +249,26 @@ impl TracedRun<'_> {
             outcome: operation.outcome,
             cause,
         }
+    }
+
+    /// True if a request's saga compensates throughout the second half of the request.
+    fn is_compensating(&self, request: u32) -> bool {
+        let (from, to) = self.request_time_range(request);
+        let progress = self.observation_index.progress.get(&request);
+        [from + (to - from).scaled(0.5), to].iter().all(|at| {
+            let latest = progress
+                .into_iter()
+                .flatten()
+                .rev()
+                .find_map(|seen| match seen.what {
+                    Observed::Saga {
+                        change: SagaChange::Phase(phase),
+                        ..
+                    } if seen.at <= *at => Some(phase),
+                    _ => None,
+                });
+            matches!(latest, Some(Phase::Compensating { .. }))
+        })
     }
 
     pub(super) fn call_root_cause(

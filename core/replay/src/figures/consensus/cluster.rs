@@ -8,10 +8,10 @@ use super::elections::Election;
 use super::leaders::{HIGHLIGHT_DURATION, StoreView};
 use super::{Consensus, network};
 use crate::figures::appends::{Append, WritePath};
+use crate::figures::causes::effect_with_cause;
 use crate::figures::cursor::Cursor;
 use crate::figures::drawing::{Card, Content, Drawing, Label, LogTable, Row, Style};
 use crate::figures::system::cards;
-use crate::figures::victims::effect_with_cause;
 
 /// The number of log indexes shown, and the maximum number of them after the index in focus.
 const LOG_COLUMNS: u32 = 10;

@@ -300,7 +300,7 @@ impl<'a> StoreView<'a> {
         })?;
         Some((
             tone,
-            words::protocols::leaderless(reason, &self.term_label(best_connected)),
+            words::callouts::leaderless(reason, &self.term_label(best_connected)),
         ))
     }
 

@@ -5,15 +5,15 @@ use netsplit_engine::internal::writer_of;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DecreeChange, MessageKind};
-use netsplit_scenario::internal::cause::{Delay, Mechanism};
+use netsplit_scenario::internal::cause::{Delay, Mechanism, words};
 
 use super::ballots::{BallotEvent, BallotHistory, Slot};
 use super::message_label;
 use super::proposal::{Proposal, ValueId};
 use crate::figures::axis::Axis;
+use crate::figures::causes::effect_with_cause;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Bar, Drawing, Label, Style};
-use crate::figures::victims::effect_with_cause;
 
 /// The number of ballots that are searched for one that reaches phase 2, or for an earlier attempt.
 const NEARBY_BALLOTS: usize = 4;
@@ -379,7 +379,8 @@ impl<'a> BallotDiagram<'a> {
             _ if count > LIVELOCK_BALLOTS
                 && ballot.preempted.is_some_and(|at| at <= self.time_range.1) =>
             {
-                Style::Bad.label(format!("Livelock: {count} ballots, no value chosen"))
+                let title = words::callouts::title(Mechanism::Unfinished(Delay::Preempted));
+                Style::Bad.label(format!("{title}: {count} ballots, no value chosen"))
             }
             _ if ballot.preempted.is_some_and(|at| at <= now) => {
                 let cause = Mechanism::Spent(Delay::Preempted).at(self.store.processes.start);

@@ -16,12 +16,18 @@ const MAX_ROW_EVENTS: u32 = 10;
 pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
     let (log, system, steady_moment) = (&index.log, &index.system, moment.sampled_moment());
     let mut drawing = system.drawing(moment);
-    let active_subscriptions = active_subscriptions_at(index, &steady_moment);
+    let active_subscriptions = active_subscriptions_at(
+        index,
+        &Cursor {
+            moment: &steady_moment,
+            ..*moment
+        },
+    );
     let (mut rows, mut notes, mut worst_status) = (Vec::new(), Vec::new(), (0, Label::default()));
     for (history, state) in active_subscriptions.iter().take(MAX_ROWS) {
         let lag: u32 = state.partitions.iter().map(|partition| partition.lag).sum();
         notes.extend(state.counters.iter().map(counter_label));
-        let mut status = status_label(history, state, active_subscriptions.len());
+        let mut status = Style::from(state.tone).label(&state.status);
         match (history.route, &state.partitions[..]) {
             (None, [only]) => rows.push(Row {
                 label: history.subscriber.clone(),
@@ -55,7 +61,7 @@ pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
             }
         }
         if state.tone != Tone::Plain && history.replaying.at(steady_moment.at) > 0 {
-            notes.insert(0, status.clone());
+            notes.insert(0, status.style.label("replaying the log"));
         }
         let error_counter = state
             .counters
@@ -84,7 +90,7 @@ pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
 /// The subscriptions that receive events, each with its state. Subscriptions that lose or repeat an event at any time in the run come first.
 fn active_subscriptions_at<'a>(
     index: &'a LogSource,
-    moment: &Moment<'_>,
+    moment: &Cursor<'_>,
 ) -> Vec<(&'a SubscriptionHistory, Subscription)> {
     let log = &index.log;
     let mut active: Vec<_> = log
@@ -135,16 +141,6 @@ fn event_row(offset: u32, end: u32) -> Row {
             .map(chip)
             .collect(),
         ..Row::default()
-    }
-}
-
-/// The status label of a subscription. It names the subscriber if `count`, the number of subscriptions, is more than one.
-fn status_label(history: &SubscriptionHistory, state: &Subscription, count: usize) -> Label {
-    let style = Style::from(state.tone);
-    if count > 1 {
-        style.label(format!("{}: {}", history.subscriber, state.status))
-    } else {
-        style.label(&state.status)
     }
 }
 

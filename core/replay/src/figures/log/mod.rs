@@ -6,7 +6,7 @@ mod status;
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::{Facts, Moment};
+use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use serde::{Deserialize, Serialize};
@@ -218,7 +218,7 @@ impl Source for LogSource {
 fn describe_subscription(
     log: &LogHistory,
     history: &SubscriptionHistory,
-    moment: &Moment<'_>,
+    moment: &Cursor<'_>,
 ) -> (Subscription, String) {
     let at = moment.at.min(moment.recording.end);
     let partitions = (1..).zip(&history.partitions);
@@ -229,7 +229,7 @@ fn describe_subscription(
     let health: Vec<_> = processes
         .map(|process| Health::of(moment, log.leader(at), history.route, process))
         .collect();
-    let cause = status::lag_cause(log, history, &partitions, &health, moment);
+    let status = status::lag_status(log, history, &partitions, &health, moment);
     let mut consumers = status::consumer_states(history, &partitions, &health, moment);
     let total_consumers = consumers.len() as u32;
     consumers.truncate(MAX_ROWS);
@@ -238,11 +238,12 @@ fn describe_subscription(
         (count > 0).then(|| (counted(count, counter.noun), counter.tone))
     });
     let counters: Vec<_> = counters.collect();
-    let sentence = status::text_alternative(history, &partitions, &cause, &counters);
+    let sentence =
+        status::text_alternative(history, &partitions, (&status, moment.plan), &counters);
     let mut state = Subscription {
         topic: history.topic.clone(),
-        status: cause.label,
-        tone: cause.tone,
+        status: status.label(moment.plan),
+        tone: status.tone,
         total_partitions: partitions.len() as u32,
         partitions,
         consumers,

@@ -1,4 +1,4 @@
-//! Finds the cause of a subscription's lag and puts it into words.
+//! The status of a subscription: the cause of its lag at the cursor, or else its state.
 
 use netsplit_base::panel::Tone;
 use netsplit_base::params::counted;
@@ -6,10 +6,14 @@ use netsplit_base::time::Span;
 use netsplit_engine::observer::Moment;
 
 use super::{Consumer, Partition, SIGNIFICANT_LAG};
+use crate::figures::causes::{cause_sentence, effect_with_cause};
+use crate::figures::cursor::Cursor;
+use netsplit_engine::plan::Plan;
+use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, words};
 use netsplit_scenario::internal::log_history::{Assignment, LogHistory, SubscriptionHistory};
 
-/// The number of deliveries at which an event counts as a poison message.
-const POISON_ATTEMPTS: u32 = 3;
+/// The number of deliveries at which an event counts as blocking its partition.
+const BLOCKING_ATTEMPTS: u32 = 3;
 
 /// Whether a process can receive events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -43,6 +47,17 @@ impl Health {
         }
     }
 
+    /// The cause of a wait for a process in this state.
+    fn cause(self, process: u32) -> Option<Cause> {
+        let delay = match self {
+            Self::Up => return None,
+            Self::Down => Delay::Downtime,
+            Self::Paused => Delay::Pause,
+            Self::Unreachable => Delay::Partition,
+        };
+        Some(Mechanism::Spent(delay).at(process))
+    }
+
     fn word(self) -> &'static str {
         match self {
             Self::Up => "up",
@@ -53,20 +68,31 @@ impl Health {
     }
 }
 
-/// The cause of a lag.
-pub(super) struct LagCause {
-    pub(super) label: String,
+/// The state of a subscription, its cause, or both.
+pub(super) struct LagStatus {
     pub(super) tone: Tone,
-    /// The consequence, as a clause to append to the label.
-    consequence: &'static str,
+    /// The recorded state; empty if the cause says it all.
+    state: String,
+    cause: Option<Cause>,
 }
 
-fn new_cause(tone: Tone, label: impl Into<String>, detail: &'static str) -> LagCause {
-    let label = label.into();
-    LagCause {
-        label,
-        tone,
-        consequence: detail,
+impl LagStatus {
+    fn new(tone: Tone, state: &str, cause: Option<Cause>) -> Self {
+        Self {
+            tone,
+            state: state.to_owned(),
+            cause,
+        }
+    }
+
+    pub(super) fn label(&self, plan: &Plan) -> String {
+        if self.state.is_empty()
+            && let Some(cause) = self.cause
+            && let Some(phrase) = words::callouts::condition(cause.mechanism)
+        {
+            return words::locate(phrase, cause.place, true, &plan.shape);
+        }
+        effect_with_cause(plan, &self.state, self.cause)
     }
 }
 
@@ -82,77 +108,86 @@ fn total_lag_and_rates(partitions: &[Partition]) -> (u32, f64, f64) {
 }
 
 /// Finds the cause of a subscription's lag. Checks for outages first, then for blocked partitions, then for a lack of capacity.
-pub(super) fn lag_cause(
+pub(super) fn lag_status(
     log: &LogHistory,
     history: &SubscriptionHistory,
     partitions: &[Partition],
     health: &[Health],
-    moment: &Moment<'_>,
-) -> LagCause {
+    moment: &Cursor<'_>,
+) -> LagStatus {
     if history.assignment == Assignment::Snapshot {
         let events = counted(total_lag_and_rates(partitions).0, "event");
-        return new_cause(Tone::Plain, format!("{events} since the snapshot"), "");
+        return LagStatus::new(Tone::Plain, &format!("{events} since the snapshot"), None);
     }
-    let leader = log.leader(moment.at);
-    let leader_health = Health::of(moment, leader, None, leader);
-    if leader_health != Health::Up {
-        let label = format!("{} is {}", moment.name(leader), leader_health.word());
-        return new_cause(Tone::Bad, label, ", so no event is accepted or delivered");
+    let (leader, consumer) = (log.leader(moment.at), history.processes.start);
+    if let outage @ Some(_) = Health::of(moment, leader, None, leader).cause(leader) {
+        return LagStatus::new(Tone::Bad, "", outage);
     }
-    if let Some(consumer_health) = health.first().filter(|_| !health.contains(&Health::Up)) {
-        return new_cause(
-            Tone::Bad,
-            format!("consumer {}", consumer_health.word()),
-            "",
-        );
+    if let Some(first) = health.first().filter(|_| !health.contains(&Health::Up)) {
+        let state = if health.len() > 1 {
+            "no consumer is available"
+        } else {
+            ""
+        };
+        return LagStatus::new(Tone::Bad, state, first.cause(consumer));
     }
     if history.replaying.at(moment.at) > 0 {
-        let detail = ", and no request is served until the replay ends";
-        return new_cause(Tone::Busy, "replaying the log", detail);
+        return LagStatus::new(Tone::Busy, "", Some(Mechanism::Replaying.at(consumer)));
     }
-    blocking_cause(history, partitions, health)
-        .unwrap_or_else(|| capacity_cause(history, partitions, moment))
+    blocked_status(history, partitions, health)
+        .unwrap_or_else(|| capacity_status(history, partitions, moment))
 }
 
-fn blocking_cause(
+fn blocked_status(
     history: &SubscriptionHistory,
     partitions: &[Partition],
     health: &[Health],
-) -> Option<LagCause> {
+) -> Option<LagStatus> {
+    let consumer = history.processes.start;
     if history.assignment == Assignment::Group {
         if partitions.iter().any(|partition| partition.owner.is_none()) {
-            let detail = ", and unassigned partitions wait until every consumer has rejoined";
-            return Some(new_cause(Tone::Busy, "rebalancing", detail));
+            return Some(LagStatus::new(
+                Tone::Busy,
+                "",
+                Some(Mechanism::Rebalancing.at(consumer)),
+            ));
         }
         let mut owners = partitions.iter().filter_map(|partition| partition.owner);
-        let owner_failure =
-            owners.find_map(|owner| health.get(owner as usize).filter(|h| **h != Health::Up));
-        if let Some(health) = owner_failure {
-            let label = format!("partition owner {}", health.word());
-            let detail = ", and its partitions are reassigned only after the session timeout";
-            return Some(new_cause(Tone::Bad, label, detail));
+        if let outage @ Some(_) =
+            owners.find_map(|owner| health.get(owner as usize)?.cause(consumer + owner))
+        {
+            return Some(LagStatus::new(
+                Tone::Bad,
+                "partitions await reassignment",
+                outage,
+            ));
         }
     }
-    let most_retried = partitions
+    let Partition {
+        number, attempts, ..
+    } = partitions
         .iter()
         .max_by_key(|partition| partition.attempts)?;
-    (history.is_ordered && most_retried.attempts >= POISON_ATTEMPTS).then(|| {
-        let (number, attempts) = (most_retried.number, most_retried.attempts);
-        let label = format!("P{number} stuck on a likely poison message ({attempts} deliveries)");
-        let detail = ", and the events behind it wait until it is acknowledged or dead-lettered";
-        new_cause(Tone::Bad, label, detail)
+    (history.is_ordered && *attempts >= BLOCKING_ATTEMPTS).then(|| {
+        let state = format!("P{number} is stuck after {attempts} deliveries");
+        LagStatus::new(
+            Tone::Bad,
+            &state,
+            Some(Mechanism::FailingEvent.at(consumer)),
+        )
     })
 }
 
-fn capacity_cause(
+fn capacity_status(
     history: &SubscriptionHistory,
     partitions: &[Partition],
-    moment: &Moment<'_>,
-) -> LagCause {
+    moment: &Cursor<'_>,
+) -> LagStatus {
+    let (name, consumer) = (&history.subscriber, history.processes.start);
     let (lag, total_produce_rate, total_consume_rate) = total_lag_and_rates(partitions);
     let backlog = |partition: &Partition| partition.lag.saturating_sub(partition.in_flight);
     let Some(worst_partition) = partitions.iter().max_by_key(|partition| backlog(partition)) else {
-        return new_cause(Tone::Plain, "no partitions", "");
+        return LagStatus::new(Tone::Plain, "no partitions", None);
     };
     let publish_times = &history.partitions[worst_partition.number as usize - 1].published;
     let oldest_publish_time = publish_times.get(worst_partition.offset as usize);
@@ -167,17 +202,17 @@ fn capacity_cause(
     let is_behind = backlog(worst_partition) >= SIGNIFICANT_LAG;
     let is_idle = history.assignment == Assignment::Group && in_flight == 0;
     if lag > 0 && (is_recent || is_idle) {
-        return new_cause(Tone::Busy, "waiting for the next poll", "");
+        return LagStatus::new(Tone::Busy, "", Some(Mechanism::PollInterval.at(consumer)));
     }
     if redelivered > 0 && (!is_behind || 2 * redelivered >= in_flight) {
-        let label = format!("redelivering {}", counted(redelivered, "event"));
-        return new_cause(Tone::Busy, label, " after a failure or a timeout");
+        let label = format!("redelivering {} to {name}", counted(redelivered, "event"));
+        return LagStatus::new(Tone::Busy, &label, None);
     }
     if partitions.iter().all(|partition| partition.end == 0) {
-        return new_cause(Tone::Plain, "no events yet", "");
+        return LagStatus::new(Tone::Plain, "no events yet", None);
     }
     if !is_behind {
-        return new_cause(Tone::Good, "keeping up", "");
+        return LagStatus::new(Tone::Good, "keeping up", None);
     }
     let mean_other_rate =
         (total_produce_rate - worst_partition.produce_rate) / (partitions.len() - 1).max(1) as f64;
@@ -187,20 +222,35 @@ fn capacity_cause(
     let has_idle_consumers =
         history.assignment == Assignment::Group && history.processes.len() > partitions.len();
     if total_consume_rate > total_produce_rate {
-        new_cause(Tone::Busy, "catching up", "")
+        LagStatus::new(Tone::Busy, &format!("{name} is catching up"), None)
     } else if is_hot {
-        let detail = ", which receives the most events and is consumed one event at a time";
-        new_cause(
+        let state = format!("P{} lags", worst_partition.number);
+        LagStatus::new(
             Tone::Bad,
-            format!("hot partition P{}", worst_partition.number),
-            detail,
+            &state,
+            Some(Mechanism::HotPartition.at(consumer)),
         )
     } else if has_idle_consumers {
-        let detail = ", so the extra consumers are idle and add no throughput";
-        new_cause(Tone::Bad, "more consumers than partitions", detail)
+        LagStatus::new(
+            Tone::Bad,
+            "",
+            Some(Mechanism::TooFewPartitions.at(consumer)),
+        )
     } else {
-        new_cause(Tone::Bad, "consumer slower than producer", "")
+        LagStatus::new(
+            Tone::Bad,
+            &format!("{name} is slower than its producer"),
+            downstream_cause(history, moment),
+        )
     }
+}
+
+/// The traced cause of a backlog, unless it only repeats that the subscriber is slow.
+fn downstream_cause(history: &SubscriptionHistory, cursor: &Cursor<'_>) -> Option<Cause> {
+    let (cause, shape) = (cursor.backlog_cause(history.route?)?, &cursor.plan.shape);
+    let is_local = matches!(cause.mechanism.delay(), Some(Delay::Work | Delay::Queue))
+        && cause.place.node(shape) == shape.processes[history.processes.start as usize].node;
+    (!is_local).then_some(cause)
 }
 
 pub(super) fn consumer_states(
@@ -270,7 +320,7 @@ pub(super) fn consumer_states(
 pub(super) fn text_alternative(
     history: &SubscriptionHistory,
     partitions: &[Partition],
-    cause: &LagCause,
+    (status, plan): (&LagStatus, &Plan),
     counters: &[(String, Tone)],
 ) -> String {
     let (lag, produced, consumed) = total_lag_and_rates(partitions);
@@ -280,11 +330,16 @@ pub(super) fn text_alternative(
     }
     let counters: Vec<_> = counters.iter().map(|(text, _)| text.as_str()).collect();
     let separator = if counters.is_empty() { "" } else { "; " };
+    // The label says all about an outage or a replay.
+    let cause = status
+        .cause
+        .filter(|cause| !cause.mechanism.is_stall() && cause.mechanism != Mechanism::Replaying);
+    let sentence = cause.map(|cause| format!(" {}", cause_sentence(plan, Harm::Backlog, cause)));
     format!(
-        "{} has a lag of {events} on {topic} ({produced:.0}/s produced, {consumed:.0}/s consumed{separator}{}): {}{}.",
+        "{} has a lag of {events} on {topic} ({produced:.0}/s produced, {consumed:.0}/s consumed{separator}{}): {}.{}",
         history.subscriber,
         counters.join(", "),
-        cause.label,
-        cause.consequence
+        status.label(plan),
+        sentence.unwrap_or_default().trim_end()
     )
 }

@@ -14,12 +14,12 @@ use super::{
     Body, Log, Replica, Replicas, Source, StoreReplicas, format_seconds, lag_state, settings_at,
 };
 use crate::figures::appends::AppendHistory;
+use crate::figures::causes::effect_with_cause;
 use crate::figures::consensus::time_fraction;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Content, Drawing, Label, Row, Stop, Style, Token};
 use crate::figures::episode::Episode;
 use crate::figures::system::SystemSource;
-use crate::figures::victims::{HarmedRequests, effect_with_cause};
 use netsplit_scenario::internal::cause::{Cause, Harm};
 use netsplit_scenario::internal::counted;
 
@@ -55,7 +55,6 @@ pub(super) struct LeaderFollowerSource {
     versions: VersionNumbers,
     stale_reads: Vec<Read>,
     appends: AppendHistory,
-    lost_writes: HarmedRequests,
     system: SystemSource,
 }
 
@@ -73,7 +72,6 @@ impl LeaderFollowerSource {
                 recording,
                 store.first_process..store.first_process + store.replica_count,
             ),
-            lost_writes: HarmedRequests::default(),
             system: SystemSource::new(plan, recording, Some(store.node as usize), &[]),
         };
         for observation in store.observations(recording) {
@@ -82,10 +80,6 @@ impl LeaderFollowerSource {
                 observation.process - store.first_process,
                 observation.what,
             );
-        }
-        if index.leaders.len() > 1 {
-            index.lost_writes =
-                HarmedRequests::new((plan, recording), Harm::LostWrites, store.first_process);
         }
         for read in operations::traced_reads(
             &operations::replied_attempts(plan, recording, store),
@@ -193,20 +187,27 @@ impl LeaderFollowerSource {
     }
 
     /// The cause, if an entry holds an acknowledged write that the run loses.
-    fn lost_write_cause(&self, process: u32, index: u32, at: Instant) -> Option<Cause> {
-        self.lost_writes
-            .cause(self.appends.latest_append(process, index, at)?.request?)
+    fn lost_write_cause(
+        &self,
+        cursor: &Cursor<'_>,
+        process: u32,
+        index: u32,
+        at: Instant,
+    ) -> Option<Cause> {
+        let request = self.appends.latest_append(process, index, at)?.request?;
+        cursor.cause_at_store(Harm::LostWrites, request, self.store.first_process)
     }
 
     /// The note and the callout for the entries of a process that the new leader lacks.
-    fn dropped_labels(&self, moment: &Moment<'_>, process: u32, log: &Log) -> (Label, Label) {
+    fn dropped_labels(&self, cursor: &Cursor<'_>, process: u32, log: &Log) -> (Label, Label) {
+        let moment = cursor.sampled_moment();
         let losses: Vec<_> = (log.matched + 1..=log.length)
-            .filter_map(|index| self.lost_write_cause(process, index, moment.at))
+            .filter_map(|index| self.lost_write_cause(cursor, process, index, moment.at))
             .collect();
         if losses.is_empty() {
             let entries = counted(log.length - log.matched, "entry", "entries");
-            // Only a finished run shows which writes are lost.
-            let callout = match moment.recording.seed() {
+            // Only the measured causes show which writes are lost.
+            let callout = match cursor.causes {
                 Some(_) => Style::Good.label("The failover loses no acknowledged write"),
                 None => Style::Plain.label(format!("The new leader lacks {entries}")),
             };
@@ -224,7 +225,7 @@ impl LeaderFollowerSource {
     }
 
     /// The entries of a process up to index `end`. Each shows the request that wrote it.
-    fn log_row(&self, process: u32, log: &Log, end: u32, at: Instant) -> Row {
+    fn log_row(&self, cursor: &Cursor<'_>, process: u32, log: &Log, end: u32, at: Instant) -> Row {
         let mut row = Row {
             content: Content::Log,
             ..Row::default()
@@ -234,7 +235,7 @@ impl LeaderFollowerSource {
                 .appends
                 .latest_append(process, index, at)
                 .filter(|_| index <= log.length);
-            let style = match self.lost_write_cause(process, index, at) {
+            let style = match self.lost_write_cause(cursor, process, index, at) {
                 _ if index <= log.matched => Style::Good,
                 Some(_) => Style::Bad,
                 None => Style::Waiting,
@@ -420,7 +421,8 @@ impl Source for LeaderFollowerSource {
                 continue;
             };
             card.rows.retain(|row| row.queue_scale > 0);
-            card.rows.insert(0, self.log_row(process, log, end, at));
+            card.rows
+                .insert(0, self.log_row(moment, process, log, end, at));
             let number = process - self.store.first_process;
             card.tag = match (number == leader, self.state_at(number, at).is_leader) {
                 (_, true) if card.is_down => Style::Plain.label("was leader"),
@@ -430,7 +432,7 @@ impl Source for LeaderFollowerSource {
                 (false, false) => Style::Plain.label("follower"),
             };
             if log.length > log.matched {
-                let (note, callout) = self.dropped_labels(&moment.sampled_moment(), process, log);
+                let (note, callout) = self.dropped_labels(moment, process, log);
                 card.notes = vec![note];
                 (drawing.callout, drawing.subject) = (callout, vertex);
             } else if log.missing > 0 && !is_leader_up {

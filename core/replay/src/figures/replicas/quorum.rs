@@ -24,8 +24,6 @@ use crate::figures::drawing::{self, Drawing, Style};
 use crate::figures::episode::Episode;
 use crate::figures::history::{History, ProcessState};
 use crate::figures::traffic::{Traffic, Transit};
-use crate::figures::victims::HarmedRequests;
-use netsplit_scenario::internal::cause::Harm;
 use netsplit_scenario::internal::counted;
 use netsplit_scenario::internal::stored_version;
 
@@ -92,8 +90,6 @@ pub(super) struct QuorumSource {
     /// The reads, ordered by response time.
     pub reads: Vec<Read>,
     pub writes: Vec<Attempt>,
-    pub stale_reads: HarmedRequests,
-    pub lost_writes: HarmedRequests,
     /// The state history of each process.
     pub process_states: Vec<Vec<ProcessState>>,
 }
@@ -132,16 +128,6 @@ impl QuorumSource {
             stored_versions: stored,
             examples: Vec::new(),
             traffic: Traffic::new(plan, recording, &store.processes(plan)),
-            stale_reads: HarmedRequests::new(
-                (plan, recording),
-                Harm::StaleReads,
-                store.first_process,
-            ),
-            lost_writes: HarmedRequests::new(
-                (plan, recording),
-                Harm::LostWrites,
-                store.first_process,
-            ),
             reads,
             writes: attempts,
             process_states: History::of(plan, recording).process_states,

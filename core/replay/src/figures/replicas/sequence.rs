@@ -9,10 +9,11 @@ use super::operations::Attempt;
 use super::quorum::{Exchange, QuorumSource, ReadExample, StoredVersion, quorum_exchanges};
 use super::settings_at;
 use crate::figures::axis::Axis;
+use crate::figures::causes::effect_with_cause;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Label, LaneSet, Style};
 use crate::figures::traffic::Transit;
-use crate::figures::victims::effect_with_cause;
+use netsplit_scenario::internal::cause::Harm;
 
 /// The number of operations around an instant that are examined.
 const MAX_EXAMINED: usize = 64;
@@ -189,7 +190,11 @@ impl<'a> QuorumDiagram<'a> {
         let (mark, result) = if write.succeeded {
             (
                 Style::Good.label("acknowledged"),
-                match self.index.lost_writes.cause(write.call.request) {
+                match cursor.cause_at_store(
+                    Harm::LostWrites,
+                    write.call.request,
+                    store.first_process,
+                ) {
                     None => Style::Plain.label(format!("Write {name} is acknowledged by {needed}")),
                     cause => Style::Bad.label(effect_with_cause(
                         cursor.plan,
@@ -388,7 +393,11 @@ impl<'a> QuorumDiagram<'a> {
                 effect_with_cause(
                     cursor.plan,
                     "Stale read",
-                    self.index.stale_reads.cause(read.call.request),
+                    cursor.cause_at_store(
+                        Harm::StaleReads,
+                        read.call.request,
+                        self.index.store.first_process,
+                    ),
                 ),
             ),
             (true, false) if overlaps => (

@@ -9,12 +9,15 @@ use super::examples::{Example, Finding, Selection};
 use super::journey::{Attempt, Call, Task};
 use super::lanes::join_non_empty;
 use super::notes::NoteKind;
+use super::row::RowEnding;
 use super::spent::Place;
 use super::traced::TracedRequest;
 use super::{RequestTrace, Spent, format_duration, format_occurrences};
 use crate::figures::consensus::Caption;
 use crate::figures::queue::attempts::settings_at;
 use netsplit_scenario::internal::RaceKind;
+use netsplit_scenario::internal::cause::words::callouts::title;
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
 
 /// The minimum number of calls by one task for the call count to become the headline.
 const MIN_HEADLINE_CALLS: usize = 8;
@@ -28,8 +31,9 @@ pub(super) enum CaptionTopic {
     Hedge,
     /// An outbox event, with the time at which its relay publishes it.
     Relay(Instant),
-    /// A successful request without a notable mechanism.
-    Latency,
+    /// A successful request whose longest step has this cause.
+    Delayed(Cause),
+    Failure,
     Other,
 }
 
@@ -92,13 +96,13 @@ pub(super) fn caption_and_topic(
     };
     request
         .failure_caption()
-        .or_else(|| request.deduplication_caption())
-        .zip(Some(CaptionTopic::Other))
+        .zip(Some(CaptionTopic::Failure))
+        .or_else(|| Some((request.deduplication_caption()?, CaptionTopic::Other)))
         .or_else(|| request.outbox_caption())
         .or_else(|| Some((request.throttling_caption()?, CaptionTopic::Other)))
         .or_else(|| Some((request.hedge_caption()?, CaptionTopic::Hedge)))
         .or_else(|| Some((request.many_calls_caption()?, CaptionTopic::Other)))
-        .unwrap_or_else(|| (request.longest_phase_caption(), CaptionTopic::Latency))
+        .unwrap_or_else(|| request.longest_phase_caption())
 }
 
 fn describe_finding(
@@ -184,19 +188,11 @@ fn duplicate_reason(request: &TracedRequest<'_>, node: usize) -> String {
             .filter(|note| matches!(note.kind, NoteKind::Duplicate))
             .count(),
     );
-    let timed_out = request.awaited_attempts().iter().any(|(call, attempt)| {
-        call.attempts.len() > 1 && attempt.outcome == Some(Outcome::Timeout)
-    });
-    let cause = if timed_out {
-        "The caller timed out and retried, but a timeout does not undo an attempt."
-    } else {
-        "The write was delivered more than once."
-    };
     let (store, number) = (
         &request.plan.shape.topology.nodes[node].label,
         request.request_id,
     );
-    format!("{cause} {store} executed the write of request #{number} {times}.")
+    format!("{store} executed the write of request #{number} {times}.")
 }
 
 /// A request without an anomaly.
@@ -216,6 +212,10 @@ impl OrdinaryRequest<'_> {
         )
     }
 
+    fn mechanism_caption(&self, mechanism: Mechanism, reason: String, tone: Tone) -> Caption {
+        self.latency_caption(&format!("{}:", title(mechanism)), reason, tone)
+    }
+
     fn process_label(&self, process: u32) -> &str {
         self.traced.plan.process_label(process)
     }
@@ -228,7 +228,7 @@ impl OrdinaryRequest<'_> {
         let Some(outcome) = traced.operation.outcome else {
             return Some(self.latency_caption(
                 "No response after",
-                self.longest_phase_caption().reason,
+                self.longest_phase_caption().0.reason,
                 Tone::Busy,
             ));
         };
@@ -248,7 +248,7 @@ impl OrdinaryRequest<'_> {
         }
         Some(self.latency_caption(
             "Failed after",
-            join_non_empty(&cause, " ", &self.longest_phase_caption().reason),
+            join_non_empty(&cause, " ", &self.longest_phase_caption().0.reason),
             Tone::Bad,
         ))
     }
@@ -319,7 +319,7 @@ impl OrdinaryRequest<'_> {
         let reason = format!(
             "{name} stops until the next period whenever its requests use up {quota}. That cost this request {time}."
         );
-        Some(self.latency_caption("Throttled request:", reason, Tone::Busy))
+        Some(self.mechanism_caption(Mechanism::Spent(Delay::Throttled), reason, Tone::Busy))
     }
 
     fn hedge_caption(&self) -> Option<Caption> {
@@ -353,7 +353,7 @@ impl OrdinaryRequest<'_> {
         let reason = format!(
             "{slow_replica} had not responded after {delay}, so the same call also went to {hedge_replica}. {result}"
         );
-        Some(self.latency_caption("Hedged request:", reason, Tone::Plain))
+        Some(self.mechanism_caption(Mechanism::Hedged, reason, Tone::Plain))
     }
 
     fn many_calls_caption(&self) -> Option<Caption> {
@@ -399,13 +399,13 @@ impl OrdinaryRequest<'_> {
         Some(self.latency_caption(&format!("{calls} calls in"), reason, Tone::Plain))
     }
 
-    fn longest_phase_caption(&self) -> Caption {
+    fn longest_phase_caption(&self) -> (Caption, CaptionTopic) {
         let traced = self.traced;
-        let mut longest = (Span::ZERO, Spent::Rest, Place::Call(0));
+        let mut longest = (Span::ZERO, Spent::Rest, Place::Call(0), Instant::ZERO);
         let mut consider = |from: Instant, to: Instant, spent, place| {
             let time = to.min(traced.operation.arrived + self.latency) - from;
             if time > longest.0 {
-                longest = (time, spent, place);
+                longest = (time, spent, place, from);
             }
         };
         for (call, attempt) in &self.attempts {
@@ -429,7 +429,7 @@ impl OrdinaryRequest<'_> {
                 consider(from, to.min(attempt.over), spent, place);
             }
         }
-        let (time, spent, place) = longest;
+        let (time, spent, place, from) = longest;
         let mut reason = String::new();
         // A short step does not explain a failure.
         if time > Span::ZERO && (traced.operation.is_success() || time * 4 > self.latency) {
@@ -449,6 +449,22 @@ impl OrdinaryRequest<'_> {
                 self.process_label(process)
             );
         }
-        self.latency_caption("Response after", reason, Tone::Plain)
+        let has_lost_packet = matches!(spent, Spent::Travel | Spent::InVain | Spent::Gate)
+            && traced.notes.iter().any(|note| {
+                matches!(note.kind, NoteKind::Packet(_, RowEnding::PacketLost, _))
+                    && (from..from + time).contains(&note.at)
+            });
+        let topic = if has_lost_packet {
+            CaptionTopic::Delayed(Cause {
+                mechanism: Mechanism::Spent(Delay::Retransmission),
+                place,
+            })
+        } else {
+            CaptionTopic::Other
+        };
+        (
+            self.latency_caption("Response after", reason, Tone::Plain),
+            topic,
+        )
     }
 }

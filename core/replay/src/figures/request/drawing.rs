@@ -253,12 +253,6 @@ impl Painter<'_> {
             RowEnding::DuplicateWrite => {
                 *callout = Style::Bad.label(format!("{name} executes one write twice"));
             }
-            RowEnding::PacketLost if self.topic == CaptionTopic::Latency => {
-                *callout = Style::Waiting.label(format!(
-                    "Packet loss: {}",
-                    self.trace.caption.headline.to_lowercase()
-                ));
-            }
             RowEnding::Other
                 if label.style == Style::Bad
                     && matches!(self.finding, Finding::Race(RaceKind::LostUpdate(_))) =>

@@ -10,6 +10,8 @@ use netsplit_scenario::internal::max_duplicates;
 use crate::figures::cursor::{Cursor, Focus};
 use netsplit_scenario::evaluation;
 use netsplit_scenario::internal::RaceKind;
+use netsplit_scenario::internal::cause::Mechanism;
+use netsplit_scenario::internal::cause::words::callouts::title;
 use netsplit_scenario::internal::races;
 use netsplit_scenario::internal::torn_writes;
 
@@ -74,14 +76,14 @@ impl Finding {
             Self::Failure => "Failed request",
             Self::KeyedRetry => "Retried write",
             Self::Duplicate(_) => "Duplicate write",
-            Self::Race(RaceKind::LostUpdate(_)) => "Lost update",
-            Self::Race(RaceKind::WriteSkew) => "Write skew",
-            Self::Race(RaceKind::Conflict) => "Conflict detected",
-            Self::Race(RaceKind::Deadlock) => "Deadlock resolved",
+            Self::Race(RaceKind::LostUpdate(_)) => title(Mechanism::LostUpdate),
+            Self::Race(RaceKind::WriteSkew) => title(Mechanism::WriteSkew),
+            Self::Race(RaceKind::Conflict) => title(Mechanism::Failed(Outcome::Conflict)),
+            Self::Race(RaceKind::Deadlock) => title(Mechanism::Deadlock),
             Self::Race(RaceKind::Violation) => "Invariant violated",
             Self::TwoHolders => "Two lock holders",
-            Self::StaleWrite(_) => "Stale write accepted",
-            Self::Fenced(_) => "Stale write fenced off",
+            Self::StaleWrite(_) => title(Mechanism::StaleHolder),
+            Self::Fenced(_) => title(Mechanism::Fenced),
             Self::MissingEvent => "Missing event",
             Self::PhantomEvent => "Phantom event",
             Self::Evidence(..) => "Failed check",

@@ -7,13 +7,15 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Annotation, Level, Recording, Step, Stepped};
 use netsplit_engine::simulation::{Progress, Simulation};
+use netsplit_scenario::internal::cause::Harm;
 
 use super::caption::CaptionTopic;
-use super::examples::{Candidates, Example, Selection};
+use super::examples::{Candidates, Example, Finding, Selection};
 use super::journey::{Journey, journeys, outages};
 use super::notes::{self, Note};
 use super::traced::TracedRequest;
 use super::{RequestTrace, caption, format_duration, lanes};
+use crate::figures::causes::{RequestCause, cause_sentence, effect_with_cause};
 use crate::figures::cursor::playback_second;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Style};
@@ -41,6 +43,32 @@ struct Waterfall {
     drawing: Drawing,
 }
 
+impl Waterfall {
+    /// The measured cause of the harm that the waterfall shows.
+    fn cause<'a>(&self, cursor: &'a Cursor<'_>) -> Option<&'a RequestCause> {
+        let harm = match self.example.finding {
+            Finding::Duplicate(_) => Harm::Duplicates,
+            Finding::MissingEvent => Harm::UnpublishedRows,
+            Finding::PhantomEvent => Harm::PhantomEvents,
+            _ if self.topic == CaptionTopic::Failure => Harm::Failures,
+            _ => Harm::Fallbacks,
+        };
+        cursor
+            .causes_of(self.example.request)
+            .iter()
+            .find(|known| known.harm == harm)
+    }
+
+    fn explained_trace(&self, cursor: &Cursor<'_>) -> RequestTrace {
+        let mut trace = self.trace.clone();
+        if let Some(known) = self.cause(cursor) {
+            let sentence = cause_sentence(cursor.plan, known.harm, known.cause);
+            trace.caption.reason = lanes::join_non_empty(&trace.caption.reason, " ", &sentence);
+        }
+        trace
+    }
+}
+
 #[derive(Debug)]
 struct Rerun {
     steps: Vec<Step>,
@@ -51,7 +79,7 @@ impl Source for WaterfallSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let (trace, description) = match self.at_cursor(moment) {
             Some(waterfall) => (
-                waterfall.trace.clone(),
+                waterfall.explained_trace(moment),
                 caption::description(&waterfall.trace),
             ),
             None => caption::empty_figure(moment.recording, self.candidates.selection),
@@ -75,8 +103,18 @@ impl Source for WaterfallSource {
             moment.recording,
             focused_request.unwrap_or(waterfall.example.request),
         );
-        if matches!(waterfall.topic, CaptionTopic::Relay(published) if moment.at < published) {
-            drawing.callout = Style::Waiting.label("Event not yet relayed");
+        let explained = |cause| effect_with_cause(moment.plan, &trace.caption.headline, cause);
+        match waterfall.topic {
+            CaptionTopic::Relay(published) if moment.at < published => {
+                drawing.callout = Style::Waiting.label("Event not yet relayed");
+            }
+            CaptionTopic::Delayed(cause) => {
+                drawing.callout = Style::Waiting.label(explained(Some(cause)));
+            }
+            CaptionTopic::Failure => {
+                drawing.callout.text = explained(waterfall.cause(moment).map(|known| known.cause));
+            }
+            _ => {}
         }
         axis.place_cursor(moment, &mut drawing);
         drawing

@@ -10,9 +10,9 @@ use super::contention::LockWaiter;
 use super::index::{TransactionIndex, TransactionRecord};
 use super::state::State;
 use super::{Lane, Protocol};
+use crate::figures::causes::effect_with_cause;
 use crate::figures::consensus::outage_label;
 use crate::figures::drawing::{Label, Style};
-use crate::figures::victims::effect_with_cause;
 
 /// Builds the callout. `at` is the instant within the transaction that is nearest to the cursor.
 pub(super) fn build(

@@ -4,7 +4,7 @@ use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::cause::Delay;
+use netsplit_scenario::internal::cause::{Delay, Mechanism, words};
 
 use super::index::{StateChange, TransactionIndex, TransactionRecord};
 use super::state::{self, State};
@@ -243,7 +243,8 @@ fn add_messages(
             drawing.lanes[arrow.lanes[1] as usize].bars.push(mark);
             if message.arrives <= until {
                 drawing.callout = Style::Bad.label(format!(
-                    "{message_name} overtakes {}",
+                    "{}: {message_name} arrives before {}",
+                    words::callouts::title(Mechanism::Reordered),
                     plan.shape.topic_name(first)
                 ));
             }

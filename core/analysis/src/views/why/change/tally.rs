@@ -145,7 +145,9 @@ impl CauseTotals {
 /// Maps failures with a common origin to one representative, since a change may merely swap one symptom for another.
 fn origin_mechanism(mechanism: Mechanism) -> Mechanism {
     match mechanism {
-        Mechanism::Unfinished(delay) => origin_mechanism(Mechanism::TimedOut(delay)),
+        Mechanism::Unfinished(delay) | Mechanism::Compensating(delay) => {
+            origin_mechanism(Mechanism::TimedOut(delay))
+        }
         Mechanism::Minority => Mechanism::TimedOut(Delay::Partition),
         Mechanism::Down | Mechanism::Crashed | Mechanism::Killed => {
             Mechanism::TimedOut(Delay::Downtime)
