@@ -104,7 +104,7 @@ fn a_fast_consumer_keeps_up() {
 fn a_slow_consumer_lags_by_the_difference_of_the_rates() {
     // Four partitions consume 10 events per second each, so the lag grows by 60 per second.
     let subscription = subscription_at(&broker_replay(&[work_time_setting("100ms")]), 5.0);
-    assert_eq!(subscription.status, "consumer slower than producer");
+    assert_eq!(subscription.status, "worker is slower than its producer");
     assert!(
         (300..315).contains(&total_lag(&subscription)),
         "{subscription:?}"
@@ -121,7 +121,10 @@ fn a_slow_consumer_lags_by_the_difference_of_the_rates() {
 fn a_crashed_consumer_keeps_its_partitions_until_the_session_times_out() {
     let replay = broker_replay(&[crash_setting("worker/2")]);
     let before_timeout = subscription_at(&replay, 4.0);
-    assert_eq!(before_timeout.status, "partition owner down");
+    assert_eq!(
+        before_timeout.status,
+        "partitions await reassignment: worker/1 is down"
+    );
     assert_eq!(before_timeout.consumers[1].state, "down");
     let after_timeout = subscription_at(&replay, 7.5);
     assert!(
@@ -142,7 +145,7 @@ fn a_crashed_consumer_keeps_its_partitions_until_the_session_times_out() {
 fn the_status_describes_each_outage() {
     assert_eq!(
         subscription_at(&broker_replay(&[crash_setting("worker")]), 4.0).status,
-        "consumer down"
+        "no consumer is available: worker/1 is down"
     );
     assert_eq!(
         subscription_at(&broker_replay(&[crash_setting("events")]), 4.0).status,
@@ -152,7 +155,7 @@ fn the_status_describes_each_outage() {
         json!([{ "fault": "cut", "at": "3s", "from": ["events"], "to": ["worker"] }]);
     assert_eq!(
         subscription_at(&broker_replay(&[("faults", network_partition)]), 4.0).status,
-        "consumer unreachable"
+        "no consumer is available: worker/1 is cut off"
     );
 }
 
@@ -165,7 +168,9 @@ fn a_poison_message_blocks_its_partition_unless_it_is_dead_lettered() {
     let without_limit =
         subscription_at(&broker_replay(std::slice::from_ref(&failing_handler)), 9.0);
     assert!(
-        without_limit.status.contains("poison message"),
+        without_limit
+            .status
+            .contains("one event keeps failing at worker"),
         "{without_limit:?}"
     );
     let worst_partition = without_limit.most_lagging(1)[0];
@@ -191,7 +196,10 @@ fn one_key_makes_a_hot_partition() {
         ]),
         5.0,
     );
-    assert_eq!(subscription.status, "hot partition P1");
+    assert_eq!(
+        subscription.status,
+        "P1 lags: a hot partition overloads one consumer of worker"
+    );
     assert!(
         (249..=252).contains(&subscription.partitions[0].lag),
         "{subscription:?}"
@@ -207,7 +215,10 @@ fn consumers_beyond_the_number_of_partitions_are_idle() {
         ]),
         5.0,
     );
-    assert_eq!(subscription.status, "more consumers than partitions");
+    assert_eq!(
+        subscription.status,
+        "worker has more consumers than partitions"
+    );
     let idle_consumers = subscription
         .consumers
         .iter()
@@ -226,7 +237,7 @@ fn an_event_store_replays_its_log_after_a_restart() {
     // The replay of 400 events lasts from 5 s to 7 s.
     let replay = replay(scenario, &[]);
     let halfway = subscription_at(&replay, 6.0);
-    assert_eq!(halfway.status, "replaying the log");
+    assert_eq!(halfway.status, "store is replaying events");
     assert!((195..210).contains(&total_lag(&halfway)), "{halfway:?}");
     assert_eq!(total_lag(&subscription_at(&replay, 8.0)), 0);
 }

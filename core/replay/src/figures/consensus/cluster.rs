@@ -246,9 +246,8 @@ impl ClusterPainter<'_> {
     }
 
     fn log_note(&self, replica: u32) -> Label {
-        let lag = self
-            .max_commit_index
-            .saturating_sub(self.state.members[replica as usize].last_index);
+        let logs = &self.view.store.logs;
+        let lag = logs.missing_entries(self.cursor.recording, replica as usize, self.cursor.at);
         match self
             .recently_overwritten()
             .find(|entry| entry.process == self.process_of(replica))

@@ -257,6 +257,17 @@ impl Group {
             .partition_point(|entry| entry.at <= at) as u32
     }
 
+    /// The number of committed entries that a replica lacks. An entry that conflicts with a committed entry does not make up for it.
+    pub fn missing_entries(&self, recording: &Recording, replica: usize, at: Instant) -> u32 {
+        let applied = self.log_progress(recording, replica, at).applied_index;
+        let tail = self.log_suffix(recording, replica, at, applied);
+        let matching = (applied + 1..)
+            .zip(tail.entries)
+            .filter(|(index, entry)| self.committed_entry(at, *index) == Some(*entry));
+        self.commit_index(at)
+            .saturating_sub(applied + matching.count() as u32)
+    }
+
     /// The visible part of each log at an instant.
     pub fn visible(&self, moment: &Moment<'_>) -> VisibleLogs {
         let (recording, at) = (moment.recording, moment.at);
