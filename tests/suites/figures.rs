@@ -1,6 +1,7 @@
 //! Every lab opens with a figure and tiles that exist, answers its questions, and draws each of its figures within the sheet.
 
 mod agreement;
+mod causes;
 mod clock;
 mod drawings;
 mod messages;

@@ -421,3 +421,30 @@ fn a_problem_that_remains_on_some_seed_is_not_reported_as_fixed() {
         "{change:?}"
     );
 }
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn the_sentence_names_what_has_changed_behind_a_harm() {
+    for (lab, setting, metric, phrase) in [
+        (
+            "god-service",
+            ("services", "six"),
+            "availability of orders",
+            "\u{201c}analytics\u{201d} requests no",
+        ),
+        (
+            "raft-membership",
+            ("rate", "50/s"),
+            "writes_lost",
+            "in proportion to the request rate",
+        ),
+        (
+            "two-phase-commit",
+            ("cut", "4s"),
+            "availability of payment",
+            "network partition",
+        ),
+    ] {
+        assert_each_contains(&explain_both_ways(lab, setting, metric), [phrase; 2]);
+    }
+}

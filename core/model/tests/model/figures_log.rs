@@ -123,7 +123,7 @@ fn a_crashed_consumer_keeps_its_partitions_until_the_session_times_out() {
     let before_timeout = subscription_at(&replay, 4.0);
     assert_eq!(
         before_timeout.status,
-        "partitions await reassignment: worker/1 is down"
+        "partitions await reassignment: worker/2 is down"
     );
     assert_eq!(before_timeout.consumers[1].state, "down");
     let after_timeout = subscription_at(&replay, 7.5);

@@ -227,6 +227,7 @@ fn general_predicate(mechanism: Mechanism) -> String {
         Mechanism::Unknown => "fail at @",
         Mechanism::Spent(delay) => return format!("spend time {}", activity(delay)),
         Mechanism::TimedOut(Delay::FailedAttempt) => "time out without a successful response from #",
+        Mechanism::TimedOut(Delay::Network) => "time out from the network latency on the path to @",
         Mechanism::TimedOut(Delay::Timer) => "time out at @",
         Mechanism::TimedOut(delay) => return format!("time out {}", activity(delay)),
         Mechanism::Unfinished(delay) => return format!("get stuck {}", activity(delay)),

@@ -1,5 +1,6 @@
 //! Explains the change of a harm by the part that has grown or shrunk most.
 
+use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::{Delay, Harm, Mechanism};
 
@@ -11,6 +12,26 @@ use super::{Clause, RunPair};
 
 /// The minimum fraction of a change that a mechanism must account for to explain it.
 const MIN_EXPLAINED_RATIO: f64 = 0.25;
+
+/// The smallest factor by which a harm or the load must grow to explain another change.
+pub(super) const MIN_GROWTH_FACTOR: f64 = 1.25;
+
+/// The amount of a harm in the worse run, divided by its amount in the better run.
+pub(super) fn growth_factor(pair: RunPair<'_>, harm: Harm) -> f64 {
+    let total = |run: &Profile| run.parts(harm).fold(0.0, |sum, part| sum + part.amount);
+    total(pair.bad) / total(pair.good)
+}
+
+/// True if a count changes about as much as the load, so that the risk per request stays the same.
+fn scales_with_load(pair: RunPair<'_>, harm: Harm) -> bool {
+    let metric = harm.metric().and_then(|id| pair.bad.summary.metric(id));
+    let offered = |run: &Profile| run.metric_value("offered").unwrap_or(f64::NAN);
+    let load = offered(pair.bad) / offered(pair.good);
+    let tolerance = load.sqrt().min(1.5);
+    metric.is_some_and(|metric| metric.unit == Unit::Count)
+        && load >= MIN_GROWTH_FACTOR
+        && (load / tolerance..load * tolerance).contains(&growth_factor(pair, harm))
+}
 
 /// The cause that explains the growth of a total.
 pub(super) fn main_growth(low: &CauseTotals, high: &CauseTotals) -> Option<CauseGrowth> {
@@ -45,6 +66,8 @@ pub(super) fn change_clause(
             "the request types that fail most make up a {} share of requests, so {text}",
             pair.pick_by_direction("larger", "smaller")
         );
+    } else if scales_with_load(pair, harm) {
+        text += ", roughly in proportion to the request rate";
     }
     Some(Clause {
         text,

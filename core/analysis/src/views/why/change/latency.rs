@@ -172,7 +172,7 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
     let traffic_prefix = (delay == Delay::Work
         && band.statistic == "mean"
         && is_explained_by_call_count(pair, &growth))
-    .then(|| pair.pick_by_direction("more calls reach @, so ", "fewer calls reach @, so "));
+    .then(|| traffic_phrase(pair));
     let phrase = format!(
         "{}{} spend {} {activity}",
         traffic_prefix.unwrap_or_default(),
@@ -183,6 +183,17 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
         text: with_reason(pair, &growth, &phrase),
         cause: Some((growth.cause, witnesses(&slow, growth.cause))),
     })
+}
+
+/// The opening words for a change in the number of calls to a node.
+fn traffic_phrase(pair: RunPair<'_>) -> String {
+    let misses = |run: &Profile| 1.0 - run.metric_value("hit_ratio").unwrap_or(f64::NAN);
+    let more = pair.pick_by_direction("more", "fewer");
+    if misses(pair.bad) > misses(pair.good) * MIN_FACTOR {
+        format!("{more} reads miss the cache and {more} calls reach @, so ")
+    } else {
+        format!("{more} calls reach @, so ")
+    }
 }
 
 /// True if the number of calls per request, more than their length, explains the growth of the time at a node.

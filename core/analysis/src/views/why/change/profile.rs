@@ -67,6 +67,8 @@ pub struct Profile {
     pub(super) retries: Vec<Part>,
     /// For each node: the mean time for which a traced task holds a thread.
     pub(super) thread_times: Vec<CauseTotals>,
+    /// That time for each request type.
+    pub(super) thread_times_by_type: Vec<Vec<CauseTotals>>,
     /// For each node: that time over all tasks, in nanoseconds.
     pub(super) holding_times: Vec<f64>,
     /// The arrival of the first request that timed out or never completed.
@@ -243,11 +245,8 @@ impl Profiler {
             latencies: self.latencies,
             retries: traced_run.amplification_parts(uniform, &summary),
             thread_times: traced_run.thread_times(uniform, Instant::NEVER),
-            holding_times: recording
-                .windows
-                .iter()
-                .map(|window| window.slot_area as f64 / window.left as f64)
-                .collect(),
+            thread_times_by_type: traced_run.thread_times_by_type(uniform),
+            holding_times: holding_times(recording),
             attempt_rates: attempt_rates.collect(),
             peak_attempt_rates: recording
                 .routes
@@ -296,6 +295,13 @@ fn thread_counts(summary: &Summary, recording: &Recording, seconds: f64) -> Vec<
             Some(window.slot_area as f64 / 1e9 / seconds / utilisation)
         });
     threads.collect()
+}
+
+fn holding_times(recording: &Recording) -> Vec<f64> {
+    let windows = recording.windows.iter();
+    windows
+        .map(|window| window.slot_area as f64 / window.left as f64)
+        .collect()
 }
 
 fn first_timeout(recording: &Recording) -> Option<u32> {
@@ -383,6 +389,20 @@ impl TracedRun<'_> {
             .iter()
             .map(|(segments, count)| CauseTotals::from_segments(segments.iter(), *count, shape))
             .collect()
+    }
+
+    fn thread_times_by_type(&self, requests: &[u32]) -> Vec<Vec<CauseTotals>> {
+        let of_type = |number| {
+            let mut requests = requests.to_vec();
+            requests.retain(|id| {
+                self.recording
+                    .kinds
+                    .get(*id as usize)
+                    .is_some_and(|kind| usize::from(kind.0) == number)
+            });
+            self.thread_times(&requests, Instant::NEVER)
+        };
+        (1..=self.plan.request_types.len()).map(of_type).collect()
     }
 
     fn recovered_attempts(&self, requests: &[u32]) -> Vec<(u16, Outcome, bool)> {

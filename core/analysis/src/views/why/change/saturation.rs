@@ -1,8 +1,9 @@
 //! The reason why a queue grows: utilisation is the arrival rate, times the time per request, divided by the threads.
 
 use netsplit_base::unit::Unit;
+use netsplit_engine::kernel::Effect;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::internal::cause::{Delay, Mechanism};
+use netsplit_model::internal::cause::{Delay, Harm, Mechanism};
 
 use super::super::words;
 use super::RunPair;
@@ -28,6 +29,7 @@ pub(super) fn with_reason(pair: RunPair<'_>, growth: &CauseGrowth, phrase: &str)
     };
     match super::policies::policy_reason(pair, growth)
         .or_else(saturation)
+        .or_else(|| partition_reason(pair, growth))
         .or_else(|| super::latency::slow_network_reason(pair, growth))
     {
         Some(reason) => format!("{reason}, so {clause}"),
@@ -95,10 +97,12 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
     // The traces name the activity, but only the totals rule out a sampling error.
     let thread_time_ratio = long.total() / short.total();
     let is_real = bad.holding_times[high] > good.holding_times[low] * MIN_FACTORS[1];
+    // Load and threads that change together cancel out, as when a service is split.
+    let load_ratio = first_high / first_low;
     let factors = [
         if is_real { thread_time_ratio } else { 1.0 },
-        first_high / first_low,
-        thread_ratio,
+        load_ratio * thread_ratio.min(1.0),
+        thread_ratio * load_ratio.min(1.0),
     ];
     let causes = (0..factors.len())
         .filter(|index| factors[*index].is_finite() && factors[*index] > MIN_FACTORS[*index]);
@@ -110,7 +114,7 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
     };
     let largest = causes.max_by(|left, right| factors[*left].total_cmp(&factors[*right]));
     // Contention lengthens each request when there are too few replicas, so their number comes first.
-    let is_capacity = pair.is_single && largest == Some(0) && thread_ratio > MIN_FACTORS[2];
+    let is_capacity = pair.is_single && largest == Some(0) && factors[2] > MIN_FACTORS[2];
     let bursts = format!(
         "attempts reach @ in {} bursts",
         pair.pick_by_direction("larger", "smaller")
@@ -130,7 +134,7 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
             pair.pick_by_direction("fewer", "more")
         ),
         // Retries are also an effect of saturation, so any other cause comes first.
-        None if all_high / all_low > factors[1] * MIN_FACTORS[1] => {
+        None if all_high / all_low > load_ratio * MIN_FACTORS[1] => {
             format!(
                 "retries add {} load to @",
                 pair.pick_by_direction("more", "less")
@@ -152,6 +156,13 @@ fn thread_holder_clause(
     let longer = pair.pick_by_direction("longer", "less time");
     let activity = match holder.cause.mechanism {
         Mechanism::Spent(Delay::Work) if holder.place_name == queue.place_name => {
+            if let Some(name) = moved_request_type(pair, &queue.place_name) {
+                let now = pair.pick_by_direction("now", "no longer");
+                let threads = queue.fill_in_place("the threads of @", shape);
+                return Some(format!(
+                    "slow \u{201c}{name}\u{201d} requests {now} occupy {threads}"
+                ));
+            }
             "on the average request".to_owned()
         }
         Mechanism::Spent(Delay::Retransmission) => "waiting for lost packets".to_owned(),
@@ -164,4 +175,54 @@ fn thread_holder_clause(
         queue.fill_in_place("the threads of @", shape),
         holder.fill_in_place(&activity, shape)
     ))
+}
+
+/// A request type that holds a node's threads over twice as long as the average in the worse run, and bypasses the node in the other.
+fn moved_request_type<'a>(RunPair { good, bad, .. }: RunPair<'a>, node: &str) -> Option<&'a str> {
+    let (low, high) = (
+        usize::from(good.plan.shape.node(node)?),
+        usize::from(bad.plan.shape.node(node)?),
+    );
+    let mut types = good
+        .thread_times_by_type
+        .iter()
+        .zip(&bad.thread_times_by_type);
+    let index = types.position(|(apart, shared)| {
+        shared[high].total() > 2.0 * bad.thread_times[high].total()
+            && apart[low].total() == 0.0
+            && apart.iter().any(|times| times.total() > 0.0)
+    })?;
+    (good.plan.request_types == bad.plan.request_types)
+        .then(|| bad.plan.request_types[index].as_str())
+}
+
+/// The reason for a queue at a lock, if the only change is a longer partition and more transactions stall on it.
+fn partition_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
+    let duration = |run: &Profile| -> f64 {
+        let partitions = run
+            .plan
+            .faults
+            .iter()
+            .filter(|fault| fault.effect == Some(Effect::Cut));
+        partitions
+            .map(|fault| fault.to.since(fault.from).as_secs())
+            .sum()
+    };
+    let stalled = |run: &Profile| {
+        run.totals_by_cause(Harm::CommitAborts, None)
+            .mechanism_total(Mechanism::TimedOut(Delay::Partition))
+    };
+    let applies = pair.is_single
+        && matches!(
+            growth.cause.mechanism.delay(),
+            Some(Delay::Lock | Delay::InDoubtLock)
+        )
+        && duration(pair.bad) > duration(pair.good)
+        && stalled(pair.bad) > stalled(pair.good);
+    applies.then(|| {
+        format!(
+            "{} transactions stall on a network partition",
+            pair.pick_by_direction("more", "fewer")
+        )
+    })
 }

@@ -412,10 +412,12 @@ fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) ->
         *pair.bad.harm_by_verdict.get(effect.subject.id())?,
         describe_effect(effect),
     );
-    if let Some(clause) = harms::change_clause(pair, harm, None, may_vanish) {
+    if harms::growth_factor(pair, harm) >= harms::MIN_GROWTH_FACTOR
+        && let Some(clause) = harms::change_clause(pair, harm, None, may_vanish)
+    {
         return Some(clause.rephrase(|text| format!("{text}, and {statement}")));
     }
-    // The harm is as large in both runs, and violates the verdict in only one.
+    // The harm is about as large in both runs, and violates the verdict in only one.
     let connective = pair.pick_by_direction(", because of", ": it is no longer violated by");
     let main_cause = harms::main_cause_clause(pair.bad, harm, None, "that ")
         .filter(|_| harm != Harm::PartialRequests)?;
