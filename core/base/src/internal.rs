@@ -1,7 +1,9 @@
 //! Items that only other Netsplit crates need. They are not public API, and any release may change them.
 
 pub use crate::caveat::{Caveat, CaveatCode, run_notices, slo_warnings};
-pub use crate::collections::{Entry, OccupiedEntry, SortedMap, SortedSet, VacantEntry};
+pub use crate::collections::{
+    Entry, OccupiedEntry, SortedMap, SortedSet, VacantEntry, collect_map,
+};
 pub use crate::csv::csv_cell;
 pub use crate::lanes::Lanes;
 pub use crate::params::example::{open_declared, open_tagged};

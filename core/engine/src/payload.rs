@@ -86,7 +86,7 @@ enum Tag {
     Encoded,
     /// The value is a handle to another payload and its session versions. This tag appears only in packets.
     Versioned,
-    /// The value is the one that a compare-and-set expects. The field is the write's index among its client request's writes to one store.
+    /// The expected value of a compare-and-set. The field is the write's index among its client request's writes to one store.
     Expected(u8),
 }
 

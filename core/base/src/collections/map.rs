@@ -23,7 +23,7 @@ pub struct SortedMap<K, V> {
     pub(super) len: usize,
 }
 
-/// The position of an entry, or of the insertion point before it. The chunk index of `tail` is `head.len()`.
+/// The position of an entry, or of the insertion point before it. The chunk index of `last_chunk` is `leading_chunks.len()`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Position {
     pub(super) chunk: usize,
@@ -300,7 +300,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         self.extend(mem::take(other));
     }
 
-    /// Returns `Ok` with the position of a key, or `Err` with its insertion point. Only in `tail` can an insertion point follow a chunk's last entry.
+    /// Returns `Ok` with the position of a key, or `Err` with its insertion point. Only in `last_chunk` can an insertion point follow a chunk's last entry.
     fn search<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Position, Position>
     where
         K: Borrow<Q>,

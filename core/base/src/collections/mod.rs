@@ -14,3 +14,12 @@ mod traits;
 pub use entry::{Entry, OccupiedEntry, VacantEntry};
 pub use map::SortedMap;
 pub use set::SortedSet;
+
+/// Builds a standard B-tree or a JSON object by insertion. Unlike `collect`, this does not compile a sort for each iterator type.
+pub fn collect_map<M: Default + Extend<(K, V)>, K, V>(
+    entries: impl IntoIterator<Item = (K, V)>,
+) -> M {
+    let mut map = M::default();
+    map.extend(entries);
+    map
+}

@@ -35,7 +35,7 @@ pub enum Class {
 pub struct Queue<E> {
     /// The sort keys of the earliest events, in descending order, so that the next event is at the end.
     sorted_keys: Vec<EventKey>,
-    /// The sort keys of the events that are in neither `soon` nor `wheel`.
+    /// The sort keys of the events that are in neither `sorted_keys` nor `wheel`.
     heap: BinaryHeap<Reverse<EventKey>>,
     wheel: Wheel,
     /// The work wasted by a poorly chosen bucket width: the number of empty buckets visited, plus the keys in overfull buckets.

@@ -18,7 +18,7 @@ const END_OF_LIST: u32 = u32::MAX;
 pub(super) struct Wheel {
     /// The start of the next bucket; [`Instant::NEVER`] while the wheel is stopped.
     next_bucket_start: Instant,
-    /// A bucket spans `2^shift` nanoseconds.
+    /// A bucket spans `2^width_log2` nanoseconds.
     width_log2: u32,
     /// The head of each bucket's linked list, as a slab index.
     heads: Vec<u32>,

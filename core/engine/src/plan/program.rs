@@ -496,7 +496,7 @@ impl Handlers {
         self.by_request_type.get(&kind)
     }
 
-    /// The handler for a request: the one specific to its type `kind`, or else the default handler for `verb`.
+    /// The handler for the request type `kind`. Falls back to the default handler for `verb`.
     #[inline]
     pub fn of(&self, verb: Verb, kind: RequestKind) -> &Program {
         let type_handler = if self.by_request_type.is_empty() {

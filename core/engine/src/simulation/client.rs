@@ -98,13 +98,9 @@ impl Simulation {
         };
         let (kind, verb, keys) = match &workload.mix {
             MixSettings::Plain { reads, keys } => {
-                let is_read = |draw: Draw| draw.chance(*reads);
-                let chosen_verb = if is_read(draw(Purpose::Operation)) {
-                    Verb::Read
-                } else {
-                    Verb::Write
-                };
-                (RequestKind::default(), chosen_verb, keys)
+                let is_read = draw(Purpose::Operation).chance(*reads);
+                let verb = if is_read { Verb::Read } else { Verb::Write };
+                (RequestKind::default(), verb, keys)
             }
             MixSettings::Types(types) => {
                 let request_type = TypeSettings::choose(types, draw(Purpose::Operation));

@@ -19,7 +19,7 @@ use super::{Opinion, Output, Wake, wake_after};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Suspicions {
     grace_period: Span,
-    /// The ID of member 0's grace timer. Member `i` uses the ID `reason + i`.
+    /// The ID of member 0's grace timer. Member `i` uses the ID `first_timer_id + i`.
     first_timer_id: u32,
     members: Vec<Suspicion>,
 }

@@ -65,7 +65,7 @@ pub enum SwimMessage {
 /// no ack in time   a --ask b--> c --ping--> b        k others ask on its behalf:
 ///                  a <---ack--- c <--ack--- b        perhaps only the way from a to b is bad
 ///
-/// period is over   b is suspected, and says "I am up" with a greater incarnation, or has failed when its grace is over
+/// period is over   b is suspected. It must refute that with a higher incarnation before the suspicion times out.
 /// ```
 ///
 /// Use it in large groups: neither the message load per member nor the time to first detection grows with the group. Updates spread by

@@ -147,7 +147,7 @@ struct Lane {
     flow_control: FlowControl,
     /// The number of waiting events that the consumer has already fetched.
     fetched_count: usize,
-    /// True if `last` was fetched together with an earlier event.
+    /// True if `last_delivered` was fetched together with an earlier event.
     was_fetched: bool,
 }
 
@@ -160,7 +160,7 @@ impl Lane {
         (self.flow_control, self.fetched_count) = (FlowControl::Closed, 0);
     }
 
-    /// Counts an event just removed from `waiting` as part of the current fetch batch, or starts a new batch if none is left.
+    /// Counts an event just removed from `queued_events` as part of the current fetch batch, or starts a new batch if none is left.
     fn advance_fetch_batch(&mut self) {
         self.was_fetched = self.fetched_count > 0;
         let batch_size = if self.was_fetched {

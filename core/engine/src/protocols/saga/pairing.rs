@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use netsplit_base::internal::collect_map;
 use netsplit_machines::transactions::saga::Key;
 
 use super::footprint::Footprint;
@@ -108,10 +109,11 @@ impl Pairing {
             Undo { actions, scope }
         };
         Self {
-            compensations: compensation_txns
-                .iter()
-                .map(|procedure| (*procedure, undo_of(*procedure)))
-                .collect(),
+            compensations: collect_map(
+                compensation_txns
+                    .iter()
+                    .map(|procedure| (*procedure, undo_of(*procedure))),
+            ),
             actions,
         }
     }

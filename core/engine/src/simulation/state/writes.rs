@@ -18,7 +18,7 @@ struct Write {
 pub(crate) struct WriteOrdinals {
     /// Whether each node has idempotency keys.
     has_keys: Vec<bool>,
-    /// The index in `all` of each request's latest write.
+    /// The index in `entries` of each request's latest write.
     latest_by_request: Vec<u32>,
     entries: Vec<Write>,
     has_several: bool,

@@ -79,7 +79,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     fn peers(&self) -> impl Iterator<Item = u32> + use<T, R> {
-        let me = self.replica_id;
+        let me = self.id;
         (0..self.settings.replicas).filter(move |replica| *replica != me)
     }
 

@@ -10,7 +10,7 @@ use super::{Election, InSyncSettings, Input, Message, Output, Record, Reply, Tim
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Replica<T, R> {
     pub(super) settings: InSyncSettings,
-    pub(super) replica_id: u32,
+    pub(super) id: u32,
     pub(super) log: Log<R>,
     /// The latest known leader and ISR.
     pub(super) election: Election,
@@ -31,7 +31,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     pub(super) fn recover(settings: InSyncSettings, me: u32, log: &[Record<R>]) -> Self {
         Self {
             settings,
-            replica_id: me,
+            id: me,
             log: Log::recover(log),
             election: Election::default(),
             role: Role::Follower(0),
@@ -134,7 +134,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     /// True if this replica is in the latest ISR that it knows.
     #[doc(hidden)]
     pub fn is_in_sync(&self) -> bool {
-        self.election.in_sync & 1 << self.replica_id != 0
+        self.election.in_sync & 1 << self.id != 0
     }
 
     /// Handles the leader and ISR announced in a controller ping.
@@ -148,7 +148,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         let is_new = election != self.election;
         self.election = election;
         match self.role {
-            Role::Follower(_) if election.leader == self.replica_id => self.become_leader(now, out),
+            Role::Follower(_) if election.leader == self.id => self.become_leader(now, out),
             Role::Leader(_) if is_new => self.handle_isr_change(out),
             Role::Follower(_) | Role::Leader(_) => {}
         }
@@ -234,7 +234,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     fn rejection_reason(&self, awaits_ack: bool) -> Option<Reply> {
         match self.role {
             Role::Follower(_) => Some(Reply::NotLeader {
-                hint: Some(self.election.leader).filter(|leader| *leader != self.replica_id),
+                hint: Some(self.election.leader).filter(|leader| *leader != self.id),
             }),
             Role::Leader(_) => (awaits_ack && self.lacks_copies()).then_some(Reply::TooFew),
         }

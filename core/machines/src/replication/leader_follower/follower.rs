@@ -15,7 +15,7 @@ use super::{
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Replica<T> {
     pub(super) settings: LeaderFollowerSettings,
-    pub(super) replica_id: u32,
+    pub(super) id: u32,
     pub(super) log: Log,
     /// Durable: the latest term in which this replica was appointed leader.
     appointed_term: u64,
@@ -60,11 +60,7 @@ impl<T: Clone> Replica<T> {
     #[doc(hidden)]
     pub fn restart(&mut self, records: &[Record]) -> u64 {
         let last_unchanged = self.log.recover(records);
-        *self = Self::with_log(
-            self.settings,
-            self.replica_id,
-            std::mem::take(&mut self.log),
-        );
+        *self = Self::with_log(self.settings, self.id, std::mem::take(&mut self.log));
         last_unchanged
     }
 
@@ -72,7 +68,7 @@ impl<T: Clone> Replica<T> {
         let appointed_term = log.recovered_term();
         Self {
             settings,
-            replica_id: me,
+            id: me,
             log,
             appointed_term,
             term: appointed_term,
@@ -196,7 +192,7 @@ impl<T: Clone> Replica<T> {
         if term > self.term || matches!(self.role, Role::Follower) {
             self.become_follower(term, Some(leader), out);
         }
-        if leader == self.replica_id && term > self.appointed_term {
+        if leader == self.id && term > self.appointed_term {
             self.appointed_term = term;
             self.role = Role::Appointed(self.log.count_record());
             out.push(Output::Persist(Record::Appointed { term, leader }));
@@ -218,7 +214,7 @@ impl<T: Clone> Replica<T> {
             (self.term, self.match_index) = (term, 0);
             self.follower_reads.forget_leader();
         }
-        self.leader = leader.filter(|leader| *leader != self.replica_id);
+        self.leader = leader.filter(|leader| *leader != self.id);
     }
 
     /// Appends the leader's entries if the logs match at `after`.

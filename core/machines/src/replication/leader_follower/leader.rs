@@ -113,7 +113,7 @@ impl<T: Clone> Replica<T> {
             has_advanced: false,
             is_streaming: false,
             // The previous leader may have granted read permissions that are still valid.
-            reads_until: (replica != self.replica_id).then_some(now + self.settings.bound),
+            reads_until: (replica != self.id).then_some(now + self.settings.bound),
         };
         self.role = Role::Leader(Leader {
             term_start_index,
@@ -143,7 +143,7 @@ impl<T: Clone> Replica<T> {
     }
 
     fn peers(&self) -> impl Iterator<Item = u32> + use<T> {
-        let me = self.replica_id;
+        let me = self.id;
         (0..self.settings.replicas).filter(move |replica| *replica != me)
     }
 
@@ -381,7 +381,7 @@ impl<T: Clone> Replica<T> {
         let caught_up = self.peers().filter(has_caught_up);
         let message = Message::Ping {
             term: self.term,
-            leader: self.replica_id,
+            leader: self.id,
             present: self.reachable_mask & caught_up.fold(0, |bits, replica| bits | 1 << replica),
             heard: Some(inquiry_time),
         };
@@ -403,7 +403,7 @@ impl<T: Clone> Replica<T> {
             .iter()
             .enumerate()
             .filter(|(replica, _)| {
-                *replica != self.replica_id as usize && self.reachable_mask & 1 << replica != 0
+                *replica != self.id as usize && self.reachable_mask & 1 << replica != 0
             });
         // A returning follower must catch up before writes wait for it again.
         let is_sync = self.settings.acknowledge == Acknowledge::Sync;

@@ -38,7 +38,7 @@ pub(super) struct Log {
     record_count: u64,
     /// Volatile: the sequence number of each unsynced record, and the last log index that it makes durable.
     unsynced_records: VecDeque<(u64, u64)>,
-    /// Volatile: each key's value as of index `applied`, with the index of the entry that wrote the value.
+    /// Volatile: each key's value as of index `applied_index`, with the index of the entry that wrote the value.
     applied_values: SortedMap<u32, (u32, u64)>,
     /// Volatile: the last applied index.
     applied_index: u64,

@@ -66,7 +66,7 @@ impl Versions {
         }
     }
 
-    /// Adds a sibling and removes the versions that it supersedes, unless it is already superseded itself.
+    /// Adds a sibling and removes the versions that it supersedes. Ignores a sibling that is already superseded.
     fn add_sibling(&mut self, write: Write) -> Vec<Write> {
         if self
             .writes

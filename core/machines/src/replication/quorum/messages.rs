@@ -44,7 +44,7 @@ pub enum QuorumMessage {
         /// The key to read.
         key: u32,
     },
-    /// Asks a replica to store a version, unless it has a newer one.
+    /// Asks a replica to store a version. A replica with a newer version keeps that version.
     Write {
         /// The operation ID, which the response echoes.
         round: Round,

@@ -61,6 +61,7 @@ mod hints;
 mod merkle;
 mod messages;
 mod overlap;
+mod phase;
 mod regions;
 mod replica;
 mod ring;

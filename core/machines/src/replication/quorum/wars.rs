@@ -30,14 +30,19 @@ pub struct Trip {
 ///
 /// Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", section 4.1.
 pub fn fresh_after(trips: &mut [Trip], write: u32, read: u32) -> Span {
-    trips.sort_unstable_by_key(|trip| trip.write + trip.acknowledgement);
+    sort_trips(trips, |trip| trip.write + trip.acknowledgement);
     let last_ack_trip = trips.get((write as usize).saturating_sub(1));
     let ack_time = last_ack_trip.map_or(Span::ZERO, |trip| trip.write + trip.acknowledgement);
-    trips.sort_unstable_by_key(|trip| trip.read + trip.answer);
+    sort_trips(trips, |trip| trip.read + trip.answer);
     let read_quorum = trips.iter().take(read as usize);
     let stale_windows =
         read_quorum.map(|trip| trip.write.0.saturating_sub((ack_time + trip.read).0));
     Span(stale_windows.min().unwrap_or_default())
+}
+
+/// Sorts without allocating. The function pointer lets all callers share one compiled sort.
+fn sort_trips(trips: &mut [Trip], latency: fn(&Trip) -> Span) {
+    trips.sort_unstable_by_key(latency);
 }
 
 #[cfg(test)]

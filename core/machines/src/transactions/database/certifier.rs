@@ -12,7 +12,7 @@
 
 use netsplit_base::internal::SortedMap;
 
-/// A sentinel for `Access::until` that makes the access concurrent with every transaction, until [`Certifier::record_decided`] is called.
+/// A sentinel for `Access::last_concurrent` that makes the access concurrent with every transaction, until [`Certifier::record_decided`] is called.
 pub(super) const PENDING: u32 = u32::MAX;
 
 /// Accesses of committed transactions that may be concurrent with open ones, by item.

@@ -264,7 +264,7 @@ impl Cluster {
                     wait = fsync_time;
                     self.schedule(wait, me, incarnation, Event::Durable(record));
                 }
-                // Handoff timers are ignored because `play` schedules a fixed number, so that the run ends. Cancellations are ignored because a
+                // Handoff timers are ignored because `run_with_crashes` schedules a fixed number, so that the run ends. Cancellations are ignored because a
                 // finished operation's timer has no effect.
                 Output::SetTimer {
                     timer: Timer::HandOver,
