@@ -30,6 +30,7 @@ pub mod cause {
     pub use crate::cause::{
         Cause, Delay, Factor, Harm, Mechanism, Part, Place, Vacancy, Witness, words,
     };
+    pub use crate::evaluation::stores::stale_causes::stale_reads;
     pub use crate::stores::leadership::vacancies::{VacantPeriod, vacancies};
 }
 

@@ -93,3 +93,19 @@ fn the_replicas_of_a_minority_are_equally_far_behind() {
     }
     assert!(compared > 0);
 }
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_write_that_is_executed_again_makes_no_read_stale() {
+    let (run, replay) = run_lab(
+        "own-architecture",
+        &[("cut", "two of orders"), ("breaker", "false")],
+    );
+    assert_eq!(run.summary.metric("stale_reads").unwrap().value, Some(0.0));
+    for halves in 16..36 {
+        let text = drawing_at(&replay, "system", f64::from(halves) / 2.0)
+            .callout
+            .text;
+        assert!(!text.contains("stale"), "{halves}: {text}");
+    }
+}

@@ -175,12 +175,18 @@ impl Cursor<'_> {
             (is_witnessed, total, cause, count == total)
         });
         let (.., cause, is_exact) = ranked.max()?;
-        let text = locate(
-            &callouts::callout(harm, cause.mechanism)?,
-            cause.place,
-            is_exact,
-            &self.plan.shape,
-        );
+        let (shape, phrase) = (&self.plan.shape, callouts::callout(harm, cause.mechanism)?);
+        let node = &shape.topology.nodes[usize::from(cause.place.node(shape))];
+        let is_whole_node = node
+            .member_processes()
+            .all(|process| state::is_outage_of(self, cause.mechanism, process) == Some(true));
+        if is_whole_node {
+            return Some((
+                cause,
+                locate(&phrase.replace('*', "@"), cause.place, false, shape),
+            ));
+        }
+        let text = locate(&phrase, cause.place, is_exact, shape);
         Some((cause, if is_exact { text } else { capital(&text) }))
     }
 

@@ -10,8 +10,10 @@ pub mod words;
 pub use harm::Harm;
 
 use netsplit_base::time::Instant;
-use netsplit_engine::plan::Shape;
+use netsplit_engine::internal::settings_at;
+use netsplit_engine::plan::{Plan, Shape};
 use netsplit_engine::vocabulary::{NO_REQUEST, Outcome};
+use netsplit_machines::resilience::BreakerSettings;
 use serde::{Deserialize, Serialize};
 
 /// The process or call to which a cause is attributed.
@@ -202,6 +204,23 @@ pub enum Delay {
     Unknown,
 }
 
+impl Delay {
+    /// Classifies a wait before an attempt. It is for a connection if no other policy of the route can make a call wait.
+    pub fn before_attempt(plan: &Plan, route: u16, at: Instant) -> Self {
+        let settings = &settings_at(plan, at).routes[usize::from(route)];
+        let queues = settings
+            .gates
+            .iter()
+            .flatten()
+            .filter(|gate| !gate.as_any().is::<BreakerSettings>());
+        if settings.has_pool && queues.count() == 1 {
+            Self::Connection
+        } else {
+            Self::Admission
+        }
+    }
+}
+
 /// The way in which a harm arises.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -226,6 +245,9 @@ pub enum Mechanism {
     NoLeader(Vacancy),
     /// An attempt fails while a partition separates its replica from a quorum.
     Minority,
+    /// A caller knows no usable instance of its callee, and sends nothing.
+    #[serde(skip)]
+    NoInstance,
     /// A queue drops an attempt that it had admitted.
     Shed,
     /// A process that is down refuses the connection.

@@ -23,6 +23,7 @@ impl Mechanism {
     pub fn name(self) -> String {
         let name = match (self, self.delay()) {
             (Self::Failed(outcome), _) => return outcome_name(outcome),
+            (Self::NoInstance, _) => return outcome_name(Outcome::ServiceUnavailable),
             (_, Some(Delay::Leaderless(reason))) => json!(reason),
             (_, Some(delay)) => json!(delay),
             (_, None) => json!(self),

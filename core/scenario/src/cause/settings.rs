@@ -60,7 +60,7 @@ fn setting_patterns(mechanism: Mechanism) -> &'static str {
         (_, Some(Delay::Work)) => "@.concurrency @.replicas @.handlers! @.work! @.read! @.write! @.transactions!",
         (M::Spent(Delay::Timer), _) => "@.timeout! @.replication.timeout!",
         (M::TimedOut(_), _) => "@.timeout ^.timeout",
-        (M::Down | M::Crashed | M::Failed(_), _) => "^.retry.attempts @.replicas",
+        (M::Down | M::Crashed | M::NoInstance | M::Failed(_), _) => "^.retry.attempts @.replicas",
         _ => "",
     }
 }

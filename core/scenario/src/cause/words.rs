@@ -21,6 +21,15 @@ pub fn locate(phrase: &str, place: Place, is_exact: bool, shape: &Shape) -> Stri
         }
     };
     let mut text = String::new();
+    // "Orders' queue", not "Orders's queue".
+    let phrase = phrase.replace(
+        "@'s",
+        if label(node).ends_with('s') {
+            "@'"
+        } else {
+            "@'s"
+        },
+    );
     for letter in phrase.chars() {
         match (letter, place, caller) {
             ('#' | '*', Place::Process(process), _) if is_exact => {
@@ -112,11 +121,8 @@ pub fn victims(harm: Harm) -> (&'static str, &'static str) {
             "commit only some of their transactions when calls ",
         ),
         Harm::AbandonedSagas => ("sagas", "give up after their attempts to compensate "),
-        Harm::UnpublishedRows => ("dual writes", "commit a row without its event when calls "),
-        Harm::PhantomEvents => (
-            "dual writes",
-            "publish an event without its row when calls ",
-        ),
+        Harm::UnpublishedRows => ("requests", "commit a row without its event when calls "),
+        Harm::PhantomEvents => ("requests", "publish an event without its row when calls "),
         Harm::InconsistentOrders => ("orders", "end up inconsistent when their events "),
         Harm::LeakedReservations => ("rejected orders", "keep a reservation when their events "),
         Harm::RepeatedEvents => ("events", "get processed twice after they "),
@@ -235,6 +241,7 @@ fn general_predicate(mechanism: Mechanism) -> String {
         Mechanism::NoLeader(reason) => return format!("fail for lack of a leader at @ {}", vacancy(reason)),
         Mechanism::Failed(outcome) => return failure_phrase(outcome),
         Mechanism::Minority => "fail at a replica of @ that a partition cuts off from the majority",
+        Mechanism::NoInstance => "find no instance of @ that is available",
         Mechanism::Shed => "get shed after waiting in @'s queue",
         Mechanism::Down => "get refused by * while it is down",
         Mechanism::Crashed => "lose their connection when * goes down",

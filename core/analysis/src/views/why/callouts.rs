@@ -9,7 +9,8 @@ use super::change::{Profile, Profiler};
 use crate::experiment::Run;
 
 /// The harms that figures show.
-const HARMS: [Harm; 8] = [
+const HARMS: [Harm; 9] = [
+    Harm::LostEvents,
     Harm::Failures,
     Harm::Fallbacks,
     Harm::StaleReads,

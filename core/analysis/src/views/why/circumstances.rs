@@ -13,7 +13,6 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DecreeChange, Observed, Status};
-use netsplit_machines::resilience::BreakerSettings;
 use netsplit_model::internal::CoordinatorSettings;
 use netsplit_model::internal::cause::{Delay, vacancies};
 
@@ -172,21 +171,6 @@ impl<'a> RunConditions<'a> {
         later
             .take_while(move |period| period.0 < to)
             .map(move |period| (period.0.max(from), period.1.min(to), period.2))
-    }
-
-    /// Classifies a wait before an attempt. It is for a connection if no other policy of the route can make a call wait.
-    pub(super) fn classify_admission_wait(&self, route: u16, at: Instant) -> Delay {
-        let settings = &settings_at(self.plan, at).routes[usize::from(route)];
-        let queues = settings
-            .gates
-            .iter()
-            .flatten()
-            .filter(|gate| !gate.as_any().is::<BreakerSettings>());
-        if settings.has_pool && queues.count() == 1 {
-            Delay::Connection
-        } else {
-            Delay::Admission
-        }
     }
 
     /// The reason why a process does not run at an instant.

@@ -290,7 +290,7 @@ impl CriticalPathBuilder<'_> {
                     (Delay::Backoff, call_place, wait.from)
                 }
                 (Some(wait), _) => (
-                    circumstances.classify_admission_wait(call.route, from),
+                    Delay::before_attempt(self.run.plan, call.route, from),
                     call_place,
                     wait.from,
                 ),
@@ -319,7 +319,7 @@ impl CriticalPathBuilder<'_> {
                     *sent,
                 ),
                 (None, None) => (
-                    circumstances.classify_admission_wait(call.route, from),
+                    Delay::before_attempt(self.run.plan, call.route, from),
                     call_place,
                     from,
                 ),

@@ -282,9 +282,7 @@ impl TracedRun<'_> {
         }
         // The call timed out while waiting for a permit, or never ended.
         let outcome = (call.to != Instant::NEVER).then_some(Outcome::Timeout);
-        let delay = self
-            .conditions
-            .classify_admission_wait(call.route, call.from);
+        let delay = Delay::before_attempt(self.plan, call.route, call.from);
         RootCause::from_wait(call, outcome, (delay, Place::Call(call.route)))
     }
 
@@ -386,7 +384,10 @@ impl TracedRun<'_> {
             place,
             outcome: Some(outcome),
             cause: underlying_cause.unwrap_or(Cause {
-                mechanism: Mechanism::Failed(outcome),
+                mechanism: match (outcome, attempt.to) {
+                    (Outcome::ServiceUnavailable, None) => Mechanism::NoInstance,
+                    _ => Mechanism::Failed(outcome),
+                },
                 place,
             }),
         }

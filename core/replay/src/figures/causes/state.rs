@@ -11,13 +11,6 @@ pub(super) fn holds(cursor: &Cursor<'_>, Cause { mechanism, place }: Cause) -> O
     let shape = &cursor.plan.shape;
     let node = &shape.topology.nodes[usize::from(place.node(shape))];
     Some(match (mechanism, mechanism.delay(), place) {
-        (Mechanism::Down | Mechanism::Crashed | Mechanism::Killed, _, Place::Process(process))
-        | (_, Some(Delay::Downtime), Place::Process(process)) => {
-            !matches!(cursor.status(process), Status::Up | Status::Paused)
-        }
-        (_, Some(Delay::Pause), Place::Process(process)) => {
-            cursor.status(process) == Status::Paused
-        }
         (Mechanism::ReplicaDown, ..) | (_, Some(Delay::NoQuorum), _) => node
             .member_processes()
             .any(|process| cursor.status(process) != Status::Up),
@@ -53,8 +46,24 @@ pub(super) fn holds(cursor: &Cursor<'_>, Cause { mechanism, place }: Cause) -> O
         {
             false
         }
+        (.., Place::Process(process)) => is_outage_of(cursor, mechanism, process)?,
         _ => return None,
     })
+}
+
+/// Whether a process has the outage behind a mechanism; `None` if the mechanism is no outage.
+pub(super) fn is_outage_of(
+    cursor: &Cursor<'_>,
+    mechanism: Mechanism,
+    process: u32,
+) -> Option<bool> {
+    let status = cursor.status(process);
+    match (mechanism, mechanism.delay()) {
+        (Mechanism::Down | Mechanism::Crashed | Mechanism::Killed, _)
+        | (_, Some(Delay::Downtime)) => Some(!matches!(status, Status::Up | Status::Paused)),
+        (_, Some(Delay::Pause)) => Some(status == Status::Paused),
+        _ => None,
+    }
 }
 
 /// True if a link of a route, or a link to or from a process, passes a test.

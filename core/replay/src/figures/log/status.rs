@@ -214,16 +214,12 @@ fn capacity_status(
     if !is_behind {
         return LagStatus::new(Tone::Good, "keeping up", None);
     }
-    let mean_other_rate =
-        (total_produce_rate - worst_partition.produce_rate) / (partitions.len() - 1).max(1) as f64;
-    let is_hot = partitions.len() > 1
-        && worst_partition.produce_rate > 2.0 * mean_other_rate
-        && 2 * worst_partition.lag > lag;
     let has_idle_consumers =
         history.assignment == Assignment::Group && history.processes.len() > partitions.len();
-    if total_consume_rate > total_produce_rate {
+    // The arrivals of one second vary by about the square root of their number.
+    if total_consume_rate > total_produce_rate + 2.0 * total_produce_rate.sqrt() {
         LagStatus::new(Tone::Busy, &format!("{name} is catching up"), None)
-    } else if is_hot {
+    } else if is_hot(worst_partition, partitions) {
         let state = format!("P{} lags", worst_partition.number);
         LagStatus::new(
             Tone::Bad,
@@ -236,6 +232,8 @@ fn capacity_status(
             "",
             Some(Mechanism::TooFewPartitions.at(consumer)),
         )
+    } else if total_consume_rate >= total_produce_rate || has_just_recovered(moment) {
+        LagStatus::new(Tone::Busy, &format!("{name} has a backlog"), None)
     } else {
         LagStatus::new(
             Tone::Bad,
@@ -243,6 +241,22 @@ fn capacity_status(
             downstream_cause(history, moment),
         )
     }
+}
+
+/// True if a fault has ended so recently that it still lowers the averaged rates.
+fn has_just_recovered(moment: &Moment<'_>) -> bool {
+    let mut faults = moment.plan.faults.iter();
+    faults.any(|fault| {
+        fault.from < fault.to && fault.to <= moment.at && moment.at - fault.to < super::RATE_WINDOW
+    })
+}
+
+/// True if a partition has most of the lag, and gets over twice as many events as the others on average.
+fn is_hot(partition: &Partition, partitions: &[Partition]) -> bool {
+    let (lag, produce_rate, _) = total_lag_and_rates(partitions);
+    let others = (partitions.len() - 1) as f64;
+    partition.produce_rate * others > 2.0 * (produce_rate - partition.produce_rate)
+        && 2 * partition.lag > lag
 }
 
 /// The traced cause of a backlog, unless it only repeats that the subscriber is slow.

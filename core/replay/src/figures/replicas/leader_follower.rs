@@ -83,7 +83,8 @@ impl LeaderFollowerSource {
         }
         for read in operations::traced_reads(
             &operations::replied_attempts(plan, recording, store),
-            &index.versions,
+            (plan, recording),
+            store,
         ) {
             let has_expired =
                 |last: &Read| read.attempt.replied - last.attempt.replied > store.example_duration;

@@ -184,7 +184,8 @@ pub(super) fn versions_read(plan: &Plan, recording: &Recording) -> Vec<VersionRe
             let versions = operations::VersionNumbers::new(recording, store);
             for read in operations::traced_reads(
                 &operations::replied_attempts(plan, recording, store),
-                &versions,
+                (plan, recording),
+                store,
             ) {
                 let call = read.attempt.call;
                 if read.attempt.succeeded {

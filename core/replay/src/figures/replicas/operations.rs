@@ -2,9 +2,11 @@
 
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
+use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, StoreCall, What};
 use netsplit_engine::vocabulary::{MessageKind, Outcome, Verb};
+use netsplit_scenario::internal::cause::stale_reads;
 
 use super::StoreReplicas;
 
@@ -28,25 +30,23 @@ pub(super) struct Read {
 
 /// Numbers the writes of each key from 1, in the order of their requests.
 #[derive(Debug)]
-pub(super) struct VersionNumbers(Vec<(u32, u32, Instant)>);
+pub(super) struct VersionNumbers(Vec<(u32, u32)>);
 
 impl VersionNumbers {
     pub(super) fn new(recording: &Recording, store: StoreReplicas) -> Self {
         let mut writes = Vec::new();
         for call in &recording.store_calls {
             if u32::from(call.store) == store.node && call.kind.mutates() {
-                let acknowledged = Some(call.completed).filter(|_| is_success(call));
-                writes.push((call.key, call.value, acknowledged.unwrap_or(Instant::NEVER)));
+                writes.push((call.key, call.value));
             }
         }
         sort::ascending(&mut writes);
-        writes.dedup_by_key(|(key, value, _)| (*key, *value));
+        writes.dedup();
         Self(writes)
     }
 
     fn position(&self, key: u32, value: u32) -> usize {
-        self.0
-            .partition_point(|&(written_key, written, _)| (written_key, written) < (key, value))
+        self.0.partition_point(|write| *write < (key, value))
     }
 
     /// `v3` for the value of the third write.
@@ -60,15 +60,6 @@ impl VersionNumbers {
     /// 3 for the value of the third write, and 0 for no value.
     pub(super) fn version_number(&self, key: u32, value: u32) -> u32 {
         (self.position(key, value) - self.position(key, 0)) as u32 + u32::from(value > 0)
-    }
-
-    /// True if the value that a read returned was acknowledged before this write began.
-    fn was_acknowledged_before(&self, value: u32, write: &StoreCall) -> bool {
-        let returned = self.0.get(self.position(write.key, value));
-        value == 0
-            || returned.is_some_and(|&(_, written, acknowledged)| {
-                written == value && acknowledged < write.invoked
-            })
     }
 }
 
@@ -137,7 +128,12 @@ pub(super) fn replied_attempts(
 }
 
 /// The traced reads, in the order of their replies.
-pub(super) fn traced_reads(attempts: &[Attempt], versions: &VersionNumbers) -> Vec<Read> {
+pub(super) fn traced_reads(
+    attempts: &[Attempt],
+    (plan, recording): (&Plan, &Recording),
+    store: StoreReplicas,
+) -> Vec<Read> {
+    let stale = stale_reads(&Facts::new(plan, recording), store.node as usize);
     // By key and time of acknowledgement: the write that began last among those acknowledged so far.
     let mut writes: Vec<(u32, Instant, u32)> = (0..)
         .zip(attempts)
@@ -162,8 +158,7 @@ pub(super) fn traced_reads(attempts: &[Attempt], versions: &VersionNumbers) -> V
         });
         let write = writes[..end].last().filter(|&&(key, _, _)| key == call.key);
         let write = write.map(|&(_, _, index)| attempts[index as usize]);
-        let is_older =
-            write.is_some_and(|write| versions.was_acknowledged_before(call.value, &write.call));
+        let is_older = stale.binary_search(&(call.request, call.completed)).is_ok();
         Read {
             attempt: *attempt,
             preceding_write: write,

@@ -119,7 +119,7 @@ impl QuorumSource {
             VersionNumbers::new(recording, store),
             operations::replied_attempts(plan, recording, store),
         );
-        let reads = operations::traced_reads(&attempts, &versions);
+        let reads = operations::traced_reads(&attempts, (plan, recording), store);
         attempts.retain(|attempt| attempt.call.kind.mutates());
         let mut index = Self {
             store,

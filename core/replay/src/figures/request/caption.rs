@@ -17,7 +17,7 @@ use crate::figures::consensus::Caption;
 use crate::figures::queue::attempts::settings_at;
 use netsplit_scenario::internal::RaceKind;
 use netsplit_scenario::internal::cause::words::callouts::title;
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, words};
 
 /// The minimum number of calls by one task for the call count to become the headline.
 const MIN_HEADLINE_CALLS: usize = 8;
@@ -399,6 +399,17 @@ impl OrdinaryRequest<'_> {
         Some(self.latency_caption(&format!("{calls} calls in"), reason, Tone::Plain))
     }
 
+    fn describe_step(&self, spent: Spent, place: Place) -> String {
+        let plan = self.traced.plan;
+        if let (Spent::Gate, Place::Call(route)) = (spent, place)
+            && let delay @ Delay::Connection =
+                Delay::before_attempt(plan, route, self.traced.operation.arrived)
+        {
+            return words::locate(&words::activity(delay), place, false, &plan.shape);
+        }
+        spent.says(place, &plan.shape)
+    }
+
     fn longest_phase_caption(&self) -> (Caption, CaptionTopic) {
         let traced = self.traced;
         let mut longest = (Span::ZERO, Spent::Rest, Place::Call(0), Instant::ZERO);
@@ -435,7 +446,7 @@ impl OrdinaryRequest<'_> {
         if time > Span::ZERO && (traced.operation.is_success() || time * 4 > self.latency) {
             reason = format!(
                 "The longest step was {}: {}.",
-                spent.says(place, &traced.plan.shape),
+                self.describe_step(spent, place),
                 format_duration(time)
             );
         }

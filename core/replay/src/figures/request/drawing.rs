@@ -251,7 +251,7 @@ impl Painter<'_> {
             }
             RowEnding::EventHandled => self.handled_event_lanes.push(index),
             RowEnding::DuplicateWrite => {
-                *callout = Style::Bad.label(format!("{name} executes one write twice"));
+                *callout = Style::Bad.label(format!("{name} executes one write more than once"));
             }
             RowEnding::Other
                 if label.style == Style::Bad

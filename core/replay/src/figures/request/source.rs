@@ -51,7 +51,7 @@ impl Waterfall {
             Finding::MissingEvent => Harm::UnpublishedRows,
             Finding::PhantomEvent => Harm::PhantomEvents,
             _ if self.topic == CaptionTopic::Failure => Harm::Failures,
-            _ => Harm::Fallbacks,
+            _ => Harm::LostEvents,
         };
         cursor
             .causes_of(self.example.request)
@@ -103,16 +103,24 @@ impl Source for WaterfallSource {
             moment.recording,
             focused_request.unwrap_or(waterfall.example.request),
         );
+        let cause = waterfall.cause(moment);
         let explained = |cause| effect_with_cause(moment.plan, &trace.caption.headline, cause);
         match waterfall.topic {
             CaptionTopic::Relay(published) if moment.at < published => {
                 drawing.callout = Style::Waiting.label("Event not yet relayed");
             }
+            CaptionTopic::Other if cause.is_some_and(|known| known.harm == Harm::LostEvents) => {
+                drawing.callout = Style::Bad.label(effect_with_cause(
+                    moment.plan,
+                    "Event lost",
+                    cause.map(|known| known.cause),
+                ));
+            }
             CaptionTopic::Delayed(cause) => {
                 drawing.callout = Style::Waiting.label(explained(Some(cause)));
             }
             CaptionTopic::Failure => {
-                drawing.callout.text = explained(waterfall.cause(moment).map(|known| known.cause));
+                drawing.callout.text = explained(cause.map(|known| known.cause));
             }
             _ => {}
         }

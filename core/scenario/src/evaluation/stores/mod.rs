@@ -12,7 +12,7 @@ pub(crate) mod linearizable;
 pub(crate) mod load;
 mod sessions;
 mod settled;
-pub(super) mod stale_causes;
+pub(crate) mod stale_causes;
 #[doc(hidden)]
 pub(crate) mod staleness;
 mod superseded;

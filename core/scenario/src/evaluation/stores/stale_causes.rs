@@ -2,6 +2,7 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
+use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Observed, Outcome};
@@ -41,6 +42,21 @@ pub(in crate::evaluation) fn attribute_stale_reads(facts: &Facts<'_>) -> Vec<Par
         }
     }
     divide_by_total(total, parts)
+}
+
+/// The request and completion time of each stale read of a store, over the whole run, sorted.
+pub fn stale_reads(facts: &Facts<'_>, store: usize) -> Vec<(u32, Instant)> {
+    let calls = history::store_operations(facts, store);
+    let checked = calls
+        .iter()
+        .filter(|call| is_successful_read(call))
+        .zip(reads(&calls));
+    let mut stale: Vec<_> = checked
+        .filter(|(_, read)| read.is_stale())
+        .map(|(call, _)| (call.request, call.completed))
+        .collect();
+    sort::ascending(&mut stale);
+    stale
 }
 
 /// The reads that miss an unacknowledged write which an earlier read has returned.

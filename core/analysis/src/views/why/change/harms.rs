@@ -216,7 +216,7 @@ fn recovery_phrase(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<&'static s
         Mechanism::Failed(outcome) => outcome,
         Mechanism::Down | Mechanism::Crashed | Mechanism::Killed => Outcome::Refused,
         Mechanism::ReplicaDown => Outcome::Unavailable,
-        Mechanism::Replaying => Outcome::ServiceUnavailable,
+        Mechanism::Replaying | Mechanism::NoInstance => Outcome::ServiceUnavailable,
         Mechanism::TimedOut(_) => Outcome::Timeout,
         _ => return None,
     };

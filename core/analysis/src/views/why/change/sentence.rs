@@ -467,8 +467,18 @@ fn cause_clause(study: &ChangeStudy, effect: &Effect<'_>) -> Result<Option<Claus
         "mean" => "mean response time",
         percentile => percentile,
     });
+    let is_shown_by_type = kind.is_none()
+        && study
+            .focus
+            .iter()
+            .any(|shown| split_metric_id(shown).0 == base);
+    let scope = if is_shown_by_type {
+        " of all requests"
+    } else {
+        ""
+    };
     Ok(clause.map(|clause| {
-        clause.rephrase(|text| format!("{text} ({name}: {before} \u{2192} {after})"))
+        clause.rephrase(|text| format!("{text} ({name}{scope}: {before} \u{2192} {after})"))
     }))
 }
 
