@@ -13,7 +13,7 @@ use netsplit_core::unit::Unit;
 use serde_json::Value;
 
 /// Common metrics that include the warm-up and the cool-down.
-const WHOLE_RUN_METRICS: &str = "peak wasted duplicates terms writes_lost events_lost dead_letters redelivered events_twice rebalances marked_down";
+const WHOLE_RUN_METRICS: &str = "peak wasted duplicates terms writes_lost in_doubt locked events_lost dead_letters redelivered events_twice rebalances marked_down";
 
 /// The notes that apply to a run. `lacks_causes` is true if the run was too large to diagnose.
 pub(crate) fn reading_notes(run: &Run, document: &Document, lacks_causes: bool) -> Vec<String> {

@@ -8,6 +8,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_model::internal::{default_notices, evaluate, skip_fault_free_run, symptom_ids};
 use netsplit_model::runner::record;
+use netsplit_model::scenario::{Document, change};
 
 use super::Run;
 use super::seeds::{Answers, Design};
@@ -41,6 +42,7 @@ impl Diagnosis {
                     &Facts::new(&run.plan, &run.recording),
                     &run.summary,
                     &|_| None,
+                    replan,
                 ),
                 is_too_large: true,
             };
@@ -60,7 +62,14 @@ pub fn unset_defaults(profile: &Profile, recording: &Recording) -> Vec<Caveat> {
         &Facts::new(profile.plan(), recording),
         profile.summary(),
         &|id| profile.diagnose(id),
+        replan,
     )
+}
+
+fn replan(document: &Document, setting: (String, String)) -> Option<Plan> {
+    let mut document = document.clone();
+    change(&mut document, &[setting]).ok()?;
+    super::plan(&document).ok()
 }
 
 /// Simulates one run of a study, and returns it with all its caveats.

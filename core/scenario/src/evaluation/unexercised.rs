@@ -5,8 +5,9 @@ use netsplit_base::params::listed;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::measured_downtime;
+use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::{Facts, share};
-use netsplit_engine::plan::{Effect, Plan, PlannedFault, ResolvedTarget, Shape, Turns};
+use netsplit_engine::plan::{Plan, PlannedFault, ResolvedTarget, Shape, Turns};
 use netsplit_engine::vocabulary::Outcome;
 
 use crate::assumptions::document_of;

@@ -15,7 +15,7 @@ use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::params::Field;
 use netsplit_base::summary::{NodeSummary, Summary};
 use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::{Distance, PlannedFault};
+use netsplit_engine::plan::{Distance, Plan, PlannedFault};
 use serde_json::Value;
 
 use crate::assumptions::document_of;
@@ -29,6 +29,9 @@ use symptom::{MetricFamily, Symptom};
 
 /// The main cause of a metric or verdict by its id, with its contributing factor and the clause that states both.
 type MainCauseLookup<'a> = &'a dyn Fn(&str) -> Option<(Cause, Option<Factor>, String)>;
+
+/// Plans a document with one more setting, given as a path and a value.
+type Replan = fn(&Document, (String, String)) -> Option<Plan>;
 
 /// A default that accounts for a symptom.
 struct Finding {
@@ -45,6 +48,7 @@ struct Context<'a> {
     facts: &'a Facts<'a>,
     document: &'a Document,
     scenario: &'a Scenario,
+    replan: Replan,
 }
 
 impl Context<'_> {
@@ -162,6 +166,7 @@ pub fn default_notices(
     facts: &Facts<'_>,
     summary: &Summary,
     main_cause: MainCauseLookup<'_>,
+    replan: Replan,
 ) -> Vec<Caveat> {
     let (mut caveats, mut reported, mut rejected) = (Vec::new(), Vec::new(), Vec::new());
     if let Some(document) = document_of(facts.plan)
@@ -171,6 +176,7 @@ pub fn default_notices(
             facts,
             document,
             scenario,
+            replan,
         };
         let symptoms = Symptom::all(facts, summary);
         for symptom in &symptoms {

@@ -28,13 +28,8 @@ pub(super) fn improvement(
 ) -> Option<String> {
     let original = context.facts.recording;
     let seed = original.seed().filter(|_| original.events <= MAX_EVENTS)?;
-    let mut document = context.document.clone();
-    crate::scenario::change(
-        &mut document,
-        &[(finding.path.clone(), finding.suggested_value.clone()?)],
-    )
-    .ok()?;
-    let plan = Arc::new(crate::runner::plan(&document).ok()?);
+    let setting = (finding.path.clone(), finding.suggested_value.clone()?);
+    let plan = Arc::new((context.replan)(context.document, setting)?);
     let recording = Simulation::at_level(Arc::clone(&plan), seed, Level::Totals)
         .with_budget(2 * MAX_EVENTS)
         .run();
