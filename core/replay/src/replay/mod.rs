@@ -103,7 +103,7 @@ impl Replay {
     ) -> (Frame, Option<Figure>) {
         let replay = Self::without_keyframes(plan, recording);
         replay.with_moment(at, |moment| {
-            (replay.frame_of(moment), replay.figures.at(id, moment, &[]))
+            (replay.frame_of(moment), replay.figures.at(id, moment, None))
         })
     }
 
