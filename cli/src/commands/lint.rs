@@ -49,16 +49,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     if lint.fix {
         let fix_result = guidance::fix(&document, &simulator)?;
         progress.clear();
-        if lint.json {
-            output::print_json(fix_result.document.value())?;
-        } else {
-            output::print_edited(original.as_deref(), &fix_result.document)?;
-        }
-        if let Some(skip_reason) = skip_reason {
-            output::print_note(&format!(
-                "No fix was applied to the scenario. {skip_reason}, so no fix could be tested for regressions."
-            ));
-        }
+        print_fixed(lint, original.as_deref(), &fix_result.document, skip_reason)?;
         fix_notes(&fix_result)
             .chain(assumptions.iter().map(ToString::to_string))
             .for_each(|note| output::print_note(&note));
@@ -96,6 +87,26 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
         print(&format!("\nAdvice, {sort_label}:\n{advice}"))?;
     }
     Ok(is_clean)
+}
+
+/// Prints the scenario after `--fix`, with a note if no fix could be tested.
+fn print_fixed(
+    lint: &Lint,
+    original: Option<&str>,
+    document: &Document,
+    skip_reason: Option<&str>,
+) -> Result<(), Issues> {
+    if lint.json {
+        output::print_json(document.value())?;
+    } else {
+        output::print_edited(original, document)?;
+    }
+    if let Some(skip_reason) = skip_reason {
+        output::print_note(&format!(
+            "No fix was applied to the scenario. {skip_reason}, so no fix could be tested for regressions."
+        ));
+    }
+    Ok(())
 }
 
 /// A measured finding, and the similar findings that were not measured separately.

@@ -372,12 +372,13 @@ fn the_layouts_of_kubectl_top_are_read_or_refused() {
             "top nodes",
         ),
     ] {
-        assert_output(
-            &import_model("layouts", &one_core_limit(), &text),
-            code,
-            message,
-        );
+        let output = import_model("layouts", &one_core_limit(), &text);
+        assert_output(&output, code, message);
     }
+}
+
+#[test]
+fn kubectl_top_output_alone_is_refused() {
     assert_output(
         &run_with_stdin(&["model", "-"], kubectl_top_output(50).as_bytes()),
         2,

@@ -195,20 +195,25 @@ fn invalid_scenarios_are_refused() {
             "faults.0.target: found the unknown target \"moon\"; expected one of app, users (a target is a node, an instance such as app/1, zone:REGION/ZONE, region:REGION, leader:STORE or leader:STORE+1)",
         ),
     ] {
-        let output = run_with_stdin(&["lint", "-"], text.as_bytes());
-        assert_eq!(
-            (output.exit_code, output.stdout.as_str()),
-            (2, ""),
-            "{}",
-            output.stderr
-        );
-        assert!(output.stderr.contains(part), "{part}: {}", output.stderr);
-        assert!(
-            !output.stderr.contains(['\u{1b}', '\u{7}']),
-            "{}",
-            output.stderr
-        );
+        assert_lint_refuses(&text, part);
     }
+}
+
+/// Asserts that `lint` refuses a scenario with an error that contains `part` and no terminal escapes.
+fn assert_lint_refuses(text: &str, part: &str) {
+    let output = run_with_stdin(&["lint", "-"], text.as_bytes());
+    assert_eq!(
+        (output.exit_code, output.stdout.as_str()),
+        (2, ""),
+        "{}",
+        output.stderr
+    );
+    assert!(output.stderr.contains(part), "{part}: {}", output.stderr);
+    assert!(
+        !output.stderr.contains(['\u{1b}', '\u{7}']),
+        "{}",
+        output.stderr
+    );
 }
 
 #[test]

@@ -251,19 +251,7 @@ fn Slider(props: &SliderProps) -> Html {
     };
     let enter = Callback::from(move |()| activate_slider(position));
     let leave = use_leave(control);
-    let oninput = {
-        let slide = move_slider.clone();
-        Callback::from(move |event: InputEvent| {
-            slide(input_value(&event).parse().unwrap_or(0), true);
-        })
-    };
-    let onkeydown = Callback::from(move |event: KeyboardEvent| {
-        if let Some(step) = steps_for_key(&event.key()) {
-            event.prevent_default();
-            let next = (i64::from(position) + step).clamp(0, i64::from(last_position));
-            move_slider(next as u32, false);
-        }
-    });
+    let (oninput, onkeydown) = slider_callbacks(move_slider, position, last_position);
     let end_gesture = {
         let dispatch = control.dispatch.clone();
         Callback::from(move |_: Event| dispatch.dispatch(Action::EndGesture))
@@ -284,6 +272,28 @@ fn Slider(props: &SliderProps) -> Html {
             }
         </div>
     }
+}
+
+/// The drag and keyboard callbacks of a slider. `move_slider` receives the new position and whether the thumb is being dragged.
+fn slider_callbacks(
+    move_slider: impl Fn(u32, bool) + Clone + 'static,
+    position: u32,
+    last_position: u32,
+) -> (Callback<InputEvent>, Callback<KeyboardEvent>) {
+    let oninput = {
+        let slide = move_slider.clone();
+        Callback::from(move |event: InputEvent| {
+            slide(input_value(&event).parse().unwrap_or(0), true);
+        })
+    };
+    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+        if let Some(step) = steps_for_key(&event.key()) {
+            event.prevent_default();
+            let next = (i64::from(position) + step).clamp(0, i64::from(last_position));
+            move_slider(next as u32, false);
+        }
+    });
+    (oninput, onkeydown)
 }
 
 /// Marks the slider position that the lesson step asks the user to select.

@@ -130,10 +130,7 @@ fn check_case<'a>(
         runs.par_extend((1..seeds).into_par_iter().map(run_seed));
     }
     let combine_seeds = |line, results: Vec<&ObjectiveResult>, caveats: Vec<&Caveats>| {
-        let index_of = |holds| results.iter().position(|result| result.holds == holds);
-        let worst_index = index_of(Holds::No)
-            .or(index_of(Holds::Undecided))
-            .unwrap_or(0);
+        let worst_index = worst_result_index(&results);
         ExpectationReport {
             file,
             line,
@@ -173,6 +170,14 @@ fn check_case<'a>(
         checks[0].caveats.add_notice(notice);
     }
     checks
+}
+
+/// The index of the first failed result, or else of the first inconclusive result, or else 0.
+fn worst_result_index(results: &[&ObjectiveResult]) -> usize {
+    let index_of = |holds| results.iter().position(|result| result.holds == holds);
+    index_of(Holds::No)
+        .or(index_of(Holds::Undecided))
+        .unwrap_or(0)
 }
 
 /// Checks that the run was not truncated and produced the chart that the block names.

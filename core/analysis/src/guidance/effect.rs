@@ -185,16 +185,10 @@ impl MeasuredEffect {
         for id in distinct(ids.chain(COMPARED_METRICS.map(|(id, ..)| id))) {
             let entry = COMPARED_METRICS.iter().find(|(known, ..)| *known == id);
             let class = entry.map_or(MetricClass::Detail, |(.., class)| *class);
-            let harm = match class {
-                _ if unmet_ids.contains(&id) => RegressionSeverity::Loss,
-                MetricClass::Service | MetricClass::Anomaly => RegressionSeverity::Loss,
-                MetricClass::Latency if !(effect.helps_objective && serves_more) => {
-                    RegressionSeverity::Overhead
-                }
-                MetricClass::Resource if !effect.helps_objective => RegressionSeverity::Overhead,
-                MetricClass::Latency | MetricClass::Resource | MetricClass::Detail => {
-                    RegressionSeverity::None
-                }
+            let harm = if unmet_ids.contains(&id) {
+                RegressionSeverity::Loss
+            } else {
+                effect.regression_severity(class, serves_more)
             };
             let is_harmless_latency =
                 class == MetricClass::Latency && harm == RegressionSeverity::None;
@@ -216,6 +210,20 @@ impl MeasuredEffect {
         effect.improvements.truncate(limits[0]);
         effect.all_regressions.truncate(limits[1]);
         effect
+    }
+
+    /// The severity of a regression in a metric of `class`. `serves_more` is true if availability has improved.
+    fn regression_severity(&self, class: MetricClass, serves_more: bool) -> RegressionSeverity {
+        match class {
+            MetricClass::Service | MetricClass::Anomaly => RegressionSeverity::Loss,
+            MetricClass::Latency if !(self.helps_objective && serves_more) => {
+                RegressionSeverity::Overhead
+            }
+            MetricClass::Resource if !self.helps_objective => RegressionSeverity::Overhead,
+            MetricClass::Latency | MetricClass::Resource | MetricClass::Detail => {
+                RegressionSeverity::None
+            }
+        }
     }
 
     fn add_check(&mut self, name: &str, plan: &Plan, before: &[Answers], after: &[Answers]) {

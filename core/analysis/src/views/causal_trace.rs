@@ -209,19 +209,7 @@ impl TraceBuilder<'_> {
                 kind,
                 attempt,
             } => {
-                if let Some(message_index) =
-                    self.take_received(((link, request, kind as u8, attempt), at))
-                {
-                    let receiver = self.plan.shape.topology.links[link as usize].to;
-                    let event = self.push_request_event(
-                        at,
-                        receiver,
-                        request,
-                        EventKind::Received(message_index),
-                    );
-                    self.causal_trace.messages[message_index as usize].delivery =
-                        DeliveryOutcome::Received(at, event);
-                }
+                self.add_receipt(((link, request, kind as u8, attempt), at));
             }
             What::Lost {
                 link,
@@ -258,6 +246,18 @@ impl TraceBuilder<'_> {
             }
             // Breaker transitions arrive as observations. Load samples and reports have no causal effect.
             _ => {}
+        }
+    }
+
+    /// Adds the receive event of a message, if the message was traced when it was sent.
+    fn add_receipt(&mut self, key: MessageKey) {
+        let ((link, request, ..), at) = key;
+        if let Some(message_index) = self.take_received(key) {
+            let receiver = self.plan.shape.topology.links[link as usize].to;
+            let event =
+                self.push_request_event(at, receiver, request, EventKind::Received(message_index));
+            self.causal_trace.messages[message_index as usize].delivery =
+                DeliveryOutcome::Received(at, event);
         }
     }
 

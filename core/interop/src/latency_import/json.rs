@@ -216,16 +216,7 @@ fn collect_series(
                     &name
                 };
                 let mut series = Series::new(name, values.collect(), unit).with_mean(mean);
-                for (key, json) in fields.iter().filter(|(_, json)| {
-                    json.is_null() || json.is_string() && parse_latency(json).is_none()
-                }) {
-                    let name = TokenizedName::new(key);
-                    if name.percentile().is_some()
-                        && name.measured_quantity() == names[members[0].0].measured_quantity()
-                    {
-                        series.add_unparsed_percentile(key, json.as_str().unwrap_or_default());
-                    }
-                }
+                add_unparsed_percentiles(&mut series, fields, &names[members[0].0]);
                 all_series.push(series);
             }
             for (key, json) in fields {
@@ -233,6 +224,23 @@ fn collect_series(
             }
         }
         Json::Null | Json::Bool(_) | Json::Number(_) | Json::String(_) => {}
+    }
+}
+
+/// Records the percentile fields that measure the same quantity as `member` but hold no latency.
+fn add_unparsed_percentiles(
+    series: &mut Series,
+    fields: &Map<String, Json>,
+    member: &TokenizedName,
+) {
+    for (key, json) in fields
+        .iter()
+        .filter(|(_, json)| json.is_null() || json.is_string() && parse_latency(json).is_none())
+    {
+        let name = TokenizedName::new(key);
+        if name.percentile().is_some() && name.measured_quantity() == member.measured_quantity() {
+            series.add_unparsed_percentile(key, json.as_str().unwrap_or_default());
+        }
     }
 }
 
@@ -270,17 +278,7 @@ fn read_summary(
             )
         } else if document["latencyPercentiles"].is_object() {
             all_series.retain(|series| series.name.contains("Percentiles"));
-            let keys = [(0.0, "fastest"), (1.0, "slowest")];
-            let extremes = keys.iter().filter_map(|(quantile, key)| {
-                Some((*quantile, parse_latency(&document["summary"][key])?))
-            });
-            if let Some(series) = all_series
-                .iter_mut()
-                .find(|series| series.name == "latencyPercentiles")
-            {
-                series.percentiles.extend(extremes);
-                series.mean = parse_latency(&document["summary"]["average"]);
-            }
+            add_oha_summary(document, &mut all_series);
             (
                 "an oha JSON report",
                 Some(SECOND),
@@ -310,6 +308,21 @@ fn read_summary(
         .notes
         .extend(is_closed_loop.then(|| COORDINATED_OMISSION_WARNING.to_owned()));
     Ok(extracted)
+}
+
+/// Adds the minimum, maximum and mean from an oha report's summary to its latency series.
+fn add_oha_summary(document: &Json, all_series: &mut [Series]) {
+    let keys = [(0.0, "fastest"), (1.0, "slowest")];
+    let extremes = keys
+        .iter()
+        .filter_map(|(quantile, key)| Some((*quantile, parse_latency(&document["summary"][key])?)));
+    if let Some(series) = all_series
+        .iter_mut()
+        .find(|series| series.name == "latencyPercentiles")
+    {
+        series.percentiles.extend(extremes);
+        series.mean = parse_latency(&document["summary"]["average"]);
+    }
 }
 
 /// Reads an unknown tool's summary. Without `--series`, only a series named as a latency or a total is selected.

@@ -98,12 +98,8 @@ pub(super) fn resolve(
             issues.add(&path, affected_limit_error());
             break;
         }
-        let is_late = from >= Instant::ZERO + scenario.duration;
-        let late_notice = is_late.then(|| Notice::late(&path, fault.at(), scenario.duration));
-        resolved.notices.extend(late_notice);
-        resolved
-            .notices
-            .extend(ineffective_slowdown_notice(scenario, *index));
+        let notices = ineffective_notices(scenario, fault, *index, &path);
+        resolved.notices.extend(notices.into_iter().flatten());
         if impact.effect.is_some() || sets_replica_count(scenario, fault) {
             resolved.schedule(position as u32, from, to);
         }
@@ -126,6 +122,20 @@ pub(super) fn resolve(
     apply_set_faults(scenario, shape, (settings, tables), changes, &mut issues);
     resolved.sort_changes();
     issues.or(resolved)
+}
+
+/// Notices for a fault that starts after the run ends, and for a slowdown that has no effect.
+fn ineffective_notices(
+    scenario: &Scenario,
+    fault: &Fault,
+    index: usize,
+    path: &Path,
+) -> [Option<Notice>; 2] {
+    let is_late = fault.at() >= scenario.duration;
+    [
+        is_late.then(|| Notice::late(path, fault.at(), scenario.duration)),
+        ineffective_slowdown_notice(scenario, index),
+    ]
 }
 
 /// The end of a fault that starts at `from`.

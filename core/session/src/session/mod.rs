@@ -210,15 +210,7 @@ impl Session {
                 let frames = at.iter().map(frame_at).collect();
                 Response::Frames { run, frames }
             }),
-            Request::Step { run, at, forward } => self.query_run(run, |entry| {
-                let replay = entry.replay();
-                let event_time = replay.step(Instant::from_secs(at), forward);
-                Response::Stepped {
-                    run,
-                    frame: replay.frame(event_time),
-                    says: replay.told(event_time),
-                }
-            }),
+            Request::Step { run, at, forward } => self.step_to_event(run, at, forward),
             Request::Log {
                 run,
                 at,
@@ -265,6 +257,19 @@ impl Session {
                 text: format.write(&entry.to_run()).map_err(|issue| issue.problem),
             }),
         }
+    }
+
+    /// Responds with the frame of the next or previous event.
+    fn step_to_event(&mut self, run: u32, at: f64, forward: bool) {
+        self.query_run(run, |entry| {
+            let replay = entry.replay();
+            let event_time = replay.step(Instant::from_secs(at), forward);
+            Response::Stepped {
+                run,
+                frame: replay.frame(event_time),
+                says: replay.told(event_time),
+            }
+        });
     }
 
     /// Queues the response to a request that needs no run. After an edit, also starts the new scenario's run speculatively, unless a run is in

@@ -139,21 +139,7 @@ fn publish_event_fix(
 ) -> Vec<(String, Value)> {
     let document = system.document;
     let caller = &handler.node.name;
-    let reaches_all = |topic: &Value| {
-        let to = topic["to"].as_array();
-        to.is_some_and(|to| {
-            subscribers
-                .iter()
-                .all(|name| to.iter().any(|subscriber| subscriber == name))
-        })
-    };
-    let nodes = document.get("nodes").and_then(Value::as_object);
-    let existing_topic = nodes.into_iter().flatten().find_map(|(name, node)| {
-        let mut topics = node.get("topics")?.as_object()?.iter();
-        topics
-            .find(|(_, topic)| reaches_all(topic))
-            .map(|(topic, _)| (name.clone(), topic.clone()))
-    });
+    let existing_topic = find_topic(system, subscribers);
     let mut fix = Vec::new();
     let (broker, topic) = existing_topic.unwrap_or_else(|| {
         let is_taken = |name: &str| system.scenario.nodes.contains_key(name);
@@ -208,6 +194,25 @@ fn publish_event_fix(
         )
     }));
     fix
+}
+
+/// Finds a topic that reaches all `subscribers`, as `(broker, topic)`.
+fn find_topic(system: &System<'_>, subscribers: &[&str]) -> Option<(String, String)> {
+    let reaches_all = |topic: &Value| {
+        let to = topic["to"].as_array();
+        to.is_some_and(|to| {
+            subscribers
+                .iter()
+                .all(|name| to.iter().any(|subscriber| subscriber == name))
+        })
+    };
+    let nodes = system.document.get("nodes").and_then(Value::as_object);
+    nodes.into_iter().flatten().find_map(|(name, node)| {
+        let mut topics = node.get("topics")?.as_object()?.iter();
+        topics
+            .find(|(_, topic)| reaches_all(topic))
+            .map(|(topic, _)| (name.clone(), topic.clone()))
+    })
 }
 
 /// Finds long sequences of calls that could run in parallel.

@@ -100,14 +100,25 @@ impl CriticalPathBuilder<'_> {
                 return;
             }
         }
+        self.add_remaining_wait(process, (from, to), end, lag);
+    }
+
+    /// Attributes the part of a wait that no recorded activity explains.
+    fn add_remaining_wait(
+        &mut self,
+        process: u32,
+        (from, to): (Instant, Instant),
+        end: Instant,
+        lag: Option<(Delay, Place)>,
+    ) {
         let unreachable_dependency = self
             .unreachable_dependency(process, from + (to - from).scaled(0.5))
-            .filter(|_| end >= run.recording.end);
+            .filter(|_| end >= self.run.recording.end);
         self.add_wait(
             process,
             unreachable_dependency
                 .or(lag)
-                .unwrap_or((Delay::Unknown, here)),
+                .unwrap_or((Delay::Unknown, Place::Process(process))),
             from,
             to,
         );

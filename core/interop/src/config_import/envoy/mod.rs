@@ -211,7 +211,7 @@ impl Config {
                     .merge(&cluster.policy_for_priority(route.is_high_priority, route.is_retried));
                 routed_clusters.insert((&route.cluster, route.is_high_priority));
             }
-            let detached_limit = self.detached_limits.get(&route.route_config_name);
+            let detached_limit = self.detached_limits.get(&route.config_name);
             if let Some(limit) = route.rate_limit.as_ref().or(detached_limit) {
                 policy.call.set("limit", limit.policy.clone());
                 *routes_per_limit.entry(&limit.bucket_path).or_default() +=

@@ -31,7 +31,7 @@ pub(super) struct Route {
     pub(super) path: String,
     pub(super) virtual_host: String,
     /// Name of the route configuration.
-    pub(super) route_config_name: String,
+    pub(super) config_name: String,
     pub(super) is_high_priority: bool,
     pub(super) is_retried: bool,
     pub(super) policy: Policy,
@@ -42,7 +42,7 @@ pub(super) struct Route {
 #[derive(Clone, Default)]
 pub(super) struct InheritedSettings {
     pub(super) rate_limit: Option<RateLimit>,
-    route_config_name: String,
+    config_name: String,
     virtual_host: String,
     name: Option<String>,
     path: String,
@@ -85,7 +85,7 @@ pub(super) fn read_configuration(
     routes: &mut Vec<Route>,
 ) {
     let mut inherited = parent.for_nested_message(&mut fields);
-    inherited.route_config_name = shorten(&fields.take_string("name").unwrap_or_default());
+    inherited.config_name = shorten(&fields.take_string("name").unwrap_or_default());
     for host in fields.take_messages("virtual_hosts") {
         read_virtual_host(host, &inherited, routes);
     }
@@ -194,7 +194,7 @@ fn read_action(action: &mut Fields<'_>, mut inherited: InheritedSettings, routes
         name: inherited.name.clone(),
         path: inherited.path.clone(),
         virtual_host: inherited.virtual_host.clone(),
-        route_config_name: inherited.route_config_name.clone(),
+        config_name: inherited.config_name.clone(),
         is_high_priority,
         is_retried: retries.is_some_and(|retries| retries.count > 0),
         policy: policy.clone(),

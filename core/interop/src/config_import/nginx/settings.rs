@@ -219,13 +219,7 @@ impl BlockSettings {
             counted_failures.extend(
                 retried_failures.filter(|failure| !matches!(*failure, "forbidden" | "not found")),
             );
-            policy.call.set_failures("eject.on", &counted_failures);
-            let has_status = counted_failures
-                .iter()
-                .any(|failure| !matches!(*failure, "refused" | "timeout"));
-            policy
-                .call
-                .set("eject.retried_only", has_status.then_some(true));
+            set_ejection_failures(policy, &counted_failures);
         }
         if conditions.failures.is_empty() || attempts == Some(1) {
             return policy.call.set("retry.attempts", Some(1));
@@ -323,4 +317,15 @@ fn read_retry_conditions(statement: LocatedDirective<'_>) -> RetryConditions {
         conditions.failures.dedup();
     }
     conditions
+}
+
+/// Sets the failures that count towards `max_fails`.
+fn set_ejection_failures(policy: &mut Policy, failures: &[&str]) {
+    policy.call.set_failures("eject.on", failures);
+    let has_status = failures
+        .iter()
+        .any(|failure| !matches!(*failure, "refused" | "timeout"));
+    policy
+        .call
+        .set("eject.retried_only", has_status.then_some(true));
 }

@@ -40,19 +40,10 @@ impl<'a> Interpreter<'a> {
                     self.create_object("", [("Timeout", timeout)]),
                 )
             }
-            (Value::Name("Policy"), "Bulkhead") => {
-                let permits = arguments
-                    .get(0, "maxParallelization")
-                    .map(|value| ("PermitLimit", value));
-                let queue = arguments
-                    .get(1, "maxQueuingActions")
-                    .filter(is_not_callback)
-                    .map(|value| ("QueueLimit", value));
-                (
-                    StrategyKind::RateLimiter,
-                    self.create_object("", permits.into_iter().chain(queue)),
-                )
-            }
+            (Value::Name("Policy"), "Bulkhead") => (
+                StrategyKind::RateLimiter,
+                self.create_bulkhead_options(arguments),
+            ),
             (Value::Name("Policy"), "RateLimit") => {
                 let burst = arguments.get(2, "maxBurst").filter(is_not_callback);
                 let fields = [
@@ -83,6 +74,18 @@ impl<'a> Interpreter<'a> {
             },
         );
         Some(Value::Pipeline(pipeline))
+    }
+
+    /// Creates the rate limiter options that are equivalent to `Policy.Bulkhead`, and returns their index.
+    fn create_bulkhead_options(&mut self, arguments: &Arguments<'a>) -> usize {
+        let permits = arguments
+            .get(0, "maxParallelization")
+            .map(|value| ("PermitLimit", value));
+        let queue = arguments
+            .get(1, "maxQueuingActions")
+            .filter(is_not_callback)
+            .map(|value| ("QueueLimit", value));
+        self.create_object("", permits.into_iter().chain(queue))
     }
 
     /// Evaluates a policy method that is called on a predicate, as in `Handle<T>().Retry()`. If the receiver is unknown, only distinctive method names

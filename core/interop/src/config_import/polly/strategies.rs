@@ -3,7 +3,7 @@
 use netsplit_base::params::{Rate, Share, shorten};
 use netsplit_base::time::Span;
 
-use super::builders::{Pipeline, StrategyKind};
+use super::builders::{Pipeline, Strategy, StrategyKind};
 use super::interpreter::Interpreter;
 use super::options::{OptionsReader, Problems};
 use super::predicate::PipelineContext;
@@ -19,17 +19,7 @@ pub(super) fn convert_pipeline<'a>(
     pipeline: &Pipeline<'a>,
     problems: &mut Problems,
 ) -> CallJson {
-    let (mut strategies, mut extra_keys) = (Vec::new(), Vec::new());
-    for strategy in &pipeline.strategies {
-        let field_count = interpreter.objects[strategy.options_index].fields.len();
-        if interpreter.try_consume_steps(field_count * 10) {
-            interpreter.expand_handler(*strategy, "", &mut strategies, &mut extra_keys);
-        }
-    }
-    let key_problems = extra_keys.into_iter().map(|part| (part, "not understood"));
-    for (part, problem) in pipeline.problems.iter().copied().chain(key_problems) {
-        problems.push((format!("{name}.{}", shorten(part)), problem.to_owned()));
-    }
+    let strategies = expand_strategies(interpreter, name, pipeline, problems);
     let kinds: Vec<_> = strategies
         .iter()
         .map(|(_, strategy)| strategy.kind)
@@ -85,6 +75,27 @@ pub(super) fn convert_pipeline<'a>(
     set_timeouts(timeouts, &kinds, &mut call);
     call.allow_backoff_past_deadline();
     call
+}
+
+/// Expands a pipeline's handlers into labelled strategies, and reports the parts that cannot be imported.
+fn expand_strategies<'a>(
+    interpreter: &mut Interpreter<'a>,
+    name: &str,
+    pipeline: &Pipeline<'a>,
+    problems: &mut Problems,
+) -> Vec<(String, Strategy)> {
+    let (mut strategies, mut extra_keys) = (Vec::new(), Vec::new());
+    for strategy in &pipeline.strategies {
+        let field_count = interpreter.objects[strategy.options_index].fields.len();
+        if interpreter.try_consume_steps(field_count * 10) {
+            interpreter.expand_handler(*strategy, "", &mut strategies, &mut extra_keys);
+        }
+    }
+    let key_problems = extra_keys.into_iter().map(|part| (part, "not understood"));
+    for (part, problem) in pipeline.problems.iter().copied().chain(key_problems) {
+        problems.push((format!("{name}.{}", shorten(part)), problem.to_owned()));
+    }
+    strategies
 }
 
 /// Sets the policy of a strategy. A timeout is returned instead, because its policy depends on the other strategies.

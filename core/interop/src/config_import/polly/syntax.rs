@@ -170,13 +170,7 @@ fn parse_declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Stat
         .position(|token| matches!(token, Symbol("=" | "=>" | ";") | Group('{', _)));
     let (header, rest) = input.split_at(end.unwrap_or(input.len()));
     let is_creation = header.first() == Some(&Name("new"));
-    let class = header.windows(2).find_map(|pair| match pair {
-        [
-            Name("class" | "struct" | "record" | "interface" | "enum"),
-            Name(name),
-        ] => Some(*name),
-        _ => None,
-    });
+
     match (header, rest) {
         // The setter of a property can replace its initial value.
         ([.., Name(name)], [Group('{', accessors), Symbol("="), rest @ ..]) => {
@@ -196,7 +190,7 @@ fn parse_declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Stat
         (_, [Group('{', inner), rest @ ..]) if !is_creation => {
             *tokens = rest;
             let body = parse_statements(inner, depth + 1);
-            Some(match (class, parse_signature(header)) {
+            Some(match (declared_type(header), parse_signature(header)) {
                 (Some(name), _) => Statement::Class(name, body),
                 (None, Some((name, parameters))) => {
                     Statement::Function(build_function(name, parameters, body, depth))
@@ -233,6 +227,17 @@ fn parse_declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Stat
             depth,
         ))),
     }
+}
+
+/// The name of the type that a declaration header introduces, if any.
+fn declared_type<'a>(header: &[Token<'a>]) -> Option<&'a str> {
+    header.windows(2).find_map(|pair| match pair {
+        [
+            Name("class" | "struct" | "record" | "interface" | "enum"),
+            Name(name),
+        ] => Some(*name),
+        _ => None,
+    })
 }
 
 /// The name and the parameter list in a method header.

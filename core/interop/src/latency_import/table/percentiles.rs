@@ -85,12 +85,7 @@ pub(super) fn read_columns(
             .flat_map(|(index, _)| layout.preview_cells(*index)),
     )?;
     let name_index = name_column(layout, members);
-    let mean_column = members.first().and_then(|(member, _)| {
-        layout
-            .columns
-            .iter()
-            .position(|column| column.name.is_mean_of(&layout.columns[*member].name))
-    });
+    let mean_column = find_mean_column(layout, members);
     let (mut rows, mut latest_by_name) = (Vec::new(), BTreeMap::new());
     for_each_data_row(layout, input, |line, cells| {
         let name = name_index
@@ -101,16 +96,7 @@ pub(super) fn read_columns(
             Vec::new(),
             unit,
         );
-        for (index, quantile) in members {
-            if let Some(value) = layout.parse_latency_cell(notation, (line, cells), *index)? {
-                series.percentiles.push((*quantile, value));
-            } else {
-                series.add_unparsed_percentile(
-                    &layout.columns[*index].title,
-                    cells.get(*index).unwrap_or(&""),
-                );
-            }
-        }
+        add_row_percentiles(&mut series, layout, members, notation, (line, cells))?;
         series.mean = mean_column.and_then(|index| {
             layout
                 .parse_latency_cell(notation, (line, cells), index)
@@ -149,6 +135,37 @@ pub(super) fn read_columns(
         extracted.notes.push(note.to_owned());
     }
     Ok(extracted)
+}
+
+/// The column with the mean of the quantity that `members` measure.
+fn find_mean_column(layout: &Layout, members: &[PercentileColumn]) -> Option<usize> {
+    members.first().and_then(|(member, _)| {
+        layout
+            .columns
+            .iter()
+            .position(|column| column.name.is_mean_of(&layout.columns[*member].name))
+    })
+}
+
+/// Adds the percentile cells of a row to its series.
+fn add_row_percentiles(
+    series: &mut Series,
+    layout: &Layout,
+    members: &[PercentileColumn],
+    notation: Notation,
+    (line, cells): (u64, &[&str]),
+) -> Result<(), Refusal> {
+    for (index, quantile) in members {
+        if let Some(value) = layout.parse_latency_cell(notation, (line, cells), *index)? {
+            series.percentiles.push((*quantile, value));
+        } else {
+            series.add_unparsed_percentile(
+                &layout.columns[*index].title,
+                cells.get(*index).unwrap_or(&""),
+            );
+        }
+    }
+    Ok(())
 }
 
 /// The column that names the series of each row.
@@ -270,16 +287,7 @@ pub(super) fn read_rows(
     request: &ImportRequest<'_>,
 ) -> Result<ExtractedLatencies, Refusal> {
     request.forbid_series(FORMAT)?;
-    let is_value =
-        |index: &usize| *index != label && !layout.columns[*index].preview_values.is_empty();
-    let column = match exactly_one((0..layout.columns.len()).filter(is_value)) {
-        Some(column)
-            if request.column.is_none() && !layout.columns[column].name.is_non_latency() =>
-        {
-            column
-        }
-        _ => choose_among(&layout.columns, |index| index != label, request)?,
-    };
+    let column = choose_value_column(layout, label, request)?;
     let notation = infer_notation(layout, layout.preview_cells(column))?;
     let parse_number = |cell: &str| Notation::DecimalPoint.parse_number(&cell.replace(',', "."));
     let is_fraction = layout
@@ -339,4 +347,24 @@ pub(super) fn read_rows(
         counted(values.len() as u64, "row")
     );
     Ok(extracted)
+}
+
+/// Chooses the latency column of a table whose `label` column names the percentiles.
+fn choose_value_column(
+    layout: &Layout,
+    label: usize,
+    request: &ImportRequest<'_>,
+) -> Result<usize, Refusal> {
+    let is_value =
+        |index: &usize| *index != label && !layout.columns[*index].preview_values.is_empty();
+    Ok(
+        match exactly_one((0..layout.columns.len()).filter(is_value)) {
+            Some(column)
+                if request.column.is_none() && !layout.columns[column].name.is_non_latency() =>
+            {
+                column
+            }
+            _ => choose_among(&layout.columns, |index| index != label, request)?,
+        },
+    )
 }

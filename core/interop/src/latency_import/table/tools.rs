@@ -19,39 +19,28 @@ pub(super) struct Schema {
 
 /// The schema of the tool that wrote a table.
 pub(super) fn detect_schema(layout: &Layout) -> Option<Schema> {
-    let schema = |format, column, unit, series_column| Schema {
-        format,
-        latency_column: column,
-        unit,
-        series_column,
-        default_series: None,
-    };
     let find_column = |title: &str, required_title: &str| {
         layout
             .find_column(required_title)
             .and(layout.find_column(title))
     };
     if layout.header_line == 0 {
-        let first_row = layout.preview_rows.first()?;
-        let has_digits = |column: usize, count: usize| {
-            first_row
-                .get(column)
-                .is_some_and(|cell| cell.len() == count && cell.parse::<u64>().is_ok())
-        };
-        // Headerless vegeta and JMeter rows start with a Unix timestamp: in nanoseconds for vegeta, in milliseconds for JMeter.
-        if has_digits(0, 19) && first_row.len() >= 6 {
-            return Some(schema(
-                "vegeta CSV results",
-                2,
-                NANOSECOND,
-                (first_row.len() > 10).then_some(10),
-            ));
+        return detect_headerless_schema(layout);
+    }
+
+    fn schema(
+        format: &'static str,
+        latency_column: usize,
+        unit: Span,
+        series_column: Option<usize>,
+    ) -> Schema {
+        Schema {
+            format,
+            latency_column,
+            unit,
+            series_column,
+            default_series: None,
         }
-        let has_success = first_row
-            .get(7)
-            .is_some_and(|cell| cell == "true" || cell == "false");
-        return (has_digits(0, 13) && has_success)
-            .then(|| schema("JMeter results", 1, MILLISECOND, Some(2)));
     }
     if let Some(column) = find_column("metric_value", "metric_name") {
         let k6 = schema(
@@ -88,4 +77,27 @@ pub(super) fn detect_schema(layout: &Layout) -> Option<Schema> {
     known_tools.into_iter().find_map(|(column, format, unit)| {
         Some(schema(format, column?, unit, layout.find_column("label")))
     })
+}
+
+/// Recognises the output of a tool from its first data row.
+fn detect_headerless_schema(layout: &Layout) -> Option<Schema> {
+    let first_row = layout.preview_rows.first()?;
+    let has_digits = |column: usize, count: usize| {
+        first_row
+            .get(column)
+            .is_some_and(|cell| cell.len() == count && cell.parse::<u64>().is_ok())
+    };
+    // Headerless vegeta and JMeter rows start with a Unix timestamp: in nanoseconds for vegeta, in milliseconds for JMeter.
+    if has_digits(0, 19) && first_row.len() >= 6 {
+        return Some(schema(
+            "vegeta CSV results",
+            2,
+            NANOSECOND,
+            (first_row.len() > 10).then_some(10),
+        ));
+    }
+    let has_success = first_row
+        .get(7)
+        .is_some_and(|cell| cell == "true" || cell == "false");
+    (has_digits(0, 13) && has_success).then(|| schema("JMeter results", 1, MILLISECOND, Some(2)))
 }

@@ -93,6 +93,12 @@ pub(super) fn read_spec(
         .entry("startup")
         .or_insert_with(|| json!({ "takes": "0s", "probe": false }));
     workload.settings.insert("remove_exited", json!(true));
+    let shutdown = read_shutdown(pod, main_container, &name, notes);
+    workload.settings.insert("shutdown", shutdown);
+}
+
+/// Converts a pod's termination grace period and `preStop` hook to `shutdown` settings.
+fn read_shutdown(pod: &Value, main_container: &Value, name: &str, notes: &mut Notes) -> Value {
     let grace_seconds = whole_number(&pod["terminationGracePeriodSeconds"]).unwrap_or(30);
     let mut shutdown = json!({ "grace": format!("{grace_seconds}s") });
     let hook = &main_container["lifecycle"]["preStop"];
@@ -104,10 +110,10 @@ pub(super) fn read_spec(
     } else if !hook.is_null() {
         notes.add_to_list(
             "The preStop hooks of these workloads finish instantly in the simulation, because only a sleep that precedes any stop command or loop is supported",
-            &name,
+            name,
         );
     }
-    workload.settings.insert("shutdown", shutdown);
+    shutdown
 }
 
 /// The variables of a container, with references to a `ConfigMap` or a label resolved.

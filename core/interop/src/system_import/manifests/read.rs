@@ -130,7 +130,12 @@ impl Manifests {
         };
         self.has_include |= has_include;
         self.resources.append(&mut resources);
-        // Insert a base file before its overrides: `compose.override.yaml` sorts before `compose.yaml` in a folder or glob.
+        self.insert_compose_layers(stem, layers);
+        Ok(contents_summary)
+    }
+
+    /// Inserts a base file before its overrides: `compose.override.yaml` sorts before `compose.yaml` in a folder or glob.
+    fn insert_compose_layers(&mut self, stem: &str, layers: Vec<ComposeLayer>) {
         let overrides_this_file = |layer: &ComposeLayer| {
             layer
                 .file_stem
@@ -143,7 +148,6 @@ impl Manifests {
             .position(overrides_this_file)
             .unwrap_or(self.compose_layers.len());
         self.compose_layers.splice(index..index, layers);
-        Ok(contents_summary)
     }
 
     /// The services of all Compose files, and the mask of their replaced settings.

@@ -131,7 +131,7 @@ impl DualWrites {
 
 impl Derived for DualWrites {
     fn of(facts: &Facts<'_>) -> Self {
-        let (from, to) = facts.window();
+        let (_, to) = facts.window();
         let operations = &facts.recording.operations;
         let is_checked = |request: u32| {
             let operation = operations.get(request as usize);
@@ -184,6 +184,14 @@ impl Derived for DualWrites {
                 _ => {}
             }
         }
+        Self::without_pending(facts, writes)
+    }
+
+    /// Drops the incomplete writes of unfinished requests, and counts them as pending.
+    fn without_pending(facts: &Facts<'_>, mut writes: SortedMap<u32, DualWrite>) -> Self {
+        let (from, _) = facts.window();
+        let operations = &facts.recording.operations;
+        let counts = facts.get::<EventCounts>();
         let (unfinished, total) = (&facts.recording.unfinished, writes.len());
         writes.retain(|request, write| {
             write.is_in_warm_up = operations[*request as usize].arrived < from;

@@ -1,4 +1,4 @@
-//! Candidate fixes (`Cure`s) for the symptoms of a run, most conventional first. The search simulates them to find which ones work.
+//! Candidate fixes for the symptoms of a run, most conventional first. The search simulates them to find which ones work.
 
 mod calls;
 mod nodes;
@@ -112,13 +112,7 @@ pub(super) fn candidate_fixes(
     let slowest_node = symptoms.slowest_node.map(|(node, _)| node);
     let mut fixes = Vec::new();
     if check.is_about_data() {
-        fixes.extend(nodes::guarantee_fixes(system));
-        fixes.extend(
-            failures().flat_map(|attempts| calls::longer_timeout_fixes(system, run, attempts)),
-        );
-        fixes.extend(advice.iter().map(fix_from_advice));
-        fixes.extend(nodes::toggle_fixes(system, true));
-        fixes.extend(nodes::longer_lease_fixes(system));
+        fixes = data_fixes(system, run, &symptoms, &advice);
     }
     if check.id().starts_with("cost") {
         fixes.extend(nodes::scale_in_fixes(system));
@@ -168,6 +162,23 @@ pub(super) fn candidate_fixes(
         fixes.extend(general_fixes.chain(shedding).chain(fallbacks));
     }
     distinct_fixes(fixes)
+}
+
+/// Candidate fixes for a failed check of data correctness.
+fn data_fixes(
+    system: &System<'_>,
+    run: &Run,
+    symptoms: &Symptoms,
+    advice: &[Advice],
+) -> Vec<CandidateFix> {
+    let failures = symptoms.failed_attempts.iter().take(MAX_SYMPTOMS);
+    let mut fixes = Vec::new();
+    fixes.extend(nodes::guarantee_fixes(system));
+    fixes.extend(failures.flat_map(|attempts| calls::longer_timeout_fixes(system, run, attempts)));
+    fixes.extend(advice.iter().map(fix_from_advice));
+    fixes.extend(nodes::toggle_fixes(system, true));
+    fixes.extend(nodes::longer_lease_fixes(system));
+    fixes
 }
 
 /// Candidate fixes for failed attempts. In a stress test, skipping broken connections comes first: writes are scored separately, so retrying only
