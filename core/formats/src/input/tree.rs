@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::rc::Rc;
 
+use netsplit_base::internal::collect_map;
 use netsplit_base::params::shorten;
 use serde_json::{Map, Value};
 use yaml_rust2::parser::{Event, Parser, Tag};
@@ -108,7 +109,7 @@ impl Node {
             Content::Map(entries) => {
                 let to_pair = |entry: &Entry| (entry.key.clone(), entry.value.to_value());
                 let is_kept = |entry: &&Entry| entry.value.tag != Some(MergeTag::Reset);
-                Value::Object(entries.iter().filter(is_kept).map(to_pair).collect())
+                Value::Object(collect_map(entries.iter().filter(is_kept).map(to_pair)))
             }
         }
     }
@@ -121,11 +122,12 @@ impl Node {
         let Content::Map(entries) = &*self.content else {
             return Value::Null;
         };
-        let mask: Map<_, _> = entries
-            .iter()
-            .map(|entry| (entry.key.clone(), entry.value.merge_tag_mask()))
-            .filter(|(_, child_mask)| !child_mask.is_null())
-            .collect();
+        let mask: Map<_, _> = collect_map(
+            entries
+                .iter()
+                .map(|entry| (entry.key.clone(), entry.value.merge_tag_mask()))
+                .filter(|(_, child_mask)| !child_mask.is_null()),
+        );
         if mask.is_empty() {
             Value::Null
         } else {

@@ -225,15 +225,11 @@ fn resolve_list_placeholders(
             .map(|item| resolve_list_placeholders(item, design, names))
             .collect(),
         Value::Object(map) => {
-            let fields = map.iter();
-            fields
-                .map(|(key, value)| {
-                    Some((
-                        key.clone(),
-                        resolve_list_placeholders(value, design, names)?,
-                    ))
-                })
-                .collect()
+            let mut fields = map.clone();
+            for value in fields.values_mut() {
+                *value = resolve_list_placeholders(value, design, names)?;
+            }
+            Some(Value::Object(fields))
         }
         _ => Some(patch.clone()),
     }

@@ -1,5 +1,6 @@
 //! The geometry of one rendering of the canvas.
 
+use netsplit_base::internal::collect_map;
 use netsplit_picture::geometry::{Point, Rect};
 use netsplit_picture::layout::Layout;
 use serde_json::{Value, json};
@@ -70,11 +71,12 @@ impl CanvasView {
         };
         self.props.dispatch.dispatch(Action::Set {
             name: POSITIONS.to_owned(),
-            text: scaled(positions, 1.0 / self.spacing)
-                .into_iter()
-                .map(round_position)
-                .collect::<Value>()
-                .to_string(),
+            text: Value::Object(collect_map(
+                scaled(positions, 1.0 / self.spacing)
+                    .into_iter()
+                    .map(round_position),
+            ))
+            .to_string(),
             dragging: false,
         });
     }

@@ -1,5 +1,6 @@
 //! Prints new values as YAML or JSON.
 
+use netsplit_base::sort;
 use serde_json::{Map, Value};
 
 use super::style::Style;
@@ -72,7 +73,7 @@ pub(super) fn children(value: &Value) -> Vec<(Option<&str>, &Value)> {
 impl Style {
     pub(super) fn print_document(&self, root: &Value) -> String {
         let mut sections = children(root);
-        sections.sort_by_key(|(key, _)| key.map(section_rank));
+        sort::by_key(&mut sections, |(key, _)| key.map(section_rank));
         let context = PrintContext {
             indent: String::new(),
             in_flow: false,

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use netsplit_base::internal::collect_map;
 use netsplit_base::params::{Issues, Path, shorten, unknown};
 use netsplit_engine::driver::Reach;
 use netsplit_engine::plan::{NodeSettings, Op, Program, Traits};
@@ -112,7 +113,7 @@ impl NodeKind for Router {
         let types = types.map(|(name, reach)| (resolver.kind_of(name), forwarding_program(reach)));
         Ok(NodeSettings {
             handlers: NodeSettings::handled_by(&forwarding_program(Reach::One))
-                .with_types(types.collect()),
+                .with_types(collect_map(types)),
             machine: Some(Arc::new(settings.clone())),
             fsync: Some(self.fsync.sampler()),
             ..NodeSettings::default()

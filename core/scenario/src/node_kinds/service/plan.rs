@@ -3,6 +3,7 @@
 use crate::node_kinds::compile::compile;
 use std::collections::BTreeMap;
 
+use netsplit_base::internal::collect_map;
 use netsplit_base::params::{Issues, Path, Share};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::{Handlers, NodeSettings, Notice, StartupSettings, Traits};
@@ -226,8 +227,8 @@ impl NodeKind for Service {
                 .as_ref()
                 .map(|probe| health::probe_settings(probe, resolver.shape)),
             handlers: Handlers::each(program_for)
-                .with_types(types.chain(event_handlers).collect())
-                .with_endpoints(endpoints.collect(), rejected_kinds.collect()),
+                .with_types(collect_map(types.chain(event_handlers)))
+                .with_endpoints(collect_map(endpoints), rejected_kinds.collect()),
             machine: registration::heartbeat_settings(self.registers.as_ref(), resolver),
             ..NodeSettings::default()
         })

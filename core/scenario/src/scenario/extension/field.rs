@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use netsplit_base::internal::collect_map;
 use netsplit_base::internal::{logged_keys, with_key_log};
 use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared};
 use serde_json::{Map, Value, json};
@@ -185,10 +186,8 @@ pub fn take(
             continue;
         }
         let object = owners::owner_mut(scenario.to_mut(), &owner)?;
-        let entries: Map<_, _> = keys
-            .iter()
-            .filter_map(|key| object.remove_entry(*key))
-            .collect();
+        let entries: Map<_, _> =
+            collect_map(keys.iter().filter_map(|key| object.remove_entry(*key)));
         let path = owner
             .split_terminator('.')
             .fold(root.clone(), |path, key| path.child(key));

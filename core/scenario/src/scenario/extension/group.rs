@@ -2,6 +2,7 @@
 
 use std::sync::OnceLock;
 
+use netsplit_base::internal::collect_map;
 use netsplit_base::params::{self, Field, Held, Issues, Path};
 use serde_json::{Map, Value};
 
@@ -46,7 +47,7 @@ impl Group {
             let top_level = params
                 .into_iter()
                 .filter(|(path, param)| path == param.name);
-            top_level.map(|(key, param)| (key, param.default)).collect()
+            collect_map(top_level.map(|(key, param)| (key, param.default)))
         })
     }
 
@@ -67,7 +68,7 @@ impl Group {
                 settings.get(&owners::join_path(owner, key))?.clone(),
             ))
         };
-        self.defaults().keys().filter_map(stored_entry).collect()
+        Value::Object(collect_map(self.defaults().keys().filter_map(stored_entry)))
     }
 
     /// Decodes this group's values for the call, node, fault or step called `name`.

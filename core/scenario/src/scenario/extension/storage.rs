@@ -4,6 +4,7 @@
 //! no private fields, so each non-default value is stored as a reserved `provenance` entry: `$setting "<path>" <JSON>`. A special value of `v` marks
 //! that such entries exist, so the planner notices if a program clears the map. Neither the entries nor the marker appear in a document.
 
+use netsplit_base::internal::collect_map;
 use netsplit_base::params::{Field, Issues, Path};
 use serde_json::{Map, Value};
 
@@ -49,9 +50,7 @@ pub(super) fn settings_with_prefix(scenario: &Scenario, path: &str) -> Settings 
         let (path, value) = entry[ENTRY_PREFIX.len()..].split_once("\" ")?;
         Some((path[1..].to_owned(), serde_json::from_str(value).ok()?))
     };
-    entries_with_prefix(scenario, path)
-        .filter_map(parse)
-        .collect()
+    collect_map(entries_with_prefix(scenario, path).filter_map(parse))
 }
 
 /// Removes the entries of these values from a scenario's JSON.
