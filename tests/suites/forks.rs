@@ -126,7 +126,7 @@ impl Baseline {
         assert_eq!(
             forked_run.digest_before(cursor),
             self.replay.recording().digest_before(cursor),
-            "{}: the past of {at} s is another after {}",
+            "{}: the history before {at} s changed after applying {}",
             self.preset.id,
             intervention.name
         );
@@ -220,7 +220,7 @@ fn interventions_leave_the_past_of_random_architectures_alone(sample: Sample) {
             assert_eq!(
                 record_with_budget(&forked_document).digest_before(cursor),
                 baseline.digest_before(cursor),
-                "architecture {seed}: the past of {at} s is another after {}",
+                "architecture {seed}: the history before {at} s changed after applying {}",
                 intervention.name
             );
         }
@@ -266,13 +266,13 @@ fn reseeding_keeps_the_past_and_changes_the_future(sample: Sample) {
             assert_eq!(
                 reseeded_run.digest_before(cursor),
                 baseline.digest_before(cursor),
-                "{}: the past of {cursor} is another",
+                "{}: the history before {cursor} changed",
                 preset.id
             );
             let is_changed = reseeded_run.digest() != baseline.digest();
             assert!(
                 is_changed || !must_change,
-                "{}: luck changes nothing",
+                "{}: reseeding did not change the run",
                 preset.id
             );
         }

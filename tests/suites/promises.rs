@@ -1,7 +1,7 @@
 //! Tests a table of the guarantees that each store mode gives under each kind of fault, over random seeds.
 //!
 //! A guarantee must hold on every seed, and a `Broken` cell must fail on some seed. `NETSPLIT_SEEDS=100` tries more seeds, and
-//! `NETSPLIT_MODE=quorum` selects one mode. A new store mode needs an entry in `MODES` and a column in `TABLE`.
+//! `NETSPLIT_MODE=quorum` selects one mode. A new store mode needs an entry in `MODES` and a column in `GUARANTEE_TABLE`.
 
 use netsplit_core::experiment::Run;
 use netsplit_core::history;

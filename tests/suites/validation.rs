@@ -127,7 +127,7 @@ topics![
 #[cfg(target_arch = "wasm32")]
 #[test]
 fn short_references_of_calls() {
-    check("calls", false);
+    check_topic("calls", false);
 }
 
 #[test]

@@ -59,7 +59,7 @@ fn exec_server(server: &mut Command) -> TaskResult {
 }
 
 #[cfg(not(unix))]
-fn exec_server(server: &mut Command) -> Outcome {
+fn exec_server(server: &mut Command) -> TaskResult {
     crate::run::run(server, "See the message above.")
 }
 

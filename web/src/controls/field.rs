@@ -309,7 +309,7 @@ fn target_mark(control: &ControlProps, kind: Kind, scale: &Scale) -> Html {
     html! { <span class="goal" style={format!("--at:{fraction:.4}")} aria-hidden="true"><b>{ control.control.label_of(text) }</b></span> }
 }
 
-/// Returns a callback that deactivates the slider, unless its argument says that the slider is still hovered or focused. Unmounting also deactivates
+/// Returns a callback that deactivates the slider. Pass true to keep a hovered or focused slider active. Unmounting also deactivates
 /// the slider.
 #[hook]
 fn use_leave(control: &ControlProps) -> Callback<bool> {

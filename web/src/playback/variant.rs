@@ -29,7 +29,7 @@ struct WorkerState {
     current_job: Option<(Shared<Design>, u32)>,
     /// The shared design and seed of the last finished job.
     finished_job: Option<(Shared<Design>, u32)>,
-    /// The job's design with the variant's settings applied. It moves to `running` when its run starts.
+    /// The job's design with the variant's settings applied. It moves to `running_design` when its run starts.
     variant_design: Option<Shared<Design>>,
     running_design: Option<Shared<Design>>,
     /// The number of the last run that was requested.

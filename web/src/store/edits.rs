@@ -333,7 +333,7 @@ impl PendingEdits {
         &self.field_inputs
     }
 
-    /// The worker request for the first queued change. It must be sent whenever `Edits::sent` increases.
+    /// The worker request for the first queued change. It must be sent whenever `PendingEdits::sent_count` increases.
     pub(crate) fn next_request(&self, settings: &Settings) -> Option<Reading> {
         let intention = match &**self.queue.first()? {
             PendingChange::Amend(intention, _) => settings

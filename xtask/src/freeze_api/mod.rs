@@ -113,7 +113,7 @@ fn write_module(folder: &Path, module: &str, text: &str) -> TaskResult {
     fs::write(&file, text).map_err(|cause| format!("cannot write {}: {cause}", file.display()))
 }
 
-/// Splits checks into files of at most `FILE_LINES` lines.
+/// Splits checks into files of at most `MAX_FILE_LINES` lines.
 fn split_into_files(checks: &[String]) -> Vec<String> {
     let mut files: Vec<String> = Vec::new();
     for check in checks.iter().map(|check| wrap_macro_call(check) + "\n") {

@@ -28,7 +28,7 @@ pub(super) fn module(path: &str) -> Option<Vec<String>> {
         .then_some(module_path)
 }
 
-/// Returns the absolute form of every path in non-test code that starts with one of `ROOTS`.
+/// Returns the absolute form of every path in non-test code that starts with one of `PATH_ROOTS`.
 pub(super) fn imports(tokens: &[Token], importer: &[String]) -> Vec<Vec<String>> {
     let mut paths = Vec::new();
     collect_imports(before_tests(tokens), importer, &mut paths);
@@ -77,7 +77,7 @@ pub(super) fn expand_use_tree(tokens: &[Token]) -> Vec<Vec<&str>> {
     paths
 }
 
-/// The absolute form of a path that begins with one of `ROOTS`.
+/// The absolute form of a path that begins with one of `PATH_ROOTS`.
 fn absolute_path(importer: &[String], path: &[&str]) -> Option<Vec<String>> {
     let path: Vec<_> = path
         .iter()

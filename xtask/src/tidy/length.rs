@@ -10,7 +10,7 @@ const MAX_FUNCTION_LINES: usize = 70;
 pub(super) fn check_file(source: &SourceFile) -> Vec<Finding> {
     let lines = source.line_count;
     let message = format!(
-        "{lines} lines, and {MAX_FILE_LINES} is the most: make a folder of files by concern"
+        "{lines} lines, but the limit is {MAX_FILE_LINES}: split the file into modules by concern"
     );
     if lines > MAX_FILE_LINES {
         vec![source.finding(MAX_FILE_LINES + 1, message)]
@@ -31,7 +31,7 @@ pub(super) fn check_functions(source: &SourceFile) -> Vec<Finding> {
         // `fn(..)` is a pointer type.
         (name != "(" && lines > MAX_FUNCTION_LINES).then(|| {
             format!(
-                "`{name}` has {lines} lines, and {MAX_FUNCTION_LINES} is the most: give parts of it names"
+                "`{name}` has {lines} lines, but the limit is {MAX_FUNCTION_LINES}: extract helper functions"
             )
         })
     })

@@ -9,7 +9,7 @@ use super::{Finding, SourceFile};
 pub(super) fn check_wildcard_arms(source: &SourceFile) -> Vec<Finding> {
     source.scan(before_tests(&source.tokens), |tokens| {
         strip_prefix(tokens, &["_", "=", ">"])?;
-        Some("`_ =>` hides what a new variant must handle: list the cases".into())
+        Some("`_ =>` would silently match a new variant: list the variants".into())
     })
 }
 

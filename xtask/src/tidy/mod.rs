@@ -128,9 +128,7 @@ pub(crate) fn tidy() -> TaskResult {
     }
     match findings.len() {
         0 => Ok(()),
-        count => Err(format!(
-            "the code base has rules, and {count} places break one: see above"
-        )),
+        count => Err(format!("tidy rule violations: {count} (listed above)")),
     }
 }
 

@@ -7,7 +7,7 @@ const VAGUE_NAMES: [&str; 7] = [
     "util", "utils", "helper", "helpers", "common", "manager", "managers",
 ];
 
-const VAGUE_NAME_MESSAGE: &str = "says nothing about what is inside: name it after its concept";
+const VAGUE_NAME_MESSAGE: &str = "is too vague: name the module after its concept";
 
 /// Checks the file and folder names in a path.
 pub(super) fn check_path(path: &str) -> Vec<Finding> {

@@ -14,7 +14,7 @@ pub(super) fn check_pattern_names(source: &SourceFile) -> Vec<Finding> {
     source.scan(&source.tokens, |tokens| {
         let pattern = find_pattern_name(&tokens[0].text)?;
         Some(format!(
-            "the page must not know `{pattern}`: show what core declares instead"
+            "the page must not refer to `{pattern}`: use the core's declarations instead"
         ))
     })
 }

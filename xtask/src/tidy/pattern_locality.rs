@@ -7,7 +7,7 @@ use crate::TaskResult;
 
 const SCENARIO_FOLDER: &str = "core/scenario/src/";
 
-/// Subfolders of `FOLDER` that hold a folder for each pattern.
+/// Subfolders of `SCENARIO_FOLDER` that hold a folder for each pattern.
 const FAMILIES: [&str; 3] = ["stores", "node_kinds", "policies"];
 
 /// The number of files outside its family that may import a pattern: its registration in the scenario format, and one more.
@@ -41,7 +41,7 @@ pub(super) fn check_outside_imports(sources: &[SourceFile]) -> TaskResult<Vec<Fi
             .collect();
         let paths: Vec<_> = files.iter().map(|source| source.path.as_str()).collect();
         let message = format!(
-            "{} files name `{family}::{pattern}`, allowed are {MAX_OUTSIDE_REFERENCES} outside of `{family}`: ask for what it can do instead ({})",
+            "{} files outside `{family}` refer to `{family}::{pattern}`, but the limit is {MAX_OUTSIDE_REFERENCES}: query a capability instead ({})",
             files.len(),
             paths.join(", ")
         );

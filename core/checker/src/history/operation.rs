@@ -13,7 +13,7 @@ pub struct History {
     /// Process names by index. A process is a client with one operation in flight at a time, and processes with the same name form one
     /// session. Empty if operations are identified by request number.
     pub processes: Vec<String>,
-    /// Names of the keys, by index; a history of one register has the one key [`Value::Nil`].
+    /// Names of the keys, by index; a history of one register has the single key [`Value::Nil`].
     pub keys: Vec<Value>,
     /// The operations, in the order of their invocations.
     pub operations: Vec<Operation>,

@@ -87,7 +87,7 @@ fn a_broker_crash_loses_events_that_are_only_in_memory() {
     assert!(verdict_passed(&disk, "no-event-lost"));
     assert!(
         metric_value(&disk, "events_twice") > 0.0,
-        "what was under way"
+        "the events in flight"
     );
     assert!(metric_value(&disk, "backlog") > 50.0);
 }

@@ -95,7 +95,7 @@ fn lease_expiry_frees_the_lock_of_a_holder_that_crashed_mid_payment() {
     let [is_exclusive, invariants_hold, is_balanced, is_conserved] =
         VERDICTS.map(|id| verdict_passed(&run, id));
     assert!(is_exclusive && invariants_hold && is_conserved);
-    assert!(!is_balanced, "somebody had deducted and not recorded");
+    assert!(!is_balanced, "a debit was not recorded");
     assert!(metric_value(&run, "expired_leases") > 0.0);
 }
 

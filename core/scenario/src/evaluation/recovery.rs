@@ -48,7 +48,7 @@ impl Disruption {
     }
 }
 
-/// True if there are faults, and the measured window goes on after the last of them has ended, or has begun if it is permanent.
+/// True if the measurement window extends past the last fault's end (its start, for a permanent fault). False without faults.
 pub(super) fn is_observable(plan: &Plan) -> bool {
     Disruption::of(plan).is_some_and(|faults| {
         !faults.outlasts_run && faults.last_change + MIN_OBSERVATION_TIME <= plan.window.1

@@ -34,7 +34,7 @@ struct Server {
     session: Session,
     /// Posting to this port schedules the next slice after any pending messages from the page.
     slice_port: MessagePort,
-    /// The time at which the message in flight was posted to `next`.
+    /// The time at which the message in flight was posted to `slice_port`.
     posted_at: Option<f64>,
     /// The fallback timer, which is active while work remains.
     fallback_timer: Option<Interval>,

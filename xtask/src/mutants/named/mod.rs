@@ -90,7 +90,7 @@ pub(crate) fn run_named_mutants(filters: &[String]) -> TaskResult {
     println!("\n{} tried, {missed_count} missed", mutants.len());
     match missed_count {
         0 => Ok(()),
-        _ => Err("a mistake stays hidden: a public run must show it".to_string()),
+        _ => Err("a mutant survived: add a test of the public API that catches it".to_string()),
     }
 }
 
@@ -109,7 +109,7 @@ fn select_mutants(filters: &[String]) -> TaskResult<Vec<&'static Mutant>> {
     {
         let families = FAMILIES.map(|(family, _)| family).join(", ");
         return Err(format!(
-            "found `{word}`, allowed is a family ({families}) or words of a mutant's name"
+            "found `{word}`, expected a family ({families}) or part of a mutant's name"
         ));
     }
     let matching_mutants = all_mutants().filter(|entry| {
@@ -202,7 +202,7 @@ impl Mutant {
         let occurrences = text.matches(from).count();
         if occurrences != 1 {
             return Err(format!(
-                "the mutant \"{}\" replaces what stands {occurrences} times in {}: it must stand there once",
+                "the mutant \"{}\" matches {occurrences} times in {}, expected once: update its `original`",
                 self.name, self.file
             ));
         }
@@ -253,7 +253,7 @@ fn failure_message(output: &str) -> String {
         .lines()
         .skip_while(|line| !line.contains("panicked at"));
     let mut lines = lines.skip(1);
-    let first_line = lines.next().unwrap_or("it ended without a word");
+    let first_line = lines.next().unwrap_or("the test failed without a message");
     match lines.next() {
         Some(next_line) if first_line.ends_with(':') => format!("{first_line} {next_line}"),
         Some(_) | None => first_line.to_string(),
@@ -288,7 +288,7 @@ mod tests {
         assert!(by_name.len() < by_family.len());
         let error = select_mutants(&["unicorn".to_string()]).unwrap_err();
         assert!(
-            error.starts_with("found `unicorn`, allowed is a family (stores"),
+            error.starts_with("found `unicorn`, expected a family (stores"),
             "{error}"
         );
     }
@@ -300,6 +300,6 @@ mod tests {
             failure_message(output),
             "claims that do not hold: quorum: 0 % of 20 seeds"
         );
-        assert_eq!(failure_message(""), "it ended without a word");
+        assert_eq!(failure_message(""), "the test failed without a message");
     }
 }

@@ -14,8 +14,8 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "W + R <= N counts as strong: a read asks one replica fewer",
         file: "machines/src/replication/quorum/coordinator.rs",
-        original: "self.count_towards_quorum(self.copies.keys()) >= self.settings.read",
-        replacement: "self.count_towards_quorum(self.copies.keys()) + 1 >= self.settings.read",
+        original: "self.count_towards_quorum(self.reported_versions.keys()) >= self.settings.read",
+        replacement: "self.count_towards_quorum(self.reported_versions.keys()) + 1 >= self.settings.read",
         killed_by: Claims("quorum"),
     },
     Mutant {
@@ -28,21 +28,23 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "a crash takes the hints of a spare",
         file: "machines/src/replication/quorum/hints.rs",
-        original: "\n                    copies.keep((home, key), copy)",
+        original: "copies.store_if_newer((home, key), copy)",
         replacement: "false",
         killed_by: Claims("quorum"),
     },
     Mutant {
         name: "a coordinator forgets what its user has seen",
         file: "machines/src/replication/quorum/coordinator.rs",
-        original: "operation.found() >= operation.seen",
+        original: "operation.newest_timestamp() >= operation.session_timestamp",
         replacement: "true",
         killed_by: Promises("quorum, sessions"),
     },
     Mutant {
         name: "any read of a follower counts as fresh",
         file: "machines/src/replication/leader_follower/reads.rs",
-        original: "self.follows.is_within(now, self.settings.bound)",
+        original: "self
+                .follower_reads
+                .meets_staleness_bound(now, self.settings.bound)",
         replacement: "true",
         killed_by: Promises("followers, bounded"),
     },
@@ -81,8 +83,8 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "a removal takes away additions that it has not seen",
         file: "machines/src/replication/multi_leader/content.rs",
-        original: "tags.removed.join(&write.after)",
-        replacement: "tags.removed.join(&tags.added)",
+        original: "tags.observed_by_removals.join(&write.after)",
+        replacement: "tags.observed_by_removals.join(&tags.last_additions)",
         killed_by: Claims("shopping-cart"),
     },
     Mutant {
@@ -95,19 +97,19 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "an effect is shown before its cause",
         file: "machines/src/replication/multi_leader/mod.rs",
-        original: "self.shown.includes(&write.after)",
+        original: "self.visible_writes.includes(&write.after)",
         replacement: "true",
         killed_by: Claims("vector-clocks"),
     },
     Mutant {
         name: "a snapshot of the wrong version",
         file: "machines/src/transactions/database/mod.rs",
-        original: "self.versions.at(item, state.snapshot)",
-        replacement: "self.versions.at(item, state.snapshot.saturating_sub(1))",
+        original: "self.versions.visible_at(item, state.snapshot)",
+        replacement: "self.versions.visible_at(item, state.snapshot.saturating_sub(1))",
         killed_by: Claims("serializable-transfer"),
     },
     Mutant {
-        name: "of two that write the same, both may commit",
+        name: "two conflicting writers both commit",
         file: "machines/src/transactions/database/mod.rs",
         original: "!state.writes.keys().any(has_newer_version)",
         replacement: "true",
@@ -116,12 +118,15 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "a serializable snapshot lets a pivot pass",
         file: "machines/src/transactions/database/certifier.rs",
-        original: "(has_incoming_rw || concurrent_writes.iter().any(|write| write.missed))",
+        original: "(has_incoming_rw
+                || concurrent_writes
+                    .iter()
+                    .any(|write| write.has_rw_dependency))",
         replacement: "false",
         killed_by: Claims("serializable-transfer"),
     },
     Mutant {
-        name: "nobody looks for deadlocks",
+        name: "deadlock detection is disabled",
         file: "machines/src/transactions/locks.rs",
         original: "self.closes_cycle(transaction, item)",
         replacement: "false",
@@ -130,12 +135,12 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "a lock without a lease: only its owner can end it",
         file: "scenario/src/node_kinds/locks/driver.rs",
-        original: "self.end(key.setting, LeaseChange::Expired, run)",
+        original: "self.end_lease(key.setting, LeaseChange::Expired, run)",
         replacement: "()",
         killed_by: Claims("double-spend"),
     },
     Mutant {
-        name: "a fence lets everybody pass",
+        name: "a stale fencing token is accepted",
         file: "machines/src/transactions/leases.rs",
         original: "*newest > token",
         replacement: "false",
@@ -144,22 +149,22 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "a moved key is served by both shards",
         file: "machines/src/traffic/directory.rs",
-        original: "active_key.moves = true",
+        original: "active_key.is_migrating = true",
         replacement: "()",
         killed_by: Claims("partitioning"),
     },
     Mutant {
         name: "a transaction across two shards shares its locks",
         file: "machines/src/transactions/pairs.rs",
-        original: "Mode::Exclusive",
-        replacement: "Mode::Shared",
+        original: "LockMode::Exclusive",
+        replacement: "LockMode::Shared",
         killed_by: Claims("sharding"),
     },
     Mutant {
-        name: "a ring deals all keys anew when a shard joins",
+        name: "a ring remaps all keys when a shard joins",
         file: "machines/src/traffic/placement.rs",
         original: "Ring::new(shards, *points, *salt)",
-        replacement: "Ring::new(shards, *points, *salt + count)",
+        replacement: "Ring::new(shards, *points, *salt + shard_count)",
         killed_by: Figures("partitions"),
     },
 ];

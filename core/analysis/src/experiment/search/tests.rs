@@ -45,7 +45,7 @@ fn run_search(document: &Document, bounds: Bounds, max_in_flight: usize) -> Sear
         }
         let (number, trial) = in_flight
             .pop()
-            .expect("it is not over, so a run is under way");
+            .expect("an unfinished search has a run in progress");
         search.record(number, trial.evaluate());
     }
     search

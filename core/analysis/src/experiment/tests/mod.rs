@@ -235,7 +235,7 @@ fn a_breaker_fails_fast_and_lets_probes_through() {
     assert!(without_breaker.attempts("app->part", Outcome::Timeout) > 450);
     assert!(
         with_breaker.attempts("app->part", Outcome::Timeout) < 100,
-        "only those under way, and the probes"
+        "only in-flight calls and probes"
     );
     assert!(with_breaker.attempts("app->part", Outcome::BreakerOpen) > 350);
     let late_requests = with_breaker

@@ -210,7 +210,7 @@ fn raft_database(cell: &Cell) -> Value {
     })
 }
 
-/// Like `side_call_policies`, but for a Raft group: adds outlier detection for a failed replica, and has a shorter timeout.
+/// Like `secondary_call_policies`, but for a Raft group: adds outlier detection for a failed replica, and has a shorter timeout.
 fn leader_call_policies() -> Value {
     json!({ "timeout": "1s", "propagate": true, "eject": outlier_detection(2), "bulkhead": { "permits": 16 } })
 }

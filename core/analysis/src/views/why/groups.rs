@@ -26,7 +26,7 @@ pub struct Groups {
     pub(super) slow_requests: Vec<u32>,
     /// The 10 % of requests around the median.
     pub(super) typical_requests: Vec<u32>,
-    /// The query that selected `shown`.
+    /// The query that selected `waterfall_requests`.
     pub(super) query: WantedRequests,
     /// The requests to show as waterfalls.
     pub(super) waterfall_requests: Vec<u32>,

@@ -118,7 +118,11 @@ fn aborted_and_intermediate_reads_are_reported_first() {
     aborted_read.transactions[0].aborted = true;
     assert_eq!(find_anomaly(&aborted_read), Some(Anomaly::AbortedRead));
     aborted_read.transactions[1].aborted = true;
-    assert_eq!(find_anomaly(&aborted_read), None, "nobody relies on it");
+    assert_eq!(
+        find_anomaly(&aborted_read),
+        None,
+        "no committed transaction depends on the read"
+    );
     let mut intermediate_read = history(&[&[], &[(ITEM_A, Some(0))]], &[0], &[]);
     intermediate_read.transactions[1].reads[0].intermediate = true;
     assert_eq!(

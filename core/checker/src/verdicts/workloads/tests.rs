@@ -102,7 +102,7 @@ fn list_append_anomalies_fail_the_expected_levels() {
         None,
         "its own append"
     );
-    assert_eq!(list_level(&["[[:r x [7]]]"]), None, "nobody appended it");
+    assert_eq!(list_level(&["[[:r x [7]]]"]), None, "7 was never appended");
 }
 
 #[test]

@@ -23,7 +23,7 @@ pub(super) struct Demand {
     pub(super) replicas: f64,
     /// The time at the node, including its downstream calls.
     pub(super) total_time: f64,
-    /// The squared coefficient of variation of `total`, at the lowest load.
+    /// The squared coefficient of variation of `total_time`, at the lowest load.
     pub(super) variability: f64,
     /// The time at the node, excluding its downstream calls.
     pub(super) self_time: f64,

@@ -103,7 +103,7 @@ fn stratify_rare_shapes(rare_shapes: &[ShapeGroup], visits: &Visits) -> Vec<Vari
     members.chunks(stratum_size).map(stratum).collect()
 }
 
-/// Running `[sum, sum of squares]` totals over the steps of one request. `spreads` sums each step's spread (p90 minus p10), and `scores` sums the
+/// Running `[sum, sum of squares]` totals over the steps of one request. `spreads` sums each step's spread (p90 minus p10), and `weighted_scores` sums the
 /// spread times the step's standardised rank.
 #[derive(Clone, Copy, Default)]
 struct CorrelationSums {

@@ -38,7 +38,7 @@ pub(super) struct RouterDriver {
     queries: SortedMap<TaskId, ScatterGather>,
     /// The number of calls made so far.
     call_count: u32,
-    /// The generation of the migration timer; `runs` is true while it is set.
+    /// The generation of the migration timer; `is_migration_scheduled` is true while it is set.
     migration_timer_generation: u32,
     is_migration_scheduled: bool,
     /// True if the settings have changed since the last placement.

@@ -71,7 +71,7 @@ impl Service {
         auth_step.chain(steps.iter().cloned()).collect()
     }
 
-    /// The steps for a request type, unless it uses the handler of its operation.
+    /// The steps for a request type, or `None` if the type uses its operation's default handler.
     fn steps_of_type(&self, name: &str, request: &RequestType) -> Option<Vec<Step>> {
         if request.forged && self.authenticate.is_some() {
             let rejection = Step::Fail(BTreeMap::from([("401".to_owned(), Share(1.0))]));

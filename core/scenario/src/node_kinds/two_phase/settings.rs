@@ -97,7 +97,7 @@ impl CoordinatorSettings {
     }
 
     /// The branches of a request's transaction, each with the route to its participant. Returns `None` if a router does not have the request's key.
-    /// `directories` maps the route to each router to that router's [directory](Routing::directory).
+    /// `directories` maps the route to each router to that router's [directory](ShardRouting::directory).
     pub(super) fn branches_of(
         &self,
         request: &Request,
@@ -144,7 +144,7 @@ impl CoordinatorSettings {
     }
 }
 
-/// The address from one participant to another, over the one route that joins them in either direction.
+/// The address from one participant to another, over their shared route, which may point in either direction.
 fn peer_address(shape: &Shape, from: u16, to: &str) -> Option<Way> {
     let name = &shape.topology.nodes[from as usize].name;
     let forward = shape.route(from, to);

@@ -40,7 +40,7 @@ const MAX_REGRESSION_FACTOR: f64 = 2.0;
 /// When fixing an incident, a candidate that leaves at most this fraction of the gap is accepted without trying the rest.
 const EARLY_ACCEPT_RATIO: f64 = 0.7;
 
-/// The search budget for an incident, in runs. Scenarios with short runs get at least `MIN_EVENTS` events.
+/// The search budget for an incident, in runs. Scenarios with short runs get at least `MIN_EVENT_BUDGET` events.
 const INCIDENT_RUN_BUDGET: f64 = 12.0;
 const MIN_EVENT_BUDGET: f64 = 5e5;
 

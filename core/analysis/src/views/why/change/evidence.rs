@@ -202,7 +202,7 @@ impl Effect<'_> {
         self.is_better() == Some(false)
     }
 
-    /// Of the first `shown` seeds, the index of the one whose difference has the effect's direction and is closest to the mean.
+    /// The index of the most typical of the first `shown` seeds: its difference has the effect's sign and is closest to the mean.
     pub(super) fn typical_seed(&self, shown: usize) -> usize {
         let ratio = |[before, after]: [f64; 2]| {
             (after - before) / (self.displayed_means[1] - self.displayed_means[0])

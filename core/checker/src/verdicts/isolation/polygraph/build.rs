@@ -113,7 +113,7 @@ impl Polygraph {
             precedence,
             chains: Vec::new(),
         };
-        // `Layout::dependencies` drops these edges, so their label is arbitrary.
+        // `NodeLayout::transaction_edges` drops these edges, so their label is arbitrary.
         for commit in 0..layout.start_offset {
             let start_to_commit = edge(
                 layout.start_node(commit),

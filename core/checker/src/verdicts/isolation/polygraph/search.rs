@@ -76,7 +76,7 @@ struct ChainOrder {
     layout: NodeLayout,
     /// A `(key, position of the first commit, chain index)` entry for each chain.
     sorted_entries: SortedSet<(u32, u32, usize)>,
-    /// The position stored in each chain's entry in `sorted`.
+    /// The position stored in each chain's entry in `sorted_entries`.
     positions: Vec<u32>,
     /// Sorted `(node, chain index)` pairs for the nodes at either end of each chain.
     end_nodes: Vec<(u32, usize)>,

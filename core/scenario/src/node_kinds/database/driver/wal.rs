@@ -107,7 +107,7 @@ pub(super) struct Wal {
     timelines: Timelines,
     /// An index of the commits by subject. It is extended only during a promotion.
     commits_by_key: SortedMap<CommitLookupKey, Vec<(Lsn, ())>>,
-    /// The number of records that `subjects` covers.
+    /// The number of records that `commits_by_key` covers.
     indexed_count: u32,
     /// Versions by key.
     key_versions: SortedMap<u32, Vec<(Lsn, u32)>>,

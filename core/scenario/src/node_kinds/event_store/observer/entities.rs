@@ -175,7 +175,7 @@ struct History {
     append_times: Vec<Instant>,
     /// Snapshots: the time, and the number of events that each covers.
     snapshots: Vec<(Instant, u32)>,
-    /// The times at which a balance became wrong. `met` holds the times at which a balance became correct again.
+    /// The times at which a balance became wrong. `converged_at` holds the times at which a balance became correct again.
     diverged_at: Vec<Instant>,
     converged_at: Vec<Instant>,
 }
