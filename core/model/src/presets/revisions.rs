@@ -30,6 +30,7 @@ macro_rules! revisions {
 
 /// The archived revisions, one line for each file: `"start" @ 1,` stands for `start.e1.json`.
 const REVISIONS: &[Revision] = revisions![
+    "bulkhead" @ 4,
     "consistency-spectrum" @ 4,
     "double-spend" @ 4,
     "layered-architecture" @ 1,
