@@ -9,6 +9,7 @@ import { stemmer } from "stemmer";
 const STOP_WORDS = new Set("a an and are at by can do does for from how i if in is it my of on or the to vs what when why with".split(" "));
 const WORD = /([\p{L}\p{N}]+)/gu;
 const MAX_RESULTS = 30;
+const KEYWORD_BOOST = 8;
 /** The length of an excerpt, and of its part before the first match, in words. */
 const [EXCERPT_WORDS, LEAD_WORDS] = [28, 6];
 
@@ -16,10 +17,24 @@ const [EXCERPT_WORDS, LEAD_WORDS] = [28, 6];
 const OPTIONS = {
   idField: "url",
   fields: ["url", "title", "keywords", "text"],
-  storeFields: ["title", "text", "picture"],
+  storeFields: ["title", "keywords", "text", "picture"],
   tokenize: (text) => text.match(WORD) ?? [],
   processTerm: (word) => (STOP_WORDS.has(word.toLowerCase()) ? null : stemmer(word)),
   searchOptions: { boost: { url: 1.5, keywords: 4 } },
+};
+
+/** @param {string} text */
+const stemmedPhrase = (text) => (text.match(WORD) ?? []).map((word) => stemmer(word)).join(" ");
+
+/**
+ * Favours an entry that has the whole query as a keyword over one that has its words scattered. Earlier keywords count more.
+ * @param {string} query
+ * @returns {import("minisearch").SearchOptions["boostDocument"]}
+ */
+const keywordBoost = (query) => (_id, _term, entry) => {
+  const keywords = /** @type {string[]} */ (entry?.keywords ?? []);
+  const position = keywords.map(stemmedPhrase).indexOf(stemmedPhrase(query));
+  return position < 0 ? 1 : 1 + KEYWORD_BOOST / (position + 1);
 };
 
 /**
@@ -30,7 +45,7 @@ const OPTIONS = {
  */
 function find(index, query) {
   /** @type {import("minisearch").SearchOptions} */
-  const exact = { combineWith: "AND", prefix: (_, at, terms) => at === terms.length - 1 };
+  const exact = { combineWith: "AND", prefix: (_, at, terms) => at === terms.length - 1, boostDocument: keywordBoost(query) };
   const fuzzy = { ...exact, fuzzy: (/** @type {string} */ term) => term.length > 4 && 0.25 };
   for (const options of [exact, fuzzy]) {
     const found = index.search(query, options);

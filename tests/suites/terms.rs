@@ -235,6 +235,7 @@ const SEARCHES: &str = "2PC=two-phase-commit; two phase commit=two-phase-commit;
     cache-aside=caching; Kubernetes=rolling-deployment connection-stampede service-discovery; connection pool=connection-stampede; \
     service discovery=service-discovery; gossip=failure-detection; SLO=nines latency-budget; round robin=load-balancing; \
     DynamoDB=partitioning; Bigtable=sharding; Istio=service-discovery; Linkerd=service-discovery; \
+    two leaders=raft-partition; stale read=quorum; lost writes=leader-follower; stuck refund=saga-orchestration; \
     chaos engineering=chaos; fan-out=timeline-fanout hedged-requests; multi-region=multi-region; fallback=graceful-degradation";
 
 #[test]

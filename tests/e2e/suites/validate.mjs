@@ -117,6 +117,17 @@ export const tests = {
     }
   },
 
+  "the gallery's search ranks the lab that teaches a symptom first": async (world) => {
+    const page = await world.fresh();
+    await page.goto(world.address("labs/"));
+    const cases = [["two leaders", "raft-partition"], ["stale reads", "quorum"], ["lost write", "leader-follower"], ["read replica", "read-replicas"]];
+    for (const [query, lab] of cases) {
+      await page.getByRole("searchbox").fill("");
+      await page.getByRole("searchbox").fill(query);
+      assert.equal(await page.locator(".search li a").first().evaluate(({ href }) => href), world.address(`labs/${lab}/`), query);
+    }
+  },
+
   "the manual's search ranks the topic first, highlights matches and tolerates typos": async (world) => {
     const page = await world.fresh();
     await page.goto(world.address("docs/tutorial/"));
