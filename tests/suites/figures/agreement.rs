@@ -196,3 +196,20 @@ fn an_event_waits_in_the_outbox_while_the_broker_is_down() {
         .unwrap();
     assert!(tokens.children().iter().any(|token| matches!(token.shape, Shape::Circle { center, .. } if (label.y..label.bottom()).contains(&center.y))));
 }
+
+#[test]
+fn a_callout_names_the_whole_node_that_requests_meet_first() {
+    let crash = |target| json!({ "fault": "crash", "at": "2s", "target": target, "scope": "host" });
+    let document = Document::from_value(json!({
+        "v": 1, "duration": "4s", "faults": [crash("app"), crash("stock/2")],
+        "nodes": {
+            "users": { "kind": "client" },
+            "app": { "kind": "service", "replicas": 2, "handlers": { "any": [{ "call": "stock" }] } },
+            "stock": { "kind": "service", "replicas": 2 },
+        },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "20/s" } },
+    }));
+    let run = labs::run(&document.unwrap(), 1);
+    let drawing = drawing_at(&Replay::new(run.plan, run.recording), "system", 2.5);
+    assert_eq!(drawing.callout.text, "app is down");
+}

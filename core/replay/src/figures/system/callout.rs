@@ -1,5 +1,7 @@
 //! The callout: the measured cause while requests are harmed, and otherwise the most notable state in the picture.
 
+use std::cmp::Reverse;
+
 use netsplit_scenario::internal::cause::{Delay, Mechanism, Place, words};
 
 use super::SystemSource;
@@ -52,7 +54,7 @@ impl Symptom {
             Self::WastedWork => (Style::Waiting, "# works on requests that have timed out"),
             Self::Killed => (Style::Bad, "# was killed by its liveness probe"),
             Self::Rejecting => (Style::Bad, "Calls to @ are rejected"),
-            Self::NoConnections => (Style::Bad, "No connection to @ is free"),
+            Self::NoConnections => (Style::Waiting, "No connection to @ is free"),
             Self::Partition => (Style::Bad, "The network is partitioned"),
         };
         style.label(phrase)
@@ -64,7 +66,7 @@ impl SystemSource {
         &self,
         cursor: &Cursor<'_>,
         drawing: &mut Drawing,
-        symptoms: Vec<LocatedSymptom>,
+        symptoms: &[LocatedSymptom],
     ) {
         let (shape, mut tally, mut is_storm) = (&cursor.plan.shape, OutcomeTally::default(), false);
         for vertex in self
@@ -79,11 +81,26 @@ impl SystemSource {
         if let Some(trouble) = tally.dominant_harm() {
             return self.explain_harm(cursor, drawing, &trouble, is_storm);
         }
-        drawing.callout = if let Some((symptom, place, card)) =
-            symptoms.into_iter().max_by_key(|(symptom, ..)| *symptom)
-        {
+        // Of several outages, requests meet the one nearest to the clients.
+        let rank = |&&(symptom, _, card): &&LocatedSymptom| {
+            let column = self.graph.vertices[card as usize].column;
+            (
+                symptom,
+                (symptom == Symptom::Down).then_some(Reverse(column)),
+            )
+        };
+        drawing.callout = if let Some(&(symptom, place, card)) = symptoms.iter().max_by_key(rank) {
             let Label { style, text } = symptom.label();
-            let text = words::locate(&text, place, true, shape);
+            let node = &shape.topology.nodes[self.graph.vertices[card as usize].node];
+            let is_whole_node = node
+                .member_processes()
+                .filter(|process| self.history.ever_exists(*process))
+                .all(|process| {
+                    symptoms
+                        .iter()
+                        .any(|&(other, at, _)| (other, at) == (symptom, Place::Process(process)))
+                });
+            let text = words::locate(&text, place, !is_whole_node, shape);
             drawing.subject = Some(card);
             // Overdue requests may yet exhaust their retries.
             let retries_succeed =

@@ -173,7 +173,7 @@ impl SystemSource {
         }
         self.add_wires(moment, &mut drawing, &mut symptoms);
         self.add_requests(moment, &mut drawing);
-        self.set_callout(moment, &mut drawing, symptoms);
+        self.set_callout(moment, &mut drawing, &symptoms);
         if let Some(bulkheads) = &self.bulkheads {
             bulkheads.color_names(&mut drawing);
         }
