@@ -33,6 +33,7 @@ const NEARBY_KEYS: &[(&str, &str, &str)] = &[
     ("limit", "limit window", "a limit with `by: fixed-window`"),
     ("cache", "to", "a workload or load balancer; a cache names its backing store with `store`, as in `store: db`"),
     ("service", "to", "a workload or load balancer; a service calls a node in a step, as in `handlers: { any: [{ call: db }] }`"),
+    ("service", "work call", "a step, as in `handlers: { any: [{ work: 5ms }, { call: db }] }`"),
     ("broker", "replicas acks min_isr", "its `replicated`"),
     ("store", "reads election_timeout heartbeat read_quorum write_quorum", "its `replication`"),
 ];
