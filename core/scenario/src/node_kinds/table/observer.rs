@@ -186,7 +186,9 @@ impl Derived for DualWrites {
         }
         Self::without_pending(facts, writes)
     }
+}
 
+impl DualWrites {
     /// Drops the incomplete writes of unfinished requests, and counts them as pending.
     fn without_pending(facts: &Facts<'_>, mut writes: SortedMap<u32, DualWrite>) -> Self {
         let (from, _) = facts.window();
