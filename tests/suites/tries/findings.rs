@@ -175,7 +175,7 @@ fn every_step_shows_a_witness_of_its_cause() {
             .iter()
             .any(|path| path.labs.contains(&id))
     };
-    let problems: Vec<_> = presets::all()
+    let problems: Vec<_> = crate::claims::selected_labs()
         .par_iter()
         .filter(|lab| netsplit_tests::is_full() || is_on_path(lab.id))
         .flat_map(|lab| lab_problems(lab.id, &lab.document()))
