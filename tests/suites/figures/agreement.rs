@@ -213,3 +213,24 @@ fn a_callout_names_the_whole_node_that_requests_meet_first() {
     let drawing = drawing_at(&Replay::new(run.plan, run.recording), "system", 2.5);
     assert_eq!(drawing.callout.text, "app is down");
 }
+
+#[test]
+fn retries_are_not_linked_to_an_unrelated_queue() {
+    let document = Document::from_value(json!({
+        "v": 1, "duration": "20s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "api": { "kind": "service", "replicas": 3, "handlers": { "any": [{ "async": ["audit"] }] } },
+            "audit": { "kind": "service", "threads": 2, "handlers": { "any": [{ "work": "100ms" }] } },
+        },
+        "calls": { "users->api": { "timeout": "80ms", "retry": { "attempts": 9 } } },
+        "faults": [{ "fault": "pause", "at": "6s", "duration": "6s", "target": "api/2" }],
+        "workload": { "users": { "loop": "open", "to": "api", "rate": "40/s" } },
+    }));
+    let run = labs::run(&document.unwrap(), 1);
+    let replay = Replay::new(run.plan, run.recording);
+    for seconds in [7.0, 8.0, 9.0] {
+        let callout = drawing_at(&replay, "system", seconds).callout;
+        assert_eq!(callout.text, "Requests queue up at audit");
+    }
+}
