@@ -17,6 +17,21 @@ pub(super) struct Schema {
     pub(super) default_series: Option<&'static str>,
 }
 
+fn schema(
+    format: &'static str,
+    latency_column: usize,
+    unit: Span,
+    series_column: Option<usize>,
+) -> Schema {
+    Schema {
+        format,
+        latency_column,
+        unit,
+        series_column,
+        default_series: None,
+    }
+}
+
 /// The schema of the tool that wrote a table.
 pub(super) fn detect_schema(layout: &Layout) -> Option<Schema> {
     let find_column = |title: &str, required_title: &str| {
@@ -28,20 +43,6 @@ pub(super) fn detect_schema(layout: &Layout) -> Option<Schema> {
         return detect_headerless_schema(layout);
     }
 
-    fn schema(
-        format: &'static str,
-        latency_column: usize,
-        unit: Span,
-        series_column: Option<usize>,
-    ) -> Schema {
-        Schema {
-            format,
-            latency_column,
-            unit,
-            series_column,
-            default_series: None,
-        }
-    }
     if let Some(column) = find_column("metric_value", "metric_name") {
         let k6 = schema(
             "k6 CSV output",

@@ -16,13 +16,7 @@ const MAX_ROW_EVENTS: u32 = 10;
 pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
     let (log, system, steady_moment) = (&index.log, &index.system, moment.sampled_moment());
     let mut drawing = system.drawing(moment);
-    let active_subscriptions = active_subscriptions_at(
-        index,
-        &Cursor {
-            moment: &steady_moment,
-            ..*moment
-        },
-    );
+    let active_subscriptions = active_subscriptions_at(index, moment);
     let (mut rows, mut notes, mut worst_status) = (Vec::new(), Vec::new(), (0, Label::default()));
     for (history, state) in active_subscriptions.iter().take(MAX_ROWS) {
         let lag: u32 = state.partitions.iter().map(|partition| partition.lag).sum();
@@ -92,7 +86,11 @@ fn active_subscriptions_at<'a>(
     index: &'a LogSource,
     moment: &Cursor<'_>,
 ) -> Vec<(&'a SubscriptionHistory, Subscription)> {
-    let log = &index.log;
+    let (log, sampled) = (&index.log, moment.sampled_moment());
+    let moment = &Cursor {
+        moment: &sampled,
+        ..*moment
+    };
     let mut active: Vec<_> = log
         .subscriptions
         .iter()
