@@ -305,7 +305,7 @@ fn the_goodput_line_excludes_fallbacks() {
 
 #[test]
 fn the_line_of_the_peak_reaches_the_peak() {
-    let errors = json!([{ "fault": "errors", "at": "9.995s", "lasts": "100ms", "target": "app", "share": "100%" }]);
+    let errors = json!([{ "fault": "errors", "at": "9.995s", "lasts": "200ms", "target": "app", "share": "100%" }]);
     let calls = json!({ "users->app": { "retry": { "attempts": 4 } } });
     let document = scenario(
         "100/s",
