@@ -8,10 +8,10 @@ import path from "node:path";
 const CODE_SECTION = 10;
 
 /** Bytes of placed functions that the next one is compared with. */
-const WINDOW = 24_000;
+const WINDOW = 26_000;
 
 /** An n-gram in more functions than this is always within the window. */
-const MAX_FREQUENCY = 200;
+const MAX_FREQUENCY = 600;
 
 const FEATURES = ["bulk-memory", "nontrapping-float-to-int", "sign-ext", "mutable-globals", "reference-types", "multivalue"];
 
@@ -38,7 +38,7 @@ function functionBodies(binary) {
 }
 
 /**
- * For each function, a quarter of its 6-byte n-grams, sampled by hash.
+ * For each function, its 6-byte n-grams, identified by hash.
  * @param {Buffer[]} bodies
  */
 function nGrams(bodies) {
@@ -47,8 +47,7 @@ function nGrams(bodies) {
   return bodies.map((body, index) => {
     const grams = [];
     for (let at = 0; at + 6 <= body.length; at++) {
-      const hash = Math.imul(Math.imul(body.readInt32LE(at), 0x9e3779b1) ^ body.readInt32LE(at + 2), 0x85ebca6b);
-      if (hash >>> 30) continue;
+      const hash = Math.imul(Math.imul(body.readInt32LE(at), 0x9e3779b1) ^ body.readInt32LE(at + 2), 0x85ebca6b) >>> 2;
       const gram = known.get(hash) ?? { functions: [], inWindow: 0 };
       if (gram.functions.at(-1) === index) continue;
       known.set(hash, gram);
@@ -65,7 +64,7 @@ function nGrams(bodies) {
  */
 function similarityOrder(bodies) {
   const grams = nGrams(bodies);
-  const weights = grams.map((own) => (own.length + 4) ** -0.7);
+  const weights = grams.map(({ length }) => (length + 4) ** -0.85);
   const scores = new Float64Array(bodies.length);
   let bytes = 0;
   /** @type {(index: number, sign: 1 | -1) => void} */
@@ -74,7 +73,7 @@ function similarityOrder(bodies) {
     for (const gram of grams[index]) {
       gram.inWindow += sign;
       if (gram.functions.length > MAX_FREQUENCY || gram.inWindow !== Math.max(sign, 0)) continue;
-      const rarity = sign / Math.sqrt(gram.functions.length);
+      const rarity = sign / gram.functions.length ** 0.15;
       for (const other of gram.functions) scores[other] += rarity * weights[other];
     }
   };
