@@ -91,6 +91,15 @@ pub(crate) fn page_command(program: &str) -> TaskResult<Command> {
     Ok(command)
 }
 
+/// LLVM options that limit code duplication in the crates that are optimised for speed. `docs/development.md` gives the trade-off.
+const COMPACT_CODE_OPTIONS: [&str; 5] = [
+    "-inlinedefault-threshold=50",
+    "-inlinehint-threshold=150",
+    "-unroll-runtime=false",
+    "-unroll-allow-partial=false",
+    "-unroll-allow-peeling=false",
+];
+
 /// Returns the compiler flags for the web page, or `None` if Cargo's home folder cannot be found. That folder appears in panic messages, so it is
 /// remapped to a fixed name to make builds reproducible. The v0 symbol mangling includes generic type names, which sorts similar code together and
 /// improves gzip compression.
@@ -102,6 +111,7 @@ fn page_flags() -> Option<OsString> {
     let user_flags = env::var("RUSTFLAGS").unwrap_or_default();
     let mut flags: Vec<OsString> = user_flags.split_whitespace().map(OsString::from).collect();
     flags.extend([remap_flag, "-Csymbol-mangling-version=v0".into()]);
+    flags.extend(COMPACT_CODE_OPTIONS.map(|option| format!("-Cllvm-args={option}").into()));
     // Cargo expects this separator between flags, as paths may contain spaces.
     Some(flags.join(OsStr::new("\x1f")))
 }

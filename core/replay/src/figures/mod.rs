@@ -102,7 +102,7 @@ struct Subject {
 }
 
 /// An index of one recording that yields a figure at any instant.
-trait Source: fmt::Debug + Send + Sync {
+trait Source: Send + Sync {
     /// The state at the cursor and its text alternative. An empty text is replaced by a description of the drawing.
     fn at(&self, moment: &Cursor<'_>) -> (Body, String);
 
@@ -111,6 +111,13 @@ trait Source: fmt::Debug + Send + Sync {
 
     /// The playback schedule for `focus`; `None` if the figure cannot draw it.
     fn episode(&self, run: (&Plan, &Recording), focus: Focus) -> Option<Episode>;
+}
+
+// As a supertrait, `Debug` would link every figure's formatting code into the page.
+impl fmt::Debug for dyn Source {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Source")
+    }
 }
 
 #[derive(Debug)]
