@@ -288,26 +288,7 @@ pub(super) fn draw(
                     .draw_dots(canvas, Paint::Class("f-free"), used..places.slots.count);
             }
         }
-        Content::Outcomes => {
-            let pitch = (canvas.token_radius() * 1.5).min(rect.height);
-            let count = ((rect.width - canvas.token_radius() * 0.6) / pitch) as usize;
-            let width = pitch * row.chips.len().min(count) as f64;
-            canvas.taken.push(Rect::new(
-                rect.x,
-                rect.center().y - pitch / 2.0,
-                width,
-                pitch,
-            ));
-            for (chip, index) in row.chips.iter().take(count).zip(0..) {
-                let x = rect.x + (f64::from(index) + 0.5) * pitch;
-                symbols::draw_status_disc(
-                    canvas,
-                    chip.style,
-                    Point::new(x, rect.center().y),
-                    pitch * 0.43,
-                );
-            }
-        }
+        Content::Outcomes => draw_outcomes(canvas, row, rect),
         Content::Replicas => draw_replicas(canvas, card, &row.chips, rect),
         Content::Log if !row.terms.is_empty() => {
             super::logs::draw_in_card(canvas, row, rect, longest_log);
@@ -322,6 +303,28 @@ pub(super) fn draw(
             }
         }
         Content::Keys => {}
+    }
+}
+
+/// Draws a status disc for each outcome that fits.
+fn draw_outcomes(canvas: &mut Canvas, row: &Row, rect: Rect) {
+    let pitch = (canvas.token_radius() * 1.5).min(rect.height);
+    let count = ((rect.width - canvas.token_radius() * 0.6) / pitch) as usize;
+    let width = pitch * row.chips.len().min(count) as f64;
+    canvas.taken.push(Rect::new(
+        rect.x,
+        rect.center().y - pitch / 2.0,
+        width,
+        pitch,
+    ));
+    for (chip, index) in row.chips.iter().take(count).zip(0..) {
+        let x = rect.x + (f64::from(index) + 0.5) * pitch;
+        symbols::draw_status_disc(
+            canvas,
+            chip.style,
+            Point::new(x, rect.center().y),
+            pitch * 0.43,
+        );
     }
 }
 

@@ -22,7 +22,7 @@ pub(super) fn latest_narration(
     })
 }
 
-/// The story's latest cue at or before the cursor, unless it is over and another event has followed.
+/// The story's latest cue at or before the cursor. `None` if that cue has ended and another event has followed.
 pub(crate) fn story_cue<'a>(
     outline: &'a Outline,
     summary: &Summary,

@@ -159,7 +159,7 @@ impl Playback {
     ) -> Effects {
         match message {
             PlaybackMessage::Begin { needs_panel } => return self.begin(needs_panel, design, view),
-            // Keep the fault from a link when the link's step opens, because `present` would clear it.
+            // Keep the fault from a link when the link's step opens, because `present_step` would clear it.
             PlaybackMessage::Present(step)
                 if self.injected_fault.is_some() && runs.summary().is_none() =>
             {
@@ -208,10 +208,7 @@ impl Playback {
                 (self.cursor, self.is_playing, self.is_held) = (frame.at, false, true);
                 return effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
             }
-            PlaybackMessage::ViewChanged => {
-                self.is_playing = view.autoplays() && !self.is_held;
-                self.unfollow_request();
-            }
+            PlaybackMessage::ViewChanged => self.adapt_to_view(view),
             PlaybackMessage::FollowResult(follows) => self.follow_result(follows, view),
             PlaybackMessage::RunArrived { at, duration } => {
                 self.remember_fault(design);
@@ -220,6 +217,11 @@ impl Playback {
             PlaybackMessage::RunRefused => self.is_playing &= view.is_simple(),
         }
         Effects::new()
+    }
+
+    fn adapt_to_view(&mut self, view: &View) {
+        self.is_playing = view.autoplays() && !self.is_held;
+        self.unfollow_request();
     }
 
     fn enter_run(&mut self, frame_time: f64, duration: f64, view: &View) {

@@ -120,7 +120,7 @@ pub(super) struct ClipTiming<'a> {
     pub start: Option<f64>,
     /// The latest end of the loop.
     latest_end: f64,
-    /// True if the loop must last until `limit`.
+    /// True if the loop must last until `latest_end`.
     is_fixed: bool,
 }
 

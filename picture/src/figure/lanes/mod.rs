@@ -442,35 +442,7 @@ fn draw_playhead(
     canvas.layer = Layer::Tokens;
     let (now, x) = (drawing.now, plot.x(drawing.now));
     if now >= 1.0 {
-        let highlight = plot
-            .bars_or_marks(true)
-            .chain(plot.bars_or_marks(false))
-            .max_by_key(|(bar, _)| {
-                (
-                    bar.label.style == Style::Bad,
-                    bar.to <= bar.from,
-                    (bar.from * 1e3) as u32,
-                )
-            });
-        let Some((bar, y)) = highlight else {
-            return;
-        };
-        let (phase, rect, mut ring) = (
-            (now * 3.0).fract(),
-            plot.bar_bounds(bar, y),
-            Path::default(),
-        );
-        if bar.from < bar.to {
-            ring.add_polyline(&[rect.x, rect.right()].map(|x| Point::new(x, rect.bottom() + 3.0)));
-        } else {
-            ring.add_arc(
-                Point::new(rect.x, y),
-                plot.mark_radius * (1.05 + 0.3 * phase),
-                0.0,
-                1.0,
-            );
-        }
-        return canvas.stroke(Paint::Line(bar.label.style), ring, 3.5 * (1.0 - phase));
+        return draw_final_highlight(canvas, plot, now);
     }
     canvas.draw_rect(
         Paint::Class("f-veil"),
@@ -502,6 +474,39 @@ fn draw_playhead(
             symbols::disc_avoiding_text(canvas, Point::new(x, y), plot.mark_radius);
         canvas.draw_circle(Paint::Solid(style), center, radius);
     }
+}
+
+/// Pulses the most important bar or mark after playback has reached the end.
+fn draw_final_highlight(canvas: &mut Canvas, plot: &Plot<'_>, now: f64) {
+    let highlight = plot
+        .bars_or_marks(true)
+        .chain(plot.bars_or_marks(false))
+        .max_by_key(|(bar, _)| {
+            (
+                bar.label.style == Style::Bad,
+                bar.to <= bar.from,
+                (bar.from * 1e3) as u32,
+            )
+        });
+    let Some((bar, y)) = highlight else {
+        return;
+    };
+    let (phase, rect, mut ring) = (
+        (now * 3.0).fract(),
+        plot.bar_bounds(bar, y),
+        Path::default(),
+    );
+    if bar.from < bar.to {
+        ring.add_polyline(&[rect.x, rect.right()].map(|x| Point::new(x, rect.bottom() + 3.0)));
+    } else {
+        ring.add_arc(
+            Point::new(rect.x, y),
+            plot.mark_radius * (1.05 + 0.3 * phase),
+            0.0,
+            1.0,
+        );
+    }
+    canvas.stroke(Paint::Line(bar.label.style), ring, 3.5 * (1.0 - phase));
 }
 
 /// A vertical line that leaves a gap at each label.

@@ -180,7 +180,7 @@ impl MultiLeaderSource {
         (left.0.min(right.0), left.1.max(right.1))
     }
 
-    /// The clearest conflict of a request's write, or the one at an instant.
+    /// The clearest conflict of a request's write, or the conflict at an instant.
     pub(super) fn conflict_of(&self, focus: Focus) -> Option<[u32; 2]> {
         let Some(request) = focus.request else {
             return self.conflict_at(focus.at);

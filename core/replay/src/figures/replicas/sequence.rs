@@ -48,7 +48,7 @@ impl<'a> QuorumDiagram<'a> {
         })
     }
 
-    /// The operation of a request, or the one at an instant. A stale read or a failure comes first.
+    /// Selects an operation by request or by instant, preferring a stale read or a failure.
     pub(super) fn for_focus(index: &'a QuorumSource, plan: &Plan, focus: Focus) -> Option<Self> {
         let Some(request) = focus.request else {
             return Self::at(index, plan, focus.at);
@@ -336,13 +336,7 @@ impl<'a> QuorumDiagram<'a> {
                 .response
                 .filter(|transit| affects_quorum(exchange, transit))
             {
-                let meaning = exchange.counted.map(|_| {
-                    format!(
-                        "With it, the {} has {}.",
-                        name.text,
-                        counted(rank, "replica")
-                    )
-                });
+                let meaning = exchange.counted.map(|_| quorum_progress(&name.text, rank));
                 let message = transit
                     .message(plan, &response)
                     .meaning(meaning.unwrap_or_default());
@@ -433,4 +427,12 @@ fn lane_set(name: Label, attempt: &Attempt, exchanges: &[Exchange], at: Instant)
         lanes: joined.map(|exchange| exchange.replica + 1).collect(),
         is_complete: attempt.succeeded && attempt.replied <= at,
     }
+}
+
+/// Explains a response that counts towards the read set or write set.
+fn quorum_progress(set_name: &str, replicas: u32) -> String {
+    format!(
+        "With it, the {set_name} has {}.",
+        counted(replicas, "replica")
+    )
 }

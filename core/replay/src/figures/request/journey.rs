@@ -71,7 +71,7 @@ pub struct Attempt {
 #[derive(Clone, Debug)]
 pub struct Task {
     pub process: u32,
-    /// The calling process, unless it is a client.
+    /// The calling process, or `None` for a client.
     pub(super) caller: Option<u32>,
     pub entered: Instant,
     /// When the task got a thread; [`Instant::NEVER`] if it never did.

@@ -1,7 +1,6 @@
 //! Turns the call tree of a request into rows, and ranks them so that a small figure can show the most important ones.
 
 use netsplit_base::panel::Tone;
-use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::writer_of;
 use netsplit_engine::payload::Payload;
@@ -10,7 +9,7 @@ use netsplit_engine::vocabulary::{Outcome, Status};
 use super::examples::{Example, Finding};
 use super::journey::{Attempt, Call, Outage, Task};
 use super::notes::{Note, NoteKind};
-use super::row::{Remark, Row, RowEnding, RowKind};
+use super::row::{Remark, Row, RowEnding, RowKind, rank_rows};
 use super::traced::TracedRequest;
 use super::{Lane, Spent, format_duration, format_occurrences};
 use netsplit_scenario::internal::RaceKind;
@@ -54,35 +53,6 @@ pub(super) fn build_rows(
     let omitted = rows.len().saturating_sub(MAX_LANES) as u32;
     rows.retain(|row| (row.lane.rank as usize) < MAX_LANES);
     (rows, omitted)
-}
-
-/// Ranks the rows: failures first, then side effects and long rows. A row never ranks before its parent.
-fn rank_rows(rows: &mut [Row], scale: f64) {
-    let mut weights = vec![0.0; rows.len()];
-    let mut path = Vec::new();
-    for (index, Row { lane, .. }) in rows.iter().enumerate() {
-        let bonus = match lane.tone {
-            _ if lane.depth == 0 => 9.0,
-            Tone::Bad if lane.from == lane.to => 2.0,
-            Tone::Bad => 0.7,
-            Tone::Good => 0.6,
-            Tone::Busy => 0.5,
-            Tone::Plain => 0.0,
-        };
-        let weight = bonus + ((lane.to - lane.from) / scale).min(1.0);
-        path.truncate(lane.depth as usize);
-        path.push(index);
-        for &row in &path {
-            weights[row] = weight.max(weights[row]);
-        }
-    }
-    let mut order: Vec<_> = (0..rows.len()).collect();
-    sort::by(&mut order, |left, right| {
-        weights[*right].total_cmp(&weights[*left])
-    });
-    for (index, rank) in order.into_iter().zip(0..) {
-        rows[index].lane.rank = rank;
-    }
 }
 
 struct RowBuilder<'a> {

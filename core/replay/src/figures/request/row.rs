@@ -1,6 +1,7 @@
 //! A waterfall row with a typed role and ending, so that the drawing code never has to parse the row's text.
 
 use netsplit_base::panel::Tone;
+use netsplit_base::sort;
 use netsplit_engine::vocabulary::Outcome;
 
 use super::Lane;
@@ -97,5 +98,34 @@ impl Row {
     pub(super) fn end_with(&mut self, remark: Remark) {
         (self.lane.text, self.lane.tone) = (remark.text, remark.tone);
         (self.ending, self.short_text) = (remark.ending, remark.short_text);
+    }
+}
+
+/// Ranks the rows: failures first, then side effects and long rows. A row never ranks before its parent.
+pub(super) fn rank_rows(rows: &mut [Row], scale: f64) {
+    let mut weights = vec![0.0; rows.len()];
+    let mut path = Vec::new();
+    for (index, Row { lane, .. }) in rows.iter().enumerate() {
+        let bonus = match lane.tone {
+            _ if lane.depth == 0 => 9.0,
+            Tone::Bad if lane.from == lane.to => 2.0,
+            Tone::Bad => 0.7,
+            Tone::Good => 0.6,
+            Tone::Busy => 0.5,
+            Tone::Plain => 0.0,
+        };
+        let weight = bonus + ((lane.to - lane.from) / scale).min(1.0);
+        path.truncate(lane.depth as usize);
+        path.push(index);
+        for &row in &path {
+            weights[row] = weight.max(weights[row]);
+        }
+    }
+    let mut order: Vec<_> = (0..rows.len()).collect();
+    sort::by(&mut order, |left, right| {
+        weights[*right].total_cmp(&weights[*left])
+    });
+    for (index, rank) in order.into_iter().zip(0..) {
+        rows[index].lane.rank = rank;
     }
 }

@@ -356,16 +356,7 @@ impl AnimationScript<'_> {
             } else {
                 start + (self.now().1 - start) / timeout_fraction
             };
-            for leg in &mut self.legs[first_leg..] {
-                let is_in_flight = matches!(leg.token.label.style, Style::Active | Style::Repeat);
-                if (is_in_flight || is_abandoned && leg.from >= end)
-                    && leg
-                        .timeout_range
-                        .is_none_or(|(_, deadline)| deadline > expiry)
-                {
-                    leg.timeout_range = Some((start, expiry));
-                }
-            }
+            self.set_timeout_range(first_leg, (start, expiry), is_abandoned.then_some(end));
         }
         if is_abandoned {
             self.leg_end_times.truncate(
@@ -382,6 +373,25 @@ impl AnimationScript<'_> {
             });
         }
         self.token.label.style
+    }
+
+    /// Shows a timeout on the legs from `first_leg` on that are in flight or abandoned. A leg keeps an earlier deadline.
+    fn set_timeout_range(
+        &mut self,
+        first_leg: usize,
+        (start, expiry): (f64, f64),
+        abandoned_at: Option<f64>,
+    ) {
+        for leg in &mut self.legs[first_leg..] {
+            let is_in_flight = matches!(leg.token.label.style, Style::Active | Style::Repeat);
+            if (is_in_flight || abandoned_at.is_some_and(|at| leg.from >= at))
+                && leg
+                    .timeout_range
+                    .is_none_or(|(_, deadline)| deadline > expiry)
+            {
+                leg.timeout_range = Some((start, expiry));
+            }
+        }
     }
 
     /// Animates the transit to the callee. Returns false if the attempt never arrives.

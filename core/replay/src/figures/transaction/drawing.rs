@@ -219,16 +219,7 @@ fn add_messages(
             .arrow_between(lane(message.from), lane(message.to))
             .carrying(message_info);
         arrow.is_lost = message.is_lost || is_down;
-        // An event overtakes one that was sent before it and arrives later.
-        let is_late = |first: &&&super::index::Message| {
-            let mut copies = messages
-                .iter()
-                .filter(|copy| (copy.to, copy.topic) == (first.to, first.topic) && !copy.is_lost);
-            first.topic != message.topic
-                && copies
-                    .next()
-                    .is_some_and(|copy| copy.arrives > message.arrives)
-        };
+        let is_late = |first: &&&super::index::Message| overtakes(message, first, &messages);
         if message.topic.is_some()
             && !arrow.is_lost
             && lane(message.from) == 0
@@ -251,4 +242,19 @@ fn add_messages(
         }
         drawing.arrows.push(arrow);
     }
+}
+
+/// True if the event `message` arrives before `first`, an earlier event of another topic.
+fn overtakes(
+    message: &super::index::Message,
+    first: &super::index::Message,
+    messages: &[&super::index::Message],
+) -> bool {
+    let mut copies = messages
+        .iter()
+        .filter(|copy| (copy.to, copy.topic) == (first.to, first.topic) && !copy.is_lost);
+    first.topic != message.topic
+        && copies
+            .next()
+            .is_some_and(|copy| copy.arrives > message.arrives)
 }

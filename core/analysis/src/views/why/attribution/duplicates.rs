@@ -1,0 +1,75 @@
+//! Finds why a write was sent more than once.
+
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_model::internal::cause::{Cause, Delay, Mechanism};
+
+use super::reaches_processes;
+use crate::views::why::circumstances::{node_of, outage_delay};
+use crate::views::why::critical::TracedRun;
+use crate::views::why::journey::{Attempt, Call, Journey};
+
+impl TracedRun<'_> {
+    /// The reason why a write that had reached a node, or an event that led to it, was sent again.
+    pub(super) fn duplicate_cause(
+        &self,
+        request: u32,
+        journey: &Journey,
+        executor: u32,
+    ) -> Option<Cause> {
+        let processes = node_of(self.plan, executor).processes();
+        let direct_cause = journey.calls.iter().enumerate().find_map(|(index, call)| {
+            let mut delivered_attempts = call
+                .attempts
+                .iter()
+                .filter(|attempt| reaches_processes(journey, attempt, &processes));
+            match (delivered_attempts.next()?, delivered_attempts.next()) {
+                (first, Some(second)) => {
+                    Some(self.retry_cause(request, journey, call, [first, second]))
+                }
+                (_, None) => self.resend_cause(journey, index),
+            }
+        });
+        direct_cause.or_else(|| {
+            (1..journey.calls.len()).find_map(|index| self.resend_cause(journey, index))
+        })
+    }
+
+    /// The reason why a background call that reached its callee was made again.
+    fn resend_cause(&self, journey: &Journey, index: usize) -> Option<Cause> {
+        let (shape, call) = (&self.plan.shape, &journey.calls[index]);
+        let first_delivered = call
+            .attempts
+            .iter()
+            .find(|attempt| attempt.task.is_some() && !call.is_awaited)?;
+        let repeat = journey.calls[index + 1..]
+            .iter()
+            .find(|later| later.route == call.route)?;
+        let is_delivery =
+            shape.traits[usize::from(shape.routes[usize::from(call.route)].from)].calls_later;
+        let sender = self.first_caller(call.route);
+        let mut outages = self.conditions.outages[sender as usize].iter();
+        if outages.any(|outage| {
+            (call.from..repeat.from).contains(&outage.from)
+                && outage_delay(outage) == Delay::Downtime
+        }) {
+            return Some(Mechanism::Resent.at(sender));
+        }
+        (is_delivery && first_delivered.outcome != Some(Outcome::Success))
+            .then(|| Mechanism::Redelivered.on(call.route))
+    }
+
+    /// The reason why an attempt was followed by another.
+    pub(super) fn retry_cause(
+        &self,
+        request: u32,
+        journey: &Journey,
+        call: &Call,
+        [first, next]: [&Attempt; 2],
+    ) -> Cause {
+        if next.sent < first.over {
+            Mechanism::Hedged.on(call.route)
+        } else {
+            self.attempt_root_cause(request, journey, call, first).cause
+        }
+    }
+}
