@@ -1,9 +1,11 @@
 //! The playback state: the cursor, the speed and the simple view's loop.
 
+mod marks;
+
 use netsplit_base::frame::Frame;
 use netsplit_model::internal::{ACTED, FOLLOW, Focus, Query, read_acted, read_follow};
 use netsplit_session::internal::{Brief, Clip, introduction};
-use netsplit_session::session::{Design, Opened, Outline, SpeedProfile};
+use netsplit_session::session::{Design, Opened, SpeedProfile};
 
 use super::message::{Effects, PanelMessage, RunsMessage, effects};
 use super::opening::{linked_run, view_param};
@@ -39,7 +41,7 @@ pub struct Playback {
     /// The page of the lab's introduction that `clip` belongs to.
     introduction_page: Option<usize>,
     injected_fault: InjectedFault,
-    /// The value of `fault` for each earlier list of faults, for undo and redo.
+    /// The value of `injected_fault` for each earlier list of faults, for undo and redo.
     earlier_faults: Shared<Vec<(String, InjectedFault)>>,
     /// The request that stays in the figure until the next seek, or until a finding's loop plays.
     followed_request: Option<Focus>,
@@ -565,38 +567,5 @@ impl Playback {
                 ..self.finding_constraints(step)
             },
         ))
-    }
-
-    /// The time of the next or previous cue, fault boundary or evidence.
-    pub(crate) fn next_mark(&self, forward: bool, outline: &Outline, runs: &Runs) -> f64 {
-        const TOLERANCE_SECONDS: f64 = 1e-6;
-        let cues = outline.cues.iter().map(|(at, _)| *at);
-        let mut marks: Vec<f64> = cues.collect();
-        if let Some(summary) = runs.summary() {
-            marks.extend(
-                summary
-                    .faults
-                    .iter()
-                    .filter(|fault| fault.is_ever_active())
-                    .flat_map(|fault| [fault.from, fault.to]),
-            );
-            let evidence = summary
-                .verdicts
-                .iter()
-                .filter_map(|verdict| verdict.evidence.as_ref());
-            marks.extend(evidence.map(|evidence| evidence.at));
-        }
-        let nearest_mark = if forward {
-            let later_marks = marks
-                .into_iter()
-                .filter(|at| *at > self.cursor + TOLERANCE_SECONDS);
-            later_marks.min_by(f64::total_cmp)
-        } else {
-            let earlier_marks = marks
-                .into_iter()
-                .filter(|at| *at < self.cursor - TOLERANCE_SECONDS);
-            earlier_marks.max_by(f64::total_cmp)
-        };
-        nearest_mark.unwrap_or(if forward { outline.duration } else { 0.0 })
     }
 }
