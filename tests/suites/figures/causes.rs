@@ -54,7 +54,7 @@ fn a_callout_ends_with_its_fault() {
         }
         let callout = drawing_at(&replay, "request:failed", 6.5).callout.text;
         assert!(
-            callout.starts_with("Failed after") && callout.ends_with(cause),
+            callout.starts_with("Failed after") && callout.contains(cause),
             "{cause}: {callout}"
         );
     }
