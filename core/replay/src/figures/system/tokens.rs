@@ -132,10 +132,9 @@ impl SystemSource {
     fn has_failed_before_recovery(&self, cursor: &Cursor<'_>, leg: &Leg) -> bool {
         let request = cursor.recording.operations.get(leg.token.serial as usize);
         request
-            .filter(|request| !request.is_success())
+            .filter(|request| !request.is_success() && cursor.is_playing)
             .is_some_and(|request| {
-                let (ended, mut faults) =
-                    (request.completed.max(leg.real.1), cursor.plan.faults.iter());
+                let (ended, mut faults) = (request.completed, cursor.plan.faults.iter());
                 ended
                     < self
                         .gates
