@@ -361,7 +361,7 @@ fn an_order_that_never_ends_is_not_in_progress() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn an_aborted_transactional_publish_is_no_duplicate() {
+fn a_transactional_consumer_makes_no_duplicate_write() {
     let Screen {
         run, still_frame, ..
     } = Screen::of_lab("exactly-once", 3);

@@ -1,16 +1,16 @@
 //! Duplicate writes: executions of a write beyond the first.
 //!
 //! A single process applies a write when it acknowledges it. A replicated store may apply a write and then fail to respond, or acknowledge
-//! a write and then lose it, so its data decides. So does the log of a broker, which acknowledges a transactional publish before it commits.
+//! a write and then lose it, so its data decides.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::internal::first_value;
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::Facts;
 use netsplit_engine::vocabulary::{DecreeChange, Observed, written_by};
-use netsplit_machines::events::EventChange;
 
 use crate::cause::{Mechanism, Part};
+use crate::node_kinds::broker::transactional::is_transactional_consumer;
 use crate::stores::leadership::final_log;
 
 pub(super) fn count(facts: &Facts<'_>) -> u32 {
@@ -33,10 +33,11 @@ fn counts_by_request(facts: &Facts<'_>) -> SortedMap<(u16, u32), u32> {
     let shape = &facts.plan.shape;
     let mut duplicates: SortedMap<_, u32> = SortedMap::new();
     for observation in &facts.recording.observations {
-        if let Observed::Repeated { request } = observation.what {
+        if let Observed::Repeated { request } = observation.what
+            && !is_transactional_consumer(facts.plan, observation.process)
+        {
             let node = shape.processes[observation.process as usize].node;
-            let count = duplicates.entry((node, request)).or_default();
-            *count = (*count + 1).min(max_duplicates(facts, observation.process, request));
+            *duplicates.entry((node, request)).or_default() += 1;
         }
     }
     let mut versions_by_store = SortedMap::new();
@@ -53,43 +54,6 @@ fn counts_by_request(facts: &Facts<'_>) -> SortedMap<(u16, u32), u32> {
         *count = applied.saturating_sub(write.intended).max(lower_bound);
     }
     duplicates
-}
-
-/// An upper bound on a request's duplicate writes at a process. At a broker, it is the number of further events in the same topic.
-pub fn max_duplicates(facts: &Facts<'_>, process: u32, request: u32) -> u32 {
-    let shape = &facts.plan.shape;
-    let node = shape.processes[process as usize].node;
-    if shape.topology.nodes[usize::from(node)].kind != "broker" {
-        return u32::MAX;
-    }
-    facts
-        .get::<RepeatedEvents>()
-        .0
-        .get(&(node, request))
-        .copied()
-        .unwrap_or(0)
-}
-
-/// By broker and request: the number of stored events beyond the first of each topic.
-struct RepeatedEvents(SortedMap<(u16, u32), u32>);
-
-impl Derived for RepeatedEvents {
-    fn of(facts: &Facts<'_>) -> Self {
-        let (mut seen, mut repeats) = (SortedSet::new(), SortedMap::new());
-        for observation in &facts.recording.observations {
-            if let Observed::Event {
-                event,
-                change: EventChange::Published { request },
-            } = observation.what
-            {
-                let node = facts.plan.shape.processes[observation.process as usize].node;
-                if !seen.insert((request, node, event.topic())) {
-                    *repeats.entry((node, request)).or_default() += 1;
-                }
-            }
-        }
-        Self(repeats)
-    }
 }
 
 /// The versions that a replicated store has created.

@@ -7,7 +7,7 @@ pub(crate) mod confidence;
 mod cost;
 pub(crate) mod defaults;
 mod deployments;
-pub(crate) mod duplicates;
+mod duplicates;
 mod effects;
 pub(crate) mod fault_free;
 mod forgery;

@@ -5,7 +5,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::{ClientRequest, Recording};
 use netsplit_engine::vocabulary::{Observed, Outcome};
 use netsplit_machines::events::EventChange;
-use netsplit_scenario::internal::max_duplicates;
+use netsplit_scenario::internal::is_transactional_consumer;
 
 use crate::figures::cursor::{Cursor, Focus};
 use netsplit_scenario::evaluation;
@@ -337,7 +337,7 @@ impl ExampleCollector<'_> {
         for observation in &recording.observations {
             match observation.what {
                 Observed::Repeated { request }
-                    if max_duplicates(facts, observation.process, request) > 0 =>
+                    if !is_transactional_consumer(facts.plan, observation.process) =>
                 {
                     let score = clarity.get(request as usize).copied().unwrap_or(0);
                     self.add_candidate(

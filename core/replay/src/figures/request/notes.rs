@@ -7,7 +7,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::vocabulary::{LeaseChange, Observed, TransactionChange};
 use netsplit_machines::events::EventChange;
 use netsplit_machines::transactions::database::Abort;
-use netsplit_scenario::internal::max_duplicates;
+use netsplit_scenario::internal::is_transactional_consumer;
 
 use super::examples::Finding;
 use super::row::{Remark, RowEnding};
@@ -135,7 +135,7 @@ fn add_observation_notes(
             } if request == traced_request => LOST_WRITE,
             Observed::Repeated { request }
                 if request == traced_request
-                    && max_duplicates(facts, observation.process, request) > 0 =>
+                    && !is_transactional_consumer(facts.plan, observation.process) =>
             {
                 NoteKind::Duplicate
             }

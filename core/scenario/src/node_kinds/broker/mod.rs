@@ -23,6 +23,7 @@ pub(crate) mod observer;
 pub mod params;
 mod plan;
 mod replicated;
+pub(crate) mod transactional;
 
 pub(super) use observer::causes::misdeliveries;
 pub(super) use observer::{EVENTS, GROUPS, REPLICAS, TRANSFORMS, pending_predicate};
