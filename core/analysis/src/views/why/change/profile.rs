@@ -181,9 +181,14 @@ impl Profiler {
                 .harms
                 .iter()
                 .filter(|(harm, ..)| *harm < Harm::Failures);
-            let named = of_data
+            let mut suffered = of_data
                 .clone()
-                .find(|(_, parts, _)| parts.iter().any(is_named));
+                .filter(|(_, parts, _)| parts.iter().any(is_named));
+            // The counterexample may suffer a far rarer harm by coincidence, which cannot explain the other violations.
+            let max_count = suffered.clone().map(|(_, parts, _)| parts.len()).max();
+            let has_known_harms = !Harm::violating(&verdict.id).is_empty();
+            let named = suffered
+                .find(|(_, parts, _)| has_known_harms || Some(parts.len() * 10) >= max_count);
             let (harm, ..) = named.or_else(|| {
                 of_data.find(|(harm, parts, _)| {
                     !parts.is_empty() && Harm::violating(&verdict.id).contains(harm)
