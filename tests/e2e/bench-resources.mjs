@@ -37,6 +37,18 @@ async function cpuUse(page, seconds) {
   return `${((100 * ((await total(page, ({ cpuTime }) => cpuTime)) - before)) / seconds).toFixed(0)} % of a core`;
 }
 
+/**
+ * Runs in the page. A busy machine drops frames, which also lowers the CPU use.
+ * @param {Element} timeline
+ * @param {number} seconds
+ */
+async function frameRate(timeline, seconds) {
+  let frames = 0;
+  new MutationObserver(() => frames++).observe(timeline, { attributeFilter: ["aria-valuenow"] });
+  await new Promise((resolve) => setTimeout(resolve, 1000 * seconds));
+  return Math.round(frames / seconds);
+}
+
 /** @param {Page} page */
 const megabytes = (page) => total(page, ({ id }) => Number(/Pss_Anon: +(\d+)/.exec(readFileSync(`/proc/${id}/smaps_rollup`, "utf8"))[1]) / 1000);
 
@@ -48,7 +60,8 @@ const PARTS = {
       await settled(page);
       await workerCounters(page);
       await delay(3000);
-      row(`playing ${id}`, await cpuUse(page, 8));
+      const [cpu, rate] = await Promise.all([cpuUse(page, 8), page.locator("[data-timeline]").evaluate(frameRate, 8)]);
+      row(`playing ${id}`, `${cpu}, ${rate} frames a second`);
     }
   },
 
@@ -59,6 +72,7 @@ const PARTS = {
   },
 
   async blocks(page) {
+    await page.emulateMedia({ reducedMotion: "reduce" });
     const before = await megabytes(page);
     const body = `<!doctype html><script src="${home}runtime/embed.js"></script>${BLOCKS.map((text) => block(text)).join("")}<p style="margin-top:5000px">End</p>`;
     await page.route(`${home}post`, (route) => route.fulfill({ contentType: "text/html", body }), { times: 1 });
