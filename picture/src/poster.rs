@@ -37,7 +37,7 @@ pub struct Poster {
     panels: Vec<Panel>,
     frame_times: Vec<f64>,
     clip: Clip,
-    /// The index in `instants` of the frame that is shown when animation is off.
+    /// The index in `frame_times` of the frame that is shown when animation is off.
     still_frame_index: usize,
     has_captions: bool,
 }

@@ -8,7 +8,7 @@ use crate::sample::{Sample, property_test};
 
 const TRANSACTION_COUNT: u32 = 12;
 
-/// A key with two writers. The reader sees the value of `source`, so `other_writer` does not run between them.
+/// A key with two writers. The reader sees the value of `observed_writer`, so `other_writer` does not run between them.
 struct TwoWriterKey {
     observed_writer: u32,
     reader: u32,

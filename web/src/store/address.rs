@@ -13,7 +13,7 @@ use crate::ui::shared::Shared;
 pub(crate) struct Address {
     /// The link prefix that encodes the current settings.
     link_prefix: Shared<Stem>,
-    /// The number of the run that `stem` encodes.
+    /// The number of the run that `link_prefix` encodes.
     encoded_run: u32,
     /// The run that the encoded settings are compared with.
     reference: Option<Shared<Baseline>>,

@@ -20,7 +20,7 @@ use crate::ui::shared::Shared;
 pub(crate) struct Figures {
     /// The figure that the user or a link chose instead of the story's.
     chosen_id: Option<String>,
-    /// True if `chosen` comes from the link. Only then is an unknown figure an error, because a step may choose a figure that exists only after the
+    /// True if `chosen_id` comes from the link. Only then is an unknown figure an error, because a step may choose a figure that exists only after the
     /// step's change.
     is_linked: bool,
     /// The figures that the run offers.

@@ -40,7 +40,7 @@ struct SlowRange {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct SpeedProfile {
     cue_ranges: Vec<SlowRange>,
-    /// Consecutive ranges that set the speed while a finding's example plays. They take precedence over `cues`.
+    /// Consecutive ranges that set the speed while a finding's example plays. They take precedence over `cue_ranges`.
     witness_ranges: Vec<SlowRange>,
 }
 

@@ -128,7 +128,7 @@ impl<'g> Traversal<'g> {
     }
 }
 
-/// A write that a session has learned about through its operation `via`.
+/// A write that a session has learned about through its operation `learned_via`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct KnownWrite {
     rank: u32,

@@ -57,7 +57,7 @@ struct Explanation<'a> {
     key_operations: &'a [&'a Operation],
     evidence: &'a [&'a Operation],
     violating_operation: &'a Operation,
-    /// The time at which `last`, the violating operation, completed.
+    /// The time at which the violating operation completed.
     violation_time: Moment,
 }
 

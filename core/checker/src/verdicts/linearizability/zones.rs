@@ -31,7 +31,7 @@ struct EventSpan {
 /// The writes and reads of one value.
 #[derive(Clone, Copy)]
 struct ValueInfo {
-    /// Number of writes that may have produced the value. `write` is one of them.
+    /// Number of writes that may have produced the value. `write_index` is one of them.
     writer_count: u32,
     write_index: u32,
     /// The compare-and-set that replaced the value.

@@ -29,7 +29,7 @@ pub(super) struct Demand {
     pub(super) self_time: f64,
     /// The increase in `self_time` over the lowest load.
     pub(super) self_time_growth: f64,
-    /// The standard error of `growth`.
+    /// The standard error of `self_time_growth`.
     pub(super) growth_standard_error: f64,
 }
 

@@ -23,7 +23,7 @@ pub(super) type RetriedAttempts = BTreeMap<VisitId, VisitId>;
 pub(crate) struct Retry {
     /// The highest number of attempts observed for one call.
     pub(crate) max_attempts: usize,
-    /// True if a caller gave up after `attempts` attempts. Otherwise the real limit may be higher.
+    /// True if a caller gave up after `max_attempts` attempts. Otherwise the real limit may be higher.
     pub(crate) is_limit: bool,
     /// True if attempts that fail independently explain the number of failed calls.
     pub(super) is_independent: bool,

@@ -188,7 +188,7 @@ struct Search {
     chains: ChainOrder,
     precedence: Precedence,
     solver: Solver<CycleTag>,
-    /// The positive literal of each pair in `pairs`.
+    /// The positive literal of each pair in `pair_by_variable`.
     literal_by_pair: SortedMap<ChainPair, Literal>,
     /// For each variable, the order that its positive literal stands for.
     pair_by_variable: Vec<ChainPair>,

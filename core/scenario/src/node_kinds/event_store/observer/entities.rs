@@ -142,7 +142,7 @@ struct Account {
     event_count: u32,
     expected_balance: i32,
     reported_balance: i32,
-    /// The times at which `sum` and `balance` alternately diverged and converged. Each time comes with the event that caused the change, if any.
+    /// The times at which `expected_balance` and `reported_balance` alternately diverged and converged. Each time comes with the event that caused the change, if any.
     divergence_changes: Vec<(Instant, Option<u32>)>,
 }
 

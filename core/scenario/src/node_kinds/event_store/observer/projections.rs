@@ -113,7 +113,7 @@ struct ProjectionReplica {
 struct ProjectionHistories {
     /// When each event was appended, by event store.
     append_times: Vec<Vec<Instant>>,
-    /// The event ids, indexed like `appended`.
+    /// The event ids, indexed like `append_times`.
     event_ids: Vec<Vec<u32>>,
     replicas: Vec<ProjectionReplica>,
 }
