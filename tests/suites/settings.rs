@@ -383,7 +383,7 @@ fn a_hint_is_right_or_absent() {
         ),
         (
             json!({ "nodes.app.colour": 1 }),
-            "another key that `netsplit schema` lists",
+            "handlers, registers, concurrency",
         ),
         (
             json!({ "faults": crash("home/a") }),

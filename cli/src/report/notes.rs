@@ -133,6 +133,7 @@ fn default_timings_note(run: &Run, written: &Value, effective: &Value) -> Option
         {
             if let Some(time) = unset(&format!("/nodes/{}/{key}", node.name))
                 && time != "0s"
+                && time.contains(|character: char| character.is_ascii_digit())
                 && (key != "fsync" || settings.fsync.is_some())
             {
                 names_by_time

@@ -115,7 +115,7 @@ impl Incident {
                 let count = Unit::Count.print(count);
                 format!("the availability SLO allows {at_most}{count} such incidents a year")
             }
-            Some(_) => "the availability SLO's yearly error budget has no room for it".to_owned(),
+            Some(_) => "the availability SLO's yearly error budget, less the failures that occur without the fault, has no room for it".to_owned(),
             None => "uses none of the availability SLO's error budget".to_owned(),
         };
         format!(
