@@ -4,12 +4,14 @@ use std::collections::BTreeMap;
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::{first_election_end, is_accounting};
+use netsplit_core::kernel::Effect;
 use netsplit_core::observer::Facts;
 use netsplit_core::params::{Field, counted, listed};
 use netsplit_core::plan::PlannedFault;
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::{Holds, Summary};
 use netsplit_core::unit::Unit;
+use netsplit_core::vocabulary::Outcome;
 use serde_json::Value;
 
 /// Common metrics that include the warm-up and the cool-down.
@@ -35,6 +37,8 @@ pub(crate) fn reading_notes(run: &Run, document: &Document, lacks_causes: bool) 
             Unit::Seconds.print(run.recording.bin.as_secs())
         )
     }));
+    notes.extend(recovery_note(run));
+    notes.extend(dropped_attempts_note(run));
     notes.extend(first_leader_note(run));
     notes.extend(default_timings_note(run, written, &effective));
     notes.extend(paxos_note(summary, &effective));
@@ -100,6 +104,57 @@ fn noise_note(summary: &Summary, effective: &Value) -> Option<String> {
         "One seed is a random sample: {load}p99 rests on the slowest {}. A longer `duration` reduces the noise.",
         counted((count / 100.0).floor() + 1.0, "request")
     ))
+}
+
+fn recovery_note(run: &Run) -> Option<String> {
+    value(&run.summary, "recovery")?;
+    let facts = Facts::new(&run.plan, &run.recording);
+    let last_failure = facts
+        .measured()
+        .iter()
+        .rfind(|request| !request.is_success())?;
+    Some(format!(
+        "`recovery` counts whole intervals of 1 s or 20 requests, whichever is longer, through the last one whose availability is clearly below 95 % of the level before the fault. \
+         A few failures therefore give 0 or a whole interval. The last measured request that did not succeed started at {}.",
+        Unit::Seconds.print(last_failure.arrived.as_secs())
+    ))
+}
+
+/// Explains the `refused` attempts that may be the caller's doing. A participant's route has no others.
+fn dropped_attempts_note(run: &Run) -> Option<String> {
+    let (faults, topology) = (&run.plan.faults, &run.summary.topology);
+    let resolved = run
+        .recording
+        .resolved_targets
+        .iter()
+        .map(|target| (&faults[target.fault as usize], &target.processes));
+    let crashed_processes: Vec<_> = faults
+        .iter()
+        .map(|fault| (fault, &fault.processes))
+        .chain(resolved)
+        .filter(|(fault, _)| {
+            fault.from < run.recording.end
+                && matches!(fault.effect, Some(Effect::Crash | Effect::HostDown))
+        })
+        .flat_map(|(_, processes)| processes.iter().copied())
+        .collect();
+    let routes = topology.routes.iter().zip(&run.summary.routes);
+    let names: Vec<_> = routes
+        .filter(|(route, totals)| {
+            let mut callers = topology.nodes[route.from as usize].processes();
+            totals.messages.is_none()
+                && totals.outcomes[Outcome::Refused as usize] > 0
+                && (topology.nodes[route.to as usize].kind == "participant"
+                    || callers.any(|process| crashed_processes.contains(&process)))
+        })
+        .map(|(route, _)| route.name.as_str())
+        .collect();
+    (!names.is_empty()).then(|| {
+        format!(
+            "On {}, `refused` includes any attempt that was in flight when its caller crashed or, as an orchestrator, lost leadership. The callee may still have executed it.",
+            listed(names)
+        )
+    })
 }
 
 fn first_leader_note(run: &Run) -> Option<String> {

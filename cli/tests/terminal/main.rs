@@ -12,6 +12,7 @@ mod doc_pages;
 mod documents;
 mod editing;
 mod evidence;
+mod explanations;
 mod export;
 mod files;
 mod guidance;

@@ -26,7 +26,7 @@ pub(super) const FAULT_EFFECTS: Observer = Observer {
             better: Better::Lower,
             shown: Shown::Later,
             line: Some(("availability", "availability")),
-            text: "Time from the end of the last fault until availability recovers. For a permanent fault, recovery time is measured from the start of the fault. The system counts as recovered once its availability stays at or above 95 % of the pre-fault level, allowing for sampling error. Recovery time is not reported if the system never recovers.",
+            text: "Time from the end of the last fault until availability recovers. For a permanent fault, recovery time is measured from the start of the fault. The system counts as recovered once its availability stays at or above 95 % of the pre-fault level, allowing for sampling error. The resolution is 1 s or 20 requests, whichever is longer. Recovery time is not reported if the system never recovers.",
             applies: |plan| recovery::is_observable(plan) || plan.wants("recovery"),
             measure: recovery::recovery_seconds,
             note: recovery::note,
