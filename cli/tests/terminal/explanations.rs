@@ -59,3 +59,17 @@ fn refused_attempts_of_a_crashed_caller_get_a_note() {
         );
     }
 }
+
+#[test]
+fn a_second_large_cause_is_listed_with_its_percentage() {
+    let faults = "calls: { users->app: { timeout: 1s } }\nfaults: [{ fault: crash, target: b, at: 5s, duration: 5s }]";
+    let output = report(TRANSFER_NODES, faults, &["nodes.b.refuse=20%"]);
+    // Of 17 s, the crash fails about 4.5 s, and b refuses a fifth of the rest: 2.5 / (4.5 + 2.5) = 36 %.
+    assert!(
+        (number_after(&output, "(about") - 36.0).abs() < 10.0,
+        "{output}"
+    );
+    assert_eq!(output.matches("\n  availability: ").count(), 2, "{output}");
+    let output = report(TRANSFER_NODES, faults, &[]);
+    assert_eq!(output.matches("\n  availability: ").count(), 1, "{output}");
+}

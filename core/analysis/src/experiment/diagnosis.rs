@@ -20,7 +20,7 @@ const MAX_EVENTS_TO_TRACE: f64 = 1e6;
 /// The explanation of a run. It is empty for a healthy run, and for a lab, because the lab's text already explains the run.
 #[derive(Debug, Default)]
 pub struct Diagnosis {
-    /// The id of each bad metric or verdict, with the clause that states its main cause.
+    /// The id of each bad metric or verdict, with the clause that states its main cause. The id repeats for each secondary cause.
     pub causes: Vec<(String, String)>,
     /// Notices about settings that the scenario left at their defaults.
     pub caveats: Vec<Caveat>,
@@ -47,9 +47,17 @@ impl Diagnosis {
                 is_too_large: true,
             };
         };
-        let cause = |id: String| profile.diagnose(&id).map(|(.., clause)| (id, clause));
+        let mut causes = Vec::new();
+        for id in ids {
+            if let Some((main, _, clause)) = profile.diagnose(&id) {
+                causes.push((id.clone(), clause));
+                for clause in profile.secondary_causes(&id, main) {
+                    causes.push((id.clone(), clause));
+                }
+            }
+        }
         Self {
-            causes: ids.into_iter().filter_map(cause).collect(),
+            causes,
             caveats: unset_defaults(&profile, &run.recording),
             is_too_large: false,
         }
