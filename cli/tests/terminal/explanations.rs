@@ -73,3 +73,24 @@ fn a_second_large_cause_is_listed_with_its_percentage() {
     let output = report(TRANSFER_NODES, faults, &[]);
     assert_eq!(output.matches("\n  availability: ").count(), 1, "{output}");
 }
+
+#[test]
+fn a_crash_after_the_decision_is_sent_gets_a_time_that_blocks() {
+    let nodes = TRANSFER_NODES.replace("steps", "protocol: two-phase, steps");
+    let faults = "slos: [nobody-in-doubt]\nnetwork: { links: { app->a: { latency: 50ms } } }\nfaults: [{ fault: crash, target: app, at: 5s }]";
+    let output = report(&nodes, faults, &[]);
+    assert!(
+        output.contains("passed  nobody-in-doubt")
+            && output.contains("On app->a, `refused` includes"),
+        "{output}"
+    );
+    let time = output
+        .split('`')
+        .find_map(|part| part.strip_prefix("at: "))
+        .expect(&output);
+    let output = report(&nodes, faults, &[&format!("faults.0.at={time}")]);
+    assert!(
+        output.contains("failed  nobody-in-doubt") && !output.contains("not-exercised"),
+        "{output}"
+    );
+}

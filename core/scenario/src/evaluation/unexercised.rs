@@ -132,7 +132,7 @@ fn idle_coordinator_warning(facts: &Facts<'_>, document: &Document) -> Option<St
         {
             continue;
         }
-        let mut periods = exposed_periods(facts, &fault.processes);
+        let mut periods = exposed_periods(facts, fault);
         periods.retain(|(from, _)| *from <= fault.from);
         if periods.iter().any(|(_, to)| *to >= fault.from) {
             return None;
@@ -145,7 +145,7 @@ fn idle_coordinator_warning(facts: &Facts<'_>, document: &Document) -> Option<St
             // A third of the way in, participants are at work and the outcome is still open.
             let at = Instant((from + (to - from).scaled(0.3)).0.next_multiple_of(10_000));
             warning = Some(format!(
-                "`{}` stops the orchestrator while no saga is open and no participant is in doubt, so the run does not test that case. On this seed, `at: {}` interrupts a transaction.",
+                "`{}` stops the orchestrator while no saga is open and no prepared transaction is undecided, so the run does not test that case. A decision already sent still arrives. On this seed, `at: {}` interrupts a transaction.",
                 fault.path.as_str(),
                 at - Instant::ZERO
             ));

@@ -2,6 +2,7 @@
 
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::PlannedFault;
 use netsplit_machines::transactions::saga::SagaOutcome;
 use netsplit_machines::transactions::two_phase::Decision;
 
@@ -38,8 +39,11 @@ pub(crate) fn transaction_counts(facts: &Facts<'_>) -> Vec<(u16, u64, u64)> {
     counts
 }
 
-/// The periods in which a crash of these coordinators interrupts a transaction: from its start until a saga's end, or until no participant is in doubt.
-pub(crate) fn exposed_periods(facts: &Facts<'_>, coordinators: &[u32]) -> Vec<(Instant, Instant)> {
+/// The periods in which a crash of a fault's coordinators interrupts a transaction: from its start until a saga's end, or until no participant is in doubt.
+///
+/// A period ends before the fault if its decision precedes the fault and arrives while the coordinator is down.
+pub(crate) fn exposed_periods(facts: &Facts<'_>, fault: &PlannedFault) -> Vec<(Instant, Instant)> {
+    let coordinators = &fault.processes;
     let (plan, recording, mut periods) = (facts.plan, facts.recording, Vec::new());
     let is_orchestrator = |process: &u32| {
         plan.shape.topology.nodes[usize::from(plan.shape.processes[*process as usize].node)].kind
@@ -56,13 +60,22 @@ pub(crate) fn exposed_periods(facts: &Facts<'_>, coordinators: &[u32]) -> Vec<(I
             ));
         }
     }
+    let before_fault = Instant(fault.from.0.saturating_sub(1));
+    let earlier = transactions(plan, recording, before_fault);
     for transaction in transactions(plan, recording, Instant::NEVER) {
         if coordinators.contains(&transaction.process) {
             let doubts = transaction
                 .parts
                 .iter()
                 .filter_map(|part| part.doubt(Instant::NEVER));
-            let end = doubts.map(|doubt| doubt.until).max();
+            let end = doubts.map(|doubt| doubt.until).max().map(|end| {
+                let is_unaffected = (fault.from..fault.to).contains(&end)
+                    && earlier.iter().any(|past| {
+                        (past.number, past.begun) == (transaction.number, transaction.begun)
+                            && past.decision.is_some()
+                    });
+                if is_unaffected { before_fault } else { end }
+            });
             periods.extend(end.map(|end| (transaction.begun, end)));
         }
     }
