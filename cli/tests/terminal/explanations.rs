@@ -94,3 +94,18 @@ fn a_crash_after_the_decision_is_sent_gets_a_time_that_blocks() {
         "{output}"
     );
 }
+
+#[test]
+fn the_backoff_of_a_compensation_is_named() {
+    let output = report(
+        &format!(
+            "app: {{ kind: orchestrator, steps: [{{ call: ship, compensate: ship }}] }}, ship: {SERVICE}"
+        ),
+        "faults: [{ fault: errors, target: ship, share: 100%, at: 5s, duration: 5s }]",
+        &[],
+    );
+    assert!(
+        output.contains("spend time in backoff until app retries a failed compensation"),
+        "{output}"
+    );
+}

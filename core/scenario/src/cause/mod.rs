@@ -198,6 +198,8 @@ pub enum Delay {
     FollowerLag,
     /// Waiting until a projection has applied an event.
     ProjectionLag,
+    /// A saga's backoff before it retries a compensation.
+    CompensationRetry,
     /// Waiting for a protocol's timer.
     Timer,
     /// Time inside a process that no record accounts for.

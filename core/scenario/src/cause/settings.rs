@@ -58,7 +58,7 @@ fn setting_patterns(mechanism: Mechanism) -> &'static str {
         (M::Shed | M::Burst, _) => "@.concurrency @.replicas",
         (M::TimedOut(Delay::Work), _) => "@.timeout ^.timeout @.handlers! @.work! @.read! @.write! @.transactions!",
         (_, Some(Delay::Work)) => "@.concurrency @.replicas @.handlers! @.work! @.read! @.write! @.transactions!",
-        (M::Spent(Delay::Timer), _) => "@.timeout! @.replication.timeout!",
+        (M::Spent(Delay::Timer | Delay::CompensationRetry), _) => "@.timeout! @.replication.timeout!",
         (M::TimedOut(_), _) => "@.timeout ^.timeout",
         (M::Down | M::Crashed | M::NoInstance | M::Failed(_), _) => "^.retry.attempts @.replicas",
         _ => "",

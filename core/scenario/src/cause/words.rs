@@ -76,6 +76,7 @@ pub fn activity(delay: Delay) -> String {
         Delay::InDoubtLock => "waiting for a lock at @ that an in-doubt transaction holds",
         Delay::FollowerLag => "waiting for a lagging follower of @ to catch up",
         Delay::ProjectionLag => "waiting for @ to apply the latest event",
+        Delay::CompensationRetry => "in backoff until @ retries a failed compensation",
         Delay::Timer => "waiting for a timer of @ to expire",
         Delay::Unknown => "waiting for @",
     };

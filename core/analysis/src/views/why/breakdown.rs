@@ -27,6 +27,7 @@ pub(super) fn category(delay: Delay) -> Spent {
         | Delay::LeaseExpiry
         | Delay::FollowerLag
         | Delay::ProjectionLag
+        | Delay::CompensationRetry
         | Delay::Timer
         | Delay::Unknown => Spent::Inside,
     }

@@ -254,21 +254,24 @@ impl TracedRun<'_> {
     /// True if a request's saga compensates throughout the second half of the request.
     fn is_compensating(&self, request: u32) -> bool {
         let (from, to) = self.request_time_range(request);
+        self.is_compensating_at(request, from + (to - from).scaled(0.5))
+            && self.is_compensating_at(request, to)
+    }
+
+    pub(super) fn is_compensating_at(&self, request: u32, at: Instant) -> bool {
         let progress = self.observation_index.progress.get(&request);
-        [from + (to - from).scaled(0.5), to].iter().all(|at| {
-            let latest = progress
-                .into_iter()
-                .flatten()
-                .rev()
-                .find_map(|seen| match seen.what {
-                    Observed::Saga {
-                        change: SagaChange::Phase(phase),
-                        ..
-                    } if seen.at <= *at => Some(phase),
-                    _ => None,
-                });
-            matches!(latest, Some(Phase::Compensating { .. }))
-        })
+        let latest = progress
+            .into_iter()
+            .flatten()
+            .rev()
+            .find_map(|seen| match seen.what {
+                Observed::Saga {
+                    change: SagaChange::Phase(phase),
+                    ..
+                } if seen.at <= at => Some(phase),
+                _ => None,
+            });
+        matches!(latest, Some(Phase::Compensating { .. }))
     }
 
     pub(super) fn call_root_cause(

@@ -83,6 +83,10 @@ impl CriticalPathBuilder<'_> {
             };
             if is_lock {
                 cause.0 = Delay::Lock;
+            } else if cause == (Delay::Timer, here)
+                && self.is_compensating(process, since + (to - since).scaled(0.5))
+            {
+                cause.0 = Delay::CompensationRetry;
             } else if cause.0 == Delay::Timer {
                 cause.0 =
                     self.classify_timer(process, is_shipped || cause.1 != here, activity.to == end);
@@ -101,6 +105,14 @@ impl CriticalPathBuilder<'_> {
             }
         }
         self.add_remaining_wait(process, (from, to), end, lag);
+    }
+
+    /// True if a process is an orchestrator, and this request's saga is rolling back.
+    fn is_compensating(&self, process: u32, at: Instant) -> bool {
+        self.run.plan.orchestrator(process).is_some()
+            && self.run.request_traces.iter().any(|(request, trace)| {
+                std::ptr::eq(trace, self.trace) && self.run.is_compensating_at(*request, at)
+            })
     }
 
     /// Attributes the part of a wait that no recorded activity explains.
