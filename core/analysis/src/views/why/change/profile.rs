@@ -187,8 +187,9 @@ impl Profiler {
             // The counterexample may suffer a far rarer harm by coincidence, which cannot explain the other violations.
             let max_count = suffered.clone().map(|(_, parts, _)| parts.len()).max();
             let has_known_harms = !Harm::violating(&verdict.id).is_empty();
-            let named = suffered
-                .find(|(_, parts, _)| has_known_harms || Some(parts.len() * 10) >= max_count);
+            let named = suffered.find(|(harm, parts, _)| {
+                has_known_harms && *harm != Harm::Duplicates || Some(parts.len() * 10) >= max_count
+            });
             let (harm, ..) = named.or_else(|| {
                 of_data.find(|(harm, parts, _)| {
                     !parts.is_empty() && Harm::violating(&verdict.id).contains(harm)
