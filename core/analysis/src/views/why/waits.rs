@@ -81,11 +81,10 @@ impl CriticalPathBuilder<'_> {
             } else {
                 activity.from.clamp(from, to)
             };
+            let middle = since + (to - since).scaled(0.5);
             if is_lock {
                 cause.0 = Delay::Lock;
-            } else if cause == (Delay::Timer, here)
-                && self.is_compensating(process, since + (to - since).scaled(0.5))
-            {
+            } else if cause == (Delay::Timer, here) && self.is_compensating(process, middle) {
                 cause.0 = Delay::CompensationRetry;
             } else if cause.0 == Delay::Timer {
                 cause.0 =
