@@ -253,6 +253,7 @@ impl Element {
                 "data-call",
                 "data-part",
                 "data-message",
+                "data-lane",
                 "data-request",
                 "data-event",
                 "data-fault",

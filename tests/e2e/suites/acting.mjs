@@ -156,7 +156,9 @@ export const tests = {
 
   "opening a page leaves nothing to undo, and a step's slider spans the lesson": async (world) => {
     world.moves = true;
-    const home = await world.open("");
+    const home = await world.fresh();
+    await home.goto(world.address());
+    await settled(home);
     await home.locator(".is-goal").first().waitFor();
     await home.locator(".c-actions.is-hint").waitFor();
     const step = await world.open("?lab=bulkhead&step=3", PAUSED);
