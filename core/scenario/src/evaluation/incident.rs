@@ -116,6 +116,7 @@ impl Incident {
                 format!("the availability SLO allows {at_most}{count} such incidents a year")
             }
             Some(_) => "the availability SLO's yearly error budget, less the failures that occur without the fault, has no room for it".to_owned(),
+            None if self.is_lower_bound => "this run shows no limit on such incidents".to_owned(),
             None => "uses none of the availability SLO's error budget".to_owned(),
         };
         format!(

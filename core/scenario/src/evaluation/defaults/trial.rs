@@ -41,12 +41,22 @@ pub(super) fn improvement(
     let has_failures = symptoms
         .iter()
         .any(|symptom| symptom.family == MetricFamily::Failures);
+    let adds_failures = lowers_availability(&facts, summary);
     symptoms
         .iter()
         .filter(|symptom| {
-            !has_failures || symptom.is_violation || symptom.family != MetricFamily::Latency
+            symptom.family != MetricFamily::Latency
+                || (!adds_failures && (!has_failures || symptom.is_violation))
         })
         .find_map(|symptom| improved_result(&facts, summary, &symptom.id))
+}
+
+fn lowers_availability(trial: &Facts<'_>, original: &Summary) -> bool {
+    const ID: &str = "availability";
+    let before = original.metric(ID).and_then(|metric| metric.value);
+    let metrics = measure_only(trial, Some(&[ID]));
+    let mut after = metrics.iter().filter(|metric| metric.id == ID);
+    after.any(|metric| metric.value < before)
 }
 
 fn improved_result(trial: &Facts<'_>, original: &Summary, id: &str) -> Option<String> {
