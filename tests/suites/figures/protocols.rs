@@ -259,7 +259,7 @@ fn the_healthy_coordinator_waits_for_the_locks_of_the_crashed_one() {
         drawing
             .callout
             .text
-            .ends_with("Coordinator 2 needs the same lock")
+            .ends_with("Coordinator 2 waits for a lock")
     );
 
     let (run, _) = run_lab(

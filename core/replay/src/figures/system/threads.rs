@@ -33,7 +33,7 @@ impl CardBuilder<'_> {
             &outbound_routes,
             &mut replica,
         );
-        if shape.traits[node].calls_later {
+        if shape.topology.nodes[node].kind == "broker" {
             // The load of a broker includes undelivered events, which hold no thread. Only a queue proves that all threads are busy.
             let threads = pool.slots.unwrap_or(0);
             busy = (served_requests.0.len() as u32).max(threads * u32::from(queued > 0));

@@ -70,7 +70,10 @@ pub(super) fn build(
     };
     match (cause, stage) {
         (Some(_), _) => style.label(effect_with_cause(moment.plan, effect, cause)),
-        (None, Stage::Running | Stage::PartlyApplied) if is_stuck_order(index, record, at) => {
+        (None, Stage::Running) if is_stuck_order(index, record, at) => {
+            Style::Bad.label("Saga stuck: no further step follows")
+        }
+        (None, Stage::PartlyApplied) if is_stuck_order(index, record, at) => {
             Style::Bad.label("Saga partly applied: no further step follows")
         }
         (None, Stage::Preparing | Stage::PreCommitting | Stage::Committing | Stage::Running) => {
@@ -85,7 +88,10 @@ fn is_stuck_order(index: &TransactionIndex, record: &TransactionRecord, at: Inst
     index.protocol == Protocol::Choreography
         && record.ended == Instant::NEVER
         && record.changes.iter().all(|change| change.at <= at)
-        && record.messages.iter().all(|message| message.sent <= at)
+        && record
+            .messages
+            .iter()
+            .all(|message| message.sent <= at && (message.is_lost || message.arrives <= at))
 }
 
 /// A participant that the transaction waits for at an instant, and the reason why it cannot respond.

@@ -61,7 +61,7 @@ pub fn condition(mechanism: Mechanism) -> Option<&'static str> {
     use Mechanism as M;
     Some(match (mechanism, mechanism.delay()) {
         (M::Spent(Delay::Partition), _) => "# is cut off",
-        (M::Spent(Delay::Lock), _) => "# needs the same lock",
+        (M::Spent(Delay::Lock), _) => "# waits for a lock",
         (M::Spent(Delay::FollowerLag), _) => "# must catch up first",
         (M::Spent(Delay::Preempted), _) => "a higher ballot preempts it",
         (M::Down | M::Crashed, _) | (_, Some(Delay::Downtime)) => "* is down",
