@@ -63,10 +63,6 @@ impl<'a> SweepRun<'a> {
         }
     }
 
-    fn named_caveats(&self) -> Option<(String, Vec<Caveat>)> {
-        Some((label(self.settings), self.caveats.clone()?))
-    }
-
     fn is_inconclusive(&self) -> bool {
         self.design.is_inconclusive(&self.results)
     }
@@ -107,12 +103,9 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     let requested_metrics = metric_ids(&sweep.metrics);
     let progress = Progress::bar("sweeping", shard_tasks.len(), "runs");
     let extremes = [combinations.first(), combinations.last()];
+    let is_extreme = |settings: &Settings| extremes.iter().flatten().any(|end| *end == settings);
     let runs = shard_tasks.into_par_iter().map(|(point, seed)| {
-        let is_extreme = extremes
-            .iter()
-            .flatten()
-            .any(|end| end.as_slice() == point.0);
-        let wants_caveats = is_extreme && sweep.batch.is_none() && !sweep.describe;
+        let wants_caveats = is_extreme(point.0) && sweep.batch.is_none() && !sweep.describe;
         progress.run_step(|| SweepRun::new(point, seed, &requested_metrics, wants_caveats))
     });
     let runs: Vec<_> = trials::with_threads(sweep.jobs, || runs.collect());
@@ -130,7 +123,8 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
             let sweep_json = json!({ "axes": space.axes(), "seeds": sweep.seeds, "metrics": ids });
             return output::print_json(&sweep_json).map(|_| Holds::Yes);
         }
-        print_seed_notices(runs.iter().filter_map(SweepRun::named_caveats));
+        let ends = designs.iter().filter(|(settings, _)| is_extreme(settings));
+        print_seed_notices(ends.map(|point| named_caveats(point, &runs)));
         output::print(&output::sanitize(&match sweep.output {
             OutputFormat::Text => format_table(space.axes(), &combinations, &metrics, &runs),
             OutputFormat::Csv => format_csv(space.axes(), &metrics, &runs),
@@ -140,6 +134,18 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     Ok(report_outcome(
         runs.iter().map(|run| (run.design, &run.results)),
     ))
+}
+
+/// The label of a design and its caveats on seed 1, which is simulated if another shard has that run.
+fn named_caveats(
+    (settings, design): &(&Settings, Design),
+    runs: &[SweepRun<'_>],
+) -> (String, Vec<Caveat>) {
+    let mut design_runs = runs.iter().filter(|run| run.settings == *settings);
+    let caveats = design_runs
+        .find_map(|run| run.caveats.clone())
+        .or_else(|| run_seed(design, 1, None).1);
+    (label(settings), caveats.unwrap_or_default())
 }
 
 /// The requested metrics, or else the defaults.
