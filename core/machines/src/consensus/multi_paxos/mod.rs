@@ -279,7 +279,7 @@ impl<C, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.applied_to
     }
 
-    /// The last index known to be chosen. It exceeds [`Self::chosen_index`] while [`Self::limit_apply`] holds entries back.
+    /// The last index known to be chosen. It exceeds [`Self::chosen`] while [`Self::limit_apply`] holds entries back.
     pub fn known_chosen(&self) -> Index {
         let chosen_index = self
             .apply_limit
@@ -287,7 +287,7 @@ impl<C, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         chosen_index.max(self.applied_to)
     }
 
-    /// The state machine, with all entries up to log index [`Self::chosen_index`] applied.
+    /// The state machine, with all entries up to log index [`Self::chosen`] applied.
     pub fn state(&self) -> &S {
         self.applied_state.machine()
     }

@@ -78,7 +78,7 @@ impl Expression {
     /// Parses a comparison, such as `a + b >= 100`. It evaluates to 1 if true and 0 if false.
     ///
     /// # Errors
-    /// The same as for [`Self::parse_sum`].
+    /// The same as for [`Self::sum`].
     pub fn condition(text: &str) -> Result<Self, String> {
         Parser::parse(text, Parser::parse_condition)
     }
@@ -93,7 +93,7 @@ impl Expression {
         &self.variable_names
     }
 
-    /// Evaluates the expression. `value_of` takes an index into [`Self::variable_names`]. Returns `None` on overflow.
+    /// Evaluates the expression. `value_of` takes an index into [`Self::names`]. Returns `None` on overflow.
     pub fn evaluate(&self, value_of: impl Fn(usize) -> i64) -> Option<i64> {
         let mut stack: Vec<i64> = Vec::with_capacity(self.postfix_ops.len());
         for op in &self.postfix_ops {
