@@ -154,7 +154,7 @@ impl DesignResult {
 
 impl Outcome {
     /// The designs to plot, cheapest first: the Pareto frontier plus the winner, even if the winner is not on the frontier. Without a winner,
-    /// [`Self::closest_to_passing`] is added instead.
+    /// [`Self::closest`] is added instead.
     pub fn frontier_with_winner(&self) -> Vec<&DesignResult> {
         let mut designs: Vec<_> = self.frontier.iter().collect();
         let best = self.winner.as_ref().or(self.closest.as_ref());
