@@ -85,7 +85,7 @@ pub fn add(summary: &mut Summary, plan: &Plan, recording: &Recording) {
     });
 }
 
-/// The event descriptions that [`add_events`] stored in `summary`, in time order.
+/// The event descriptions that [`add`] stored in `summary`, in time order.
 pub fn events(summary: &Summary) -> &[StateTimelineSpan] {
     narration_row(summary, 0)
 }
