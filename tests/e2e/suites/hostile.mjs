@@ -23,7 +23,7 @@ const FILES = {
   "another version": [() => scenario((it) => (it.v = 2)), /v: expected version 1, found version 2; .* newer Netsplit/],
   "deep nesting": [() => nesting(100_000), /invalid JSON: recursion limit exceeded/],
   "nesting just below the limit": [() => nesting(100), /nodes: expected an object .*, found a list/],
-  "an unknown field": [() => scenario((it) => (it.nodes.app.colour = 1)), /nodes\.app\.colour: found the unknown key "colour"; expected kind, /],
+  "an unknown field": [() => scenario((it) => (it.nodes.app.colour = 1)), /nodes\.app\.colour: found the unknown key "colour"; expected one of kind, /],
   "a wrong unit": [() => scenario((it) => (it.workload.users.rate = "5ms")), /workload\.users\.rate: expected a rate .*, found "5ms"/],
   "a number out of range": [() => scenario((it) => (it.nodes.app.replicas = 0)), /nodes\.app\.replicas: expected 1 to 1000, found 0/],
   "a million replicas": [() => scenario((it) => (it.nodes.app.replicas = 1e6)), /nodes\.app\.replicas: expected 1 to 1000, found 1000000/],
