@@ -38,7 +38,7 @@ export const tests = {
     world.explores = false;
     const page = await world.open("?lab=saga-orchestration&down=100ms&in-step=7");
     await shows(page.locator(".because"), /click Service A/);
-    await afterRun(page, () => page.locator(".is-goal").first().press("Enter"));
+    await afterRun(page, () => page.locator(".is-goal[role=button]").press("Enter"));
     const figure = page.locator(".figure");
     await shows(figure, /\$9,900.*The refund is stuck: Service A is down/s);
     await page.waitForURL(/&step=7/);
