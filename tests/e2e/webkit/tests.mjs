@@ -61,7 +61,8 @@ async function enterEmbed() {
  */
 const groundOf = (image) =>
   driver.executeScript(async (element) => {
-    while (!element.complete) await new Promise(requestAnimationFrame);
+    // `complete` alone does not show that the image has pixels.
+    while (!element.complete || !element.naturalWidth) await new Promise(requestAnimationFrame);
     const canvas = document.createElement("canvas").getContext("2d");
     canvas.drawImage(element, 0, 0, 680, 300);
     return canvas.getImageData(170, 1, 1, 1).data[0];
