@@ -24,13 +24,17 @@ async function still(subject, name) {
 }
 
 /**
- * Waits for the sentence of the last change, and gives the sliders' curves time to fill.
+ * Waits for the sentence of the last change, the sliders' curves, and the start of the outage in the next loop.
  * @param {Page} page
  */
 async function explained(page) {
   await page.locator(".because:not(.is-idle, .is-pending)").waitFor();
   await page.mouse.move(0, 0);
   await page.waitForTimeout(5000);
+  const crashed = page.locator(".figure").getByText("crashed", { exact: true });
+  await crashed.waitFor({ state: "hidden" });
+  await crashed.waitFor();
+  await page.waitForTimeout(500);
 }
 
 /**
