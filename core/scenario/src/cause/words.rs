@@ -71,7 +71,7 @@ pub fn activity(delay: Delay) -> String {
         Delay::Leaderless(reason) => {
             return format!("waiting for a leader of @ {}", vacancy(reason));
         }
-        Delay::Preempted => "on ballots that rival proposers of @ preempt",
+        Delay::Preempted => "on preempted ballots of @ and any backoff",
         Delay::Lock => "waiting for a lock at @",
         Delay::InDoubtLock => "waiting for a lock at @ that an in-doubt transaction holds",
         Delay::FollowerLag => "waiting for a lagging follower of @ to catch up",
@@ -257,7 +257,7 @@ fn general_predicate(mechanism: Mechanism) -> String {
         Mechanism::PartialWrite => "return an older value than an earlier read while a write has reached only some replicas of @",
         Mechanism::SloppyQuorum => "miss a write that a sloppy quorum of @ stored as a hint",
         Mechanism::OlderTimestamp => "lose to an earlier write to @ whose timestamp is newer because of clock skew",
-        Mechanism::LaggingReplica => "return stale data from a replica of @ that has not applied the latest write",
+        Mechanism::LaggingReplica => "return stale data from a replica of @ that has not applied an acknowledged write",
         Mechanism::IsolatedReplica => "return stale data from a replica of @ that a partition cuts off",
         Mechanism::DeposedLeader => "return stale data from a deposed leader of @",
         Mechanism::CachedCopy => "return an outdated entry from @",
