@@ -71,7 +71,7 @@ pub fn activity(delay: Delay) -> String {
         Delay::Leaderless(reason) => {
             return format!("waiting for a leader of @ {}", vacancy(reason));
         }
-        Delay::Preempted => "on preempted ballots of @ and any backoff",
+        Delay::Preempted => "on ballots that rival proposers of @ preempt",
         Delay::Lock => "waiting for a lock at @",
         Delay::InDoubtLock => "waiting for a lock at @ that an in-doubt transaction holds",
         Delay::FollowerLag => "waiting for a lagging follower of @ to catch up",
