@@ -20,7 +20,7 @@ const MAX_EVENTS_TO_TRACE: f64 = 1e6;
 /// The explanation of a run. It is empty for a healthy run, and for a lab, because the lab's text already explains the run.
 #[derive(Debug, Default)]
 pub struct Diagnosis {
-    /// The id of each bad metric or verdict, with the clause that states its main cause. The id repeats for each secondary cause.
+    /// `(id, cause)` pairs for each degraded metric or failed verdict: one for its main cause, and one for each secondary cause.
     pub causes: Vec<(String, String)>,
     /// Notices about settings that the scenario left at their defaults.
     pub caveats: Vec<Caveat>,

@@ -68,7 +68,7 @@ impl Health {
     }
 }
 
-/// The state of a subscription, its cause, or both.
+/// The consumer lag status of a subscription, with its cause if that is known.
 pub(super) struct LagStatus {
     pub(super) tone: Tone,
     /// The recorded state; empty if the cause says it all.

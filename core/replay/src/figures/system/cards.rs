@@ -17,7 +17,7 @@ use crate::figures::queue::{GateState, gate};
 use crate::figures::request::journey::outages;
 use crate::replay::spares::shown_status;
 
-/// Fewer undelivered events are ordinary, and get no note.
+/// The minimum number of undelivered events that a card reports.
 const MIN_NOTED_LAG: u64 = 10;
 
 /// Builds one card from the state at the cursor.

@@ -177,7 +177,7 @@ fn thread_holder_clause(
     ))
 }
 
-/// A request type that holds a node's threads over twice as long as the average in the worse run, and bypasses the node in the other.
+/// Finds a request type that reaches `node` only in the worse run, where it holds a thread for more than twice the average time.
 fn moved_request_type<'a>(RunPair { good, bad, .. }: RunPair<'a>, node: &str) -> Option<&'a str> {
     let (low, high) = (
         usize::from(good.plan.shape.node(node)?),
