@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::summary::{Better, Holds, Summary};
+use netsplit_base::summary::{Better, Holds, Metric, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::Level;
@@ -41,34 +41,36 @@ pub(super) fn improvement(
     let has_failures = symptoms
         .iter()
         .any(|symptom| symptom.family == MetricFamily::Failures);
-    let adds_failures = lowers_availability(&facts, summary);
+    let mut ids = vec!["availability"];
+    ids.extend(symptoms.iter().map(|symptom| symptom.id.as_str()));
+    let metrics = measure_only(&facts, Some(&ids));
+    let compare = |id: &str| {
+        Some((
+            summary.metric(id)?,
+            metrics.iter().find(|metric| metric.id == id)?.value?,
+        ))
+    };
+    let adds_failures =
+        compare("availability").is_some_and(|(before, after)| Some(after) < before.value);
     symptoms
         .iter()
         .filter(|symptom| {
             symptom.family != MetricFamily::Latency
                 || (!adds_failures && (!has_failures || symptom.is_violation))
         })
-        .find_map(|symptom| improved_result(&facts, summary, &symptom.id))
+        .find_map(|symptom| match compare(&symptom.id) {
+            Some((metric, after)) => improved_metric(metric, after),
+            None => fixed_verdict(&facts, &symptom.id),
+        })
 }
 
-fn lowers_availability(trial: &Facts<'_>, original: &Summary) -> bool {
-    const ID: &str = "availability";
-    let before = original.metric(ID).and_then(|metric| metric.value);
-    let metrics = measure_only(trial, Some(&[ID]));
-    let mut after = metrics.iter().filter(|metric| metric.id == ID);
-    after.any(|metric| metric.value < before)
+fn fixed_verdict(trial: &Facts<'_>, id: &str) -> Option<String> {
+    let verdict = check_only(trial, &|other| other == id).pop()?;
+    (verdict.holds == Holds::Yes).then(|| format!("`{id}` passes"))
 }
 
-fn improved_result(trial: &Facts<'_>, original: &Summary, id: &str) -> Option<String> {
-    let Some(metric) = original.metric(id) else {
-        let verdict = check_only(trial, &|other| other == id).pop()?;
-        return (verdict.holds == Holds::Yes).then(|| format!("`{id}` passes"));
-    };
-    let metrics = measure_only(trial, Some(&[id]));
-    let (before, after) = (
-        metric.value?,
-        metrics.iter().find(|other| other.id == id)?.value?,
-    );
+fn improved_metric(metric: &Metric, after: f64) -> Option<String> {
+    let (id, before) = (&metric.id, metric.value?);
     let (gain, harm) = match (metric.better, metric.unit) {
         (Better::Higher, Unit::Share) => (after - before, 1.0 - before),
         (Better::Higher, _) => (after - before, before),
