@@ -2,7 +2,7 @@
 
 use netsplit_core::experiment;
 use netsplit_core::internal::tested::confidence;
-use netsplit_core::internal::{CaveatCode, Diagnosis, evaluate, slo_warnings};
+use netsplit_core::internal::{CaveatCode, Diagnosis, evaluate};
 use netsplit_core::observer::Facts;
 use netsplit_core::summary::{Holds, Summary};
 use netsplit_tests::dice::Dice;
@@ -36,9 +36,9 @@ fn metric_value(summary: &Summary, id: &str) -> f64 {
 }
 
 fn warnings(summary: &Summary) -> Vec<String> {
-    let slos = summary.objectives.iter();
-    slos.flat_map(|slo| slo_warnings(summary, &slo.want))
-        .collect()
+    let mut notices = summary.notices.clone();
+    notices.retain(|notice| notice.starts_with("Warning for "));
+    notices
 }
 
 #[test]

@@ -5,7 +5,6 @@ mod findings;
 mod introductions;
 
 use netsplit_core::experiment::{lint, validate_tries};
-use netsplit_core::internal::slo_warnings;
 use netsplit_core::presets;
 use netsplit_core::scenario::{Document, Shown, Try, changed};
 use netsplit_core::summary::{Holds, Summary, Verdict};
@@ -93,7 +92,11 @@ fn meets_all_slos(name: &str, summary: &Summary) -> bool {
 fn check_warnings(name: &str, summary: &Summary, tries: &[Try]) {
     let is_lesson = tries.iter().any(|step| step.answer.contains("warning"));
     for slo in &summary.objectives {
-        let warning = slo_warnings(summary, &slo.want).pop();
+        let prefix = format!("Warning for {}: ", slo.want);
+        let warning = summary
+            .notices
+            .iter()
+            .find(|notice| slo.holds == Holds::Yes && notice.starts_with(&prefix));
         assert!(is_lesson || warning.is_none(), "{name}: {warning:?}");
     }
 }

@@ -1,16 +1,13 @@
 //! Caveats: the warnings and notices that qualify the results of a run.
 //!
-//! The evaluation of a run returns them beside its [`Summary`], whose released `notices` hold only their text. Code that receives just a summary
-//! can group that text by SLO, with [`slo_warnings`] and [`run_notices`].
+//! The evaluation of a run returns them beside its [`Summary`](crate::summary::Summary), whose released `notices` hold only their text.
 
 use std::fmt;
 
-use serde::Serialize;
-
-use crate::summary::{Holds, Summary};
+use serde::{Deserialize, Serialize};
 
 /// The kind of a caveat. `docs/caveats.md` lists the codes.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CaveatCode {
     /// A resource limit ended the run.
@@ -59,7 +56,7 @@ impl fmt::Display for CaveatCode {
 }
 
 /// A warning on an SLO that the run meets, or a notice on a whole run.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Caveat {
     /// The kind of caveat.
     pub code: CaveatCode,
@@ -69,16 +66,16 @@ pub struct Caveat {
     pub text: String,
 }
 
-/// The words with which a released notice introduces a warning.
-fn warning_prefix(slo: &str) -> String {
-    format!("Warning for {slo}: ")
-}
-
 impl Caveat {
+    /// True if this is a warning on the SLO `slo` or, for `None`, a notice on the whole run.
+    pub fn is_about(&self, slo: Option<&str>) -> bool {
+        self.slo.as_deref() == slo
+    }
+
     /// The caveat as a released notice; `None` for a truncation, which has a separate field.
     pub fn notice(&self) -> Option<String> {
         (self.code != CaveatCode::Truncated).then(|| match &self.slo {
-            Some(slo) => warning_prefix(slo) + &self.text,
+            Some(slo) => format!("Warning for {slo}: {}", self.text),
             None => self.text.clone(),
         })
     }
@@ -88,58 +85,5 @@ impl Caveat {
 impl fmt::Display for Caveat {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} [{}]", self.text, self.code)
-    }
-}
-
-/// The reasons why the pass of the SLO `want` may mislead.
-pub fn slo_warnings(summary: &Summary, want: &str) -> Vec<String> {
-    let has_passed = summary
-        .objectives
-        .iter()
-        .any(|slo| slo.want == want && slo.holds == Holds::Yes);
-    let prefix = warning_prefix(want);
-    let notices = summary.notices.iter().filter(|_| has_passed);
-    notices
-        .filter_map(|notice| notice.strip_prefix(&prefix).map(str::to_owned))
-        .collect()
-}
-
-/// The notices on a whole run.
-pub fn run_notices(summary: &Summary) -> Vec<String> {
-    let mut notices = summary.notices.clone();
-    for slo in &summary.objectives {
-        let prefix = warning_prefix(&slo.want);
-        notices.retain(|notice| !notice.starts_with(&prefix));
-    }
-    notices
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::summary::ObjectiveResult;
-
-    #[test]
-    fn notices_are_plain_text_and_group_by_slo() {
-        let passed_slo = |want: &str| ObjectiveResult {
-            want: want.to_owned(),
-            holds: Holds::Yes,
-            says: String::new(),
-        };
-        let mut summary = Summary {
-            objectives: vec![passed_slo("p99 <= 1"), passed_slo("p99 <= 10")],
-            ..Summary::default()
-        };
-        let warning = Caveat {
-            slo: Some("p99 <= 10".to_owned()),
-            ..CaveatCode::SmallSample.with("Few.".to_owned())
-        };
-        let lookalike = CaveatCode::ModelLimit.with("Warning for db: a label".to_owned());
-        summary.notices.extend(warning.notice());
-        summary.notices.extend(lookalike.notice());
-        assert_eq!(summary.notices[0], "Warning for p99 <= 10: Few.");
-        assert_eq!(slo_warnings(&summary, "p99 <= 1"), [""; 0]);
-        assert_eq!(slo_warnings(&summary, "p99 <= 10"), [warning.text]);
-        assert_eq!(run_notices(&summary), [lookalike.text]);
     }
 }

@@ -1,6 +1,6 @@
 //! Items that only other Netsplit crates need. They are not public API, and any release may change them.
 
-pub use crate::caveat::{Caveat, CaveatCode, run_notices, slo_warnings};
+pub use crate::caveat::{Caveat, CaveatCode};
 pub use crate::collections::{
     Entry, OccupiedEntry, SortedMap, SortedSet, VacantEntry, collect_map,
 };

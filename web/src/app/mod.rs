@@ -188,7 +188,7 @@ fn main_column(state: &StateHandle, paint_stage: PaintStage) -> Html {
                     names={state.comparison.run_names().clone()} dispatch={dispatch.clone()} />
             }
             <Verdicts highlighted={(**state.lesson.highlighted()).clone()} is_dragging={state.settings.is_dragging() && state.sliders.active().is_some()}
-                assumed={state.design().assumed_slos().to_vec()}
+                assumed={state.design().assumed_slos().to_vec()} caveats={state.runs.caveats().clone()}
                 is_stale={state.is_stale()} summary={summary.clone()} baseline={state.comparison.baseline().cloned()} proof={state.panel.evidence().proof.clone()}
                 entries={state.panel.evidence().proof.as_ref().filter(|_| state.settings.original().locks().is_none()).map(|_| state.edits.field_inputs().clone())} dispatch={dispatch.clone()} />
             <Tiles featured={state.outline().tiles.clone()} summary={summary.clone()} baseline={state.comparison.baseline().cloned()} highlighted={state.lesson.highlighted().clone()}

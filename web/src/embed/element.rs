@@ -1,7 +1,7 @@
 //! Connects an embed to its `<netsplit-lab>` element: applies the element's attribute changes and reports results to it.
 
-use netsplit_base::internal::slo_warnings;
-use netsplit_base::summary::Summary;
+use netsplit_base::internal::Caveat;
+use netsplit_base::summary::{Holds, Summary};
 use netsplit_base::time::Span;
 use netsplit_model::internal::is_view_name;
 use netsplit_model::link::RESERVED_NAMES;
@@ -80,18 +80,18 @@ fn result_event_detail(state: &State, summary: &Summary) -> Value {
     for variant in state.race.variants() {
         let variant_result = variant
             .run()
-            .map(|run| result_json(state, &run.design, &run.summary));
+            .map(|run| result_json(state, &run.design, &run.summary, &run.caveats));
         first_result.get_or_insert_with(|| variant_result.clone());
         designs.insert(variant.name.clone(), variant_result.unwrap_or_default());
     }
     let mut detail = first_result
         .flatten()
-        .unwrap_or_else(|| result_json(state, state.design(), summary));
+        .unwrap_or_else(|| result_json(state, state.design(), summary, state.runs.caveats()));
     detail["designs"] = designs.into();
     detail
 }
 
-fn result_json(state: &State, design: &Design, summary: &Summary) -> Value {
+fn result_json(state: &State, design: &Design, summary: &Summary, caveats: &[Caveat]) -> Value {
     let mut result = Value::Null;
     for key in ["metrics", "verdicts", "objectives", "warnings", "controls"] {
         result[key] = Value::Object(serde_json::Map::new());
@@ -107,7 +107,11 @@ fn result_json(state: &State, design: &Design, summary: &Summary) -> Value {
     }
     for slo in &summary.objectives {
         result["objectives"][slo.want.as_str()] = outcome_word(slo.holds).into();
-        result["warnings"][slo.want.as_str()] = slo_warnings(summary, &slo.want).into();
+        let warnings = caveats
+            .iter()
+            .filter(|caveat| slo.holds == Holds::Yes && caveat.is_about(Some(&slo.want)));
+        result["warnings"][slo.want.as_str()] =
+            warnings.map(|caveat| caveat.text.clone()).collect();
     }
     for control in all_controls(design) {
         result["controls"][control.name.as_str()] = control.text.as_str().into();

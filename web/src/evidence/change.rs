@@ -52,11 +52,11 @@ pub(crate) fn draw(state: &State, fallback: Html) -> Html {
         || state.edits.queued_value().is_some();
     let change = explanation(state);
     let all_checks_pass = || {
-        state
-            .runs
-            .summary()
-            .into_iter()
-            .all(|summary| checks(summary).iter().all(Check::is_plain_pass))
+        state.runs.summary().into_iter().all(|summary| {
+            checks(summary, state.runs.caveats())
+                .iter()
+                .all(Check::is_plain_pass)
+        })
     };
     let tone = match change.map(|(_, is_better)| is_better) {
         Some(Some(true)) if all_checks_pass() => "is-better",

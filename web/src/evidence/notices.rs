@@ -1,6 +1,5 @@
 //! Notices about the run, and the reasons why a scenario is invalid.
 
-use netsplit_base::internal::run_notices;
 use netsplit_base::params::Issue;
 use netsplit_model::internal::standard_path;
 use yew::prelude::*;
@@ -59,11 +58,9 @@ pub(crate) fn preview_notice(state: &State) -> Html {
 
 /// The run's notices. All but the first few are collapsed.
 pub(crate) fn notices(state: &State) -> Html {
-    let Some(summary) = state.runs.summary() else {
-        return Html::default();
-    };
-    let caveats = [finding::caveats(state), run_notices(summary)].concat();
-    let messages: Vec<_> = summary.truncated.iter().cloned().chain(caveats).collect();
+    let caveats = finding::caveats(state, state.runs.caveats());
+    let run_caveats = caveats.iter().filter(|caveat| caveat.is_about(None));
+    let messages: Vec<_> = run_caveats.map(ToString::to_string).collect();
     if messages.is_empty() {
         return Html::default();
     }

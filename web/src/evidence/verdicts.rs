@@ -1,5 +1,6 @@
 //! SLOs and verdicts as badges that open their evidence.
 
+use netsplit_base::internal::Caveat;
 use netsplit_base::summary::{Evidence, Holds, Summary};
 use netsplit_model::scenario::Editor;
 use netsplit_session::internal::{checks, outcome_word};
@@ -17,6 +18,7 @@ use crate::ui::shared::Shared;
 #[derive(Properties, PartialEq)]
 pub(crate) struct VerdictsProps {
     pub summary: Shared<Summary>,
+    pub caveats: Shared<Vec<Caveat>>,
     /// The SLOs that the importer generated, rather than the user.
     pub assumed: Vec<String>,
     /// The run to compare with.
@@ -42,7 +44,7 @@ struct Badge<'a> {
     name: String,
     status: Holds,
     status_label: &'static str,
-    warnings: Vec<String>,
+    warnings: Vec<&'a Caveat>,
     /// The baseline's outcome, if it differs.
     baseline_status: Option<Holds>,
     is_highlighted: bool,
@@ -85,10 +87,11 @@ fn collapsed_keys<'a>(badges: &'a [Badge<'_>]) -> Vec<&'a str> {
 /// The badges in display order: highlighted, then failed, then the others.
 fn sorted_badges(props: &VerdictsProps) -> Vec<Badge<'_>> {
     let baseline = props.baseline.as_ref();
-    let baseline_badges = baseline.map_or_else(Vec::new, |pinned| badges(&pinned.summary));
+    let baseline_badges =
+        baseline.map_or_else(Vec::new, |pinned| badges(&pinned.summary, &pinned.caveats));
     let rank = |badge: &Badge<'_>| (!badge.is_highlighted, badge.status != Holds::No);
     let mut result = Vec::new();
-    for mut badge in badges(&props.summary) {
+    for mut badge in badges(&props.summary, &props.caveats) {
         let id = badge.key.strip_prefix(SLO_KEY_PREFIX).unwrap_or(&badge.key);
         badge.is_highlighted = props
             .highlighted
@@ -196,8 +199,8 @@ fn badge_details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
 }
 
 /// The warnings of an SLO, to show below its result.
-pub(crate) fn warning_list(caveats: &[String]) -> Html {
-    html! { { for caveats.iter().map(|caveat| html! { <p class="caution">{ crate::ui::format_notice(caveat) }</p> }) } }
+pub(crate) fn warning_list(caveats: &[&Caveat]) -> Html {
+    html! { { for caveats.iter().map(|caveat| html! { <p class="caution">{ crate::ui::format_notice(&caveat.to_string()) }</p> }) } }
 }
 
 fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
@@ -219,7 +222,7 @@ fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
 
 /// The name on the badge of an SLO.
 pub(crate) fn slo_badge_name(summary: &Summary, slo_text: &str) -> Option<String> {
-    let mut candidates = badges(summary).into_iter();
+    let mut candidates = badges(summary, &[]).into_iter();
     let badge =
         candidates.find(|badge| badge.key.strip_prefix(SLO_KEY_PREFIX) == Some(slo_text))?;
     Some(badge.name)
@@ -261,8 +264,8 @@ fn draw_badge(badge: &Badge<'_>, open_key: Option<&str>, props: &VerdictsProps) 
     }
 }
 
-fn badges(summary: &Summary) -> Vec<Badge<'_>> {
-    let badges = checks(summary).into_iter().map(|check| Badge {
+fn badges<'a>(summary: &'a Summary, caveats: &'a [Caveat]) -> Vec<Badge<'a>> {
+    let badges = checks(summary, caveats).into_iter().map(|check| Badge {
         key: if check.is_slo {
             format!("{SLO_KEY_PREFIX}{}", check.id)
         } else {

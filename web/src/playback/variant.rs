@@ -4,9 +4,10 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use netsplit_base::frame::Frame;
+use netsplit_base::internal::Caveat;
 use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
 use netsplit_model::internal::Query;
-use netsplit_session::internal::{FindingKey, FindingRequest};
+use netsplit_session::internal::{FindingKey, FindingRequest, Update};
 use netsplit_session::session::{Amended, Design, Intention, Reading, Request, Response};
 use yew::prelude::*;
 
@@ -34,6 +35,8 @@ struct WorkerState {
     running_design: Option<Shared<Design>>,
     /// The number of the last run that was requested.
     last_requested_run: u32,
+    /// The caveats of that run, which arrive just before its summary.
+    caveats: Shared<Vec<Caveat>>,
     /// The last completed run, and its figures once they are known.
     completed_run: Option<Shared<Baseline>>,
     figures: Option<Vec<FigureName>>,
@@ -58,7 +61,10 @@ pub(crate) fn use_variant(
         let (worker, picture, dispatch) = (Rc::clone(&worker), picture.setter(), dispatch.clone());
         let on_report = move |report| {
             if let Report::Update(update) = report {
-                return dispatch.dispatch(Action::Updated(update));
+                return match update {
+                    Update::Caveats(caveats) => worker.borrow_mut().caveats = Shared::new(caveats),
+                    update => dispatch.dispatch(Action::Updated(update)),
+                };
             }
             let (result, new_picture) = handle_report(&worker, report);
             if let Some(result) = result {
@@ -117,10 +123,12 @@ fn handle_report(
                 worker.current_job.clone().zip(worker.running_design.take())
             {
                 let (summary, frame) = (Shared::new(*summary), Shared::new(frame));
+                let caveats = worker.caveats.clone();
                 return (
                     worker.finish_job(Ok(Shared::new(Baseline {
                         run,
                         summary,
+                        caveats,
                         frame,
                         design,
                         seed,

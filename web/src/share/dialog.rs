@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
+use netsplit_formats::internal::report_with_codes;
 use netsplit_formats::run_export::{self, Format};
 use netsplit_model::scenario::read_json;
 use wasm_bindgen::JsCast;
@@ -200,11 +201,8 @@ fn save_report_on_click(props: &ShareProps, link: &str) -> Callback<MouseEvent> 
     let (state, link) = (Rc::clone(&props.state), link.to_owned());
     Callback::from(move |_| {
         if let Some(summary) = state.runs.summary() {
-            let mut summary = (**summary).clone();
-            summary
-                .notices
-                .extend(crate::store::finding::caveats(&state));
-            let text = run_export::report(&state.outline().title, state.seed(), &summary);
+            let caveats = crate::store::finding::caveats(&state, state.runs.caveats());
+            let text = report_with_codes(&state.outline().title, state.seed(), summary, &caveats);
             let text = format!("{text}\n[Open this run]({link})\n");
             browser::save("report.md", "text/markdown", &text);
         }

@@ -38,7 +38,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
                 <div class="c-results">
                     <h2><i class={format!("swatch s{}", index + 1)} />{ &variant.name }</h2>
                     { for summary.map(|summary| metric_tiles(state, summary)) }
-                    { for summary.map(|summary| results::check_summary(state, summary, None, false)) }
+                    { for variant.run().map(|run| results::check_summary(state, &run.summary, &run.caveats, None, false)) }
                 </div>
                 <Pane {index} variant={variant.clone()} shared={(state.design().clone(), state.seed())} cursor={state.playback.cursor()}
                     figure={figure.clone()} finding={key.clone().filter(|key| key.variant == Some(index as u32))} chart={shows_chart.then(|| state.panel.linked_chart().map(str::to_owned))} dispatch={state.dispatcher()} />
@@ -60,7 +60,7 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
             .filter_map(|metric| summary.metric(&metric.id))
             .collect(),
     };
-    let mut failed_checks = checks(summary);
+    let mut failed_checks = checks(summary, &[]);
     failed_checks.retain(|check| {
         check.holds == Holds::No && !results::is_decided_later(state, summary, check)
     });

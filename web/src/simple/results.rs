@@ -1,6 +1,6 @@
 //! The results in the simple view: the metrics, a one-sentence explanation, and a one-line summary of all checks.
 
-use netsplit_base::internal::run_notices;
+use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::summary::{Holds, Metric, Summary};
 use netsplit_base::time::Span;
 use netsplit_model::internal::cause::Harm;
@@ -13,7 +13,7 @@ use crate::evidence::tiles::value_with_previous;
 use crate::evidence::verdicts::warning_list;
 use crate::playback::cues::story_cue;
 use crate::store::target::Target;
-use crate::store::{Action, State, StateHandle, Tab};
+use crate::store::{Action, Baseline, State, StateHandle, Tab};
 use crate::ui::icon::Icon;
 use crate::ui::popup::Popup;
 
@@ -21,10 +21,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     let Some(summary) = state.runs.summary() else {
         return html! { <section class="c-results" /> };
     };
-    let baseline = state
-        .comparison
-        .baseline()
-        .map(|baseline| &*baseline.summary);
+    let baseline = state.comparison.baseline().map(|baseline| &**baseline);
     // Expand the list of checks if the open verdict has no tab that shows its evidence.
     let is_open = state.panel.evidence().proof.is_some()
         && state.panel.tab() == Tab::Charts
@@ -33,7 +30,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
         <section class="c-results" aria-label="Results">
             { metric_tiles(state, summary) }
             { change::draw(state, initial_prompt(state)) }
-            { check_summary(state, summary, baseline, is_open) }
+            { check_summary(state, summary, state.runs.caveats(), baseline, is_open) }
         </section>
     }
 }
@@ -53,7 +50,7 @@ fn pending_point(state: &State) -> Option<&Point> {
 }
 
 fn metric_tiles(state: &State, summary: &Summary) -> Html {
-    let (metrics, checks) = (state.shown_metrics(), checks(summary));
+    let (metrics, checks) = (state.shown_metrics(), checks(summary, state.runs.caveats()));
     let preview_point = pending_point(state).filter(|point| {
         metrics
             .iter()
@@ -194,12 +191,15 @@ fn witness_button(state: &StateHandle, check: &Check<'_>) -> Html {
 pub(super) fn check_summary(
     state: &StateHandle,
     summary: &Summary,
-    baseline: Option<&Summary>,
+    caveats: &[Caveat],
+    baseline: Option<&Baseline>,
     is_open: bool,
 ) -> Html {
-    let (current_checks, baseline_checks) =
-        (checks(summary), baseline.map(checks).unwrap_or_default());
-    let notices = [crate::store::finding::caveats(state), run_notices(summary)].concat();
+    let current_checks = checks(summary, caveats);
+    let baseline_checks = baseline.map_or_else(Vec::new, |run| checks(&run.summary, &run.caveats));
+    let mut notices = crate::store::finding::caveats(state, caveats);
+    // A truncation is shown as an error.
+    notices.retain(|caveat| caveat.is_about(None) && caveat.code != CaveatCode::Truncated);
     let decided_checks: Vec<_> = current_checks
         .iter()
         .filter(|check| !is_decided_later(state, summary, check))
@@ -246,7 +246,7 @@ pub(super) fn check_summary(
             <summary {class}>{ icon.draw() }<span><b>{ count_label }</b>{ " " }<span>{ text }</span>{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for current_checks.iter().map(line) }
-                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::format_notice(notice) }</li> }) }
+                { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::format_notice(&notice.to_string()) }</li> }) }
             </ul>
         </Popup>
     }

@@ -1,6 +1,7 @@
 //! The run that the current one is compared with: a pinned baseline, or else the run before the last gesture.
 
 use netsplit_base::frame::Frame;
+use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
 use netsplit_model::link::LONGEST_NAME;
@@ -24,6 +25,8 @@ pub struct Baseline {
     pub run: u32,
     /// The run's results.
     pub summary: Shared<Summary>,
+    /// The run's warnings and notices.
+    pub caveats: Shared<Vec<Caveat>>,
     /// The frame at the cursor when the run was pinned.
     pub frame: Shared<Frame>,
     /// The run's scenario.
@@ -37,6 +40,7 @@ impl Baseline {
     fn capture_displayed(runs: &Runs, design: &Shared<Design>, seed: u32) -> Option<Shared<Self>> {
         Some(Shared::new(Self {
             run: runs.is_current().then_some(runs.shown_id())?,
+            caveats: runs.caveats().clone(),
             summary: runs.summary()?.clone(),
             frame: runs.frame()?.clone(),
             design: design.clone(),
@@ -157,7 +161,7 @@ impl Comparison {
             }
             ComparisonMessage::Fetch(reference) => return self.request_reference(reference),
             ComparisonMessage::Fetched(result) => {
-                return self.receive_reference(result, settings, runs.newest_id());
+                return self.receive_reference(result, settings, runs);
             }
             ComparisonMessage::SettingsChanged { gesture_start } => {
                 self.pending_reference = None;
@@ -186,8 +190,9 @@ impl Comparison {
         &mut self,
         result: Result<(Shared<Summary>, Shared<Frame>), Issues>,
         settings: &Settings,
-        run: u32,
+        runs: &Runs,
     ) -> Effects {
+        let run = runs.newest_id();
         // Queue the rerun instead of starting it, because a change in flight may have claimed the next run number.
         let mut effects = effects![EditsMessage::Enqueue(PendingChange::Rerun)];
         match (self.pending_reference.take(), result) {
@@ -206,6 +211,7 @@ impl Comparison {
                     Shared::new(Baseline {
                         run,
                         summary,
+                        caveats: runs.received_caveats().clone(),
                         frame,
                         design,
                         seed,

@@ -1,6 +1,7 @@
 //! The finding (the automatic explanation) of the run on screen. The worker computes it, and it determines the page's metrics, sentence, figure and
 //! playback loop.
 
+use netsplit_base::internal::Caveat;
 use netsplit_base::summary::Holds;
 use netsplit_session::internal::{
     Brief, Finding, FindingKey, FindingRequest, opening_metrics, worst_run,
@@ -102,12 +103,15 @@ fn is_for_current_step(answer: &KeyedFinding, settings: &Settings) -> bool {
     answer.0.brief.step == settings.lesson_position().step.step_index()
 }
 
-/// Warnings about unset defaults in the run on screen. They come from the run's finding, so the list is empty until that arrives.
-pub(crate) fn caveats(state: &State) -> Vec<String> {
+/// The caveats of a run on screen: those about unset defaults, once the run's finding has arrived, and then `evaluated`.
+pub(crate) fn caveats(state: &State, evaluated: &[Caveat]) -> Vec<Caveat> {
     let latest = state.findings.latest.as_deref();
     let current_finding =
         latest.filter(|(key, _)| key.run == state.runs.shown_id() && key.variant.is_none());
-    current_finding.map_or_else(Vec::new, |(_, finding)| finding.defaults.clone())
+    let mut caveats =
+        current_finding.map_or_else(Vec::new, |(_, finding)| finding.defaults.clone());
+    caveats.extend_from_slice(evaluated);
+    caveats
 }
 
 /// True if a custom design misses an SLO, which a parameter left at its default may explain.

@@ -345,6 +345,7 @@ impl From<Update> for Message {
                 let points = vec![(text, point)];
                 SlidersMessage::Points(run, Curve { control, points }).into()
             }
+            Update::Caveats(caveats) => RunsMessage::Caveats(Shared::new(caveats)).into(),
             Update::Found(finding) => FindingsMessage::Received(Shared::new(*finding)).into(),
         }
     }

@@ -1,6 +1,7 @@
 //! The runs that the page has requested, and the results that it shows.
 
 use netsplit_base::frame::Frame;
+use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
@@ -38,6 +39,10 @@ pub(crate) struct Runs {
     early_picture: Option<Shared<EarlyPicture>>,
     /// Results of the run that is shown.
     summary: Option<Shared<Summary>>,
+    /// Warnings and notices of the run that is shown.
+    caveats: Shared<Vec<Caveat>>,
+    /// The caveats that the worker sent last. They precede their summary, which may belong to a comparison run.
+    received_caveats: Shared<Vec<Caveat>>,
     /// State of the system at the cursor, in the run that is shown.
     frame: Option<Shared<Frame>>,
     /// Validation errors of the current settings.
@@ -63,6 +68,7 @@ pub(super) enum RunsMessage {
     /// All runs before the newest belong to another scenario.
     ScenarioReplaced,
     EarlyFrame(Box<EarlyFrame>),
+    Caveats(Shared<Vec<Caveat>>),
     Completed(u32, Shared<Summary>, Shared<Frame>),
     /// The settings are invalid. The previous run stays on screen, and the worker can still be queried about it.
     Refused(Issues),
@@ -104,6 +110,7 @@ impl Runs {
                     figure: early.figure.map(Shared::new),
                 }));
             }
+            RunsMessage::Caveats(caveats) => self.received_caveats = caveats,
             RunsMessage::Completed(run, summary, frame) => {
                 return self.show_results(run, summary, frame);
             }
@@ -131,6 +138,7 @@ impl Runs {
             self.full_events = summary.events;
         }
         let (at, duration) = (frame.at, summary.duration);
+        self.caveats = self.received_caveats.clone();
         let previous = self.summary.replace(summary);
         (self.shown_id, self.frame, self.issues) = (run, Some(frame), Shared::default());
         effects![
@@ -159,6 +167,14 @@ impl Runs {
 
     pub(crate) fn summary(&self) -> Option<&Shared<Summary>> {
         self.summary.as_ref()
+    }
+
+    pub(crate) fn caveats(&self) -> &Shared<Vec<Caveat>> {
+        &self.caveats
+    }
+
+    pub(super) fn received_caveats(&self) -> &Shared<Vec<Caveat>> {
+        &self.received_caveats
     }
 
     pub(crate) fn frame(&self) -> Option<&Shared<Frame>> {

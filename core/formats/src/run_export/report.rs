@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use netsplit_base::internal::{Caveat, CaveatCode, run_notices, slo_warnings};
+use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::summary::{Holds, Summary};
 
 use super::account;
@@ -12,17 +12,21 @@ const MARKUP_CHARACTERS: [char; 12] = ['\\', '|', '*', '_', '`', '<', '[', ']', 
 
 /// A Markdown report of a run's SLOs, metrics and notable events.
 pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
-    write_report(title, seed, summary, &|slo| {
-        let texts = slo.map_or_else(|| run_notices(summary), |slo| slo_warnings(summary, slo));
-        texts.iter().map(|text| markdown_text(text)).collect()
+    write_report(title, seed, summary, &|slo| match slo {
+        Some(_) => Vec::new(),
+        None => summary
+            .notices
+            .iter()
+            .map(|text| markdown_text(text))
+            .collect(),
     })
 }
 
-/// Like [`report`], with the code of each of the run's `caveats`.
+/// Like [`report`], with each warning beside its SLO, and with the code of each caveat.
 pub fn report_with_codes(title: &str, seed: u32, summary: &Summary, caveats: &[Caveat]) -> String {
     write_report(title, seed, summary, &|slo| {
         let applies =
-            |caveat: &&Caveat| caveat.slo.as_deref() == slo && caveat.code != CaveatCode::Truncated;
+            |caveat: &&Caveat| caveat.is_about(slo) && caveat.code != CaveatCode::Truncated;
         caveats.iter().filter(applies).map(format_caveat).collect()
     })
 }
@@ -36,7 +40,12 @@ fn write_report(
 ) -> String {
     let mut text = format!("## {}\n\n", markdown_text(title));
     if let Some(reason) = &summary.truncated {
-        let _ = writeln!(text, "{}\n", markdown_text(reason));
+        let _ = writeln!(
+            text,
+            "{} ({})\n",
+            markdown_text(reason),
+            CaveatCode::Truncated
+        );
     }
     text += "| Result | SLO | Details |\n|---|---|---|\n";
     for slo in &summary.objectives {

@@ -20,6 +20,7 @@ use std::sync::Arc;
 
 use netsplit_analysis::experiment::Run;
 use netsplit_analysis::internal::{Change, ChangeStudy, Profile, Scope};
+use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_engine::recording::Recording;
 use netsplit_model::internal::{ACTED, Focus, IN_STEP, Lesson, read_acted};
@@ -88,7 +89,7 @@ pub struct Finding {
     /// The path of the setting at the place of the cause.
     pub setting: Option<String>,
     /// Notices about default settings that the document omits and on which the run's causes depend.
-    pub defaults: Vec<String>,
+    pub defaults: Vec<Caveat>,
     /// The playback loop.
     pub clip: Clip,
 }

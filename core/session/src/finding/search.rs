@@ -116,7 +116,9 @@ impl<'a> FindingSearch<'a> {
         Finding {
             metrics,
             says: explanation,
-            defaults: self.unset_default_caveats(),
+            defaults: self.shown_profile.map_or_else(Vec::new, |profile| {
+                unset_defaults(profile, self.replay.recording())
+            }),
             is_better: change.is_better,
             cause: selected
                 .map(|(attribution, _)| attribution.cause.mechanism)
@@ -127,17 +129,6 @@ impl<'a> FindingSearch<'a> {
             figure,
             clip,
         }
-    }
-
-    fn unset_default_caveats(&self) -> Vec<String> {
-        let caveats = self
-            .shown_profile
-            .map(|profile| unset_defaults(profile, self.replay.recording()));
-        caveats
-            .into_iter()
-            .flatten()
-            .map(|caveat| caveat.text)
-            .collect()
     }
 
     /// The loop that the reader or the step asks for: the counterexample of a failed check, or a followed request.

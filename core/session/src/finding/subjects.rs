@@ -33,7 +33,7 @@ pub(super) fn underlying_metrics(id: &str) -> &'static [&'static str] {
 
 /// The SLOs, the failing ones first.
 pub(super) fn slos_failing_first(summary: &Summary) -> Vec<Check<'_>> {
-    let mut slos = checks(summary);
+    let mut slos = checks(summary, &[]);
     slos.retain(|check| check.is_slo);
     sort::by_key(&mut slos, |check| check.holds != Holds::No);
     slos

@@ -10,6 +10,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use netsplit_base::frame::Frame;
+use netsplit_base::internal::Caveat;
 use netsplit_base::summary::{Summary, Verdict};
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::PlanOptions;
@@ -54,6 +55,7 @@ pub(super) enum MatchMode {
 #[derive(Clone, Debug, Default)]
 pub(super) struct RunResult {
     pub(super) summary: Summary,
+    pub(super) caveats: Vec<Caveat>,
     view: View,
     /// The values of the summary's charts.
     chart_values: Vec<f64>,
@@ -77,7 +79,7 @@ impl RunResult {
         {
             skip_fault_free_run(&facts);
         }
-        let (mut summary, _) = evaluate(&facts);
+        let (mut summary, caveats) = evaluate(&facts);
         narration::add(&mut summary, plan, recording);
         add_inapplicable_verdicts(&mut summary);
         let (frame, figure) =
@@ -85,6 +87,7 @@ impl RunResult {
         Self {
             chart_values: summary.detach(),
             summary,
+            caveats,
             view: view.clone(),
             frame,
             figure,

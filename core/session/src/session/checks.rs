@@ -1,8 +1,6 @@
 //! Combines the SLOs and verdicts of a run into one list with display names.
 
-use netsplit_base::internal::{
-    COMPARISON_SIGNS, names_verdict, result_id, result_names, slo_warnings,
-};
+use netsplit_base::internal::{COMPARISON_SIGNS, Caveat, names_verdict, result_id, result_names};
 use netsplit_base::summary::{Evidence, Holds, Summary, Verdict};
 use netsplit_model::internal::is_accounting;
 
@@ -24,11 +22,12 @@ pub struct Check<'a> {
     /// The violation, if the verdict has found one.
     pub evidence: Option<&'a Evidence>,
     /// The reasons why a passing SLO may be misleading.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<&'a Caveat>,
 }
 
 /// Lists the SLOs, then the other verdicts. A self-check of the simulator is listed only if it fails or leaves an SLO inconclusive.
-pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
+/// The warnings come from `caveats`.
+pub fn checks<'a>(summary: &'a Summary, caveats: &'a [Caveat]) -> Vec<Check<'a>> {
     let mut checks = Vec::new();
     for slo in &summary.objectives {
         let verdict = summary
@@ -45,7 +44,10 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
             holds: slo.holds,
             says: &slo.says,
             evidence: verdict.and_then(|verdict| verdict.evidence.as_ref()),
-            warnings: slo_warnings(summary, &slo.want),
+            warnings: caveats
+                .iter()
+                .filter(|caveat| slo.holds == Holds::Yes && caveat.is_about(Some(&slo.want)))
+                .collect(),
         });
     }
     for verdict in &summary.verdicts {
@@ -142,22 +144,21 @@ pub fn outcome_word(holds: Holds) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_analysis::experiment;
     use netsplit_model::scenario::Document;
     use serde_json::json;
 
-    use super::super::curves::Point;
+    use super::super::curves::{Point, evaluate_document};
     use super::*;
 
-    /// The summary of a run with about 500 successful requests and this SLO.
-    fn summary_with_slo(slo: &str) -> Summary {
+    /// The results of a run with about 500 successful requests and this SLO.
+    fn run_with_slo(slo: &str) -> (Summary, Vec<Caveat>) {
         let scenario = json!({
             "v": 1, "duration": "6s",
             "nodes": { "users": { "kind": "client" }, "app": { "kind": "service" } },
             "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s" } },
             "slos": [{ "want": slo }],
         });
-        experiment::summarise(&Document::from_value(scenario).unwrap(), 1).unwrap()
+        evaluate_document(&Document::from_value(scenario).unwrap(), 1).unwrap()
     }
 
     #[test]
@@ -169,7 +170,7 @@ mod tests {
             ("p99 < 20ms", "p99 latency at least 20ms"),
             ("wasted <= 0%", "Wasted work"),
         ] {
-            assert_eq!(checks(&summary_with_slo(slo))[0].failure, failure);
+            assert_eq!(checks(&run_with_slo(slo).0, &[])[0].failure, failure);
         }
     }
 
@@ -179,8 +180,11 @@ mod tests {
             ("availability >= 99%", "passed", true),
             ("availability >= 99.99%", "passed with a warning", false),
         ] {
-            let summary = summary_with_slo(slo);
-            let (check, point) = (&checks(&summary)[0], Point::of(&summary));
+            let (summary, caveats) = run_with_slo(slo);
+            let (check, point) = (
+                &checks(&summary, &caveats)[0],
+                Point::of(&summary, &caveats),
+            );
             assert_eq!((check.holds, check.outcome()), (Holds::Yes, outcome));
             assert_eq!((check.is_plain_pass(), point.passes), (is_green, is_green));
             assert!(point.failed.is_empty());

@@ -1,9 +1,14 @@
 //! Response curves: the results of one run for each of about two dozen slider positions.
 
+use std::sync::Arc;
+
 use netsplit_analysis::experiment;
+use netsplit_base::internal::Caveat;
 use netsplit_base::params::{Issues, Kind};
 use netsplit_base::summary::{Better, Holds, Metric, Summary};
 use netsplit_base::unit::Unit;
+use netsplit_engine::observer::Facts;
+use netsplit_model::internal::evaluate;
 use netsplit_model::link::DEFAULT_SEED;
 use netsplit_model::scenario::{ControlState, Document, Editor};
 use serde::{Deserialize, Serialize};
@@ -28,6 +33,16 @@ pub fn is_clear_change(metric: &Metric, from: f64, to: f64) -> bool {
     difference > threshold
 }
 
+/// Runs a scenario, and returns its summary and its caveats.
+pub(super) fn evaluate_document(
+    document: &Document,
+    seed: u32,
+) -> Result<(Summary, Vec<Caveat>), Issues> {
+    let plan = Arc::new(experiment::plan(document)?);
+    let recording = experiment::simulation(&plan, seed, None).run();
+    Ok(evaluate(&Facts::new(&plan, &recording)))
+}
+
 /// The results of the run at one slider position.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Point {
@@ -41,8 +56,8 @@ pub struct Point {
 
 impl Point {
     /// Extracts the metrics and check outcomes of a run.
-    pub fn of(summary: &Summary) -> Self {
-        let checks = checks(summary);
+    pub fn of(summary: &Summary, caveats: &[Caveat]) -> Self {
+        let checks = checks(summary, caveats);
         let failed_checks = checks.iter().filter(|check| check.holds == Holds::No);
         Self {
             metrics: summary
@@ -142,7 +157,8 @@ impl DefaultCurves {
             let variant = Intention::Set(name.clone(), text.clone())
                 .apply_to(document)
                 .ok()?;
-            let mut point = Point::of(&experiment::run(&variant, DEFAULT_SEED).ok()?.summary);
+            let (summary, caveats) = evaluate_document(&variant, DEFAULT_SEED).ok()?;
+            let mut point = Point::of(&summary, &caveats);
             point
                 .metrics
                 .retain(|(id, _)| shown_metrics.iter().any(|metric| metric.id == *id));

@@ -45,6 +45,7 @@ pub use steps::{TrySetting, WELCOME, introduction_pages};
 
 use netsplit_analysis::experiment::Inquiry;
 use netsplit_analysis::views::{Explanation, WantedRequests};
+use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::Recording;
@@ -137,6 +138,8 @@ pub struct Session {
     recordings: Recordings,
     ready_replies: VecDeque<Reply>,
     updates: VecDeque<Update>,
+    /// The caveats of the last result, until the page takes them.
+    unsent_caveats: Option<Vec<Caveat>>,
     /// The page's last known playback cursor and figure. The figure is sent before each result, which saves one round trip per slider move.
     view: View,
     wants_early_frame: bool,
@@ -327,6 +330,7 @@ impl Session {
         if let Some(result) = self.cache.get(&key, &self.view, match_mode).cloned() {
             self.counters.hits += 1;
             self.tracing_rerun = None;
+            self.unsent_caveats = Some(result.caveats.clone());
             self.ready_replies.extend(result.replies(run, &self.view));
             self.pending_restore = Some(PendingRestore {
                 run_number: run,
@@ -463,6 +467,7 @@ impl Session {
             self.cache.insert(job.key.clone(), result.clone());
         }
         self.ready_replies.extend(held.map(Reply::from));
+        self.unsent_caveats = Some(result.caveats.clone());
         self.ready_replies.extend(result.replies(run, &view));
         self.recordings.insert(run, job, recording);
         self.pending_restore = None;

@@ -1,5 +1,6 @@
 //! The part of the protocol that only Netsplit's own page uses: moves (an edit plus its run), curve points and findings.
 
+use netsplit_base::internal::Caveat;
 use netsplit_base::time::Span;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -50,7 +51,7 @@ impl Move {
     }
 }
 
-/// A message that the worker sends when its background work has a result.
+/// A message that the worker sends beside its responses.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Update {
     /// The results at a slider position.
@@ -66,6 +67,8 @@ pub enum Update {
     },
     /// The answer to a [`FindingRequest`].
     Found(Box<(FindingKey, Finding)>),
+    /// The caveats of the [`Response::Ran`] that follows.
+    Caveats(Vec<Caveat>),
 }
 
 /// The state that a new session needs to answer requests about another session's last run.
@@ -90,6 +93,8 @@ pub trait PageSession {
     fn find(&mut self, request: FindingRequest);
     /// The next update that is ready.
     fn next_update(&mut self) -> Option<Update>;
+    /// The [`Update::Caveats`] to send before the ready replies, if they include a run's result.
+    fn take_caveats(&mut self) -> Option<Update>;
     /// Captures the state for resuming in a new session; `None` while work remains, or if the last run is not reproducible.
     fn checkpoint(&self) -> Option<Checkpoint>;
     /// Continues from a checkpoint. The checkpoint's run is simulated again, but the result is not sent.
@@ -163,6 +168,10 @@ impl PageSession for Session {
 
     fn next_update(&mut self) -> Option<Update> {
         self.updates.pop_front()
+    }
+
+    fn take_caveats(&mut self) -> Option<Update> {
+        self.unsent_caveats.take().map(Update::Caveats)
     }
 
     fn checkpoint(&self) -> Option<Checkpoint> {

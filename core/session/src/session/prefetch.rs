@@ -7,7 +7,6 @@
 use std::collections::VecDeque;
 
 use netsplit_analysis::experiment;
-use netsplit_base::summary::Summary;
 use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
@@ -92,7 +91,7 @@ impl Prefetcher {
         let Some(mut job) = self.job.take() else {
             if let Some(key) = self.next_key(documents) {
                 if let Some(result) = cache.get(&key, view, MatchMode::AnyView) {
-                    updates.extend(self.take_point_update(&result.summary));
+                    updates.extend(self.take_point_update(result));
                 }
                 if cache.get(&key, view, MatchMode::SameView).is_none() {
                     self.job = self.resume_or_start_job(key);
@@ -109,7 +108,7 @@ impl Prefetcher {
             // Drop only this job, because other positions of the curve may need fewer events.
         } else if let Some(recording) = job.advance(events) {
             let result = RunResult::of(&job.plan, &recording, view);
-            updates.extend(self.take_point_update(&result.summary));
+            updates.extend(self.take_point_update(&result));
             cache.insert(job.key, result);
             return true;
         } else {
@@ -118,7 +117,7 @@ impl Prefetcher {
         false
     }
 
-    fn take_point_update(&mut self, summary: &Summary) -> Option<Update> {
+    fn take_point_update(&mut self, result: &RunResult) -> Option<Update> {
         let (run, Intention::Set(control, text)) = (self.curves_of?, self.current_change.take()?)
         else {
             return None;
@@ -127,7 +126,7 @@ impl Prefetcher {
             run,
             control,
             text,
-            point: Point::of(summary),
+            point: Point::of(&result.summary, &result.caveats),
         })
     }
 

@@ -17,10 +17,10 @@ const MIN_RELATIVE_GAP: f64 = 0.1;
 /// and the rest. A metric that has no better direction is considered only if it is preferred or has an SLO.
 pub fn differing_metric<'a>(summaries: &[&'a Summary], preferred: &[String]) -> Option<&'a Metric> {
     let (first_run, other_runs) = summaries.split_first()?;
-    let slos = checks(first_run);
+    let slos = checks(first_run, &[]);
     let other_slos: Vec<_> = other_runs
         .iter()
-        .flat_map(|summary| checks(summary))
+        .flat_map(|summary| checks(summary, &[]))
         .collect();
     let outcome_differs = |slo: &&Check<'_>| {
         other_slos

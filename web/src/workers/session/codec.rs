@@ -75,9 +75,18 @@ impl Service for Simulator {
     }
 }
 
-/// Encodes replies and updates as one batch. Returns the batch and the buffers to transfer with it.
-pub(super) fn encode_batch(replies: &[Reply], updates: &[Update]) -> (Array, Array) {
+/// Encodes a run's caveats, replies and updates as one batch. Returns the batch and the buffers to transfer with it.
+pub(super) fn encode_batch(
+    caveats: Option<&Update>,
+    replies: &[Reply],
+    updates: &[Update],
+) -> (Array, Array) {
     let (batch, buffers) = (Array::new(), Array::new());
+    let push_update = |update: &Update| {
+        batch.push(&protocol::pack(update));
+        batch.push(&JsValue::NULL);
+    };
+    caveats.into_iter().for_each(push_update);
     for reply in replies {
         let response = protocol::pack(&reply.answer);
         let chart_values = Float64Array::from(reply.bulk.as_slice());
@@ -86,9 +95,6 @@ pub(super) fn encode_batch(replies: &[Reply], updates: &[Update]) -> (Array, Arr
         batch.push(&response);
         batch.push(&chart_values);
     }
-    for update in updates {
-        batch.push(&protocol::pack(update));
-        batch.push(&JsValue::NULL);
-    }
+    updates.iter().for_each(push_update);
     (batch, buffers)
 }

@@ -188,7 +188,8 @@ impl Server {
         } else {
             "response"
         };
-        let (batch, buffers) = codec::encode_batch(&replies, &updates);
+        let (batch, buffers) =
+            codec::encode_batch(self.session.take_caveats().as_ref(), &replies, &updates);
         server::post(kind, &batch, &buffers);
     }
 }

@@ -6,6 +6,7 @@ use netsplit_model::scenario::Document;
 
 use super::*;
 use crate::internal::{Brief, FindingKey, FindingRequest, Move, PageSession, Point, Update};
+use crate::session::curves::evaluate_document;
 
 fn set_rate(rate: &str) -> Intention {
     Intention::Set("rate".to_owned(), rate.to_owned())
@@ -98,7 +99,10 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
             run,
             control: "rate".to_owned(),
             text: rate.to_owned(),
-            point: Point::of(&experiment::run(&lab_with_rate(rate), 7).unwrap().summary),
+            point: {
+                let (summary, caveats) = evaluate_document(&lab_with_rate(rate), 7).unwrap();
+                Point::of(&summary, &caveats)
+            },
         });
         assert_eq!(drain_updates(&mut session), expected);
     }
