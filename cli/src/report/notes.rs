@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::{first_election_end, is_accounting};
-use netsplit_core::kernel::Effect;
 use netsplit_core::observer::Facts;
 use netsplit_core::params::{Field, counted, listed};
 use netsplit_core::plan::PlannedFault;
@@ -38,7 +37,6 @@ pub(crate) fn reading_notes(run: &Run, document: &Document, lacks_causes: bool) 
         )
     }));
     notes.extend(recovery_note(run));
-    notes.extend(dropped_attempts_note(run));
     notes.extend(first_leader_note(run));
     notes.extend(default_timings_note(run, written, &effective));
     notes.extend(paxos_note(summary, &effective));
@@ -47,6 +45,13 @@ pub(crate) fn reading_notes(run: &Run, document: &Document, lacks_causes: bool) 
         (
             value(summary, "duplicates") > Some(0.0),
             "`duplicates` includes failed requests: a write that times out is not undone, and a retry or hedge executes it again.",
+        ),
+        (
+            summary
+                .routes
+                .iter()
+                .any(|route| route.outcomes[Outcome::Cancelled as usize] > 0),
+            "An attempt is `cancelled` if another attempt wins, or if its caller gives up, crashes or loses leadership. The callee may still execute it.",
         ),
         (
             has_fault && has_passed_verdict,
@@ -118,43 +123,6 @@ fn recovery_note(run: &Run) -> Option<String> {
          A few failures therefore give 0 or a whole interval. The last measured request that did not succeed started at {}.",
         Unit::Seconds.print(last_failure.arrived.as_secs())
     ))
-}
-
-/// Explains the `refused` attempts that may be the caller's doing. A participant's route has no others.
-fn dropped_attempts_note(run: &Run) -> Option<String> {
-    let (faults, topology) = (&run.plan.faults, &run.summary.topology);
-    let resolved = run
-        .recording
-        .resolved_targets
-        .iter()
-        .map(|target| (&faults[target.fault as usize], &target.processes));
-    let crashed_processes: Vec<_> = faults
-        .iter()
-        .map(|fault| (fault, &fault.processes))
-        .chain(resolved)
-        .filter(|(fault, _)| {
-            fault.from < run.recording.end
-                && matches!(fault.effect, Some(Effect::Crash | Effect::HostDown))
-        })
-        .flat_map(|(_, processes)| processes.iter().copied())
-        .collect();
-    let routes = topology.routes.iter().zip(&run.summary.routes);
-    let names: Vec<_> = routes
-        .filter(|(route, totals)| {
-            let mut callers = topology.nodes[route.from as usize].processes();
-            totals.messages.is_none()
-                && totals.outcomes[Outcome::Refused as usize] > 0
-                && (topology.nodes[route.to as usize].kind == "participant"
-                    || callers.any(|process| crashed_processes.contains(&process)))
-        })
-        .map(|(route, _)| route.name.as_str())
-        .collect();
-    (!names.is_empty()).then(|| {
-        format!(
-            "On {}, `refused` includes any attempt that was in flight when its caller crashed or, as an orchestrator, lost leadership. The callee may still have executed it.",
-            listed(names)
-        )
-    })
 }
 
 fn first_leader_note(run: &Run) -> Option<String> {

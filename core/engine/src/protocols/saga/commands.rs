@@ -94,10 +94,10 @@ impl<K: Copy + Ord> Unanswered<K> {
         }
     }
 
-    /// Records a failure for every unanswered command and forgets them all. Call it when the sender crashes or loses leadership.
+    /// Records a cancellation for every unanswered command and forgets them all. Call it when the sender crashes or loses leadership.
     pub fn clear(&mut self, run: &mut dyn Runtime) {
         for route in std::mem::take(&mut self.0).into_values() {
-            run.attempt_ended(route, Outcome::Refused);
+            run.attempt_ended(route, Outcome::Cancelled);
         }
     }
 }

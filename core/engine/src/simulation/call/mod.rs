@@ -514,7 +514,7 @@ impl Simulation {
                 // The crash destroyed the admission policies, so there are no permits to return.
                 let tickets = Tickets::default();
                 let attempt = Attempt { tickets, ..attempt };
-                self.release_attempt(call.origin(), attempt, Outcome::Refused);
+                self.release_attempt(call.origin(), attempt, Outcome::Cancelled);
             }
         }
         self.reset_policies_of(process);
