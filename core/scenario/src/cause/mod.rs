@@ -186,8 +186,10 @@ pub enum Delay {
     /// The store has no working leader.
     #[serde(skip)]
     Leaderless(Vacancy),
-    /// A Paxos ballot that another proposer preempts, and the backoff after it.
+    /// A Paxos ballot that another proposer preempts.
     Preempted,
+    /// A Paxos proposer's backoff after it has lost a ballot.
+    BallotBackoff,
     /// Waiting for a lock.
     Lock,
     /// Waiting for a lock that an in-doubt transaction holds.
@@ -200,6 +202,10 @@ pub enum Delay {
     ProjectionLag,
     /// A saga's backoff before it retries a compensation.
     CompensationRetry,
+    /// A saga's backoff before it retries a forward step.
+    StepRetry,
+    /// Waiting until a limiter node grants a permit.
+    Permit,
     /// Waiting for a protocol's timer.
     Timer,
     /// Time inside a process that no record accounts for.

@@ -1,7 +1,7 @@
 //! The phrases that describe causes to users.
 //!
 //! In a phrase, `@` is the node or callee, `#` is the process if only one is involved, and `^` is the two ends of a route.
-//! `*` is like `#`, but never stands for a whole replicated node.
+//! `*` is like `#`, but never stands for a whole replicated node. `~` says whether a node or a call policy enforces a limit.
 
 pub mod callouts;
 
@@ -41,6 +41,8 @@ pub fn locate(phrase: &str, place: Place, is_exact: bool, shape: &Shape) -> Stri
             ('@' | '#' | '*', ..) => text += label(node),
             ('^', _, Some(caller)) => text.extend([label(caller), " and ", label(node)]),
             ('^', _, None) => text.extend(["the replicas of ", label(node)]),
+            ('~', Place::Process(_), _) => text.extend(["that ", label(node), " enforces"]),
+            ('~', ..) => text.extend(["for calls to ", label(node)]),
             _ => text.push(letter),
         }
     }
@@ -72,11 +74,14 @@ pub fn activity(delay: Delay) -> String {
             return format!("waiting for a leader of @ {}", vacancy(reason));
         }
         Delay::Preempted => "on ballots that rival proposers of @ preempt",
+        Delay::BallotBackoff => "in backoff after a proposer of @ loses a ballot",
         Delay::Lock => "waiting for a lock at @",
         Delay::InDoubtLock => "waiting for a lock at @ that an in-doubt transaction holds",
         Delay::FollowerLag => "waiting for a lagging follower of @ to catch up",
         Delay::ProjectionLag => "waiting for @ to apply the latest event",
         Delay::CompensationRetry => "in backoff until @ retries a failed compensation",
+        Delay::StepRetry => "waiting for @ to retry a saga step",
+        Delay::Permit => "waiting for a permit from @",
         Delay::Timer => "waiting for a timer of @ to expire",
         Delay::Unknown => "waiting for @",
     };
@@ -319,7 +324,7 @@ fn failure_phrase(outcome: Outcome) -> String {
         Outcome::BreakerOpen => "fail at the open circuit breaker in front of @",
         Outcome::BulkheadFull => "fail at the full bulkhead in front of @",
         Outcome::NoConnection => "fail to get a connection to @",
-        Outcome::TooManyRequests => "exceed the limit for calls to @",
+        Outcome::TooManyRequests => "exceed the limit ~",
         Outcome::NotLeader => "reach a replica of @ that is not the leader",
         Outcome::Deposed => "fail when the leader of @ is deposed",
         Outcome::Unavailable => "fail to reach a quorum of @",

@@ -120,6 +120,7 @@ fn families_of_mechanism(mechanism: Mechanism) -> Option<&'static [&'static str]
             | Delay::Replication
             | Delay::Replica
             | Delay::Preempted
+            | Delay::BallotBackoff
             | Delay::FollowerLag => STORE_FIGURES,
             _ => return None,
         },

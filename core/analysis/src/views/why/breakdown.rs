@@ -22,12 +22,15 @@ pub(super) fn category(delay: Delay) -> Spent {
         | Delay::NoQuorum
         | Delay::Leaderless(_)
         | Delay::Preempted
+        | Delay::BallotBackoff
         | Delay::Lock
         | Delay::InDoubtLock
         | Delay::LeaseExpiry
         | Delay::FollowerLag
         | Delay::ProjectionLag
         | Delay::CompensationRetry
+        | Delay::StepRetry
+        | Delay::Permit
         | Delay::Timer
         | Delay::Unknown => Spent::Inside,
     }

@@ -13,6 +13,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DecreeChange, Observed, Status};
+use netsplit_machines::consensus::paxos;
 use netsplit_model::internal::CoordinatorSettings;
 use netsplit_model::internal::cause::{Delay, vacancies};
 
@@ -317,13 +318,23 @@ pub(super) fn outage_delay(outage: &Outage) -> Delay {
     }
 }
 
-/// The periods in which each process was preempted: from the start of a losing ballot until its next ballot.
+pub(super) fn paxos_parameters(
+    plan: &Plan,
+    process: u32,
+    at: Instant,
+) -> Option<&paxos::Parameters> {
+    settings_at(plan, at).nodes[usize::from(plan.shape.processes[process as usize].node)]
+        .machine_as()
+}
+
+/// The periods from the start of each process's losing ballot until its next ballot. Once it has learned the winner, it is in backoff.
 fn preemption_periods(plan: &Plan, recording: &Recording) -> Vec<Vec<DelayPeriod>> {
     let processes = &plan.shape.processes;
     let (mut periods, mut open_ballots) = (
         vec![Vec::new(); processes.len()],
         vec![None; processes.len()],
     );
+    let mut backoff_starts = vec![None; processes.len()];
     // Both maps are keyed by node and Paxos decree.
     let (mut promised, mut chosen) = (SortedMap::new(), SortedMap::new());
     for observation in &recording.observations {
@@ -342,8 +353,16 @@ fn preemption_periods(plan: &Plan, recording: &Recording) -> Vec<Vec<DelayPeriod
                 let highest_ballot = promised.entry(slot).or_insert(ballot.0);
                 *highest_ballot = ballot.0.max(*highest_ballot);
             }
-            DecreeChange::Learned(value) => chosen.extend([(slot, value.proposed.proposer())]),
+            DecreeChange::Learned(value) => {
+                chosen.insert(slot, value.proposed.proposer());
+                if paxos_parameters(plan, observation.process, observation.at)
+                    .is_some_and(|paxos| paxos.backoff > Span::ZERO)
+                {
+                    backoff_starts[process].get_or_insert(observation.at);
+                }
+            }
             DecreeChange::Begun => {
+                let lost_at = backoff_starts[process].take().unwrap_or(observation.at);
                 let Some((since, earlier_slot, earlier_ballot)) =
                     open_ballots[process].replace((observation.at, slot, ballot))
                 else {
@@ -356,7 +375,10 @@ fn preemption_periods(plan: &Plan, recording: &Recording) -> Vec<Vec<DelayPeriod
                         .get(&earlier_slot)
                         .is_some_and(|winner| *winner != earlier_ballot.proposer())
                 {
-                    periods[process].push((since, observation.at, Delay::Preempted));
+                    periods[process].push((since, lost_at, Delay::Preempted));
+                    if lost_at < observation.at {
+                        periods[process].push((lost_at, observation.at, Delay::BallotBackoff));
+                    }
                 }
             }
         }

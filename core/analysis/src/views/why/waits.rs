@@ -5,7 +5,7 @@ use netsplit_engine::internal::{Activity, Trigger};
 use netsplit_model::internal::cause::Delay;
 
 use super::Place;
-use super::circumstances::{node_of, outage_delay};
+use super::circumstances::{node_of, outage_delay, paxos_parameters};
 use super::critical::CriticalPathBuilder;
 
 impl CriticalPathBuilder<'_> {
@@ -84,8 +84,10 @@ impl CriticalPathBuilder<'_> {
             let middle = since + (to - since).scaled(0.5);
             if is_lock {
                 cause.0 = Delay::Lock;
-            } else if cause == (Delay::Timer, here) && self.is_compensating(process, middle) {
-                cause.0 = Delay::CompensationRetry;
+            } else if cause == (Delay::Timer, here)
+                && let Some(delay) = self.protocol_timer(process, &activity, middle)
+            {
+                cause.0 = delay;
             } else if cause.0 == Delay::Timer {
                 cause.0 =
                     self.classify_timer(process, is_shipped || cause.1 != here, activity.to == end);
@@ -106,12 +108,25 @@ impl CriticalPathBuilder<'_> {
         self.add_remaining_wait(process, (from, to), end, lag);
     }
 
-    /// True if a process is an orchestrator, and this request's saga is rolling back.
-    fn is_compensating(&self, process: u32, at: Instant) -> bool {
-        self.run.plan.orchestrator(process).is_some()
-            && self.run.request_traces.iter().any(|(request, trace)| {
+    /// Classifies the timer of a saga orchestrator, a Paxos proposer or a limiter.
+    fn protocol_timer(&self, process: u32, timer: &Activity, at: Instant) -> Option<Delay> {
+        let plan = self.run.plan;
+        if plan.orchestrator(process).is_some() {
+            let is_compensating = self.run.request_traces.iter().any(|(request, trace)| {
                 std::ptr::eq(trace, self.trace) && self.run.is_compensating_at(*request, at)
-            })
+            });
+            return Some(if is_compensating {
+                Delay::CompensationRetry
+            } else {
+                Delay::StepRetry
+            });
+        }
+        if let Some(paxos) = paxos_parameters(plan, process, at) {
+            let duration = timer.to - timer.from;
+            return (duration <= paxos.backoff && duration != paxos.timeout)
+                .then_some(Delay::BallotBackoff);
+        }
+        (node_of(plan, process).kind == "limiter").then_some(Delay::Permit)
     }
 
     /// Attributes the part of a wait that no recorded activity explains.
@@ -245,6 +260,12 @@ impl CriticalPathBuilder<'_> {
         let run = self.run;
         for (begins, ends, stall) in run.conditions.stalls_between(process, from, to) {
             self.add_segment(delay, place, from, begins);
+            // Only the lineage shows a backoff that a rejection has started.
+            let stall = if delay == Delay::BallotBackoff {
+                delay
+            } else {
+                stall
+            };
             self.add_segment(stall, Place::Process(process), begins, ends);
             from = ends;
         }
