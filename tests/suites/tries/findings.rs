@@ -13,6 +13,9 @@ use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
+/// The number of characters that fit the explanation's box on a phone.
+const MAX_SENTENCE_LENGTH: usize = 210;
+
 struct Screen {
     run: Run,
     finding: Finding,
@@ -119,6 +122,11 @@ impl Screen {
         if finding.cause.is_some() && !self.draws_witness() {
             problems.push("the loop does not draw the witness".to_owned());
         }
+        if finding.says.chars().count() > MAX_SENTENCE_LENGTH
+            || finding.says.matches(". ").count() > 1
+        {
+            problems.push(format!("the explanation is too long: {}", finding.says));
+        }
         if !(2.0..=25.0).contains(&self.loop_seconds) {
             problems.push(format!("the loop plays for {:.1} s", self.loop_seconds));
         }
@@ -140,6 +148,7 @@ fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
             Lesson::of(lab, index as usize).cause,
         );
         let (finding, mut problems) = (&screen.finding, screen.problems());
+        println!("{id}, step {}: {}", index + 1, finding.says);
         if finding.cause != taught {
             problems.push(format!(
                 "it teaches {taught:?}, but shows {:?}: {}",

@@ -202,6 +202,10 @@ impl Finder {
         self.study.focus.clone_from(&metrics);
         self.study.topics =
             subjects::highlighted_ids(&question.design.outline, question.brief.step);
+        self.study.taught_cause = question
+            .brief
+            .step
+            .and_then(|index| Lesson::of(&question.document, index as usize).cause);
         let change = if question.is_comparison {
             self.study.advance(events, recorded)?
         } else {

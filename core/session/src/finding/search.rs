@@ -102,7 +102,7 @@ impl<'a> FindingSearch<'a> {
         let explained_cause = selected.or(candidates.first().filter(|_| timing.start.is_none()));
         let explanation = match explained_cause.and_then(|(_, reason)| reason.as_ref()) {
             Some(reason) if self.inputs.is_comparison && selected.is_some() => {
-                format!("{} In this run, {reason}.", change.says)
+                change.followed_by(&format!("In this run, {reason}."))
             }
             _ if self.inputs.is_comparison => change.says,
             Some(reason) => format!("{}.", capital(reason)),

@@ -26,6 +26,9 @@ const MANY_SEEDS: usize = 20;
 /// The minimum size at which an opposite effect counts as a trade-off.
 pub(super) const MIN_TRADE_OFF_SIZE: f64 = 0.25;
 
+/// The factor by which a displayed metric outweighs others.
+const SEEN_WEIGHT: f64 = 3.0;
+
 /// Metrics without a causal breakdown that are reported even when they are not displayed.
 const GENERAL_METRICS: [&str; 6] = [
     "mean",
@@ -161,10 +164,11 @@ impl<'a> Subject<'a> {
 
     /// The ranking weight. Verdicts outrank metrics, errors outrank latency, and median latency outranks tail latency.
     fn ranking_weight(self, is_seen: bool) -> f64 {
-        let (base, _) = split_metric_id(self.id());
+        let (base, kind) = split_metric_id(self.id());
         let weight = match (base, Harm::of(base).filter(|harm| !harm.is_indirect())) {
             _ if self.is_verdict() => return 1000.0,
             ("offered", _) if !is_seen => return 0.05,
+            ("p50", _) if !is_seen && kind.is_some() => return 0.1,
             _ if !is_seen && self.is_minor() => return 0.02,
             ("p99" | "p99_success" | "p999", _) | (_, Some(Harm::SagaDuration | Harm::InDoubt)) => {
                 0.5
@@ -175,7 +179,11 @@ impl<'a> Subject<'a> {
             (_, Some(Harm::Fallbacks) | None) => 1.0,
             (_, Some(_)) => 2.0,
         };
-        if is_seen { 3.0 * weight } else { weight }
+        if is_seen {
+            SEEN_WEIGHT * weight
+        } else {
+            weight
+        }
     }
 }
 
@@ -221,9 +229,20 @@ impl Effect<'_> {
 
     /// True if the confidence interval of the difference excludes zero.
     pub(super) fn is_significant(&self) -> bool {
+        self.is_significant_over(usize::MAX)
+    }
+
+    /// The size that the effect would have if its metric were not displayed.
+    pub(super) fn intrinsic_size(&self) -> f64 {
+        self.size / if self.is_seen { SEEN_WEIGHT } else { 1.0 }
+    }
+
+    /// Like [`Self::is_significant`], on the first `seeds` seeds. The table of a comparison marks its rows by this test.
+    pub(super) fn is_significant_over(&self, seeds: usize) -> bool {
         let differences: Vec<_> = self
             .samples
             .iter()
+            .filter(|(index, _)| *index < seeds)
             .map(|(_, [before, after])| after - before)
             .collect();
         Estimate::of(&differences).is_some_and(|estimate| {

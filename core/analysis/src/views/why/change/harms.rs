@@ -13,13 +13,16 @@ use super::{Clause, RunPair};
 /// The minimum fraction of a change that a mechanism must account for to explain it.
 const MIN_EXPLAINED_RATIO: f64 = 0.25;
 
+/// A cause that accounts for less of a change is said to be one of several.
+const DOMINANT_RATIO: f64 = 2.0 / 3.0;
+
 /// The smallest factor by which a harm or the load must grow to explain another change.
 pub(super) const MIN_GROWTH_FACTOR: f64 = 1.25;
 
 /// The amount of a harm in the worse run, divided by its amount in the better run.
 pub(super) fn growth_factor(pair: RunPair<'_>, harm: Harm) -> f64 {
-    let total = |run: &Profile| run.parts(harm).fold(0.0, |sum, part| sum + part.amount);
-    total(pair.bad) / total(pair.good)
+    let [low, high] = pair.pooled(&|run| run.totals_by_cause(harm, None));
+    high.total() / low.total()
 }
 
 /// True if a count changes about as much as the load, so that the risk per request stays the same.
@@ -48,6 +51,15 @@ pub(super) fn main_growth(low: &CauseTotals, high: &CauseTotals) -> Option<Cause
         .then_some(growth)
 }
 
+/// The words that follow a cause which accounts for `amount` of the growth of a total.
+pub(super) fn qualifier(amount: f64, low: &CauseTotals, high: &CauseTotals) -> &'static str {
+    if amount < DOMINANT_RATIO * (high.total() - low.total()) {
+        ", among other causes"
+    } else {
+        ""
+    }
+}
+
 /// `may_vanish` is false if other runs than the good one have the harm too, so that "now" and "no longer" would overstate.
 pub(super) fn change_clause(
     pair: RunPair<'_>,
@@ -55,12 +67,10 @@ pub(super) fn change_clause(
     kind: Option<&str>,
     may_vanish: bool,
 ) -> Option<Clause> {
-    let growth = main_growth(
-        &pair.good.totals_by_cause(harm, kind),
-        &pair.bad.totals_by_cause(harm, kind),
-    )?
-    .with_retries(&pair.bad.retries, &pair.bad.plan.shape);
-    let mut text = describe(pair, (harm, kind), &growth, may_vanish)?;
+    let [low, high] = pair.pooled(&|run| run.totals_by_cause(harm, kind));
+    let growth = main_growth(&low, &high)?.with_retries(&pair.bad.retries, &pair.bad.plan.shape);
+    let mut text = describe(pair, (harm, kind), &growth, may_vanish)?
+        + qualifier(growth.amount(), &low, &high);
     if (harm, kind) == (Harm::Failures, None) && super::mix::explains_extra_failures(pair) {
         text = format!(
             "the request types that fail most make up a {} share of requests, so {text}",
@@ -180,8 +190,8 @@ fn failed_attempts(run: &Profile, name: &str, outcome: Outcome) -> u64 {
 
 /// The clause for retry amplification.
 pub(super) fn retry_clause(pair: RunPair<'_>) -> Option<Clause> {
-    let [low, high] = [pair.good, pair.bad]
-        .map(|run| CauseTotals::from_parts(run.retries.iter(), &run.plan.shape));
+    let [low, high] =
+        pair.pooled(&|run| CauseTotals::from_parts(run.retries.iter(), &run.plan.shape));
     let growth = main_growth(&low, &high)?;
     let predicate = words::predicate(Harm::Failures, growth.cause.mechanism)?;
     let phrase = format!(
@@ -194,7 +204,8 @@ pub(super) fn retry_clause(pair: RunPair<'_>) -> Option<Clause> {
         .iter()
         .filter(|part| part.cause == growth.cause);
     Some(Clause {
-        text: growth.fill_in_place(&phrase, &pair.bad.plan.shape),
+        text: growth.fill_in_place(&phrase, &pair.bad.plan.shape)
+            + qualifier(growth.amount(), &low, &high),
         cause: Some((growth.cause, retries.map(|part| part.witness).collect())),
     })
 }
@@ -202,9 +213,9 @@ pub(super) fn retry_clause(pair: RunPair<'_>) -> Option<Clause> {
 /// Describes how the good run recovers from attempts that fail in both runs.
 fn recovery_phrase(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<&'static str> {
     let (good, bad) = (pair.good, pair.bad);
-    let extra_fallbacks = good
-        .totals_by_cause(Harm::Fallbacks, None)
-        .largest_growth_since(&bad.totals_by_cause(Harm::Fallbacks, None));
+    let [good_fallbacks, bad_fallbacks] =
+        pair.pooled(&|run| run.totals_by_cause(Harm::Fallbacks, None));
+    let extra_fallbacks = good_fallbacks.largest_growth_since(&bad_fallbacks);
     if extra_fallbacks.is_some_and(|hidden| {
         (hidden.cause.mechanism, &hidden.place_name) == (growth.cause.mechanism, &growth.place_name)
             && 2.0 * (hidden.high_amount - hidden.low_amount)

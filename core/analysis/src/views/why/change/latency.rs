@@ -4,7 +4,7 @@ use netsplit_base::sort;
 use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Witness};
 
 use super::super::words;
-use super::harms::main_growth;
+use super::harms::{main_growth, qualifier};
 use super::profile::{Profile, Trace};
 use super::saturation::with_reason;
 use super::tally::{CauseGrowth, CauseTotals};
@@ -17,7 +17,7 @@ pub(super) const TRACES_PER_PERCENTILE: usize = 24;
 const MIN_FACTOR: f64 = 1.08;
 
 /// A route is not named if the growth over all routes exceeds its own by this factor.
-const SPREAD_FACTOR: f64 = 1.6;
+const SPREAD_FACTOR: f64 = 1.5;
 
 /// The smallest factor of the mean transit time that explains timeouts.
 const MIN_TRANSIT_FACTOR: f64 = 2.0;
@@ -49,6 +49,8 @@ impl<'a> LatencyBand<'a> {
         let rank = match self.statistic {
             "mean" => "",
             "p50" => "typical ",
+            "p90" => "90th-percentile ",
+            "p95" => "95th-percentile ",
             _ => "the slowest ",
         };
         let has_failures = runs
@@ -128,37 +130,44 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
         band.representative_traces(good, good.metric_value(id)?),
         band.representative_traces(bad, bad.metric_value(id)?),
     );
-    let (low, high) = (
-        mean_time_by_cause(good, &fast),
-        mean_time_by_cause(bad, &slow),
-    );
+    let [low, high] = pair.pooled(&|run| {
+        mean_time_by_cause(
+            run,
+            &band.representative_traces(run, run.metric_value(id).unwrap_or(0.0)),
+        )
+    });
     let growth = main_growth(&low, &high).filter(|_| !fast.is_empty())?;
     let mechanism @ Mechanism::Spent(delay) = growth.cause.mechanism else {
         return None;
     };
     // A percentile may fall on another kind of request, although no request spends longer on this activity.
-    let [good_time, bad_time] = [good, bad].map(|run| {
-        mean_time_by_cause(
-            run,
-            &band.with_mean_statistic().representative_traces(run, 0.0),
-        )
-        .mechanism_total(mechanism)
-    });
+    let [good_time, bad_time] = pair
+        .pooled(&|run| {
+            mean_time_by_cause(
+                run,
+                &band.with_mean_statistic().representative_traces(run, 0.0),
+            )
+        })
+        .map(|times| times.mechanism_total(mechanism));
     if band.statistic == "p50" && bad_time < good_time * MIN_FACTOR {
         return clause(pair, band.with_mean_statistic(), id);
     }
-    let is_spread = high.mechanism_total(mechanism) - low.mechanism_total(mechanism)
-        > SPREAD_FACTOR * (growth.high_amount - growth.low_amount);
+    let everywhere = high.mechanism_total(mechanism) - low.mechanism_total(mechanism);
+    let is_spread = everywhere > SPREAD_FACTOR * growth.amount();
     let [good_calls, bad_calls] = [
         mean_call_count(good, &fast, &growth.place_name),
         mean_call_count(bad, &slow, &growth.place_name),
     ];
     let activity = words::activity(delay);
-    let activity = match delay {
+    let spread_activity = match delay {
         Delay::Network if is_spread && bad_calls <= 2.0 => {
-            "on the network, over several hops".to_owned()
+            Some("on the network, over several hops")
         }
-        Delay::Retransmission if is_spread => "waiting for lost packets".to_owned(),
+        Delay::Retransmission if is_spread => Some("waiting for lost packets"),
+        _ => None,
+    };
+    let explained = spread_activity.map_or(growth.amount(), |_| everywhere);
+    let activity = match delay {
         Delay::Network if bad_calls > good_calls.max(1.0) => format!(
             "{activity}, as the calls per request go from {} to {}",
             pair.pick_by_direction(good_calls, bad_calls),
@@ -174,13 +183,14 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
         && is_explained_by_call_count(pair, &growth))
     .then(|| traffic_phrase(pair));
     let phrase = format!(
-        "{}{} spend {} {activity}",
+        "{}{} spend {} {}",
         traffic_prefix.unwrap_or_default(),
         band.requests_phrase(&[good, bad]),
-        pair.pick_by_direction("longer", "less time")
+        pair.pick_by_direction("longer", "less time"),
+        spread_activity.unwrap_or(&activity)
     );
     Some(Clause {
-        text: with_reason(pair, &growth, &phrase),
+        text: with_reason(pair, &growth, &phrase) + qualifier(explained, &low, &high),
         cause: Some((growth.cause, witnesses(&slow, growth.cause))),
     })
 }

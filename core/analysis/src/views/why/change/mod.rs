@@ -8,8 +8,11 @@
 //! | `profile`, `tally` | reduce a run to the measured parts of its harms and latencies |
 //! | `harms`, `latency`, `saturation` | find the part that differs most, so a problem of both runs is left out |
 //! | `policies` | finds the call or queue policy whose effect on that part is measured |
-//! | `sentence` | selects and joins the clauses |
+//! | `clauses` | words one effect, with or without its cause |
+//! | `sentence`, `draft` | select the effects, and join as many of their clauses as fit |
 
+mod clauses;
+mod draft;
 mod evidence;
 mod factors;
 mod harms;
@@ -28,19 +31,23 @@ use serde::{Deserialize, Serialize};
 
 pub use profile::{Profile, Profiler};
 pub use study::{ChangeStudy, Scope};
+use tally::CauseTotals;
 
 /// The explanation of a change.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Change {
     /// One or two sentences.
     pub says: String,
+    /// The largest effect in one sentence, without its cause.
+    #[serde(skip)]
+    pub summary: String,
     /// Whether the largest effect is an improvement; `None` if no effect is confirmed, or neither direction is better.
     pub is_better: Option<bool>,
     /// The id of the metric or verdict with the largest confirmed effect.
     pub subject: Option<String>,
     /// If several settings differ, the paths of those that produce this effect.
     pub settings: Vec<String>,
-    /// The causes that the sentences name, in their order.
+    /// The causes of the effects that the sentences state, in their order.
     #[serde(skip)]
     pub causes: Vec<Attribution>,
 }
@@ -78,16 +85,33 @@ impl Change {
     pub fn neutral(says: &str) -> Self {
         Self {
             says: says.to_owned(),
+            summary: says.to_owned(),
             ..Self::default()
         }
     }
+
+    /// The explanation and a further sentence. The explanation gives way to its summary if both would be too long.
+    pub fn followed_by(&self, sentence: &str) -> String {
+        let fits = self.causes.len() < 2 && self.says.len() + sentence.len() < draft::MAX_LENGTH;
+        format!(
+            "{} {sentence}",
+            if fits { &self.says } else { &self.summary }
+        )
+    }
 }
+
+/// The number of displayed seeds over which a cause is measured.
+const MAX_TRACED_SEEDS: usize = 4;
 
 /// Two runs, ordered by one harm.
 #[derive(Clone, Copy)]
 struct RunPair<'a> {
     good: &'a Profile,
     bad: &'a Profile,
+    /// The good and the bad run of each traced seed, including the two above.
+    pool: [Option<[&'a Profile; 2]>; MAX_TRACED_SEEDS],
+    /// True if the clause omits the reason behind its cause.
+    is_brief: bool,
     /// True if the change leads from the good run to the bad one.
     is_worse: bool,
     /// True if only one setting differs.
@@ -95,6 +119,17 @@ struct RunPair<'a> {
 }
 
 impl RunPair<'_> {
+    /// The sums of a measurement over the good runs and over the bad runs of all traced seeds.
+    fn pooled(self, measure: &dyn Fn(&Profile) -> CauseTotals) -> [CauseTotals; 2] {
+        let mut totals = [CauseTotals::default(), CauseTotals::default()];
+        for runs in self.pool.iter().flatten() {
+            for (total, run) in totals.iter_mut().zip(runs) {
+                total.merge(&measure(run), &run.plan.shape);
+            }
+        }
+        totals
+    }
+
     /// The word for the direction of the change.
     fn pick_by_direction<T>(self, worse: T, better: T) -> T {
         if self.is_worse { worse } else { better }

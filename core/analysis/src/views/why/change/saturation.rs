@@ -32,8 +32,8 @@ pub(super) fn with_reason(pair: RunPair<'_>, growth: &CauseGrowth, phrase: &str)
         .or_else(|| partition_reason(pair, growth))
         .or_else(|| super::latency::slow_network_reason(pair, growth))
     {
-        Some(reason) => format!("{reason}, so {clause}"),
-        None => clause,
+        Some(reason) if !pair.is_brief => format!("{reason}, so {clause}"),
+        _ => clause,
     }
 }
 
@@ -125,7 +125,7 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
         Some(1) => {
             let (rate, _) = Unit::PerSecond.parts(pair.pick_by_direction(first_high, first_low));
             format!(
-                "the load on @ {} to {rate} requests per second",
+                "the load on @ {} to about {rate} requests per second",
                 pair.pick_by_direction("rises", "falls")
             )
         }

@@ -1,16 +1,17 @@
-//! Selects the effects to report, and joins their clauses.
+//! Selects the effects to report.
 
-use netsplit_base::params::capital;
 use netsplit_model::internal::cause::Harm;
 
+use super::clauses::{cause_clause, describe_effect, representative_runs};
+use super::draft::{Draft, Statement};
 use super::evidence::{self, Effect, MAX_SEEDS, MIN_TRADE_OFF_SIZE, Subject, split_metric_id};
-use super::latency::{self, LatencyBand};
+use super::latency::LatencyBand;
 use super::settings::SettingInfluence;
-use super::study::{ChangeStudy, DesignId, RequiredRun};
-use super::{Attribution, Change, Clause, RunPair, harms, mix};
+use super::study::{AFTER, BEFORE, ChangeStudy, DesignId, RequiredRun};
+use super::{Change, mix};
 
-const BEFORE: DesignId = DesignId(0);
-const AFTER: DesignId = DesignId(1);
+/// The intrinsic size from which a second effect in the same direction is reported: that of a median that grows about fourfold.
+const MIN_COMPANION_SIZE: f64 = 1.5;
 
 /// The explanation, or the next run that it needs.
 pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
@@ -66,40 +67,44 @@ fn describe(
         .or(doubtful.first())
         .and_then(|effect| seed_dependent_verdict(study, effect));
     if confirmed.is_empty() {
-        return Ok(Change::neutral(
-            &by_chance.unwrap_or_else(|| inconclusive_sentence(effects, seeds)),
-        ));
+        return Ok(Change::neutral(&by_chance.unwrap_or_else(|| {
+            inconclusive_sentence(effects, study.displayed_seed_count, seeds)
+        })));
     }
     let index = prefer_topic(study, &confirmed, lead_index(study, &confirmed)?);
     confirmed[..=index].rotate_right(1);
-    let (lead, mut causes) = (confirmed[0], Vec::new());
+    let lead = confirmed[0];
     let (settings, credit) = responsible_settings(study, lead)?;
-    let mut lead_text = lead_clause(study, &confirmed, &credit, &mut causes)?;
+    let mut statements = vec![Statement::new(study, lead, "")?];
+    statements[0].suffix = credit;
+    let is_explained = statements[0].is_explained();
     let is_steady = !effects
         .iter()
         .any(|effect| matches!(effect.subject.id(), "availability" | "p50"));
-    if causes.is_empty() && is_steady && lead.subject.is_minor() && !lead.is_seen {
-        lead_text += ", while availability and median latency barely change";
+    if let Some(effect) = companion(study, &confirmed, is_explained)? {
+        statements.push(Statement::new(study, effect, ", and ")?);
+    } else if !is_explained && is_steady && lead.subject.is_minor() && !lead.is_seen {
+        statements[0].suffix += ", while availability and median latency barely change";
     }
     let trade_off = confirmed
         .iter()
         .find(|effect| is_trade_off(lead, effect, &confirmed));
-    let follow_up = match (
-        by_chance.filter(|_| violation.is_some() || !lead.subject.is_verdict()),
-        trade_off,
-    ) {
-        (Some(by_chance), other) if violation.is_some() || other.is_none() => {
-            format!(" {by_chance}")
-        }
-        (_, Some(other)) => format!(
-            " But {}.",
-            cite_cause(study, other, &mut causes)?.unwrap_or_else(|| describe_effect(other))
-        ),
-        (_, None) => headline(study, &confirmed, &mut causes)?,
-    };
-    let latency_sentence = omitted_latency(study, &confirmed, &causes)?;
+    let by_chance = by_chance
+        .filter(|_| violation.is_some() || !lead.subject.is_verdict() && trade_off.is_none());
+    if let (Some(effect), None) = (trade_off, &by_chance) {
+        statements.push(Statement::new(study, effect, ". But ")?);
+    } else if let ([_, second], None, true) = (&mut statements[..], &by_chance, is_explained) {
+        second.connective = ". Also, ";
+    }
+    let (says, causes) = Draft {
+        study,
+        statements,
+        by_chance,
+    }
+    .finish();
     Ok(Change {
-        says: format!("{latency_sentence}{}.{follow_up}", capital(&lead_text)),
+        says,
+        summary: describe_effect(lead) + ".",
         is_better: lead.is_better(),
         subject: Some(lead.subject.id().to_owned()),
         settings,
@@ -107,46 +112,78 @@ fn describe(
     })
 }
 
-/// The opening sentence for a step that asks about latency, if a larger change in failures has displaced it.
-fn omitted_latency(
+/// A second effect in the lead's direction: one with a cause if the lead has none, a displaced topic or headline metric, or else another large effect.
+fn companion<'a>(
     study: &ChangeStudy,
-    confirmed: &[&Effect<'_>],
-    causes: &[Attribution],
-) -> Result<String, RequiredRun> {
-    let lead_effect = confirmed[0];
-    let is_displaced = lead_effect.is_seen
-        && Harm::of(lead_effect.subject.id()) == Some(Harm::Failures)
-        && !causes.is_empty()
-        && causes
-            .iter()
-            .all(|cited| !study.topics.contains(&cited.subject));
-    let topic = confirmed.iter().find(|effect| {
-        let id = effect.subject.id();
-        study.topics.first().is_some_and(|first| first == id)
-            && LatencyBand::of(id, None).is_some()
-            && effect.is_better() == lead_effect.is_better()
-    });
-    let Some(effect) = topic.filter(|_| is_displaced) else {
-        return Ok(String::new());
-    };
-    Ok(cause_clause(study, effect)?
-        .map_or_else(String::new, |clause| format!("{}. ", capital(&clause.text))))
+    confirmed: &[&'a Effect<'a>],
+    is_lead_explained: bool,
+) -> Result<Option<&'a Effect<'a>>, RequiredRun> {
+    let (lead, mut largest) = (confirmed[0], None::<&Effect<'_>>);
+    for &effect in &confirmed[1..] {
+        if effect.is_better() != lead.is_better() || effect.subject.is_verdict() {
+            continue;
+        }
+        let is_distinct = !is_same_symptom(lead, effect);
+        let is_wanted = if is_lead_explained {
+            let is_topic = study
+                .topics
+                .first()
+                .is_some_and(|id| id == effect.subject.id());
+            is_distinct
+                && !lead.subject.is_verdict()
+                && (is_topic || effect.is_seen && !lead.is_seen)
+        } else {
+            effect.size >= MIN_TRADE_OFF_SIZE.min(lead.size / 2.0)
+        };
+        if is_wanted && cause_clause(study, effect, true)?.is_some() {
+            return Ok(Some(effect));
+        }
+        let size = effect.intrinsic_size();
+        let is_larger_latency = effect.subject.id() == "p50" && size > lead.intrinsic_size();
+        if (is_distinct || is_larger_latency)
+            && size > largest.map_or(MIN_COMPANION_SIZE, Effect::intrinsic_size)
+        {
+            largest = Some(effect);
+        }
+    }
+    // A step has chosen its metrics.
+    Ok(largest.filter(|_| study.topics.is_empty()))
 }
 
-/// The sentence used when no effect is confirmed. It names the largest effect whose unadjusted confidence interval excludes zero.
-fn inconclusive_sentence(effects: &[Effect<'_>], seeds: usize) -> String {
-    match effects.iter().find(|effect| {
-        (effect.is_seen || !effect.subject.is_minor())
+/// True if `effect` measures the same thing as `lead` in another way.
+fn is_same_symptom(lead: &Effect<'_>, effect: &Effect<'_>) -> bool {
+    let [lead_symptom, symptom] =
+        [lead, effect].map(|effect| match split_metric_id(effect.subject.id()).0 {
+            "stale_answers" | "stale_cost" | "outdated" => "stale_reads",
+            "events_twice" => "duplicates",
+            "goodput" | "error_budget" => "availability",
+            "saga_p99" => "p50",
+            id if LatencyBand::of(id, None).is_some() => "p50",
+            id => id,
+        });
+    lead_symptom == symptom
+        || lead.subject.is_verdict() && Harm::of(symptom).is_some_and(|harm| harm < Harm::Failures)
+}
+
+/// The sentence used when no effect is confirmed on `seeds` seeds. If several are displayed, it names the largest effect that their table marks.
+fn inconclusive_sentence(effects: &[Effect<'_>], displayed: usize, seeds: usize) -> String {
+    let judged = if displayed > 1 { displayed } else { seeds };
+    let Some(effect) = effects.iter().find(|effect| {
+        (displayed > 1 || effect.is_seen || !effect.subject.is_minor())
             && !effect.subject.is_verdict()
-            && effect.is_significant()
-    }) {
-        Some(effect) => format!(
-            "{}, but {seeds} seeds are too few to rule out chance.",
-            describe_effect(effect)
-        ),
-        None => format!(
-            "No clear effect: over {seeds} seeds, the differences are small or within chance."
-        ),
+            && effect.is_significant_over(judged)
+    }) else {
+        return format!(
+            "No clear effect: over {judged} seeds, the differences are small or within chance."
+        );
+    };
+    let statement = describe_effect(effect);
+    if displayed == 1 {
+        format!("{statement} in this run, which may be chance.")
+    } else if effect.is_significant() {
+        format!("{statement} over {displayed} seeds. The evidence is too weak to name a cause.")
+    } else {
+        format!("{statement} over {displayed} seeds, but {seeds} seeds do not confirm it.")
     }
 }
 
@@ -214,7 +251,7 @@ fn skip_shared_cause(
         return Ok(None);
     };
     let cause_of = |effect: &Effect<'_>| -> Result<_, RequiredRun> {
-        Ok(cause_clause(study, effect)?.and_then(|clause| Some(clause.cause?.0)))
+        Ok(cause_clause(study, effect, true)?.and_then(|clause| Some(clause.cause?.0)))
     };
     let lead_cause = cause_of(lead)?;
     if lead_cause.is_some() && lead_cause == cause_of(opposite)? {
@@ -225,27 +262,6 @@ fn skip_shared_cause(
         }
     }
     Ok(None)
-}
-
-/// The sentence for the first displayed metric, if the explanation of a larger effect has displaced it.
-fn headline(
-    study: &ChangeStudy,
-    confirmed: &[&Effect<'_>],
-    causes: &mut Vec<Attribution>,
-) -> Result<String, RequiredRun> {
-    let (lead, is_latency) = (confirmed[0], |effect: &Effect<'_>| {
-        LatencyBand::of(split_metric_id(effect.subject.id()).0, None).is_some()
-    });
-    let displayed_effect = confirmed
-        .iter()
-        .find(|effect| effect.is_seen && !(is_latency(effect) && is_latency(lead)));
-    let clause = match displayed_effect.filter(|_| !lead.is_seen && !lead.subject.is_verdict()) {
-        Some(effect) if cause_clause(study, lead)?.is_some() => cite_cause(study, effect, causes)?,
-        _ => None,
-    };
-    Ok(clause
-        .map(|clause| format!(" {}.", capital(&clause)))
-        .unwrap_or_default())
 }
 
 /// True if a sizeable effect opposes `lead` and is not merely a by-product of it.
@@ -276,55 +292,6 @@ fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>
         && effect
             .is_better()
             .is_some_and(|is_better| lead.is_better() == Some(!is_better))
-}
-
-/// The clause for the largest effect. If its cause is unknown, the next explained effect in the same direction is appended.
-fn lead_clause(
-    study: &ChangeStudy,
-    confirmed: &[&Effect<'_>],
-    credit: &str,
-    causes: &mut Vec<Attribution>,
-) -> Result<String, RequiredRun> {
-    let lead_effect = confirmed[0];
-    if let Some(clause) = cite_cause(study, lead_effect, causes)? {
-        return Ok(clause + credit);
-    }
-    let others = confirmed[1..].iter().filter(|effect| {
-        effect.is_better() == lead_effect.is_better()
-            && effect.size >= MIN_TRADE_OFF_SIZE.min(lead_effect.size / 2.0)
-            && !effect.subject.is_verdict()
-    });
-    for effect in others {
-        if let Some(clause) = cite_cause(study, effect, causes)? {
-            return Ok(format!(
-                "{}{credit}, and {clause}",
-                describe_effect(lead_effect)
-            ));
-        }
-    }
-    Ok(describe_effect(lead_effect) + credit)
-}
-
-/// States an effect without a cause.
-fn describe_effect(effect: &Effect<'_>) -> String {
-    match effect.subject {
-        Subject::Verdict { name, .. } => {
-            let state = match effect.displayed_means {
-                [_, 0.0] => "now passes",
-                [0.0, 1.0] => "now fails",
-                _ => "fails on more seeds",
-            };
-            format!("\u{201c}{name}\u{201d} {state}")
-        }
-        Subject::Metric(metric) => {
-            let [before, after] = effect.displayed_means.map(|value| metric.unit.print(value));
-            format!(
-                "\u{201c}{}\u{201d} {} from {before} to {after}",
-                metric.name,
-                if effect.has_risen() { "rises" } else { "falls" }
-            )
-        }
-    }
 }
 
 /// The sentence for a verdict that differs without a confirmed effect.
@@ -364,122 +331,6 @@ fn seed_dependent_verdict(study: &ChangeStudy, effect: &Effect<'_>) -> Option<St
         _ if effect.is_significant() => format!("\u{201c}{name}\u{201d} {counts}."),
         _ => format!("\u{201c}{name}\u{201d} {counts}, which may be chance."),
     })
-}
-
-/// The traced runs that stand for an effect.
-fn representative_runs<'a>(
-    study: &'a ChangeStudy,
-    effect: &Effect<'_>,
-) -> Result<RunPair<'a>, RequiredRun> {
-    let (seed, is_worse) = (
-        effect.typical_seed(study.displayed_seed_count),
-        effect.is_worse(),
-    );
-    let (before, after) = (study.profile(BEFORE, seed)?, study.profile(AFTER, seed)?);
-    let (good, bad) = if is_worse {
-        (before, after)
-    } else {
-        (after, before)
-    };
-    Ok(RunPair {
-        good,
-        bad,
-        is_worse,
-        is_single: study.is_single,
-    })
-}
-
-/// The words for the cause of an effect, which is added to `causes`.
-fn cite_cause(
-    study: &ChangeStudy,
-    effect: &Effect<'_>,
-    causes: &mut Vec<Attribution>,
-) -> Result<Option<String>, RequiredRun> {
-    Ok(cause_clause(study, effect)?.map(|clause| {
-        causes.extend(clause.cause.map(|(cause, witnesses)| Attribution {
-            subject: effect.subject.id().to_owned(),
-            cause,
-            witnesses,
-            is_before: !effect.is_worse(),
-        }));
-        clause.text
-    }))
-}
-
-/// The clause for a verdict, from the harm that violates it.
-fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) -> Option<Clause> {
-    let (harm, statement) = (
-        *pair.bad.harm_by_verdict.get(effect.subject.id())?,
-        describe_effect(effect),
-    );
-    if harms::growth_factor(pair, harm) >= harms::MIN_GROWTH_FACTOR
-        && let Some(clause) = harms::change_clause(pair, harm, None, may_vanish)
-    {
-        return Some(clause.rephrase(|text| format!("{text}, and {statement}")));
-    }
-    // The harm is about as large in both runs, and violates the verdict in only one.
-    let connective = pair.pick_by_direction(", because of", ": it is no longer violated by");
-    let main_cause = harms::main_cause_clause(pair.bad, harm, None, "that ")
-        .filter(|_| harm != Harm::PartialRequests)?;
-    Some(main_cause.rephrase(|text| format!("{statement}{connective} {text}")))
-}
-
-/// The clause that names the measured cause of an effect, if it has one.
-fn cause_clause(study: &ChangeStudy, effect: &Effect<'_>) -> Result<Option<Clause>, RequiredRun> {
-    let (id, is_worse, pair) = (effect.subject.id(), effect.is_worse(), || {
-        representative_runs(study, effect)
-    });
-    let may_vanish = study.displayed_seed_count == 1
-        || effect
-            .subject
-            .harm_amount(effect.displayed_means[usize::from(!is_worse)])
-            == 0.0;
-    let Subject::Metric(metric) = effect.subject else {
-        // A verdict can pass on every seed while its harm remains on some.
-        let metric = pair()?
-            .bad
-            .harm_by_verdict
-            .get(id)
-            .and_then(|harm| harm.metric());
-        let good = if is_worse { BEFORE } else { AFTER };
-        let harm_remains = (0..study.displayed_seed_count)
-            .filter_map(|index| study.results(good, index).ok()?.value(metric?))
-            .any(|value| value > 0.0);
-        return Ok(violation_clause(
-            pair()?,
-            effect,
-            may_vanish && (study.displayed_seed_count == 1 || !harm_remains),
-        ));
-    };
-    let (base, kind) = split_metric_id(id);
-    let clause = match (base, Harm::of(base), LatencyBand::of(base, kind)) {
-        (_, Some(harm), _) => harms::change_clause(pair()?, harm, kind, may_vanish),
-        (.., Some(band)) => latency::clause(pair()?, band, id),
-        ("error_budget", ..) => harms::change_clause(pair()?, Harm::Failures, kind, may_vanish),
-        ("amplification", ..) => harms::retry_clause(pair()?),
-        _ => None,
-    };
-    if effect.is_seen {
-        return Ok(clause);
-    }
-    let [before, after] = effect.displayed_means.map(|value| metric.unit.print(value));
-    let name = LatencyBand::of(base, kind).map_or(&*metric.name, |band| match band.statistic {
-        "mean" => "mean response time",
-        percentile => percentile,
-    });
-    let is_shown_by_type = kind.is_none()
-        && study
-            .focus
-            .iter()
-            .any(|shown| split_metric_id(shown).0 == base);
-    let scope = if is_shown_by_type {
-        " of all requests"
-    } else {
-        ""
-    };
-    Ok(clause.map(|clause| {
-        clause.rephrase(|text| format!("{text} ({name}{scope}: {before} \u{2192} {after})"))
-    }))
 }
 
 /// The influence of each differing setting, on this many seeds.

@@ -36,6 +36,9 @@ pub enum Scope {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct DesignId(pub(super) usize);
 
+pub(super) const BEFORE: DesignId = DesignId(0);
+pub(super) const AFTER: DesignId = DesignId(1);
+
 /// A run that the explanation needs.
 #[derive(Clone, Copy)]
 pub(super) struct RequiredRun {
@@ -71,6 +74,8 @@ pub struct ChangeStudy {
     pub focus: Vec<String>,
     /// The ids of the metrics and verdicts that a step asks about. Their side of a trade-off comes first.
     pub topics: Vec<String>,
+    /// The name of the mechanism that a step teaches. A long explanation keeps this cause.
+    pub taught_cause: Option<String>,
     /// The path of each differing setting, and the design without it if that is valid.
     pub(super) reverted_designs: Vec<(String, Option<DesignId>)>,
     /// True if only one setting differs.
@@ -229,6 +234,17 @@ impl ChangeStudy {
                 return Ok(change);
             }
         }
+    }
+
+    /// The node labels of both designs.
+    pub(super) fn labels(&self) -> Vec<&str> {
+        let mut labels = Vec::new();
+        for runs in &self.designs[..2] {
+            for node in &runs.plan.shape.topology.nodes {
+                labels.push(node.label.as_str());
+            }
+        }
+        labels
     }
 
     /// All but the first pair of runs share their seed.

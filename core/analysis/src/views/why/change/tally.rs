@@ -26,6 +26,10 @@ pub(super) struct CauseGrowth {
 }
 
 impl CauseGrowth {
+    pub(super) fn amount(&self) -> f64 {
+        self.high_amount - self.low_amount
+    }
+
     /// Stops blaming a single replica if earlier attempts failed in the same way at its peers.
     pub(super) fn with_retries(mut self, retries: &[Part], shape: &Shape) -> Self {
         let Cause { mechanism, place } = self.cause;
@@ -56,6 +60,14 @@ impl CauseTotals {
             .or_default()
             .entry(place)
             .or_default() += amount;
+    }
+
+    pub(super) fn merge(&mut self, other: &Self, shape: &Shape) {
+        for (&(mechanism, _), places) in &other.0 {
+            for (&place, amount) in places {
+                self.add(Cause { mechanism, place }, *amount, shape);
+            }
+        }
     }
 
     pub(super) fn from_parts<'a>(parts: impl Iterator<Item = &'a Part>, shape: &Shape) -> Self {

@@ -1,0 +1,150 @@
+//! The words for one effect, with or without its cause.
+
+use netsplit_model::internal::cause::Harm;
+
+use super::evidence::{Effect, Subject, split_metric_id};
+use super::latency::{self, LatencyBand};
+use super::study::{AFTER, BEFORE, ChangeStudy, RequiredRun};
+use super::{Clause, MAX_TRACED_SEEDS, RunPair, harms};
+
+/// States an effect without a cause.
+pub(super) fn describe_effect(effect: &Effect<'_>) -> String {
+    match effect.subject {
+        Subject::Verdict { name, .. } => {
+            let state = match effect.displayed_means {
+                [_, 0.0] => "now passes",
+                [0.0, 1.0] => "now fails",
+                _ => "fails on more seeds",
+            };
+            format!("\u{201c}{name}\u{201d} {state}")
+        }
+        Subject::Metric(metric) => {
+            let [before, after] = effect.displayed_means.map(|value| metric.unit.print(value));
+            format!(
+                "\u{201c}{}\u{201d} {} from {before} to {after}",
+                metric.name,
+                if effect.has_risen() { "rises" } else { "falls" }
+            )
+        }
+    }
+}
+
+/// The traced runs that stand for an effect: those of its most typical seed, and of the first other displayed seeds.
+pub(super) fn representative_runs<'a>(
+    study: &'a ChangeStudy,
+    effect: &Effect<'_>,
+) -> Result<RunPair<'a>, RequiredRun> {
+    let (typical, is_worse) = (
+        effect.typical_seed(study.displayed_seed_count),
+        effect.is_worse(),
+    );
+    let designs = if is_worse {
+        [BEFORE, AFTER]
+    } else {
+        [AFTER, BEFORE]
+    };
+    let runs = |seed| -> Result<_, RequiredRun> {
+        Ok([
+            study.profile(designs[0], seed)?,
+            study.profile(designs[1], seed)?,
+        ])
+    };
+    let [good, bad] = runs(typical)?;
+    let mut pool = [None; MAX_TRACED_SEEDS];
+    pool[0] = Some([good, bad]);
+    let others = (0..study.displayed_seed_count).filter(|seed| *seed != typical);
+    for (slot, seed) in pool[1..].iter_mut().zip(others) {
+        *slot = Some(runs(seed)?);
+    }
+    Ok(RunPair {
+        good,
+        bad,
+        pool,
+        is_brief: false,
+        is_worse,
+        is_single: study.is_single,
+    })
+}
+
+/// The clause for a verdict, from the harm that violates it.
+fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) -> Option<Clause> {
+    let (harm, statement) = (
+        *pair.bad.harm_by_verdict.get(effect.subject.id())?,
+        describe_effect(effect),
+    );
+    if harms::growth_factor(pair, harm) >= harms::MIN_GROWTH_FACTOR
+        && let Some(clause) = harms::change_clause(pair, harm, None, may_vanish)
+    {
+        return Some(clause.rephrase(|text| format!("{text}, and {statement}")));
+    }
+    // The harm is about as large in both runs, and violates the verdict in only one.
+    let connective = pair.pick_by_direction(", because of", ": it is no longer violated by");
+    let main_cause = harms::main_cause_clause(pair.bad, harm, None, "that ")
+        .filter(|_| harm != Harm::PartialRequests)?;
+    Some(main_cause.rephrase(|text| format!("{statement}{connective} {text}")))
+}
+
+/// The clause that names the measured cause of an effect, if it has one.
+pub(super) fn cause_clause(
+    study: &ChangeStudy,
+    effect: &Effect<'_>,
+    is_brief: bool,
+) -> Result<Option<Clause>, RequiredRun> {
+    let (id, is_worse, pair) = (effect.subject.id(), effect.is_worse(), || {
+        representative_runs(study, effect).map(|pair| RunPair { is_brief, ..pair })
+    });
+    let may_vanish = study.displayed_seed_count == 1
+        || effect
+            .subject
+            .harm_amount(effect.displayed_means[usize::from(!is_worse)])
+            == 0.0;
+    if effect.subject.is_verdict() {
+        // A verdict can pass on every seed while its harm remains on some.
+        let metric = pair()?
+            .bad
+            .harm_by_verdict
+            .get(id)
+            .and_then(|harm| harm.metric());
+        let good = if is_worse { BEFORE } else { AFTER };
+        let harm_remains = (0..study.displayed_seed_count)
+            .filter_map(|index| study.results(good, index).ok()?.value(metric?))
+            .any(|value| value > 0.0);
+        return Ok(violation_clause(
+            pair()?,
+            effect,
+            may_vanish && (study.displayed_seed_count == 1 || !harm_remains),
+        ));
+    }
+    let (base, kind) = split_metric_id(id);
+    Ok(match (base, Harm::of(base), LatencyBand::of(base, kind)) {
+        (_, Some(harm), _) => harms::change_clause(pair()?, harm, kind, may_vanish),
+        (.., Some(band)) => latency::clause(pair()?, band, id),
+        ("error_budget", ..) => harms::change_clause(pair()?, Harm::Failures, kind, may_vanish),
+        ("amplification", ..) => harms::retry_clause(pair()?),
+        _ => None,
+    })
+}
+
+/// The values that follow the cause of a metric that is not displayed.
+pub(super) fn quoted_values(study: &ChangeStudy, effect: &Effect<'_>) -> String {
+    let (Subject::Metric(metric), false) = (effect.subject, effect.is_seen) else {
+        return String::new();
+    };
+    let (base, kind) = split_metric_id(&metric.id);
+    let [before, after] = effect.displayed_means.map(|value| metric.unit.print(value));
+    let name = LatencyBand::of(base, kind).map_or(&*metric.name, |band| match band.statistic {
+        "mean" => "mean response time",
+        percentile => percentile,
+    });
+    let is_shown_by_type = kind.is_none()
+        && study
+            .focus
+            .iter()
+            .any(|shown| split_metric_id(shown).0 == base);
+    let scope = if is_shown_by_type {
+        " of all requests"
+    } else {
+        ""
+    };
+    format!(" ({name}{scope}: {before} \u{2192} {after})")
+}

@@ -1,0 +1,181 @@
+//! Joins statements into one or two sentences, and drops lesser clauses until they fit.
+
+use netsplit_base::params::capital;
+
+use super::clauses::{cause_clause, describe_effect, quoted_values};
+use super::evidence::Effect;
+use super::study::{ChangeStudy, RequiredRun};
+use super::{Attribution, Clause};
+
+/// The number of characters above which an explanation is shortened.
+pub(super) const MAX_LENGTH: usize = 200;
+
+/// Every node label counts as this many characters, so that renaming a node changes only its name.
+const LABEL_LENGTH: usize = 8;
+
+/// How much a statement says.
+#[derive(Clone, Copy)]
+enum Detail {
+    Omitted,
+    /// The values before and after.
+    Values,
+    Cause,
+    /// The cause, and the reason behind it.
+    Reason,
+    /// The cause, the reason and the values.
+    Full,
+}
+
+/// The wordings of one effect.
+pub(super) struct Statement<'a> {
+    effect: &'a Effect<'a>,
+    /// The words that join it to the previous statement.
+    pub(super) connective: &'static str,
+    pub(super) suffix: String,
+    /// The clause for its cause, without and with the reason.
+    clauses: Option<(Clause, Clause)>,
+    detail: Detail,
+}
+
+impl<'a> Statement<'a> {
+    pub(super) fn new(
+        study: &ChangeStudy,
+        effect: &'a Effect<'a>,
+        connective: &'static str,
+    ) -> Result<Self, RequiredRun> {
+        Ok(Self {
+            effect,
+            connective,
+            suffix: String::new(),
+            clauses: cause_clause(study, effect, true)?.zip(cause_clause(study, effect, false)?),
+            detail: Detail::Full,
+        })
+    }
+
+    pub(super) fn is_explained(&self) -> bool {
+        self.clauses.is_some()
+    }
+
+    fn attribution(&self) -> Option<Attribution> {
+        let (cause, witnesses) = self.clauses.as_ref()?.0.cause.clone()?;
+        (!matches!(self.detail, Detail::Omitted)).then(|| Attribution {
+            subject: self.effect.subject.id().to_owned(),
+            cause,
+            witnesses,
+            is_before: !self.effect.is_worse(),
+        })
+    }
+
+    fn text(&self, study: &ChangeStudy) -> String {
+        let (effect, displayed) = (self.effect, study.displayed_seed_count);
+        let mut words = match (self.detail, &self.clauses) {
+            (Detail::Omitted, _) => return String::new(),
+            (Detail::Values, _) | (_, None) => describe_effect(effect),
+            (Detail::Cause, Some((clause, _))) | (Detail::Reason, Some((_, clause))) => {
+                clause.text.clone()
+            }
+            (Detail::Full, Some((_, clause))) => {
+                clause.text.clone() + &quoted_values(study, effect)
+            }
+        };
+        // The table of the displayed seeds does not mark this row.
+        if displayed > 1 && !effect.subject.is_verdict() && !effect.is_significant_over(displayed) {
+            words += if effect.samples.len() > displayed {
+                ", as further seeds confirm"
+            } else {
+                ", by an uncertain amount"
+            };
+        }
+        format!("{}{words}{}", self.connective, self.suffix)
+    }
+}
+
+/// An explanation before it is shortened.
+pub(super) struct Draft<'a> {
+    pub(super) study: &'a ChangeStudy,
+    /// The lead, and then at most one effect in the same direction and one in the opposite direction.
+    pub(super) statements: Vec<Statement<'a>>,
+    /// The sentence for a verdict that differs without a confirmed effect.
+    pub(super) by_chance: Option<String>,
+}
+
+impl Draft<'_> {
+    /// The text, and the causes of its effects. The cause that a step teaches, or else the first cause, is always kept.
+    pub(super) fn finish(mut self) -> (String, Vec<Attribution>) {
+        let count = self.statements.len();
+        let taught = self.statements.iter().position(|statement| {
+            statement
+                .attribution()
+                .is_some_and(|found| Some(found.cause.mechanism.name()) == self.study.taught_cause)
+        });
+        let key = taught
+            .or(self.statements.iter().position(Statement::is_explained))
+            .unwrap_or(0);
+        let mechanism = |index: usize| Some(self.statements[index].attribution()?.cause.mechanism);
+        let has_companion = count > 1
+            && self.statements[1].effect.is_better() == self.statements[0].effect.is_better();
+        let is_repetitive = has_companion && (count > 2 || mechanism(0) == mechanism(1));
+        for index in (0..count).rev().filter(|index| *index != key) {
+            if is_repetitive {
+                self.statements[index].detail = Detail::Values;
+            }
+            self.shorten(index, Detail::Values);
+        }
+        self.shorten(key, Detail::Reason);
+        if has_companion {
+            let size = |index: usize| self.statements[index].effect.intrinsic_size();
+            let is_trade_off_minor = count > 2 && key != 2 && size(1) > 3.0 * size(2);
+            if is_trade_off_minor {
+                self.shorten(2, Detail::Omitted);
+            }
+            if key != 1 {
+                self.shorten(1, Detail::Omitted);
+            }
+        }
+        self.shorten(key, Detail::Cause);
+        (
+            self.text(),
+            self.statements
+                .iter()
+                .filter_map(Statement::attribution)
+                .collect(),
+        )
+    }
+
+    /// Reduces the detail of a statement if the text is too long.
+    fn shorten(&mut self, index: usize, detail: Detail) {
+        if nominal_length(&self.text(), &self.study.labels()) > MAX_LENGTH {
+            self.statements[index].detail = detail;
+        }
+    }
+
+    fn text(&self) -> String {
+        let mut text = String::new();
+        for statement in &self.statements {
+            text += &statement.text(self.study);
+        }
+        text.push('.');
+        if let Some(sentence) = &self.by_chance {
+            text.extend([" ", sentence]);
+        }
+        capital(&text)
+    }
+}
+
+/// The number of characters of a text, if each label had [`LABEL_LENGTH`].
+fn nominal_length(mut text: &str, labels: &[&str]) -> usize {
+    let (mut length, mut is_word_start) = (0, true);
+    while let Some(letter) = text.chars().next() {
+        let after_label = labels
+            .iter()
+            .filter_map(|label| text.strip_prefix(label))
+            .filter(|rest| {
+                is_word_start && rest.len() < text.len() && !rest.starts_with(char::is_alphanumeric)
+            })
+            .min_by_key(|rest| rest.len());
+        length += after_label.map_or(1, |_| LABEL_LENGTH);
+        text = after_label.unwrap_or(&text[letter.len_utf8()..]);
+        is_word_start = letter == ' ';
+    }
+    length
+}
