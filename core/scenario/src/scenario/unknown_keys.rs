@@ -10,7 +10,7 @@ use super::{aliases, extension};
 #[rustfmt::skip]
 const KEY_OWNERS: &[(&str, &str)] = &[
     ("timeout deadline retry retries breaker circuit_breaker bulkhead hedge fallback balance load_balancing health_check rate_limit connection_pool outlier_detection",
-        "an entry of `calls`, such as `users->app`"),
+        "an entry of `calls`, which is named `caller->callee`"),
     ("attempts max_attempts backoff jitter max_backoff budget", "the `retry` of a call"),
     ("rate spike ramp mix users think_time loop", "a client's entry in `workload`"),
     ("reads read_ratio keys skew", "the `mix` of a workload"),

@@ -4,7 +4,7 @@ use netsplit_base::params::OPTION_TERMS;
 use serde_json::{Value, json};
 
 use super::shorthands::ZERO_SPELLINGS;
-use super::table::{CLIENT_ZONE, KEYS, LISTS, OPTIONS, ZERO_IS_NONE};
+use super::table::{BALANCER_POOLS, CLIENT_ZONE, KEYS, LISTS, OPTIONS, ZERO_IS_NONE};
 use crate::scenario::pattern::each_schema;
 
 const SPELLINGS_KEY: &str = "spellings";
@@ -69,6 +69,9 @@ pub(in crate::scenario) fn expand_aliases(schema: &mut Value) {
     }
     expand_spellings(schema);
     expand_zones(schema);
+    each_schema(schema, BALANCER_POOLS, &mut |pools| {
+        pools["type"] = json!(["object", "string"]);
+    });
 }
 
 /// Lets both `zone` and `zones` accept a name or a list. The long form is a name for `zone`, and a list for `zones`.

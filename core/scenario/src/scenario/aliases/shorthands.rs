@@ -4,7 +4,7 @@ use netsplit_base::params::Field;
 use serde_json::{Map, Value, json};
 
 use super::AliasResolver;
-use super::table::{CLIENT_ZONE, LISTS, ZERO_IS_NONE};
+use super::table::{BALANCER_POOLS, CLIENT_ZONE, LISTS, ZERO_IS_NONE};
 use crate::scenario::Document;
 use crate::scenario::pattern::each_value;
 
@@ -33,6 +33,14 @@ impl AliasResolver<'_> {
         visit_matches(value, CLIENT_ZONE, &mut |name| {
             if let Some([only_name]) = name.as_array().map(Vec::as_slice) {
                 *name = only_name.clone();
+            }
+        });
+        visit_matches(value, BALANCER_POOLS, &mut |pools| {
+            if let Some(name) = pools
+                .as_str()
+                .filter(|text| !text.is_empty() && !text.contains('{'))
+            {
+                *pools = json!({ name: 1 });
             }
         });
         visit_matches(value, &["objectives", "*"], &mut |slo| {

@@ -194,6 +194,9 @@ pub(super) static LISTS: &[Pattern] = &[
 /// The single-name setting that also accepts a one-element list.
 pub(super) static CLIENT_ZONE: Pattern = &["nodes", "*", "kind=client", "zone"];
 
+/// The backend pools of a load balancer. A name stands for a single pool.
+pub(super) static BALANCER_POOLS: Pattern = &["nodes", "*", "kind=balancer", "to"];
+
 /// The optional limits and intervals that a value of zero disables, as in most real products.
 #[rustfmt::skip]
 pub(super) static ZERO_IS_NONE: &[(Pattern, &[&str])] = &[
