@@ -225,7 +225,7 @@ fn checked_cases_are_counted() {
         messages,
         [
             "1 term had a leader, and no term had two.",
-            "2 entries are identical in all logs, including all preceding entries.",
+            "2 entries were appended, and logs that share an entry agree up to it.",
             "in 1 election, the new leader had every committed entry.",
             "2 entries were applied, and no replica applied a different entry at the same index.",
         ]

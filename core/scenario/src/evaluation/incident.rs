@@ -119,8 +119,13 @@ impl Incident {
             None if self.is_lower_bound => "this run shows no limit on such incidents".to_owned(),
             None => "uses none of the availability SLO's error budget".to_owned(),
         };
+        let scope = if self.outage_seconds > 0.0 {
+            ""
+        } else {
+            " Only failed requests count, not slow ones."
+        };
         format!(
-            "The incident costs {at_least}{} of full outage, and {limit}. This assumes that the fault lasts as long as simulated.",
+            "The incident costs {at_least}{} of full outage, and {limit}.{scope} This assumes that the fault lasts as long as simulated.",
             Unit::Seconds.print(self.outage_seconds)
         )
     }

@@ -279,7 +279,7 @@ const METRICS: [MetricDefinition; 21] = [
         better: Better::Lower,
         shown: Shown::Later,
         line: None,
-        text: "Wasted work: the percentage of all processing time spent on requests that finished after their caller had timed out or cancelled, over the whole run. Work in a `participant` node, or in a branch of a two-phase commit, is not counted.",
+        text: "Wasted work: the percentage of all processing time spent on requests that finished after their caller had timed out or cancelled, over the whole run. Work in a `participant` node, or in a branch of a two-phase commit, is not counted, nor is a saga that outlasts its caller.",
         applies: always,
         measure: totals::wasted_work_ratio,
         note: no_note,

@@ -283,7 +283,7 @@ impl Driver for ProjectionDriver {
     fn synced(&mut self, _: &mut dyn Runtime) {}
 
     fn crash(&mut self, run: &mut dyn Runtime) {
-        self.end_poll(Outcome::Refused, run);
+        self.end_poll(Outcome::Cancelled, run);
         self.timer_generation += 1;
         self.waiting_reads.clear();
         self.batch.clear();

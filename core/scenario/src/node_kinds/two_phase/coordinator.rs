@@ -359,6 +359,13 @@ impl Driver for CoordinatorDriver {
             Answer::No(_) => self.in_flight_commands.end(key, Outcome::Error, run),
             Answer::Ask(_) => false,
         };
+        if matches!(answer, Answer::No(_)) {
+            // One vote against the transaction ends the wait for the other votes.
+            for (part, _) in (0..).zip(self.settings.parts.iter()) {
+                self.in_flight_commands
+                    .end(Key { part, ..key }, Outcome::Cancelled, run);
+            }
+        }
         let from = u32::from(run.route_of(packet));
         self.step(
             key.transaction,

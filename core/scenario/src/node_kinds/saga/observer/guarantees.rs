@@ -125,9 +125,15 @@ fn describe_anomaly(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -
         Some(SagaOutcome::Compensated) => "was rolled back",
         None => "was abandoned",
     };
+    let call = plan
+        .orchestrator(saga.process)
+        .and_then(|settings| settings.call(step));
     let problem = match anomaly {
         Anomaly::Missing => "never took effect, or its write was lost",
         Anomaly::Duplicated => "took effect more than once",
+        Anomaly::NotUndone if call.is_some_and(|call| call.compensation.is_none()) => {
+            "was not undone, because it has no `compensate`"
+        }
         Anomaly::NotUndone => "was not undone",
         Anomaly::Late => "took effect after its compensation, so it was not undone",
         Anomaly::Overcompensated => "was compensated more often than it took effect",

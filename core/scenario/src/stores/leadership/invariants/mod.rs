@@ -250,11 +250,11 @@ impl InvariantChecker {
     }
 
     pub fn log_matching(&self) -> Finding {
-        let entries = format_count(self.first_appends.len(), "entry is", "entries are");
+        let entries = format_count(self.first_appends.len(), "entry was", "entries were");
         Finding {
             broken: self.log_matching_violation.clone(),
             cases: (self.first_appends.len(), "log entries"),
-            says: format!("{entries} identical in all logs, including all preceding entries."),
+            says: format!("{entries} appended, and logs that share an entry agree up to it."),
         }
     }
 
