@@ -107,3 +107,45 @@ pub(super) fn hedge_budget(
         suggested_value: Some("100%".to_owned()),
     })
 }
+
+/// A default that keeps requests going to a replica that does not respond: a health check's threshold, or quorum reads without speculative retries.
+pub(super) fn slow_failure_detection(
+    context: &Context<'_>,
+    cause: Cause,
+    clause: &str,
+) -> Option<Finding> {
+    let shape = &context.facts.plan.shape;
+    let node = cause.place.node(shape);
+    let (detail, path, value) = if cause.mechanism.delay() == Some(Delay::NoQuorum) {
+        let replication = format!("nodes.{}.replication", context.node_name(node));
+        context
+            .written_value(&format!("{replication}.read_all_replicas"))
+            .filter(|value| value.as_bool() == Some(false))?;
+        (
+            "a read contacts only as many replicas as its quorum needs",
+            replication + ".speculate_after",
+            "10ms",
+        )
+    } else if cause.mechanism == Mechanism::Down || cause.mechanism.is_stall() {
+        let routes = shape
+            .topology
+            .routes
+            .iter()
+            .filter(|route| route.to == u32::from(node));
+        let check = routes
+            .map(|route| format!("calls.{}.health_check", route.name))
+            .find(|path| context.written_value(path).is_some())?;
+        (
+            "a health check removes a replica only after `fall` failed probes",
+            check + ".fall",
+            "1",
+        )
+    } else {
+        return None;
+    };
+    Some(Finding {
+        evidence: format!("{}; {detail}", capital(clause)),
+        path: context.path_if_unset(path)?,
+        suggested_value: Some(value.to_owned()),
+    })
+}

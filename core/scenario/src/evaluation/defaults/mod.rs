@@ -19,7 +19,7 @@ use netsplit_engine::plan::{Distance, Plan, PlannedFault};
 use serde_json::Value;
 
 use crate::assumptions::document_of;
-use crate::cause::{Cause, Factor};
+use crate::cause::{Cause, Delay, Factor};
 use crate::scenario::aliases::standard::standard_path;
 use crate::scenario::document::value_at;
 use crate::scenario::typed::input_text;
@@ -54,9 +54,11 @@ struct Context<'a> {
 impl Context<'_> {
     /// Returns the path if the document omits it.
     fn path_if_unset(&self, path: String) -> Option<String> {
-        value_at(self.document.value(), &path)
-            .is_none()
-            .then_some(path)
+        self.written_value(&path).is_none().then_some(path)
+    }
+
+    fn written_value(&self, path: &str) -> Option<&Value> {
+        value_at(self.document.value(), path)
     }
 
     /// The value in effect at a path, written or not.
@@ -91,25 +93,22 @@ fn candidates(
     context: &Context<'_>,
     symptom: &Symptom<'_>,
     main_cause: MainCauseLookup<'_>,
-) -> [(Option<Finding>, bool); 4] {
+) -> Vec<(Option<Finding>, bool)> {
     // Elections and deliveries are timed in the recording itself, and need no trace.
     let recorded = elections::first_election_finding(context, symptom)
         .or_else(|| elections::timer_finding(context, symptom))
         .or_else(|| capacity::low_topic_parallelism(context, symptom));
     let Some((cause, factor, clause)) = main_cause(&symptom.id) else {
-        return [
-            (recorded, false),
-            (None, false),
-            (None, false),
-            (None, false),
-        ];
+        return vec![(recorded, false)];
     };
     let policy = factor
         .and_then(|factor| calls::default_behind_factor(context, symptom, cause, factor, &clause));
     let has_advice = policy
         .as_ref()
         .is_some_and(|finding| finding.suggested_value.is_some());
-    [
+    // More threads would only wait for the same pool, permit or lock.
+    let is_limited_elsewhere = matches!(factor, Some(Factor::HeldThreads(holder)) if matches!(holder.mechanism.delay(), Some(Delay::Connection | Delay::Admission | Delay::Lock)));
+    vec![
         (
             recorded.or_else(|| {
                 placement::default_behind_cause(context, symptom, cause.mechanism, &clause)
@@ -118,7 +117,11 @@ fn candidates(
         ),
         (policy, has_advice),
         (calls::hedge_budget(context, symptom, cause, &clause), true),
-        (settings::of_cause(context, symptom, cause, &clause), false),
+        (calls::slow_failure_detection(context, cause, &clause), true),
+        (
+            settings::of_cause(context, symptom, cause, &clause).filter(|_| !is_limited_elsewhere),
+            false,
+        ),
     ]
 }
 
