@@ -17,7 +17,7 @@ use crate::arguments::{Run, max_events};
 use crate::files;
 use crate::output;
 use crate::progress::Progress;
-use crate::report::{self, Report};
+use crate::report::{self, Explanation, Report};
 
 /// The number of events between progress updates, which gives a few updates per second.
 const EVENTS_PER_SLICE: u32 = 100_000;
@@ -41,10 +41,10 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
         simulation = simulation.with_budget(events);
     }
     let (finished_run, diagnosis) = simulate_and_diagnose(plan, simulation, link.seed, time_limit);
-    let notes = if run.json {
-        Vec::new()
+    let explanation = if run.json {
+        Explanation::default()
     } else {
-        report::reading_notes(&finished_run, &link.document, diagnosis.is_too_large)
+        Explanation::of(&finished_run, &link.document, &scenario, &diagnosis)
     };
     let report = Report {
         title: scenario.title.clone(),
@@ -52,9 +52,8 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
         seed: link.seed,
         summary: finished_run.summary,
         digest: finished_run.recording.digest(),
-        causes: diagnosis.causes,
         caveats: diagnosis.caveats,
-        notes,
+        explanation,
     };
     let write_results = [
         junit.map(|file| files::write(file, &report::junit_xml(&report))),

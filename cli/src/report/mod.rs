@@ -1,9 +1,13 @@
 //! Formats runs and checked histories as text, JSON, `JUnit` XML and Markdown.
 
+mod behaviour;
+mod causes;
 mod json;
 mod judged;
 mod junit;
 mod notes;
+mod periods;
+mod settings;
 mod text;
 
 pub(crate) use json::run_json;
@@ -11,11 +15,12 @@ pub(crate) use judged::{
     check_result_json as judged_json, counted, format_check_result as judged_text,
 };
 pub(crate) use junit::junit_xml;
-pub(crate) use notes::reading_notes;
 pub(crate) use text::text_report;
 
-use netsplit_core::internal::{Caveat, report_with_codes};
+use netsplit_core::experiment::Run;
+use netsplit_core::internal::{Caveat, Diagnosis, document_of, report_with_codes};
 use netsplit_core::recording::Digest;
+use netsplit_core::scenario::{Document, Scenario};
 use netsplit_core::summary::Summary;
 
 /// The results of a run, with its title and seed.
@@ -28,12 +33,9 @@ pub(crate) struct Report {
     pub(crate) summary: Summary,
     /// Digest of the recording.
     pub(crate) digest: Digest,
-    /// The id of each bad result, with its main cause.
-    pub(crate) causes: Vec<(String, String)>,
     /// The warnings and notices of the run.
     pub(crate) caveats: Vec<Caveat>,
-    /// Sentences on how to read the numbers.
-    pub(crate) notes: Vec<String>,
+    pub(crate) explanation: Explanation,
 }
 
 impl Report {
@@ -41,11 +43,44 @@ impl Report {
     fn caveats_of<'a>(&'a self, slo: Option<&'a str>) -> impl Iterator<Item = &'a Caveat> {
         self.caveats
             .iter()
-            .filter(move |caveat| caveat.slo.as_deref() == slo)
+            .filter(move |caveat| caveat.is_about(slo))
     }
 }
 
 /// The run as a one-page Markdown report.
 pub(crate) fn markdown_report(report: &Report) -> String {
     report_with_codes(&report.title, report.seed, &report.summary, &report.caveats)
+}
+
+/// The sections of the text report that explain its numbers.
+#[derive(Default)]
+pub(crate) struct Explanation {
+    causes: String,
+    periods: String,
+    behaviour: Vec<String>,
+    defaults: String,
+    measurement: Vec<String>,
+}
+
+impl Explanation {
+    pub(crate) fn of(
+        run: &Run,
+        document: &Document,
+        scenario: &Scenario,
+        diagnosis: &Diagnosis,
+    ) -> Self {
+        let settings = settings::Settings::new(document, scenario);
+        let mut explanation = Self {
+            behaviour: behaviour::behaviour_notes(run, &settings.effective),
+            measurement: notes::reading_notes(run, &settings.effective, diagnosis.is_too_large),
+            ..Self::default()
+        };
+        // A lab's own text explains its run.
+        if document_of(&run.plan).is_some() {
+            explanation.causes = causes::format_causes(run, &diagnosis.causes(), &settings);
+            explanation.periods = periods::format_periods(run);
+            explanation.defaults = settings.format_defaults(&run.plan);
+        }
+        explanation
+    }
 }

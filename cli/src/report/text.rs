@@ -15,7 +15,7 @@ use crate::table::Table;
 
 /// Formats a run's report. With `verbose`, includes the definition of each metric.
 pub(crate) fn text_report(report: &Report, verbose: bool) -> String {
-    let summary = &report.summary;
+    let (summary, explanation) = (&report.summary, &report.explanation);
     let (key_metrics, other_metrics) = split_metrics(&summary.metrics, &report.key_metric_ids);
     let is_failed = |verdict: &&Verdict| verdict.holds == Holds::No;
     let (failed_verdicts, other_verdicts): (Vec<_>, Vec<_>) =
@@ -26,15 +26,18 @@ pub(crate) fn text_report(report: &Report, verbose: bool) -> String {
             "Failed verdicts",
             format_verdicts(summary, &failed_verdicts) + &exit_code_hint(summary, &failed_verdicts),
         ),
-        ("Main causes", format_causes(&report.causes)),
+        ("Main causes", explanation.causes.clone()),
         ("Key metrics", format_metrics(&key_metrics, verbose)),
+        ("Requests by start time", explanation.periods.clone()),
         ("Incident", incident_cost_note(summary)),
         ("Notices", format_notices(report)),
+        ("Behaviour", format_notes(&explanation.behaviour)),
         ("Verdicts", format_verdicts(summary, &other_verdicts)),
         ("Other metrics", format_metrics(&other_metrics, verbose)),
         ("Nodes", format_nodes(summary)),
         ("Routes", format_routes(&summary.routes)),
-        ("Measurement", format_notes(&report.notes)),
+        ("Defaults in effect", explanation.defaults.clone()),
+        ("Measurement", format_notes(&explanation.measurement)),
     ];
     let non_empty_sections = sections.iter().filter(|(_, section)| !section.is_empty());
     let body: Vec<_> = non_empty_sections
@@ -271,14 +274,6 @@ fn exit_code_hint(summary: &Summary, failed_verdicts: &[&Verdict]) -> String {
     })
 }
 
-fn format_causes(causes: &[(String, String)]) -> String {
-    let mut text = String::new();
-    for (id, clause) in causes {
-        let _ = writeln!(text, "  {id}: {}.", sanitize_line(clause));
-    }
-    text
-}
-
 fn format_notes(notes: &[String]) -> String {
     let mut text = String::new();
     for note in notes {
@@ -306,6 +301,7 @@ fn format_notices(report: &Report) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::report::Explanation;
     use netsplit_core::recording::Digest;
     use netsplit_core::topology::ProcessShape;
 
@@ -343,8 +339,7 @@ mod tests {
         let document = netsplit_core::presets::first().document();
         let report = Report {
             caveats: Vec::new(),
-            causes: Vec::new(),
-            notes: Vec::new(),
+            explanation: Explanation::default(),
             title: String::new(),
             key_metric_ids: vec!["p99".to_owned(), "cost".to_owned()],
             seed: 1,
@@ -379,8 +374,7 @@ mod tests {
     fn a_title_cannot_inject_terminal_escapes() {
         let report = Report {
             caveats: Vec::new(),
-            causes: Vec::new(),
-            notes: Vec::new(),
+            explanation: Explanation::default(),
             title: "\x1b[2Jgone\nObjectives\n  holds \u{202e}".to_owned(),
             key_metric_ids: Vec::new(),
             seed: 1,

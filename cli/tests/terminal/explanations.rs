@@ -3,6 +3,7 @@
 use crate::harness::run_with_stdin;
 
 const SERVICE: &str = "{ kind: service, handlers: { any: [{ work: 5ms }] } }";
+const TWO_TIERS: &str = "app: { kind: service, handlers: { any: [{ call: db }] } }, db: { kind: service, handlers: { any: [{ work: 300ms }] } }";
 const TRANSFER_NODES: &str = "app: { kind: orchestrator, steps: [{ debit: a }, { credit: b }] }, a: { kind: participant }, b: { kind: participant }";
 
 /// The report of a run in which `users` sends 20 writes per second to `app` for 20 s.
@@ -43,35 +44,200 @@ fn recovery_states_its_resolution_and_the_last_failure() {
     );
 }
 
+/// The lines of a section, without its heading.
+fn section<'a>(output: &'a str, heading: &str) -> &'a str {
+    let (_, rest) = output.split_once(&format!("\n{heading}\n")).expect(output);
+    rest.split("\n\n").next().expect(output)
+}
+
+fn line_with<'a>(text: &'a str, phrase: &str) -> &'a str {
+    text.lines().find(|line| line.contains(phrase)).expect(text)
+}
+
+fn numbers(line: &str) -> Vec<f64> {
+    line.split_whitespace()
+        .filter_map(|word| word.parse().ok())
+        .collect()
+}
+
+fn fault(kind: &str, target: &str) -> String {
+    format!("faults: [{{ fault: {kind}, target: {target}, at: 5s, duration: 5s }}]\n")
+}
+
 #[test]
-fn refused_attempts_of_a_crashed_caller_get_a_note() {
-    let nodes = "app: { kind: service, handlers: { any: [{ call: db }] } }, db: { kind: service, handlers: { any: [{ work: 300ms }] } }";
-    for (target, has_note) in [("app", true), ("db", false)] {
-        let output = report(
-            nodes,
-            &format!("faults: [{{ fault: crash, target: {target}, at: 5s }}]"),
-            &[],
-        );
+fn the_attempts_of_a_crashed_caller_are_cancelled() {
+    for (target, is_cancelled) in [("app", true), ("db", false)] {
+        let output = report(TWO_TIERS, &fault("crash", target), &[]);
         assert_eq!(
-            output.contains("On app->db, `refused` includes"),
-            has_note,
+            section(&output, "Routes").contains("cancelled"),
+            is_cancelled,
             "{output}"
         );
     }
 }
 
 #[test]
-fn a_second_large_cause_is_listed_with_its_percentage() {
-    let faults = "calls: { users->app: { timeout: 1s } }\nfaults: [{ fault: crash, target: b, at: 5s, duration: 5s }]";
-    let output = report(TRANSFER_NODES, faults, &["nodes.b.refuse=20%"]);
-    // Of 17 s, the crash fails about 4.5 s, and b refuses a fifth of the rest: 2.5 / (4.5 + 2.5) = 36 %.
+fn a_vote_to_abort_is_no_timeout_of_the_other_participant() {
+    let output = report(
+        TRANSFER_NODES,
+        "",
+        &["nodes.app.protocol=two-phase", "nodes.b.refuse=50%"],
+    );
+    let routes = section(&output, "Routes");
     assert!(
-        (number_after(&output, "(about") - 36.0).abs() < 10.0,
+        routes.contains("cancelled") && !routes.contains("timeout"),
         "{output}"
     );
-    assert_eq!(output.matches("\n  availability: ").count(), 2, "{output}");
-    let output = report(TRANSFER_NODES, faults, &[]);
-    assert_eq!(output.matches("\n  availability: ").count(), 1, "{output}");
+}
+
+#[test]
+fn the_parts_of_the_failures_add_up_and_include_small_ones() {
+    let yaml = fault("crash", "b") + "calls: { users->app: { timeout: 1s } }";
+    // Of 17 s, the crash fails about 4.5 s, and b refuses some of the rest: 2.5 / (4.5 + 2.5) and 0.25 / (4.5 + 0.25).
+    for (setting, expected) in [
+        ("nodes.b.refuse=20%", 26.0..46.0),
+        ("nodes.b.refuse=2%", 1.0..10.0),
+    ] {
+        let output = report(TRANSFER_NODES, &yaml, &[setting]);
+        let causes = section(&output, "Main causes");
+        assert!(
+            expected.contains(&numbers(line_with(causes, "%  get rejected by b"))[0]),
+            "{output}"
+        );
+        let total: f64 = causes
+            .lines()
+            .filter(|line| line.contains(" %  "))
+            .map(|line| numbers(line)[0])
+            .sum();
+        assert!((total - 100.0).abs() <= 2.0, "{output}");
+        assert!(
+            causes.contains("`nodes.app.timeout: 1s` (default)"),
+            "{output}"
+        );
+    }
+}
+
+#[test]
+fn a_latency_is_split_into_its_parts_and_names_a_slowdown() {
+    let yaml = fault("slow, factor: 2", "db") + "network: { latency: 20ms }";
+    let output = report(TWO_TIERS, &yaml, &["workload.users.rate=5/s"]);
+    for part in [
+        "600 ms  being processed at db (fault: ",
+        "40.0 ms  on the network between app and db",
+        "40.0 ms  on the network between users and app",
+    ] {
+        assert!(output.contains(part), "{part}: {output}");
+    }
+}
+
+#[test]
+fn a_health_check_shows_its_detection_time_and_its_default_threshold() {
+    let output = report(
+        &format!("app: {{ kind: load-balancer, to: web }}, web: {SERVICE}"),
+        &(fault("crash", "web/1") + "calls: { app->web: { health_check: { interval: 1s } } }"),
+        &["nodes.web.replicas=2"],
+    );
+    let periods = section(&output, "Requests by start time");
+    let rows: Vec<_> = periods.lines().skip(1).map(numbers).collect();
+    assert_eq!(
+        rows.iter().map(|row| row[2]).sum::<f64>(),
+        number_after(&output, "19.0 s, with")
+    );
+    // The third failed probe comes 2 to 3 s after the crash.
+    assert!(
+        (6.8..8.0).contains(&rows[1][7]) && rows[2][3] == 0.0,
+        "{output}"
+    );
+    assert!(
+        output.contains("Add `fall: 1` to `calls.app->web.health_check`. With that line"),
+        "{output}"
+    );
+    let defaults = line_with(section(&output, "Defaults in effect"), "health_check");
+    assert!(
+        defaults.contains("fall: 3") && !defaults.contains("interval"),
+        "{output}"
+    );
+}
+
+#[test]
+fn a_full_connection_pool_is_not_blamed_on_threads() {
+    let output = report(
+        TWO_TIERS,
+        "calls: { users->app: { timeout: 1s }, app->db: { connection_pool: { size: 2 } } }",
+        &[],
+    );
+    assert!(
+        output.contains("`calls.app->db.connections.size: 2`") && !output.contains("unset-default"),
+        "{output}"
+    );
+}
+
+#[test]
+fn the_deciding_setting_of_a_store_is_named() {
+    for (replication, target, expected) in [
+        (
+            "quorum, read_all_replicas: false",
+            "app/2",
+            "Add `speculate_after: 10ms`",
+        ),
+        (
+            "multi-paxos, commit_quorum: 1, election_quorum: 3",
+            "leader:app",
+            "`nodes.app.replication.election_quorum: 3`",
+        ),
+        (
+            "raft, heartbeat: 400ms",
+            "app/2",
+            "`heartbeat: 400ms` exceeds `election_timeout: 150ms`",
+        ),
+    ] {
+        let output = report(
+            &format!("app: {{ kind: store, replication: {{ mode: {replication} }} }}"),
+            &(fault("crash", target)
+                + "calls: { users->app: { timeout: 500ms, retry: { attempts: 2 } } }"),
+            &["workload.users.mix.reads=80%"],
+        );
+        assert!(output.contains(expected), "{output}");
+    }
+}
+
+#[test]
+fn an_orchestrator_says_that_it_deduplicates_retries() {
+    for attempts in [1, 3] {
+        let calls = format!(
+            "calls: {{ users->app: {{ timeout: 1s, retry: {{ attempts: {attempts} }} }} }}"
+        );
+        let output = report(TRANSFER_NODES, &(fault("pause", "b") + &calls), &[]);
+        assert_eq!(
+            output.contains("app deduplicates retries"),
+            attempts > 1,
+            "{output}"
+        );
+    }
+}
+
+#[test]
+fn a_step_that_stays_applied_has_its_reason() {
+    for (steps, reason) in [
+        (
+            "{ call: pay }, { call: ship }",
+            "because it has no `compensate`",
+        ),
+        (
+            "{ call: pay, compensate: pay }, { call: ship, compensate: ship }",
+            "not even for earlier steps",
+        ),
+    ] {
+        let nodes = format!(
+            "app: {{ kind: orchestrator, timeout: 100ms, max_compensation_attempts: 2, steps: [{steps}] }}, pay: {SERVICE}, ship: {SERVICE}"
+        );
+        let output = report(&nodes, &fault("crash", "ship"), &[]);
+        assert!(
+            output.contains(reason)
+                && output.contains("availability: requests get refused by ship"),
+            "{output}"
+        );
+    }
 }
 
 #[test]
@@ -81,7 +247,7 @@ fn a_crash_after_the_decision_is_sent_gets_a_time_that_blocks() {
     let output = report(&nodes, faults, &[]);
     assert!(
         output.contains("passed  nobody-in-doubt")
-            && output.contains("On app->a, `refused` includes"),
+            && section(&output, "Routes").contains("cancelled"),
         "{output}"
     );
     let time = output
@@ -105,7 +271,7 @@ fn the_backoff_of_a_compensation_is_named() {
         &[],
     );
     assert!(
-        output.contains("spend time in backoff until app retries a failed compensation"),
+        output.contains("spend time in backoff at app after a failed compensation"),
         "{output}"
     );
 }

@@ -1,5 +1,6 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
+pub use crate::assumptions::document_of;
 pub use crate::challenge::Locks;
 pub use crate::editing::{apply, change, changed};
 pub use crate::evaluation::accounting::is_accounting;
@@ -21,9 +22,10 @@ pub use crate::scenario::extension::{
 pub use crate::scenario::introduction::{Introduction, IntroductionPage};
 pub use crate::scenario::lab::{DIAGRAM, fault_starts};
 pub use crate::scenario::lesson::Lesson;
-pub use crate::scenario::needs::inactive_parameters;
+pub use crate::scenario::needs::{inactive_parameters, inactive_parameters_in};
 pub use crate::scenario::question::{IMMUNE_TO, SLIDERS, question, slider_names};
 pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
+pub use crate::scenario::typed::input_text;
 
 /// The measured causes of harms.
 pub mod cause {
@@ -55,7 +57,7 @@ pub use crate::node_kinds::table::observer::torn_writes;
 pub use crate::node_kinds::two_phase::settings::CoordinatorSettings;
 pub use crate::planner::deployments::hosting;
 pub use crate::policies::resolved::{ResolvedBulkhead, ResolvedLimit, ResolvedPool};
-pub use crate::scenario::document::Origin;
+pub use crate::scenario::document::{Origin, value_at};
 pub use crate::scenario::positions::moves_since;
 pub use crate::scenario::standard::control_names;
 pub use crate::stores::leadership::logs::{Group as ReplicaGroup, VisibleLog, VisibleLogs};

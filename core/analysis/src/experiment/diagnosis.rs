@@ -6,13 +6,14 @@ use netsplit_base::internal::Caveat;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Level, Recording};
+use netsplit_model::internal::cause::{Cause, Factor};
 use netsplit_model::internal::{default_notices, evaluate, skip_fault_free_run, symptom_ids};
 use netsplit_model::runner::record;
 use netsplit_model::scenario::{Document, change};
 
 use super::Run;
 use super::seeds::{Answers, Design};
-use crate::views::why::change::Profile;
+use crate::views::why::change::{CausePart, Profile};
 
 /// The most events that a diagnosis repeats with tracing.
 const MAX_EVENTS_TO_TRACE: f64 = 1e6;
@@ -20,8 +21,8 @@ const MAX_EVENTS_TO_TRACE: f64 = 1e6;
 /// The explanation of a run. It is empty for a healthy run, and for a lab, because the lab's text already explains the run.
 #[derive(Debug, Default)]
 pub struct Diagnosis {
-    /// `(id, cause)` pairs for each degraded metric or failed verdict: one for its main cause, and one for each secondary cause.
-    pub causes: Vec<(String, String)>,
+    /// The ids of the bad results, and the profile that explains them.
+    measured: Option<(Vec<String>, Profile)>,
     /// Notices about settings that the scenario left at their defaults.
     pub caveats: Vec<Caveat>,
     /// True if the causes were not measured, because tracing them would take too long.
@@ -37,7 +38,7 @@ impl Diagnosis {
         }
         let Some(profile) = Profile::of_results(run, seed, &ids, MAX_EVENTS_TO_TRACE) else {
             return Self {
-                causes: Vec::new(),
+                measured: None,
                 caveats: default_notices(
                     &Facts::new(&run.plan, &run.recording),
                     &run.summary,
@@ -47,21 +48,38 @@ impl Diagnosis {
                 is_too_large: true,
             };
         };
-        let mut causes = Vec::new();
-        for id in ids {
-            if let Some((main, _, clause)) = profile.diagnose(&id) {
-                causes.push((id.clone(), clause));
-                for clause in profile.secondary_causes(&id, main) {
-                    causes.push((id.clone(), clause));
-                }
-            }
-        }
         Self {
-            causes,
             caveats: unset_defaults(&profile, &run.recording),
+            measured: Some((ids, profile)),
             is_too_large: false,
         }
     }
+
+    /// The causes of each degraded metric and failed verdict that has any.
+    pub fn causes(&self) -> Vec<ResultCauses> {
+        let Some((ids, profile)) = &self.measured else {
+            return Vec::new();
+        };
+        ids.iter()
+            .map(|id| ResultCauses {
+                id: id.clone(),
+                main: profile.diagnose(id),
+                parts: profile.cause_parts(id),
+            })
+            .filter(|result| result.main.is_some() || result.parts.len() > 1)
+            .collect()
+    }
+}
+
+/// The measured causes of a metric or verdict.
+#[derive(Debug)]
+pub struct ResultCauses {
+    /// The id of the metric or verdict.
+    pub id: String,
+    /// The main cause, a factor that contributes to it, and the clause that states both.
+    pub main: Option<(Cause, Option<Factor>, String)>,
+    /// All parts of a metric, largest first.
+    pub parts: Vec<CausePart>,
 }
 
 /// Returns notices about the default settings that contribute to a traced run's bad results.

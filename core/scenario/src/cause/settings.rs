@@ -30,11 +30,11 @@ fn setting_patterns(mechanism: Mechanism) -> &'static str {
         (M::DisjointQuorums, _) => "@.replication.read! @.replication.replicas @.replication.write!",
         (M::PartialWrite, _) => "@.replication.read @.replication.replicas @.replication.write_back!",
         (_, Some(Delay::Replica | Delay::Replication)) => "@.replication.read @.replication.replicas",
-        (M::ReplicaDown | M::Minority | M::Failed(Outcome::Unavailable), _) | (_, Some(Delay::NoQuorum)) => "@.replication.write @.replication.replicas",
+        (M::ReplicaDown | M::Minority | M::Failed(Outcome::Unavailable), _) | (_, Some(Delay::NoQuorum)) => "@.replication.write @.replication.replicas @.replication.read",
         (M::UnreplicatedTail, _) => "@.replication.lag @.replication.batch @.replication.acknowledge!",
         (M::LaggingReplica, _) | (_, Some(Delay::FollowerLag)) => "@.replication.lag @.replication.batch",
         (_, Some(Delay::Leaderless(Vacancy::SplitVote))) => "@.replication.election_spread",
-        (_, Some(Delay::Leaderless(Vacancy::NoMajority))) => "@.replication.replicas",
+        (_, Some(Delay::Leaderless(Vacancy::NoMajority))) => "@.replication.replicas @.replication.election_quorum @.replication.commit_quorum",
         (_, Some(Delay::Leaderless(_))) => "@.replication.election_timeout @.replication.timeout",
         (_, Some(Delay::Preempted | Delay::BallotBackoff)) => "@.replication.backoff!",
         (M::OlderTimestamp, _) => "@.replication.read_before_write! @.replication.hybrid_clock!",
@@ -61,7 +61,7 @@ fn setting_patterns(mechanism: Mechanism) -> &'static str {
         (_, Some(Delay::Work)) => "@.concurrency @.replicas @.handlers! @.work! @.read! @.write! @.transactions!",
         (M::Spent(Delay::Timer | Delay::CompensationRetry | Delay::StepRetry), _) => "@.timeout! @.replication.timeout!",
         (M::TimedOut(_), _) => "@.timeout ^.timeout",
-        (M::Down | M::Crashed | M::NoInstance | M::Failed(_), _) => "^.retry.attempts @.replicas",
+        (M::Down | M::Crashed | M::NoInstance | M::Failed(_), _) => "^.retry.attempts @.replicas ^.health_check.interval ^.health_check.fall ^.eject.failures",
         _ => "",
     }
 }

@@ -69,7 +69,7 @@ pub fn activity(delay: Delay) -> String {
         Delay::Disk => "waiting for @'s disk (fsync)",
         Delay::Replication => "waiting for round trips between the replicas of @",
         Delay::Replica => "waiting for the slowest replica that @ needs",
-        Delay::NoQuorum => "waiting for a quorum of @ while a replica is down",
+        Delay::NoQuorum => "waiting for a quorum of @ while a replica is down or paused",
         Delay::Leaderless(reason) => {
             return format!("waiting for a leader of @ {}", vacancy(reason));
         }
@@ -79,7 +79,7 @@ pub fn activity(delay: Delay) -> String {
         Delay::InDoubtLock => "waiting for a lock at @ that an in-doubt transaction holds",
         Delay::FollowerLag => "waiting for a lagging follower of @ to catch up",
         Delay::ProjectionLag => "waiting for @ to apply the latest event",
-        Delay::CompensationRetry => "in backoff until @ retries a failed compensation",
+        Delay::CompensationRetry => "in backoff at @ after a failed compensation",
         Delay::StepRetry => "waiting for @ to retry a saga step",
         Delay::Permit => "waiting for a permit from @",
         Delay::Timer => "waiting for a timer of @ to expire",
@@ -155,6 +155,9 @@ pub fn predicate(harm: Harm, mechanism: Mechanism) -> Option<String> {
     );
     let phrase = match (harm, mechanism) {
         (_, Mechanism::Unknown | Mechanism::Spent(Delay::Unknown)) => return None,
+        (Harm::Failures, Mechanism::TimedOut(Delay::Timer)) => {
+            "time out waiting for a retry timer or timeout of @"
+        }
         (Harm::WrongReads, _) => "return a balance that a faulty event handler of @ has corrupted",
         (Harm::Backlog, Mechanism::Spent(Delay::Downtime)) => "back up while * is down",
         (Harm::Backlog, Mechanism::Spent(delay)) => {

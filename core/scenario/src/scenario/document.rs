@@ -267,7 +267,7 @@ impl Document {
 }
 
 /// The value at a dotted path inside `value`.
-pub(crate) fn value_at<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
+pub fn value_at<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
     path.split('.').try_fold(value, child_value)
 }
 

@@ -133,7 +133,7 @@ pub(super) fn display_text(kind: Kind, value: &Value) -> String {
 }
 
 /// A JSON value as a user would type it.
-pub(crate) fn input_text(value: &Value) -> String {
+pub fn input_text(value: &Value) -> String {
     value
         .as_str()
         .map_or_else(|| value.to_string(), str::to_owned)

@@ -357,6 +357,13 @@ impl TracedRun<'_> {
         }
         let key = |process| self.conditions.ring_key(journey, process, attempt.sent);
         let underlying_cause = attempt.to.and_then(|process| match outcome {
+            // An abandoned saga responds with an error.
+            Outcome::Error
+                if self.plan.orchestrator(process).is_some()
+                    && self.is_compensating_at(request, attempt.over) =>
+            {
+                self.rollback_cause(request, journey, process)
+            }
             Outcome::Compensated | Outcome::Aborted => {
                 self.rollback_cause(request, journey, process)
             }

@@ -57,10 +57,14 @@ pub fn inactive_parameters(document: &Document, part: &str) -> Vec<(String, Stri
     let Ok(scenario) = parameter::create_parents(&mut document.clone(), &format!("{part}.")) else {
         return Vec::new();
     };
-    let (json, mutable_paths, mut inactive) =
-        (scenario.write(), paths_set_by_faults(&scenario), Vec::new());
-    for_each_prerequisite(&json, &mut |owner, key, (_, condition, reason)| {
-        if !condition_may_hold(condition, owner, &json, &mutable_paths) {
+    inactive_parameters_in(&scenario, &scenario.write())
+}
+
+/// Like [`inactive_parameters`], for a scenario whose complete JSON is `json`.
+pub fn inactive_parameters_in(scenario: &Scenario, json: &Value) -> Vec<(String, String)> {
+    let (mutable_paths, mut inactive) = (paths_set_by_faults(scenario), Vec::new());
+    for_each_prerequisite(json, &mut |owner, key, (_, condition, reason)| {
+        if !condition_may_hold(condition, owner, json, &mutable_paths) {
             inactive.push((format!("{owner}.{key}"), format!("No effect {reason}.")));
         }
     });

@@ -1,18 +1,14 @@
 //! The circumstances that contribute to the main cause of one run's result.
 
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Witness};
+use netsplit_model::internal::cause::{Cause, Delay, Factor, Mechanism, Witness};
 
 use super::super::attribution::awaited_calls;
 use super::super::critical::TracedRun;
 use super::super::words;
 use super::Attribution;
-use super::evidence::split_metric_id;
 use super::profile::Profile;
 use super::tally::CauseTotals;
-
-/// The smallest fraction of a harm for which a secondary cause is reported.
-const MIN_SECONDARY_RATIO: f64 = 0.1;
 
 impl Profile {
     /// The main cause of a metric or verdict, a factor that contributes to it, and the clause that states both.
@@ -26,38 +22,6 @@ impl Profile {
             Some((factor, detail)) => (main.cause, Some(factor), format!("{clause}; {detail}")),
             None => (main.cause, None, clause),
         })
-    }
-
-    /// A clause for each large cause of a metric besides its main cause. Latencies and verdicts have none.
-    pub(crate) fn secondary_causes(&self, id: &str, main: Cause) -> Vec<String> {
-        let ((base, kind), shape) = (split_metric_id(id), &self.plan.shape);
-        let Some(harm) = Harm::of(base) else {
-            return Vec::new();
-        };
-        let (mut totals, mut clauses) = (self.totals_by_cause(harm, kind), Vec::new());
-        let (total, (victims, consequence)) = (totals.total(), words::victims(harm));
-        totals.remove_origin(main, shape);
-        while let Some(next) = totals.largest_growth_since(&CauseTotals::default()) {
-            let ratio = totals.remove_origin(next.cause, shape) / total;
-            if ratio >= MIN_SECONDARY_RATIO
-                && let Some(predicate) = words::predicate(harm, next.cause.mechanism)
-            {
-                let whole = if harm == Harm::Failures {
-                    "failures"
-                } else {
-                    "total"
-                };
-                let phrase = format!(
-                    "{victims} also {consequence}{predicate} (about {:.0} % of the {whole})",
-                    100.0 * ratio
-                );
-                clauses.push(
-                    next.with_retries(&self.retries, shape)
-                        .fill_in_place(&phrase, shape),
-                );
-            }
-        }
-        clauses
     }
 
     fn duplicate_write_factor(&self, id: &str) -> Option<(Factor, String)> {

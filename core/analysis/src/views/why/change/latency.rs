@@ -76,7 +76,7 @@ impl<'a> LatencyBand<'a> {
     }
 
     /// The traces that stand for the metric, whose value is `latency`.
-    fn representative_traces(self, run: &Profile, latency: f64) -> Vec<&Trace> {
+    pub(super) fn representative_traces(self, run: &Profile, latency: f64) -> Vec<&Trace> {
         let is_mean = self.statistic == "mean";
         let mut traces: Vec<_> = run.traces.iter().collect();
         traces.retain(|trace| {
@@ -100,7 +100,7 @@ impl<'a> LatencyBand<'a> {
     }
 }
 
-fn mean_time_by_cause(run: &Profile, traces: &[&Trace]) -> CauseTotals {
+pub(super) fn mean_time_by_cause(run: &Profile, traces: &[&Trace]) -> CauseTotals {
     CauseTotals::from_segments(
         traces.iter().flat_map(|trace| &trace.segments),
         traces.len(),
@@ -264,7 +264,7 @@ pub(super) fn main_component(run: &Profile, band: LatencyBand<'_>, id: &str) -> 
     })
 }
 
-fn witnesses(traces: &[&Trace], cause: Cause) -> Vec<Witness> {
+pub(super) fn witnesses(traces: &[&Trace], cause: Cause) -> Vec<Witness> {
     let delayed = traces.iter().filter(|trace| {
         trace.segments.iter().any(|segment| {
             (Mechanism::Spent(segment.delay), segment.place) == (cause.mechanism, cause.place)

@@ -18,6 +18,7 @@ mod factors;
 mod harms;
 mod latency;
 mod mix;
+mod parts;
 mod policies;
 mod profile;
 mod saturation;
@@ -29,6 +30,7 @@ mod tally;
 use netsplit_model::internal::cause::{Cause, Witness};
 use serde::{Deserialize, Serialize};
 
+pub use parts::CausePart;
 pub use profile::{Profile, Profiler};
 pub use study::{ChangeStudy, Scope};
 use tally::CauseTotals;

@@ -95,20 +95,10 @@ impl CauseTotals {
         tally
     }
 
-    /// Removes a cause and the other symptoms of its origin at its node, and returns their amount.
-    pub(super) fn remove_origin(&mut self, cause: Cause, shape: &Shape) -> f64 {
-        let (origin, node) = (origin_mechanism(cause.mechanism), cause.place.node(shape));
-        let mut removed = 0.0;
-        for ((mechanism, _), places) in std::mem::take(&mut self.0) {
-            for (place, amount) in places {
-                if origin_mechanism(mechanism) == origin && place.node(shape) == node {
-                    removed += amount;
-                } else {
-                    self.add(Cause { mechanism, place }, amount, shape);
-                }
-            }
-        }
-        removed
+    /// Removes a mechanism at one node or route.
+    pub(super) fn remove(&mut self, part: &CauseGrowth) {
+        self.0
+            .remove(&(part.cause.mechanism, part.place_name.clone()));
     }
 
     pub(super) fn total(&self) -> f64 {

@@ -1,0 +1,148 @@
+//! Accounts for each bad result: its main cause, all its measured parts, and the faults and settings behind them.
+
+use std::fmt::Write as _;
+
+use netsplit_core::experiment::Run;
+use netsplit_core::internal::cause::{Cause, Factor, Mechanism, Place};
+use netsplit_core::internal::{CausePart, ResultCauses};
+use netsplit_core::kernel::Effect;
+use netsplit_core::plan::Plan;
+use netsplit_core::unit::Unit;
+
+use super::settings::Settings;
+use crate::output::sanitize_line;
+use crate::table::Table;
+
+/// Smaller parts of a latency share one row.
+const MIN_LATENCY_RATIO: f64 = 0.02;
+
+/// The smallest part whose settings are listed.
+const MIN_RATIO_FOR_SETTINGS: f64 = 0.1;
+
+pub(super) fn format_causes(
+    run: &Run,
+    results: &[ResultCauses],
+    settings: &Settings<'_>,
+) -> String {
+    let (mut text, mut listed_paths) = (String::new(), Vec::new());
+    for result in results {
+        let clause = result
+            .main
+            .as_ref()
+            .map_or("no single cause dominates", |(.., clause)| clause);
+        let _ = writeln!(text, "  {}: {}.", result.id, sanitize_line(clause));
+        for line in part_lines(run, &result.parts) {
+            let _ = writeln!(text, "    {line}");
+        }
+        let mut values = Vec::new();
+        for path in large_causes(result)
+            .into_iter()
+            .flat_map(|cause| setting_paths(&run.plan, cause))
+        {
+            if !listed_paths.contains(&path) {
+                values.extend(settings.describe(&path));
+                listed_paths.push(path);
+            }
+        }
+        if !values.is_empty() {
+            let _ = writeln!(
+                text,
+                "      Related settings: {}.",
+                sanitize_line(&values.join(", "))
+            );
+        }
+    }
+    text
+}
+
+/// A row for each part, unless the only row would repeat the main cause.
+fn part_lines(run: &Run, parts: &[CausePart]) -> Vec<String> {
+    let (mut table, mut other_seconds) = (Table::new(0..1), 0.0);
+    for part in parts {
+        let amount = match part.seconds {
+            Some(seconds) if part.ratio < MIN_LATENCY_RATIO => {
+                other_seconds += seconds;
+                continue;
+            }
+            Some(seconds) => Unit::Seconds.print(seconds),
+            None if part.ratio < 0.01 => "under 1 %".to_owned(),
+            None => format!("about {:.0} %", 100.0 * part.ratio),
+        };
+        match degrading_fault(run, part) {
+            Some(label) => table.add_row(&[&amount, &format!("{} (fault: {label})", part.phrase)]),
+            None if parts.len() > 1 => table.add_row(&[&amount, &part.phrase]),
+            None => {}
+        }
+    }
+    if other_seconds > 0.0 {
+        table.add_row(&[&Unit::Seconds.print(other_seconds), "in smaller parts"]);
+    }
+    table.lines()
+}
+
+/// The label of a fault that degrades the place of a part during most of its occurrences. A part's phrase already names an outage.
+fn degrading_fault<'a>(run: &'a Run, part: &CausePart) -> Option<&'a str> {
+    let mut faults = run.plan.faults.iter().zip(&run.summary.faults);
+    let (_, span) = faults.find(|(fault, _)| {
+        let is_at_place = match (fault.effect, part.cause.place) {
+            (Some(Effect::Slow(_)), Place::Process(process)) => fault.processes.contains(&process),
+            (Some(Effect::Errors(_)), Place::Process(process)) => {
+                matches!(part.cause.mechanism, Mechanism::Failed(_))
+                    && fault.processes.contains(&process)
+            }
+            (Some(Effect::Latency(_) | Effect::Loss { .. }), Place::Call(route)) => {
+                let links = &run.plan.shape.topology.links;
+                fault
+                    .links
+                    .iter()
+                    .any(|link| links[*link as usize].route == u32::from(route))
+            }
+            _ => false,
+        };
+        let during = part
+            .times
+            .iter()
+            .filter(|time| (fault.from..fault.to).contains(*time));
+        is_at_place && 2 * during.count() > part.times.len()
+    })?;
+    Some(&span.label)
+}
+
+/// The main cause, preceded by any activity that holds its threads, and the other large parts.
+fn large_causes(result: &ResultCauses) -> Vec<Cause> {
+    let mut causes = match result.main {
+        Some((main, Some(Factor::HeldThreads(holder)), _)) => vec![holder, main],
+        Some((main, ..)) => vec![main],
+        None => Vec::new(),
+    };
+    let large_parts = result
+        .parts
+        .iter()
+        .filter(|part| part.ratio >= MIN_RATIO_FOR_SETTINGS);
+    causes.extend(large_parts.map(|part| part.cause));
+    causes
+}
+
+/// The settings of a cause's mechanism at its node and at the calls to it.
+fn setting_paths(plan: &Plan, Cause { mechanism, place }: Cause) -> Vec<String> {
+    let (topology, node) = (&plan.shape.topology, place.node(&plan.shape));
+    let (name, mut paths) = (&topology.nodes[usize::from(node)].name, Vec::new());
+    for (index, route) in (0..).zip(&topology.routes) {
+        if place == Place::Call(index)
+            || matches!(place, Place::Process(_)) && route.to == u32::from(node)
+        {
+            paths.extend(
+                mechanism
+                    .settings(name, &route.name)
+                    .into_iter()
+                    .map(|(path, _)| path),
+            );
+            if matches!(mechanism, Mechanism::TimedOut(_)) {
+                paths.extend(
+                    ["timeout", "deadline"].map(|key| format!("calls.{}.{key}", route.name)),
+                );
+            }
+        }
+    }
+    paths
+}

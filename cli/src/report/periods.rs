@@ -1,0 +1,92 @@
+//! Splits the measured requests by the faults that were active when they started.
+
+use netsplit_core::experiment::Run;
+use netsplit_core::observer::Facts;
+use netsplit_core::recording::ClientRequest;
+use netsplit_core::unit::Unit;
+
+use crate::table::Table;
+
+/// The last row covers all later periods.
+const MAX_ROWS: usize = 12;
+
+/// A row for each period between the starts and ends of faults; empty if there is only one period, or if requests were sampled.
+pub(super) fn format_periods(run: &Run) -> String {
+    let ((start, end), faults) = (run.summary.window, &run.summary.faults);
+    let mut bounds: Vec<_> = faults
+        .iter()
+        .flat_map(|fault| [fault.from, fault.to])
+        .collect();
+    bounds.retain(|time| start < *time && *time < end);
+    let requests = Facts::new(&run.plan, &run.recording).measured();
+    if bounds.is_empty() || requests.is_empty() || run.recording.sampled > 0 {
+        return String::new();
+    }
+    bounds.push(start);
+    bounds.sort_by(f64::total_cmp);
+    bounds.dedup();
+    bounds.truncate(MAX_ROWS);
+    bounds.push(end);
+    let count_before =
+        |time: f64| requests.partition_point(|request| request.arrived.as_secs() < time);
+    let mut table = Table::new(1..5);
+    table.add_row(&[
+        "", "requests", "failed", "mean", "slowest", "failures", "faults",
+    ]);
+    for (&from, &to) in bounds.iter().zip(&bounds[1..]) {
+        let active = faults
+            .iter()
+            .filter(|fault| fault.from.max(from) < fault.to.min(to));
+        let labels: Vec<_> = active.map(|fault| fault.label.as_str()).collect();
+        let mut cells = vec![time_range(from, to)];
+        cells.extend(statistics(
+            run,
+            &requests[count_before(from)..count_before(to)],
+        ));
+        cells.push(match labels.len() {
+            0 => "-".to_owned(),
+            1..=3 => labels.join("; "),
+            count => format!("{count} faults"),
+        });
+        table.add_row(&cells.iter().map(String::as_str).collect::<Vec<_>>());
+    }
+    table.text()
+}
+
+fn time_range(from: f64, to: f64) -> String {
+    format!("{from:.2} to {to:.2} s")
+}
+
+/// The numbers of requests and failures, the mean and the maximum latency, and the time range in which the failed requests started.
+fn statistics(run: &Run, requests: &[ClientRequest]) -> [String; 5] {
+    let latencies = requests
+        .iter()
+        .map(|request| request.latency_until(run.recording.end).as_secs());
+    let slowest = latencies.clone().reduce(f64::max);
+    let mean = slowest.map(|_| latencies.sum::<f64>() / requests.len() as f64);
+    let failed = requests
+        .iter()
+        .filter(|request| request.outcome.is_some() && !request.is_success());
+    let failure_times: Vec<_> = failed.map(|request| request.arrived.as_secs()).collect();
+    let failure_count = Unit::Count.print(failure_times.len() as f64);
+    [
+        Some(Unit::Count.print(requests.len() as f64)),
+        Some(
+            match requests
+                .iter()
+                .filter(|request| request.outcome.is_none())
+                .count()
+            {
+                0 => failure_count,
+                count => format!("{failure_count} (+{count} unfinished)"),
+            },
+        ),
+        mean.map(|seconds| Unit::Seconds.print(seconds)),
+        slowest.map(|seconds| Unit::Seconds.print(seconds)),
+        failure_times
+            .first()
+            .zip(failure_times.last())
+            .map(|(first, last)| time_range(*first, *last)),
+    ]
+    .map(|cell| cell.unwrap_or_else(|| "-".to_owned()))
+}

@@ -1,0 +1,173 @@
+//! The settings of a custom design, as written and as in effect.
+
+use netsplit_core::internal::{inactive_parameters_in, input_text, standard_path, value_at};
+use netsplit_core::params::Field;
+use netsplit_core::plan::Plan;
+use netsplit_core::scenario::{Document, Scenario};
+use serde_json::Value;
+
+use crate::table::Table;
+
+/// Keys whose defaults change no result, or only in an extreme design.
+const MINOR_KEYS: [&str; 12] = [
+    "kind",
+    "label",
+    "price",
+    "zone",
+    "zones",
+    "order",
+    "amount",
+    "in_flight",
+    "after_reset",
+    "retry_after",
+    "endpoint_delay",
+    "fallback",
+];
+
+/// Safeguards and limits that real systems often have, and that are therefore listed when they are off.
+const SAFEGUARD_KEYS: [&str; 13] = [
+    "timeout",
+    "queue",
+    "cancel",
+    "idempotent_only",
+    "pre_vote",
+    "check_quorum",
+    "fencing",
+    "write_back",
+    "anti_entropy",
+    "lag",
+    "coalesce",
+    "warm",
+    "idempotent",
+];
+
+pub(super) struct Settings<'a> {
+    scenario: &'a Scenario,
+    written: &'a Value,
+    pub(super) effective: Value,
+}
+
+impl<'a> Settings<'a> {
+    pub(super) fn new(document: &'a Document, scenario: &'a Scenario) -> Self {
+        Self {
+            scenario,
+            written: document.value(),
+            effective: scenario.write(),
+        }
+    }
+
+    /// The setting at a canonical path with its value; `None` if it has no single value.
+    pub(super) fn describe(&self, path: &str) -> Option<String> {
+        let value = value_at(&self.effective, path)
+            .filter(|value| !(value.is_null() || value.is_object() || value.is_array()))?;
+        let origin = if value_at(self.written, path).is_none() {
+            " (default)"
+        } else {
+            ""
+        };
+        Some(format!(
+            "`{}: {}`{origin}",
+            standard_path(path),
+            input_text(value)
+        ))
+    }
+
+    /// Lists the unwritten values of each node, call and workload, and of the network.
+    pub(super) fn format_defaults(&self, plan: &Plan) -> String {
+        let (topology, mut rows) = (&plan.shape.topology, Vec::new());
+        let inactive = inactive_parameters_in(self.scenario, &self.effective);
+        let mut ignored: Vec<_> = inactive.into_iter().map(|(path, _)| path).collect();
+        for (node, settings) in topology.nodes.iter().zip(&plan.settings[0].nodes) {
+            ignored.extend(
+                settings
+                    .fsync
+                    .is_none()
+                    .then(|| format!("nodes.{}.fsync", node.name)),
+            );
+        }
+        if topology
+            .processes
+            .windows(2)
+            .all(|pair| pair[0].zone == pair[1].zone)
+        {
+            ignored.extend(["network.zones", "network.wide"].map(str::to_owned));
+        }
+        for section in ["nodes", "calls", "workload"] {
+            for (name, object) in self.effective[section].as_object().into_iter().flatten() {
+                self.add_rows(&format!("{section}.{name}"), object, &ignored, &mut rows);
+            }
+        }
+        for route in &topology.routes {
+            let caller = topology.nodes[route.from as usize].kind.as_str();
+            if matches!(caller, "client" | "service" | "balancer")
+                && !route.is_between_peers()
+                && self.effective["calls"][&route.name].is_null()
+            {
+                rows.push((
+                    format!("calls.{}", route.name),
+                    "no timeout, no retry".to_owned(),
+                ));
+            }
+        }
+        self.add_rows("network", &self.effective["network"], &ignored, &mut rows);
+        rows.sort();
+        let mut table = Table::new(0..0);
+        for (path, values) in &rows {
+            table.add_row(&[path, values]);
+        }
+        table.text()
+    }
+
+    /// Adds a row for the object at `path`, and for each object inside it.
+    fn add_rows(
+        &self,
+        path: &str,
+        object: &Value,
+        ignored: &[String],
+        rows: &mut Vec<(String, String)>,
+    ) {
+        let (written, mut entries) = (value_at(self.written, path), Vec::new());
+        // A shorthand stands for its whole object.
+        if written.is_some_and(|value| !value.is_object()) {
+            return;
+        }
+        for (key, value) in object.as_object().into_iter().flatten() {
+            if value.is_object() {
+                self.add_rows(&format!("{path}.{key}"), value, ignored, rows);
+            } else if written.is_none_or(|object| object.get(key).is_none())
+                && let Some(text) = notable_value(key, value)
+                && let key_path = format!("{path}.{key}")
+                && !ignored.contains(&key_path)
+                && let Some((_, name)) = standard_path(&key_path).rsplit_once('.')
+            {
+                entries.push(format!("{name}: {text}"));
+            }
+        }
+        if !entries.is_empty() {
+            rows.push((standard_path(path), entries.join(", ")));
+        }
+    }
+}
+
+/// The text of a default; `None` for a list, a minor key, or an optional feature that is off.
+fn notable_value(key: &str, value: &Value) -> Option<String> {
+    let is_off = match value {
+        Value::Null => true,
+        Value::Bool(is_on) => !is_on,
+        Value::Number(number) => number.as_f64() == Some(0.0),
+        Value::String(text) => matches!(text.as_str(), "" | "0s" | "0%"),
+        Value::Array(_) | Value::Object(_) => return None,
+    };
+    let is_notable = if is_off {
+        SAFEGUARD_KEYS.contains(&key)
+    } else {
+        !MINOR_KEYS.contains(&key)
+    };
+    is_notable.then(|| {
+        if value.is_null() {
+            "none".to_owned()
+        } else {
+            input_text(value)
+        }
+    })
+}
