@@ -193,7 +193,7 @@ pub(crate) fn use_root(state: &StateHandle, is_drawn: bool) {
         let _ = browser::root().set_attribute("data-picture", &run.to_string());
     });
     use_effect_with(state.view.theme(), |theme| theme.show());
-    use_effect_with(state.outline().title.clone(), |title| {
+    use_effect_with(state.heading(), |title| {
         browser::document().set_title(&format!("{title} - Netsplit"));
     });
 }

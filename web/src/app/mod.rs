@@ -152,7 +152,7 @@ fn lesson_panel(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
 
 fn page_header(state: &StateHandle) -> Html {
     html! {
-        <Header title={state.outline().title.clone()} seed={state.seed()} steps={(state.settings.can_undo(), state.settings.can_redo())}
+        <Header title={state.heading()} seed={state.seed()} steps={(state.settings.can_undo(), state.settings.can_redo())}
             changed={(state.settings.is_challenge() || !state.is_user_design()).then(|| state.settings.is_changed())} theme={state.view.theme()} is_simple={(!state.settings.is_challenge() && !state.workspace.is_open()).then_some(state.view.is_simple())} status={designs::autosave_element(state)} dispatch={state.dispatcher()} />
     }
 }

@@ -45,7 +45,7 @@ fn header(state: &StateHandle) -> Html {
             if !site.is_empty() {
                 <a href={site + &link} target="_blank" rel="noopener">{ "Open in Netsplit" }</a>
             }
-            <h1>{ &state.outline().title }</h1>
+            <h1>{ state.heading() }</h1>
         </header>
     }
 }

@@ -16,7 +16,7 @@ pub(crate) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
         <aside class="story" aria-label="About this lab">
             <div class="intro">
                 <Kicker lab={state.settings.lab().map(str::to_owned)} family={story.family.clone()} is_finished={state.settings.is_lesson_finished()} dispatch={dispatch.clone()} />
-                <h1>{ &story.title }</h1>
+                <h1>{ state.heading() }</h1>
                 if story.tries.is_empty() {
                     <p class="claim"><Explained text={story.claim.clone()} place="claim" glossary={glossary.clone()} /></p>
                 } else {

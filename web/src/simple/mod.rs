@@ -49,7 +49,7 @@ pub(crate) fn draw(
 
 /// The step card with the lab's title. If the lab has a question, the part of the title after the colon is visually hidden.
 pub(crate) fn titled_step_card(state: &StateHandle) -> Html {
-    let title = state.outline().title.as_str();
+    let title = state.heading();
     let is_welcome = state.settings.step_index().is_none()
         && state.settings.lesson_position().prepared.is_some();
     let visible_len = title

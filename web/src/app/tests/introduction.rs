@@ -132,3 +132,24 @@ fn a_click_step_waits_on_the_page_and_in_an_embed() {
         }
     }
 }
+
+#[test]
+fn a_design_without_a_title_is_headed_by_its_nodes() {
+    for (title, heading) in [
+        ("", "Shop and users"),
+        (r#""title": "New design","#, "Shop and users"),
+        (r#""title": "Checkout","#, "Checkout"),
+    ] {
+        let nodes =
+            r#"{ "shop": { "kind": "service", "label": "Shop" }, "users": { "kind": "client" } }"#;
+        let workload = r#"{ "users": { "loop": "open", "to": "shop", "rate": "1/s" } }"#;
+        let text = format!(r#"{{ "v": 1, {title} "nodes": {nodes}, "workload": {workload} }}"#);
+        let document =
+            netsplit_model::scenario::Document::from_value(serde_json::from_str(&text).unwrap());
+        let opened = Opened::of(&Link::to(document.unwrap())).unwrap();
+        assert_eq!(
+            State::start(&opened, Environment::default()).heading(),
+            heading
+        );
+    }
+}
