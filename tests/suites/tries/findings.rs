@@ -2,7 +2,7 @@
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::drawing::{self, Drawing, Style};
-use netsplit_core::internal::{Brief, Finder, Finding, Lesson, step_comparison};
+use netsplit_core::internal::{Brief, Finder, Finding, Lesson, measure_causes, step_comparison};
 use netsplit_core::link::Link;
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
@@ -382,4 +382,45 @@ fn a_transactional_consumer_makes_no_duplicate_write() {
         "{duplicates}: {verdict}"
     );
     assert_ne!(still_frame.callout.text, "Duplicate write");
+}
+
+/// The callout of a finding's still, as `render` draws it.
+fn still_callout(run: &Run, Finding { clip, figure, .. }: &Finding) -> String {
+    let replay = Replay::new(run.plan.clone(), run.recording.clone());
+    measure_causes(&replay, run);
+    let still = replay.figure(
+        &clip.query(figure, clip.still, false),
+        Instant::from_secs(clip.still),
+    );
+    drawing::of(&still.expect("a figure")).callout.text.clone()
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_still_shows_the_harm_to_a_successful_request() {
+    for (number, callout) in [
+        (1, "Stale read: Cache holds an outdated entry"),
+        (
+            2,
+            "Acknowledged write lost: Cache had not made the write durable",
+        ),
+    ] {
+        let screen = Screen::of_lab("caching", number);
+        assert_eq!(still_callout(&screen.run, &screen.finding), callout);
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_still_shows_an_inconsistent_order_on_any_seed() {
+    let document = presets::find("saga-choreography").unwrap().document();
+    for seed in 1..=4 {
+        let run = labs::run(&document, seed);
+        let finding = Finding::of(&document, &run, &Brief::default()).unwrap();
+        let callout = still_callout(&run, &finding);
+        assert!(
+            callout.ends_with("no further step follows"),
+            "{seed}: {callout}"
+        );
+    }
 }

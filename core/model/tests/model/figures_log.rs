@@ -198,7 +198,7 @@ fn one_key_makes_a_hot_partition() {
     );
     assert_eq!(
         subscription.status,
-        "P1 lags: a hot partition overloads one consumer of worker"
+        "hot partition P1 gets 100 % of events and lags"
     );
     assert!(
         (249..=252).contains(&subscription.partitions[0].lag),
@@ -217,7 +217,7 @@ fn consumers_beyond_the_number_of_partitions_are_idle() {
     );
     assert_eq!(
         subscription.status,
-        "worker has more consumers than partitions"
+        "worker lags with 2 unassigned consumers"
     );
     let idle_consumers = subscription
         .consumers

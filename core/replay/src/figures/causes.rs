@@ -11,7 +11,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{HealthChange, Observed};
-use netsplit_scenario::internal::cause::words::{callouts, locate};
+use netsplit_scenario::internal::cause::words::{Extent, callouts, locate, locate_extent};
 use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Place, VacantPeriod, vacancies};
 
 use super::cursor::{Cursor, playback_second};
@@ -32,6 +32,19 @@ pub struct RequestCause {
     pub at: Instant,
 }
 
+impl RequestCause {
+    /// The effect and cause of a harm that the request's outcome does not show.
+    pub(super) fn silent_harm_text(&self, plan: &Plan) -> Option<String> {
+        let effect = match self.harm {
+            Harm::LostEvents => "Event lost",
+            Harm::LostWrites => "Acknowledged write lost",
+            Harm::StaleReads | Harm::StaleResponses => "Stale read",
+            _ => return None,
+        };
+        Some(effect_with_cause(plan, effect, Some(self.cause)))
+    }
+}
+
 /// The measured causes of a run, indexed so that a frame reads only those near its cursor.
 #[derive(Debug)]
 pub(crate) struct CauseIndex {
@@ -47,8 +60,8 @@ impl CauseIndex {
         let mut has_vacancy = false;
         for known in &mut causes {
             has_vacancy |= matches!(known.cause.mechanism.delay(), Some(Delay::Leaderless(_)));
-            // A client sees a harm when its request ends.
-            if known.harm != Harm::Backlog
+            // A client sees a harm when its request ends. A backlog or the loss of a write comes later.
+            if !matches!(known.harm, Harm::Backlog | Harm::LostWrites)
                 && let Some(request) = recording.operations.get(known.request as usize)
             {
                 known.at = request.completed;
@@ -122,6 +135,16 @@ impl Cursor<'_> {
         )
     }
 
+    /// The callout for a witness that succeeded, but has just read stale data or lost its write.
+    pub(super) fn silent_harm_callout(&self) -> Option<String> {
+        let causes = self.causes_of(self.focused_request()?).iter();
+        causes
+            .filter(|known| (known.at..known.at + playback_second(self.plan)).contains(&self.at))
+            .filter(|known| matches!(known.harm, Harm::LostWrites | Harm::StaleResponses))
+            .filter(|known| state::holds(self, known.cause) != Some(false))
+            .find_map(|known| known.silent_harm_text(self.plan))
+    }
+
     fn causes_between(&self, harm: Harm, (from, to): (Instant, Instant)) -> &[RequestCause] {
         let all = self.causes.map_or(&[][..], |index| &index.by_time);
         let rest = &all[all.partition_point(|known| (known.harm, known.at) < (harm, from))..];
@@ -180,14 +203,21 @@ impl Cursor<'_> {
         let is_whole_node = node
             .member_processes()
             .all(|process| state::is_outage_of(self, cause.mechanism, process) == Some(true));
-        if is_whole_node {
-            return Some((
-                cause,
-                locate(&phrase.replace('*', "@"), cause.place, false, shape),
-            ));
-        }
-        let text = locate(&phrase, cause.place, is_exact, shape);
-        Some((cause, if is_exact { text } else { capital(&text) }))
+        let extent = match (is_whole_node, is_exact) {
+            (true, _) => Extent::WholeNode,
+            (false, true) => Extent::Process,
+            (false, false) => Extent::SomeReplicas,
+        };
+        let text = locate_extent(&phrase, cause.place, extent, shape);
+        // A label keeps its case.
+        Some((
+            cause,
+            if is_whole_node || is_exact {
+                text
+            } else {
+                capital(&text)
+            },
+        ))
     }
 
     /// True if two causes differ at most in the replica.

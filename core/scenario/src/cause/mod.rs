@@ -332,10 +332,6 @@ pub enum Mechanism {
     PollInterval,
     /// An event that fails repeatedly blocks its partition.
     FailingEvent,
-    /// One partition gets far more events than the others.
-    HotPartition,
-    /// A consumer group has more members than partitions.
-    TooFewPartitions,
     /// The replicas' views of the membership allow two majorities with no replica in common.
     DisjointMajorities,
     /// A write in flight has reached the replicas of one read, and not those of a later read.

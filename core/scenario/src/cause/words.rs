@@ -1,7 +1,8 @@
 //! The phrases that describe causes to users.
 //!
 //! In a phrase, `@` is the node or callee, `#` is the process if only one is involved, and `^` is the two ends of a route.
-//! `*` is like `#`, but never stands for a whole replicated node. `~` says whether a node or a call policy enforces a limit.
+//! `*` is like `#`, but stands for a whole replicated node only if every replica is involved.
+//! `~` says whether a node or a call policy enforces a limit.
 
 pub mod callouts;
 
@@ -10,8 +11,29 @@ use netsplit_engine::vocabulary::Outcome;
 
 use super::{Delay, Harm, Mechanism, Place, Vacancy};
 
+/// The replicas of a node that a cause involves.
+#[derive(Clone, Copy, Debug)]
+pub enum Extent {
+    /// Only the process of the cause's place.
+    Process,
+    /// Several replicas, or an unknown replica.
+    SomeReplicas,
+    /// Every replica at once.
+    WholeNode,
+}
+
 /// Inserts the labels of a place into a phrase. `is_exact` is false if a process stands for its whole node.
 pub fn locate(phrase: &str, place: Place, is_exact: bool, shape: &Shape) -> String {
+    let extent = if is_exact {
+        Extent::Process
+    } else {
+        Extent::SomeReplicas
+    };
+    locate_extent(phrase, place, extent, shape)
+}
+
+/// Like [`locate`], for a cause that may involve every replica of its node.
+pub fn locate_extent(phrase: &str, place: Place, extent: Extent, shape: &Shape) -> String {
     let label = |node: u16| shape.topology.nodes[usize::from(node)].label.as_str();
     let (caller, node) = match place {
         Place::Process(process) => (None, shape.processes[process as usize].node),
@@ -32,10 +54,13 @@ pub fn locate(phrase: &str, place: Place, is_exact: bool, shape: &Shape) -> Stri
     );
     for letter in phrase.chars() {
         match (letter, place, caller) {
-            ('#' | '*', Place::Process(process), _) if is_exact => {
+            ('#' | '*', Place::Process(process), _) if matches!(extent, Extent::Process) => {
                 text += &shape.topology.processes[process as usize].label;
             }
-            ('*', ..) if shape.topology.nodes[usize::from(node)].replicas > 1 => {
+            ('*', ..)
+                if !matches!(extent, Extent::WholeNode)
+                    && shape.topology.nodes[usize::from(node)].replicas > 1 =>
+            {
                 text.extend(["a replica of ", label(node)]);
             }
             ('@' | '#' | '*', ..) => text += label(node),
@@ -294,8 +319,6 @@ fn general_predicate(mechanism: Mechanism) -> String {
         Mechanism::Rebalancing => "wait in unassigned partitions until every consumer of @ has rejoined",
         Mechanism::PollInterval => "wait for the next poll of @",
         Mechanism::FailingEvent => "wait behind a failing event, as behind a poison message, until it is acknowledged or dead-lettered",
-        Mechanism::HotPartition => "back up in the busiest partition, which @ consumes one event at a time",
-        Mechanism::TooFewPartitions => "back up while the consumers of @ without a partition are idle",
         Mechanism::Burst => "back up when they are published late and in one burst",
         Mechanism::FaultyHandler => "keep a wrong balance from a faulty event handler of @ that no replay corrects",
     };

@@ -169,6 +169,20 @@ impl<'a> FindingSearch<'a> {
             .chain(underlying)
             .find_map(|id| profile.attribution(id))?;
         id.clone_into(&mut cause.subject);
+        // Not every occurrence of a verdict's cause violates it: a rejected order stays consistent if its event is lost.
+        let mut violators = Vec::new();
+        for harm in Harm::violating(id) {
+            violators.extend(profile.parts(*harm).filter_map(|part| part.witness.request));
+        }
+        sort::ascending(&mut violators);
+        let violates = |witness: &Witness| {
+            witness
+                .request
+                .is_some_and(|request| violators.binary_search(&request).is_ok())
+        };
+        if cause.witnesses.iter().any(violates) {
+            cause.witnesses.retain(violates);
+        }
         Some((cause, reason))
     }
 

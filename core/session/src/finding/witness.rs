@@ -93,7 +93,7 @@ impl WitnessPicker<'_> {
                 let is_misleading = may_win
                     && episode.is_excerpt
                     && wrong.is_some()
-                    && self.callout_style(&episode) == wrong;
+                    && self.callout_style(episode.focus, episode.still) == wrong;
                 let rank = (is_misleading, is_truncated, episode.clutter);
                 // A figure that grades its clutter finely is cheap to draw, and worth a longer search.
                 misses += usize::from(is_admitted && episode.clutter <= 1);
@@ -107,16 +107,32 @@ impl WitnessPicker<'_> {
             }
         }
         let (_, episode, observed) = ranked_episodes.iter().min_by_key(|&&(rank, _, _)| rank)?;
-        Some(self.timing.clip_for_episode(episode, *observed))
+        let mut clip = self.timing.clip_for_episode(episode, *observed);
+        if wrong == Some(Style::Good) && !episode.is_excerpt {
+            let (_, harmed_at) = time_range_of(&(episode.focus, *observed));
+            self.move_still_to_harm(&mut clip, episode.focus, harmed_at);
+        }
+        Some(clip)
     }
 
-    fn callout_style(&self, episode: &Episode) -> Option<Style> {
+    /// Replaces a still in which all is well by the instant of the witness's harm, if the loop shows that harm.
+    fn move_still_to_harm(&self, clip: &mut Clip, focus: Focus, harmed_at: f64) {
+        let style_at = |at| self.callout_style(focus, Instant::from_secs(at));
+        if (clip.range.0..=clip.range.1).contains(&harmed_at)
+            && matches!(style_at(clip.still), Some(Style::Good | Style::Plain))
+            && style_at(harmed_at) == Some(Style::Bad)
+        {
+            clip.still = harmed_at;
+        }
+    }
+
+    fn callout_style(&self, focus: Focus, at: Instant) -> Option<Style> {
         let query = Query {
             id: self.figure,
             is_playing: false,
-            focus: Some(episode.focus),
+            focus: Some(focus),
         };
-        let figure = self.replay.figure(&query.to_string(), episode.still)?;
+        let figure = self.replay.figure(&query.to_string(), at)?;
         Some(drawing::of(&figure).callout.style)
     }
 

@@ -9,11 +9,12 @@ use super::change::{Profile, Profiler};
 use crate::experiment::Run;
 
 /// The harms that figures show.
-const HARMS: [Harm; 9] = [
+const HARMS: [Harm; 10] = [
     Harm::LostEvents,
     Harm::Failures,
     Harm::Fallbacks,
     Harm::StaleReads,
+    Harm::StaleResponses,
     Harm::LostWrites,
     Harm::Duplicates,
     Harm::UnpublishedRows,

@@ -214,33 +214,28 @@ fn capacity_status(
     if !is_behind {
         return LagStatus::new(Tone::Good, "keeping up", None);
     }
-    let has_idle_consumers =
-        history.assignment == Assignment::Group && history.processes.len() > partitions.len();
     // The arrivals of one second vary by about the square root of their number.
     if total_consume_rate > total_produce_rate + 2.0 * total_produce_rate.sqrt() {
-        LagStatus::new(Tone::Busy, &format!("{name} is catching up"), None)
-    } else if is_hot(worst_partition, partitions) {
-        let state = format!("P{} lags", worst_partition.number);
-        LagStatus::new(
-            Tone::Bad,
-            &state,
-            Some(Mechanism::HotPartition.at(consumer)),
+        return LagStatus::new(Tone::Busy, &format!("{name} is catching up"), None);
+    }
+    let idle_count = history.processes.len().saturating_sub(partitions.len());
+    let state = if is_hot(worst_partition, partitions) {
+        let percent = 100.0 * worst_partition.produce_rate / total_produce_rate;
+        format!(
+            "hot partition P{} gets {percent:.0} % of events and lags",
+            worst_partition.number
         )
-    } else if has_idle_consumers {
-        LagStatus::new(
-            Tone::Bad,
-            "",
-            Some(Mechanism::TooFewPartitions.at(consumer)),
+    } else if history.assignment == Assignment::Group && idle_count > 0 {
+        format!(
+            "{name} lags with {}",
+            counted(idle_count, "unassigned consumer")
         )
     } else if total_consume_rate >= total_produce_rate || has_just_recovered(moment) {
-        LagStatus::new(Tone::Busy, &format!("{name} has a backlog"), None)
+        return LagStatus::new(Tone::Busy, &format!("{name} has a backlog"), None);
     } else {
-        LagStatus::new(
-            Tone::Bad,
-            &format!("{name} is slower than its producer"),
-            downstream_cause(history, moment),
-        )
-    }
+        format!("{name} is slower than its producer")
+    };
+    LagStatus::new(Tone::Bad, &state, downstream_cause(history, moment))
 }
 
 /// True if a fault has ended so recently that it still lowers the averaged rates.

@@ -46,17 +46,18 @@ struct Waterfall {
 impl Waterfall {
     /// The measured cause of the harm that the waterfall shows.
     fn cause<'a>(&self, cursor: &'a Cursor<'_>) -> Option<&'a RequestCause> {
-        let harm = match self.example.finding {
-            Finding::Duplicate(_) => Harm::Duplicates,
-            Finding::MissingEvent => Harm::UnpublishedRows,
-            Finding::PhantomEvent => Harm::PhantomEvents,
-            _ if self.topic == CaptionTopic::Failure => Harm::Failures,
-            _ => Harm::LostEvents,
+        let harms: &[Harm] = match self.example.finding {
+            Finding::Duplicate(_) => &[Harm::Duplicates],
+            Finding::MissingEvent => &[Harm::UnpublishedRows],
+            Finding::PhantomEvent => &[Harm::PhantomEvents],
+            _ if self.topic == CaptionTopic::Failure => &[Harm::Failures],
+            Finding::Latency => &[Harm::LostEvents, Harm::StaleReads, Harm::StaleResponses],
+            _ => &[Harm::LostEvents],
         };
         cursor
             .causes_of(self.example.request)
             .iter()
-            .find(|known| known.harm == harm)
+            .find(|known| harms.contains(&known.harm))
     }
 
     fn explained_trace(&self, cursor: &Cursor<'_>) -> RequestTrace {
@@ -109,12 +110,10 @@ impl Source for WaterfallSource {
             CaptionTopic::Relay(published) if moment.at < published => {
                 drawing.callout = Style::Waiting.label("Event not yet relayed");
             }
-            CaptionTopic::Other if cause.is_some_and(|known| known.harm == Harm::LostEvents) => {
-                drawing.callout = Style::Bad.label(effect_with_cause(
-                    moment.plan,
-                    "Event lost",
-                    cause.map(|known| known.cause),
-                ));
+            CaptionTopic::Other => {
+                if let Some(text) = cause.and_then(|known| known.silent_harm_text(moment.plan)) {
+                    drawing.callout = Style::Bad.label(text);
+                }
             }
             CaptionTopic::Delayed(cause) => {
                 drawing.callout = Style::Waiting.label(explained(Some(cause)));

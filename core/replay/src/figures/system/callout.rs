@@ -68,6 +68,10 @@ impl SystemSource {
         drawing: &mut Drawing,
         symptoms: &[LocatedSymptom],
     ) {
+        if let Some(text) = cursor.silent_harm_callout() {
+            drawing.callout = Style::Bad.label(text);
+            return;
+        }
         let (shape, mut tally, mut is_storm) = (&cursor.plan.shape, OutcomeTally::default(), false);
         for vertex in self
             .graph

@@ -82,6 +82,8 @@ pub fn condition(mechanism: Mechanism) -> Option<&'static str> {
         (M::DisjointQuorums, _) => "the read set misses the write set",
         (M::SloppyQuorum, _) => "the write was stored as a hint",
         (M::LaggingReplica | M::LaggingProjection, _) => "* lags",
+        (M::CachedCopy, _) => "@ holds an outdated entry",
+        (M::Unflushed, _) => "@ had not made the write durable",
         (M::OlderTimestamp, _) => "clock skew favours an earlier write",
         (M::Overwritten, _) => "last-write-wins keeps another write",
         (M::UnreplicatedTail, _) => "the new leader's log is incomplete",
@@ -90,8 +92,6 @@ pub fn condition(mechanism: Mechanism) -> Option<&'static str> {
         (M::Rebalancing, _) => "@ is rebalancing",
         (M::PollInterval, _) => "@ waits for its next poll",
         (M::FailingEvent, _) => "one event keeps failing at @",
-        (M::HotPartition, _) => "a hot partition overloads one consumer of @",
-        (M::TooFewPartitions, _) => "@ has more consumers than partitions",
         _ => return None,
     })
 }
