@@ -118,7 +118,8 @@ export const tests = {
 
   "keys and values are completed and explained": async (world) => {
     const page = await write(await world.open());
-    await textBox(page).getByText("replicas").hover();
+    // On a busy machine, highlighting comes late. Until then, only the whole line contains the word, and its centre has no help.
+    await textBox(page).getByText("replicas", { exact: true }).hover();
     await page.locator(".cm-help").getByText(/replicas|instances/i).waitFor();
     for (const [start, prefix, option, completed] of [
       ["v: 1\nnodes:\n  app:\n    kind: service\n    ", "concu", "concurrency", "concurrency: "],
