@@ -1,6 +1,6 @@
 // What every test stands on: the site under a path of its own, a browser, and a page that is being watched.
 
-import { createReadStream, existsSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { createServer } from "node:http";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -123,7 +123,17 @@ function answer(site, request, response, served) {
   if (request.method === "GET") served?.push(file);
   const others = pathname.startsWith(OPEN) ? { "access-control-allow-origin": "*" } : {};
   response.writeHead(200, { "content-type": TYPES[path.extname(file)] ?? "application/octet-stream", ...others });
-  createReadStream(file).pipe(response);
+  response.end(contentOf(file));
+}
+
+/** File contents by path and modification time. Reading the large binaries for every page keeps Node's garbage collector busy. */
+const contents = new Map();
+
+function contentOf(file) {
+  if (!file.endsWith(".wasm")) return readFileSync(file);
+  const key = `${file} ${statSync(file).mtimeMs}`;
+  if (!contents.has(key)) contents.set(key, readFileSync(file));
+  return contents.get(key);
 }
 
 function fileFor(site, pathname) {
@@ -182,6 +192,7 @@ export class World {
   /** Worker events and unfinished requests, for the report of a failed test. */
   workerLog = [];
   pending = new Set();
+  #isWarmInUse = false;
 
   constructor(browser, { origin, blog }) {
     this.browser = browser;
@@ -214,8 +225,8 @@ export class World {
     if (options.hasTouch) firefoxCannot("tap");
     if (options.javaScriptEnabled === false) firefoxCannot("turn scripts off");
     const { viewport, colorScheme, ...others } = options;
-    const warm = Object.keys(others).length === 0 ? this.warm : null;
-    if (warm) this.warm = null;
+    const warm = Object.keys(others).length === 0 && !this.#isWarmInUse ? this.warm : null;
+    if (warm) this.#isWarmInUse = true;
     const context = await (warm ? warm.context() : newProfile(this.browser, options));
     if (!warm) this.contexts.push(context);
     const page = await context.newPage();
@@ -278,6 +289,13 @@ export class World {
     for (const [index, page] of this.pages.entries()) {
       await page.screenshot({ path: path.join(RESULTS, `${file}${index ? `-${index + 1}` : ""}.png`), timeout: 10_000 });
     }
+  }
+
+  /** Closes all pages and empties the warm profile, so that the next page can use it again. */
+  async reset() {
+    await this.close();
+    await this.warm?.reset();
+    [this.contexts, this.pages, this.#isWarmInUse] = [[], [], false];
   }
 
   async close() {

@@ -42,6 +42,7 @@ export const tests = {
       await page.getByRole("button", { name: "Run" }).click();
       await page.locator("[data-verdict]").first().waitFor();
       none(await violations(page));
+      await world.reset();
     }
   },
 

@@ -59,6 +59,7 @@ async function accessible(world) {
       assert.deepEqual(await violations(page), [], `${colorScheme}, ${viewport.width}`);
       const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
       assert.ok(wide <= 0, `${viewport.width}: the page is ${wide} pixels too wide`);
+      await world.reset();
     }
   }
 }

@@ -62,6 +62,7 @@ export const tests = {
       const page = await world.open();
       await openFile(page, content);
       await showsLedger(page);
+      await world.reset();
     }
   },
 

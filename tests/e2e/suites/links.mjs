@@ -109,6 +109,7 @@ export const tests = {
       const archived = await parse(packed(readFileSync(new URL(file, folder), "utf8")));
       assert.deepEqual(await parse(link), archived, file);
       assert.notDeepEqual(await parse(`?lab=${lab}`), archived, file);
+      await world.reset();
     }
   },
 

@@ -73,6 +73,7 @@ export const tests = {
         return (await import(address)).default;
       }, module);
       assert.ok(availability > 0 && availability <= 1, `the availability is ${availability}`);
+      await world.reset();
     }
   },
 

@@ -62,6 +62,7 @@ async function accessible(world) {
     for (const details of (await page.locator("summary").all()).slice(0, FULL ? undefined : 3)) await details.click();
     const found = await violations(page);
     assert.deepEqual(found, [], colorScheme);
+    await world.reset();
   }
 }
 accessible.minutes = 6;

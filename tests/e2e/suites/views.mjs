@@ -174,6 +174,7 @@ export const tests = {
       for (const name of ["Operations", "Space-time"]) {
         const page = await opened(world, name, `?lab=${LAB}&t=8s`, { colorScheme });
         assert.deepEqual(await violations(page), [], `${name}, ${colorScheme}`);
+        await world.reset();
       }
     }
   },
