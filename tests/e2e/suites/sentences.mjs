@@ -1,0 +1,47 @@
+// The text of a lab's steps in the simple view of a phone.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { FULL, SITE } from "../harness.mjs";
+import { settled } from "../page.mjs";
+import { SCREENS, go } from "../steps.mjs";
+
+const labFile = (name) => JSON.parse(readFileSync(path.join(SITE, "labs", `${name}.json`), "utf8"));
+
+/** Runs in the page. Returns each text that overflows its box once its font is fitted. */
+async function overflowingTexts() {
+  await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+  return [...document.querySelectorAll(".fitted")].filter((box) => box.scrollHeight > box.clientHeight).map((box) => box.textContent);
+}
+
+/** Steps through the open lab and returns its cut texts. NETSPLIT_SHOTS names a folder for a screenshot of each step. */
+async function cutTexts(page, lab) {
+  const texts = [];
+  for (let step = 0; step < labFile(lab).story.tries.length; ) {
+    await go(page, "next");
+    await page.locator(".simple .because.fitted:not(.is-pending)").waitFor();
+    step = Number(await page.locator(".step").getAttribute("data-step"));
+    texts.push(...(await page.evaluate(overflowingTexts)).map((text) => `${lab}, step ${step}: ${text}`));
+    if (process.env.NETSPLIT_SHOTS) await page.screenshot({ path: path.join(process.env.NETSPLIT_SHOTS, `simple-${lab}-${step}.jpg`) });
+  }
+  return texts;
+}
+
+async function everyStepIsWhole(world) {
+  Object.assign(world, { explores: false, prefetches: false });
+  const page = await world.fresh({ viewport: SCREENS.phone.viewport });
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  const texts = [];
+  for (const lab of FULL ? labFile("index").map(({ id }) => id) : ["outbox"]) {
+    await page.goto(world.address(`?lab=${lab}`));
+    await settled(page);
+    if (await page.locator("[data-go=skip]").count()) await page.locator("[data-go=skip]").click();
+    texts.push(...(await cutTexts(page, lab)));
+  }
+  assert.deepEqual(texts, []);
+}
+
+export const tests = {
+  "no step's text is cut on a phone (one lab; all with --full)": Object.assign(everyStepIsWhole, FULL ? { minutes: 30 } : {}),
+};
