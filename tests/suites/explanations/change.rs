@@ -247,6 +247,12 @@ const MECHANISM_CASES: &[(&str, &str, &str, &str)] = &[
         "stale_reads",
         "reached only some replicas",
     ),
+    (
+        "rate-limiting",
+        "rate=20/s",
+        "availability",
+        "the limit that Limiter enforces",
+    ),
     ("multi-leader", "clock=2s", "writes_lost", "clock skew"),
     (
         "shopping-cart",
@@ -447,4 +453,111 @@ fn the_sentence_names_what_has_changed_behind_a_harm() {
     ] {
         assert_each_contains(&explain_both_ways(lab, setting, metric), [phrase; 2]);
     }
+}
+
+/// The explanation that `compare LAB --with SETTING --seeds SEEDS` prints.
+fn explain_means(lab: &str, setting: &str, seeds: u32) -> String {
+    let before = presets::find(lab).unwrap().document();
+    let (mut after, (name, value)) = (before.clone(), setting.split_once('=').unwrap());
+    scenario::apply(&mut after, name, value).unwrap();
+    let runs = [&before, &after].map(|document| {
+        let design = Design::new(document).unwrap();
+        (1..=seeds).map(|seed| design.run(seed)).collect::<Vec<_>>()
+    });
+    let tiles = &before.scenario().unwrap().story.tiles;
+    ChangeStudy::explain([&before, &after], Scope::Means(runs), &tiles[..2])
+        .unwrap()
+        .says
+}
+
+fn assert_means_say(seeds: u32, cases: &[(&str, &str, &str)]) {
+    let mismatches: Vec<_> = cases
+        .iter()
+        .map(|(lab, setting, phrase)| (lab, phrase, explain_means(lab, setting, seeds)))
+        .filter(|(_, phrase, sentence)| !sentence.contains(**phrase))
+        .collect();
+    assert!(mismatches.is_empty(), "{mismatches:#?}");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn the_cause_of_means_is_pooled_over_their_seeds() {
+    assert_means_say(
+        4,
+        &[
+            (
+                "out-of-order-events",
+                "refused=46%",
+                "out of order, among other causes",
+            ),
+            ("paxos", "backoff=470ms", "in backoff after a proposer"),
+            ("two-phase-commit", "protocol=saga", "over several hops"),
+        ],
+    );
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_part_that_cannot_account_for_a_change_is_not_blamed() {
+    for (lab, setting, phrase) in [
+        (
+            "two-is-not-enough",
+            "power=33s",
+            "succeed on another replica",
+        ),
+        ("circuit-breaker", "slow=40", "processed at A"),
+        ("out-of-order-events", "refused=18%", "twice"),
+    ] {
+        let sentence = explain_means(lab, setting, 4);
+        assert!(!sentence.contains(phrase), "{lab}: {sentence}");
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn an_unconfirmed_effect_agrees_with_the_table() {
+    assert_means_say(
+        12,
+        &[("rate-limiting", "rate=150/s", "65.0 % over 12 seeds.")],
+    );
+    assert_means_say(
+        4,
+        &[
+            (
+                "idempotency-keys",
+                "attempts=6",
+                "No clear effect: over 4 seeds",
+            ),
+            (
+                "rate-limiting",
+                "arrivals=constant",
+                "over 4 seeds, but 8 seeds do not confirm it",
+            ),
+        ],
+    );
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_second_large_effect_is_stated() {
+    assert_means_say(
+        4,
+        &[
+            (
+                "exactly-once",
+                "who=the broker",
+                "Availability\u{201d} falls",
+            ),
+            (
+                "idempotency-keys",
+                "timeout=69ms",
+                "Duplicate writes\u{201d} rises",
+            ),
+            ("cqrs", "reads=14%", "p50"),
+            ("hedged-requests", "leaves=5", "p50"),
+            ("flash-sale", "acknowledge=sync", "Reprice"),
+            ("cap", "third=east", "East-read"),
+            ("multi-paxos", "rate=15/s", "But \u{201c}Messages"),
+        ],
+    );
 }

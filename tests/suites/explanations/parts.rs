@@ -229,3 +229,19 @@ fn lock_holder_messages_do_not_count_as_waiter_network_time() {
         breakdown.says
     );
 }
+
+#[test]
+fn a_forward_saga_retry_is_named() {
+    let mut scenario = design(
+        &json!([{ "call": "target" }]),
+        &json!({ "kind": "orchestrator", "steps": [{ "call": "pay" }] }),
+    );
+    scenario["nodes"]["pay"] = service(&json!([{ "work": "1ms" }]));
+    scenario["faults"] =
+        json!([{ "fault": "crash", "target": "pay", "at": "3s", "duration": "200ms" }]);
+    let says = experiment::why(&labs::run(&document(&scenario), 1), 1).says;
+    assert!(
+        says.contains("waiting for target to retry a saga step"),
+        "{says}"
+    );
+}

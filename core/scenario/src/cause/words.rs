@@ -183,6 +183,7 @@ pub fn predicate(harm: Harm, mechanism: Mechanism) -> Option<String> {
         (Harm::Failures, Mechanism::TimedOut(Delay::Timer)) => {
             "time out waiting for a retry timer or timeout of @"
         }
+        (Harm::Aborts, Mechanism::Failed(Outcome::Conflict)) => "abort in a conflict at @",
         (Harm::WrongReads, _) => "return a balance that a faulty event handler of @ has corrupted",
         (Harm::Backlog, Mechanism::Spent(Delay::Downtime)) => "back up while * is down",
         (Harm::Backlog, Mechanism::Spent(delay)) => {
@@ -354,7 +355,7 @@ fn failure_phrase(outcome: Outcome) -> String {
         Outcome::NotLeader => "reach a replica of @ that is not the leader",
         Outcome::Deposed => "fail when the leader of @ is deposed",
         Outcome::Unavailable => "fail to reach a quorum of @",
-        Outcome::Conflict => "abort in a conflict at @",
+        Outcome::Conflict => "get a conflict error from @",
         Outcome::Compensated | Outcome::Aborted => "get rolled back by @",
         Outcome::Timeout => "run out of time for a call to @",
         Outcome::Error => "fail with an error from #",

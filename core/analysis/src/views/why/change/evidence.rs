@@ -168,7 +168,7 @@ impl<'a> Subject<'a> {
         let weight = match (base, Harm::of(base).filter(|harm| !harm.is_indirect())) {
             _ if self.is_verdict() => return 1000.0,
             ("offered", _) if !is_seen => return 0.05,
-            ("p50", _) if !is_seen && kind.is_some() => return 0.1,
+            ("p50" | "availability", _) if !is_seen && kind.is_some() => return 0.1,
             _ if !is_seen && self.is_minor() => return 0.02,
             ("p99" | "p99_success" | "p999", _) | (_, Some(Harm::SagaDuration | Harm::InDoubt)) => {
                 0.5
@@ -290,6 +290,17 @@ impl Effect<'_> {
     }
 }
 
+/// True if an SLO on a metric passes in one run and fails in the other. An SLO is keyed by its expression.
+fn flips_slo(metric: &str, [before, after]: [&Answers; 2]) -> bool {
+    before.holds.iter().any(|(expression, holds)| {
+        expression.split(['<', '>']).next().map(str::trim) == Some(metric)
+            && matches!(
+                (holds, after.outcome(expression)),
+                (Holds::Yes, Some(Holds::No)) | (Holds::No, Some(Holds::Yes))
+            )
+    })
+}
+
 fn means(samples: &[(usize, [f64; 2])]) -> Option<[f64; 2]> {
     let mean = |side: usize| {
         samples.iter().map(|(_, values)| values[side]).sum::<f64>() / samples.len() as f64
@@ -328,6 +339,12 @@ pub(super) fn noticeable_effects<'a>(
                 .sqrt()
                 .sqrt()
                 - 1.0);
+        let decides_slo = pairs.iter().all(|runs| flips_slo(subject.id(), *runs));
+        let size = if decides_slo {
+            size.max(MIN_TRADE_OFF_SIZE)
+        } else {
+            size
+        };
         let mut effect = Effect {
             subject,
             displayed_means,

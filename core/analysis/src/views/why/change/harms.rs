@@ -60,6 +60,23 @@ pub(super) fn qualifier(amount: f64, low: &CauseTotals, high: &CauseTotals) -> &
     }
 }
 
+/// True if a lesser cause leads a small change of a harm, and not on every seed. Noise in the larger causes may then hide their part.
+fn is_unstable(
+    pair: RunPair<'_>,
+    (harm, kind): (Harm, Option<&str>),
+    growth: &CauseGrowth,
+    [low, high]: [&CauseTotals; 2],
+) -> bool {
+    let leads = |runs: &[&Profile; 2]| {
+        let [low, high] = runs.map(|run| run.totals_by_cause(harm, kind));
+        main_growth(&low, &high).is_some_and(|main| main.cause.mechanism == growth.cause.mechanism)
+    };
+    high.total() < MIN_GROWTH_FACTOR * low.total()
+        && growth.high_amount < 2.0 * growth.low_amount
+        && 2.0 * growth.high_amount < high.total()
+        && !pair.pool.iter().flatten().all(leads)
+}
+
 /// `may_vanish` is false if other runs than the good one have the harm too, so that "now" and "no longer" would overstate.
 pub(super) fn change_clause(
     pair: RunPair<'_>,
@@ -69,6 +86,9 @@ pub(super) fn change_clause(
 ) -> Option<Clause> {
     let [low, high] = pair.pooled(&|run| run.totals_by_cause(harm, kind));
     let growth = main_growth(&low, &high)?.with_retries(&pair.bad.retries, &pair.bad.plan.shape);
+    if is_unstable(pair, (harm, kind), &growth, [&low, &high]) {
+        return None;
+    }
     let mut text = describe(pair, (harm, kind), &growth, may_vanish)?
         + qualifier(growth.amount(), &low, &high);
     if (harm, kind) == (Harm::Failures, None) && super::mix::explains_extra_failures(pair) {
@@ -241,7 +261,18 @@ fn recovery_phrase(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<&'static s
         recoveries.map(|(.., is_elsewhere)| *is_elsewhere).collect()
     };
     let retried = recovered(good);
-    let is_hidden = 2.0 * growth.low_amount < growth.high_amount
+    let recovered_ratio = |run: &Profile| {
+        recovered(run).len() as f64
+            / run.traces.iter().filter(|trace| trace.is_uniform).count() as f64
+    };
+    let extra_recoveries: f64 = pair
+        .pool
+        .iter()
+        .flatten()
+        .map(|[good, bad]| recovered_ratio(good) - recovered_ratio(bad))
+        .sum();
+    let is_hidden = 2.0 * extra_recoveries > growth.amount()
+        && 2.0 * growth.low_amount < growth.high_amount
         && 2 * failure_count(good) >= failure_count(bad).max(1)
         && retried.len() > 2 * recovered(bad).len();
     is_hidden.then_some(if retried.contains(&false) {

@@ -140,17 +140,14 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
     let mechanism @ Mechanism::Spent(delay) = growth.cause.mechanism else {
         return None;
     };
-    // A percentile may fall on another kind of request, although no request spends longer on this activity.
-    let [good_time, bad_time] = pair
-        .pooled(&|run| {
-            mean_time_by_cause(
-                run,
-                &band.with_mean_statistic().representative_traces(run, 0.0),
-            )
-        })
-        .map(|times| times.mechanism_total(mechanism));
-    if band.statistic == "p50" && bad_time < good_time * MIN_FACTOR {
-        return clause(pair, band.with_mean_statistic(), id);
+    if band.statistic == "p50" && !grows_on_average(pair, band, &growth) {
+        // The cause of the mean stands in, if it also delays the median request.
+        return clause(pair, band.with_mean_statistic(), id).filter(|clause| {
+            clause
+                .cause
+                .as_ref()
+                .is_none_or(|(cause, _)| !witnesses(&slow, *cause).is_empty())
+        });
     }
     let everywhere = high.mechanism_total(mechanism) - low.mechanism_total(mechanism);
     let is_spread = everywhere > SPREAD_FACTOR * growth.amount();
@@ -160,7 +157,9 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
     ];
     let activity = words::activity(delay);
     let spread_activity = match delay {
-        Delay::Network if is_spread && bad_calls <= 2.0 => {
+        Delay::Network
+            if is_spread && bad_calls <= 2.0 || was_parallel_hop(good, &low, &growth) =>
+        {
             Some("on the network, over several hops")
         }
         Delay::Retransmission if is_spread => Some("waiting for lost packets"),
@@ -193,6 +192,25 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
         text: with_reason(pair, &growth, &phrase) + qualifier(explained, &low, &high),
         cause: Some((growth.cause, witnesses(&slow, growth.cause))),
     })
+}
+
+/// True if a route of both runs joins the critical path without outweighing the other hops. Which of two parallel calls was critical is arbitrary.
+fn was_parallel_hop(good: &Profile, low: &CauseTotals, growth: &CauseGrowth) -> bool {
+    growth.low_amount * 10.0 < growth.high_amount
+        && growth.amount() < SPREAD_FACTOR * low.mechanism_total(growth.cause.mechanism)
+        && !good.routes_to(&growth.place_name).is_empty()
+}
+
+/// True if the mean request spends longer on a cause. A percentile may fall on other requests, although none has become slower.
+fn grows_on_average(pair: RunPair<'_>, band: LatencyBand<'_>, growth: &CauseGrowth) -> bool {
+    let band = band.with_mean_statistic();
+    let [good_time, bad_time] = pair
+        .pooled(&|run| mean_time_by_cause(run, &band.representative_traces(run, 0.0)))
+        .map(|times| match growth.cause.mechanism {
+            Mechanism::Spent(Delay::Work) => times.amount_of(growth),
+            mechanism => times.mechanism_total(mechanism),
+        });
+    bad_time >= good_time * MIN_FACTOR
 }
 
 /// The opening words for a change in the number of calls to a node.

@@ -118,7 +118,7 @@ fn companion<'a>(
     confirmed: &[&'a Effect<'a>],
     is_lead_explained: bool,
 ) -> Result<Option<&'a Effect<'a>>, RequiredRun> {
-    let (lead, mut largest) = (confirmed[0], None::<&Effect<'_>>);
+    let (lead, mut largest, mut largest_size) = (confirmed[0], None, MIN_COMPANION_SIZE);
     for &effect in &confirmed[1..] {
         if effect.is_better() != lead.is_better() || effect.subject.is_verdict() {
             continue;
@@ -138,11 +138,19 @@ fn companion<'a>(
         if is_wanted && cause_clause(study, effect, true)?.is_some() {
             return Ok(Some(effect));
         }
-        let size = effect.intrinsic_size();
-        let is_larger_latency = effect.subject.id() == "p50" && size > lead.intrinsic_size();
-        if (is_distinct || is_larger_latency)
-            && size > largest.map_or(MIN_COMPANION_SIZE, Effect::intrinsic_size)
-        {
+        let size = match effect.intrinsic_size() {
+            size if is_distinct => size,
+            // A sentence about the tail alone would suggest that the median stays.
+            size if effect.subject.id() == "p50"
+                && lead.subject.id().starts_with("p9")
+                && size > lead.intrinsic_size() =>
+            {
+                2.0 * size
+            }
+            _ => 0.0,
+        };
+        if size > largest_size && !effect.subject.is_minor() {
+            largest_size = size;
             largest = Some(effect);
         }
     }

@@ -105,6 +105,14 @@ impl CauseTotals {
         self.0.values().flat_map(SortedMap::values).sum()
     }
 
+    /// The amount of a cause at its node or route.
+    pub(super) fn amount_of(&self, growth: &CauseGrowth) -> f64 {
+        let places = self
+            .0
+            .get(&(growth.cause.mechanism, growth.place_name.clone()));
+        places.map_or(0.0, |places| places.values().sum())
+    }
+
     /// The amount of a mechanism at all places.
     pub(super) fn mechanism_total(&self, mechanism: Mechanism) -> f64 {
         self.0
