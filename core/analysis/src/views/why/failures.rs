@@ -274,6 +274,17 @@ impl TracedRun<'_> {
         matches!(latest, Some(Phase::Compensating { .. }))
     }
 
+    /// True if a coordinator rolled an attempt back. A saga that is abandoned during its rollback responds with an error.
+    fn is_rollback(&self, request: u32, attempt: &Attempt) -> bool {
+        match (attempt.outcome, attempt.to) {
+            (Some(Outcome::Error), Some(process)) => {
+                self.plan.orchestrator(process).is_some()
+                    && self.is_compensating_at(request, attempt.over)
+            }
+            (outcome, _) => matches!(outcome, Some(Outcome::Compensated | Outcome::Aborted)),
+        }
+    }
+
     pub(super) fn call_root_cause(
         &self,
         request: u32,
@@ -357,14 +368,7 @@ impl TracedRun<'_> {
         }
         let key = |process| self.conditions.ring_key(journey, process, attempt.sent);
         let underlying_cause = attempt.to.and_then(|process| match outcome {
-            // An abandoned saga responds with an error.
-            Outcome::Error
-                if self.plan.orchestrator(process).is_some()
-                    && self.is_compensating_at(request, attempt.over) =>
-            {
-                self.rollback_cause(request, journey, process)
-            }
-            Outcome::Compensated | Outcome::Aborted => {
+            _ if self.is_rollback(request, attempt) => {
                 self.rollback_cause(request, journey, process)
             }
             Outcome::NotLeader | Outcome::Deposed | Outcome::Unavailable

@@ -3,10 +3,12 @@
 use std::sync::Arc;
 
 use netsplit_base::sort;
+use netsplit_base::summary::Summary;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::internal::Lineage;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::simulation::Progress;
+use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::Harm;
 
 use super::super::latency::{LatencyBand, TRACES_PER_PERCENTILE};
@@ -113,12 +115,22 @@ impl Profiler {
             // The margin lets a callee finish the work that its caller has abandoned.
             end = end.max(request.arrived + request.latency_until(run.recording.end) * 2 + Span(1));
         }
-        measured.retain(|id| operations[*id as usize].arrived < end);
-        self.sampled_requests[0] = stratified_sample(&measured, SAMPLE_SIZE);
-        followed.extend(&self.sampled_requests[0]);
+        if end == Instant::NEVER || has_queueing_or_retries(&run.summary) {
+            measured.retain(|id| operations[*id as usize].arrived < end);
+            self.sampled_requests[0] = stratified_sample(&measured, SAMPLE_SIZE);
+            followed.extend(&self.sampled_requests[0]);
+        }
         followed.extend(first_timeout(&run.recording));
         (followed, end)
     }
+}
+
+/// True if a cause may need a sample of all requests, which shows how threads spend their time and why attempts are repeated.
+fn has_queueing_or_retries(summary: &Summary) -> bool {
+    summary.nodes.iter().any(|node| node.queue_max > 0)
+        || summary.routes.iter().any(|route| {
+            route.attempts > route.originals || route.outcomes[Outcome::Rejected as usize] > 0
+        })
 }
 
 /// The requests whose latency is closest to the metric `id`. Ties, such as timeouts, are sampled evenly over time.
