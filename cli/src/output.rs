@@ -108,7 +108,7 @@ pub(crate) fn sanitize(text: &str) -> String {
 
 /// Like [`sanitize`], but also replaces line breaks. Used for titles and names.
 pub(crate) fn sanitize_line(text: &str) -> String {
-    sanitize(text).replace('\n', "\u{fffd}")
+    text.replace(is_unsafe_character, "\u{fffd}")
 }
 
 /// True for control characters, bidirectional text marks and line separators.

@@ -2,13 +2,22 @@
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::cause::Harm;
+use netsplit_core::kernel::Effect;
+use netsplit_core::luck::Distribution;
 use netsplit_core::observer::Facts;
 use netsplit_core::params::counted;
 use netsplit_core::plan::PlannedFault;
-use netsplit_core::summary::{Holds, Summary};
+use netsplit_core::summary::{Holds, RouteSummary, Summary};
 use netsplit_core::time::Span;
+use netsplit_core::topology::NodeShape;
+use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::Outcome;
 use serde_json::Value;
+
+use super::notes::value;
+
+/// The utilisation from which a node counts as saturated.
+const SATURATION: f64 = 0.95;
 
 pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     let (topology, mut notes) = (&run.summary.topology, Vec::new());
@@ -17,14 +26,9 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
             &topology.nodes[route.to as usize],
             totals.attempts.saturating_sub(totals.originals),
         );
-        if repeats > 0 {
-            notes.push(format!(
-                "On {}, retries or hedges added {} to {}.",
-                route.name,
-                counted(repeats, "attempt"),
-                counted(totals.originals, "call")
-            ));
-        }
+        let call = &effective["calls"][&route.name];
+        notes.extend(retry_note(&run.summary, totals, call));
+        notes.extend(slowdown_note(run, callee, totals, effective));
         if callee.kind == "orchestrator" && repeats > 0 {
             notes.push(format!(
                 "{} deduplicates retries: a retry joins the transaction of its first attempt. A real orchestrator needs an idempotency key for that.",
@@ -44,10 +48,87 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
             &effective["nodes"][&node.name]["replication"],
         ));
     }
+    notes.extend(saturation_notes(run));
+    notes.extend(no_conflict_note(&run.summary));
     notes.extend(abandoned_sagas_note(run));
     notes.extend(paxos_note(&run.summary, effective));
     notes.extend(round_robin_note(run, effective));
     notes
+}
+
+fn retry_note(summary: &Summary, totals: &RouteSummary, call: &Value) -> Option<String> {
+    let repeats = totals
+        .attempts
+        .checked_sub(totals.originals)
+        .filter(|count| *count > 0)?;
+    let fails_fast = [Outcome::Refused, Outcome::NotLeader]
+        .iter()
+        .any(|outcome| totals.outcomes[*outcome as usize] > 0);
+    let is_immediate =
+        call["retry"]["attempts"].as_u64() > Some(1) && call["retry"]["backoff"] == "none";
+    let backoff = if fails_fast && is_immediate && value(summary, "availability") < Some(1.0) {
+        " Without `backoff`, a retry follows at once, so even a short outage can use up all attempts."
+    } else {
+        ""
+    };
+    let [repeats, attempts] =
+        [repeats, totals.attempts].map(|count| Unit::Count.print(count as f64));
+    Some(format!(
+        "On {}, {repeats} of {attempts} attempts came from retries or hedges, there or upstream.{backoff}",
+        totals.route
+    ))
+}
+
+/// Reports a `slow` fault under which a mean service time alone exceeds a call's timeout.
+fn slowdown_note(
+    run: &Run,
+    callee: &NodeShape,
+    totals: &RouteSummary,
+    effective: &Value,
+) -> Option<String> {
+    let timeout = effective["calls"][&totals.route]["timeout"]
+        .as_str()
+        .filter(|_| totals.outcomes[Outcome::Timeout as usize] > 0)?;
+    let limit = timeout.parse::<Span>().ok()?.as_secs();
+    run.plan.faults.iter().find_map(|fault| {
+let Some(Effect::Slow(factor)) = fault.effect else { return None; };
+let is_target = fault.does_something() && callee.processes().any(|process| fault.processes.contains(&process));
+let seconds = factor * longest_service_time(&effective["nodes"][&callee.name]);
+(is_target && seconds > limit).then(|| format!(
+"While {} is slowed, its longest operation takes a mean of {}. That exceeds `timeout: {timeout}` of {} even without a queue.",
+callee.name, Unit::Seconds.print(seconds), totals.route))
+})
+}
+
+/// The largest mean, in seconds, of the service times anywhere in a node's settings.
+fn longest_service_time(settings: &Value) -> f64 {
+    let times = ["read", "write", "work"]
+        .into_iter()
+        .filter_map(|key| settings[key].as_str()?.parse::<Distribution>().ok()?.mean());
+    let fields = settings
+        .as_object()
+        .into_iter()
+        .flat_map(serde_json::Map::values);
+    let children = fields.chain(settings.as_array().into_iter().flatten());
+    times
+        .chain(children.map(longest_service_time))
+        .fold(0.0, f64::max)
+}
+
+/// The measured capacity of each saturated node.
+fn saturation_notes(run: &Run) -> impl Iterator<Item = String> {
+    let (summary, routes) = (&run.summary, &run.summary.topology.routes);
+    (0_u32..).zip(&summary.nodes).filter_map(move |(index, node)| {
+let utilisation = node.utilisation.filter(|ratio| *ratio >= SATURATION)?;
+let inbound = routes.iter().zip(&run.recording.routes).filter(|(route, _)| route.to == index && !route.is_between_peers());
+let attempts: u64 = inbound.map(|(_, series)| series.window.attempts).sum();
+Some(format!("{} is saturated: its threads are {} busy, its callers attempt {}, and its throughput is {}.",
+node.node, Unit::Share.print(utilisation), Unit::PerSecond.print(attempts as f64 / (summary.window.1 - summary.window.0)), Unit::PerSecond.print(node.throughput)))
+})
+}
+
+fn no_conflict_note(summary: &Summary) -> Option<String> {
+    (value(summary, "conflicts") == Some(0.0)).then(|| "No measured writes to the same key were concurrent. To test conflict resolution, use fewer `keys`, a replication `lag` or a partition.".to_owned())
 }
 
 fn rare_heartbeat_note(store: &str, replication: &Value) -> Option<String> {
@@ -86,11 +167,17 @@ fn paxos_note(summary: &Summary, effective: &Value) -> Option<String> {
     ))
 }
 
-/// Explains the retries of a round-robin call whose callee has a fault on some of its replicas.
+/// Explains a round-robin call whose callee has a fault on some of its replicas.
 fn round_robin_note(run: &Run, effective: &Value) -> Option<String> {
     let (plan, topology) = (&run.plan, &run.summary.topology);
     let mut routes = topology.routes.iter().zip(&run.summary.routes);
-    let (route, _) = routes.find(|(route, totals)| {
+    let has_retries = |totals: &RouteSummary| {
+        let retry = &effective["calls"][&totals.route]["retry"];
+        totals.attempts > totals.originals
+            && retry["attempts"].as_u64() > Some(1)
+            && retry["host"] != "same"
+    };
+    let (route, totals) = routes.find(|(route, totals)| {
         let (call, callee) = (
             &effective["calls"][&route.name],
             &topology.nodes[route.to as usize],
@@ -102,10 +189,19 @@ fn round_robin_note(run: &Run, effective: &Value) -> Option<String> {
                 .count();
             fault.does_something() && (1..callee.endpoints().len()).contains(&hit_count)
         };
-        totals.attempts > totals.originals
-            && call["retry"]["attempts"].as_u64() > Some(1)
-            && call["retry"]["host"] != "same"
-            && call["balance"] == "round-robin"
+        let is_blind = ["health_check", "eject", "discovery", "dns", "reconnect"]
+            .iter()
+            .all(|key| call[key].is_null());
+        let has_failures = [Outcome::Refused, Outcome::Timeout]
+            .iter()
+            .any(|outcome| totals.outcomes[*outcome as usize] > 0);
+        (has_retries(totals) || is_blind && has_failures)
+            && matches!(
+                callee.kind.as_str(),
+                "service" | "store" | "balancer" | "database"
+            )
+            && topology.nodes[route.from as usize].kind != "broker"
+            && (call.is_null() || call["balance"] == "round-robin")
             && call["connections"].is_null()
             && !plan.shape.traits[route.to as usize].is_led
             && plan
@@ -113,6 +209,12 @@ fn round_robin_note(run: &Run, effective: &Value) -> Option<String> {
                 .all(|(store, _)| store.name != callee.name)
             && plan.faults.iter().any(hits_some_replicas)
     })?;
+    if !has_retries(totals) {
+        return Some(format!(
+            "On {}, round robin without `health_check` or `outlier_detection` keeps sending a faulty replica its share of the requests.",
+            route.name
+        ));
+    }
     Some(format!(
         "On {}, a retry takes a turn of the round robin, which spreads attempts evenly, not requests. \
          For example, with one of three replicas down, every second request retries; with two down and two attempts, every second request fails.",

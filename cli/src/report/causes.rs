@@ -3,11 +3,11 @@
 use std::fmt::Write as _;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::{Cause, Factor, Mechanism, Place};
+use netsplit_core::internal::cause::{Cause, Delay, Factor, Mechanism, Place};
 use netsplit_core::internal::{CausePart, ResultCauses};
 use netsplit_core::kernel::Effect;
-use netsplit_core::plan::Plan;
 use netsplit_core::unit::Unit;
+use netsplit_core::vocabulary::Outcome;
 
 use super::settings::Settings;
 use crate::output::sanitize_line;
@@ -17,7 +17,7 @@ use crate::table::Table;
 const MIN_LATENCY_RATIO: f64 = 0.02;
 
 /// The smallest part whose settings are listed.
-const MIN_RATIO_FOR_SETTINGS: f64 = 0.1;
+const MIN_RATIO_FOR_SETTINGS: f64 = 0.05;
 
 pub(super) fn format_causes(
     run: &Run,
@@ -37,7 +37,7 @@ pub(super) fn format_causes(
         let mut values = Vec::new();
         for path in large_causes(result)
             .into_iter()
-            .flat_map(|cause| setting_paths(&run.plan, cause))
+            .flat_map(|cause| setting_paths(run, cause))
         {
             if !listed_paths.contains(&path) {
                 values.extend(settings.describe(&path));
@@ -76,6 +76,14 @@ fn part_lines(run: &Run, parts: &[CausePart]) -> Vec<String> {
     }
     if other_seconds > 0.0 {
         table.add_row(&[&Unit::Seconds.print(other_seconds), "in smaller parts"]);
+    }
+    if let Some(total) = parts.iter().map(|part| part.seconds).sum::<Option<f64>>()
+        && parts.len() > 1
+    {
+        table.add_row(&[
+            &Unit::Seconds.print(total),
+            "in total, as the mean of the traced requests",
+        ]);
     }
     table.lines()
 }
@@ -124,10 +132,10 @@ fn large_causes(result: &ResultCauses) -> Vec<Cause> {
 }
 
 /// The settings of a cause's mechanism at its node and at the calls to it.
-fn setting_paths(plan: &Plan, Cause { mechanism, place }: Cause) -> Vec<String> {
-    let (topology, node) = (&plan.shape.topology, place.node(&plan.shape));
+fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
+    let (topology, node) = (&run.summary.topology, place.node(&run.plan.shape));
     let (name, mut paths) = (&topology.nodes[usize::from(node)].name, Vec::new());
-    for (index, route) in (0..).zip(&topology.routes) {
+    for (index, route) in (0_u16..).zip(&topology.routes) {
         if place == Place::Call(index)
             || matches!(place, Place::Process(_)) && route.to == u32::from(node)
         {
@@ -137,12 +145,18 @@ fn setting_paths(plan: &Plan, Cause { mechanism, place }: Cause) -> Vec<String> 
                     .into_iter()
                     .map(|(path, _)| path),
             );
-            if matches!(mechanism, Mechanism::TimedOut(_)) {
-                paths.extend(
-                    ["timeout", "deadline"].map(|key| format!("calls.{}.{key}", route.name)),
-                );
-            }
         }
+        // The timeout that expires may belong to any caller upstream.
+        if matches!(
+            mechanism,
+            Mechanism::TimedOut(_) | Mechanism::Spent(Delay::FailedAttempt)
+        ) && run.summary.routes[usize::from(index)].outcomes[Outcome::Timeout as usize] > 0
+        {
+            paths.extend(["timeout", "deadline"].map(|key| format!("calls.{}.{key}", route.name)));
+        }
+    }
+    if mechanism.delay() == Some(Delay::Retransmission) {
+        paths.push("network.retransmit".to_owned());
     }
     paths
 }

@@ -62,7 +62,7 @@ pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) ->
     notes
 }
 
-fn value(summary: &Summary, id: &str) -> Option<f64> {
+pub(super) fn value(summary: &Summary, id: &str) -> Option<f64> {
     summary.metric(id)?.value
 }
 
@@ -96,8 +96,16 @@ fn noise_note(summary: &Summary, effective: &Value) -> Option<String> {
     } else {
         String::new()
     };
+    let availability = value(summary, "availability")
+        .filter(|ratio| *ratio > 0.0 && *ratio < 1.0)
+        .map_or_else(String::new, |ratio| {
+            format!(
+                " Availability varies by about {:.1} points, or more if failures are correlated.",
+                200.0 * (ratio * (1.0 - ratio) / count).sqrt()
+            )
+        });
     Some(format!(
-        "One seed is a random sample: {load}p99 rests on the slowest {}. A longer `duration` reduces the noise.",
+        "One seed is a random sample: {load}p99 rests on the slowest {}.{availability} A longer `duration` reduces the noise.",
         counted((count / 100.0).floor() + 1.0, "request")
     ))
 }

@@ -24,17 +24,14 @@ const MINOR_KEYS: [&str; 12] = [
     "fallback",
 ];
 
-/// Safeguards and limits that real systems often have, and that are therefore listed when they are off.
-const SAFEGUARD_KEYS: [&str; 13] = [
-    "timeout",
-    "queue",
+/// Safeguards that real systems often have, and that are therefore listed when they are off.
+const SAFEGUARD_KEYS: [&str; 10] = [
     "cancel",
     "idempotent_only",
     "pre_vote",
     "check_quorum",
     "fencing",
     "write_back",
-    "anti_entropy",
     "lag",
     "coalesce",
     "warm",
@@ -143,6 +140,18 @@ impl<'a> Settings<'a> {
                 entries.push(format!("{name}: {text}"));
             }
         }
+        // The complete JSON omits a limit that is off, so a sibling key shows where the limit applies.
+        for (limit, sibling, text) in [
+            ("timeout", "retry", "no timeout"),
+            ("queue", "queueing", "unbounded queue"),
+        ] {
+            if object.get(sibling).is_some()
+                && object.get(limit).is_none()
+                && path.matches('.').count() == 1
+            {
+                entries.push(text.to_owned());
+            }
+        }
         if !entries.is_empty() {
             rows.push((standard_path(path), entries.join(", ")));
         }
@@ -152,22 +161,15 @@ impl<'a> Settings<'a> {
 /// The text of a default; `None` for a list, a minor key, or an optional feature that is off.
 fn notable_value(key: &str, value: &Value) -> Option<String> {
     let is_off = match value {
-        Value::Null => true,
         Value::Bool(is_on) => !is_on,
         Value::Number(number) => number.as_f64() == Some(0.0),
         Value::String(text) => matches!(text.as_str(), "" | "0s" | "0%"),
-        Value::Array(_) | Value::Object(_) => return None,
+        Value::Null | Value::Array(_) | Value::Object(_) => return None,
     };
     let is_notable = if is_off {
         SAFEGUARD_KEYS.contains(&key)
     } else {
         !MINOR_KEYS.contains(&key)
     };
-    is_notable.then(|| {
-        if value.is_null() {
-            "none".to_owned()
-        } else {
-            input_text(value)
-        }
-    })
+    is_notable.then(|| input_text(value))
 }

@@ -365,7 +365,7 @@ fn an_error_shows_the_correct_syntax() {
         (
             "app: { kind: load-balancer, to: web }",
             "",
-            "such as { web: 1 }",
+            "unknown node \"web\"",
         ),
         ("app: { kind: cache, to: db }", "", "`store: db`"),
         ("app: { kind: cache, colour: red }", "", " ttl, "),
@@ -481,7 +481,7 @@ fn notes_name_default_delays_and_an_election_in_the_warm_up() {
         "warm_up: 2s",
     );
     for (note, setting) in [
-        ("`fsync: 1ms` at app", "nodes.app.fsync=2ms"),
+        ("fsync: 1ms", "nodes.app.fsync=2ms"),
         ("count from the end of the warm-up", "warm_up=0s"),
     ] {
         assert!(run(&text, &[]).stdout.contains(note), "{note}");

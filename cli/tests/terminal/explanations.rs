@@ -275,3 +275,57 @@ fn the_backoff_of_a_compensation_is_named() {
         "{output}"
     );
 }
+
+#[test]
+fn a_behaviour_is_noted_only_where_it_occurs() {
+    let timeout = "calls: { users->app: { timeout: 200ms } }";
+    let service = format!("app: {SERVICE}");
+    for (nodes, yaml, note, remedy) in [
+        (
+            service.as_str(),
+            fault("slow, factor: 60", "app") + timeout,
+            "a mean of 300 ms. That exceeds `timeout: 200ms`",
+            "faults.0.factor=30",
+        ),
+        (
+            "app: { kind: service, concurrency: 1, handlers: { any: [{ work: 100ms }] } }",
+            timeout.to_owned(),
+            "its throughput is 10.0 /s",
+            "nodes.app.concurrency=4",
+        ),
+        (
+            "app: { kind: store, replication: { mode: quorum } }",
+            fault("crash", "app/2"),
+            "keeps sending a faulty replica",
+            "calls.users->app.health_check.interval=1s",
+        ),
+        (
+            "app: { kind: store, replication: { mode: multi-leader } }",
+            String::new(),
+            "To test conflict resolution",
+            "nodes.app.replication.lag=5s",
+        ),
+        (
+            service.as_str(),
+            fault("crash", "app") + "calls: { users->app: { retry: { attempts: 2 } } }",
+            "Without `backoff`",
+            "calls.users->app.retry.backoff=exponential",
+        ),
+        (
+            service.as_str(),
+            String::new(),
+            "unbounded queue",
+            "nodes.app.queue=5",
+        ),
+        (
+            service.as_str(),
+            "calls: { users->app: {} }".to_owned(),
+            "no timeout",
+            "calls.users->app.timeout=1s",
+        ),
+    ] {
+        let output = report(nodes, &yaml, &[]);
+        assert!(output.contains(note), "{note}: {output}");
+        assert!(!report(nodes, &yaml, &[remedy]).contains(note), "{note}");
+    }
+}

@@ -171,7 +171,7 @@ export const tests = {
     const scenario = { ...small(), slos: [{ want: "availability >= 99.99%" }] };
     const page = await world.open(`?t=1s#s1=${deflateRawSync(JSON.stringify(scenario)).toString("base64url")}`);
     await page.locator(".c-inconclusive").filter({ hasText: "passed with a warning" }).click();
-    assert.match(await page.locator(".c-checks .caution").innerText(), /requests/);
+    assert.match(await page.locator(".c-checks .caution").innerText(), /requests.*\[small-sample\]/);
     await button(page, "Explore").click();
     await page.locator(".badge.warn").filter({ hasText: "passed with a warning" }).waitFor();
   },
