@@ -1621,7 +1621,7 @@ export type ScenarioFields<Short> = {
     /** Number of load balancer replicas. Range: 1 to 200. Default: `1`. */
     replicas?: number;
     /** Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request goes to a randomly chosen backend pool, with a probability proportional to the pool's weight. If `to` is omitted, the load balancer forwards every request to the single backend listed in `calls`. */
-    to?: Record<string, number>;
+    to?: Record<string, number> | Shorthand<Short, string>;
     /** A single availability zone, in place of `zones`. */
     zone?: string | Shorthand<Short, string[]>;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
@@ -3766,7 +3766,7 @@ export type ScenarioFields<Short> = {
     /** Number of load balancer replicas. Range: 1 to 200. Default: `1`. */
     replicas?: number;
     /** Weighted traffic splitting: the backend pools and their relative weights, such as `{"blue": 90, "green": 10}`. Each request goes to a randomly chosen backend pool, with a probability proportional to the pool's weight. If `to` is omitted, the load balancer forwards every request to the single backend listed in `calls`. */
-    to?: Record<string, number>;
+    to?: Record<string, number> | Shorthand<Short, string>;
     /** A single availability zone, in place of `zones`. */
     zone?: string | Shorthand<Short, string[]>;
     /** The availability zones in which the instances run, each written `region/zone`. Instances are assigned to the zones round-robin. */
