@@ -457,16 +457,19 @@ fn the_sentence_names_what_has_changed_behind_a_harm() {
 
 /// The explanation that `compare LAB --with SETTING --seeds SEEDS` prints.
 fn explain_means(lab: &str, setting: &str, seeds: u32) -> String {
-    let before = presets::find(lab).unwrap().document();
-    let (mut after, (name, value)) = (before.clone(), setting.split_once('=').unwrap());
-    scenario::apply(&mut after, name, value).unwrap();
+    let before = presets::find(lab).expect("the case is valid").document();
+    let (mut after, (name, value)) = (
+        before.clone(),
+        setting.split_once('=').expect("the case is valid"),
+    );
+    scenario::apply(&mut after, name, value).expect("the case is valid");
     let runs = [&before, &after].map(|document| {
-        let design = Design::new(document).unwrap();
+        let design = Design::new(document).expect("the case is valid");
         (1..=seeds).map(|seed| design.run(seed)).collect::<Vec<_>>()
     });
-    let tiles = &before.scenario().unwrap().story.tiles;
+    let tiles = &before.scenario().expect("the case is valid").story.tiles;
     ChangeStudy::explain([&before, &after], Scope::Means(runs), &tiles[..2])
-        .unwrap()
+        .expect("the case is valid")
         .says
 }
 

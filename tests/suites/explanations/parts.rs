@@ -234,14 +234,36 @@ fn lock_holder_messages_do_not_count_as_waiter_network_time() {
 fn a_forward_saga_retry_is_named() {
     let mut scenario = design(
         &json!([{ "call": "target" }]),
-        &json!({ "kind": "orchestrator", "steps": [{ "call": "pay" }] }),
+        &json!({ "kind": "orchestrator", "steps": [{ "debit": "pay" }, { "credit": "shop" }] }),
     );
-    scenario["nodes"]["pay"] = service(&json!([{ "work": "1ms" }]));
+    scenario["nodes"]["pay"] = json!({ "kind": "participant" });
+    scenario["nodes"]["shop"] = json!({ "kind": "participant" });
     scenario["faults"] =
         json!([{ "fault": "crash", "target": "pay", "at": "3s", "duration": "200ms" }]);
     let says = experiment::why(&labs::run(&document(&scenario), 1), 1).says;
     assert!(
         says.contains("waiting for target to retry a saga step"),
         "{says}"
+    );
+}
+
+#[test]
+fn a_lock_holder_in_doubt_does_not_wait_for_its_own_lock() {
+    let scenario = json!({
+        "v": 1, "duration": "20s", "warm_up": "2s",
+        "nodes": {
+            "users": { "kind": "client" }, "a": { "kind": "participant" }, "b": { "kind": "participant" },
+            "db": { "kind": "orchestrator", "protocol": "two-phase", "steps": [{ "debit": "a" }, { "credit": "b" }] }
+        },
+        "calls": { "users->db": { "timeout": "500ms", "retry": { "attempts": 3 } } },
+        "faults": [{ "fault": "pause", "target": "b", "at": "5s", "duration": "5s" }],
+        "workload": { "users": { "loop": "open", "to": "db", "rate": "40/s", "mix": { "reads": "0%" } } }
+    });
+    let cause = profile(&labs::run(&document(&scenario), 1)).main_cause("in_doubt");
+    assert!(
+        cause
+            .as_ref()
+            .is_none_or(|text| !text.contains("lock at a")),
+        "{cause:?}"
     );
 }

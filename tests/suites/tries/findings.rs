@@ -13,8 +13,8 @@ use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
-/// The number of characters that fit the explanation's box on a phone.
-const MAX_SENTENCE_LENGTH: usize = 210;
+/// The maximum number of characters of an explanation, with a lab's labels.
+const MAX_SENTENCE_LENGTH: usize = 220;
 
 struct Screen {
     run: Run,

@@ -45,9 +45,7 @@ impl CriticalPathBuilder<'_> {
             return;
         }
         let (run, here) = (self.run, Place::Process(process));
-        let shape = &run.plan.shape;
-        let traits = &shape.traits[usize::from(shape.processes[process as usize].node)];
-        if traits.grants_locks {
+        if run.plan.shape.traits[usize::from(here.node(&run.plan.shape))].grants_locks {
             return self.add_wait(process, (Delay::Lock, here), from, to);
         }
         let lag = run
@@ -57,14 +55,11 @@ impl CriticalPathBuilder<'_> {
         for activity in run.lineage.chain(process, end) {
             let mut cause = self.classify_activity(process, &activity, activity.from.max(from));
             let handler = activity.process.unwrap_or(process);
-            release = release.or(run
-                .observation_index
-                .lock_release_times
-                .get(&(handler, activity.to)));
+            release = release.or(self.lock_release(handler, activity.to, end));
             // The message that let a participant prepare was the decision of the lock's holder, so the rest of the chain is the holder's.
             if cause.0 != Delay::Replication
                 && matches!(activity.trigger, Trigger::Message(_))
-                && release.take().is_some_and(|at| activity.to <= *at)
+                && release.take().is_some_and(|at| activity.to <= at)
             {
                 let arrived = (from + (activity.to - activity.from)).min(to);
                 self.add_wait(process, cause, from, arrived);
@@ -106,6 +101,15 @@ impl CriticalPathBuilder<'_> {
             }
         }
         self.add_remaining_wait(process, (from, to), end, lag);
+    }
+
+    /// When the lock was released that a participant needed for a vote. A vote at the `end` of a wait belongs to the lock's next holder.
+    fn lock_release(&self, participant: u32, voted_at: Instant, end: Instant) -> Option<Instant> {
+        let releases = &self.run.observation_index.lock_release_times;
+        releases
+            .get(&(participant, voted_at))
+            .copied()
+            .filter(|_| voted_at < end)
     }
 
     /// Classifies the timer of a saga orchestrator, a Paxos proposer or a limiter.

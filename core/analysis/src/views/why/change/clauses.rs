@@ -75,7 +75,11 @@ fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) ->
     if harms::growth_factor(pair, harm) >= harms::MIN_GROWTH_FACTOR
         && let Some(clause) = harms::change_clause(pair, harm, None, may_vanish)
     {
-        return Some(clause.rephrase(|text| format!("{text}, and {statement}")));
+        return Some(if pair.is_brief {
+            clause
+        } else {
+            clause.rephrase(|text| format!("{text}, and {statement}"))
+        });
     }
     // The harm is about as large in both runs, and violates the verdict in only one.
     let connective = pair.pick_by_direction(", because of", ": it is no longer violated by");

@@ -8,7 +8,7 @@ use super::study::{ChangeStudy, RequiredRun};
 use super::{Attribution, Clause};
 
 /// The number of characters above which an explanation is shortened.
-pub(super) const MAX_LENGTH: usize = 200;
+pub(super) const MAX_LENGTH: usize = 210;
 
 /// Every node label counts as this many characters, so that renaming a node changes only its name.
 const LABEL_LENGTH: usize = 8;
@@ -22,7 +22,7 @@ enum Detail {
     Cause,
     /// The cause, and the reason behind it.
     Reason,
-    /// The cause, the reason and the values.
+    /// The cause, the reason, and the values or the verdict.
     Full,
 }
 
@@ -71,6 +71,9 @@ impl<'a> Statement<'a> {
         let mut words = match (self.detail, &self.clauses) {
             (Detail::Omitted, _) => return String::new(),
             (Detail::Values, _) | (_, None) => describe_effect(effect),
+            (Detail::Reason, Some((clause, _))) if effect.subject.is_verdict() => {
+                clause.text.clone()
+            }
             (Detail::Cause, Some((clause, _))) | (Detail::Reason, Some((_, clause))) => {
                 clause.text.clone()
             }
@@ -115,11 +118,14 @@ impl Draft<'_> {
         let has_companion = count > 1
             && self.statements[1].effect.is_better() == self.statements[0].effect.is_better();
         let is_repetitive = has_companion && (count > 2 || mechanism(0) == mechanism(1));
-        for index in (0..count).rev().filter(|index| *index != key) {
-            if is_repetitive {
-                self.statements[index].detail = Detail::Values;
+        if is_repetitive || !self.fit_all_causes() {
+            for (index, statement) in self.statements.iter_mut().enumerate() {
+                statement.detail = if index == key {
+                    Detail::Full
+                } else {
+                    Detail::Values
+                };
             }
-            self.shorten(index, Detail::Values);
         }
         self.shorten(key, Detail::Reason);
         if has_companion {
@@ -142,9 +148,27 @@ impl Draft<'_> {
         )
     }
 
+    /// Drops the values beside the causes as needed, and returns true if that suffices.
+    fn fit_all_causes(&mut self) -> bool {
+        let mut is_prominent = false;
+        for index in (0..self.statements.len()).rev() {
+            let effect = self.statements[index].effect;
+            // The name of a new violation matters more than the cause of a metric that is not displayed.
+            if is_prominent || index > 0 || !(effect.subject.is_verdict() && effect.is_worse()) {
+                self.shorten(index, Detail::Reason);
+            }
+            is_prominent |= effect.is_seen || effect.subject.is_verdict();
+        }
+        self.fits()
+    }
+
+    fn fits(&self) -> bool {
+        nominal_length(&self.text(), &self.study.labels()) <= MAX_LENGTH
+    }
+
     /// Reduces the detail of a statement if the text is too long.
     fn shorten(&mut self, index: usize, detail: Detail) {
-        if nominal_length(&self.text(), &self.study.labels()) > MAX_LENGTH {
+        if !self.fits() {
             self.statements[index].detail = detail;
         }
     }

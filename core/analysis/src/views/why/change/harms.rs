@@ -52,9 +52,14 @@ pub(super) fn main_growth(low: &CauseTotals, high: &CauseTotals) -> Option<Cause
 }
 
 /// The words that follow a cause which accounts for `amount` of the growth of a total.
-pub(super) fn qualifier(amount: f64, low: &CauseTotals, high: &CauseTotals) -> &'static str {
+pub(super) fn qualifier(
+    pair: RunPair<'_>,
+    amount: f64,
+    low: &CauseTotals,
+    high: &CauseTotals,
+) -> &'static str {
     if amount < DOMINANT_RATIO * (high.total() - low.total()) {
-        ", among other causes"
+        pair.pick_by_direction(", among other causes", ", among other gains")
     } else {
         ""
     }
@@ -90,7 +95,7 @@ pub(super) fn change_clause(
         return None;
     }
     let mut text = describe(pair, (harm, kind), &growth, may_vanish)?
-        + qualifier(growth.amount(), &low, &high);
+        + qualifier(pair, growth.amount(), &low, &high);
     if (harm, kind) == (Harm::Failures, None) && super::mix::explains_extra_failures(pair) {
         text = format!(
             "the request types that fail most make up a {} share of requests, so {text}",
@@ -225,7 +230,7 @@ pub(super) fn retry_clause(pair: RunPair<'_>) -> Option<Clause> {
         .filter(|part| part.cause == growth.cause);
     Some(Clause {
         text: growth.fill_in_place(&phrase, &pair.bad.plan.shape)
-            + qualifier(growth.amount(), &low, &high),
+            + qualifier(pair, growth.amount(), &low, &high),
         cause: Some((growth.cause, retries.map(|part| part.witness).collect())),
     })
 }

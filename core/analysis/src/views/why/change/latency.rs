@@ -155,7 +155,6 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
         mean_call_count(good, &fast, &growth.place_name),
         mean_call_count(bad, &slow, &growth.place_name),
     ];
-    let activity = words::activity(delay);
     let spread_activity = match delay {
         Delay::Network
             if is_spread && bad_calls <= 2.0 || was_parallel_hop(good, &low, &growth) =>
@@ -166,17 +165,7 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
         _ => None,
     };
     let explained = spread_activity.map_or(growth.amount(), |_| everywhere);
-    let activity = match delay {
-        Delay::Network if bad_calls > good_calls.max(1.0) => format!(
-            "{activity}, as the calls per request go from {} to {}",
-            pair.pick_by_direction(good_calls, bad_calls),
-            pair.pick_by_direction(bad_calls, good_calls)
-        ),
-        Delay::Network if bad_calls > 1.0 && bad_calls == good_calls => {
-            format!("{activity}, which each crosses in {bad_calls} calls")
-        }
-        _ => activity,
-    };
+    let activity = activity_phrase(pair, delay, [good_calls, bad_calls]);
     let traffic_prefix = (delay == Delay::Work
         && band.statistic == "mean"
         && is_explained_by_call_count(pair, &growth))
@@ -189,9 +178,25 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
         spread_activity.unwrap_or(&activity)
     );
     Some(Clause {
-        text: with_reason(pair, &growth, &phrase) + qualifier(explained, &low, &high),
+        text: with_reason(pair, &growth, &phrase) + qualifier(pair, explained, &low, &high),
         cause: Some((growth.cause, witnesses(&slow, growth.cause))),
     })
+}
+
+/// The phrase for a delay. Network time is followed by the number of calls per request.
+fn activity_phrase(pair: RunPair<'_>, delay: Delay, [good_calls, bad_calls]: [f64; 2]) -> String {
+    let activity = words::activity(delay);
+    match delay {
+        Delay::Network if bad_calls > good_calls.max(1.0) => format!(
+            "{activity}, as the calls per request go from {} to {}",
+            pair.pick_by_direction(good_calls, bad_calls),
+            pair.pick_by_direction(bad_calls, good_calls)
+        ),
+        Delay::Network if bad_calls > 1.0 && bad_calls == good_calls => {
+            format!("{activity}, which each crosses in {bad_calls} calls")
+        }
+        _ => activity,
+    }
 }
 
 /// True if a route of both runs joins the critical path without outweighing the other hops. Which of two parallel calls was critical is arbitrary.

@@ -40,9 +40,6 @@ use tally::CauseTotals;
 pub struct Change {
     /// One or two sentences.
     pub says: String,
-    /// The largest effect in one sentence, without its cause.
-    #[serde(skip)]
-    pub summary: String,
     /// Whether the largest effect is an improvement; `None` if no effect is confirmed, or neither direction is better.
     pub is_better: Option<bool>,
     /// The id of the metric or verdict with the largest confirmed effect.
@@ -87,18 +84,16 @@ impl Change {
     pub fn neutral(says: &str) -> Self {
         Self {
             says: says.to_owned(),
-            summary: says.to_owned(),
             ..Self::default()
         }
     }
 
-    /// The explanation and a further sentence. The explanation gives way to its summary if both would be too long.
+    /// The explanation, followed by a further sentence if there is room for it.
     pub fn followed_by(&self, sentence: &str) -> String {
-        let fits = self.causes.len() < 2 && self.says.len() + sentence.len() < draft::MAX_LENGTH;
-        format!(
-            "{} {sentence}",
-            if fits { &self.says } else { &self.summary }
-        )
+        if self.says.contains(". ") || self.says.len() + sentence.len() >= draft::MAX_LENGTH {
+            return self.says.clone();
+        }
+        format!("{} {sentence}", self.says)
     }
 }
 
@@ -112,7 +107,7 @@ struct RunPair<'a> {
     bad: &'a Profile,
     /// The good and the bad run of each traced seed, including the two above.
     pool: [Option<[&'a Profile; 2]>; MAX_TRACED_SEEDS],
-    /// True if the clause omits the reason behind its cause.
+    /// True if the clause omits the reason behind its cause, and the verdict that follows from it.
     is_brief: bool,
     /// True if the change leads from the good run to the bad one.
     is_worse: bool,

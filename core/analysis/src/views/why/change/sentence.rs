@@ -104,7 +104,6 @@ fn describe(
     .finish();
     Ok(Change {
         says,
-        summary: describe_effect(lead) + ".",
         is_better: lead.is_better(),
         subject: Some(lead.subject.id().to_owned()),
         settings,
@@ -129,7 +128,7 @@ fn companion<'a>(
                 .topics
                 .first()
                 .is_some_and(|id| id == effect.subject.id());
-            is_distinct
+            (is_distinct || split_metric_id(effect.subject.id()).0 == "availability")
                 && !lead.subject.is_verdict()
                 && (is_topic || effect.is_seen && !lead.is_seen)
         } else {
@@ -141,10 +140,7 @@ fn companion<'a>(
         let size = match effect.intrinsic_size() {
             size if is_distinct => size,
             // A sentence about the tail alone would suggest that the median stays.
-            size if effect.subject.id() == "p50"
-                && lead.subject.id().starts_with("p9")
-                && size > lead.intrinsic_size() =>
-            {
+            size if effect.subject.id() == "p50" && lead.subject.id().starts_with("p9") => {
                 2.0 * size
             }
             _ => 0.0,
@@ -187,7 +183,7 @@ fn inconclusive_sentence(effects: &[Effect<'_>], displayed: usize, seeds: usize)
     };
     let statement = describe_effect(effect);
     if displayed == 1 {
-        format!("{statement} in this run, which may be chance.")
+        format!("{statement} on this seed, which may be chance.")
     } else if effect.is_significant() {
         format!("{statement} over {displayed} seeds. The evidence is too weak to name a cause.")
     } else {

@@ -101,8 +101,12 @@ impl CauseTotals {
             .remove(&(part.cause.mechanism, part.place_name.clone()));
     }
 
+    /// The sum of all amounts. `Iterator::sum` would give -0.0 for none, which flips the sign of a ratio.
     pub(super) fn total(&self) -> f64 {
-        self.0.values().flat_map(SortedMap::values).sum()
+        self.0
+            .values()
+            .flat_map(SortedMap::values)
+            .fold(0.0, |sum, amount| sum + amount)
     }
 
     /// The amount of a cause at its node or route.
