@@ -25,7 +25,6 @@ use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::products;
 use netsplit_core::run_export;
-use netsplit_core::time::Span;
 
 use crate::{EXIT_INVALID, embedded, output, source};
 pub(crate) use check::Check;
@@ -410,10 +409,9 @@ impl Selection {
     }
 }
 
-/// Takes the time and figure from the link's walkthrough step, as the web page does, unless the link sets them itself.
+/// Takes the figure from the link's walkthrough step, as the web page does, unless the link sets it itself.
 fn apply_step_view(link: &mut Link) {
     if let Some((_, step)) = netsplit_core::internal::linked_step(link) {
-        link.at = link.at.or(step.at.map(Span::as_secs));
         let figure = step.figure.filter(|_| link.shown("figure").is_none());
         link.view.extend(figure.map(|id| ("figure".to_owned(), id)));
     }

@@ -1,8 +1,10 @@
 //! `link`: encodes a scenario as a URL.
 
 use netsplit_core::experiment;
+use netsplit_core::internal::linked_step;
 use netsplit_core::link::Link;
 use netsplit_core::params::Issues;
+use netsplit_core::time::Span;
 
 use crate::arguments::Address;
 use crate::output;
@@ -12,8 +14,10 @@ use crate::output;
 /// # Errors
 /// If the scenario is invalid, or too large for a link.
 pub(super) fn print_link(address: &Address) -> Result<bool, Issues> {
-    let link = address.selection.load()?;
+    let mut link = address.selection.load()?;
     experiment::plan(&link.document)?;
+    let step_time = linked_step(&link).and_then(|(_, step)| step.at);
+    link.at = link.at.or(step_time.map(Span::as_secs));
     let relative_url = link.address();
     check_link_opens(&relative_url)?;
     output::print(&format!("{}{relative_url}\n", address.base))?;

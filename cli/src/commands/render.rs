@@ -4,7 +4,7 @@ mod posters;
 
 use netsplit_core::experiment::Run;
 use netsplit_core::figures::DIAGRAM;
-use netsplit_core::internal::{Brief, Finder, Finding, step_comparison};
+use netsplit_core::internal::{Brief, Finder, Finding, linked_step, step_comparison};
 use netsplit_core::link::{DEFAULT_SEED, Link};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::replay::narration;
@@ -126,7 +126,12 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
             still_index,
         )
     } else {
-        (vec![scene_at(times.cursor)?], 0)
+        // A chart has a cursor only if a time is stated.
+        let step_time = linked_step(link).and_then(|(_, step)| step.at);
+        (
+            vec![scene_at(times.cursor.or(step_time.and(Some(still_time))))?],
+            0,
+        )
     };
     let theme = match args.theme.as_deref().or(link.shown("theme")) {
         Some("auto") => None,

@@ -113,3 +113,10 @@ fn a_file_is_written_only_on_success() {
     assert_eq!(render(&[&scenario_path, "-o", &output_path]), "");
     assert!(file_contents() == render(&[&scenario_path]));
 }
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_step_draws_its_witness_unless_the_link_has_a_time() {
+    assert!(render(&["?lab=caching&step=2"]).contains("Acknowledged write lost"));
+    assert!(render(&["?lab=caching&step=2&t=11s"]).contains("All requests succeed"));
+}
