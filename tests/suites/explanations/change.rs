@@ -508,7 +508,7 @@ fn a_part_that_cannot_account_for_a_change_is_not_blamed() {
             "power=33s",
             "succeed on another replica",
         ),
-        ("circuit-breaker", "slow=40", "processed at A"),
+        ("circuit-breaker", "slow=40", "being processed"),
         ("out-of-order-events", "refused=18%", "twice"),
     ] {
         let sentence = explain_means(lab, setting, 4);

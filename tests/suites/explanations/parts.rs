@@ -263,7 +263,7 @@ fn a_lock_holder_in_doubt_does_not_wait_for_its_own_lock() {
     assert!(
         cause
             .as_ref()
-            .is_none_or(|text| !text.contains("lock at a")),
+            .is_some_and(|text| text.contains("b while it is paused")),
         "{cause:?}"
     );
 }

@@ -247,6 +247,18 @@ impl TracedRun<'_> {
             (since, to),
             final_event.map_or(Instant::NEVER, |_| to),
         );
+        // A participant in doubt waits for its coordinator, which may wait for the vote of an unreachable participant.
+        let half = (to - from).scaled(0.5);
+        for segment in &mut path.segments {
+            if segment.delay == Delay::Unknown
+                && segment.duration > half
+                && let Some(cause) =
+                    self.conditions
+                        .unreachable_dependency(coordinator, None, from + half)
+            {
+                (segment.delay, segment.place) = cause;
+            }
+        }
         let parts = path.segments.iter().map(|segment| Part {
             cause: Cause {
                 mechanism: Mechanism::Spent(segment.delay),

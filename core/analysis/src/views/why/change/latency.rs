@@ -141,12 +141,12 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
         return None;
     };
     if band.statistic == "p50" && !grows_on_average(pair, band, &growth) {
-        // The cause of the mean stands in, if it also delays the median request.
+        // The cause of the mean stands in, if it also delays most requests near the median.
         return clause(pair, band.with_mean_statistic(), id).filter(|clause| {
             clause
                 .cause
                 .as_ref()
-                .is_none_or(|(cause, _)| !witnesses(&slow, *cause).is_empty())
+                .is_none_or(|(cause, _)| 2 * witnesses(&slow, *cause).len() > slow.len())
         });
     }
     let everywhere = high.mechanism_total(mechanism) - low.mechanism_total(mechanism);

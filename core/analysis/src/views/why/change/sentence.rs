@@ -131,6 +131,8 @@ fn companion<'a>(
             (is_distinct || split_metric_id(effect.subject.id()).0 == "availability")
                 && !lead.subject.is_verdict()
                 && (is_topic || effect.is_seen && !lead.is_seen)
+        } else if lead.subject.id() == "finished" && study.topics.is_empty() {
+            effect.size >= MIN_TRADE_OFF_SIZE.min(lead.intrinsic_size() / 2.0)
         } else {
             effect.size >= MIN_TRADE_OFF_SIZE.min(lead.size / 2.0)
         };
@@ -140,7 +142,9 @@ fn companion<'a>(
         let size = match effect.intrinsic_size() {
             size if is_distinct => size,
             // A sentence about the tail alone would suggest that the median stays.
-            size if effect.subject.id() == "p50" && lead.subject.id().starts_with("p9") => {
+            size if effect.subject.id().starts_with("p50")
+                && lead.subject.id().starts_with("p9") =>
+            {
                 2.0 * size
             }
             _ => 0.0,
