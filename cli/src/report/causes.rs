@@ -29,7 +29,7 @@ pub(super) fn format_causes(
         let clause = result
             .main
             .as_ref()
-            .map_or("no single cause dominates", |(.., clause)| clause);
+            .map_or("no main cause was found", |(.., clause)| clause);
         let _ = writeln!(text, "  {}: {}.", result.id, sanitize_line(clause));
         for line in part_lines(run, &result.parts) {
             let _ = writeln!(text, "    {line}");
