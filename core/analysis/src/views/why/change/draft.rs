@@ -153,8 +153,10 @@ impl Draft<'_> {
         let mut is_prominent = false;
         for index in (0..self.statements.len()).rev() {
             let effect = self.statements[index].effect;
-            // The name of a new violation matters more than the cause of a metric that is not displayed.
-            if is_prominent || index > 0 || !(effect.subject.is_verdict() && effect.is_worse()) {
+            // The verdict matters more than the cause of a metric that is not displayed.
+            let keeps_verdict =
+                effect.subject.is_verdict() && (effect.is_worse() || !self.study.focus.is_empty());
+            if is_prominent || index > 0 || !keeps_verdict {
                 self.shorten(index, Detail::Reason);
             }
             is_prominent |= effect.is_seen || effect.subject.is_verdict();

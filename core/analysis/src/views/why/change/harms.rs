@@ -94,8 +94,10 @@ pub(super) fn change_clause(
     if is_unstable(pair, (harm, kind), &growth, [&low, &high]) {
         return None;
     }
-    let mut text = describe(pair, (harm, kind), &growth, may_vanish)?
-        + qualifier(pair, growth.amount(), &low, &high);
+    let mut text = describe(pair, (harm, kind), &growth, may_vanish)?;
+    if harm.metric().is_some() {
+        text += qualifier(pair, growth.amount(), &low, &high);
+    }
     if (harm, kind) == (Harm::Failures, None) && super::mix::explains_extra_failures(pair) {
         text = format!(
             "the request types that fail most make up a {} share of requests, so {text}",

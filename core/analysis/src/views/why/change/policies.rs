@@ -87,7 +87,7 @@ fn hedge_budget_reason(pair: RunPair<'_>, [good, bad]: [usize; 2]) -> Option<&'s
     (is_exhausted(pair.bad, bad)? && !is_exhausted(pair.good, good)?).then(|| {
         pair.pick_by_direction(
             "the hedge budget for @ runs out",
-            "the hedge budget for @ no longer runs out",
+            "the hedge budget for @ suffices",
         )
     })
 }
