@@ -55,6 +55,17 @@ impl Diagnosis {
         }
     }
 
+    /// Explains one metric of a complete, unsampled run, even if its value is good. The result has no caveats.
+    pub fn of_metric(run: &Run, seed: u32, id: &str) -> Self {
+        let ids = vec![id.to_owned()];
+        let profile = Profile::of_results(run, seed, &ids, MAX_EVENTS_TO_TRACE);
+        Self {
+            is_too_large: profile.is_none(),
+            measured: profile.map(|profile| (ids, profile)),
+            caveats: Vec::new(),
+        }
+    }
+
     /// The causes of each degraded metric and failed verdict that has any.
     pub fn causes(&self) -> Vec<ResultCauses> {
         let Some((ids, profile)) = &self.measured else {

@@ -61,6 +61,14 @@ fn applies(plan: &Plan) -> bool {
             .any(|fault| is_incident(plan, fault) && fault.from < plan.window.1)
 }
 
+/// True if a fault starts or ends inside the measurement window, so that a longer run is a different experiment.
+pub fn has_timed_fault(plan: &Plan) -> bool {
+    let is_inside = |time| plan.window.0 < time && time < plan.window.1;
+    plan.faults
+        .iter()
+        .any(|fault| fault.does_something() && (is_inside(fault.from) || is_inside(fault.to)))
+}
+
 fn note(facts: &Facts<'_>) -> Option<String> {
     Some(Incident::of(facts)?.sentence())
 }
@@ -116,7 +124,7 @@ impl Incident {
                 format!("the availability SLO allows {at_most}{count} such incidents a year")
             }
             Some(_) => "the availability SLO's yearly error budget, less the failures that occur without the fault, has no room for it".to_owned(),
-            None if self.is_lower_bound => "this run shows no limit on such incidents".to_owned(),
+            None if self.is_lower_bound => return "The incident's cost is unknown. No additional request failed, but closed-loop users send nothing during a stall, and an incident may outlast the run.".to_owned(),
             None => "uses none of the availability SLO's error budget".to_owned(),
         };
         let scope = if self.outage_seconds > 0.0 {

@@ -6,6 +6,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Comparison, Goal};
 
 use super::confidence;
+use super::incident::has_timed_fault;
 use super::requests::{
     GracePeriods, MeasuredRequests, PERCENTILES, UsualLatency, allowed_failure_ratio,
     resolve_metric_id,
@@ -21,6 +22,8 @@ pub(super) struct SloSample {
     pub(super) allowed_miss_ratio: f64,
     /// For a percentile SLO, the latency above which a request misses it.
     latency_limit: Option<f64>,
+    /// True if a longer run would change the ratio of misses.
+    pub(super) has_timed_fault: bool,
 }
 
 impl SloSample {
@@ -49,6 +52,7 @@ impl SloSample {
             misses,
             allowed_miss_ratio: allowed,
             latency_limit: None,
+            has_timed_fault: has_timed_fault(facts.plan),
         })
     }
 
@@ -85,6 +89,7 @@ impl SloSample {
             misses,
             allowed_miss_ratio: 1.0 - share,
             latency_limit: Some(bound),
+            has_timed_fault: has_timed_fault(facts.plan),
         })
     }
 

@@ -176,6 +176,10 @@ fn blocked_time_ratio(facts: &Facts<'_>) -> f64 {
 /// The runs pool their requests. Any other kind of caveat counts if it occurs on most seeds.
 pub fn pooled_warnings(runs: &[&Caveats]) -> Vec<Caveat> {
     let advice = |factor: f64| match (runs.len(), runs[0].window_and_rest_seconds) {
+        (1, _) if runs[0].sample.is_some_and(|sample| sample.has_timed_fault) => format!(
+            "use {} seeds, because a longer run does not repeat the faults",
+            format_rounded_up(factor)
+        ),
         (1, Some((window, rest))) => {
             format!(
                 "raise `duration` to {} s",

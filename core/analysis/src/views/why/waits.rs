@@ -1,7 +1,7 @@
 //! Splits a wait inside a store, a broker or a coordinator, by following the event that ended it back through its lineage.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{Activity, Trigger};
+use netsplit_engine::internal::{Activity, QuorumStore, Trigger};
 use netsplit_model::internal::cause::Delay;
 
 use super::Place;
@@ -28,7 +28,17 @@ impl CriticalPathBuilder<'_> {
                 })
                 .max_by_key(|call| call.to.min(to))
         {
+            let first_segment = self.segments.len();
             self.add_lineage_segments(process, (step.to.min(to), to), end);
+            // The lineage misses the retry timer if the run ends first, or if a group commit leads it to another saga.
+            if step.has_failed() {
+                let retry = self.saga_retry_delay(step.to);
+                for segment in &mut self.segments[first_segment..] {
+                    if segment.delay == Delay::Unknown && segment.place == Place::Process(process) {
+                        segment.delay = retry;
+                    }
+                }
+            }
             self.add_call(step, process, step.from, step.to.min(to));
             (to, end) = (step.from, step.from);
         }
@@ -112,18 +122,23 @@ impl CriticalPathBuilder<'_> {
             .filter(|_| voted_at < end)
     }
 
+    /// The kind of retry that the saga of this request waits for.
+    fn saga_retry_delay(&self, at: Instant) -> Delay {
+        let is_compensating = self.run.request_traces.iter().any(|(request, trace)| {
+            std::ptr::eq(trace, self.trace) && self.run.is_compensating_at(*request, at)
+        });
+        if is_compensating {
+            Delay::CompensationRetry
+        } else {
+            Delay::StepRetry
+        }
+    }
+
     /// Classifies the timer of a saga orchestrator, a Paxos proposer or a limiter.
     fn protocol_timer(&self, process: u32, timer: &Activity, at: Instant) -> Option<Delay> {
         let plan = self.run.plan;
         if plan.orchestrator(process).is_some() {
-            let is_compensating = self.run.request_traces.iter().any(|(request, trace)| {
-                std::ptr::eq(trace, self.trace) && self.run.is_compensating_at(*request, at)
-            });
-            return Some(if is_compensating {
-                Delay::CompensationRetry
-            } else {
-                Delay::StepRetry
-            });
+            return Some(self.saga_retry_delay(at));
         }
         if let Some(paxos) = paxos_parameters(plan, process, at) {
             let duration = timer.to - timer.from;
@@ -217,6 +232,11 @@ impl CriticalPathBuilder<'_> {
             }
             Trigger::Timer => self
                 .unreachable_dependency(process, middle)
+                .or_else(|| {
+                    // A quorum coordinator does not resend to a replica that has since restarted.
+                    QuorumStore::of(plan, place.node(&plan.shape).into())?;
+                    self.unreachable_dependency(process, activity.from)
+                })
                 .unwrap_or((Delay::Timer, place)),
             Trigger::Other => self
                 .unreachable_dependency(waiter, middle)
