@@ -44,7 +44,13 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     let explanation = if run.json {
         Explanation::default()
     } else {
-        Explanation::of(&finished_run, &link.document, &scenario, &diagnosis)
+        Explanation::of(
+            &finished_run,
+            &link.document,
+            &scenario,
+            &diagnosis,
+            link.seed,
+        )
     };
     let report = Report {
         title: scenario.title.clone(),

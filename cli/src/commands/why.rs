@@ -1,6 +1,8 @@
 //! `why`: explains tail latency, failed requests and delayed events, or traces one request.
 
 use netsplit_core::experiment;
+use netsplit_core::internal::cause::Harm;
+use netsplit_core::observer::Facts;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::unit::Unit;
 use netsplit_core::views::{EventDelays, Failures, Waterfall, Why};
@@ -45,7 +47,10 @@ pub(super) fn explain_latency(args: &arguments::Why) -> Result<bool, Issues> {
     if args.json {
         output::print_json(&report)?;
     } else {
-        output::print(&sanitize(&report.text()))?;
+        let counted_failures = Harm::Failures
+            .parts(&Facts::new(&run.plan, &run.recording))
+            .len();
+        output::print(&sanitize(&report.text(counted_failures)))?;
     }
     Ok(true)
 }
@@ -61,10 +66,10 @@ struct Report<'a> {
 }
 
 impl Report<'_> {
-    fn text(&self) -> String {
+    fn text(&self, counted_failures: usize) -> String {
         let sections = [
             self.truncated.map(|reason| format!("{reason}\n")),
-            (self.failures.failed > 0).then(|| format_failures(self.failures)),
+            (self.failures.failed > 0).then(|| format_failures(self.failures, counted_failures)),
             self.events.map(format_event_delays),
             Some(format_latency_breakdown(self.why)),
         ];
@@ -76,7 +81,8 @@ impl Report<'_> {
     }
 }
 
-fn format_failures(failures: &Failures) -> String {
+/// `counted_failures` is the number of failures that lower the availability.
+fn format_failures(failures: &Failures, counted_failures: usize) -> String {
     let mut table = Table::new(0..2);
     table.add_row(&["share", "--request", "cause"]);
     for cause in &failures.causes {
@@ -86,7 +92,17 @@ fn format_failures(failures: &Failures) -> String {
             &cause.says,
         ]);
     }
-    format!("{}\n{}", sanitize_line(&failures.says), table.text())
+    let in_flight = match (failures.failed as usize).saturating_sub(counted_failures) {
+        0 => String::new(),
+        count => format!(
+            " Unlike `availability`, this counts requests that were still in flight at the end and no slower than usual (requests: {count})."
+        ),
+    };
+    format!(
+        "{}{in_flight}\n{}",
+        sanitize_line(&failures.says),
+        table.text()
+    )
 }
 
 fn format_event_delays(events: &EventDelays) -> String {

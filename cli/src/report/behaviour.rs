@@ -1,5 +1,7 @@
 //! Notes on the behaviour of mechanisms that a run has used. Several explain a result that is better than expected, and so has no cause.
 
+use std::collections::BTreeMap;
+
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::cause::Harm;
 use netsplit_core::kernel::Effect;
@@ -11,7 +13,7 @@ use netsplit_core::summary::{Holds, RouteSummary, Summary};
 use netsplit_core::time::Span;
 use netsplit_core::topology::NodeShape;
 use netsplit_core::unit::Unit;
-use netsplit_core::vocabulary::Outcome;
+use netsplit_core::vocabulary::{DecreeChange, Observed, Outcome};
 use serde_json::Value;
 
 use super::notes::value;
@@ -29,6 +31,13 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
         let call = &effective["calls"][&route.name];
         notes.extend(retry_note(&run.summary, totals, call));
         notes.extend(slowdown_note(run, callee, totals, effective));
+        let caller = &topology.nodes[route.from as usize];
+        if caller.kind == "orchestrator"
+            && totals.outcomes[Outcome::Conflict as usize] > 0
+            && totals.outcomes[Outcome::Timeout as usize] > 0
+        {
+            notes.push(format!("A step that times out keeps running at {}. Until it ends, its retry or compensation fails as `conflict`.", callee.name));
+        }
         if callee.kind == "orchestrator" && repeats > 0 {
             notes.push(format!(
                 "{} deduplicates retries: a retry joins the transaction of its first attempt. A real orchestrator needs an idempotency key for that.",
@@ -43,6 +52,8 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
         }
     }
     for node in &topology.nodes {
+        notes.extend(resend_note(&run.summary, node, effective));
+        notes.extend(starvation_note(run, node));
         notes.extend(rare_heartbeat_note(
             &node.name,
             &effective["nodes"][&node.name]["replication"],
@@ -77,6 +88,47 @@ fn retry_note(summary: &Summary, totals: &RouteSummary, call: &Value) -> Option<
         "On {}, {repeats} of {attempts} attempts came from retries or hedges, there or upstream.{backoff}",
         totals.route
     ))
+}
+
+/// Explains why a transaction waits for an unresponsive participant instead of failing.
+fn resend_note(summary: &Summary, node: &NodeShape, effective: &Value) -> Option<String> {
+    let (topology, settings) = (&summary.topology, &effective["nodes"][&node.name]);
+    let has_resent = topology
+        .routes
+        .iter()
+        .zip(&summary.routes)
+        .any(|(route, totals)| {
+            topology.nodes[route.from as usize].name == node.name
+                && topology.nodes[route.to as usize].kind == "participant"
+                && totals.attempts > totals.originals
+        });
+    let (timeout, attempts) = (
+        settings["timeout"].as_str()?,
+        settings["attempts"].as_u64()?,
+    );
+    has_resent.then(|| format!("{} resends to a participant that is unreachable, slow or waiting for a lock, with exponential backoff from `timeout: {timeout}`. It gives up on a step or vote only after `attempts: {attempts}`, so a request can wait beyond the end of a fault.", node.name))
+}
+
+/// Reports a Paxos proposer that wins over 90 % of the slots, although most are contested.
+fn starvation_note(run: &Run, store: &NodeShape) -> Option<String> {
+    value(&run.summary, "contested").filter(|ratio| *ratio > 0.5)?;
+    let (mut winners, mut wins) = (BTreeMap::new(), BTreeMap::new());
+    for observation in &run.recording.observations {
+        if let Observed::Decree {
+            decree,
+            change: DecreeChange::Learned(chosen),
+            ..
+        } = observation.what
+            && store.processes().contains(&observation.process)
+        {
+            winners.insert(decree, chosen.proposed.proposer());
+        }
+    }
+    for proposer in winners.values() {
+        *wins.entry(proposer).or_insert(0_usize) += 1;
+    }
+    let (max_wins, slots) = (wins.into_values().max()?, winners.len());
+    (slots >= 10 && 10 * max_wins > 9 * slots).then(|| format!("One proposer of {} won {max_wins} of {slots} slots, so requests at its rivals starve. Paxos does not guarantee fairness, and `backoff` delays only the losers. Use `proposers: 1` or `mode: multi-paxos`.", store.name))
 }
 
 /// Reports a `slow` fault under which a mean service time alone exceeds a call's timeout.

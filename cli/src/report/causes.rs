@@ -3,12 +3,15 @@
 use std::fmt::Write as _;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::{Cause, Delay, Factor, Mechanism, Place};
+use netsplit_core::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Place};
 use netsplit_core::internal::{CausePart, ResultCauses};
 use netsplit_core::kernel::Effect;
+use netsplit_core::observer::Facts;
+use netsplit_core::plan::PlannedFault;
 use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::Outcome;
 
+use super::notes::value;
 use super::settings::Settings;
 use crate::output::sanitize_line;
 use crate::table::Table;
@@ -18,6 +21,26 @@ const MIN_LATENCY_RATIO: f64 = 0.02;
 
 /// The smallest part whose settings are listed.
 const MIN_RATIO_FOR_SETTINGS: f64 = 0.05;
+
+/// The ratio of p99 to the median from which a tail needs an explanation.
+const LONG_TAIL_FACTOR: f64 = 5.0;
+
+/// True if the run has a long tail, packet loss or a fault, and `results` do not cover p99.
+pub(super) fn has_unexplained_tail(run: &Run, results: &[ResultCauses]) -> bool {
+    let Some((median, p99)) = value(&run.summary, "p50").zip(value(&run.summary, "p99")) else {
+        return false;
+    };
+    let is_notable = p99 > LONG_TAIL_FACTOR * median
+        || run.plan.faults.iter().any(PlannedFault::does_something)
+        || run.plan.settings[0]
+            .profiles
+            .iter()
+            .any(|link| link.loss + link.added_loss > 0.0);
+    is_notable
+        && run.summary.truncated.is_none()
+        && run.recording.sampled == 0
+        && results.iter().all(|result| result.id != "p99")
+}
 
 pub(super) fn format_causes(
     run: &Run,
@@ -34,7 +57,16 @@ pub(super) fn format_causes(
         for line in part_lines(run, &result.parts) {
             let _ = writeln!(text, "    {line}");
         }
+        if let Some(line) = coinciding_fault(run, result) {
+            let _ = writeln!(text, "      {}", sanitize_line(&line));
+        }
         let mut values = Vec::new();
+        if let Some(path) = missing_timeout(run, result, settings)
+            && !listed_paths.contains(&path)
+        {
+            values.push(format!("`{path}` (not set)"));
+            listed_paths.push(path);
+        }
         for path in large_causes(result)
             .into_iter()
             .flat_map(|cause| setting_paths(run, cause))
@@ -53,6 +85,48 @@ pub(super) fn format_causes(
         }
     }
     text
+}
+
+/// Names a fault during which a data integrity harm is concentrated.
+fn coinciding_fault(run: &Run, result: &ResultCauses) -> Option<String> {
+    let harm = Harm::of(&result.id).filter(|harm| *harm < Harm::Failures)?;
+    let (cases, (start, end)) = (
+        harm.parts(&Facts::new(&run.plan, &run.recording)),
+        run.summary.window,
+    );
+    run.summary.faults.iter().find_map(|fault| {
+        let count = cases
+            .iter()
+            .filter(|case| (fault.from..fault.to).contains(&case.witness.at.as_secs()))
+            .count();
+        let ratio = count as f64 / cases.len() as f64;
+        let time_ratio = (fault.to.min(end) - fault.from.max(start)) / (end - start);
+        (ratio > time_ratio.midpoint(1.0).max(0.5)).then(|| {
+            format!(
+                "{:.0} % of the cases occur during a fault: {}.",
+                100.0 * ratio,
+                fault.label
+            )
+        })
+    })
+}
+
+/// The path of the unset timeout of a stalled call that holds a node's threads.
+fn missing_timeout(run: &Run, result: &ResultCauses, settings: &Settings<'_>) -> Option<String> {
+    let Some((main, Some(Factor::HeldThreads(holder)), _)) = result.main else {
+        return None;
+    };
+    let ends = [main, holder].map(|cause| u32::from(cause.place.node(&run.plan.shape)));
+    let topology = &run.summary.topology;
+    let route = topology
+        .routes
+        .iter()
+        .find(|route| [route.from, route.to] == ends)?;
+    let call = &settings.effective["calls"][&route.name];
+    let is_unbounded = call["timeout"].is_null()
+        && call["deadline"].is_null()
+        && topology.nodes[route.from as usize].kind != "orchestrator";
+    (is_unbounded && holder.mechanism.is_stall()).then(|| format!("calls.{}.timeout", route.name))
 }
 
 /// A row for each part, unless the only row would repeat the main cause.
@@ -135,6 +209,12 @@ fn large_causes(result: &ResultCauses) -> Vec<Cause> {
 fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
     let (topology, node) = (&run.summary.topology, place.node(&run.plan.shape));
     let (name, mut paths) = (&topology.nodes[usize::from(node)].name, Vec::new());
+    if matches!(
+        mechanism.delay(),
+        Some(Delay::Preempted | Delay::BallotBackoff)
+    ) {
+        paths.push(format!("nodes.{name}.replication.proposers"));
+    }
     for (index, route) in (0_u16..).zip(&topology.routes) {
         if place == Place::Call(index)
             || matches!(place, Place::Process(_)) && route.to == u32::from(node)
@@ -154,6 +234,11 @@ fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
         {
             paths.extend(["timeout", "deadline"].map(|key| format!("calls.{}.{key}", route.name)));
         }
+    }
+    // More threads shorten a queue, which is a separate part, but not the work. Replicas still relieve a shared CPU.
+    if mechanism.delay() == Some(Delay::Work) && !run.recording.cpus.contains_key(&node) {
+        let capacity = ["concurrency", "replicas"].map(|key| format!("nodes.{name}.{key}"));
+        paths.retain(|path| !capacity.contains(path));
     }
     if mechanism.delay() == Some(Delay::Retransmission) {
         paths.push("network.retransmit".to_owned());

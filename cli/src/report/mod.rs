@@ -2,11 +2,14 @@
 
 mod behaviour;
 mod causes;
+mod censoring;
 mod json;
 mod judged;
 mod junit;
 mod notes;
+mod outcomes;
 mod periods;
+mod replicas;
 mod settings;
 mod text;
 
@@ -56,6 +59,9 @@ pub(crate) fn markdown_report(report: &Report) -> String {
 #[derive(Default)]
 pub(crate) struct Explanation {
     causes: String,
+    tail: String,
+    replicas: String,
+    censored_ids: Vec<&'static str>,
     periods: String,
     behaviour: Vec<String>,
     defaults: String,
@@ -68,16 +74,24 @@ impl Explanation {
         document: &Document,
         scenario: &Scenario,
         diagnosis: &Diagnosis,
+        seed: u32,
     ) -> Self {
         let settings = settings::Settings::new(document, scenario);
         let mut explanation = Self {
             behaviour: behaviour::behaviour_notes(run, &settings.effective),
             measurement: notes::reading_notes(run, &settings.effective, diagnosis.is_too_large),
+            censored_ids: censoring::censored_ids(run),
             ..Self::default()
         };
         // A lab's own text explains its run.
         if document_of(&run.plan).is_some() {
-            explanation.causes = causes::format_causes(run, &diagnosis.causes(), &settings);
+            let results = diagnosis.causes();
+            explanation.causes = causes::format_causes(run, &results, &settings);
+            if causes::has_unexplained_tail(run, &results) {
+                let tail = Diagnosis::of_metric(run, seed, "p99").causes();
+                explanation.tail = causes::format_causes(run, &tail, &settings);
+            }
+            explanation.replicas = replicas::format_uneven_replicas(run);
             explanation.periods = periods::format_periods(run);
             explanation.defaults = settings.format_defaults(&run.plan);
         }

@@ -1,13 +1,12 @@
 //! Explains why a correct number may differ from a quick estimate. Unlike a caveat, a note casts no doubt on the result.
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::{first_election_end, is_accounting};
+use netsplit_core::internal::{first_election_end, has_timed_fault, is_accounting};
 use netsplit_core::observer::Facts;
 use netsplit_core::params::{counted, listed};
 use netsplit_core::plan::PlannedFault;
 use netsplit_core::summary::{Holds, Summary};
 use netsplit_core::unit::Unit;
-use netsplit_core::vocabulary::Outcome;
 use serde_json::Value;
 
 /// Common metrics that include the warm-up and the cool-down.
@@ -23,7 +22,7 @@ pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) ->
         .any(|verdict| verdict.holds == Holds::Yes && !is_accounting(&verdict.id));
     let mut notes = Vec::new();
     notes.extend(window_note(summary));
-    notes.extend(noise_note(summary, effective));
+    notes.extend(noise_note(summary, effective, has_timed_fault(&run.plan)));
     notes.extend(value(summary, "peak").map(|_| {
         format!(
             "`peak` is the rate in the busiest {}; that interval grows with `duration`.",
@@ -32,17 +31,11 @@ pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) ->
     }));
     notes.extend(recovery_note(run));
     notes.extend(first_leader_note(run));
+    notes.extend(super::censoring::censoring_note(run));
     for (applies, note) in [
         (
             value(summary, "duplicates") > Some(0.0),
             "`duplicates` includes failed requests: a write that times out is not undone, and a retry or hedge executes it again.",
-        ),
-        (
-            summary
-                .routes
-                .iter()
-                .any(|route| route.outcomes[Outcome::Cancelled as usize] > 0),
-            "An attempt is `cancelled` if another attempt wins, or if its caller gives up, crashes or loses leadership. The callee may still execute it.",
         ),
         (
             has_fault && has_passed_verdict,
@@ -82,7 +75,7 @@ fn window_note(summary: &Summary) -> Option<String> {
     ))
 }
 
-fn noise_note(summary: &Summary, effective: &Value) -> Option<String> {
+fn noise_note(summary: &Summary, effective: &Value, has_timed_fault: bool) -> Option<String> {
     let count = request_count(summary).filter(|count| *count > 0.0)?;
     let is_poisson = effective["workload"]
         .as_object()?
@@ -104,8 +97,13 @@ fn noise_note(summary: &Summary, effective: &Value) -> Option<String> {
                 200.0 * (ratio * (1.0 - ratio) / count).sqrt()
             )
         });
+    let remedy = if has_timed_fault {
+        "More seeds reduce the noise; a longer `duration` would change the fraction of the run that the faults cover."
+    } else {
+        "A longer `duration` reduces the noise."
+    };
     Some(format!(
-        "One seed is a random sample: {load}p99 rests on the slowest {}.{availability} A longer `duration` reduces the noise.",
+        "One seed is a random sample: {load}p99 rests on the slowest {}.{availability} {remedy}",
         counted((count / 100.0).floor() + 1.0, "request")
     ))
 }

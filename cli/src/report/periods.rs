@@ -1,14 +1,31 @@
 //! Splits the measured requests by the faults that were active when they started.
 
+use std::collections::BTreeSet;
+
 use netsplit_core::experiment::Run;
+use netsplit_core::internal::cause::Harm;
 use netsplit_core::observer::Facts;
 use netsplit_core::recording::ClientRequest;
 use netsplit_core::unit::Unit;
 
+use super::notes::value;
 use crate::table::Table;
 
 /// The last row covers all later periods.
 const MAX_ROWS: usize = 12;
+
+/// The harms of single requests, with their column headings.
+const HARM_COLUMNS: [(Harm, &str); 9] = [
+    (Harm::StaleReads, "stale read"),
+    (Harm::StaleResponses, "stale response"),
+    (Harm::LostWrites, "write lost"),
+    (Harm::Duplicates, "duplicated"),
+    (Harm::LostEvents, "event lost"),
+    (Harm::RepeatedEvents, "event repeated"),
+    (Harm::Fallbacks, "fallback"),
+    (Harm::Compensations, "compensated"),
+    (Harm::CommitAborts, "aborted"),
+];
 
 /// A row for each period between the starts and ends of faults; empty if there is only one period, or if requests were sampled.
 pub(super) fn format_periods(run: &Run) -> String {
@@ -29,10 +46,12 @@ pub(super) fn format_periods(run: &Run) -> String {
     bounds.push(end);
     let count_before =
         |time: f64| requests.partition_point(|request| request.arrived.as_secs() < time);
-    let mut table = Table::new(1..5);
-    table.add_row(&[
-        "", "requests", "failed", "mean", "slowest", "failures", "faults",
-    ]);
+    let harms = harmed_start_times(run);
+    let mut heading = vec!["", "requests", "failed"];
+    heading.extend(harms.iter().map(|(name, _)| *name));
+    let mut table = Table::new(1..heading.len() + 2);
+    heading.extend(["mean", "slowest", "failures", "faults"]);
+    table.add_row(&heading);
     for (&from, &to) in bounds.iter().zip(&bounds[1..]) {
         let active = faults
             .iter()
@@ -43,6 +62,14 @@ pub(super) fn format_periods(run: &Run) -> String {
             run,
             &requests[count_before(from)..count_before(to)],
         ));
+        let harm_counts = harms.iter().map(|(_, times)| {
+            let count = times
+                .iter()
+                .filter(|time| (from..to).contains(*time))
+                .count();
+            Unit::Count.print(count as f64)
+        });
+        cells.splice(3..3, harm_counts);
         cells.push(match labels.len() {
             0 => "-".to_owned(),
             1..=3 => labels.join("; "),
@@ -51,6 +78,26 @@ pub(super) fn format_periods(run: &Run) -> String {
         table.add_row(&cells.iter().map(String::as_str).collect::<Vec<_>>());
     }
     table.text()
+}
+
+/// The heading of each harm that occurred, with the start times of the requests that it affected.
+fn harmed_start_times(run: &Run) -> Vec<(&'static str, Vec<f64>)> {
+    let (facts, mut columns) = (Facts::new(&run.plan, &run.recording), Vec::new());
+    for (harm, heading) in HARM_COLUMNS {
+        if harm.metric().and_then(|id| value(&run.summary, id)) > Some(0.0) {
+            let ids: BTreeSet<_> = harm
+                .parts(&facts)
+                .iter()
+                .filter_map(|part| part.witness.request)
+                .collect();
+            let requests = ids
+                .iter()
+                .filter_map(|id| run.recording.operations.get(*id as usize));
+            let times: Vec<_> = requests.map(|request| request.arrived.as_secs()).collect();
+            columns.extend((!times.is_empty()).then_some((heading, times)));
+        }
+    }
+    columns
 }
 
 fn time_range(from: f64, to: f64) -> String {

@@ -10,6 +10,7 @@ use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::{NO_REQUEST, Outcome};
 
 use super::Report;
+use super::outcomes::format_legend;
 use crate::output::{sanitize, sanitize_line};
 use crate::table::Table;
 
@@ -27,14 +28,22 @@ pub(crate) fn text_report(report: &Report, verbose: bool) -> String {
             format_verdicts(summary, &failed_verdicts) + &exit_code_hint(summary, &failed_verdicts),
         ),
         ("Main causes", explanation.causes.clone()),
-        ("Key metrics", format_metrics(&key_metrics, verbose)),
+        (
+            "Key metrics",
+            format_metrics(&key_metrics, &explanation.censored_ids, verbose),
+        ),
+        ("Tail latency", explanation.tail.clone()),
         ("Requests by start time", explanation.periods.clone()),
         ("Incident", incident_cost_note(summary)),
         ("Notices", format_notices(report)),
         ("Behaviour", format_notes(&explanation.behaviour)),
         ("Verdicts", format_verdicts(summary, &other_verdicts)),
-        ("Other metrics", format_metrics(&other_metrics, verbose)),
+        (
+            "Other metrics",
+            format_metrics(&other_metrics, &explanation.censored_ids, verbose),
+        ),
         ("Nodes", format_nodes(summary)),
+        ("Uneven replicas (whole run)", explanation.replicas.clone()),
         ("Routes", format_routes(&summary.routes)),
         ("Defaults in effect", explanation.defaults.clone()),
         ("Measurement", format_notes(&explanation.measurement)),
@@ -92,13 +101,18 @@ fn split_metrics<'a>(
     (key_metrics, other_metrics)
 }
 
-fn format_metrics(metrics: &[&Metric], verbose: bool) -> String {
+fn format_metrics(metrics: &[&Metric], censored_ids: &[&str], verbose: bool) -> String {
     let mut table = Table::new(1..2);
     for metric in metrics {
+        let bound = if censored_ids.contains(&metric.id.as_str()) {
+            " (at least)"
+        } else {
+            ""
+        };
         table.add_row(&[
             &metric.id,
             &format_value(metric.unit, metric.value),
-            &metric.name,
+            &format!("{}{bound}", metric.name),
         ]);
     }
     let with_definition = |(line, metric): (String, &Metric)| {
@@ -174,7 +188,7 @@ fn format_routes(routes: &[RouteSummary]) -> String {
         let cells = std::iter::once(&route.route).chain(&counts);
         table.add_row(&cells.map(String::as_str).collect::<Vec<_>>());
     }
-    table.text() + &format_peer_messages(routes)
+    table.text() + &format_peer_messages(routes) + &format_legend(&outcomes)
 }
 
 /// The table of messages between peers. Unlike calls, they have no attempts or outcomes.

@@ -329,3 +329,135 @@ fn a_behaviour_is_noted_only_where_it_occurs() {
         assert!(!report(nodes, &yaml, &[remedy]).contains(note), "{note}");
     }
 }
+
+fn store(replication: &str) -> String {
+    format!("app: {{ kind: store, replication: {{ mode: {replication} }} }}")
+}
+
+#[test]
+fn starved_proposers_are_visible() {
+    let yaml = "network: { links: { app->app: { latency: 40ms } } }\ncalls: { users->app: { timeout: 500ms, retry: { attempts: 3 } } }";
+    let nodes = store("paxos, proposers: 3, backoff: 0s");
+    let [rivals, single] = [3, 1].map(|count| {
+        report(
+            &nodes,
+            yaml,
+            &[
+                "workload.users.rate=30/s",
+                &format!("nodes.app.replication.proposers={count}"),
+            ],
+        )
+    });
+    for phrase in [
+        "Uneven replicas",
+        "rivals starve",
+        "settings: `nodes.app.replication.proposers",
+    ] {
+        assert!(
+            rivals.contains(phrase) && !single.contains(phrase),
+            "{phrase}: {rivals}"
+        );
+    }
+}
+
+#[test]
+fn a_compensation_that_overtakes_its_step_is_explained() {
+    let nodes = "app: { kind: orchestrator, steps: [{ call: pay, endpoint: charge, compensate: pay, compensate_endpoint: refund }] }, pay: { kind: service, handlers: { charge: [{ work: exp(100ms) }], refund: [{ work: 5ms }] } }";
+    let output = report(nodes, "calls: { app->pay: { timeout: 200ms } }", &[]);
+    assert!(section(&output, "Routes").contains("`conflict`: "));
+    assert!(output.contains("keeps running at pay"), "{output}");
+    assert!(
+        !output.contains("waiting for app\n") && !output.contains("nodes.pay.concurrency"),
+        "{output}"
+    );
+}
+
+#[test]
+fn a_passing_tail_shows_its_retransmission() {
+    let (nodes, yaml) = (format!("app: {SERVICE}"), "slos: [p99 <= 2s]");
+    let output = report(&nodes, yaml, &["network.links.users->app.loss=2%"]);
+    assert!(
+        section(&output, "Tail latency").contains("200 ms  waiting for lost packets"),
+        "{output}"
+    );
+    assert!(!report(&nodes, yaml, &[]).contains("Tail latency"));
+}
+
+#[test]
+fn a_stall_in_a_closed_loop_has_no_cost_and_needs_no_longer_run() {
+    let yaml = format!(
+        "v: 1\nduration: 20s\nwarm_up: 2s\nnodes: {{ users: {{ kind: client }}, app: {SERVICE} }}\nworkload: {{ users: {{ loop: closed, to: app, users: 2, think_time: 100ms }} }}\nslos: [availability >= 99.9%]\n{}",
+        fault("pause", "app")
+    );
+    let output = run_with_stdin(&["run", "-"], yaml.as_bytes()).stdout;
+    assert!(
+        output.contains("cost is unknown")
+            && output.contains("seeds, because")
+            && !output.contains("raise `duration`"),
+        "{output}"
+    );
+}
+
+#[test]
+fn the_wait_for_a_leader_that_never_comes_is_a_lower_bound() {
+    for (latency, is_censored) in [("200ms", true), ("1ms", false)] {
+        let output = report(
+            &store("raft"),
+            &format!("network: {{ links: {{ app->app: {{ latency: {latency} }} }} }}"),
+            &[],
+        );
+        assert_eq!(
+            output.contains("Time to first leader (at least)"),
+            is_censored,
+            "{output}"
+        );
+    }
+}
+
+#[test]
+fn a_replica_that_was_down_for_a_write_is_not_called_slow() {
+    let yaml = fault("crash", "app/2")
+        + "calls: { users->app: { timeout: 500ms, retry: { attempts: 3 } } }";
+    let output = report(&store("quorum, read: 1, write: 3"), &yaml, &[]);
+    assert!(
+        output.contains("while a replica is down") && !output.contains("slowest replica"),
+        "{output}"
+    );
+}
+
+#[test]
+fn stale_reads_are_placed_in_their_partition() {
+    let yaml = "slos: [stale_reads = 0]\nfaults: [{ fault: network-partition, from: [app/1], to: [app], at: 5s, duration: 5s }]";
+    let output = report(
+        &store("quorum, read: 1, write: 1"),
+        yaml,
+        &["workload.users.mix.reads=50%", "workload.users.mix.keys=5"],
+    );
+    let rows = section(&output, "Requests by start time").lines().skip(1);
+    let stale: Vec<_> = rows.map(|row| numbers(row)[4]).collect();
+    // Of about 50 reads, 4 in 9 are on the other side from the last write.
+    assert!(
+        stale[0] == 0.0 && (12.0..35.0).contains(&stale[1]),
+        "{output}"
+    );
+    assert!(
+        output.contains("during a fault: app/1 partitioned"),
+        "{output}"
+    );
+}
+
+#[test]
+fn a_stalled_call_names_the_setting_that_prolongs_it() {
+    let yaml = fault("pause", "db") + "calls: { users->app: { timeout: 1s } }";
+    let output = report(&TWO_TIERS.replace("300ms", "3ms"), &yaml, &[]);
+    assert!(
+        output.contains("settings: `calls.app->db.timeout` (not set)"),
+        "{output}"
+    );
+    let output = report(
+        TRANSFER_NODES,
+        &fault("crash", "b"),
+        &["nodes.app.protocol=two-phase"],
+    );
+    assert!(output.contains("only after `attempts: 5`"), "{output}");
+}
