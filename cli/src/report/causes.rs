@@ -129,6 +129,11 @@ fn missing_timeout(run: &Run, result: &ResultCauses, settings: &Settings<'_>) ->
     (is_unbounded && holder.mechanism.is_stall()).then(|| format!("calls.{}.timeout", route.name))
 }
 
+/// Rounds before it chooses the unit, so that 0.9999 s prints as 1.00 s.
+fn format_seconds(seconds: f64) -> String {
+    Unit::Seconds.print(format!("{seconds:.2e}").parse().unwrap_or(seconds))
+}
+
 /// A row for each part, unless the only row would repeat the main cause.
 fn part_lines(run: &Run, parts: &[CausePart]) -> Vec<String> {
     let (mut table, mut other_seconds) = (Table::new(0..1), 0.0);
@@ -138,7 +143,7 @@ fn part_lines(run: &Run, parts: &[CausePart]) -> Vec<String> {
                 other_seconds += seconds;
                 continue;
             }
-            Some(seconds) => Unit::Seconds.print(seconds),
+            Some(seconds) => format_seconds(seconds),
             None if part.ratio < 0.01 => "under 1 %".to_owned(),
             None => format!("about {:.0} %", 100.0 * part.ratio),
         };
@@ -149,13 +154,13 @@ fn part_lines(run: &Run, parts: &[CausePart]) -> Vec<String> {
         }
     }
     if other_seconds > 0.0 {
-        table.add_row(&[&Unit::Seconds.print(other_seconds), "in smaller parts"]);
+        table.add_row(&[&format_seconds(other_seconds), "in smaller parts"]);
     }
     if let Some(total) = parts.iter().map(|part| part.seconds).sum::<Option<f64>>()
         && parts.len() > 1
     {
         table.add_row(&[
-            &Unit::Seconds.print(total),
+            &format_seconds(total),
             "in total, as the mean of the traced requests",
         ]);
     }

@@ -88,7 +88,17 @@ impl Explanation {
             let results = diagnosis.causes();
             explanation.causes = causes::format_causes(run, &results, &settings);
             if causes::has_unexplained_tail(run, &results) {
-                let tail = Diagnosis::of_metric(run, seed, "p99").causes();
+                let mut tail = Diagnosis::of_metric(run, seed, "p99").causes();
+                // Slower requests than those at a passing p99 may have a different cause.
+                for result in &mut tail {
+                    result.main = result.parts.first().map(|part| {
+                        (
+                            part.cause,
+                            None,
+                            format!("requests near this percentile spend time {}", part.phrase),
+                        )
+                    });
+                }
                 explanation.tail = causes::format_causes(run, &tail, &settings);
             }
             explanation.replicas = replicas::format_uneven_replicas(run);

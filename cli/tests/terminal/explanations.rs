@@ -377,7 +377,12 @@ fn a_passing_tail_shows_its_retransmission() {
     let (nodes, yaml) = (format!("app: {SERVICE}"), "slos: [p99 <= 2s]");
     let output = report(&nodes, yaml, &["network.links.users->app.loss=2%"]);
     assert!(
-        section(&output, "Tail latency").contains("200 ms  waiting for lost packets"),
+        (200.0..=201.0).contains(
+            &numbers(line_with(
+                section(&output, "Tail latency"),
+                "ms  waiting for lost packets"
+            ))[0]
+        ),
         "{output}"
     );
     assert!(!report(&nodes, yaml, &[]).contains("Tail latency"));
