@@ -78,8 +78,8 @@ fn duplicates_are_attributed_to_broker_redelivery() {
     assert_each_contains(
         &sentences,
         [
-            "More writes get executed twice after they get redelivered to Payment",
-            "Fewer writes get executed twice after they get redelivered to Payment",
+            "More writes get executed again after they get redelivered to Payment",
+            "Fewer writes get executed again after they get redelivered to Payment",
         ],
     );
 }
@@ -510,6 +510,7 @@ fn a_part_that_cannot_account_for_a_change_is_not_blamed() {
         ),
         ("circuit-breaker", "slow=40", "being processed"),
         ("out-of-order-events", "refused=18%", "twice"),
+        ("out-of-order-events", "refused=18%", "executed again"),
     ] {
         let sentence = explain_means(lab, setting, 4);
         assert!(!sentence.contains(phrase), "{lab}: {sentence}");

@@ -140,7 +140,7 @@ pub fn victims(harm: Harm) -> (&'static str, &'static str) {
         | Harm::StaleCost
         | Harm::ReadInversions
         | Harm::WrongReads => ("reads", ""),
-        Harm::Duplicates => ("writes", "get executed twice after they "),
+        Harm::Duplicates => ("writes", "get executed again after they "),
         Harm::Anomalies | Harm::Aborts => ("transactions", ""),
         Harm::CommitAborts => ("transactions", "abort after they "),
         Harm::Compensations => ("sagas", "get rolled back after steps "),
