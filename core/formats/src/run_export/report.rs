@@ -12,17 +12,26 @@ const MARKUP_CHARACTERS: [char; 12] = ['\\', '|', '*', '_', '`', '<', '[', ']', 
 
 /// A Markdown report of a run's SLOs, metrics and notable events.
 pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
-    write_report(title, seed, summary, &|slo| match slo {
-        Some(_) => Vec::new(),
-        None => summary
-            .notices
-            .iter()
-            .map(|text| markdown_text(text))
-            .collect(),
+    write_report(title, seed, summary, &|slo| {
+        let notices = summary.notices.iter();
+        notices
+            .map(|notice| split_notice(summary, notice))
+            .filter(|(subject, _)| *subject == slo)
+            .map(|(_, text)| markdown_text(text))
+            .collect()
     })
 }
 
-/// Like [`report`], with each warning beside its SLO, and with the code of each caveat.
+/// Decodes the format of [`Caveat::notice`] into an SLO and a message. A released summary has no other record of its warnings.
+fn split_notice<'a>(summary: &'a Summary, notice: &'a str) -> (Option<&'a str>, &'a str) {
+    let warning = summary.objectives.iter().find_map(|slo| {
+        let text = notice.strip_prefix(&format!("Warning for {}: ", slo.want))?;
+        Some((Some(slo.want.as_str()), text))
+    });
+    warning.unwrap_or((None, notice))
+}
+
+/// Like [`report`], with the code of each of the run's `caveats`.
 pub fn report_with_codes(title: &str, seed: u32, summary: &Summary, caveats: &[Caveat]) -> String {
     write_report(title, seed, summary, &|slo| {
         let applies =
@@ -106,4 +115,36 @@ pub fn markdown_text(text: &str) -> String {
         escape.into_iter().chain([character])
     });
     escaped.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_summary_alone_keeps_each_warning_beside_its_slo() {
+        let passed_slo = |want: &str| netsplit_base::summary::ObjectiveResult {
+            want: want.to_owned(),
+            holds: Holds::Yes,
+            says: String::new(),
+        };
+        let warning = Caveat {
+            slo: Some("p99 <= 10".to_owned()),
+            ..CaveatCode::SmallSample.with("Few requests".to_owned())
+        };
+        let summary = Summary {
+            objectives: vec![passed_slo("p99 <= 1"), passed_slo("p99 <= 10")],
+            notices: warning.notice().into_iter().collect(),
+            ..Summary::default()
+        };
+        let text = report("Shop", 1, &summary);
+        let rows: Vec<_> = text
+            .lines()
+            .filter(|line| line.contains("Few requests"))
+            .collect();
+        assert!(
+            matches!(rows[..], [row] if row.contains("**warning**") && row.contains("10")),
+            "{text}"
+        );
+    }
 }
