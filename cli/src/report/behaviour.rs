@@ -59,7 +59,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
             &effective["nodes"][&node.name]["replication"],
         ));
     }
-    notes.extend(saturation_notes(run));
+    notes.extend((0..run.summary.nodes.len()).filter_map(|index| saturation_note(run, index)));
     notes.extend(no_conflict_note(&run.summary));
     notes.extend(abandoned_sagas_note(run));
     notes.extend(paxos_note(&run.summary, effective));
@@ -142,14 +142,33 @@ fn slowdown_note(
         .as_str()
         .filter(|_| totals.outcomes[Outcome::Timeout as usize] > 0)?;
     let limit = timeout.parse::<Span>().ok()?.as_secs();
-    run.plan.faults.iter().find_map(|fault| {
-let Some(Effect::Slow(factor)) = fault.effect else { return None; };
-let is_target = fault.does_something() && callee.processes().any(|process| fault.processes.contains(&process));
-let seconds = factor * longest_service_time(&effective["nodes"][&callee.name]);
-(is_target && seconds > limit).then(|| format!(
-"While {} is slowed, its longest operation takes a mean of {}. That exceeds `timeout: {timeout}` of {} even without a queue.",
-callee.name, Unit::Seconds.print(seconds), totals.route))
-})
+    let seconds = run.plan.faults.iter().find_map(|fault| {
+        let Some(Effect::Slow(factor)) = fault.effect else {
+            return None;
+        };
+        let is_target = fault.does_something()
+            && callee
+                .processes()
+                .any(|process| fault.processes.contains(&process));
+        let seconds = factor * longest_service_time(&effective["nodes"][&callee.name]);
+        (is_target && seconds > limit && fails_during(run, &totals.route, fault)).then_some(seconds)
+    })?;
+    Some(format!(
+        "While {} is slowed, its longest configured operation would take a mean of {}. That exceeds `timeout: {timeout}` of {} even without a queue.",
+        callee.name,
+        Unit::Seconds.print(seconds),
+        totals.route
+    ))
+}
+
+/// True if an attempt on a route fails in a time bin that overlaps a fault.
+fn fails_during(run: &Run, route: &str, fault: &PlannedFault) -> bool {
+    let bins = fault.from.0 / run.recording.bin.0..fault.to.0.div_ceil(run.recording.bin.0);
+    let routes = run.summary.routes.iter().zip(&run.recording.routes);
+    routes
+        .filter(|(totals, _)| totals.route == route)
+        .flat_map(|(_, series)| (0_u64..).zip(&series.failures))
+        .any(|(bin, count)| *count > 0 && bins.contains(&bin))
 }
 
 /// The largest mean, in seconds, of the service times anywhere in a node's settings.
@@ -167,16 +186,26 @@ fn longest_service_time(settings: &Value) -> f64 {
         .fold(0.0, f64::max)
 }
 
-/// The measured capacity of each saturated node.
-fn saturation_notes(run: &Run) -> impl Iterator<Item = String> {
-    let (summary, routes) = (&run.summary, &run.summary.topology.routes);
-    (0_u32..).zip(&summary.nodes).filter_map(move |(index, node)| {
-let utilisation = node.utilisation.filter(|ratio| *ratio >= SATURATION)?;
-let inbound = routes.iter().zip(&run.recording.routes).filter(|(route, _)| route.to == index && !route.is_between_peers());
-let attempts: u64 = inbound.map(|(_, series)| series.window.attempts).sum();
-Some(format!("{} is saturated: its threads are {} busy, its callers attempt {}, and its throughput is {}.",
-node.node, Unit::Share.print(utilisation), Unit::PerSecond.print(attempts as f64 / (summary.window.1 - summary.window.0)), Unit::PerSecond.print(node.throughput)))
-})
+/// The measured capacity of a saturated node.
+fn saturation_note(run: &Run, index: usize) -> Option<String> {
+    let (node, (start, end)) = (&run.summary.nodes[index], run.summary.window);
+    let utilisation = node.utilisation.filter(|ratio| *ratio >= SATURATION)?;
+    let routes = run
+        .summary
+        .topology
+        .routes
+        .iter()
+        .zip(&run.recording.routes);
+    let inbound =
+        routes.filter(|(route, _)| route.to as usize == index && !route.is_between_peers());
+    let attempts: u64 = inbound.map(|(_, series)| series.window.attempts).sum();
+    Some(format!(
+        "{} is saturated: its threads are {} busy, its callers attempt {}, and its throughput is {}.",
+        node.node,
+        Unit::Share.print(utilisation),
+        Unit::PerSecond.print(attempts as f64 / (end - start)),
+        Unit::PerSecond.print(node.throughput)
+    ))
 }
 
 fn no_conflict_note(summary: &Summary) -> Option<String> {

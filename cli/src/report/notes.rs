@@ -92,10 +92,9 @@ fn noise_note(summary: &Summary, effective: &Value, has_timed_fault: bool) -> Op
     let availability = value(summary, "availability")
         .filter(|ratio| *ratio > 0.0 && *ratio < 1.0)
         .map_or_else(String::new, |ratio| {
-            format!(
-                " Availability varies by about {:.1} points, or more if failures are correlated.",
-                200.0 * (ratio * (1.0 - ratio) / count).sqrt()
-            )
+let points = 200.0 * (ratio * (1.0 - ratio) / count).sqrt();
+let rounded: f64 = format!("{points:.1e}").parse().unwrap_or(points);
+format!(" Availability varies by about {rounded} points, or more if failures are correlated.")
         });
     let remedy = if has_timed_fault {
         "More seeds reduce the noise; a longer `duration` would change the fraction of the run that the faults cover."

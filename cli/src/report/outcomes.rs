@@ -29,7 +29,7 @@ fn definition(outcome: Outcome) -> Option<&'static str> {
         Outcome::BreakerOpen => "the caller's circuit breaker was open, so nothing was sent",
         Outcome::Unavailable => "too few replicas responded in time. A write may still take effect",
         Outcome::Compensated => "the saga failed and was rolled back",
-        Outcome::Conflict => "a compare-and-set found another value, a handler returned HTTP 409, or an earlier attempt of a saga step was still running",
+        Outcome::Conflict => "a failed compare-and-set, a version conflict, a refused append, a serialization failure, a deadlock, HTTP 409, or a saga step whose earlier attempt was still running",
         Outcome::BulkheadFull => "the caller's bulkhead had no free permit, so nothing was sent",
         Outcome::Miss => "the cache did not have the key",
         Outcome::Cancelled => "another attempt won, or the caller gave up, crashed or lost leadership. The callee may still execute the request",

@@ -101,7 +101,10 @@ fn harmed_start_times(run: &Run) -> Vec<(&'static str, Vec<f64>)> {
 }
 
 fn time_range(from: f64, to: f64) -> String {
-    format!("{from:.2} to {to:.2} s")
+    let digits = (2..=9_usize)
+        .find(|&digits| format!("{from:.digits$}") != format!("{to:.digits$}"))
+        .unwrap_or(2);
+    format!("{from:.digits$} to {to:.digits$} s")
 }
 
 /// The numbers of requests and failures, the mean and the maximum latency, and the time range in which the failed requests started.

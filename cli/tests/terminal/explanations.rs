@@ -466,3 +466,13 @@ fn a_stalled_call_names_the_setting_that_prolongs_it() {
     );
     assert!(output.contains("only after `attempts: 5`"), "{output}");
 }
+
+#[test]
+fn a_harmless_short_slowdown_has_its_period_and_no_blame() {
+    let yaml = "calls: { users->app: { timeout: 200ms } }\nfaults: [{ fault: slow, factor: 3, target: app, at: 5s, duration: 2ms }, { fault: pause, target: app, at: 10s, duration: 2s }]";
+    let output = report("app: { kind: store, read: 100ms, write: 5ms }", yaml, &[]);
+    assert!(
+        output.contains("5.000 to 5.002 s") && !output.contains("While app is slowed"),
+        "{output}"
+    );
+}
