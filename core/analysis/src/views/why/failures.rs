@@ -292,12 +292,38 @@ impl TracedRun<'_> {
         call: &Call,
     ) -> RootCause {
         if let Some(attempt) = call.decisive() {
-            return self.attempt_root_cause(request, journey, call, attempt);
+            let root = self.attempt_root_cause(request, journey, call, attempt);
+            // A refusal by one replica costs nothing if its live peers fail anyway.
+            return (root.cause.mechanism == Mechanism::Down && attempt.task.is_none())
+                .then(|| self.downstream_outage(request, journey, call, attempt.sent))
+                .flatten()
+                .unwrap_or(root);
         }
         // The call timed out while waiting for a permit, or never ended.
         let outcome = (call.to != Instant::NEVER).then_some(Outcome::Timeout);
         let delay = Delay::before_attempt(self.plan, call.route, call.from);
         RootCause::from_wait(call, outcome, (delay, Place::Call(call.route)))
+    }
+
+    /// The cause of an attempt that failed on a downstream node, if every replica of that node is still down at `at`.
+    fn downstream_outage(
+        &self,
+        request: u32,
+        journey: &Journey,
+        call: &Call,
+        at: Instant,
+    ) -> Option<RootCause> {
+        let shape = &self.plan.shape;
+        let inner = call
+            .attempts
+            .iter()
+            .rev()
+            .find_map(|attempt| journey.tasks[attempt.task?].failed_call(journey))?;
+        let root = self.call_root_cause(request, journey, inner);
+        shape.topology.nodes[usize::from(root.cause.place.node(shape))]
+            .processes()
+            .all(|process| self.conditions.outage_at(process, at).is_some())
+            .then_some(root)
     }
 
     /// The state of a callee that explains its response to an attempt.
