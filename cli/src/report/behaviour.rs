@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::Harm;
+use netsplit_core::internal::cause::{Harm, Mechanism, Vacancy};
 use netsplit_core::kernel::Effect;
 use netsplit_core::luck::Distribution;
 use netsplit_core::observer::Facts;
@@ -13,7 +13,7 @@ use netsplit_core::summary::{Holds, RouteSummary, Summary};
 use netsplit_core::time::Span;
 use netsplit_core::topology::NodeShape;
 use netsplit_core::unit::Unit;
-use netsplit_core::vocabulary::{DecreeChange, Observed, Outcome};
+use netsplit_core::vocabulary::{DecreeChange, Observed, Outcome, ReplicaRole};
 use serde_json::Value;
 
 use super::notes::value;
@@ -54,6 +54,8 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     for node in &topology.nodes {
         notes.extend(resend_note(&run.summary, node, effective));
         notes.extend(starvation_note(run, node));
+        notes.extend(orchestrator_election_note(run, node));
+        notes.extend(disruption_note(run, node, effective));
         notes.extend(rare_heartbeat_note(
             &node.name,
             &effective["nodes"][&node.name]["replication"],
@@ -107,6 +109,41 @@ fn resend_note(summary: &Summary, node: &NodeShape, effective: &Value) -> Option
         settings["attempts"].as_u64()?,
     );
     has_resent.then(|| format!("{} resends to a participant that is unreachable, slow or waiting for a lock, with exponential backoff from `timeout: {timeout}`. It gives up on a step or vote only after `attempts: {attempts}`, so a request can wait beyond the end of a fault.", node.name))
+}
+
+/// Reports the last failover of a replicated orchestrator.
+fn orchestrator_election_note(run: &Run, node: &NodeShape) -> Option<String> {
+    let elections = run.recording.observations.iter().filter(|observation| {
+        node.kind == "orchestrator"
+            && node.processes().contains(&observation.process)
+            && matches!(
+                observation.what,
+                Observed::Became {
+                    role: ReplicaRole::Leader,
+                    ..
+                }
+            )
+    });
+    let at = Unit::Seconds.print(elections.skip(1).last()?.at.as_secs());
+    Some(format!(
+        "{} elects a new leader at {at}. During an election, no replica accepts requests, so a retry helps only if it waits.",
+        node.name
+    ))
+}
+
+/// Explains an election against a working Raft leader.
+fn disruption_note(run: &Run, store: &NodeShape, effective: &Value) -> Option<String> {
+    if effective["nodes"][&store.name]["replication"]["pre_vote"] != false {
+        return None;
+    }
+    let disruption = Mechanism::NoLeader(Vacancy::Deposed).at(store.first);
+    let parts = Harm::Leaderless.parts(&Facts::new(&run.plan, &run.recording));
+    let first = parts.iter().find(|part| part.cause == disruption)?;
+    Some(format!(
+        "A higher term deposes a working leader of {} at {}. Without `pre_vote: true`, a replica that hears no leader raises its term, and forces an election when it reconnects.",
+        store.name,
+        Unit::Seconds.print(first.witness.at.as_secs())
+    ))
 }
 
 /// Reports a Paxos proposer that wins over 90 % of the slots, although most are contested.

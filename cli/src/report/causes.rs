@@ -111,22 +111,25 @@ fn coinciding_fault(run: &Run, result: &ResultCauses) -> Option<String> {
     })
 }
 
-/// The path of the unset timeout of a stalled call that holds a node's threads.
+/// The path of the unset timeout of a stalled call that is the main cause, or that holds the threads of its node.
 fn missing_timeout(run: &Run, result: &ResultCauses, settings: &Settings<'_>) -> Option<String> {
-    let Some((main, Some(Factor::HeldThreads(holder)), _)) = result.main else {
-        return None;
+    let node_of = |cause: Cause| u32::from(cause.place.node(&run.plan.shape));
+    let (caller, stall) = match result.main {
+        Some((main, Some(Factor::HeldThreads(holder)), _)) => (Some(node_of(main)), holder),
+        Some((main, ..)) => (None, main),
+        None => return None,
     };
-    let ends = [main, holder].map(|cause| u32::from(cause.place.node(&run.plan.shape)));
     let topology = &run.summary.topology;
-    let route = topology
-        .routes
-        .iter()
-        .find(|route| [route.from, route.to] == ends)?;
+    let route = topology.routes.iter().find(|route| {
+        route.to == node_of(stall)
+            && !route.is_between_peers()
+            && caller.is_none_or(|node| node == route.from)
+    })?;
     let call = &settings.effective["calls"][&route.name];
     let is_unbounded = call["timeout"].is_null()
         && call["deadline"].is_null()
         && topology.nodes[route.from as usize].kind != "orchestrator";
-    (is_unbounded && holder.mechanism.is_stall()).then(|| format!("calls.{}.timeout", route.name))
+    (is_unbounded && stall.mechanism.is_stall()).then(|| format!("calls.{}.timeout", route.name))
 }
 
 /// Rounds before it chooses the unit, so that 0.9999 s prints as 1.00 s.
@@ -239,6 +242,19 @@ fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
         {
             paths.extend(["timeout", "deadline"].map(|key| format!("calls.{}.{key}", route.name)));
         }
+    }
+    // An orchestrator waits for its timeout before it resends, even after an immediate refusal.
+    if mechanism.is_stall() {
+        let inbound = topology
+            .routes
+            .iter()
+            .filter(|route| route.to == u32::from(node) && !route.is_between_peers());
+        let callers = inbound.map(|route| &topology.nodes[route.from as usize]);
+        paths.extend(
+            callers
+                .filter(|caller| caller.kind == "orchestrator")
+                .map(|caller| format!("nodes.{}.timeout", caller.name)),
+        );
     }
     // More threads shorten a queue, which is a separate part, but not the work. Replicas still relieve a shared CPU.
     if mechanism.delay() == Some(Delay::Work) && !run.recording.cpus.contains_key(&node) {

@@ -75,6 +75,10 @@ impl<'a> Settings<'a> {
         let inactive = inactive_parameters_in(self.scenario, &self.effective);
         let mut ignored: Vec<_> = inactive.into_iter().map(|(path, _)| path).collect();
         for (node, settings) in topology.nodes.iter().zip(&plan.settings[0].nodes) {
+            // An orchestrator's `replicas` overrides the default of its alias.
+            if !self.written["nodes"][&node.name]["replicas"].is_null() {
+                ignored.push(format!("nodes.{}.copies", node.name));
+            }
             ignored.extend(
                 settings
                     .fsync

@@ -476,3 +476,59 @@ fn a_harmless_short_slowdown_has_its_period_and_no_blame() {
         "{output}"
     );
 }
+
+#[test]
+fn a_disruptive_election_points_to_pre_vote() {
+    let nodes = "app: { kind: store, replication: { mode: raft, check_quorum: true } }";
+    let partition = "calls: { users->app: { timeout: 500ms, retry: { attempts: 3 } } }\n\
+        faults: [{ fault: network-partition, from: [leader:app], to: [app], at: 5s, duration: 6s }]";
+    let note = "deposes a working leader of app at";
+    let output = report(nodes, partition, &[]);
+    assert!(
+        (11.0..11.5).contains(&number_after(&output, note)),
+        "{output}"
+    );
+    assert!(!report(nodes, partition, &["nodes.app.replication.pre_vote=true"]).contains(note));
+}
+
+#[test]
+fn a_replica_is_not_blamed_during_a_downstream_outage() {
+    let output = report(
+        "app: { kind: service, replicas: 2, handlers: { any: [{ call: db }] } }, db: { kind: store }",
+        "calls: { users->app: { retry: { attempts: 3 } } }\n\
+         faults: [{ fault: crash, target: db, at: 5s, duration: 6s }, { fault: crash, target: app/1, at: 6s, duration: 10s }]",
+        &[],
+    );
+    let causes = section(&output, "Main causes");
+    assert!(
+        causes.contains("refused by db") && !causes.contains("refused by app"),
+        "{causes}"
+    );
+}
+
+#[test]
+fn a_replicated_orchestrator_reports_its_election_and_no_default_size() {
+    let output = report(
+        &TRANSFER_NODES.replace("steps:", "replicas: 3, steps:"),
+        "faults: [{ fault: crash, target: leader:app, at: 5s, duration: 6s }]",
+        &[],
+    );
+    assert!(
+        (5.0..6.0).contains(&number_after(&output, "elects a new leader at")),
+        "{output}"
+    );
+    assert!(!output.contains("copies: 1"), "{output}");
+}
+
+#[test]
+fn a_stall_names_the_missing_timeout() {
+    let output = report(
+        TWO_TIERS,
+        "faults: [{ fault: pause, target: db, at: 5s, duration: 6s }]\nslos: [p99 <= 1s]",
+        &["nodes.app.concurrency=1000"],
+    );
+    assert!(
+        output.contains("`calls.app->db.timeout` (not set)"),
+        "{output}"
+    );
+}

@@ -145,7 +145,7 @@ fn idle_coordinator_warning(facts: &Facts<'_>, document: &Document) -> Option<St
             // A third of the way in, participants are at work and the outcome is still open.
             let at = Instant((from + (to - from).scaled(0.3)).0.next_multiple_of(10_000));
             warning = Some(format!(
-                "`{}` stops the orchestrator while no saga is open and no prepared transaction is undecided, so this fault does not test that case. A decision already sent still arrives. On this seed, `at: {}` interrupts a transaction.",
+                "`{}` stops the orchestrator while no transaction awaits its decision or next step, so this fault does not test that case. A decision already sent still arrives. On this seed, `at: {}` interrupts a transaction.",
                 fault.path.as_str(),
                 at - Instant::ZERO
             ));
