@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::{Harm, Mechanism, Vacancy};
+use netsplit_core::internal::cause::{Delay, Harm, Mechanism, Vacancy};
 use netsplit_core::kernel::Effect;
 use netsplit_core::luck::Distribution;
 use netsplit_core::observer::Facts;
@@ -136,7 +136,7 @@ fn disruption_note(run: &Run, store: &NodeShape, effective: &Value) -> Option<St
     if effective["nodes"][&store.name]["replication"]["pre_vote"] != false {
         return None;
     }
-    let disruption = Mechanism::NoLeader(Vacancy::Deposed).at(store.first);
+    let disruption = Mechanism::Spent(Delay::Leaderless(Vacancy::Deposed)).at(store.first);
     let parts = Harm::Leaderless.parts(&Facts::new(&run.plan, &run.recording));
     let first = parts.iter().find(|part| part.cause == disruption)?;
     Some(format!(
