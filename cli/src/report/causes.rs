@@ -22,6 +22,9 @@ const MIN_LATENCY_RATIO: f64 = 0.02;
 /// The smallest part whose settings are listed.
 const MIN_RATIO_FOR_SETTINGS: f64 = 0.05;
 
+/// If no part is this large, the main cause is said to be one of several.
+const DOMINANT_RATIO: f64 = 2.0 / 3.0;
+
 /// The ratio of p99 to the median from which a tail needs an explanation.
 const LONG_TAIL_FACTOR: f64 = 5.0;
 
@@ -53,7 +56,20 @@ pub(super) fn format_causes(
             .main
             .as_ref()
             .map_or("no main cause was found", |(.., clause)| clause);
-        let _ = writeln!(text, "  {}: {}.", result.id, sanitize_line(clause));
+        let is_dominant = result.main.is_none()
+            || result.parts.len() < 2
+            || result.parts.iter().any(|part| part.ratio >= DOMINANT_RATIO);
+        let qualifier = if is_dominant {
+            ""
+        } else {
+            ", among other causes"
+        };
+        let _ = writeln!(
+            text,
+            "  {}: {}{qualifier}.",
+            result.id,
+            sanitize_line(clause)
+        );
         for line in part_lines(run, &result.parts) {
             let _ = writeln!(text, "    {line}");
         }
@@ -164,7 +180,7 @@ fn part_lines(run: &Run, parts: &[CausePart]) -> Vec<String> {
     {
         table.add_row(&[
             &format_seconds(total),
-            "in total, as the mean of the traced requests",
+            "in total, as the mean of a sample of requests around this statistic",
         ]);
     }
     table.lines()

@@ -7,6 +7,7 @@ use netsplit_core::params::{counted, listed};
 use netsplit_core::plan::PlannedFault;
 use netsplit_core::summary::{Holds, Summary};
 use netsplit_core::unit::Unit;
+use netsplit_core::vocabulary::Outcome;
 use serde_json::Value;
 
 /// Common metrics that include the warm-up and the cool-down.
@@ -20,6 +21,12 @@ pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) ->
         .verdicts
         .iter()
         .any(|verdict| verdict.holds == Holds::Yes && !is_accounting(&verdict.id));
+    let has_timeouts = summary
+        .routes
+        .iter()
+        .any(|route| route.outcomes[Outcome::Timeout as usize] > 0);
+    let mut workloads = effective["workload"].as_object().into_iter().flatten();
+    let has_closed_loop = workloads.any(|(_, workload)| workload["loop"] == "closed");
     let mut notes = Vec::new();
     notes.extend(window_note(summary));
     notes.extend(noise_note(summary, effective, has_timed_fault(&run.plan)));
@@ -36,6 +43,14 @@ pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) ->
         (
             value(summary, "duplicates") > Some(0.0),
             "`duplicates` includes failed requests: a write that times out is not undone, and a retry or hedge executes it again.",
+        ),
+        (
+            has_timeouts && value(summary, "wasted").is_some(),
+            "`wasted` counts work that ends after its caller has given up, not work whose response is merely late or lost.",
+        ),
+        (
+            has_closed_loop,
+            "Closed-loop users send nothing while they wait, so a stall affects few requests (coordinated omission). An open loop measures its full cost.",
         ),
         (
             has_fault && has_passed_verdict,
@@ -92,9 +107,9 @@ fn noise_note(summary: &Summary, effective: &Value, has_timed_fault: bool) -> Op
     let availability = value(summary, "availability")
         .filter(|ratio| *ratio > 0.0 && *ratio < 1.0)
         .map_or_else(String::new, |ratio| {
-let points = 200.0 * (ratio * (1.0 - ratio) / count).sqrt();
-let rounded: f64 = format!("{points:.1e}").parse().unwrap_or(points);
-format!(" Availability varies by about {rounded} points, or more if failures are correlated.")
+            let points = 200.0 * (ratio * (1.0 - ratio) / count).sqrt();
+            let rounded: f64 = format!("{points:.1e}").parse().unwrap_or(points);
+            format!(" Availability varies by about {rounded} points, or more if failures are correlated.")
         });
     let remedy = if has_timed_fault {
         "More seeds reduce the noise; a longer `duration` would change the fraction of the run that the faults cover."

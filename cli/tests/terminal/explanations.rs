@@ -532,3 +532,13 @@ fn a_stall_names_the_missing_timeout() {
         "{output}"
     );
 }
+
+#[test]
+fn neither_of_two_equal_parts_is_the_only_cause() {
+    let nodes = TWO_TIERS.replace("[{ call", "[{ work: 300ms }, { call");
+    let has_qualifier = |nodes: &str| {
+        let output = report(nodes, "slos: [p50 <= 100ms]", &["workload.users.rate=5/s"]);
+        section(&output, "Main causes").contains("among other causes")
+    };
+    assert!(has_qualifier(&nodes) && !has_qualifier(TWO_TIERS));
+}
