@@ -37,6 +37,7 @@ fn setting_patterns(mechanism: Mechanism) -> &'static str {
         (_, Some(Delay::Leaderless(Vacancy::NoMajority))) => "@.replication.replicas @.replication.election_quorum @.replication.commit_quorum",
         (_, Some(Delay::Leaderless(Vacancy::Deposed))) => "@.replication.election_timeout @.replication.timeout @.replication.pre_vote!",
         (_, Some(Delay::Leaderless(Vacancy::RareHeartbeats))) => "@.replication.election_timeout @.replication.heartbeat",
+        (_, Some(Delay::Leaderless(Vacancy::SlowVotes))) => "@.replication.election_timeout @.replication.timeout @.fsync",
         (_, Some(Delay::Leaderless(_))) => "@.replication.election_timeout @.replication.timeout",
         (_, Some(Delay::Preempted | Delay::BallotBackoff)) => "@.replication.backoff!",
         (M::OlderTimestamp, _) => "@.replication.read_before_write! @.replication.hybrid_clock!",
