@@ -1,9 +1,7 @@
 //! Notes on the behaviour of mechanisms that a run has used. Several explain a result that is better than expected, and so has no cause.
 
-use std::collections::BTreeMap;
-
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::{Delay, Harm, Mechanism, Vacancy};
+use netsplit_core::internal::cause::Harm;
 use netsplit_core::kernel::Effect;
 use netsplit_core::luck::Distribution;
 use netsplit_core::observer::Facts;
@@ -13,13 +11,14 @@ use netsplit_core::summary::{Holds, RouteSummary, Summary};
 use netsplit_core::time::Span;
 use netsplit_core::topology::NodeShape;
 use netsplit_core::unit::Unit;
-use netsplit_core::vocabulary::{DecreeChange, Observed, Outcome, ReplicaRole};
+use netsplit_core::vocabulary::Outcome;
 use serde_json::Value;
 
+use super::elections::election_notes;
 use super::notes::value;
 
 /// The utilisation from which a node counts as saturated.
-const SATURATION: f64 = 0.95;
+pub(super) const SATURATION: f64 = 0.95;
 
 pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     let (topology, mut notes) = (&run.summary.topology, Vec::new());
@@ -53,15 +52,10 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     }
     for node in &topology.nodes {
         notes.extend(resend_note(&run.summary, node, effective));
-        notes.extend(starvation_note(run, node));
-        notes.extend(orchestrator_election_note(run, node));
-        notes.extend(disruption_note(run, node, effective));
-        notes.extend(rare_heartbeat_note(
-            &node.name,
-            &effective["nodes"][&node.name]["replication"],
-        ));
+        notes.extend(election_notes(run, node, effective));
     }
     notes.extend((0..run.summary.nodes.len()).filter_map(|index| saturation_note(run, index)));
+    notes.extend(lock_backlog_note(&run.summary, effective));
     notes.extend(no_conflict_note(&run.summary));
     notes.extend(abandoned_sagas_note(run));
     notes.extend(paxos_note(&run.summary, effective));
@@ -109,63 +103,6 @@ fn resend_note(summary: &Summary, node: &NodeShape, effective: &Value) -> Option
         settings["attempts"].as_u64()?,
     );
     has_resent.then(|| format!("{} resends to a participant that is unreachable, slow or waiting for a lock, with exponential backoff from `timeout: {timeout}`. It gives up on a step or vote only after `attempts: {attempts}`, so a request can wait beyond the end of a fault.", node.name))
-}
-
-/// Reports the last failover of a replicated orchestrator.
-fn orchestrator_election_note(run: &Run, node: &NodeShape) -> Option<String> {
-    let elections = run.recording.observations.iter().filter(|observation| {
-        node.kind == "orchestrator"
-            && node.processes().contains(&observation.process)
-            && matches!(
-                observation.what,
-                Observed::Became {
-                    role: ReplicaRole::Leader,
-                    ..
-                }
-            )
-    });
-    let at = Unit::Seconds.print(elections.skip(1).last()?.at.as_secs());
-    Some(format!(
-        "{} elects a new leader at {at}. During an election, no replica accepts requests, so a retry helps only if it waits.",
-        node.name
-    ))
-}
-
-/// Explains an election against a working Raft leader.
-fn disruption_note(run: &Run, store: &NodeShape, effective: &Value) -> Option<String> {
-    if effective["nodes"][&store.name]["replication"]["pre_vote"] != false {
-        return None;
-    }
-    let disruption = Mechanism::Spent(Delay::Leaderless(Vacancy::Deposed)).at(store.first);
-    let parts = Harm::Leaderless.parts(&Facts::new(&run.plan, &run.recording));
-    let first = parts.iter().find(|part| part.cause == disruption)?;
-    Some(format!(
-        "A higher term deposes a working leader of {} at {}. Without `pre_vote: true`, a replica that hears no leader raises its term, and forces an election when it reconnects.",
-        store.name,
-        Unit::Seconds.print(first.witness.at.as_secs())
-    ))
-}
-
-/// Reports a Paxos proposer that wins over 90 % of the slots, although most are contested.
-fn starvation_note(run: &Run, store: &NodeShape) -> Option<String> {
-    value(&run.summary, "contested").filter(|ratio| *ratio > 0.5)?;
-    let (mut winners, mut wins) = (BTreeMap::new(), BTreeMap::new());
-    for observation in &run.recording.observations {
-        if let Observed::Decree {
-            decree,
-            change: DecreeChange::Learned(chosen),
-            ..
-        } = observation.what
-            && store.processes().contains(&observation.process)
-        {
-            winners.insert(decree, chosen.proposed.proposer());
-        }
-    }
-    for proposer in winners.values() {
-        *wins.entry(proposer).or_insert(0_usize) += 1;
-    }
-    let (max_wins, slots) = (wins.into_values().max()?, winners.len());
-    (slots >= 10 && 10 * max_wins > 9 * slots).then(|| format!("One proposer of {} won {max_wins} of {slots} slots, so requests at its rivals starve. Paxos does not guarantee fairness, and `backoff` delays only the losers. Use `proposers: 1` or `mode: multi-paxos`.", store.name))
 }
 
 /// Reports a `slow` fault under which a mean service time alone exceeds a call's timeout.
@@ -245,16 +182,26 @@ fn saturation_note(run: &Run, index: usize) -> Option<String> {
     ))
 }
 
-fn no_conflict_note(summary: &Summary) -> Option<String> {
-    (value(summary, "conflicts") == Some(0.0)).then(|| "No measured writes to the same key were concurrent. To test conflict resolution, use fewer `keys`, a replication `lag` or a partition.".to_owned())
+/// Explains why transactions can stay slow after participants were in doubt for longer than a coordinator's timeout.
+fn lock_backlog_note(summary: &Summary, effective: &Value) -> Option<String> {
+    let coordinator = summary
+        .topology
+        .nodes
+        .iter()
+        .find(|node| node.kind == "orchestrator")?;
+    let timeout: Span = effective["nodes"][&coordinator.name]["timeout"]
+        .as_str()?
+        .parse()
+        .ok()?;
+    let longest = value(summary, "in_doubt").filter(|seconds| *seconds > timeout.as_secs())?;
+    Some(format!(
+        "A prepared transaction holds its locks until it learns the decision, here for up to {}. Transactions on the same accounts wait, and hold their other locks meanwhile, so the backlog can outlast a fault. See `accounts` and `max_timeout`.",
+        Unit::Seconds.print(longest)
+    ))
 }
 
-fn rare_heartbeat_note(store: &str, replication: &Value) -> Option<String> {
-    let duration = |key: &str| replication[key].as_str()?.parse::<Span>().ok();
-    let (heartbeat, timeout) = (duration("heartbeat")?, duration("election_timeout")?);
-    (heartbeat > timeout).then(|| format!(
-        "At {store}, `heartbeat: {heartbeat}` exceeds `election_timeout: {timeout}`. Replication also resets the election timers, so client traffic prevents elections that an idle cluster would hold."
-    ))
+fn no_conflict_note(summary: &Summary) -> Option<String> {
+    (value(summary, "conflicts") == Some(0.0)).then(|| "No measured writes to the same key were concurrent. To test conflict resolution, use fewer `keys`, a replication `lag` or a partition.".to_owned())
 }
 
 fn abandoned_sagas_note(run: &Run) -> Option<String> {

@@ -144,7 +144,10 @@ fn missing_timeout(run: &Run, result: &ResultCauses, settings: &Settings<'_>) ->
     let call = &settings.effective["calls"][&route.name];
     let is_unbounded = call["timeout"].is_null()
         && call["deadline"].is_null()
-        && topology.nodes[route.from as usize].kind != "orchestrator";
+        && matches!(
+            topology.nodes[route.from as usize].kind.as_str(),
+            "client" | "service" | "balancer"
+        );
     (is_unbounded && stall.mechanism.is_stall()).then(|| format!("calls.{}.timeout", route.name))
 }
 
@@ -271,6 +274,9 @@ fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
                 .filter(|caller| caller.kind == "orchestrator")
                 .map(|caller| format!("nodes.{}.timeout", caller.name)),
         );
+    }
+    if matches!(mechanism.delay(), Some(Delay::Lock | Delay::InDoubtLock)) {
+        paths.push(format!("nodes.{name}.accounts"));
     }
     // More threads shorten a queue, which is a separate part, but not the work. Replicas still relieve a shared CPU.
     if mechanism.delay() == Some(Delay::Work) && !run.recording.cpus.contains_key(&node) {

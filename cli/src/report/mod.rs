@@ -3,6 +3,7 @@
 mod behaviour;
 mod causes;
 mod censoring;
+mod elections;
 mod json;
 mod judged;
 mod junit;

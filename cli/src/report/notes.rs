@@ -10,6 +10,8 @@ use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::Outcome;
 use serde_json::Value;
 
+use super::behaviour::SATURATION;
+
 /// Common metrics that include the warm-up and the cool-down.
 const WHOLE_RUN_METRICS: &str = "peak wasted duplicates terms writes_lost in_doubt locked events_lost dead_letters redelivered events_twice rebalances marked_down";
 
@@ -109,10 +111,16 @@ fn noise_note(summary: &Summary, effective: &Value, has_timed_fault: bool) -> Op
         .map_or_else(String::new, |ratio| {
             let points = 200.0 * (ratio * (1.0 - ratio) / count).sqrt();
             let rounded: f64 = format!("{points:.1e}").parse().unwrap_or(points);
-            format!(" Availability varies by about {rounded} points, or more if failures are correlated.")
+            format!(" Availability varies by about {rounded} points if failures are independent, and can vary far more under contention.")
         });
     let remedy = if has_timed_fault {
         "More seeds reduce the noise; a longer `duration` would change the fraction of the run that the faults cover."
+    } else if summary
+        .nodes
+        .iter()
+        .any(|node| node.utilisation >= Some(SATURATION))
+    {
+        "More seeds reduce the noise; a longer `duration` changes the results if the queue of a saturated node keeps growing."
     } else {
         "A longer `duration` reduces the noise."
     };

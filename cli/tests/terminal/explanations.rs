@@ -542,3 +542,29 @@ fn neither_of_two_equal_parts_is_the_only_cause() {
     };
     assert!(has_qualifier(&nodes) && !has_qualifier(TWO_TIERS));
 }
+
+#[test]
+fn slow_votes_name_the_disk() {
+    let output = report(
+        "app: { kind: store, fsync: 350ms, replication: { mode: raft } }",
+        "",
+        &[],
+    );
+    assert!(
+        section(&output, "Behaviour").contains("`fsync: 350ms`"),
+        "{output}"
+    );
+}
+
+#[test]
+fn a_blocked_commit_names_its_locks_and_no_peer_timeout() {
+    let output = report(
+        &TRANSFER_NODES.replace("steps:", "protocol: three-phase, steps:"),
+        "calls: { users->app: { timeout: 1s } }\nfaults: [{ fault: network-partition, from: [b], at: 5s, duration: 6s }]",
+        &[],
+    );
+    assert!(
+        output.contains("holds its locks") && !output.contains("calls.a->b"),
+        "{output}"
+    );
+}

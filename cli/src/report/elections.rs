@@ -1,0 +1,110 @@
+//! Notes on the elections and ballots of a run.
+
+use std::collections::BTreeMap;
+
+use netsplit_core::experiment::Run;
+use netsplit_core::internal::cause::{Delay, Harm, Mechanism, Vacancy};
+use netsplit_core::observer::Facts;
+use netsplit_core::time::Span;
+use netsplit_core::topology::NodeShape;
+use netsplit_core::unit::Unit;
+use netsplit_core::vocabulary::{DecreeChange, Observed, ReplicaRole};
+use serde_json::Value;
+
+use super::notes::value;
+
+pub(super) fn election_notes(run: &Run, node: &NodeShape, effective: &Value) -> Vec<String> {
+    let settings = &effective["nodes"][&node.name];
+    let notes = [
+        starvation_note(run, node),
+        orchestrator_election_note(run, node),
+        disruption_note(run, node, effective),
+        slow_vote_note(run, node, settings),
+        rare_heartbeat_note(&node.name, &settings["replication"]),
+    ];
+    notes.into_iter().flatten().collect()
+}
+
+/// The first measured time, in seconds, at which a store has no leader for this reason.
+fn first_vacancy(run: &Run, store: &NodeShape, reason: Vacancy) -> Option<f64> {
+    value(&run.summary, "leaderless").filter(|seconds| *seconds > 0.0)?;
+    let cause = Mechanism::Spent(Delay::Leaderless(reason)).at(store.first);
+    let parts = Harm::Leaderless.parts(&Facts::new(&run.plan, &run.recording));
+    let first = parts.iter().find(|part| part.cause == cause)?;
+    Some(first.witness.at.as_secs())
+}
+
+fn slow_vote_note(run: &Run, store: &NodeShape, settings: &Value) -> Option<String> {
+    let (fsync, timeout) = (
+        settings["fsync"].as_str()?,
+        settings["replication"]["election_timeout"].as_str()?,
+    );
+    first_vacancy(run, store, Vacancy::SlowVotes)?;
+    Some(format!(
+        "A vote at {} takes a network round trip, and is written to disk first (`fsync: {fsync}`). A candidate starts again after `election_timeout: {timeout}` plus its random spread.",
+        store.name
+    ))
+}
+
+/// Reports the last failover of a replicated orchestrator.
+fn orchestrator_election_note(run: &Run, node: &NodeShape) -> Option<String> {
+    let elections = run.recording.observations.iter().filter(|observation| {
+        node.kind == "orchestrator"
+            && node.processes().contains(&observation.process)
+            && matches!(
+                observation.what,
+                Observed::Became {
+                    role: ReplicaRole::Leader,
+                    ..
+                }
+            )
+    });
+    let at = Unit::Seconds.print(elections.skip(1).last()?.at.as_secs());
+    Some(format!(
+        "{} elects a new leader at {at}. During an election, no replica accepts requests, so a retry helps only if it waits.",
+        node.name
+    ))
+}
+
+/// Explains an election against a working Raft leader.
+fn disruption_note(run: &Run, store: &NodeShape, effective: &Value) -> Option<String> {
+    if effective["nodes"][&store.name]["replication"]["pre_vote"] != false {
+        return None;
+    }
+    let at = first_vacancy(run, store, Vacancy::Deposed)?;
+    Some(format!(
+        "A higher term deposes a working leader of {} at {}. Without `pre_vote: true`, a replica that hears no leader raises its term, and forces an election when it reconnects.",
+        store.name,
+        Unit::Seconds.print(at)
+    ))
+}
+
+/// Reports a Paxos proposer that wins over 90 % of the slots, although most are contested.
+fn starvation_note(run: &Run, store: &NodeShape) -> Option<String> {
+    value(&run.summary, "contested").filter(|ratio| *ratio > 0.5)?;
+    let (mut winners, mut wins) = (BTreeMap::new(), BTreeMap::new());
+    for observation in &run.recording.observations {
+        if let Observed::Decree {
+            decree,
+            change: DecreeChange::Learned(chosen),
+            ..
+        } = observation.what
+            && store.processes().contains(&observation.process)
+        {
+            winners.insert(decree, chosen.proposed.proposer());
+        }
+    }
+    for proposer in winners.values() {
+        *wins.entry(proposer).or_insert(0_usize) += 1;
+    }
+    let (max_wins, slots) = (wins.into_values().max()?, winners.len());
+    (slots >= 10 && 10 * max_wins > 9 * slots).then(|| format!("One proposer of {} won {max_wins} of {slots} slots, so requests at its rivals starve. Paxos does not guarantee fairness, and `backoff` delays only the losers. Use `proposers: 1` or `mode: multi-paxos`.", store.name))
+}
+
+fn rare_heartbeat_note(store: &str, replication: &Value) -> Option<String> {
+    let duration = |key: &str| replication[key].as_str()?.parse::<Span>().ok();
+    let (heartbeat, timeout) = (duration("heartbeat")?, duration("election_timeout")?);
+    (heartbeat > timeout).then(|| format!(
+        "At {store}, `heartbeat: {heartbeat}` exceeds `election_timeout: {timeout}`. Replication also resets the election timers, so client traffic prevents elections that an idle cluster would hold."
+    ))
+}
