@@ -568,3 +568,17 @@ fn a_blocked_commit_names_its_locks_and_no_peer_timeout() {
         "{output}"
     );
 }
+
+#[test]
+fn a_lost_quorum_outranks_the_refusal_of_the_last_retry() {
+    let output = report(
+        "app: { kind: store, replication: { mode: quorum, write: 3 } }",
+        "calls: { users->app: { timeout: 200ms, retry: { attempts: 3 } } }\nfaults: [{ fault: crash, target: app/1, at: 5s, duration: 6s }]",
+        &[],
+    );
+    let causes = section(&output, "Main causes");
+    assert!(
+        causes.contains("quorum") && !causes.contains("refused"),
+        "{causes}"
+    );
+}

@@ -295,7 +295,7 @@ impl TracedRun<'_> {
             let root = self.attempt_root_cause(request, journey, call, attempt);
             // A refusal by one replica costs nothing if its live peers fail anyway.
             return (root.cause.mechanism == Mechanism::Down && attempt.task.is_none())
-                .then(|| self.downstream_outage(request, journey, call, attempt.sent))
+                .then(|| self.shared_outage(request, journey, call, attempt.sent))
                 .flatten()
                 .unwrap_or(root);
         }
@@ -305,8 +305,8 @@ impl TracedRun<'_> {
         RootCause::from_wait(call, outcome, (delay, Place::Call(call.route)))
     }
 
-    /// The cause of an attempt that failed on a downstream node, if every replica of that node is still down at `at`.
-    fn downstream_outage(
+    /// The cause of the last attempt at a live replica, if any replica would share it: a lost quorum, or a node that is still wholly down at `at`.
+    fn shared_outage(
         &self,
         request: u32,
         journey: &Journey,
@@ -314,16 +314,20 @@ impl TracedRun<'_> {
         at: Instant,
     ) -> Option<RootCause> {
         let shape = &self.plan.shape;
-        let inner = call
+        let served = call
             .attempts
             .iter()
-            .rev()
-            .find_map(|attempt| journey.tasks[attempt.task?].failed_call(journey))?;
-        let root = self.call_root_cause(request, journey, inner);
-        shape.topology.nodes[usize::from(root.cause.place.node(shape))]
-            .processes()
-            .all(|process| self.conditions.outage_at(process, at).is_some())
-            .then_some(root)
+            .rfind(|attempt| attempt.task.is_some())?;
+        let root = self.attempt_root_cause(request, journey, call, served);
+        let Cause { mechanism, place } = root.cause;
+        let lacks_quorum =
+            mechanism == Mechanism::ReplicaDown || mechanism.delay() == Some(Delay::NoQuorum);
+        let node = place.node(shape);
+        let is_downstream_outage = node != shape.routes[usize::from(call.route)].to
+            && shape.topology.nodes[usize::from(node)]
+                .processes()
+                .all(|process| self.conditions.outage_at(process, at).is_some());
+        (lacks_quorum || is_downstream_outage).then_some(root)
     }
 
     /// The state of a callee that explains its response to an attempt.
