@@ -102,7 +102,7 @@ fn resend_note(summary: &Summary, node: &NodeShape, effective: &Value) -> Option
         settings["timeout"].as_str()?,
         settings["attempts"].as_u64()?,
     );
-    has_resent.then(|| format!("{} resends to a participant that is unreachable, slow or waiting for a lock, with exponential backoff from `timeout: {timeout}`. It gives up on a step or vote only after `attempts: {attempts}`, so a request can wait beyond the end of a fault.", node.name))
+    has_resent.then(|| format!("{} resends to a participant that is unreachable, slow or waiting for a lock, with exponential backoff from `timeout: {timeout}`: each wait doubles, and gets up to 50 % of jitter. It gives up on a step or vote only after `attempts: {attempts}`, so a request can wait beyond the end of a fault.", node.name))
 }
 
 /// Reports a `slow` fault under which a mean service time alone exceeds a call's timeout.

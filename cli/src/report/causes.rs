@@ -194,7 +194,10 @@ fn degrading_fault<'a>(run: &'a Run, part: &CausePart) -> Option<&'a str> {
     let mut faults = run.plan.faults.iter().zip(&run.summary.faults);
     let (_, span) = faults.find(|(fault, _)| {
         let is_at_place = match (fault.effect, part.cause.place) {
-            (Some(Effect::Slow(_)), Place::Process(process)) => fault.processes.contains(&process),
+            (Some(Effect::Slow(_)), Place::Process(process)) => {
+                part.cause.mechanism.delay() != Some(Delay::Disk)
+                    && fault.processes.contains(&process)
+            }
             (Some(Effect::Errors(_)), Place::Process(process)) => {
                 matches!(part.cause.mechanism, Mechanism::Failed(_))
                     && fault.processes.contains(&process)

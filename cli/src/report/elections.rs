@@ -20,7 +20,7 @@ pub(super) fn election_notes(run: &Run, node: &NodeShape, effective: &Value) -> 
         orchestrator_election_note(run, node),
         disruption_note(run, node, effective),
         slow_vote_note(run, node, settings),
-        rare_heartbeat_note(&node.name, &settings["replication"]),
+        rare_heartbeat_note(run, &node.name, &settings["replication"]),
     ];
     notes.into_iter().flatten().collect()
 }
@@ -101,10 +101,12 @@ fn starvation_note(run: &Run, store: &NodeShape) -> Option<String> {
     (slots >= 10 && 10 * max_wins > 9 * slots).then(|| format!("One proposer of {} won {max_wins} of {slots} slots, so requests at its rivals starve. Paxos does not guarantee fairness, and `backoff` delays only the losers. Use `proposers: 1` or `mode: multi-paxos`.", store.name))
 }
 
-fn rare_heartbeat_note(store: &str, replication: &Value) -> Option<String> {
+fn rare_heartbeat_note(run: &Run, store: &str, replication: &Value) -> Option<String> {
     let duration = |key: &str| replication[key].as_str()?.parse::<Span>().ok();
     let (heartbeat, timeout) = (duration("heartbeat")?, duration("election_timeout")?);
+    let terms = Unit::Count.print(value(&run.summary, "terms")?);
+    let leaderless = Unit::Seconds.print(value(&run.summary, "leaderless")?);
     (heartbeat > timeout).then(|| format!(
-        "At {store}, `heartbeat: {heartbeat}` exceeds `election_timeout: {timeout}`. Replication also resets the election timers, so client traffic prevents elections that an idle cluster would hold."
+        "At {store}, `heartbeat: {heartbeat}` exceeds `election_timeout: {timeout}`. Replication also resets the election timers, so elections start only in gaps of the client traffic (terms: {terms}; time without a leader: {leaderless}). Retries can hide a short election."
     ))
 }

@@ -123,6 +123,7 @@ impl Incident {
                 let count = Unit::Count.print(count);
                 format!("the availability SLO allows {at_most}{count} such incidents a year")
             }
+            Some(_) if self.outage_seconds <= 0.0 => "the design uses up its error budget even without the fault".to_owned(),
             Some(_) => "the availability SLO's yearly error budget, less the failures that occur without the fault, has no room for it".to_owned(),
             None if self.is_lower_bound => return "The incident's cost is unknown. No additional request failed, but closed-loop users send nothing during a stall, and an incident may outlast the run.".to_owned(),
             None => "uses none of the availability SLO's error budget".to_owned(),

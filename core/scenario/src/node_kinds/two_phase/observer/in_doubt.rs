@@ -54,7 +54,8 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         };
         blocked_transactions.extend(
             overdue_participants()
-                .find(is_blocked)
+                .filter(is_blocked)
+                .min_by_key(|(_, since)| *since)
                 .map(|(_, since)| (transaction, since)),
         );
         slow_count += usize::from(
