@@ -94,7 +94,14 @@ impl<'a> LatencyBand<'a> {
                 .iter()
                 .take_while(|trace| distance(trace) < latency / 4.0)
                 .count();
-            traces.truncate(similar_count.clamp(1, TRACES_PER_PERCENTILE));
+            let count = similar_count.clamp(1, TRACES_PER_PERCENTILE);
+            // Ties are in time order, so the first of them would represent only the first fault.
+            if let Some(limit) = traces.get(count - 1).map(|trace| distance(trace)) {
+                let tied_count = traces.partition_point(|trace| distance(trace) <= limit);
+                traces = (0..count)
+                    .map(|index| traces[index * tied_count / count])
+                    .collect();
+            }
         }
         traces
     }

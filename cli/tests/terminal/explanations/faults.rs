@@ -1,0 +1,126 @@
+//! The causes and settings that `run` names for elections, outages and retries.
+
+use super::{SERVICE, TRANSFER_NODES, TWO_TIERS, number_after, report, section};
+
+#[test]
+fn a_disruptive_election_points_to_pre_vote() {
+    let nodes = "app: { kind: store, replication: { mode: raft, check_quorum: true } }";
+    let partition = "calls: { users->app: { timeout: 500ms, retry: { attempts: 3 } } }\n\
+        faults: [{ fault: network-partition, from: [leader:app], to: [app], at: 5s, duration: 6s }]";
+    let note = "deposes a working leader of app at";
+    let output = report(nodes, partition, &[]);
+    assert!(
+        (11.0..11.5).contains(&number_after(&output, note)),
+        "{output}"
+    );
+    assert!(!report(nodes, partition, &["nodes.app.replication.pre_vote=true"]).contains(note));
+}
+
+#[test]
+fn a_replica_is_not_blamed_during_a_downstream_outage() {
+    let output = report(
+        "app: { kind: service, replicas: 2, handlers: { any: [{ call: db }] } }, db: { kind: store }",
+        "calls: { users->app: { retry: { attempts: 3 } } }\n\
+         faults: [{ fault: crash, target: db, at: 5s, duration: 6s }, { fault: crash, target: app/1, at: 6s, duration: 10s }]",
+        &[],
+    );
+    let causes = section(&output, "Main causes");
+    assert!(
+        causes.contains("refused by db") && !causes.contains("refused by app"),
+        "{causes}"
+    );
+}
+
+#[test]
+fn a_replicated_orchestrator_reports_its_election_and_no_default_size() {
+    let output = report(
+        &TRANSFER_NODES.replace("steps:", "replicas: 3, steps:"),
+        "faults: [{ fault: crash, target: leader:app, at: 5s, duration: 6s }]",
+        &[],
+    );
+    assert!(
+        (5.0..6.0).contains(&number_after(&output, "elects a new leader at")),
+        "{output}"
+    );
+    assert!(!output.contains("copies: 1"), "{output}");
+}
+
+#[test]
+fn a_stall_names_the_missing_timeout() {
+    let output = report(
+        TWO_TIERS,
+        "faults: [{ fault: pause, target: db, at: 5s, duration: 6s }]\nslos: [p99 <= 1s]",
+        &["nodes.app.concurrency=1000"],
+    );
+    assert!(
+        output.contains("`calls.app->db.timeout` (not set)"),
+        "{output}"
+    );
+}
+
+#[test]
+fn neither_of_two_equal_parts_is_the_only_cause() {
+    let nodes = TWO_TIERS.replace("[{ call", "[{ work: 300ms }, { call");
+    let has_qualifier = |nodes: &str| {
+        let output = report(nodes, "slos: [p50 <= 100ms]", &["workload.users.rate=5/s"]);
+        section(&output, "Main causes").contains("among other causes")
+    };
+    assert!(has_qualifier(&nodes) && !has_qualifier(TWO_TIERS));
+}
+
+#[test]
+fn slow_votes_name_the_disk() {
+    let output = report(
+        "app: { kind: store, fsync: 350ms, replication: { mode: raft } }",
+        "",
+        &[],
+    );
+    assert!(
+        section(&output, "Behaviour").contains("`fsync: 350ms`"),
+        "{output}"
+    );
+}
+
+#[test]
+fn a_blocked_commit_names_its_locks_and_no_peer_timeout() {
+    let output = report(
+        &TRANSFER_NODES.replace("steps:", "protocol: three-phase, steps:"),
+        "calls: { users->app: { timeout: 1s } }\nfaults: [{ fault: network-partition, from: [b], at: 5s, duration: 6s }]",
+        &[],
+    );
+    assert!(
+        output.contains("holds its locks") && !output.contains("calls.a->b"),
+        "{output}"
+    );
+}
+
+#[test]
+fn a_lost_quorum_outranks_the_refusal_of_the_last_retry() {
+    let output = report(
+        "app: { kind: store, replication: { mode: quorum, write: 3 } }",
+        "calls: { users->app: { timeout: 200ms, retry: { attempts: 3 } } }\nfaults: [{ fault: crash, target: app/1, at: 5s, duration: 6s }]",
+        &[],
+    );
+    let causes = section(&output, "Main causes");
+    assert!(
+        causes.contains("quorum") && !causes.contains("refused"),
+        "{causes}"
+    );
+}
+
+#[test]
+fn symmetric_crashes_blame_neither_replica_for_the_tail() {
+    let output = report(
+        &format!(
+            "app: {}",
+            SERVICE.replace("handlers", "replicas: 2, handlers")
+        ),
+        "calls: { users->app: { retry: { attempts: 2 } } }\n\
+         faults: [{ fault: crash, target: app/1, at: 5s, duration: 3s }, { fault: crash, target: app/2, at: 9s, duration: 3s }]",
+        &["workload.users.rate=40/s"],
+    );
+    assert!(
+        !section(&output, "Tail latency").contains("app/"),
+        "{output}"
+    );
+}
