@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Place};
+use netsplit_core::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Place, Vacancy};
 use netsplit_core::internal::{CausePart, ResultCauses};
 use netsplit_core::kernel::Effect;
 use netsplit_core::observer::Facts;
@@ -169,9 +169,10 @@ fn part_lines(run: &Run, parts: &[CausePart]) -> Vec<String> {
             None if part.ratio < 0.01 => "under 1 %".to_owned(),
             None => format!("about {:.0} %", 100.0 * part.ratio),
         };
+        let phrase = format!("{}{}", part.phrase, clarification(part.cause.mechanism));
         match degrading_fault(run, part) {
-            Some(label) => table.add_row(&[&amount, &format!("{} (fault: {label})", part.phrase)]),
-            None if parts.len() > 1 => table.add_row(&[&amount, &part.phrase]),
+            Some(label) => table.add_row(&[&amount, &format!("{phrase} (fault: {label})")]),
+            None if parts.len() > 1 => table.add_row(&[&amount, &phrase]),
             None => {}
         }
     }
@@ -187,6 +188,16 @@ fn part_lines(run: &Run, parts: &[CausePart]) -> Vec<String> {
         ]);
     }
     table.lines()
+}
+
+/// What a part covers, where its phrase alone could mislead.
+fn clarification(mechanism: Mechanism) -> &'static str {
+    match mechanism {
+        Mechanism::Spent(Delay::Retransmission) => " (including their transit time)",
+        Mechanism::Spent(Delay::Replica) => " (including its service time)",
+        Mechanism::Unfinished(_) => " (unfinished when the run ends)",
+        _ => "",
+    }
 }
 
 /// The label of a fault that degrades the place of a part during most of its occurrences. A part's phrase already names an outage.
@@ -280,6 +291,9 @@ fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
     }
     if matches!(mechanism.delay(), Some(Delay::Lock | Delay::InDoubtLock)) {
         paths.push(format!("nodes.{name}.accounts"));
+    }
+    if mechanism.delay() == Some(Delay::Leaderless(Vacancy::SlowVotes)) {
+        paths.push(format!("network.links.{name}->{name}.latency"));
     }
     // More threads shorten a queue, which is a separate part, but not the work. Replicas still relieve a shared CPU.
     if mechanism.delay() == Some(Delay::Work) && !run.recording.cpus.contains_key(&node) {

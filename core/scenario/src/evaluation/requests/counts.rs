@@ -100,7 +100,7 @@ impl MeasuredRequests {
     pub(super) fn pending_excluded_note(&self) -> Option<String> {
         let count = Some(self.pending_ages.len()).filter(|count| *count > 0)?;
         Some(format!(
-            "This excludes requests that were still in flight at the end and no slower than usual (requests: {count}). To include them, raise `cool_down`."
+            "This excludes requests that were still in flight at the end and no slower than usual (requests: {count}). To include them, raise `cool_down` and `duration` by the same amount."
         ))
     }
 }
