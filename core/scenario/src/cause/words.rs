@@ -276,7 +276,7 @@ fn general_predicate(mechanism: Mechanism) -> String {
         Mechanism::NoLeader(reason) => return format!("fail for lack of a leader at @ {}", vacancy(reason)),
         Mechanism::Failed(outcome) => return failure_phrase(outcome),
         Mechanism::Minority => "fail at a replica of @ that a partition cuts off from any majority",
-        Mechanism::NoInstance => "find no instance of @ that is available",
+        Mechanism::NoInstance => "fail to find an available instance of @",
         Mechanism::Shed => "get shed after waiting in @'s queue",
         Mechanism::Down => "get refused by * while it is down",
         Mechanism::Crashed => "lose their connection when * goes down",
