@@ -48,9 +48,11 @@ fn slow_vote_note(run: &Run, store: &NodeShape, settings: &Value) -> Option<Stri
 
 /// Reports the last failover of a replicated orchestrator.
 fn orchestrator_election_note(run: &Run, node: &NodeShape) -> Option<String> {
+    if node.kind != "orchestrator" {
+        return None;
+    }
     let elections = run.recording.observations.iter().filter(|observation| {
-        node.kind == "orchestrator"
-            && node.processes().contains(&observation.process)
+        node.processes().contains(&observation.process)
             && matches!(
                 observation.what,
                 Observed::Became {

@@ -18,7 +18,8 @@ async function overflowingTexts() {
 /** Steps through the open lab and returns its cut texts. NETSPLIT_SHOTS names a folder for a screenshot of each step. */
 async function cutTexts(page, lab) {
   const texts = [];
-  for (let step = 0; step < labFile(lab).story.tries.length; ) {
+  const { story } = labFile(lab);
+  for (let step = 0; step < story.tries.length; ) {
     await go(page, "next");
     await page.locator(".simple .because.fitted:not(.is-pending)").waitFor();
     step = Number(await page.locator(".step").getAttribute("data-step"));

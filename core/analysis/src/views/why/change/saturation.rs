@@ -23,6 +23,9 @@ const SPIKE_FACTOR: f64 = 10.0;
 pub(super) fn with_reason(pair: RunPair<'_>, growth: &CauseGrowth, phrase: &str) -> String {
     let is_queue = growth.cause.mechanism.is_queueing();
     let clause = growth.fill_in_place(phrase, &pair.bad.plan.shape);
+    if pair.is_brief {
+        return clause;
+    }
     let saturation = || {
         is_queue
             .then(|| queue_limit_reason(pair, growth).or_else(|| saturation_reason(pair, growth)))?
@@ -32,8 +35,8 @@ pub(super) fn with_reason(pair: RunPair<'_>, growth: &CauseGrowth, phrase: &str)
         .or_else(|| partition_reason(pair, growth))
         .or_else(|| super::latency::slow_network_reason(pair, growth))
     {
-        Some(reason) if !pair.is_brief => format!("{reason}, so {clause}"),
-        _ => clause,
+        Some(reason) => format!("{reason}, so {clause}"),
+        None => clause,
     }
 }
 
