@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Place, Vacancy};
-use netsplit_core::internal::{CausePart, ResultCauses};
+use netsplit_core::internal::{CausePart, DOMINANT_RATIO, ResultCauses};
 use netsplit_core::kernel::Effect;
 use netsplit_core::observer::Facts;
 use netsplit_core::plan::PlannedFault;
@@ -12,7 +12,7 @@ use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::Outcome;
 
 use super::notes::value;
-use super::settings::Settings;
+use super::settings::{Settings, relies_on_call_policies};
 use crate::output::sanitize_line;
 use crate::table::Table;
 
@@ -21,9 +21,6 @@ const MIN_LATENCY_RATIO: f64 = 0.02;
 
 /// The smallest part whose settings are listed.
 const MIN_RATIO_FOR_SETTINGS: f64 = 0.05;
-
-/// If no part is this large, the main cause is said to be one of several.
-const DOMINANT_RATIO: f64 = 2.0 / 3.0;
 
 /// The ratio of p99 to the median from which a tail needs an explanation.
 const LONG_TAIL_FACTOR: f64 = 5.0;
@@ -144,10 +141,7 @@ fn missing_timeout(run: &Run, result: &ResultCauses, settings: &Settings<'_>) ->
     let call = &settings.effective["calls"][&route.name];
     let is_unbounded = call["timeout"].is_null()
         && call["deadline"].is_null()
-        && matches!(
-            topology.nodes[route.from as usize].kind.as_str(),
-            "client" | "service" | "balancer"
-        );
+        && relies_on_call_policies(&topology.nodes[route.from as usize]);
     (is_unbounded && stall.mechanism.is_stall()).then(|| format!("calls.{}.timeout", route.name))
 }
 

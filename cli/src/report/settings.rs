@@ -4,6 +4,7 @@ use netsplit_core::internal::{inactive_parameters_in, input_text, standard_path,
 use netsplit_core::params::Field;
 use netsplit_core::plan::Plan;
 use netsplit_core::scenario::{Document, Scenario};
+use netsplit_core::topology::NodeShape;
 use serde_json::Value;
 
 use crate::table::Table;
@@ -99,8 +100,7 @@ impl<'a> Settings<'a> {
             }
         }
         for route in &topology.routes {
-            let caller = topology.nodes[route.from as usize].kind.as_str();
-            if matches!(caller, "client" | "service" | "balancer")
+            if relies_on_call_policies(&topology.nodes[route.from as usize])
                 && !route.is_between_peers()
                 && self.effective["calls"][&route.name].is_null()
             {
@@ -160,6 +160,11 @@ impl<'a> Settings<'a> {
             rows.push((standard_path(path), entries.join(", ")));
         }
     }
+}
+
+/// True if the node has no timeouts or retries other than those in `calls`.
+pub(super) fn relies_on_call_policies(node: &NodeShape) -> bool {
+    matches!(node.kind.as_str(), "client" | "service" | "balancer")
 }
 
 /// The text of a default; `None` for a list, a minor key, or an optional feature that is off.

@@ -13,8 +13,8 @@ use super::{Clause, RunPair};
 /// The minimum fraction of a change that a mechanism must account for to explain it.
 const MIN_EXPLAINED_RATIO: f64 = 0.25;
 
-/// A cause that accounts for less of a change is said to be one of several.
-const DOMINANT_RATIO: f64 = 2.0 / 3.0;
+/// A cause that accounts for a smaller fraction of a result, or of its change, is reported as one of several.
+pub const DOMINANT_RATIO: f64 = 2.0 / 3.0;
 
 /// The smallest factor by which a harm or the load must grow to explain another change.
 pub(super) const MIN_GROWTH_FACTOR: f64 = 1.25;
@@ -245,8 +245,7 @@ fn recovery_phrase(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<&'static s
     let extra_fallbacks = good_fallbacks.largest_growth_since(&bad_fallbacks);
     if extra_fallbacks.is_some_and(|hidden| {
         (hidden.cause.mechanism, &hidden.place_name) == (growth.cause.mechanism, &growth.place_name)
-            && 2.0 * (hidden.high_amount - hidden.low_amount)
-                > growth.high_amount - growth.low_amount
+            && 2.0 * hidden.amount() > growth.amount()
     }) {
         return Some("get a fallback response");
     }

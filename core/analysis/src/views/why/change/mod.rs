@@ -30,6 +30,7 @@ mod tally;
 use netsplit_model::internal::cause::{Cause, Witness};
 use serde::{Deserialize, Serialize};
 
+pub use harms::DOMINANT_RATIO;
 pub use parts::CausePart;
 pub use profile::{Profile, Profiler};
 pub use study::{ChangeStudy, Scope};
@@ -116,7 +117,7 @@ struct RunPair<'a> {
 }
 
 impl RunPair<'_> {
-    /// The sums of a measurement over the good runs and over the bad runs of all traced seeds.
+    /// Sums a measurement over all traced seeds, separately for the better and the worse design.
     fn pooled(self, measure: &dyn Fn(&Profile) -> CauseTotals) -> [CauseTotals; 2] {
         let mut totals = [CauseTotals::default(), CauseTotals::default()];
         for runs in self.pool.iter().flatten() {

@@ -159,7 +159,7 @@ impl CauseTotals {
             [
                 self.origin_total(mechanism) - low.origin_total(mechanism),
                 self.mechanism_total(mechanism) - low.mechanism_total(mechanism),
-                growth.high_amount - growth.low_amount,
+                growth.amount(),
             ]
         };
         growths.reduce(|best, growth| {
