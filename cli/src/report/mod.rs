@@ -22,7 +22,7 @@ pub(crate) use junit::junit_xml;
 pub(crate) use text::text_report;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::{Caveat, Diagnosis, document_of, report_with_codes};
+use netsplit_core::internal::{Caveat, Diagnosis, is_custom_design, report_with_codes};
 use netsplit_core::recording::Digest;
 use netsplit_core::scenario::{Document, Scenario};
 use netsplit_core::summary::Summary;
@@ -85,7 +85,7 @@ impl Explanation {
             ..Self::default()
         };
         // A lab's own text explains its run.
-        if document_of(&run.plan).is_some() {
+        if is_custom_design(&run.plan) {
             let results = diagnosis.causes();
             explanation.causes = causes::format_causes(run, &results, &settings);
             if causes::has_unexplained_tail(run, &results) {

@@ -1,6 +1,5 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
-pub use crate::assumptions::document_of;
 pub use crate::challenge::Locks;
 pub use crate::editing::{apply, change, changed};
 pub use crate::evaluation::accounting::is_accounting;
@@ -69,3 +68,8 @@ pub use crate::stores::quorum::observer::under_replicated::stored_version;
 
 pub mod tested;
 pub use crate::planner::faults::has_service_time;
+
+/// True if the plan was built from a user's scenario, not from a lab or in code.
+pub fn is_custom_design(plan: &netsplit_engine::plan::Plan) -> bool {
+    crate::assumptions::document_of(plan).is_some()
+}
