@@ -73,7 +73,7 @@ fn retry_note(summary: &Summary, totals: &RouteSummary, call: &Value) -> Option<
         .any(|outcome| totals.outcomes[*outcome as usize] > 0);
     let is_immediate =
         call["retry"]["attempts"].as_u64() > Some(1) && call["retry"]["backoff"] == "none";
-    let backoff = if fails_fast && is_immediate && value(summary, "availability") < Some(1.0) {
+    let consequence = if fails_fast && is_immediate && value(summary, "availability") < Some(1.0) {
         " Without `backoff`, a retry follows at once, so even a short outage can use up all attempts."
     } else if repeats > totals.originals
         && 2 * totals.outcomes[Outcome::Timeout as usize] > totals.attempts
@@ -85,7 +85,7 @@ fn retry_note(summary: &Summary, totals: &RouteSummary, call: &Value) -> Option<
     let [repeats, attempts] =
         [repeats, totals.attempts].map(|count| Unit::Count.print(count as f64));
     Some(format!(
-        "On {}, {repeats} of {attempts} attempts came from retries or hedges, there or upstream.{backoff}",
+        "On {}, {repeats} of {attempts} attempts came from retries or hedges, there or upstream.{consequence}",
         totals.route
     ))
 }

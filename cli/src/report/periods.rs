@@ -11,7 +11,7 @@ use netsplit_core::unit::Unit;
 use super::notes::value;
 use crate::table::Table;
 
-/// The last row covers all later periods.
+/// The maximum number of rows. The last row covers all later periods.
 const MAX_ROWS: usize = 12;
 
 /// The harms of single requests, with their column headings.

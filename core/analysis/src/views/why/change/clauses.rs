@@ -29,7 +29,7 @@ pub(super) fn describe_effect(effect: &Effect<'_>) -> String {
     }
 }
 
-/// The traced runs that stand for an effect: those of its most typical seed, and of the first other displayed seeds.
+/// Selects the runs in which to measure the cause of an effect: its most typical seed, then other displayed seeds up to the limit.
 pub(super) fn representative_runs<'a>(
     study: &'a ChangeStudy,
     effect: &Effect<'_>,
