@@ -6,6 +6,8 @@ import { commit, newVersion, prune } from "./versions.js";
 
 /** @import { Content, Version } from "./versions.js" */
 
+/** @typedef {{ opening: number, version: string | null, checkpoints: number, isEditing: boolean, content: Content }} Design */
+
 /** Edits within this time share a version. */
 const VERSION_MS = 60_000;
 
@@ -79,21 +81,41 @@ export class Autosave extends HTMLElement {
   /** iOS discards a hidden tab without `beforeunload`, so hiding is the last chance to write. */
   #retry = () => unsaved.size && this.#save();
 
+  /**
+   * Saves typed text at once. After a slow render, Yew resumes on a timer, which input events delay, so `design` can lag by many keystrokes.
+   * @param {Event} event
+   */
+  #saveDraft = ({ target }) => {
+    const draft = /** @type {{ typed?: string[] }} */ (target).typed?.[0];
+    const design = this.#design;
+    if (design && draft !== undefined) this.#update({ ...design, content: { ...design.content, draft } });
+  };
+
+  /** @type {Design | null} */
+  get #design() {
+    return JSON.parse(this.getAttribute("design") ?? "null");
+  }
+
   connectedCallback() {
     // This also opens the connection. The first save reports a failure.
     prune().catch(() => {});
     document.addEventListener("visibilitychange", this.#retry);
+    document.addEventListener("change", this.#saveDraft, { capture: true });
   }
 
   disconnectedCallback() {
     document.removeEventListener("visibilitychange", this.#retry);
+    document.removeEventListener("change", this.#saveDraft, { capture: true });
   }
 
   attributeChangedCallback() {
-    const design = this.getAttribute("design");
-    if (!design) return this.replaceChildren();
-    /** @type {{ opening: number, version: string | null, checkpoints: number, isEditing: boolean, content: Content }} */
-    const { opening, version, checkpoints, isEditing, content } = JSON.parse(design);
+    const design = this.#design;
+    if (design) this.#update(design);
+    else this.replaceChildren();
+  }
+
+  /** @param {Design} design */
+  #update({ opening, version, checkpoints, isEditing, content }) {
     const last = latest.get(opening) ?? opened.get(version ?? "");
     const isSame = last?.scenario === content.scenario && last.text === content.text && last.draft === content.draft;
     this.version = isSame ? last : nextVersion(last, content, checkpoints !== this.#checkpoints);

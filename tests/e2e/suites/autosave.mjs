@@ -58,10 +58,18 @@ async function storeSample(versions) {
   request.result.close();
 }
 
+/** Runs in the page. Every render seems slow and no timer fires, as during fast typing on a busy machine. */
+function stallRendering() {
+  let now = Date.now();
+  Date.now = () => (now += 20);
+  self.setTimeout = () => 0;
+}
+
 export const tests = {
   "a tab that is killed in the middle of an edit loses nothing": async (world) => {
     const page = await write(await world.open());
     await saved(page);
+    await page.evaluate(stallRendering);
     await append(page, "faults: [{ fau");
     await page.close();
     const next = await newTab(world, page.context());
