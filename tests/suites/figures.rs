@@ -56,8 +56,24 @@ fn text_boxes(elements: &[Element]) -> Vec<(&str, Rect)> {
     boxes
 }
 
+/// The lines of a figure's callout that are cut on a phone, in an embed or on the page.
+pub(crate) fn cut_callout_lines(shown: &Figure) -> Vec<String> {
+    let mut cut_lines = Vec::new();
+    for (width, height) in VIEWPORT_SIZES {
+        let scene = figure::draw(shown, width, height);
+        let callout = scene.elements.last().expect("the top layer");
+        let lines = text_boxes(callout.children()).into_iter();
+        cut_lines.extend(
+            lines
+                .filter(|(line, rect)| line.ends_with('…') || rect.y < 0.0)
+                .map(|(line, _)| format!("{width}x{height}: the callout is cut: {line}")),
+        );
+    }
+    cut_lines
+}
+
 fn drawing_problems(shown: &Figure) -> Vec<String> {
-    let mut problems = Vec::new();
+    let mut problems = cut_callout_lines(shown);
     if shown.description.trim().is_empty() {
         problems.push("no description".to_owned());
     }

@@ -318,19 +318,38 @@ impl Canvas {
         )
     }
 
+    /// The font and lines of a callout. A long text gets a smaller or lighter font, so that the figure below it never moves.
+    fn fit_callout(&self, text: &str, width: f64) -> (Font, Vec<String>) {
+        let mut font = self.name_font();
+        font.size = (self.em * width / font.width(text).max(1.0))
+            .floor()
+            .clamp(self.em.max(12.0), (self.em * 1.4).floor());
+        let (mut lines, mut max_lines) = (font.wrap(text, width), 2);
+        for is_bold in [true, false] {
+            if lines.len() > max_lines {
+                font = Font {
+                    size: self.em,
+                    is_bold,
+                };
+                lines = font.wrap(text, width);
+                max_lines = if self.is_narrow() { 3 } else { 2 };
+            }
+        }
+        if lines.len() > max_lines {
+            lines[max_lines - 1] = lines[max_lines - 1..].concat();
+            lines.truncate(max_lines);
+        }
+        (font, lines)
+    }
+
     /// Draws the callout, above its subject if it has one. `margin` stays free at the right.
     pub(super) fn draw_callout(&mut self, callout: &Label, subject: Option<Rect>, margin: f64) {
         self.layer = Layer::Callout;
         let mut band = self.callout_band();
         band.width -= margin;
-        let (min_size, mut font) = (self.em.max(12.0), self.name_font());
-        font.size = (self.em * band.width / font.width(&callout.text).max(1.0))
-            .floor()
-            .clamp(min_size, (self.em * 1.4).floor());
-        let mut lines = font.wrap(&callout.text, band.width);
+        let (font, lines) = self.fit_callout(&callout.text, band.width);
         if lines.len() > 2 {
-            lines[1] = lines[1..].concat();
-            lines.truncate(2);
+            band.height = font.line_height() * lines.len() as f64 + 1.0;
         }
         let width = font.max_line_width(&lines).min(band.width);
         let middle = subject

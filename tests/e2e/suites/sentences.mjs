@@ -9,10 +9,12 @@ import { SCREENS, go } from "../steps.mjs";
 
 const labFile = (name) => JSON.parse(readFileSync(path.join(SITE, "labs", `${name}.json`), "utf8"));
 
-/** Runs in the page. Returns each text that overflows its box once its font is fitted. */
+/** Runs in the page. Returns each text that overflows its box once its font is fitted, and the figure's callout if it is cut. */
 async function overflowingTexts() {
   await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
-  return [...document.querySelectorAll(".fitted")].filter((box) => box.scrollHeight > box.clientHeight).map((box) => box.textContent);
+  const boxes = [...document.querySelectorAll(".fitted")].filter((box) => box.scrollHeight > box.clientHeight);
+  const callouts = [...document.querySelectorAll(".f-callout")].filter((callout) => callout.textContent.includes("…"));
+  return [...boxes, ...callouts].map((element) => element.textContent);
 }
 
 /** Steps through the open lab and returns its cut texts. NETSPLIT_SHOTS names a folder for a screenshot of each step. */

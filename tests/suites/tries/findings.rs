@@ -24,6 +24,7 @@ struct Screen {
     /// Frames that are evenly spaced in playback.
     frames: Vec<Drawing>,
     still_frame: Drawing,
+    cut_callouts: Vec<String>,
 }
 
 impl Screen {
@@ -53,11 +54,14 @@ impl Screen {
             .expect("valid")
             .first
             .0;
-        let draw = |at, is_playing| {
+        measure_causes(&replay, &run);
+        let mut cut_callouts = Vec::new();
+        let mut draw = |at, is_playing| {
             let figure = replay.figure(
                 &clip.query(&finding.figure, at, is_playing),
                 Instant::from_secs(at),
             );
+            cut_callouts.extend(figure.iter().flat_map(crate::figures::cut_callout_lines));
             figure
                 .map(|figure| drawing::of(&figure).clone())
                 .unwrap_or_default()
@@ -72,6 +76,7 @@ impl Screen {
                 .map(|at| draw(at, true))
                 .collect(),
             still_frame: draw(clip.still, false),
+            cut_callouts,
             run,
             finding,
         }
@@ -118,7 +123,8 @@ impl Screen {
     }
 
     fn problems(&self) -> Vec<String> {
-        let (finding, mut problems) = (&self.finding, Vec::new());
+        let (finding, mut problems) = (&self.finding, self.cut_callouts.clone());
+        problems.dedup();
         if finding.cause.is_some() && !self.draws_witness() {
             problems.push("the loop does not draw the witness".to_owned());
         }
