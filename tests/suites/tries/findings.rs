@@ -430,3 +430,20 @@ fn a_still_shows_an_inconsistent_order_on_any_seed() {
         );
     }
 }
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_stale_or_timed_out_request_has_no_green_mark() {
+    for (lab, number, outcome) in [("caching", 1, "stale"), ("paxos", 3, "timed out")] {
+        let still = Screen::of_lab(lab, number).still_frame;
+        let labels: Vec<_> = still.lanes[0].bars.iter().map(|bar| &bar.label).collect();
+        assert!(
+            labels.iter().any(|label| label.text == outcome),
+            "{labels:?}"
+        );
+        assert!(
+            labels.iter().all(|label| label.style != Style::Good),
+            "{labels:?}"
+        );
+    }
+}

@@ -34,6 +34,8 @@ struct Painter<'a> {
     /// The start and length of the time axis, in seconds.
     axis_extent: (f64, f64),
     has_duplicate: bool,
+    /// True if the waterfall shows one request, and its client has timed out.
+    has_timed_out: bool,
     /// The lanes on which a crash has interrupted work.
     interrupted_lanes: Vec<usize>,
     /// The lanes on which an event has been handled.
@@ -86,6 +88,10 @@ pub(super) fn of(
                 RowEnding::DuplicateWrite | RowEnding::DuplicateEvent
             )
         }),
+        has_timed_out: trace.requests.len() == 1
+            && rows
+                .first()
+                .is_some_and(|row| row.ending == RowEnding::Outcome(Outcome::Timeout)),
         interrupted_lanes: Vec::new(),
         handled_event_lanes: Vec::new(),
     };
@@ -109,6 +115,18 @@ pub(super) fn of(
     }
     drawing.ticks = linear_ticks(start, length, true);
     drawing
+}
+
+/// Marks the response to a single request as stale, which its successful outcome does not show.
+pub(super) fn mark_stale_response(drawing: &mut Drawing) {
+    let bars = drawing
+        .lanes
+        .iter_mut()
+        .take(1)
+        .flat_map(|lane| &mut lane.bars);
+    for mark in bars.filter(|bar| bar.from >= bar.to && bar.label.style == Style::Good) {
+        mark.label = Style::Bad.label("stale");
+    }
 }
 
 impl Painter<'_> {
@@ -258,6 +276,15 @@ impl Painter<'_> {
                     && matches!(self.finding, Finding::Race(RaceKind::LostUpdate(_))) =>
             {
                 label.text += ": overwrites the other";
+            }
+            // On the request's lane, a green mark would read as its outcome, and could hide the timeout.
+            _ if self.has_timed_out && index == 0 && label.style == Style::Good => {
+                label.style = Style::Idle;
+                if row.lane.to > self.trace.lanes[0].to {
+                    label.text += " too late";
+                }
+                let bars = &mut lanes[index].bars;
+                return bars.insert(bars.len().saturating_sub(1), label.marker_at(at));
             }
             _ if is_interrupted(row) => self.interrupted_lanes.push(index),
             _ => {}

@@ -114,6 +114,13 @@ impl Source for WaterfallSource {
                 if let Some(text) = cause.and_then(|known| known.silent_harm_text(moment.plan)) {
                     drawing.callout = Style::Bad.label(text);
                 }
+                if trace.requests.len() == 1
+                    && cause.is_some_and(|known| {
+                        matches!(known.harm, Harm::StaleReads | Harm::StaleResponses)
+                    })
+                {
+                    super::drawing::mark_stale_response(&mut drawing);
+                }
             }
             CaptionTopic::Delayed(cause) => {
                 drawing.callout = Style::Waiting.label(explained(Some(cause)));
