@@ -3,6 +3,7 @@
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Holds, Metric};
 use netsplit_base::unit::Unit;
+use netsplit_engine::plan::Goal;
 use netsplit_model::evaluation;
 use netsplit_model::internal::cause::Harm;
 
@@ -290,13 +291,13 @@ impl Effect<'_> {
     }
 }
 
-/// True if an SLO on a metric passes in one run and fails in the other. An SLO is keyed by its expression.
-fn flips_slo(metric: &str, [before, after]: [&Answers; 2]) -> bool {
-    before.holds.iter().any(|(expression, holds)| {
-        expression.split(['<', '>']).next().map(str::trim) == Some(metric)
+/// True if an SLO on a metric passes in one run and fails in the other.
+fn flips_slo(metric: &str, slos: &[(String, Goal)], runs: [&Answers; 2]) -> bool {
+    slos.iter().any(|(expression, goal)| {
+        matches!(goal, Goal::Metric { id, .. } if id == metric)
             && matches!(
-                (holds, after.outcome(expression)),
-                (Holds::Yes, Some(Holds::No)) | (Holds::No, Some(Holds::Yes))
+                runs.map(|run| run.outcome(expression)),
+                [Some(Holds::Yes), Some(Holds::No)] | [Some(Holds::No), Some(Holds::Yes)]
             )
     })
 }
@@ -313,6 +314,7 @@ pub(super) fn noticeable_effects<'a>(
     pairs: &[[&'a Answers; 2]],
     shown: usize,
     focus: &[String],
+    slos: &[(String, Goal)],
 ) -> Vec<Effect<'a>> {
     let verdicts = evaluation::verdicts().map(|verdict| Subject::Verdict {
         id: verdict.id,
@@ -339,7 +341,9 @@ pub(super) fn noticeable_effects<'a>(
                 .sqrt()
                 .sqrt()
                 - 1.0);
-        let decides_slo = pairs.iter().all(|runs| flips_slo(subject.id(), *runs));
+        let decides_slo = pairs
+            .iter()
+            .all(|runs| flips_slo(subject.id(), slos, *runs));
         let size = if decides_slo {
             size.max(MIN_TRADE_OFF_SIZE)
         } else {
@@ -371,4 +375,28 @@ pub(super) fn needs_more_seeds(effects: &[Effect<'_>]) -> bool {
         .into_iter()
         .flatten()
         .any(|effect| !effect.is_confirmed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_flipped_slo_counts_for_its_metric_in_any_spelling() {
+        for expression in [
+            "availability >= 99%",
+            "availability ≥ 99%",
+            "error rate < 1%",
+        ] {
+            let goal = Goal::parse(expression, &netsplit_model::runner::catalogue()).unwrap();
+            let slos = [(expression.to_owned(), goal)];
+            let [passed, failed] = [Holds::Yes, Holds::No].map(|holds| Answers {
+                metrics: Vec::new(),
+                holds: vec![(expression.to_owned(), holds)],
+            });
+            assert!(flips_slo("availability", &slos, [&passed, &failed]));
+            assert!(!flips_slo("availability", &slos, [&failed, &failed]));
+            assert!(!flips_slo("p99", &slos, [&passed, &failed]));
+        }
+    }
 }

@@ -28,8 +28,12 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
         }
         pairs.push(runs);
         if pairs.len() >= study.displayed_seed_count {
-            let effects =
-                evidence::noticeable_effects(&pairs, study.displayed_seed_count, &study.focus);
+            let effects = evidence::noticeable_effects(
+                &pairs,
+                study.displayed_seed_count,
+                &study.focus,
+                study.slos(),
+            );
             if pairs.len() >= MAX_SEEDS || !evidence::needs_more_seeds(&effects) {
                 break effects;
             }

@@ -9,7 +9,7 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::Seed;
 use netsplit_base::params::Issues;
 use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::{Goal, Plan};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_model::internal::{evaluate, skip_fault_free_run};
@@ -85,6 +85,11 @@ pub struct ChangeStudy {
 }
 
 impl ChangeStudy {
+    /// The expression and goal of each SLO after the change.
+    pub(super) fn slos(&self) -> &[(String, Goal)] {
+        &self.designs[AFTER.0].plan.goals
+    }
+
     /// Sets the two designs to compare, replacing any earlier comparison.
     ///
     /// # Errors
