@@ -5,7 +5,7 @@ use netsplit_base::params::capital;
 use super::clauses::{cause_clause, describe_effect, quoted_values};
 use super::evidence::Effect;
 use super::study::{ChangeStudy, RequiredRun};
-use super::{Attribution, Clause};
+use super::{Attribution, Change, Clause};
 
 /// The number of characters above which an explanation is shortened.
 pub(super) const MAX_LENGTH: usize = 210;
@@ -26,11 +26,19 @@ enum Detail {
     Full,
 }
 
+/// How a statement follows the previous statement.
+#[derive(Clone, Copy)]
+pub(super) enum Connective {
+    None,
+    And,
+    Also,
+    But,
+}
+
 /// The wordings of one effect.
 pub(super) struct Statement<'a> {
     effect: &'a Effect<'a>,
-    /// The words that join it to the previous statement.
-    pub(super) connective: &'static str,
+    pub(super) connective: Connective,
     pub(super) suffix: String,
     /// The clause for its cause, without and with the reason.
     clauses: Option<(Clause, Clause)>,
@@ -41,7 +49,7 @@ impl<'a> Statement<'a> {
     pub(super) fn new(
         study: &ChangeStudy,
         effect: &'a Effect<'a>,
-        connective: &'static str,
+        connective: Connective,
     ) -> Result<Self, RequiredRun> {
         Ok(Self {
             effect,
@@ -54,6 +62,11 @@ impl<'a> Statement<'a> {
 
     pub(super) fn is_explained(&self) -> bool {
         self.clauses.is_some()
+    }
+
+    fn starts_sentence(&self) -> bool {
+        matches!(self.connective, Connective::Also | Connective::But)
+            && !matches!(self.detail, Detail::Omitted)
     }
 
     fn attribution(&self) -> Option<Attribution> {
@@ -89,7 +102,13 @@ impl<'a> Statement<'a> {
                 ", by an uncertain amount"
             };
         }
-        format!("{}{words}{}", self.connective, self.suffix)
+        let connective = match self.connective {
+            Connective::None => "",
+            Connective::And => ", and ",
+            Connective::Also => ". Also, ",
+            Connective::But => ". But ",
+        };
+        format!("{connective}{words}{}", self.suffix)
     }
 }
 
@@ -104,7 +123,7 @@ pub(super) struct Draft<'a> {
 
 impl Draft<'_> {
     /// The text, and the causes of its effects. The cause that a step teaches, or else the first cause, is always kept.
-    pub(super) fn finish(mut self) -> (String, Vec<Attribution>) {
+    pub(super) fn finish(mut self) -> Change {
         let count = self.statements.len();
         let taught = self.statements.iter().position(|statement| {
             statement
@@ -139,13 +158,17 @@ impl Draft<'_> {
             }
         }
         self.shorten(key, Detail::Cause);
-        (
-            self.text(),
-            self.statements
+        Change {
+            says: self.text(),
+            causes: self
+                .statements
                 .iter()
                 .filter_map(Statement::attribution)
                 .collect(),
-        )
+            has_second_sentence: self.by_chance.is_some()
+                || self.statements.iter().any(Statement::starts_sentence),
+            ..Change::default()
+        }
     }
 
     /// Drops the values beside the causes as needed, and returns true if that suffices.

@@ -50,6 +50,8 @@ pub struct Change {
     /// The causes of the effects that the sentences state, in their order.
     #[serde(skip)]
     pub causes: Vec<Attribution>,
+    #[serde(skip)]
+    has_second_sentence: bool,
 }
 
 /// The measured cause of a metric's harm or of a verdict's violation.
@@ -81,7 +83,7 @@ impl Clause {
 }
 
 impl Change {
-    /// A statement that claims no effect.
+    /// A single sentence that claims no effect.
     pub fn neutral(says: &str) -> Self {
         Self {
             says: says.to_owned(),
@@ -91,7 +93,7 @@ impl Change {
 
     /// The explanation, followed by a further sentence if there is room for it.
     pub fn followed_by(&self, sentence: &str) -> String {
-        if self.says.contains(". ") || self.says.len() + sentence.len() >= draft::MAX_LENGTH {
+        if self.has_second_sentence || self.says.len() + sentence.len() >= draft::MAX_LENGTH {
             return self.says.clone();
         }
         format!("{} {sentence}", self.says)

@@ -3,7 +3,7 @@
 use netsplit_model::internal::cause::Harm;
 
 use super::clauses::{cause_clause, describe_effect, representative_runs};
-use super::draft::{Draft, Statement};
+use super::draft::{Connective, Draft, Statement};
 use super::evidence::{self, Effect, MAX_SEEDS, MIN_TRADE_OFF_SIZE, Subject, split_metric_id};
 use super::latency::LatencyBand;
 use super::settings::SettingInfluence;
@@ -79,14 +79,14 @@ fn describe(
     confirmed[..=index].rotate_right(1);
     let lead = confirmed[0];
     let (settings, credit) = responsible_settings(study, lead)?;
-    let mut statements = vec![Statement::new(study, lead, "")?];
+    let mut statements = vec![Statement::new(study, lead, Connective::None)?];
     statements[0].suffix = credit;
     let is_explained = statements[0].is_explained();
     let is_steady = !effects
         .iter()
         .any(|effect| matches!(effect.subject.id(), "availability" | "p50"));
     if let Some(effect) = companion(study, &confirmed, is_explained)? {
-        statements.push(Statement::new(study, effect, ", and ")?);
+        statements.push(Statement::new(study, effect, Connective::And)?);
     } else if !is_explained && is_steady && lead.subject.is_minor() && !lead.is_seen {
         statements[0].suffix += ", while availability and median latency barely change";
     }
@@ -96,22 +96,20 @@ fn describe(
     let by_chance = by_chance
         .filter(|_| violation.is_some() || !lead.subject.is_verdict() && trade_off.is_none());
     if let (Some(effect), None) = (trade_off, &by_chance) {
-        statements.push(Statement::new(study, effect, ". But ")?);
+        statements.push(Statement::new(study, effect, Connective::But)?);
     } else if let ([_, second], None, true) = (&mut statements[..], &by_chance, is_explained) {
-        second.connective = ". Also, ";
+        second.connective = Connective::Also;
     }
-    let (says, causes) = Draft {
+    let draft = Draft {
         study,
         statements,
         by_chance,
-    }
-    .finish();
+    };
     Ok(Change {
-        says,
         is_better: lead.is_better(),
         subject: Some(lead.subject.id().to_owned()),
         settings,
-        causes,
+        ..draft.finish()
     })
 }
 
@@ -193,7 +191,7 @@ fn inconclusive_sentence(effects: &[Effect<'_>], displayed: usize, seeds: usize)
     if displayed == 1 {
         format!("{statement} on this seed, which may be chance.")
     } else if effect.is_significant() {
-        format!("{statement} over {displayed} seeds. The evidence is too weak to name a cause.")
+        format!("{statement} over {displayed} seeds, but the evidence is too weak to name a cause.")
     } else {
         format!("{statement} over {displayed} seeds, but {seeds} seeds do not confirm it.")
     }
