@@ -13,6 +13,9 @@ use super::{Change, mix};
 /// The intrinsic size from which a second effect in the same direction is reported: that of a median that grows about fourfold.
 const MIN_COMPANION_SIZE: f64 = 1.5;
 
+/// Two effects on one metric are tied if the smaller has at least this fraction of the larger's size.
+const MIN_TIE_RATIO: f64 = 0.9;
+
 /// The explanation, or the next run that it needs.
 pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
     let mut pairs = Vec::new();
@@ -197,13 +200,23 @@ fn inconclusive_sentence(effects: &[Effect<'_>], displayed: usize, seeds: usize)
     }
 }
 
-/// The index of the largest effect that a step asks about, if it opposes the effect at `lead`; otherwise `lead`.
+/// The index of the largest effect that a step asks about, if it opposes the effect at `lead` or is nearly the same for another request type; otherwise `lead`.
 fn prefer_topic(study: &ChangeStudy, confirmed: &[&Effect<'_>], lead: usize) -> usize {
     let topic_index = confirmed
         .iter()
         .position(|effect| study.topics.iter().any(|id| id == effect.subject.id()));
+    let tied_index = confirmed.iter().position(|effect| {
+        study
+            .topics
+            .first()
+            .is_some_and(|id| id == effect.subject.id())
+            && split_metric_id(effect.subject.id()).0
+                == split_metric_id(confirmed[lead].subject.id()).0
+            && effect.size >= MIN_TIE_RATIO * confirmed[lead].size
+    });
     topic_index
         .filter(|index| is_trade_off(confirmed[*index], confirmed[lead], confirmed))
+        .or(tied_index)
         .unwrap_or(lead)
 }
 
