@@ -76,7 +76,7 @@ impl Judgement {
             return self;
         }
         Self::inconclusive(format!(
-            "No violation was found, but the check is inconclusive because the run ended with a backlog (unfinished {cases}: {count}). To let the backlog drain, lower the load or raise `cool_down`."
+            "No violation was found, but the check is inconclusive because the run ended with a backlog (unfinished {cases}: {count}). To let the backlog drain, lower the load or add time to both `cool_down` and `duration`."
         ))
     }
 

@@ -195,7 +195,7 @@ fn require_evidence(
     } else {
         match InFlightEffect::of(facts, goal, has_passed) {
             InFlightEffect::Overdue => {
-                result.says += " The SLO fails because requests that are in flight at the end count as failed. If they are only slow, raise `cool_down`.";
+                result.says += " The SLO fails because requests that are in flight at the end count as failed. If they are only slow, add time to both `cool_down` and `duration`.";
                 return result;
             }
             InFlightEffect::Irrelevant
@@ -214,7 +214,7 @@ fn require_evidence(
                 "Some writes exist only on replicas that are down or unreachable at the end of the run. Apart from those: {says}"
             ),
             InFlightEffect::Irrelevant | InFlightEffect::Decisive => format!(
-                "The result depends on work that was unfinished at the end of the run. To let it finish, raise `cool_down` or set timeouts. Up to then: {says}"
+                "The result depends on work that was unfinished at the end of the run. To let it finish, set timeouts or add time to both `cool_down` and `duration`. Up to then: {says}"
             ),
         }
     };

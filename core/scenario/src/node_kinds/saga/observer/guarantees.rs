@@ -78,7 +78,7 @@ fn inconclusive_if_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
         return inconclusive_during_failover(facts, result);
     }
     Judgement::inconclusive(format!(
-        "No violation was found, but the run ended with stalled sagas that may be half done (sagas: {stalled_count}). To let them finish, end the faults earlier or raise `cool_down`."
+        "No violation was found, but the run ended with stalled sagas that may be half done (sagas: {stalled_count}). To let them finish, end the faults earlier or add time to both `cool_down` and `duration`."
     ))
 }
 
