@@ -457,3 +457,32 @@ fn the_sentence_explains_the_request_type_of_the_first_number() {
         "{metrics:?}: {says}"
     );
 }
+
+#[test]
+fn three_phase_commit_blames_the_isolated_participant() {
+    for isolated in ["east", "west"] {
+        let mut document = custom_design(
+            json!({
+                "front": { "kind": "orchestrator", "protocol": "three-phase", "steps": [{ "debit": "east" }, { "credit": "west" }] },
+                "east": { "kind": "participant" }, "west": { "kind": "participant" },
+            }),
+            "100/s",
+            &["atomic"],
+        );
+        document
+            .set(
+                "workload.users.mix",
+                json!({ "reads": "0%", "keys": 10000 }),
+            )
+            .unwrap();
+        document
+            .intervene(json!({ "fault": "cut", "from": [isolated], "at": "2s", "duration": "6s" }));
+        let finding = Finding::of(&document, &labs::run(&document, 1), &Brief::default()).unwrap();
+        assert!(
+            finding
+                .says
+                .contains(&format!("when {isolated} decides without the coordinator")),
+            "{finding:?}"
+        );
+    }
+}

@@ -23,6 +23,8 @@ pub enum Harm {
     ReadInversions,
     /// Requests that committed only some of their transactions.
     PartialRequests,
+    /// Distributed transactions whose participants reached different decisions.
+    MixedOutcomes,
     /// Sagas that gave up on a compensation.
     AbandonedSagas,
     /// Committed rows without an event.
@@ -77,7 +79,7 @@ pub enum Harm {
 
 impl Harm {
     /// Every harm, with the id of its metric.
-    pub const ALL: [(Self, Option<&'static str>); 35] = [
+    pub const ALL: [(Self, Option<&'static str>); 36] = [
         (Self::SplitMajorities, Some("two_majorities")),
         (Self::StaleHolders, None),
         (Self::LostWrites, Some("writes_lost")),
@@ -88,6 +90,7 @@ impl Harm {
         (Self::LostEvents, Some("events_lost")),
         (Self::ReadInversions, None),
         (Self::PartialRequests, None),
+        (Self::MixedOutcomes, None),
         (Self::AbandonedSagas, None),
         (Self::UnpublishedRows, Some("rows_untold")),
         (Self::PhantomEvents, Some("events_phantom")),

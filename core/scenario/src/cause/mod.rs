@@ -274,6 +274,8 @@ pub enum Mechanism {
     Vetoed,
     /// A coordinator restarts without a decision.
     PresumedAbort,
+    /// A 3PC participant commits or aborts without its coordinator.
+    UnilateralDecision,
     /// A read quorum has no replica in common with a write quorum.
     DisjointQuorums,
     /// A write is stored as a hint outside its replicas.

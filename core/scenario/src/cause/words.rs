@@ -141,7 +141,7 @@ pub fn victims(harm: Harm) -> (&'static str, &'static str) {
         | Harm::ReadInversions
         | Harm::WrongReads => ("reads", ""),
         Harm::Duplicates => ("writes", "get executed again after they "),
-        Harm::Anomalies | Harm::Aborts => ("transactions", ""),
+        Harm::Anomalies | Harm::Aborts | Harm::MixedOutcomes => ("transactions", ""),
         Harm::CommitAborts => ("transactions", "abort after they "),
         Harm::Compensations => ("sagas", "get rolled back after steps "),
         Harm::LostEvents | Harm::Backlog => ("events", ""),
@@ -285,6 +285,7 @@ fn general_predicate(mechanism: Mechanism) -> String {
         Mechanism::Replaying => "get turned away while @ rebuilds its state by replaying events",
         Mechanism::Hedged => "outlast the hedge delay of calls to @",
         Mechanism::Vetoed => "get rejected by @",
+        Mechanism::UnilateralDecision => "commit only in part when @ decides without the coordinator",
         Mechanism::PresumedAbort => "lose their coordinator @ before its decision",
         Mechanism::DisjointQuorums => "return stale data from a read quorum of @ that does not overlap the write quorum",
         Mechanism::DisjointMajorities => "form two disjoint majorities of @ during a membership change",

@@ -41,6 +41,7 @@ impl Harm {
             Self::SplitMajorities => store_parts::attribute_splits(facts),
             Self::ReadInversions => stores::stale_causes::read_inversions(facts),
             Self::PartialRequests => parts::partial_requests(facts),
+            Self::MixedOutcomes => parts::mixed_outcomes(facts),
             Self::AbandonedSagas => parts::abandoned_sagas(facts),
             Self::UnpublishedRows => parts::unpublished_rows(facts),
             Self::PhantomEvents => parts::phantom_events(facts),

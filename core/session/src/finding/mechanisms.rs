@@ -101,7 +101,7 @@ fn families_of_mechanism(mechanism: Mechanism) -> Option<&'static [&'static str]
     use Mechanism as M;
     Some(match mechanism {
         M::LaggingProjection => &["log"],
-        M::Vetoed | M::PresumedAbort => &["transaction"],
+        M::Vetoed | M::PresumedAbort | M::UnilateralDecision => &["transaction"],
         M::StaleHolder
         | M::Fenced
         | M::Deadlock

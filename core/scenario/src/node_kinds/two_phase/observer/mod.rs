@@ -22,7 +22,7 @@ use netsplit_engine::observer::{
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{CommitmentChange, Observed};
-use netsplit_machines::transactions::two_phase::Decision;
+use netsplit_machines::transactions::two_phase::{Decision, Phases, Turn};
 
 use super::settings::{CoordinatorSettings, coordinator_settings};
 use crate::cause::{Mechanism, Part, divide_by_total};
@@ -292,6 +292,32 @@ pub(crate) fn aborted_transactions(facts: &Facts<'_>) -> Vec<Part> {
             .hits(transaction.request(), transaction.begun)
     });
     divide_by_total(decided_transactions.count(), parts.collect())
+}
+
+/// The 3PC transactions that are not atomic, each attributed to the first participant whose decision cannot have come from the coordinator.
+pub(crate) fn mixed_outcomes(facts: &Facts<'_>) -> Vec<Part> {
+    let transactions = facts.get::<AllTransactions>();
+    let parts = transactions.0.iter().filter_map(|transaction| {
+        let settings = coordinator_settings(facts.plan, transaction.process)?;
+        if settings.phases != Phases::Three || !guarantees::is_torn(transaction) {
+            return None;
+        }
+        let unilateral_state = match transaction.decision {
+            Some(Decision::Aborted) => Turn::Committed,
+            _ => Turn::Aborted,
+        };
+        let decisions = transaction.parts.iter().filter_map(|part| {
+            let (state, at) = part.end?;
+            (state == unilateral_state).then_some((at, part.participant))
+        });
+        let (at, participant) = decisions.min()?;
+        Some(
+            Mechanism::UnilateralDecision
+                .at(participant)
+                .hits(transaction.request(), at),
+        )
+    });
+    parts.collect()
 }
 
 /// The longest in-doubt period, attributed to the coordinator whose decision was awaited.
