@@ -80,9 +80,14 @@ export const status = (page) =>
 /** How many runs the page has shown. */
 export const runs = async (page) => Number((await page.locator(root).getAttribute("data-run")) ?? 0);
 
+/** Waits until the page has rendered all earlier input. After a slow render, Yew resumes on a timer, which fires before a later timer. */
+export const rendered = (page) => page.waitForFunction(() => new Promise((resolve) => setTimeout(resolve, 0, true)));
+
 /** Waits until the page shows a finished run, or says what is wrong, and its tools have their answers. */
-export const settled = (page) =>
-  page.waitForFunction(() => document.documentElement.matches(":is([data-state=ready], [data-state=error]):not([data-reading])"));
+export async function settled(page) {
+  await rendered(page);
+  await page.waitForFunction(() => document.documentElement.matches(":is([data-state=ready], [data-state=error]):not([data-reading])"));
+}
 
 /** Does something and waits for the run that it causes. */
 export async function afterRun(page, action) {
