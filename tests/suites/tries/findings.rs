@@ -463,7 +463,7 @@ fn three_phase_commit_blames_the_isolated_participant() {
     for isolated in ["east", "west"] {
         let mut document = custom_design(
             json!({
-                "front": { "kind": "orchestrator", "protocol": "three-phase", "steps": [{ "debit": "east" }, { "credit": "west" }] },
+                "front": { "kind": "orchestrator", "protocol": "three-phase", "timeout": "200ms", "attempts": 1, "steps": [{ "debit": "east" }, { "credit": "west" }] },
                 "east": { "kind": "participant" }, "west": { "kind": "participant" },
             }),
             "100/s",
@@ -477,7 +477,7 @@ fn three_phase_commit_blames_the_isolated_participant() {
             .unwrap();
         document
             .intervene(json!({ "fault": "cut", "from": [isolated], "at": "2s", "duration": "6s" }));
-        let finding = Finding::of(&document, &labs::run(&document, 1), &Brief::default()).unwrap();
+        let finding = Finding::of(&document, &labs::run(&document, 2), &Brief::default()).unwrap();
         assert!(
             finding
                 .says
