@@ -124,3 +124,13 @@ fn symmetric_crashes_blame_neither_replica_for_the_tail() {
         "{output}"
     );
 }
+
+#[test]
+fn a_pause_that_never_ends_is_blamed_for_the_callers_queue() {
+    let yaml = "faults: [{ fault: pause, target: db, at: 10s }]";
+    let output = report(&TWO_TIERS.replace("300ms", "3ms"), yaml, &[]);
+    assert!(
+        output.contains("its threads spend their time waiting for db while it is paused"),
+        "{output}"
+    );
+}

@@ -142,12 +142,17 @@ impl<'a> TracedRun<'a> {
         path.segments
     }
 
-    /// The critical path of a task while it held its thread.
-    pub(super) fn thread_segments(&self, journey: &Journey, task: &Task) -> Vec<Segment> {
+    /// The critical path of a task while it held its thread, up to `end`.
+    pub(super) fn thread_segments(
+        &self,
+        journey: &Journey,
+        task: &Task,
+        end: Instant,
+    ) -> Vec<Segment> {
         let mut path = self.path_builder(journey);
         let mut task = task.clone();
         task.entered = task.begun;
-        path.add_task(&task, task.left);
+        path.add_task(&task, task.left.min(end));
         path.segments
     }
 

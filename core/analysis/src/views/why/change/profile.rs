@@ -385,9 +385,7 @@ impl TracedRun<'_> {
             {
                 let (segments, count) =
                     &mut nodes[usize::from(shape.processes[task.process as usize].node)];
-                let mut task = task.clone();
-                task.left = task.left.min(end);
-                segments.extend(self.thread_segments(journey, &task));
+                segments.extend(self.thread_segments(journey, task, end));
                 *count += 1;
             }
         }
