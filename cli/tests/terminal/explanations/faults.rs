@@ -1,6 +1,6 @@
 //! The causes and settings that `run` names for elections, outages and retries.
 
-use super::{SERVICE, TRANSFER_NODES, TWO_TIERS, number_after, report, section};
+use super::{SERVICE, TRANSFER_NODES, TWO_TIERS, number_after, numbers, report, section};
 
 #[test]
 fn a_disruptive_election_points_to_pre_vote() {
@@ -133,4 +133,21 @@ fn a_pause_that_never_ends_is_blamed_for_the_callers_queue() {
         output.contains("its threads spend their time waiting for db while it is paused"),
         "{output}"
     );
+}
+
+#[test]
+fn a_lock_holders_round_trip_is_not_the_waiters_network_time() {
+    let yaml = "network: { links: { app->a: { latency: 100ms }, app->b: { latency: 100ms } } }\nslos: [p99 < 100ms]";
+    for shards in ["[]", "[a, b]"] {
+        let settings = format!("protocol: two-phase, shards: {shards}, steps");
+        let output = report(&TRANSFER_NODES.replace("steps", &settings), yaml, &[]);
+        let rows = section(&output, "Main causes")
+            .lines()
+            .filter(|row| row.contains("ms  on the network between app"));
+        let network_ms: f64 = rows.map(|row| numbers(row)[0]).sum();
+        assert!(
+            (network_ms - 200.0).abs() < 2.0 && output.contains("waiting for a lock"),
+            "{output}"
+        );
+    }
 }

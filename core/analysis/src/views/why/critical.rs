@@ -53,7 +53,7 @@ impl<'a> TracedRun<'a> {
             recording,
             request_traces: journeys(&plan.shape, steps, recording.end),
             conditions: RunConditions::of(plan, recording),
-            observation_index: ObservationIndex::of(recording),
+            observation_index: ObservationIndex::of(plan, recording),
             lineage: Lineage::default(),
             log_growth: LogGrowth::of(plan, recording),
             throttled_periods: vec![Vec::new(); plan.shape.processes.len()],

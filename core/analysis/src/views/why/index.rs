@@ -2,10 +2,12 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
+use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{CommitmentChange, Observed, ReplicaRole};
 use netsplit_machines::events::SourceChange;
 use netsplit_machines::transactions::two_phase::Turn;
+use netsplit_model::internal::CoordinatorSettings;
 
 /// The observations that attributions look up.
 #[derive(Default)]
@@ -18,8 +20,7 @@ pub(super) struct ObservationIndex<'a> {
     pub(super) in_doubt_periods: SortedMap<(u32, u32), (Instant, Instant)>,
     pub(super) projections: SortedSet<u32>,
     pub(super) databases: SortedSet<u32>,
-    /// By participant and time of a prepare vote: when the previous transaction on that key ended there.
-    pub(super) lock_release_times: SortedMap<(u32, Instant), Instant>,
+    pub(super) locks: LockIndex,
     /// The requests that a fencing token has rejected.
     pub(super) fenced_requests: SortedSet<u32>,
     /// By process: the end and the duration of each replay of an event log.
@@ -27,8 +28,23 @@ pub(super) struct ObservationIndex<'a> {
 }
 
 impl<'a> ObservationIndex<'a> {
-    pub(super) fn of(recording: &'a Recording) -> Self {
-        let (mut index, mut released) = (Self::default(), SortedMap::new());
+    pub(super) fn of(plan: &Plan, recording: &'a Recording) -> Self {
+        let mut index = Self::default();
+        let lock_of = |participant, transaction: u64| {
+            let key = recording.operations.get(transaction as u32 as usize)?.key;
+            let coordinator: &CoordinatorSettings = plan.settings[0]
+                .nodes
+                .get((transaction >> 32) as usize)?
+                .machine_as()?;
+            let step = coordinator
+                .parts
+                .iter()
+                .find(|step| plan.participant(**step) == participant);
+            Some(
+                step.and_then(|step| key.checked_rem(step.accounts))
+                    .unwrap_or(key),
+            )
+        };
         for observation in &recording.observations {
             if let Observed::Commitment {
                 transaction,
@@ -39,18 +55,28 @@ impl<'a> ObservationIndex<'a> {
                     .in_doubt_periods
                     .entry((transaction as u32, observation.process))
                     .or_insert((observation.at, Instant::NEVER));
-                let request = recording.operations.get(transaction as u32 as usize);
-                let lock = (observation.process, request.map(|request| request.key));
                 if matches!(turn, Turn::Committed | Turn::Aborted) {
                     in_doubt_period.1 = in_doubt_period.1.min(observation.at);
-                    released.insert(lock, observation.at);
-                } else if in_doubt_period.0 == observation.at {
-                    index.lock_release_times.extend(
-                        released
-                            .get(&lock)
-                            .map(|at| ((observation.process, observation.at), *at)),
+                    index.locks.release(
+                        observation,
+                        transaction as u32,
+                        lock_of(observation.process, transaction),
                     );
+                } else if in_doubt_period.0 == observation.at {
+                    index
+                        .locks
+                        .acquire(observation, lock_of(observation.process, transaction));
                 }
+            }
+            if let Observed::Commitment {
+                transaction,
+                change: CommitmentChange::Decided(_),
+            } = observation.what
+            {
+                index
+                    .locks
+                    .decision_times
+                    .insert(transaction as u32, observation.at);
             }
             match observation.what {
                 Observed::Saga { saga: id, .. }
@@ -102,5 +128,57 @@ impl<'a> ObservationIndex<'a> {
         let roles = self.role_changes.get(&process)?;
         let (_, role, term) = roles[..roles.partition_point(|change| change.0 <= at)].last()?;
         (*role == ReplicaRole::Leader).then_some(*term)
+    }
+}
+
+/// The lock releases that precede each prepare vote.
+#[derive(Default)]
+pub(super) struct LockIndex {
+    /// By request.
+    decision_times: SortedMap<u32, Instant>,
+    /// By participant: the decision time of the transaction that last ended there.
+    last_decision_times: SortedMap<u32, Instant>,
+    /// By participant and lock.
+    last_release_times: SortedMap<(u32, Option<u32>), Instant>,
+    /// By participant and time of a vote: when its lock was last released.
+    release_before_vote: SortedMap<(u32, Instant), Instant>,
+    /// By participant and time of a vote: the decision time of the transaction that last ended there.
+    decision_before_vote: SortedMap<(u32, Instant), Instant>,
+}
+
+impl LockIndex {
+    fn release(&mut self, end: &Observation, request: u32, lock: Option<u32>) {
+        self.last_release_times.insert((end.process, lock), end.at);
+        let decided = self.decision_times.get(&request).unwrap_or(&Instant::NEVER);
+        self.last_decision_times.insert(end.process, *decided);
+    }
+
+    fn acquire(&mut self, vote: &Observation, lock: Option<u32>) {
+        let key = (vote.process, vote.at);
+        if let Some(at) = self.last_release_times.get(&(vote.process, lock)) {
+            self.release_before_vote.insert(key, *at);
+        }
+        if let Some(at) = self.last_decision_times.get(&vote.process) {
+            self.decision_before_vote.insert(key, *at);
+        }
+    }
+
+    /// True if a participant voted at this time, after another transaction had ended there.
+    pub(super) fn has_vote(&self, vote: (u32, Instant)) -> bool {
+        self.decision_before_vote.contains_key(&vote)
+    }
+
+    /// True if the message that led to a vote was the decision of the lock's holder. The recording lacks the account of a sharded
+    /// branch, so there only the send time identifies the decision.
+    pub(super) fn is_holders_decision(
+        &self,
+        vote: (u32, Instant),
+        sent: Instant,
+        arrived: Instant,
+    ) -> bool {
+        self.release_before_vote
+            .get(&vote)
+            .is_some_and(|at| arrived <= *at)
+            || self.decision_before_vote.get(&vote) == Some(&sent)
     }
 }

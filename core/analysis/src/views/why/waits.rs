@@ -61,15 +61,20 @@ impl CriticalPathBuilder<'_> {
         let lag = run
             .lagging_follower(process, from)
             .map(|follower| (Delay::FollowerLag, Place::Process(follower)));
-        let (mut next_delay, mut release) = (Delay::Unknown, None);
+        let (mut next_delay, mut vote) = (Delay::Unknown, None);
+        let locks = &run.observation_index.locks;
         for activity in run.lineage.chain(process, end) {
             let mut cause = self.classify_activity(process, &activity, activity.from.max(from));
             let handler = activity.process.unwrap_or(process);
-            release = release.or(self.lock_release(handler, activity.to, end));
+            // A vote at the end of the wait belongs to the lock's next holder.
+            vote = vote.or(Some((handler, activity.to))
+                .filter(|key| activity.to < end && locks.has_vote(*key)));
             // The message that let a participant prepare was the decision of the lock's holder, so the rest of the chain is the holder's.
             if cause.0 != Delay::Replication
                 && matches!(activity.trigger, Trigger::Message(_))
-                && release.take().is_some_and(|at| activity.to <= at)
+                && vote
+                    .take()
+                    .is_some_and(|vote| locks.is_holders_decision(vote, activity.from, activity.to))
             {
                 let arrived = (from + (activity.to - activity.from)).min(to);
                 self.add_wait(process, cause, from, arrived);
@@ -111,15 +116,6 @@ impl CriticalPathBuilder<'_> {
             }
         }
         self.add_remaining_wait(process, (from, to), end, lag);
-    }
-
-    /// When the lock was released that a participant needed for a vote. A vote at the `end` of a wait belongs to the lock's next holder.
-    fn lock_release(&self, participant: u32, voted_at: Instant, end: Instant) -> Option<Instant> {
-        let releases = &self.run.observation_index.lock_release_times;
-        releases
-            .get(&(participant, voted_at))
-            .copied()
-            .filter(|_| voted_at < end)
     }
 
     /// The kind of retry that the saga of this request waits for.
