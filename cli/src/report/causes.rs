@@ -240,6 +240,20 @@ fn large_causes(result: &ResultCauses) -> Vec<Cause> {
     causes
 }
 
+/// False for a call that sends only datagrams, which the network never retransmits.
+fn uses_stream(run: &Run, place: Place) -> bool {
+    let mut links = run
+        .summary
+        .topology
+        .links
+        .iter()
+        .zip(&run.plan.shape.link_profiles);
+    links.any(|(link, profile)| {
+        let is_at_place = !matches!(place, Place::Call(route) if u32::from(route) != link.route);
+        is_at_place && run.plan.settings[0].profiles[*profile as usize].stream
+    })
+}
+
 /// The settings of a cause's mechanism at its node and at the calls to it.
 fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
     let (topology, node) = (&run.summary.topology, place.node(&run.plan.shape));
@@ -294,7 +308,7 @@ fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
         let capacity = ["concurrency", "replicas"].map(|key| format!("nodes.{name}.{key}"));
         paths.retain(|path| !capacity.contains(path));
     }
-    if mechanism.delay() == Some(Delay::Retransmission) {
+    if mechanism.delay() == Some(Delay::Retransmission) && uses_stream(run, place) {
         paths.push("network.retransmit".to_owned());
     }
     paths

@@ -151,3 +151,19 @@ fn a_lock_holders_round_trip_is_not_the_waiters_network_time() {
         );
     }
 }
+
+#[test]
+fn only_a_stream_names_the_retransmission_timeout() {
+    for transport in ["stream", "datagram"] {
+        let yaml = format!(
+            "network: {{ links: {{ users->app: {{ loss: 10%, transport: {transport} }} }} }}\ncalls: {{ users->app: {{ timeout: 100ms }} }}"
+        );
+        let output = report("app: { kind: store }", &yaml, &[]);
+        let causes = section(&output, "Main causes");
+        assert_eq!(
+            causes.contains("network.retransmit"),
+            transport == "stream",
+            "{causes}"
+        );
+    }
+}
