@@ -11,10 +11,10 @@ use super::{Catalogue, Comparison, Goal};
 
 /// The end of the message of [`Notice::vanished`].
 const MISSING_INSTANCE_SUFFIX: &str =
-    ", but the node has no such instance, so the fault has no effect";
+    ", but the node has no such instance, so this target has no effect";
 
 /// The end of the message of [`Notice::empty_area`].
-const EMPTY_AREA_SUFFIX: &str = ", but no instance is there, so the fault has no effect";
+const EMPTY_AREA_SUFFIX: &str = ", but no instance is there, so this target has no effect";
 
 /// A warning about a valid scenario, such as a setting that has no effect.
 #[doc(alias = "Warning")]
