@@ -167,3 +167,16 @@ fn only_a_stream_names_the_retransmission_timeout() {
         );
     }
 }
+
+#[test]
+fn a_missing_target_points_to_the_spares() {
+    let nodes = "app: { kind: store, replication: { mode: quorum, spares: 2 } }";
+    let yaml = "faults: [{ fault: network-partition, from: [app/1, app/4], at: 5s }]";
+    let output = report(nodes, yaml, &[]);
+    assert!(
+        output.contains("after app/3 is named app/s1")
+            && output.contains("so this target has no effect"),
+        "{output}"
+    );
+    assert!(!report(nodes, &yaml.replace("app/4", "app/s1"), &[]).contains("no such instance"));
+}

@@ -452,7 +452,11 @@ impl TargetResolver<'_> {
                 second: is_to_side,
             }),
             Lookup::MissingInstance => {
-                self.report_missing_target(Notice::vanished(self.path, target));
+                let mut notice = Notice::vanished(self.path, target);
+                notice.problem = target::auxiliary_name_hint(self.shape, target)
+                    .unwrap_or_default()
+                    + &notice.problem;
+                self.report_missing_target(notice);
             }
             Lookup::Unknown if target::is_declared_area(self.scenario, target) => {
                 self.report_missing_target(Notice::empty_area(self.path, target));

@@ -65,6 +65,15 @@ pub(super) fn find(shape: &Shape, target: &str) -> Lookup {
     }
 }
 
+/// A clause that says how the spares or other auxiliaries of a target's node are named; `None` if it has none.
+pub(super) fn auxiliary_name_hint(shape: &Shape, target: &str) -> Option<String> {
+    let (name, _) = target.split_once('/')?;
+    let node = &shape.topology.nodes[shape.node(name)? as usize];
+    let (members, letter) = (node.members(), node.auxiliaries.letter());
+    (node.auxiliaries.count > 0)
+        .then(|| format!("the process after {name}/{members} is named {name}/{letter}1; "))
+}
+
 /// Resolves the part of a target after `leader:`, such as `db` or `db+1`.
 fn find_leader(shape: &Shape, store_spec: &str) -> Lookup {
     let (name, followers) = match store_spec.split_once('+') {
