@@ -57,6 +57,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     notes.extend((0..run.summary.nodes.len()).filter_map(|index| saturation_note(run, index)));
     notes.extend(lock_backlog_note(&run.summary, effective));
     notes.extend(no_conflict_note(&run.summary));
+    notes.extend(pause_note(run));
     notes.extend(abandoned_sagas_note(run));
     notes.extend(paxos_note(&run.summary, effective));
     notes.extend(round_robin_note(run, effective));
@@ -206,6 +207,11 @@ fn lock_backlog_note(summary: &Summary, effective: &Value) -> Option<String> {
 
 fn no_conflict_note(summary: &Summary) -> Option<String> {
     (value(summary, "conflicts") == Some(0.0)).then(|| "No measured writes to the same key were concurrent. To test conflict resolution, use fewer `keys`, a replication `lag` or a partition.".to_owned())
+}
+
+fn pause_note(run: &Run) -> Option<String> {
+    let mut faults = run.plan.faults.iter();
+    faults.any(|fault| matches!(fault.effect, Some(Effect::Pause)) && fault.does_something()).then(|| "A request to a paused process enters its node only when the process resumes, so the node's queue and time exclude that wait.".to_owned())
 }
 
 fn abandoned_sagas_note(run: &Run) -> Option<String> {

@@ -28,7 +28,7 @@ fn definition(outcome: Outcome) -> Option<&'static str> {
         Outcome::Deposed => "the leader lost its leadership during the request, which may still take effect",
         Outcome::BreakerOpen => "the caller's circuit breaker was open, so nothing was sent",
         Outcome::Unavailable => "too few replicas responded in time. A write may still take effect",
-        Outcome::Compensated => "the saga failed and was rolled back",
+        Outcome::Compensated => "the saga failed and was rolled back, or failed at its first step and had nothing to undo",
         Outcome::Conflict => "a failed compare-and-set, a version conflict, a refused append, a serialization failure, a deadlock, HTTP 409, or a saga step whose earlier attempt was still running",
         Outcome::BulkheadFull => "the caller's bulkhead had no free permit, so nothing was sent",
         Outcome::Miss => "the cache did not have the key",
