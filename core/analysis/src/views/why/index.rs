@@ -62,7 +62,7 @@ impl<'a> ObservationIndex<'a> {
                         transaction as u32,
                         lock_of(observation.process, transaction),
                     );
-                } else if in_doubt_period.0 == observation.at {
+                } else if turn == Turn::Prepared {
                     index
                         .locks
                         .acquire(observation, lock_of(observation.process, transaction));
