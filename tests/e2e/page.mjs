@@ -211,6 +211,7 @@ export async function editing(world, count) {
   const page = await world.open(tree(count, 1));
   await button(page, /^edit$/i).click();
   await page.locator("#editor").waitFor();
+  await page.locator('[data-node="s0"]').first().waitFor({ state: "attached" });
   return page;
 }
 
