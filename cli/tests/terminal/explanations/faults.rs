@@ -180,3 +180,19 @@ fn a_missing_target_points_to_the_spares() {
     );
     assert!(!report(nodes, &yaml.replace("app/4", "app/s1"), &[]).contains("no such instance"));
 }
+
+#[test]
+fn packet_loss_is_blamed_under_a_short_timeout() {
+    for transport in ["stream", "datagram"] {
+        let yaml = format!(
+            "network: {{ links: {{ users->app: {{ loss: 10%, transport: {transport} }} }} }}\ncalls: {{ users->app: {{ timeout: 20ms }} }}"
+        );
+        let output = report(&format!("app: {SERVICE}"), &yaml, &[]);
+        let causes = section(&output, "Main causes");
+        assert!(
+            causes.contains("time out waiting for lost packets between users and app.")
+                && !causes.contains("network latency"),
+            "{causes}"
+        );
+    }
+}

@@ -107,19 +107,16 @@ impl<'a> RunConditions<'a> {
             usize::from(self.plan.shape.link_profiles[link as usize]),
         );
         let profile = &settings.profiles[index];
-        let (mut loss, mut tolerance) = (
-            profile.loss + profile.added_loss,
-            profile.retransmit.scaled(0.25),
-        );
+        let (mut loss, mut added_latency) = (profile.loss + profile.added_loss, Span::ZERO);
         for effect in self.link_fault_effects(link, from, to) {
             match effect {
                 Effect::Cut => return Delay::Partition,
                 Effect::Loss { share, .. } => loss += share,
-                Effect::Latency(extra) => tolerance = tolerance + extra,
+                Effect::Latency(extra) => added_latency = added_latency + extra,
                 _ => {}
             }
         }
-        if loss == 0.0 || profile.bandwidth.is_some() || to - from <= tolerance {
+        if loss == 0.0 || profile.bandwidth.is_some() {
             return Delay::Network;
         }
         let version = self
@@ -140,7 +137,14 @@ impl<'a> RunConditions<'a> {
                 .max()
                 .unwrap_or_default()
         });
-        if to - from > tolerance + *max_latency {
+        let (shape, mut tolerance) = (&self.plan.shape, profile.retransmit.scaled(0.25));
+        // A caller may time out long before a retransmission. Peer messages and reordered datagrams have delays that the sample lacks.
+        if profile.reorder == 0.0
+            && !shape.is_between_peers(shape.topology.links[link as usize].route as u16)
+        {
+            tolerance = tolerance.min(*max_latency);
+        }
+        if to - from > added_latency + *max_latency + tolerance {
             Delay::Retransmission
         } else {
             Delay::Network
